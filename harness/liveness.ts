@@ -19,6 +19,12 @@ const missingShare = 0.02;
 
 /** Operations that clients still try after this share of the time limit, in vain, count as refused. */
 const refusedShare = 0.5;
+/**
+ * An operation may need the very node that is lost, and a few clients that wait for it try little else. So while a cluster
+ * serves other kinds, it refuses one only once that has begun and ended so often, or after so many times the time limit.
+ */
+const activeLeast = 40;
+const patienceMost = 10;
 
 export interface Demand {
   readonly cluster: Cluster;
@@ -80,13 +86,18 @@ export async function demandProgress(demand: Demand): Promise<Progress> {
   avoid(minority?.nodes ?? []);
   if (minority !== undefined) await abandon(cluster, minority);
   let early = unserved();
+  const kinds = early.size;
+  const isRefused = (): boolean => [...unserved()].some(([f, active]) => active > (early.get(f) ?? 0));
+  const isHardlyTried = (): boolean =>
+    unserved().size < kinds && [...unserved().values()].every((active) => active < activeLeast);
   while (unserved().size > 0 && elapsedMs() < withinMs && !signal.aborted) {
     if (elapsedMs() < refusedShare * withinMs) early = unserved();
     await sleep(time, lookAgainMs);
   }
-  const missing = unserved();
-  const afterMs = missing.size === 0 ? Math.round(elapsedMs()) : undefined;
-  const refused = [...missing].some(([f, active]) => active > (early.get(f) ?? 0));
+  while (isRefused() && isHardlyTried() && elapsedMs() < patienceMost * withinMs && !signal.aborted)
+    await sleep(time, lookAgainMs);
+  const afterMs = unserved().size === 0 ? Math.round(elapsedMs()) : undefined;
+  const refused = isRefused();
   await sleep(time, Math.max(0, absentShare * withinMs - elapsedMs()), signal);
   const answers = answersAfterMs === undefined ? noAnswers : await answersAfter(answersAfterMs - elapsedMs(), demand);
   const last = await ask();

@@ -119,6 +119,34 @@ const found: readonly Found[] = [
       seed: 604,
     },
   },
+  {
+    story: 'a false alarm: two clients asked only three times for holdings, and each time for those of the lost node',
+    run: {
+      system: 'tcc',
+      workload: 'tcc',
+      nemesis: 'partition,link:jitter',
+      nodes: 3,
+      concurrency: '2',
+      rate: 117,
+      timeLimit: '27s',
+      options: { 'patience-ms': '1000', 'snapshot-entries': '50', 'append-entries': '8' },
+      seed: 3544,
+    },
+  },
+  {
+    story:
+      'a false alarm: three clients waited for lost nodes, and read their first snapshot just after the time was up',
+    run: {
+      system: 'snapshot',
+      workload: 'snapshot',
+      nemesis: 'kill:all,clock,slow-disk',
+      nodes: 5,
+      concurrency: '3',
+      rate: 134,
+      timeLimit: '25s',
+      seed: 4759,
+    },
+  },
 ];
 
 /** Shrunk runs that found one, each named after it: what was done, whatever a seed would choose today. */
