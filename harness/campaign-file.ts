@@ -51,23 +51,19 @@ export function defaultCampaign({ system = defaults.system, environment }: Overr
     const common = { ...short, systems: [system], workloads: [workload] };
     const usual = usualNemeses(system, { workload, environment, options: {} });
     const single = usual.filter((name) => name !== 'all');
-    const deposing = electsLeaders(systemNamed(system), environment) ? forStaleLeaders[workload] : undefined;
+    const deposes = forStaleLeaders.includes(workload) && electsLeaders(systemNamed(system), environment);
     return [
       { ...common, nemeses: ['all'], 'time-limit': '36s' },
       { ...common, nemeses: single, 'time-limit': '7s' },
-      ...(deposing === undefined ? [] : [{ ...common, ...deposing, nemeses: ['stale-leader'], 'time-limit': '2m' }]),
+      ...(deposes ? [{ ...common, ...deposing }] : []),
     ];
   });
 }
 
-/**
- * Workloads whose answers may come from what a leader believes, and not from its log. A client must be waiting at the right
- * node at the right moment, so there are many; locks get less load, since their holders must renew in time.
- */
-const forStaleLeaders: Readonly<Record<string, Matrix>> = {
-  register: { concurrency: '8n', rate: 300 },
-  lock: { concurrency: '4n' },
-};
+/** Workloads whose answers may come from what a leader believes, and not from its log. */
+const forStaleLeaders = ['register', 'lock'];
+/** A client must be waiting at the right node at the right moment, so there are many. */
+const deposing: Matrix = { nemeses: ['stale-leader'], concurrency: '4n', 'time-limit': '2m' };
 
 /** As far as `stale-leader` can be injected, and is not left to simulation. */
 function electsLeaders({ health, simulation, processes }: System, environment: string | undefined): boolean {

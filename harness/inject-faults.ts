@@ -37,7 +37,7 @@ export function faultsOf(
 
 /** For a cluster in which nobody says that it leads: `all` leaves out what needs a leader. */
 export const withoutLeader = ({ nemesis }: RunPlan, faults: readonly Fault[]): readonly Fault[] =>
-  faultNameIn(nemesis) === 'all' ? faults.filter(({ name }) => name !== 'stale-leader') : faults;
+  faultNameIn(nemesis) === 'all' ? faults.filter(({ role }) => role !== 'leader') : faults;
 
 /** In a shorter run of `all`, a fault that needs the cluster for itself would leave the others no time together. */
 const exclusiveFromMs = 20_000;

@@ -9,6 +9,8 @@ export interface LockCycleOptions {
   readonly ttlMs: number;
   /** After so many cycles the script ends; Infinity for the load. */
   readonly cycles: number;
+  /** A renewal that did not take place is no reason to give up the lock. */
+  readonly insists?: boolean;
   /** What is done between grant and release. */
   readonly critical: (held: Held, context: Context) => CriticalStep;
 }
@@ -122,6 +124,9 @@ function acting(held: Held, operation: ClientOperation, options: LockCycleOption
         operation,
         waitingFor((completed) => {
           if (operation.f === 'release') return idle(held.owner, options, cycles - 1, 0);
+          // As real holders do while a leader is replaced: it says nothing of the lock, and the next renewal will.
+          if (operation.f === 'renew' && completed.type === 'fail' && options.insists === true)
+            return holding({ ...held, done: held.done + 1 }, options, cycles);
           // A resource that knows of no lock says nothing of it, if it does not answer.
           const lost = operation.f !== 'read' && (completed.type !== 'ok' || completed.result === false);
           if (lost) return acting(held, release(held), options, cycles);

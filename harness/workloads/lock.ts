@@ -23,6 +23,7 @@ const options = (cycles: number, locks: readonly string[]): LockCycleOptions => 
   locks,
   ttlMs: leaseMs,
   cycles,
+  insists: locks === keptLocks,
   critical(held, context) {
     const { lock, owner, token } = held;
     const renew: ClientOperation = { f: 'renew', key: lock, value: { owner, token } };

@@ -1,19 +1,22 @@
 /**
  * A leader that does not know that it has a successor: it is paused, and when it wakes, its timers fire and what was sent to
- * it arrives late. Every other time this is gradual: it stops hearing its followers one after another, so that some of its
- * requests are half answered, and hears them again one after another. Evidence: the process is stopped, and the first link
- * that was cut is silent.
+ * it arrives late. Every other time this is gradual. The largest minority stays on the leader's side, so that one late answer
+ * makes a majority. The leader stops hearing the others one after another, so that some of its requests are half answered;
+ * the last stops hearing it first, and so asks again. Then it hears them again one after another. Evidence: the processes
+ * are stopped, and the first link that was cut is silent.
  */
 import type { Link, NodeName } from '../cluster.ts';
 import { type Fault, proven, type Stage, unmeasurable, unproven } from '../fault.ts';
 import { shuffled, wholeBetween } from '../random.ts';
 import { goOn, stop } from './pause.ts';
+import { smallestMajority } from './victims.ts';
 
 /** A follower, and how long it is until the next step. */
 type Step = { readonly node: NodeName; readonly thenMs: number };
 
 export type StaleLeaderTarget = {
-  readonly nodes: readonly [leader: NodeName];
+  /** Those that are paused: the leader, and the followers on its side. */
+  readonly nodes: readonly [leader: NodeName, ...loyal: NodeName[]];
   /** In the order in which the leader stops hearing them; empty for all at once. */
   readonly lost: readonly Step[];
   /** In the order in which it hears them again, except that the successor comes last; empty for all at once. */
@@ -28,11 +31,20 @@ const returnGapMs = [40, 90] as const;
 const electionMs = 2000;
 const lookEveryMs = 100;
 
+const between = (these: readonly NodeName[], steps: readonly Step[]): Link[] =>
+  these.flatMap((one) =>
+    steps.flatMap(({ node }) => [
+      { from: one, to: node },
+      { from: node, to: one },
+    ]),
+  );
+
 export const staleLeader = (): Fault<StaleLeaderTarget> => ({
   name: 'stale-leader',
   summary: 'pauses the leader until it has a successor, and then delivers its late messages in any order',
   // Longer than an election and than short leases.
   rhythm: { holdMs: [2600, 3600], gapMs: [1400, 1800], rigid: true, exclusive: true },
+  role: 'leader',
 
   possible({ nodes, roles, partitioning, processes }) {
     if (roles?.names.includes('leader') !== true) return 'this system does not say which node leads';
@@ -42,15 +54,17 @@ export const staleLeader = (): Fault<StaleLeaderTarget> => ({
 
   aim({ cluster, leader, random, draw }) {
     if (leader === undefined) return undefined;
-    const followers = cluster.nodes.filter((node) => node !== leader);
-    const steps = ([leastMs, mostMs]: readonly [number, number]): Step[] =>
-      shuffled(random, followers).map((node) => ({ node, thenMs: wholeBetween(random, leastMs, mostMs) }));
     if (draw(['gradual', 'sudden']) === 'sudden') return { nodes: [leader], lost: [], found: [] };
-    return { nodes: [leader], lost: steps(lossGapMs), found: steps(returnGapMs) };
+    const followers = shuffled(random, cluster.nodes).filter((node) => node !== leader);
+    const majority = followers.slice(0, smallestMajority(cluster.nodes.length));
+    const steps = ([leastMs, mostMs]: readonly [number, number]): Step[] =>
+      shuffled(random, majority).map((node) => ({ node, thenMs: wholeBetween(random, leastMs, mostMs) }));
+    return { nodes: [leader, ...followers.slice(majority.length)], lost: steps(lossGapMs), found: steps(returnGapMs) };
   },
 
-  async inject({ cluster, time, signal }: Stage, { nodes: [leader], lost }) {
-    if (lost.length === 0) return stop(cluster.processes!, [leader]);
+  async inject({ cluster, time, signal }: Stage, { nodes, lost }) {
+    if (lost.length === 0) return stop(cluster.processes!, nodes);
+    const [leader] = nodes;
     const links = cluster.partitioning!;
     const toLeader = lost.map(({ node }): Link => ({ from: node, to: leader }));
     const first = toLeader.slice(0, 1);
@@ -59,11 +73,13 @@ export const staleLeader = (): Fault<StaleLeaderTarget> => ({
     const link = `${lost[0]!.node}>${leader}`;
     if (state === 'through') return unproven(`${link} still carries data after the cut`, { link, how });
     if (state === 'unmeasurable') return unmeasurable(`${link} could not be measured: ${how}`, { link, how });
+    const losses = [...toLeader.slice(0, -1), { from: leader, to: lost.at(-1)!.node }];
     for (const [at, { thenMs }] of lost.entries()) {
-      await links.cut(toLeader.slice(0, at + 1));
+      await links.cut(losses.slice(0, at + 1));
       await time.sleep(thenMs, signal);
     }
-    const paused = await stop(cluster.processes!, [leader]);
+    await links.cut(between(nodes, lost));
+    const paused = await stop(cluster.processes!, nodes);
     if (!paused.proven) return paused;
     const giveUpAtMs = time.nowMs() + electionMs;
     while (
@@ -75,24 +91,25 @@ export const staleLeader = (): Fault<StaleLeaderTarget> => ({
     return proven(`${link} was dead, and the leader ${leader} was paused`, { link, how, ...paused.measured });
   },
 
-  async heal({ cluster, time, signal }: Stage, { nodes: [leader], found }) {
+  async heal({ cluster, time, signal }: Stage, { nodes, found }) {
+    const [leader, ...loyal] = nodes;
     const [links, processes] = [cluster.partitioning!, cluster.processes!];
     const successor = await cluster.leader().catch(() => undefined);
     if (found.length > 0 && (await processes.state(leader)) === 'stopped') {
       // Whoever heard the old leader would tell it of the new one, and so would the new one itself.
-      const fromLeader = found.map(({ node }): Link => ({ from: leader, to: node }));
+      const apart = [...between(loyal, found), ...found.map(({ node }): Link => ({ from: leader, to: node }))];
       const order = found.toSorted((a, b) => Number(a.node === successor) - Number(b.node === successor));
       const unheard = (from: number): Link[] => order.slice(from).map(({ node }) => ({ from: node, to: leader }));
-      await links.cut([...fromLeader, ...unheard(0)]);
-      await processes.resume(leader);
+      await links.cut([...apart, ...unheard(0)]);
+      await Promise.all(nodes.map((node) => processes.resume(node)));
       for (const [at, { thenMs }] of order.entries()) {
         await time.sleep(thenMs, signal);
-        await links.cut([...fromLeader, ...unheard(at + 1)]);
+        await links.cut([...apart, ...unheard(at + 1)]);
       }
       await time.sleep(returnGapMs[1], signal);
     }
     await links.cut([]);
-    const resumed = await goOn(processes, [leader]);
+    const resumed = await goOn(processes, nodes);
     const hasSuccessor = successor !== undefined && successor !== leader;
     const what = `${resumed.what}; ${hasSuccessor ? `${successor} had taken over` : 'nobody had taken over'}`;
     return { ...resumed, what, measured: { ...resumed.measured, successor: hasSuccessor ? successor : null } };

@@ -13,9 +13,9 @@ const steps = (...nodes: string[]) => nodes.map((node) => ({ node, thenMs: 10 })
 const gradual: StaleLeaderTarget = { nodes: ['n1'], lost: steps('n3', 'n2'), found: steps('n2', 'n3') };
 
 /** What was wrong with the cluster just before each step. */
-async function statesOf(target: StaleLeaderTarget, lies: Lies = {}) {
+async function statesOf(target: StaleLeaderTarget, lies: Lies = {}, size = 3) {
   const time = new VirtualTime();
-  const cluster = new FakeCluster(time, 3, lies);
+  const cluster = new FakeCluster(time, size, lies);
   const states: string[] = [];
   cluster.before = () => {
     const state = cluster.harm.toSorted().join(', ');
@@ -36,8 +36,8 @@ describe('a stale leader', () => {
     expect(states).toEqual([
       '',
       'n3>n1 cut',
-      'n2>n1 cut, n3>n1 cut',
-      'n1 stopped, n2>n1 cut, n3>n1 cut',
+      'n1>n2 cut, n3>n1 cut',
+      'n1>n2 cut, n1>n3 cut, n2>n1 cut, n3>n1 cut',
       'n1 stopped, n1>n2 cut, n1>n3 cut, n2>n1 cut, n3>n1 cut',
       'n1>n2 cut, n1>n3 cut, n2>n1 cut, n3>n1 cut',
       'n1>n2 cut, n1>n3 cut, n2>n1 cut',
@@ -49,6 +49,22 @@ describe('a stale leader', () => {
     expect(left).toEqual([]);
   });
 
+  test('keeps a minority on its side, which hears nothing of the successor until the end', async () => {
+    const others = steps('n3', 'n4', 'n2');
+    const { states, left } = await statesOf({ nodes: ['n1', 'n5'], lost: others, found: others }, {}, 5);
+    const fromThePause = states.slice(
+      states.findIndex((state) => state.includes('stopped')),
+      -1,
+    );
+    expect(fromThePause).toContainEqual(expect.stringMatching(/n1 stopped.*n5 stopped/));
+    expect(fromThePause.at(-1)).not.toMatch(/stopped|>n1/);
+    for (const state of fromThePause) {
+      expect(state).toMatch(/n2>n5 cut.*n3>n5 cut.*n4>n5 cut/);
+      expect(state).not.toMatch(/n1>n5|n5>n1/);
+    }
+    expect(left).toEqual([]);
+  });
+
   test('is not proven where links cannot really be cut', async () => {
     const { inject } = await statesOf(gradual, { cutsNothing: true });
     expect(inject).toMatchObject({ proven: false, what: 'n3>n1 still carries data after the cut' });
@@ -57,7 +73,7 @@ describe('a stale leader', () => {
   test('is gradual every other time', () => {
     const context = targetingContext(new FakeCluster(new VirtualTime()), stream(1, 'victims'));
     const lengths = Array.from({ length: 10 }, () => fault.aim(context)!.lost.length);
-    expect(lengths.toSorted()).toEqual([0, 0, 0, 0, 0, 4, 4, 4, 4, 4]);
+    expect(lengths.toSorted()).toEqual([0, 0, 0, 0, 0, 3, 3, 3, 3, 3]);
   });
 
   test('is part of all for systems that are plugged in, and overlaps no other fault there', () => {
