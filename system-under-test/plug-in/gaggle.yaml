@@ -1,0 +1,31 @@
+# yaml-language-server: $schema=binding.schema.json
+# gaggle, a Raft library from npm. gaggle/node.mjs makes a store of it.
+# It keeps nothing on disk, so it promises nothing once a node is killed.
+name: gaggle
+summary: gaggle 2.1.4, a Raft library from npm, with registers and sets on its log
+
+start:
+  npm: 'gaggle@2.1.4'
+  command:
+    - node
+    - gaggle/node.mjs
+    - >-
+      {{$json({
+        "package": package, "node": node, "nodes": [nodes], "host": host, "clientPort": clientPort, "peerPort": peerPort,
+        "directory": directory
+      })}}
+
+status:
+  request: { path: /v1/status }
+  leads: body.value.leads
+
+probe: { send: "\n", expect: here }
+
+serves: [read, write, cas, set-add]
+operations:
+  set-read:
+    request: { method: POST, path: /v1/elements, body: { key: '{{key}}' } }
+    harmless: true
+    answers:
+      - { when: status = 200, ok: body.value }
+      - { when: status = 409, failed: body.error.text }

@@ -1,0 +1,48 @@
+// For consensus libraries that leave the network to their user: lines of JSON over one TCP connection to each node.
+import { connect, createServer } from 'node:net';
+import { launch } from './gateway.mjs';
+
+/** @type {Map<string, import('node:net').Socket>} */
+const connections = new Map();
+
+/**
+ * Messages arrive in order and at most once. Those for a node that cannot be reached are lost.
+ *
+ * @param {string} to
+ * @param {unknown} message
+ */
+export function send(to, message) {
+  (connections.get(to) ?? open(to)).write(`${JSON.stringify([launch.node, message])}\n`);
+}
+
+/** @param {string} to */
+function open(to) {
+  const { hostname, port } = new URL(`tcp://${launch.nodes.find(({ name }) => name === to)?.peer}`);
+  const socket = connect({ host: hostname, port: Number(port), noDelay: true });
+  connections.set(to, socket);
+  return socket
+    .on('error', () => undefined)
+    .on('close', () => connections.delete(to))
+    .resume();
+}
+
+/**
+ * Whoever sends an empty line is answered `here`, which shows that the link works.
+ *
+ * @param {(from: string, message: unknown) => void} receive
+ */
+export function listen(receive) {
+  createServer((socket) => {
+    // Only whole lines: a connection may break in the middle of one.
+    let rest = '';
+    socket.setEncoding('utf8').on('error', () => undefined);
+    socket.on('data', (text) => {
+      const lines = `${rest}${text}`.split('\n');
+      rest = lines.pop() ?? '';
+      for (const line of lines) {
+        if (line === '') socket.write('here\n');
+        else receive(.../** @type {[string, unknown]} */ (JSON.parse(line)));
+      }
+    });
+  }).listen(launch.peerPort, launch.host);
+}
