@@ -12,11 +12,12 @@ afterEach(async () => {
 });
 
 /** The far node: keeps what it receives and answers `ping` with `pong`. */
-async function farNode() {
+async function farNode(greeting = '') {
   const state = { received: '', connections: 0, sockets: new Set<Socket>() };
   const server = net.createServer((socket) => {
     state.connections++;
     state.sockets.add(socket);
+    socket.write(greeting);
     socket.on('data', (bytes) => {
       state.received += bytes.toString();
       if (bytes.toString().includes('ping')) socket.write('pong');
@@ -76,6 +77,19 @@ describe('a link', () => {
     await until(() => seen.answers === 'pong', 'an answer');
     expect(far.received).toBe('ping');
     expect(proxy.counters).toEqual({ connections: 1, forwardedBytes: 4, heldBytes: 0 });
+  });
+
+  test('lets no greeting overtake a question that it delays', async () => {
+    const { proxy } = await link();
+    const far = await farNode('hello');
+    proxy.aim(far.address);
+    proxy.shape({ delayMs: 300 });
+    proxy.cut(true);
+    const { socket, seen } = await dial(proxy);
+    await new Promise((resolve) => socket.write('who?', resolve));
+    proxy.cut(false);
+    await until(() => seen.answers === 'hello', 'the greeting');
+    expect(proxy.counters.forwardedBytes).toBe(4);
   });
 
   test('to a node that is not running refuses, as the node would', async () => {

@@ -9,8 +9,9 @@
  * - bandwidth: all connections of the link share it.
  *
  * What comes back on the same connection: nodes that only send on connections that they dialled get nothing but the
- * answers to probes, which no quality delays. Of nodes that talk both ways on one connection (`admit`) it is the traffic of
- * the link in the other direction, and suffers what that suffers.
+ * answers to probes, which no quality delays; but they do not overtake their question, as a server's greeting would. Of nodes
+ * that talk both ways on one connection (`admit`) it is the traffic of the link in the other direction, and suffers what that
+ * suffers.
  */
 import net from 'node:net';
 import { type LinkQuality, retransmissionMs } from '../../../nemesis/cluster.ts';
@@ -33,7 +34,8 @@ interface LinkView {
   isCut(): boolean;
   /** Whether the far end must not learn that the near one is gone. */
   hidesEnds(): boolean;
-  dueMs(bytes: number, nowMs: number): number;
+  /** `oppositeMs`: when the bytes that wait in the other direction of the connection are through. */
+  dueMs(bytes: number, nowMs: number, oppositeMs: number): number;
   forwarded(bytes: number): void;
 }
 
@@ -66,7 +68,7 @@ export class LinkProxy {
     this.#answers = {
       isCut: () => false,
       hidesEnds: isCut,
-      dueMs: (_, nowMs) => nowMs,
+      dueMs: (_, nowMs, oppositeMs) => Math.max(nowMs, oppositeMs),
       forwarded: () => undefined,
     };
     server.on('connection', (socket) => this.#carry(socket, this.#answers, [this], () => this.#target));
@@ -196,7 +198,8 @@ class Flow {
     const far = net.connect({ ...address, noDelay: true, allowHalfOpen: true });
     this.#far = far;
     this.#watch(far, back);
-    this.#lanes = [new Lane(this.#near, far, there), new Lane(far, this.#near, back)];
+    const forth = new Lane(this.#near, far, there);
+    this.#lanes = [forth, new Lane(far, this.#near, back, forth)];
     this.#near.resume();
   }
 
@@ -241,13 +244,15 @@ class Lane {
   readonly link: LinkView;
   readonly #from: net.Socket;
   readonly #to: net.Socket;
+  readonly #opposite: Lane | undefined;
   readonly #queue: { readonly bytes: Buffer; dueMs: number }[] = [];
   #queuedBytes = 0;
   #timer: NodeJS.Timeout | undefined;
   #fromEnded = false;
   #toBlocked = false;
 
-  constructor(from: net.Socket, to: net.Socket, link: LinkView) {
+  constructor(from: net.Socket, to: net.Socket, link: LinkView, opposite?: Lane) {
+    this.#opposite = opposite;
     this.#from = from;
     this.#to = to;
     this.link = link;
@@ -286,7 +291,9 @@ class Lane {
 
   #arrive(bytes: Buffer): void {
     // What is due earlier than the bytes before it waits for them: only the head of the queue is ever looked at.
-    this.#queue.push({ bytes, dueMs: this.link.dueMs(bytes.length, performance.now()) });
+    const opposite = this.#opposite === undefined ? [] : this.#opposite.#queue;
+    const dueMs = this.link.dueMs(bytes.length, performance.now(), opposite.at(-1)?.dueMs ?? 0);
+    this.#queue.push({ bytes, dueMs });
     this.#queuedBytes += bytes.length;
     this.#pump();
   }
