@@ -12,7 +12,7 @@ import type { RunState } from './run-state.ts';
 import { sampleClocks } from './sample-clocks.ts';
 import { ledBy } from './schedule/led-by.ts';
 import { asRecorded, played } from './schedule/playing.ts';
-import { nsPerMs, sleep } from './time.ts';
+import { nsPerMs, sleep, type Time } from './time.ts';
 import type { Workload } from './workloads/workload.ts';
 
 /**
@@ -32,7 +32,7 @@ export async function loadWithFaults(
   running: RunningCluster,
   faults: readonly Fault[],
 ): Promise<void> {
-  const { plan, schedule, environment, signal, stopEarly } = state.options;
+  const { plan, schedule, environment, signal, stopEarly: onViolation } = state.options;
   const { time } = environment;
   const clients = state.clients!;
   const recording = state.recording!;
@@ -41,6 +41,8 @@ export async function loadWithFaults(
 
   const loadOver = new AbortController();
   const clientsBroke = new AbortController();
+  const crash = new AbortController();
+  const stopEarly = onViolation && AbortSignal.any([onViolation, crash.signal]);
   const early = AbortSignal.any(stopEarly === undefined ? [signal] : [signal, stopEarly]);
   const stopLoad = AbortSignal.any([early, loadOver.signal]);
   const stopFaults = AbortSignal.any([early, clientsBroke.signal]);
@@ -73,13 +75,29 @@ export async function loadWithFaults(
   const sampling = sampleClocks(running.cluster, time, state.clocks, Promise.allSettled([load, faultsAndProgress]));
 
   const all = [load, faultsAndProgress, sampling];
+  const over = new AbortController();
+  if (stopEarly !== undefined) void abortAtCrash(running, time, crash, over.signal);
   await Promise.allSettled(all);
+  over.abort();
   recording.end();
   await Promise.all(all);
   if (stopEarly?.aborted) {
     state.stoppedEarly = `stopped early: ${String(stopEarly.reason)}`;
     state.notRecovered = 'the run was stopped before recovery';
   }
+}
+
+const lookForCrashesMs = 250;
+
+/** A crash is a violation that the history does not show. */
+async function abortAtCrash(
+  running: RunningCluster,
+  time: Time,
+  crash: AbortController,
+  over: AbortSignal,
+): Promise<void> {
+  while (!over.aborted && running.crashes().length === 0) await sleep(time, lookForCrashesMs, over);
+  if (!over.aborted) crash.abort(`${running.crashes()[0]!.node} crashed`);
 }
 
 /** What clients do in another phase. Those that may still hold a lock do not come back. */

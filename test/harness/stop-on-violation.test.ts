@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import type { RunSummary } from '../../harness/run-summary.ts';
@@ -41,4 +41,28 @@ test('a run whose history shows a violation ends long before its time, judged an
 test('a run without one comes to its end', { retry: 1 }, async () => {
   const { code, stdout } = await run('--workload', 'register', '--time-limit', '6s', '--json');
   expect({ code, verdict: (JSON.parse(stdout) as RunSummary).verdict }).toEqual({ code: 0, verdict: 'pass' });
+});
+
+test('a crash ends it too, although the history shows none', async () => {
+  const server = `let asked = 0;
+    require('node:http').createServer((request, response) => {
+      if (request.url === '/v1/write' && ++asked === 20) throw new Error('worn out');
+      response.statusCode = request.url === '/v1/status' ? 200 : 502;
+      response.end('{"ok":false,"error":{"code":"unknown","definite":false,"text":"no idea"}}');
+    }).listen(Number(process.argv[2]))`;
+  writeFileSync(join(store.path, 'frail.cjs'), server);
+  const file = join(store.path, 'frail.yaml');
+  const start = { command: ['node', 'frail.cjs', '{{clientPort}}'] };
+  const status = { request: { path: '/v1/status' }, ready: 'status = 200' };
+  writeFileSync(
+    file,
+    JSON.stringify({ name: 'frail', summary: 'wears out', start, status, serves: ['read', 'write', 'cas'] }),
+  );
+  const { code, stdout, stderr } = await faultline(
+    ...['run', '--system', file, '--workload', 'register', '--nodes', '1', '--time-limit', '10m'],
+    ...['--stop-on-violation', '--store', store.path],
+  );
+  expect(stdout, stderr).toMatch(/violation: n1 crashed: Error: worn out/);
+  expect(stdout).toMatch(/stopped early: n1 crashed/);
+  expect(code).toBe(1);
 });

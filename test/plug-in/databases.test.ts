@@ -23,6 +23,11 @@ describe('with the options that faultline gives it', () => {
   });
 });
 
+test('a Raft library from npm is a store whose reads go through its log', async () => {
+  const { verdict, why } = await run('gaggle', 'register', '--nodes', '3', '--time-limit', '3s');
+  expect(verdict, why).toBe('pass');
+});
+
 describe('with a popular option', () => {
   const untilCaught = ['--time-limit', '90s', '--stop-on-violation'];
 

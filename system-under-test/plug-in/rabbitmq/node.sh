@@ -4,7 +4,8 @@
 # every node has the address that is given here. RabbitMQ calls it by name, so -epmd_module is not enough.
 host=$1 http=$2 peer=$3 folder=$4 name=$5
 shift 5
-PATH=/usr/lib/rabbitmq/bin:$PATH # on Debian, the program of this name elsewhere changes the user
+# Debian's program of this name in sbin changes the user. Another version on the PATH is taken as it is.
+case $(command -v rabbitmq-server) in '' | /usr/sbin/* | /sbin/*) PATH=/usr/lib/rabbitmq/bin:$PATH ;; esac
 command -v rabbitmq-server >/dev/null && command -v erlc >/dev/null || {
   echo "rabbitmq-server and erlc must be on the PATH; on Debian: sudo apt-get install rabbitmq-server" >&2
   exit 1
