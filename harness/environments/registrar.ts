@@ -44,7 +44,7 @@ export class Registrar {
     const { members } = this.#world;
     return {
       voters: () => this.#voters(),
-      replace: (node) => this.#replace(node),
+      replace: (node) => this.#takeOut(node),
       add: (node) => this.#add(node),
       ...(members.transfer === undefined ? {} : { handOver: (node) => this.#handOver(node) }),
     };
@@ -54,6 +54,12 @@ export class Registrar {
     const leader = await this.#world.leaderStatus();
     if (leader === undefined) return undefined;
     return connected(this.#world, async (to) => [...(await this.#seats(leader, to(leader.id))).keys()]);
+  }
+
+  /** One at a time: two that are away may both still have a vote, and then nobody can lead to bring them back. */
+  async #takeOut(node: NodeName): Promise<void> {
+    for (const other of [...this.#away.keys()]) if (other !== node) await this.#add(other);
+    await this.#replace(node);
   }
 
   async #replace(node: NodeName): Promise<void> {

@@ -102,6 +102,20 @@ describe('whoever changes the members of a cluster by its list', () => {
     expect(office.log).toEqual(['remove b', 'empty n2', 'add host-2:7', 'n2 joins n1,n2,n3']);
   });
 
+  test('takes out no second node before the first is back', async () => {
+    const office = new Office();
+    const { membership } = office.registrar;
+    await office.time.run(membership.replace('n2'));
+    office.hears = () => 'lost';
+    await expect(office.time.run(membership.add('n2'))).rejects.toThrow('add n2');
+    await expect(office.time.run(membership.replace('n3'))).rejects.toThrow('add n2');
+    expect(office.registrar.isAway('n3')).toBe(false);
+    office.log.length = 0;
+    office.hears = () => 'done';
+    await office.time.run(membership.replace('n3'));
+    expect(office.log).toEqual(['empty n2', 'add host-2:7', 'n2 joins n1,n2,n3', 'remove c', 'empty n3']);
+  });
+
   test('lets nobody join by a list from before the removal', async () => {
     const office = new Office();
     const { membership } = office.registrar;
