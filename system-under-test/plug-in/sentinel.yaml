@@ -22,6 +22,7 @@ status:
   request: { path: /INFO }
   ready: $contains($json(body), /role":"master|master_link_status":"up/)
   leads: $contains($json(body), 'role":"master')
+  onlyLeaderServes: true
 
 probe: { send: "PING\r\n", expect: +PONG }
 
