@@ -274,7 +274,7 @@ export function choose(nemesis: Exclude<Nemesis, { kind: 'unknown' }>, cluster: 
 }
 
 const noLength = (name: string, length = ''): string =>
-  `"${length}" is no length for ${name}: write ${name}=10s, or ${name}=5s..20s for any time between`;
+  `"${length}" is no length for ${name}: write ${name}=10s, ${name}=5s..20s for any time between, or ${name}=10s+30s with a rest of 30 s`;
 
 const every = (settings: FaultSettings): Fault[] =>
   Object.values(settings.pluggedIn ? makers : forAll).map(({ make }) => make(undefined, settings));

@@ -30,16 +30,32 @@ describe('the length of a fault', () => {
     }
   });
 
+  test('may be followed by the rest between two turns', () => {
+    const turns = schedule(faultsOf('kill=2s+20s..30s'), 300_000, 1);
+    const restsMs = turns.slice(1).map(({ atMs }, at) => atMs - turns[at]!.atMs - turns[at]!.forMs);
+    expect(restsMs.length).toBeGreaterThan(8);
+    expect(restsMs.filter((ms) => ms < 20_000 || ms > 30_000)).toEqual([]);
+  });
+
   test('can be given for all faults at once', () => {
     const faults = faultsOf('all=3s');
     expect(faults.length).toBe(faultsOf('all').length);
     for (const { rhythm } of faults) expect(rhythm.holdMs).toEqual([3000, 3000]);
   });
 
-  test.each(['pause=', 'pause=10', 'pause=soon', 'pause=9s..3s', 'pause=1s..2s..3s', 'pause=0s', 'all=long'])(
-    '%s is refused with an example',
-    (text) =>
-      expect(parseNemesis(text)).toMatchObject({ kind: 'unknown', why: expect.stringMatching(/write \w+=10s/) }),
+  test.each([
+    'pause=',
+    'pause=10',
+    'pause=soon',
+    'pause=9s..3s',
+    'pause=1s..2s..3s',
+    'pause=0s',
+    'all=long',
+    'pause=1s+',
+    'pause=+1s',
+    'pause=1s+2s+3s',
+  ])('%s is refused with an example', (text) =>
+    expect(parseNemesis(text)).toMatchObject({ kind: 'unknown', why: expect.stringMatching(/write \w+=10s/) }),
   );
 
   test('must leave room for itself', () => {
