@@ -70,6 +70,7 @@ async function injectAll(running: RunningCluster, { time }: Environment): Promis
     cluster,
     faults,
     schedule: schedule(faults, scheduleMs, seed).filter(({ gentle }) => gentle),
+    patienceMs: scheduleMs, // or on a busy machine no time is left for the last
     time: { nowMs: () => time.nowNs() / nsPerMs, sleep: (ms, signal) => sleep(time, ms, signal) },
     random: stream(seed, 'doctor'),
     note: () => undefined,
