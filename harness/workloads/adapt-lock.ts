@@ -23,8 +23,8 @@ export const adaptLock =
     const { token, under } = held;
     if (operation.f === 'release') return { ...operation, value: { owner, token } };
     // A renewal that did not take place may be tried again.
-    const telling = operation.f === 'renew' ? under.filter(({ type }) => type !== 'fail') : under;
-    if (telling.some(refused)) return undefined;
+    const decisive = operation.f === 'renew' ? under.filter(({ type }) => type !== 'fail') : under;
+    if (decisive.some(refused)) return undefined;
     if (operation.f === 'read') return operation;
     if (!operation.f.endsWith('write')) return { ...operation, value: { ...value, token } };
     const last = under.at(-1);
