@@ -14,11 +14,17 @@ export function guarded<T>(onError: ErrorHandler, work: () => T): T {
   return calls.run(onError, work);
 }
 
-function uncaught(error: Error): void {
+/** Passes an error to the call in whose context it occurred. Returns false if there is none. */
+export function attributeToCall(error: Error): boolean {
   const onError = calls.getStore();
-  if (onError !== undefined) onError(error);
+  onError?.(error);
+  return onError !== undefined;
+}
+
+function uncaught(error: Error): void {
+  if (attributeToCall(error)) return;
   // Not from user code: apply Node's default behaviour.
-  else if (!(process as NodeJS.EventEmitter).emit('uncaughtException', error, 'uncaughtException')) {
+  if (!(process as NodeJS.EventEmitter).emit('uncaughtException', error, 'uncaughtException')) {
     process.stderr.write(`${error?.stack ?? error}\n`);
     process.exit(1);
   }

@@ -18,10 +18,20 @@ export class ScheduledEvent {
 }
 
 /** A binary min-heap of events, by time and then by order. Push and take are O(log n). */
-export class EventQueue {
-  readonly #heap: ScheduledEvent[] = [];
+export class EventQueue<Event extends ScheduledEvent = ScheduledEvent> {
+  readonly #heap: Event[] = [];
 
-  push(event: ScheduledEvent): void {
+  /** The next event, which may have been cancelled. */
+  get first(): Event | undefined {
+    return this.#heap[0];
+  }
+
+  /** In no particular order. */
+  get events(): readonly Event[] {
+    return this.#heap;
+  }
+
+  push(event: Event): void {
     const heap = this.#heap;
     let at = heap.push(event) - 1;
     while (at > 0) {
@@ -34,13 +44,13 @@ export class EventQueue {
   }
 
   /** Removes and returns the next event that has not been cancelled. */
-  take(): ScheduledEvent | undefined {
+  take(): Event | undefined {
     let first = this.#pop();
     while (first !== undefined && first.run === undefined) first = this.#pop();
     return first;
   }
 
-  #pop(): ScheduledEvent | undefined {
+  #pop(): Event | undefined {
     const heap = this.#heap;
     const first = heap[0];
     const last = heap.pop();

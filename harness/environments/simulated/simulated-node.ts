@@ -12,10 +12,7 @@ import { drawMs, type LatencyProfile } from './latency-profile.ts';
 import { PauseGate } from './pause-gate.ts';
 import { SimulatedDisk } from './simulated-disk.ts';
 import type { SimulatedNetwork } from './simulated-network.ts';
-import type { Simulation } from './simulation.ts';
-
-/** Every simulated wall clock starts at 2026-01-01 UTC. */
-export const epochMs = Date.UTC(2026, 0, 1);
+import { epochMs, type Simulation } from './simulation.ts';
 
 export interface SimulatedNodeContext {
   readonly simulation: Simulation;

@@ -14,9 +14,9 @@ import type { DiskContents } from './disk-contents.ts';
 import { drawMs, type LatencyProfile, latencyProfileOf } from './latency-profile.ts';
 import { PauseGate } from './pause-gate.ts';
 import { SimulatedNetwork } from './simulated-network.ts';
-import { epochMs, SimulatedNode, type SimulatedNodeContext, type Wire } from './simulated-node.ts';
+import { SimulatedNode, type SimulatedNodeContext, type Wire } from './simulated-node.ts';
 import { SimulatedTransport } from './simulated-transport.ts';
-import { Simulation } from './simulation.ts';
+import { epochMs, Simulation } from './simulation.ts';
 
 export interface SimulatedEnvironment extends Environment {
   readonly drive: NonNullable<Environment['drive']>;

@@ -1,6 +1,12 @@
 import { nsPerMs, type Time } from '../../support/time.ts';
 import { EventQueue, ScheduledEvent } from './event-queue.ts';
 
+/** Every simulated wall clock starts at 2026-01-01 UTC. */
+export const epochMs = Date.UTC(2026, 0, 1);
+
+/** Calls `step` until `isSettled`, and rejects if the simulation cannot continue. */
+export type Driver = (isSettled: () => boolean) => Promise<void>;
+
 /**
  * Virtual time, in whole nanoseconds. It advances only when everything that can happen now has happened. With one
  * thread and one queue, the same program always sees the same times.
@@ -10,6 +16,7 @@ export class Simulation implements Time {
   #nowNs = 0;
   #order = 0;
   #turns = 0;
+  #driver: Driver | undefined;
 
   nowNs(): number {
     return this.#nowNs;
@@ -39,6 +46,19 @@ export class Simulation implements Time {
     });
   }
 
+  /** Advances time to the next event and runs it. @throws if there is none */
+  step(): void {
+    const next = this.#queue.take();
+    if (next === undefined) throw new Error('the simulation is stuck: no event is due, but work is still waiting');
+    this.#nowNs = Math.max(this.#nowNs, next.atNs);
+    next.run!();
+  }
+
+  /** Replaces the loop of `drive`, from the next event on. */
+  useDriver(driver: Driver): void {
+    this.#driver = driver;
+  }
+
   /** Advances time until `work` settles. Rejects if the queue is empty while `work` is still pending. */
   drive<T>(work: Promise<T>): Promise<T> {
     let settled = false;
@@ -52,14 +72,12 @@ export class Simulation implements Time {
           resolve(done);
           return;
         }
-        const next = this.#queue.take();
-        if (next === undefined) {
-          reject(new Error('the simulation is stuck: no event is due, but work is still waiting'));
+        if (this.#driver !== undefined) {
+          resolve(this.#driver(() => settled).then(() => done));
           return;
         }
-        this.#nowNs = Math.max(this.#nowNs, next.atNs);
         try {
-          next.run!();
+          this.step();
         } catch (error) {
           reject(error);
           return;

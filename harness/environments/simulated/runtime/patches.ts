@@ -1,0 +1,18 @@
+import { syncBuiltinESMExports } from 'node:module';
+import { patchClocks } from './clocks.ts';
+import { patchGlobals } from './globals.ts';
+import { patchTimers } from './timers.ts';
+import { patchMicrotasks } from './uncaught.ts';
+
+let isInstalled = false;
+
+/** Patches Node's globals and built-in modules in this thread, once. They behave as before outside a simulation. */
+export function installPatches(): void {
+  if (isInstalled) return;
+  isInstalled = true;
+  patchGlobals();
+  patchMicrotasks();
+  patchTimers();
+  patchClocks();
+  syncBuiltinESMExports();
+}

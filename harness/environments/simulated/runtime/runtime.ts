@@ -1,0 +1,147 @@
+import inspector from 'node:inspector';
+import { Script } from 'node:vm';
+import { clientsEnd } from '../../../../nemesis/cluster.ts';
+import { attributeToCall } from '../../../../system-under-test/define/uncaught-errors.ts';
+import type { Simulation } from '../simulation.ts';
+import { currentProcess, switchTo } from './current.ts';
+import { installPatches } from './patches.ts';
+import { SimulatedProcess } from './simulated-process.ts';
+import { adoptTimers } from './timers.ts';
+import { recoverFromInterruption, withUncaughtErrors } from './uncaught.ts';
+
+export interface RuntimeOptions {
+  readonly simulation: Simulation;
+  readonly seed: number;
+  /** A callback that runs this long in real time is an endless loop. */
+  readonly callbackTimeoutMs?: number | undefined;
+}
+
+const defaultCallbackTimeoutMs = 10_000;
+/** Events between two iterations of the real event loop, which handles signals and messages from other threads. */
+const eventsPerBatch = 2048;
+/** A batch also ends after this much real time, so that only one callback can exceed the timeout. */
+const maxBatchMs = 100;
+
+/** The exit status of a node whose callback never returned. */
+export const endlessLoop = 'an endless loop';
+
+/** Runs Node's queue of ticks and the microtasks until both are empty, and then reports unhandled rejections. */
+const { _tickCallback: runTicks } = process as unknown as { _tickCallback(): void };
+const realNowMs = performance.now.bind(performance);
+const batchKey = Symbol.for('faultline.batch');
+const batchScript = new Script(`this[Symbol.for('${batchKey.description}')]()`, { filename: 'node:faultline-batch' });
+const hostGlobal = globalThis;
+
+function drain(): void {
+  runTicks();
+  adoptTimers();
+}
+
+/**
+ * Runs a simulation that has Node.js processes in it. Events run in synchronous batches, so nothing real can happen
+ * while a simulated process is the current one.
+ */
+export class Runtime {
+  /** Runs the harness and the clients. */
+  readonly clients: SimulatedProcess;
+  readonly #options: RuntimeOptions;
+  readonly #alive = new Set<SimulatedProcess>();
+  #failure: { readonly error: unknown } | undefined;
+  #realWork: Promise<void> | undefined;
+
+  constructor(options: RuntimeOptions) {
+    installPatches();
+    this.#options = options;
+    this.clients = this.#create(clientsEnd, 1, false, () => undefined);
+    this.clients.hooks = {
+      ...this.clients.hooks,
+      uncaught: (error) => void (attributeToCall(error as Error) || this.abort(error)),
+    };
+    options.simulation.useDriver((isSettled) => this.#drive(isSettled));
+  }
+
+  /** Creates a node's process. It runs nothing until something is queued in its event loop. */
+  spawn(name: string, incarnation: number, log: (text: string) => void): SimulatedProcess {
+    return this.#create(name, incarnation, true, log);
+  }
+
+  /** Ends the simulation: `drive` rejects with the first error. */
+  abort(error: unknown): void {
+    this.#failure ??= { error };
+  }
+
+  /** Waits for real I/O without advancing virtual time. The caller continues inside the simulation. */
+  waitFor<T>(realWork: Promise<T>): Promise<T> {
+    return new Promise((resolve, reject) => {
+      const { simulation } = this.#options;
+      this.#realWork = realWork.then(
+        (result) => void simulation.after(0, () => resolve(result)),
+        (error: unknown) => void simulation.after(0, () => reject(error)),
+      );
+    });
+  }
+
+  #create(name: string, incarnation: number, isNode: boolean, log: (text: string) => void): SimulatedProcess {
+    const { simulation, seed } = this.#options;
+    const abort = (error: Error): void => this.abort(error);
+    const created = new SimulatedProcess({ simulation, name, seed, incarnation, isNode, log, abort, drain });
+    this.#alive.add(created);
+    created.onExit(() => this.#alive.delete(created));
+    return created;
+  }
+
+  async #drive(isSettled: () => boolean): Promise<void> {
+    const isOver = (): boolean => isSettled() || this.#failure !== undefined;
+    while (!isOver()) {
+      await this.#realWork;
+      this.#realWork = undefined;
+      // Microtasks cannot be drained from within a microtask.
+      await new Promise((resolve) => setImmediate(() => resolve(withUncaughtErrors(() => this.#runBatch(isOver)))));
+    }
+    for (const left of this.#alive) left.exit('SIGKILL');
+    if (this.#failure !== undefined) throw this.#failure.error;
+  }
+
+  #runBatch(isOver: () => boolean): void {
+    const { simulation, callbackTimeoutMs = defaultCallbackTimeoutMs } = this.#options;
+    const endMs = realNowMs() + maxBatchMs;
+    const batch = (): void => {
+      drain(); // what a terminated process has left
+      for (let event = 1; event < eventsPerBatch && !isOver() && this.#realWork === undefined; event++) {
+        simulation.step();
+        drain();
+        if (event % 16 === 0 && realNowMs() > endMs) return;
+      }
+    };
+    Object.defineProperty(hostGlobal, batchKey, { value: batch, configurable: true });
+    switchTo(this.clients);
+    try {
+      // A debugger may stop at a breakpoint for any length of time.
+      batchScript.runInThisContext({
+        displayErrors: false,
+        ...(inspector.url() ? {} : { timeout: callbackTimeoutMs }),
+      });
+    } catch (error) {
+      recoverFromInterruption();
+      if ((error as NodeJS.ErrnoException | undefined)?.code === 'ERR_SCRIPT_EXECUTION_TIMEOUT')
+        this.#onTimeout(callbackTimeoutMs);
+      else this.abort(error);
+    } finally {
+      adoptTimers();
+      switchTo(undefined);
+      Reflect.deleteProperty(hostGlobal, batchKey);
+    }
+  }
+
+  #onTimeout(timeoutMs: number): void {
+    const stuck = currentProcess();
+    const message = `a callback did not return within ${timeoutMs / 1000} s of real time`;
+    if (!stuck?.isNode) {
+      this.abort(new Error(`seed ${this.#options.seed}: endless loop in a client: ${message}`));
+      return;
+    }
+    stuck.log(`Error: endless loop: ${message}\n`);
+    stuck.exit(endlessLoop);
+    drain();
+  }
+}

@@ -1,0 +1,208 @@
+import { AsyncResource } from 'node:async_hooks';
+import http from 'node:http';
+import { AdjustableClock } from '../../../../system-under-test/kit/world/clock.ts';
+import { type Random, randomFrom } from '../../../support/random.ts';
+import { nsPerMs } from '../../../support/time.ts';
+import { drawMs, type LatencyDistribution } from '../latency-profile.ts';
+import { epochMs, type Simulation } from '../simulation.ts';
+import { outsideSimulation, switchTo } from './current.ts';
+import { EventLoop } from './event-loop.ts';
+import { Refusal } from './refusal.ts';
+
+export interface ProcessContext {
+  readonly simulation: Simulation;
+  /** The name of the node, or `clients`. */
+  readonly name: string;
+  readonly seed: number;
+  /** Counts the node's starts, from 1. */
+  readonly incarnation: number;
+  /** False for the clients' process, which also runs the harness. It keeps the real `process`, `console` and files. */
+  readonly isNode: boolean;
+  /** Receives standard output and standard error. */
+  log(text: string): void;
+  /** Ends the whole simulation with this error. */
+  abort(error: Error): void;
+  /** Runs all ticks and microtasks. */
+  drain(): void;
+}
+
+/** How a process reacts to what Node would report to its `process` object. */
+export interface ProcessHooks {
+  /** Must not throw. For a rejection, `promise` is given. */
+  uncaught(error: unknown, promise?: Promise<unknown>): void;
+  /** Any other event that Node emits on `process`, such as `warning`. */
+  event(name: string, args: readonly unknown[]): void;
+  /** Nothing keeps the event loop alive. Called outside the process. */
+  idle(): void;
+}
+
+/** A request to the thread pool, such as a file operation. */
+const threadPoolLatency: LatencyDistribution = { minMs: 0.02, meanExtraMs: 0.1 };
+/** Reading a clock takes time, so that two readings differ. */
+const clockReadNs = 40;
+/** A callback that reads a clock more often than this is waiting for it, so time passes faster. */
+const maxQuickClockReads = 10_000;
+const slowClockReadMs = 0.01;
+
+/** One incarnation of a Node.js process on virtual time: its event loop, clocks, randomness and globals. */
+export class SimulatedProcess {
+  readonly name: string;
+  readonly isNode: boolean;
+  readonly simulation: Simulation;
+  readonly clock: AdjustableClock;
+  readonly loop: EventLoop;
+  /** The global variables that this process has set, or that have a value of its own. */
+  readonly globals: Record<PropertyKey, unknown> = Object.create(null);
+  /** Its `http.globalAgent`, with Node's default options. */
+  httpAgent = new http.Agent({ keepAlive: true, scheduling: 'lifo', timeout: 5000 });
+  /** The monotonic time of its start. */
+  readonly startedNs: number;
+  hooks: ProcessHooks;
+  /** A refusal that the program may survive, such as that of an optional addon. It explains an exit that follows. */
+  softRefusal: Refusal | undefined;
+  /** Undefined while it lives; then "exit code 1", "SIGKILL". */
+  exitStatus: string | undefined;
+  readonly #context: ProcessContext;
+  readonly #ioRandom: Random;
+  readonly #locals = new Map<unknown, unknown>();
+  #exitListeners: (() => void)[] = [];
+  #clockReads = 0;
+  #lastReadNs = 0;
+
+  constructor(context: ProcessContext) {
+    const { simulation } = context;
+    this.#context = context;
+    this.name = context.name;
+    this.isNode = context.isNode;
+    this.simulation = simulation;
+    this.#ioRandom = this.random('io');
+    this.hooks = { uncaught: (error) => context.abort(error as Error), event: () => undefined, idle: () => undefined };
+    this.clock = new AdjustableClock({
+      monotonicMs: () => simulation.nowMs(),
+      wallMs: () => epochMs + simulation.nowMs(),
+      after(delayMs, run) {
+        const event = simulation.after(delayMs, run);
+        return () => event.cancel();
+      },
+    });
+    this.loop = new EventLoop({
+      simulation,
+      clock: this.clock,
+      enter: (iteration) => {
+        const previous = switchTo(this);
+        iteration();
+        switchTo(previous);
+      },
+      call: (callback) => {
+        this.#clockReads = 0;
+        this.guard(callback);
+        context.drain();
+      },
+      onIdle: () => this.hooks.idle(),
+    });
+    this.startedNs = this.loop.nowNs();
+  }
+
+  /**
+   * Promises of a process that has exited may still settle. What they do must have no effect: no output, no file changes
+   * and no packets.
+   */
+  get isAlive(): boolean {
+    return this.exitStatus === undefined;
+  }
+
+  /** Returns a new generator, which is independent of those for other purposes and processes. */
+  random(purpose: string): Random {
+    const { seed, name, incarnation } = this.#context;
+    return randomFrom(seed, `${name} ${incarnation} ${purpose}`);
+  }
+
+  /** Returns this process's result of `create`, which is called once. */
+  local<T>(create: (process: SimulatedProcess) => T): T {
+    if (!this.#locals.has(create)) this.#locals.set(create, create(this));
+    return this.#locals.get(create) as T;
+  }
+
+  /** A reading of the monotonic clock by the program. Each is greater than the last. */
+  readMonotonicNs(): number {
+    this.#countClockRead();
+    this.#lastReadNs = Math.max(this.#lastReadNs + clockReadNs, this.loop.nowNs());
+    return this.#lastReadNs;
+  }
+
+  /** A reading of the wall clock by the program, in whole milliseconds. */
+  readWallMs(): number {
+    this.#countClockRead();
+    return Math.floor(this.clock.wallMs() + this.loop.blockedMs);
+  }
+
+  /** The wall-clock time of its start. */
+  get timeOriginMs(): number {
+    return epochMs + this.startedNs / nsPerMs;
+  }
+
+  /** Runs the program's code, and treats an error as uncaught. */
+  guard(callback: () => void): void {
+    try {
+      callback();
+    } catch (error) {
+      if (this.isAlive) this.hooks.uncaught(error);
+    }
+  }
+
+  /** Returns a function that guards callbacks and runs them in the present context of `AsyncLocalStorage`. */
+  captureContext(): (callback: () => void) => void {
+    const resource = new AsyncResource('SimulatedRequest', { requireManualDestroy: true });
+    return (callback) => resource.runInAsyncScope(this.guard, this, callback);
+  }
+
+  /**
+   * Starts an asynchronous request, which keeps the process alive. `complete` runs in the I/O phase, after a latency that
+   * depends on the seed plus `extraMs`, so independent requests complete in any order.
+   */
+  request(complete: () => void, extraMs = 0): void {
+    const inContext = this.captureContext();
+    this.loop.ref();
+    this.simulation.after(this.loop.blockedMs + extraMs + drawMs(threadPoolLatency, this.#ioRandom), () =>
+      this.loop.io(() => {
+        this.loop.unref();
+        inContext(complete);
+      }),
+    );
+  }
+
+  log(text: string): void {
+    if (this.isAlive) this.#context.log(text);
+  }
+
+  /**
+   * Ends the simulation because the program did something that cannot be simulated, even if it catches the error.
+   * `what` completes "n1 ...", as in "starts a child process (child_process.spawn)".
+   */
+  refuse(what: string): never {
+    const refusal = new Refusal(this.name, what);
+    if (this.isAlive) this.#context.abort(refusal);
+    throw refusal;
+  }
+
+  /** Listeners run outside any process, in the order they were added. They must not call the program's code. */
+  onExit(listener: () => void): void {
+    if (this.isAlive) this.#exitListeners.push(listener);
+  }
+
+  /** Ends the process at once, without running its code. */
+  exit(status: string): void {
+    if (!this.isAlive) return;
+    this.exitStatus = status;
+    this.loop.stop();
+    const listeners = this.#exitListeners;
+    this.#exitListeners = [];
+    outsideSimulation(() => {
+      for (const listener of listeners) listener();
+    });
+  }
+
+  #countClockRead(): void {
+    if (this.isNode && ++this.#clockReads > maxQuickClockReads) this.loop.block(slowClockReadMs);
+  }
+}
