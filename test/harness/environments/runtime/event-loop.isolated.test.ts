@@ -68,8 +68,9 @@ describe('timers', () => {
     const storage = new AsyncLocalStorage();
     const seen = await simulated(({ runtime, within }) => {
       const node = runtime.spawn('n1', 1, quiet);
-      const via = (start) => new Promise((resolve) => start(() => resolve(storage.getStore())));
-      const starts = [setTimeout, setImmediate, process.nextTick, (done) => node.request(done)];
+      const via = (start: (done: () => void) => unknown) =>
+        new Promise((resolve) => start(() => resolve(storage.getStore())));
+      const starts = [setTimeout, setImmediate, process.nextTick, (done: () => void) => node.request(done)];
       return within(node, () => Promise.all(starts.map((start, at) => storage.run(at, via, start))));
     });
     expect(seen).toEqual([0, 1, 2, 3]);
@@ -77,7 +78,7 @@ describe('timers', () => {
 });
 
 test('the seed varies the order in which requests complete', async () => {
-  const orderOf = (seed) =>
+  const orderOf = (seed: number) =>
     simulated(
       async ({ runtime, within, sleep }) => {
         const node = runtime.spawn('n1', 1, quiet);
@@ -111,7 +112,7 @@ test('processes share no globals, however they set them', async () => {
 });
 
 test('uncaught errors stay in their process', async () => {
-  const fail = (message) => () => {
+  const fail = (message: string) => () => {
     throw new Error(message);
   };
   const errors: string[] = [];
