@@ -1,4 +1,5 @@
 import { syncBuiltinESMExports } from 'node:module';
+import { patchBuiltins } from './builtins/shared-patches.ts';
 import { patchClocks } from './clocks.ts';
 import { patchGlobals } from './globals.ts';
 import { patchTimers } from './timers.ts';
@@ -14,5 +15,6 @@ export function installPatches(): void {
   patchMicrotasks();
   patchTimers();
   patchClocks();
+  patchBuiltins();
   syncBuiltinESMExports();
 }

@@ -1,0 +1,5 @@
+import { patchStandardStreams } from './standard-streams.ts';
+
+export function patchBuiltins(): void {
+  patchStandardStreams();
+}

@@ -1,0 +1,42 @@
+import { builtinModulesOf } from './builtins/builtin-modules.ts';
+import { defineLazy } from './builtins/copies.ts';
+import { Lifecycle } from './builtins/lifecycle.ts';
+import { createProcessObject } from './builtins/process-object.ts';
+import { createFsModule } from './fs/fs-module.ts';
+import type { Volume } from './fs/volume.ts';
+import { runMain } from './modules/loader.ts';
+import type { NodeCommand } from './modules/node-command.ts';
+import type { TcpNetwork } from './net/tcp-network.ts';
+import type { SimulatedProcess } from './simulated-process.ts';
+
+export interface ProgramOptions {
+  readonly command: NodeCommand;
+  /** The working directory. */
+  readonly directory: string;
+  readonly volume: Volume;
+  readonly network: TcpNetwork;
+  /** The log of the process receives this text too. */
+  onStandardOutput?(text: string): void;
+}
+
+/** Makes a new process run a node's program. Called outside that process. */
+export function startProgram(node: SimulatedProcess, options: ProgramOptions): void {
+  const { command, directory, volume, network } = options;
+  const write = (fd: 1 | 2, text: string): void => {
+    if (fd === 1 && node.isAlive) options.onStandardOutput?.(text);
+    node.log(text);
+  };
+  const lifecycle = new Lifecycle(node, command.execArgv);
+  const process = createProcessObject(node, { command, directory, lifecycle, write, builtin: (name) => builtin(name) });
+  const { cwd } = process;
+  const builtin = builtinModulesOf(node, process, () => createFsModule(node, volume, cwd, write));
+  node.hooks = lifecycle;
+  node.globals.process = process;
+  defineLazy(node.globals, 'console', () => builtin('console'));
+  network.attach(node);
+  node.loop.io(() => {
+    const onMainModule = (mainModule: NodeJS.Module): void => void Object.assign(process, { mainModule });
+    const evaluation = runMain(node, { command, directory, builtin, onMainModule });
+    if (evaluation !== undefined) lifecycle.awaitMain(evaluation);
+  });
+}

@@ -1,0 +1,6 @@
+process.on('exit', () => console.log('never'));
+process.on('uncaughtException', (error) => {
+  console.log(error.message);
+  throw error;
+});
+throw new Error('thrown twice');
