@@ -1,5 +1,6 @@
 /** The `faultline` entry point, imported by scripts and config files. */
 import type { RunOptions, RunResult } from './run.ts';
+import type { SimulateOptions, SimulateResult } from './simulate.ts';
 
 export type { Cluster } from '../../nemesis/cluster.ts';
 export type { JobGuarantees } from '../../system-under-test/contract/jobs.ts';
@@ -67,4 +68,24 @@ export type { GivenHistory } from './matchers.ts';
  */
 // Imported lazily, because most importers only define a system or a workload.
 export const run = async (options: RunOptions): Promise<RunResult> => (await import('./run.ts')).run(options);
-export type { RunOptions, RunResult };
+
+/**
+ * Tests a system on virtual time with many seeds, like `faultline simulate`, and shrinks the first failure. The system
+ * is a reference system, or one whose nodes start with `node SCRIPT`. The first seed and every failing one run twice, to
+ * check that they are deterministic.
+ *
+ * @throws Error if the options are invalid, the system cannot be simulated, or an infrastructure error occurs
+ *
+ * @example
+ * import 'faultline/vitest';
+ * import { simulate } from 'faultline';
+ * import { expect, test } from 'vitest';
+ *
+ * test('registers survive partitions and crashes', { timeout: 120_000 }, async () => {
+ *   const nemesis = ['partition', 'kill'];
+ *   expect(await simulate({ system: 'raft-kv', workload: 'register', nemesis, seeds: 20 })).toPass();
+ * });
+ */
+export const simulate = async (options: SimulateOptions): Promise<SimulateResult> =>
+  (await import('./simulate.ts')).simulate(options);
+export type { RunOptions, RunResult, SimulateOptions, SimulateResult };

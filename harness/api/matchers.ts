@@ -34,7 +34,10 @@ function matcherResult(context: MatcherContext | undefined, verdict: string, exp
   return { pass: verdict !== 'violation', message: () => `expected a violation, got ${verdict}\n\n${explanation()}` };
 }
 
-export function toPass(this: MatcherContext | undefined, result: RunResult): MatcherResult {
+export function toPass(
+  this: MatcherContext | undefined,
+  result: Pick<RunResult, 'verdict' | 'explanation'>,
+): MatcherResult {
   const { verdict, explanation } = result;
   return matcherResult(this, verdict, () => (verdict === 'pass' ? 'expected the run not to pass' : explanation));
 }

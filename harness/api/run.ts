@@ -1,8 +1,9 @@
 import { resolve } from 'node:path';
 import type { IsolationName } from '../../checkers/transactions/isolation.ts';
 import type { DefinedSystem } from '../../system-under-test/define/defined-system.ts';
+import { patchNodeFor } from '../campaign/simulate/prepare.ts';
 import { registerSystem } from '../config/in-use.ts';
-import { defaults, plan } from '../config/plan.ts';
+import { defaults, plan, type RunRequest } from '../config/plan.ts';
 import { runSummary } from '../report/run-text.ts';
 import { runAndStore } from '../run/stored-run.ts';
 import { summarise } from '../store/run-summary.ts';
@@ -76,27 +77,12 @@ export interface RunResult {
  * @throws Error if the options are invalid or an infrastructure error prevents a verdict
  */
 export async function run(runOptions: RunOptions): Promise<RunResult> {
-  const {
-    system,
-    nemesis,
-    concurrency = defaults.concurrency,
-    options = {},
-    bugs = [],
-    seed = freshSeed(),
-  } = runOptions;
-  const { store = 'store', signal = new AbortController().signal, ...request } = runOptions;
+  const { system, workload, seed = freshSeed(), environment = defaults.environment } = runOptions;
+  const { store = 'store', signal = new AbortController().signal } = runOptions;
+  if (environment === 'simulated') await patchNodeFor(typeof system === 'string' ? system : undefined);
   await useConfig(runOptions.config);
   const work = {
-    plan: plan({
-      ...defaults,
-      ...request,
-      system: typeof system === 'string' ? system : registerSystem(system),
-      nemesis: asList(nemesis).join(',') || defaults.nemesis,
-      concurrency: String(concurrency),
-      options: Object.fromEntries(Object.entries(options).map(([name, value]) => [name, String(value)])),
-      bugs,
-      seed,
-    }),
+    plan: plan({ ...defaults, ...settingsOf(runOptions), workload, environment, seed }),
     store: resolve(store),
     signal,
     quiet: true,
@@ -115,4 +101,22 @@ export async function run(runOptions: RunOptions): Promise<RunResult> {
     throw new EnvironmentError(done.infrastructureError);
   const { record, verdict, reportPath } = done;
   return { ...summarise(done), explanation: runSummary({ run: record, verdict, reportPath }) };
+}
+
+/** The options that `run` and `simulate` share, without defaults. Registers a system that is given as an object. */
+export function settingsOf(
+  given: Pick<RunOptions, 'system'> & Partial<RunOptions>,
+): Partial<RunRequest> & Pick<RunRequest, 'system' | 'bugs' | 'options'> {
+  const { system, workload, nemesis, nodes, concurrency, rate, timeLimit, isolation, bugs = [], options = {} } = given;
+  const optional = {
+    ...{ workload, nodes, rate, timeLimit, isolation },
+    nemesis: nemesis === undefined ? undefined : asList(nemesis).join(',') || defaults.nemesis,
+    concurrency: concurrency?.toString(),
+  };
+  return {
+    ...Object.fromEntries(Object.entries(optional).filter(([, value]) => value !== undefined)),
+    system: typeof system === 'string' ? system : registerSystem(system),
+    bugs,
+    options: Object.fromEntries(Object.entries(options).map(([name, value]) => [name, String(value)])),
+  };
 }

@@ -37,7 +37,12 @@ function mergeShards(shards: readonly SeedsRecord[]): MergedSeeds {
   for (const report of shards.flatMap((shard) => shard.reports)) {
     if ((reports.get(report.seed) ?? report).hash !== report.hash) different.add(report.seed);
     // If shards ran different versions of the code, keep the failure.
-    if (report.verdict === 'violation' || !reports.has(report.seed)) reports.set(report.seed, report);
+    const known = reports.get(report.seed) ?? report;
+    const divergence = known.divergence ?? report.divergence;
+    reports.set(report.seed, {
+      ...(report.verdict === 'violation' ? report : known),
+      ...(divergence && { divergence }),
+    });
   }
   const { from, to, system } = first!;
   const here = [...new Set(shards.flatMap((shard) => shard.here))].sort((a, b) => a - b);

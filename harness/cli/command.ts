@@ -4,6 +4,8 @@ import { printable } from '../support/terminal.ts';
 
 /** A CLI command. `run` resolves to the exit code. */
 export interface Command {
+  /** The command may simulate a system even without `--environment simulated`. */
+  readonly simulates?: true;
   readonly options: (argv: Argv) => Argv;
   readonly run: (args: Args) => Promise<number>;
 }

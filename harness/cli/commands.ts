@@ -33,10 +33,11 @@ export const commandGroups: readonly CommandGroup[] = [
       },
       {
         usage: 'simulate',
-        summary: 'run many seeds on virtual time, and print how to replay each failure',
+        summary: 'run a Node server or a reference system on virtual time, for many seeds, and shrink a failure',
         examples: [
           'simulate --system raft-kv --swarm --seeds 1..100',
           'simulate --system raft-kv --bug stale-follower-read --seeds 1..20',
+          'simulate --system my-db.yaml --workload register --nemesis partition,power --seeds 1..100',
         ],
         hasVerdict: true,
         load: async () => (await import('./simulate.ts')).simulate,

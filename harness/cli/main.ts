@@ -51,10 +51,13 @@ try {
     // `false` hides the command from the flat list of yargs.
     parser.command(usage, false, options, async (args) => {
       exit.exitCodeIsVerdict = hasVerdict;
-      const { run } = await load();
+      const { run, simulates } = await load();
       const settled = resolveRepeatedOptions(args, given, (line) => logToStderr(`faultline: ${line}`));
       const config = text(settled, 'config');
       const usesConfig = (config ?? configIn(process.cwd())) !== undefined;
+      const [system, environment] = [text(settled, 'system'), text(settled, 'environment')];
+      if ((environment === undefined ? simulates : environment === 'simulated') && (usesConfig || system !== undefined))
+        await (await import('../campaign/simulate/prepare.ts')).patchNodeFor(system);
       // Imported only when needed, because it slows down the start.
       if (usesConfig) await (await import('../api/use-config.ts')).useConfig(config);
       result = await run(settled);

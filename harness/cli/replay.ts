@@ -1,7 +1,8 @@
 import { readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import type { Argv } from 'yargs';
-import { simulatedRun } from '../campaign/simulate/one-run.ts';
+import { historyDigest, simulatedRun } from '../campaign/simulate/one-run.ts';
+import { atLeastOne } from '../campaign/simulate/seeds.ts';
 import { plan } from '../config/plan.ts';
 import { outcomeLines } from '../report/run-text.ts';
 import { runAndStore, type StoredRun } from '../run/stored-run.ts';
@@ -15,11 +16,11 @@ import { painter, printable, wantsColour } from '../support/terminal.ts';
 import { type Command, flag, logToStderr, number, text, texts } from './command.ts';
 import { resolveSchedule } from './resolve-schedule.ts';
 import { choiceOptions } from './run-options.ts';
-import { atLeastOne } from './simulate.ts';
 import { storeOption } from './store-option.ts';
 
 /** `faultline replay`: re-executes the schedule of a run, in simulation or on real processes. */
 export const replay: Command = {
+  simulates: true,
   options: (argv: Argv) =>
     choiceOptions(storeOption(argv), { systemDemanded: false })
       .positional('what', { type: 'string', describe: 'run directories, schedule files, or seeds' })
@@ -72,6 +73,8 @@ interface Replay {
   readonly shown: StoredRun;
   /** In simulation, true if every attempt produced a byte-identical history. */
   readonly identical: boolean | undefined;
+  /** In simulation, the SHA-256 of the first attempt's history. */
+  readonly digest?: string;
 }
 
 async function replaySchedule(
@@ -100,7 +103,7 @@ async function replaySchedule(
     verdicts.push(next.verdict.verdict);
     identical &&= next.history === history;
   }
-  return { schedule, verdicts, shown: first, identical };
+  return { schedule, verdicts, shown: first, identical, digest: historyDigest(history) };
 }
 
 const failures = ({ verdicts }: Replay): number => verdicts.filter((verdict) => verdict === 'violation').length;
@@ -109,12 +112,13 @@ const toJson = (replay: Replay) => ({
   tries: replay.verdicts.length,
   violations: failures(replay),
   ...(replay.identical === undefined ? {} : { identical: replay.identical }),
+  ...(replay.digest === undefined ? {} : { digest: replay.digest }),
   run: summarise(replay.shown),
 });
 
 function formatReplay(replay: Replay): string {
   const { record, verdict, reportPath } = replay.shown;
-  const { verdicts, identical } = replay;
+  const { verdicts, identical, digest } = replay;
   const tries = verdicts.length === 1 ? '1 try' : `${verdicts.length} tries`;
   const same =
     verdicts.length === 1 || identical === undefined
@@ -126,6 +130,7 @@ function formatReplay(replay: Replay): string {
     ...outcomeLines(record, verdict, painter(wantsColour(process.stdout))),
     '',
     `a violation in ${failures(replay)} of ${tries}${same}`,
+    ...(digest === undefined ? [] : [`digest  ${digest.slice(0, 16)}`]),
     ...(reportPath === undefined ? [] : [`report  ${reportPath}`]),
     '',
   ].join('\n');

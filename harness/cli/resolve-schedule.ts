@@ -5,7 +5,7 @@ import { simulatedRun } from '../campaign/simulate/one-run.ts';
 import { plan } from '../config/plan.ts';
 import { parseSchedule, type Schedule } from '../schedule/schedule.ts';
 import { files } from '../store/names.ts';
-import { UsageError, unknownName } from '../support/errors.ts';
+import { EnvironmentError, UsageError, unknownName } from '../support/errors.ts';
 import { oneLine } from '../support/terminal.ts';
 import { readTextFile } from '../support/text-file.ts';
 import { type Args, text } from './command.ts';
@@ -47,7 +47,8 @@ function requireKnownOperations(
 async function scheduleOfSeed(seed: number, args: Args): Promise<Schedule> {
   if (text(args, 'system') === undefined)
     throw new UsageError(`missing --system: to replay seed ${seed}, pass the same options as to 'faultline simulate'`);
-  const { schedule, verdict } = await simulatedRun(seedRequests(args)(seed));
+  const { schedule, verdict, infrastructureError } = await simulatedRun(seedRequests(args)(seed));
+  if (schedule === undefined && infrastructureError !== undefined) throw new EnvironmentError(infrastructureError);
   if (schedule === undefined) throw new UsageError(`seed ${seed} produced no schedule: ${verdict.why}`);
   return schedule;
 }

@@ -3,6 +3,7 @@ import { resolve } from 'node:path';
 import type { Argv } from 'yargs';
 import { systems } from '../../system-under-test/catalogue.ts';
 import type { PlantedBug } from '../../system-under-test/contract/planted-bug.ts';
+import { threadProgram } from '../api/thread-program.ts';
 import { cells, isGap, scorecardTable } from '../campaign/scorecard/format.ts';
 import { inSimulation } from '../campaign/scorecard/in-simulation.ts';
 import { type MeasureOptions, measureBug } from '../campaign/scorecard/measure.ts';
@@ -53,7 +54,7 @@ export const scorecard: Command = {
     if (environment === 'docker') await ensureImage(await engine(), logToStderr, system.processes?.install);
     const interrupt = onInterrupt();
     const { signal } = interrupt;
-    await using simulators = environment === 'simulated' ? new Simulators(threadsOf(args)) : undefined;
+    await using simulators = environment === 'simulated' ? new Simulators(threadsOf(args), threadProgram) : undefined;
     const runTrials =
       simulators === undefined
         ? onProcesses({ store: resolve(text(args, 'store')!), jobs: threadsOf(args), signal })

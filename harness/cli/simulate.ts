@@ -1,16 +1,17 @@
 import { availableParallelism } from 'node:os';
 import { resolve } from 'node:path';
 import type { Argv } from 'yargs';
+import { threadProgram } from '../api/thread-program.ts';
 import { resultsOfSeeds } from '../campaign/ci/seeds.ts';
 import { writeShardRecord } from '../campaign/seeds-record.ts';
 import { parseShard, seedRangeOfShard } from '../campaign/shard.ts';
 import type { SeedReport } from '../campaign/simulate/one-run.ts';
-import { isViolation, simulateSeeds } from '../campaign/simulate/seeds.ts';
-import { Simulators } from '../campaign/simulate/simulators.ts';
-import { formatSeedsSummary, summarise } from '../campaign/simulate/summary.ts';
+import { atLeastOne, isViolation, seedRange } from '../campaign/simulate/seeds.ts';
+import { formatShrunkSeed } from '../campaign/simulate/shrink-seed.ts';
+import { formatSeedsSummary } from '../campaign/simulate/summary.ts';
 import { swarmRequest } from '../campaign/simulate/swarm.ts';
-import { defaults, plan, type RunRequest } from '../config/plan.ts';
-import { UsageError } from '../support/errors.ts';
+import { defaultRate, sweep } from '../campaign/simulate/sweep.ts';
+import { defaults, type RunRequest } from '../config/plan.ts';
 import { exitCodes, mostSevere } from '../support/exit-codes.ts';
 import { monotonicMs, now } from '../support/host.ts';
 import { onInterrupt } from '../support/interrupt.ts';
@@ -18,13 +19,13 @@ import { printable } from '../support/terminal.ts';
 import { CiReporter, ciOptions } from './ci-reporter.ts';
 import { type Args, type Command, flag, logToStderr, number, text } from './command.ts';
 import { choiceOptions, givenSettings, runRequest } from './run-options.ts';
-import { formatShrunkSeed, shrinkSeed } from './shrink-seed.ts';
 import { storeOption } from './store-option.ts';
 
 const progressEveryMs = 1000;
 
 /** `faultline simulate`: runs many seeds on virtual time, on all cores. */
 export const simulate: Command = {
+  simulates: true,
   options: (argv: Argv) =>
     ciOptions(choiceOptions(storeOption(argv)))
       .option('seeds', { type: 'string', demandOption: true, describe: 'a range such as 1..1000, or one seed' })
@@ -38,7 +39,10 @@ export const simulate: Command = {
         describe: 'total operations per second across all clients',
       })
       .option('shard', { type: 'string', describe: 'simulate one shard of the seeds: 2/5 is the second of five' })
-      .option('jobs', { type: 'number', describe: 'number of threads; default: one per core' })
+      .option('jobs', {
+        type: 'number',
+        describe: 'number of threads; default: one per core. Under a debugger, 1 uses the main thread',
+      })
       .option('stop-after', { type: 'number', default: 1, describe: 'stop after this many failing seeds' })
       .option('shrink', {
         type: 'boolean',
@@ -48,35 +52,33 @@ export const simulate: Command = {
       .option('json', { type: 'boolean', describe: 'print one JSON object' }),
   async run(args) {
     const given = text(args, 'seeds')!;
-    const whole = rangeOf(given);
+    const whole = seedRange(given, '--seeds');
     if (!given.includes('..') && whole.from > 1 && !flag(args, 'json'))
       logToStderr(`simulating only seed ${whole.from}; for ${whole.from} seeds, use --seeds 1..${whole.from}`);
     const shard = parseShard(text(args, 'shard') ?? '1/1');
     const { from, to } = seedRangeOfShard(whole, shard);
     const requestOf = seedRequests(args);
-    plan(requestOf(from)); // validate the request before starting any work
     const json = flag(args, 'json');
     const ci = new CiReporter(args);
     const interrupt = onInterrupt();
     const startedAt = now();
-    const startMs = monotonicMs();
-    await using simulators = new Simulators(threadsOf(args));
-    const reports = await simulateSeeds({
-      simulators,
+    const store = resolve(text(args, 'store')!);
+    const { reports, summary, shrunk } = await sweep({
       requestOf,
       from,
       to,
+      jobs: threadsOf(args),
+      threadProgram,
       stopAfter: atLeastOne(number(args, 'stop-after')!, '--stop-after'),
+      shrink: flag(args, 'shrink'),
+      store,
       signal: interrupt.signal,
       onReport: progress(json, from, to),
+      ...(!json && {
+        notify: logToStderr,
+        onSummary: (summary) => process.stdout.write(printable(formatSeedsSummary(summary))),
+      }),
     });
-    const wallSeconds = (monotonicMs() - startMs) / 1000;
-    const summary = summarise({ system: text(args, 'system')!, requestOf, reports, asked: to - from + 1, wallSeconds });
-    if (!json) process.stdout.write(printable(formatSeedsSummary(summary)));
-    const failing = flag(args, 'shrink') ? reports.find(isViolation) : undefined;
-    const store = resolve(text(args, 'store')!);
-    const where = { store, signal: interrupt.signal, quiet: json };
-    const shrunk = failing && (await shrinkSeed(requestOf(failing.seed), where));
     if (json)
       process.stdout.write(
         `${printable(JSON.stringify({ ...summary, ...(shrunk === undefined ? {} : { shrunk }) }))}\n`,
@@ -90,12 +92,6 @@ export const simulate: Command = {
     return exitCodes[mostSevere([summary.verdict, ciOutcome])];
   },
 };
-
-/**
- * Default operations per second. Per CPU second, this rate finds planted bugs 3 to 20 times as often as the rate of 500
- * used on real processes. At 15, many runs miss their coverage requirements.
- */
-const defaultRate = 50;
 
 /** Returns a function that builds the run request for a seed. */
 export function seedRequests(args: Args): (seed: number) => RunRequest {
@@ -117,19 +113,6 @@ function titleOf(args: Args): string {
 
 /** @throws UsageError */
 export const threadsOf = (args: Args): number => atLeastOne(number(args, 'jobs') ?? availableParallelism(), '--jobs');
-
-/** @throws UsageError */
-function rangeOf(given: string): { from: number; to: number } {
-  const match = /^(\d+)(?:\.\.(\d+))?$/.exec(given);
-  const [from, to] = [Number(match?.[1]), Number(match?.[2] ?? match?.[1])];
-  if (match !== null && from <= to && Number.isSafeInteger(to)) return { from, to };
-  throw new UsageError(`--seeds: expected a range such as 1..1000, or a single seed, got '${given}'`);
-}
-
-export function atLeastOne(value: number, what: string): number {
-  if (Number.isInteger(value) && value >= 1) return value;
-  throw new UsageError(`${what}: expected an integer of at least 1, got ${value}`);
-}
 
 /** Prints failures immediately and, on a terminal, one progress line per second. */
 function progress(json: boolean, from: number, to: number): (report: SeedReport) => void {

@@ -37,6 +37,8 @@ interface SystemDescription {
   readonly group: Group;
   readonly summary: string;
   readonly environments: readonly string[];
+  /** It can be simulated if its nodes start with `node SCRIPT`, which is known only when they start. */
+  readonly simulatedIfNode?: true;
   /** The built-in workloads that a campaign runs by default. */
   readonly workloads: readonly { readonly name: string; readonly summary: string }[];
   readonly options: readonly OptionDescription[];
@@ -69,6 +71,7 @@ function describeSystem(nameOrPath: string): SystemDescription {
     group: groupOf(nameOrPath),
     summary: system.summary,
     environments: environmentsOf(system),
+    ...(maySimulate(system, groupOf(nameOrPath)) && { simulatedIfNode: true }),
     workloads: workloadsFor(system).map(({ name, summary }) => ({ name, summary })),
     options: Object.entries(system.options).map(([name, option]) => ({
       name: documentedOptionName(system.name, name),
@@ -110,6 +113,12 @@ const environmentsOf = ({ processes, external, simulation }: System): string[] =
   ...(simulation === undefined ? [] : ['simulated']),
 ];
 
+/** Of the third-party systems, only those that come entirely from npm are Node programs. */
+const maySimulate = ({ processes, simulation }: System, group: Group): boolean =>
+  simulation === undefined &&
+  processes !== undefined &&
+  (group === 'own' || (processes.npmPackage !== undefined && processes.install === undefined));
+
 function formatList(all: readonly SystemDescription[]): string {
   const sections = Object.entries(headings).map(([group, heading]) => {
     const rows = all.filter((system) => system.group === group).map(({ name, summary }) => [name, summary] as const);
@@ -122,8 +131,9 @@ function formatList(all: readonly SystemDescription[]): string {
 function formatDetails(system: SystemDescription, nameOrPath: string): string {
   const section = (heading: string, rows: readonly (readonly [string, string])[]): string =>
     `${heading}\n${rows.length === 0 ? '  none\n' : columns(rows.map(([name, summary]) => [`  ${name}`, summary]))}`;
+  const simulated = system.simulatedIfNode ? ['simulated (if every node starts with node SCRIPT)'] : [];
   return [
-    `${columns([[system.name, system.summary]])}Environments: ${system.environments.join(', ')}\n`,
+    `${columns([[system.name, system.summary]])}Environments: ${[...system.environments, ...simulated].join(', ')}\n`,
     ...(system.roles === undefined
       ? []
       : [

@@ -1,3 +1,4 @@
+import { formatDivergence } from '../simulate/divergence.ts';
 import type { SeedFailure, SeedsSummary } from '../simulate/summary.ts';
 import type { CiProblem, CiResults } from './results.ts';
 
@@ -13,22 +14,35 @@ export interface SimulatedSeeds {
  * Converts a seed sweep to CI results: one case, because the seeds share one verdict, and one problem per failing seed.
  */
 export function resultsOfSeeds({ system, title, startedAt, summary }: SimulatedSeeds): CiResults {
-  const { verdict, seeds, violations, livenessFailures, undecided, notShown, wallSeconds } = summary;
+  const {
+    verdict,
+    seeds,
+    violations,
+    livenessFailures,
+    undecided,
+    nondeterministic = [],
+    notShown,
+    wallSeconds,
+  } = summary;
   const problem =
     (kind: CiProblem['verdict'], what: string) =>
     ({ seed, why, replay }: SeedFailure): CiProblem => ({
       verdict: kind,
       title: `${what}: ${system} ${title}, seed ${seed}`,
       text: why,
-      repeat: replay,
+      ...(replay !== undefined && { repeat: replay }),
     });
   const problems = [
     ...violations.map(problem('violation', 'violation')),
     ...livenessFailures.map(problem('violation', 'no progress')),
     ...undecided.map(problem('undecided', 'undecided')),
+    ...nondeterministic.map((one) =>
+      problem('undecided', 'not deterministic')({ seed: one.seed, why: formatDivergence(one).join('\n') }),
+    ),
   ];
   const open = notShown.length === 0 ? [] : [`coverage missing in most seeds: ${notShown.join(', ')}`];
-  const headline = `${violations.length + livenessFailures.length} of ${seeds} seeds failed`;
+  const differing = nondeterministic.length === 0 ? '' : `, ${nondeterministic.length} not deterministic`;
+  const headline = `${violations.length + livenessFailures.length} of ${seeds} seeds failed${differing}`;
   return {
     title: 'faultline simulate',
     startedAt,
@@ -39,7 +53,13 @@ export function resultsOfSeeds({ system, title, startedAt, summary }: SimulatedS
         verdict,
         seconds: wallSeconds,
         headline: verdict === 'pass' ? '' : headline,
-        details: [...open, ...problems.flatMap(({ title, text, repeat }) => [`${title}: ${text}`, repeat!])],
+        details: [
+          ...open,
+          ...problems.flatMap(({ title, text, repeat }) => [
+            ...`${title}: ${text}`.split('\n'),
+            ...(repeat === undefined ? [] : [repeat]),
+          ]),
+        ],
       },
     ],
     problems: [

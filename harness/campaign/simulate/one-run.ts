@@ -2,18 +2,19 @@ import { createHash } from 'node:crypto';
 import { plan, type RunRequest } from '../../config/plan.ts';
 import { describeExpected } from '../../diagnosis/expected-violation.ts';
 import { simulatedEnvironment } from '../../environments/simulated/simulated.ts';
-import { type RunOutcome, run } from '../../run/run.ts';
+import { outcomeOf, type RunOutcome, runUnchecked } from '../../run/run.ts';
 import { livenessChecker } from '../../run/verdict/check-run.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
 import type { Diagnosis } from '../../store/diagnosis.ts';
 import type { Finding, VerdictKind } from '../../store/run-record.ts';
+import { EnvironmentError } from '../../support/errors.ts';
 import { monotonicMs } from '../../support/host.ts';
 import { nsPerSecond } from '../../support/time.ts';
 import { type Catch, catchesOf } from './catches.ts';
+import { type Divergence, divergenceOf, type Trace } from './divergence.ts';
 
 /** A run on virtual time, with the text of its history file. */
-export interface SimulatedRun extends RunOutcome {
-  readonly history: string;
+export interface SimulatedRun extends RunOutcome, Trace {
   readonly events: number;
   /** The duration of the run in virtual time. */
   readonly virtualSeconds: number;
@@ -46,6 +47,10 @@ export interface SeedReport {
   readonly wallSeconds: number;
   /** SHA-256 of the history. Identical for the same seed and code on any host. */
   readonly hash: string;
+  /** Present if the seed was repeated, and the two runs differ. */
+  readonly divergence?: Divergence;
+  /** A node's callback never returned. Every run of such a seed waits for the timeout in real time. */
+  readonly hasEndlessLoop?: true;
 }
 
 export interface SimulationOptions {
@@ -58,14 +63,18 @@ export interface SimulationOptions {
 }
 
 /** Runs deterministically: it uses no files, no real clock and no randomness other than the seed. */
-export async function simulatedRun(
+export const simulatedRun = async (request: RunRequest, options: SimulationOptions = {}): Promise<SimulatedRun> =>
+  (await uncheckedRun(request, options)).check();
+
+/** The check is separate, because it must not run inside the simulation, and because a repetition rarely needs it. */
+async function uncheckedRun(
   request: RunRequest,
-  { environment = simulatedEnvironment(), schedule, verdictOnly, signal }: SimulationOptions = {},
-): Promise<SimulatedRun> {
+  { environment = simulatedEnvironment(), schedule, verdictOnly, signal }: SimulationOptions,
+): Promise<Trace & { check(): SimulatedRun }> {
   let history = '';
   let events = 0;
   let clockReads = 0;
-  const work = run({
+  const work = runUnchecked({
     plan: plan({ ...request, environment: environment.name }),
     ...(schedule === undefined ? {} : { schedule }),
     ...(verdictOnly && { verdictOnly }),
@@ -91,20 +100,59 @@ export async function simulatedRun(
     onPhase: () => undefined,
     persist: async () => undefined,
   });
-  const outcome = await environment.drive(work);
+  const state = await environment.drive(work);
   const virtualSeconds = environment.time.nowNs() / nsPerSecond;
   const reached = Object.fromEntries(environment.reached);
-  return { ...outcome, history, events, virtualSeconds, reached };
+  const trace = { history, crashes: state.crashes };
+  return { ...trace, check: () => ({ ...outcomeOf(state), ...trace, events, virtualSeconds, reached }) };
 }
 
-export async function reportOf(request: RunRequest): Promise<SeedReport> {
+export interface SeedJob {
+  readonly request: RunRequest;
+  /** When to run the seed a second time, to check that it is deterministic. Default: never. */
+  readonly repeat?: 'always' | 'on-violation';
+}
+
+export interface SeedResult {
+  readonly report: SeedReport;
+  /** Present for a violation that was repeated, so that another thread can compare its own run. */
+  readonly trace?: Trace;
+}
+
+/** @throws EnvironmentError if the run ends with an infrastructure error and no violation. */
+export async function simulateSeed({ request, repeat }: SeedJob, options: SimulationOptions = {}): Promise<SeedResult> {
   const startMs = monotonicMs();
-  const { verdict, history, events, virtualSeconds, reached } = await simulatedRun(request);
+  const first = await simulatedRun(request, options);
+  const report = await summariseRun(request.seed, first, startMs);
+  const isViolation = report.verdict === 'violation';
+  if (first.infrastructureError !== undefined && !isViolation) throw new EnvironmentError(first.infrastructureError);
+  if (repeat === undefined || (repeat === 'on-violation' && !isViolation)) return { report };
+  const second = await uncheckedRun(request, options);
+  const divergence = divergenceOf(first, second);
+  if (divergence === undefined)
+    return isViolation ? { report, trace: { history: first.history, crashes: first.crashes } } : { report };
+  const other = isViolation ? report : await summariseRun(request.seed, second.check(), startMs);
+  return { report: { ...(other.verdict === 'violation' ? other : report), divergence } };
+}
+
+export const reportOf = async (request: RunRequest): Promise<SeedReport> => (await simulateSeed({ request })).report;
+
+export const historyDigest = (history: string): string => createHash('sha256').update(history).digest('hex');
+
+async function hasEndlessLoop({ crashes }: Trace): Promise<boolean> {
+  if (crashes.length === 0) return false;
+  // Imported only when needed, because reference systems do not use the runtime.
+  const { endlessLoop } = await import('../../environments/simulated/runtime/runtime.ts');
+  return crashes.some(({ how }) => how === endlessLoop);
+}
+
+async function summariseRun(seed: number, run: SimulatedRun, startMs: number): Promise<SeedReport> {
+  const { verdict, history, events, virtualSeconds, reached } = run;
   const { liveness = [], safety = [] } = Object.groupBy(verdict.findings, ({ checker }) =>
     checker === livenessChecker ? 'liveness' : 'safety',
   );
   return {
-    seed: request.seed,
+    seed,
     verdict: verdict.verdict,
     why: verdict.why,
     ...(verdict.diagnosis && { told: explanationOf(verdict.diagnosis) }),
@@ -116,7 +164,8 @@ export async function reportOf(request: RunRequest): Promise<SeedReport> {
     reached,
     catches: catchesOf(verdict, history),
     wallSeconds: (monotonicMs() - startMs) / 1000,
-    hash: createHash('sha256').update(history).digest('hex'),
+    hash: historyDigest(history),
+    ...((await hasEndlessLoop(run)) && { hasEndlessLoop: true }),
   };
 }
 

@@ -4,7 +4,8 @@ import { evidenceOf } from '../../run/verdict/check-run.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
 import { shrink } from '../../schedule/shrinking/shrink.ts';
 import type { Finding, VerdictRecord } from '../../store/run-record.ts';
-import { simulatedRun } from './one-run.ts';
+import { UsageError } from '../../support/errors.ts';
+import { historyDigest, simulatedRun } from './one-run.ts';
 
 export interface ScheduleSize {
   /** The number of fault actions. The field name is part of the `--json` output. */
@@ -27,6 +28,8 @@ export interface ShrunkFailure {
   readonly schedule: Schedule;
   /** The story of the smallest run, line by line. */
   readonly story: readonly string[];
+  /** SHA-256 of the history of the smallest run, as `faultline replay` prints it. */
+  readonly digest: string;
 }
 
 export interface ShrinkLimits {
@@ -55,13 +58,20 @@ export async function shrinkFailure(request: RunRequest, limits: ShrinkLimits): 
     ...limits,
     schedule: first.schedule,
     async fails(schedule) {
-      const { verdict } = await simulatedRun(schedule.request, { schedule, verdictOnly: true, signal });
-      return !signal.aborted && violated(verdict, checker) !== undefined;
+      try {
+        const { verdict } = await simulatedRun(schedule.request, { schedule, verdictOnly: true, signal });
+        return !signal.aborted && violated(verdict, checker) !== undefined;
+      } catch (error) {
+        // A smaller run may lead a program to something that the runtime refuses.
+        if (error instanceof UsageError) return false;
+        throw error;
+      }
     },
     onSmaller: (smaller, runs) => limits.onSmaller?.(sizeOf(smaller), runs),
   });
   // If the failure does not reproduce from its schedule, report the original run.
-  const last = schedule === undefined ? first : await simulatedRun(schedule.request, { schedule });
+  const again = schedule && (await simulatedRun(schedule.request, { schedule }));
+  const [last, smallest] = again && violated(again.verdict, checker) ? [again, schedule] : [first, first.schedule];
   const { why } = violated(last.verdict, checker)!;
   const { headline = why, sentence = '', story = [] } = last.verdict.diagnosis ?? {};
   return {
@@ -70,14 +80,15 @@ export async function shrinkFailure(request: RunRequest, limits: ShrinkLimits): 
     headline,
     sentence,
     from: sizeOf(first.schedule),
-    to: sizeOf(schedule ?? first.schedule),
+    to: sizeOf(smallest),
     runs,
-    schedule: schedule ?? first.schedule,
+    schedule: smallest,
     story: formatStory(story),
+    digest: historyDigest(last.history),
   };
 }
 
-const violated = ({ findings }: VerdictRecord, name: string): Finding | undefined =>
+export const violated = ({ findings }: VerdictRecord, name: string): Finding | undefined =>
   findings.find(({ verdict, checker }) => verdict === 'violation' && checker === name);
 
 /** Prefers evidence from the client history, then from node state, then from lack of progress. */

@@ -2,6 +2,7 @@ import { systems } from '../../../system-under-test/catalogue.ts';
 import { commandOf, plan, type RunRequest } from '../../config/plan.ts';
 import type { VerdictKind } from '../../store/run-record.ts';
 import { counted } from '../../support/format.ts';
+import { type Divergence, formatDivergence } from './divergence.ts';
 import type { SeedReport } from './one-run.ts';
 import { digestOf } from './seeds.ts';
 
@@ -11,8 +12,8 @@ export interface SeedFailure {
   /** See `Diagnosis`. */
   readonly headline?: string;
   readonly sentence?: string;
-  /** The command that reproduces the failure. */
-  readonly replay: string;
+  /** The command that reproduces the failure. Absent if two runs of the seed differ. */
+  readonly replay?: string;
 }
 
 /** The combined result of many seeds. */
@@ -23,6 +24,8 @@ export interface SeedsSummary {
   readonly livenessFailures: readonly SeedFailure[];
   /** Seeds for which a checker returned undecided. */
   readonly undecided: readonly SeedFailure[];
+  /** Seeds whose two runs differ. Absent if there are none. */
+  readonly nondeterministic?: readonly (Divergence & { readonly seed: number })[];
   /** Coverage requirements that most of the seeds they applied to did not meet. */
   readonly notShown: readonly string[];
   /** The number of seeds that reached each milestone of the system, rarest first. */
@@ -48,11 +51,12 @@ export function summarise({ system, requestOf, reports, asked: requested, wallSe
       seed: report.seed,
       why: whyOf(report),
       ...report.told,
-      replay: commandOf(plan(requestOf(report.seed))).join(' '),
+      ...(report.divergence === undefined && { replay: commandOf(plan(requestOf(report.seed))).join(' ') }),
     }));
   const undecided = failuresOf(reports.filter(({ safety, liveness }) => [safety, liveness].includes('undecided')));
   const notShown = unmetRequirements(reports);
-  const decided = reports.length === requested && undecided.length === 0 && notShown.length === 0;
+  const nondeterministic = reports.flatMap(({ seed, divergence }) => (divergence ? [{ seed, ...divergence }] : []));
+  const decided = reports.length === requested && undecided.length + notShown.length + nondeterministic.length === 0;
   return {
     verdict: reports.some(({ verdict }) => verdict === 'violation') ? 'violation' : decided ? 'pass' : 'undecided',
     seeds: reports.length,
@@ -62,6 +66,7 @@ export function summarise({ system, requestOf, reports, asked: requested, wallSe
       ({ catches, why }) => catches.find(({ evidence }) => evidence === 'liveness')?.why ?? why,
     ),
     undecided,
+    ...(nondeterministic.length > 0 && { nondeterministic }),
     notShown,
     reached: reachedBy(reports, Object.keys(systems[system]?.simulation?.milestones ?? {})),
     virtualSeconds: round(reports.reduce((sum, report) => sum + report.virtualSeconds, 0)),
@@ -95,20 +100,22 @@ const round = (value: number): number => Math.round(value * 1000) / 1000;
 
 export function formatSeedsSummary(summary: SeedsSummary): string {
   const { seeds, violations, livenessFailures, undecided, notShown, reached } = summary;
-  const { virtualSeconds, wallSeconds, events, digest } = summary;
+  const { virtualSeconds, wallSeconds, events, digest, nondeterministic = [] } = summary;
   const failures = [
     ...violations.map((one) => ({ kind: 'violation', ...one })),
     ...livenessFailures.map((one) => ({ kind: 'no progress', ...one })),
     ...undecided.map((one) => ({ kind: 'undecided', ...one })),
   ];
+  const differing = nondeterministic.length === 0 ? '' : `, ${nondeterministic.length} not deterministic`;
   const never = Object.keys(reached).filter((name) => reached[name] === 0);
   return [
     ...failures.map(({ kind, seed, why, headline, sentence, replay }) =>
-      [`${kind}  seed ${seed}: ${headline ?? why}`, ...(sentence === undefined ? [] : [sentence]), replay].join('\n  '),
+      [`${kind}  seed ${seed}: ${headline ?? why}`, sentence, replay].filter((line) => line !== undefined).join('\n  '),
     ),
+    ...nondeterministic.map((one) => `not deterministic  seed ${one.seed}: ${formatDivergence(one).join('\n  ')}`),
     ...(notShown.length === 0 ? [] : [`coverage missing in most seeds: ${notShown.join(', ')}`]),
     ...(never.length === 0 ? [] : [`never reached: ${never.join(', ')}`]),
-    `${summary.verdict}  ${counted(seeds, 'seed')}: ${counted(violations.length, 'violation')}, ${counted(livenessFailures.length, 'liveness failure')}, ${undecided.length} undecided`,
+    `${summary.verdict}  ${counted(seeds, 'seed')}: ${counted(violations.length, 'violation')}, ${counted(livenessFailures.length, 'liveness failure')}, ${undecided.length} undecided${differing}`,
     `${Math.round((60 * seeds) / wallSeconds)} seeds a minute, ${Math.round(virtualSeconds / wallSeconds)} times real time, ${events} events, digest ${digest.slice(0, 16)}`,
     '',
   ].join('\n');

@@ -1,16 +1,18 @@
 import { drawMixture } from '../../../nemesis/mixture.ts';
 import { logBetween, pickWeighted } from '../../../nemesis/random.ts';
-import { systems } from '../../../system-under-test/catalogue.ts';
+import type { System } from '../../../system-under-test/contract/system.ts';
 import type { RunRequest } from '../../config/plan.ts';
 import { isolationWhereChecked } from '../../config/plan.ts';
+import { simulatedSecret, systemNamed } from '../../config/systems.ts';
 import { integer, pick, type Random, randomFrom } from '../../support/random.ts';
-import { workloadNamed, workloads, workloadsFor } from '../../workloads/catalogue.ts';
+import { workloadNamed, workloadsFor } from '../../workloads/catalogue.ts';
 import { withinLimits } from '../../workloads/known-limits.ts';
+import { drawForProgram } from './program-swarm.ts';
 
 /** The settings that the user fixed for all seeds. Each seed chooses the rest. */
 export type SwarmSettings = Partial<RunRequest> & Pick<RunRequest, 'system'>;
 
-/** Faults that simulation does not have. In simulation, a kill already is a power loss. */
+/** Faults that a simulated reference system does not have. For it, a kill already is a power loss. */
 const realHostFaults = ['slow-cpu', 'power'];
 
 /**
@@ -20,23 +22,16 @@ const realHostFaults = ['slow-cpu', 'power'];
  */
 export function swarmRequest(settings: SwarmSettings, seed: number): RunRequest {
   const random = randomFrom(seed, 'swarm');
-  const system = systems[settings.system];
-  const workload = settings.workload ?? pick(random, system === undefined ? workloads : workloadsFor(system)).name;
-  const nodes = settings.nodes ?? Number(pickWeighted(random, { 3: 8, 5: 8, 4: 1, 7: 2 }));
-  const { clients } = workloadNamed(workload);
-  const possible = (fault: string): boolean =>
-    !realHostFaults.includes(fault) &&
-    (fault !== 'client-pause' || clients === 'processes') &&
-    (fault !== 'membership' || system?.members !== undefined) &&
-    (fault !== 'admin' || system?.admin !== undefined) &&
-    (fault !== 'data-loss' || system?.hasRecovered !== undefined);
+  const system = systemNamed(settings.system, simulatedSecret);
+  const draw = system.simulation === undefined ? drawForProgram : drawForReference;
+  const { workload, nodes, nemesis } = draw(random, system, settings);
   // Draw every setting, even fixed ones, so that fixing one setting does not change the others.
   const drawn = {
-    nemesis: drawMixture(random, nodes, possible),
+    nemesis,
     concurrency: String(integer(random, 2, 3 * nodes + 1)),
     rate: Math.round(logBetween(random, 15, 150)),
     timeLimit: `${integer(random, 8, 31)}s`,
-    options: drawOptions(random, settings.system),
+    options: drawOptions(random, system),
   };
   const { isolation, ...fixed } = settings;
   const request: RunRequest = {
@@ -50,7 +45,6 @@ export function swarmRequest(settings: SwarmSettings, seed: number): RunRequest 
     seed,
     options: { ...drawn.options, ...settings.options },
   };
-  if (system === undefined) return request;
   const within = withinLimits(system, request);
   return {
     ...within,
@@ -59,8 +53,26 @@ export function swarmRequest(settings: SwarmSettings, seed: number): RunRequest 
   };
 }
 
-function drawOptions(random: Random, system: string): Record<string, string> {
-  const options = Object.entries(systems[system]?.options ?? {});
+/** For a system that brings its own simulation, as the reference systems do. */
+function drawForReference(
+  random: Random,
+  system: System,
+  fixed: SwarmSettings,
+): Pick<RunRequest, 'workload' | 'nodes' | 'nemesis'> {
+  const workload = fixed.workload ?? pick(random, workloadsFor(system)).name;
+  const nodes = fixed.nodes ?? Number(pickWeighted(random, { 3: 8, 5: 8, 4: 1, 7: 2 }));
+  const { clients } = workloadNamed(workload);
+  const possible = (fault: string): boolean =>
+    !realHostFaults.includes(fault) &&
+    (fault !== 'client-pause' || clients === 'processes') &&
+    (fault !== 'membership' || system.members !== undefined) &&
+    (fault !== 'admin' || system.admin !== undefined) &&
+    (fault !== 'data-loss' || system.hasRecovered !== undefined);
+  return { workload, nodes, nemesis: drawMixture(random, nodes, possible) };
+}
+
+function drawOptions(random: Random, system: System): Record<string, string> {
+  const options = Object.entries(system.options);
   return Object.fromEntries(
     options
       .map(

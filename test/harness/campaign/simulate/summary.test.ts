@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
+import { resultsOfSeeds } from '../../../../harness/campaign/ci/seeds.ts';
 import type { SeedReport } from '../../../../harness/campaign/simulate/one-run.ts';
-import { summarise } from '../../../../harness/campaign/simulate/summary.ts';
+import { formatSeedsSummary, summarise } from '../../../../harness/campaign/simulate/summary.ts';
 import { swarmRequest } from '../../../../harness/campaign/simulate/swarm.ts';
 
 const quiet: SeedReport = {
@@ -52,6 +53,18 @@ describe('the summary of many seeds', () => {
     });
     const stuck = of([{ verdict: 'violation', liveness: 'violation' }]);
     expect(stuck).toMatchObject({ verdict: 'violation', violations: [], livenessFailures: [{ seed: 0 }] });
+  });
+
+  test('never passes a seed whose runs differ, and offers no replay for it', () => {
+    const divergence = { event: 7, first: 'read 1', second: 'read 2' };
+    expect(of([{}, { divergence }])).toMatchObject({ verdict: 'undecided', nondeterministic: [{ seed: 1, event: 7 }] });
+    const summary = of([{ verdict: 'violation', safety: 'violation', why: 'stale', divergence }]);
+    expect(summary.verdict).toBe('violation');
+    const results = resultsOfSeeds({ system: 'raft-kv', title: 'swarm', startedAt: new Date(0), summary });
+    for (const text of [formatSeedsSummary(summary), JSON.stringify(results.cases), JSON.stringify(results.problems)]) {
+      expect(text).toMatch(/event 7[\s\S]*read 1[\s\S]*read 2/);
+      expect(text).not.toContain('npx');
+    }
   });
 
   test('lists milestones rarest first, including those never reached', () => {

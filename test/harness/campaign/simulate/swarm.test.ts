@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { simulatedRun } from '../../../../harness/campaign/simulate/one-run.ts';
 import { swarmRequest } from '../../../../harness/campaign/simulate/swarm.ts';
-import { plan } from '../../../../harness/config/plan.ts';
+import { plan, type RunRequest } from '../../../../harness/config/plan.ts';
 import { workloadsFor } from '../../../../harness/workloads/catalogue.ts';
 import { parseNemesis } from '../../../../nemesis/nemeses.ts';
 import { systems } from '../../../../system-under-test/catalogue.ts';
@@ -53,5 +53,24 @@ describe('a swarm', () => {
     const first = await simulatedRun(request);
     const again = await simulatedRun(JSON.parse(JSON.stringify(request)));
     expect(again.history === first.history).toBe(true);
+  });
+});
+
+describe('a swarm for a Node program', () => {
+  const requests = (fixed: Partial<RunRequest> = {}) =>
+    Array.from({ length: 150 }, (_, seed) => swarmRequest({ system: 'antietcd', ...fixed }, seed));
+  const faultsIn = (some: readonly RunRequest[]) => new Set(some.flatMap(({ nemesis }) => nemesis.split(',')));
+  const namesIn = (some: readonly RunRequest[]) => new Set([...faultsIn(some)].map((fault) => fault.split(':')[0]));
+  const onOneNode = ['none', 'kill', 'power', 'pause', 'clock', 'slow-disk', 'disk', 'lost-reply', 'connection-reset'];
+
+  test('draws valid runs with exactly the faults that the runtime has', () => {
+    const all = requests();
+    for (const request of all) plan(request);
+    expect(namesIn(all).add('none')).toEqual(new Set([...onOneNode, 'partition', 'link', 'stale-leader']));
+    expect([...faultsIn(all)].filter((fault) => /^disk|duplicate|reorder/.test(fault))).toEqual(['disk:full']);
+  });
+
+  test('has no faults between nodes if there is only one', () => {
+    expect(namesIn(requests({ nodes: 1 })).add('none')).toEqual(new Set(onOneNode));
   });
 });

@@ -1,19 +1,25 @@
-import { defaultShrinkLimits, type ShrunkFailure, shrinkFailure } from '../campaign/simulate/shrink-failure.ts';
-import { commandOf, plan, type RunRequest } from '../config/plan.ts';
-import { replayCommand, runAndStore } from '../run/stored-run.ts';
-import { errorFields } from '../store/run-summary.ts';
-import { EnvironmentError, UsageError } from '../support/errors.ts';
-import { counted, shellCommand } from '../support/format.ts';
-import { monotonicMs, requireWritable } from '../support/host.ts';
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { commandOf, plan, type RunRequest } from '../../config/plan.ts';
+import { replayCommand, runAndStore } from '../../run/stored-run.ts';
+import { files } from '../../store/names.ts';
+import { errorFields } from '../../store/run-summary.ts';
+import { EnvironmentError, UsageError } from '../../support/errors.ts';
+import { counted, shellCommand } from '../../support/format.ts';
+import { monotonicMs, requireWritable } from '../../support/host.ts';
+import { historyDigest } from './one-run.ts';
+import { defaultShrinkLimits, type ShrunkFailure, shrinkFailure, violated } from './shrink-failure.ts';
 
 const progressEveryMs = 1000;
 
 export interface ShrunkSeed extends Omit<ShrunkFailure, 'schedule'> {
   readonly seed: number;
-  /** The command that replays the smallest schedule, or the original seed if the schedule could not be stored. */
+  /** The command that replays the smallest schedule, or the original seed if the schedule was not stored or not reproduced. */
   readonly replay: string;
   /** The error that prevented storing the smallest run. */
   readonly infrastructureError?: string;
+  /** Present if the stored run did not fail again with the same history. */
+  readonly notReproduced?: true;
 }
 
 const size = ({ deeds, operations }: ShrunkFailure['to']): string =>
@@ -22,13 +28,13 @@ const size = ({ deeds, operations }: ShrunkFailure['to']): string =>
 interface ShrinkSeedOptions {
   readonly store: string;
   readonly signal: AbortSignal;
-  readonly quiet: boolean;
+  readonly notify: (line: string) => void;
 }
 
 /** Shrinks a failing run and stores the result as a separate run. Resolves to undefined if the run does not fail. */
 export async function shrinkSeed(
   request: RunRequest,
-  { store, signal, quiet }: ShrinkSeedOptions,
+  { store, signal, notify }: ShrinkSeedOptions,
 ): Promise<ShrunkSeed | undefined> {
   let lastPrintedMs = monotonicMs();
   const failure = await shrinkFailure(request, {
@@ -36,14 +42,15 @@ export async function shrinkSeed(
     nowMs: monotonicMs,
     signal,
     onSmaller({ deeds, operations }, runs) {
-      if (quiet || monotonicMs() - lastPrintedMs < progressEveryMs) return;
+      if (monotonicMs() - lastPrintedMs < progressEveryMs) return;
       lastPrintedMs = monotonicMs();
-      process.stderr.write(`shrinking: ${size({ deeds, operations })} after ${counted(runs, 'run')}\n`);
+      notify(`shrinking: ${size({ deeds, operations })} after ${counted(runs, 'run')}`);
     },
   });
   if (failure === undefined) return undefined;
   const { schedule, ...details } = failure;
   const common = { seed: request.seed, ...details };
+  const replayOfSeed = shellCommand(commandOf(plan(request)));
   const runOptions = {
     plan: plan(schedule.request),
     schedule,
@@ -53,13 +60,16 @@ export async function shrinkSeed(
   };
   try {
     requireWritable(store);
-    const { directory, infrastructureError } = await runAndStore(runOptions);
+    const { directory, verdict, infrastructureError } = await runAndStore(runOptions);
     if (infrastructureError !== undefined) throw new EnvironmentError(infrastructureError);
+    const digest = historyDigest(await readFile(join(directory, files.history), 'utf8'));
+    if (digest !== failure.digest || violated(verdict, failure.checker) === undefined)
+      return { ...common, replay: replayOfSeed, notReproduced: true };
     return { ...common, replay: shellCommand(replayCommand(directory)) };
   } catch (error) {
     // Report the failure even if it cannot be stored.
     if (!(error instanceof EnvironmentError || error instanceof UsageError)) throw error;
-    return { ...common, replay: shellCommand(commandOf(plan(request))), ...errorFields(error.message) };
+    return { ...common, replay: replayOfSeed, ...errorFields(error.message) };
   }
 }
 
@@ -73,6 +83,7 @@ export const formatShrunkSeed = ({
   sentence,
   replay,
   infrastructureError,
+  notReproduced,
 }: ShrunkSeed): string =>
   [
     `Smallest failing run: ${size(to)} (seed ${seed} had ${size(from)}; shrunk in ${counted(runs, 'run')})`,
@@ -81,5 +92,6 @@ export const formatShrunkSeed = ({
     ...(sentence === '' ? [] : [`  ${sentence}`]),
     `  ${replay}`,
     ...(infrastructureError === undefined ? [] : [`  the smallest run was not stored: ${infrastructureError}`]),
+    ...(notReproduced ? ['  the smallest run did not repeat exactly, so this command replays the whole seed'] : []),
     '',
   ].join('\n');

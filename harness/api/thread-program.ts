@@ -1,0 +1,2 @@
+/** The program of simulation threads. It is in this layer because it loads the config, which imports `faultline`. */
+export const threadProgram = new URL('./seeds-thread.ts', import.meta.url);

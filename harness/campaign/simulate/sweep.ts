@@ -1,0 +1,81 @@
+/** The work of `faultline simulate` and of `simulate()`. */
+import inspector from 'node:inspector';
+import { plan, type RunRequest } from '../../config/plan.ts';
+import { monotonicMs } from '../../support/host.ts';
+import { divergenceOf, type Trace } from './divergence.ts';
+import { type SeedReport, simulatedRun } from './one-run.ts';
+import { fetchPackages, isInline } from './prepare.ts';
+import { isViolation, type SeedsOptions, simulateSeeds } from './seeds.ts';
+import { type ShrunkSeed, shrinkSeed } from './shrink-seed.ts';
+import { Simulators } from './simulators.ts';
+import { type SeedsSummary, summarise } from './summary.ts';
+
+/**
+ * Default operations per second. Per CPU second, this rate finds planted bugs 3 to 20 times as often as the rate of 500
+ * used on real processes. At 15, many runs miss their coverage requirements.
+ */
+export const defaultRate = 50;
+
+export interface SweepOptions extends Pick<SeedsOptions, 'requestOf' | 'from' | 'to' | 'stopAfter' | 'signal'> {
+  readonly jobs: number;
+  readonly threadProgram: URL;
+  readonly shrink: boolean;
+  /** Receives the shrunk run. */
+  readonly store: string;
+  /** Receives progress messages. */
+  readonly notify?: (line: string) => void;
+  readonly onReport?: (report: SeedReport) => void;
+  /** Called before shrinking, which may take a minute. */
+  readonly onSummary?: (summary: SeedsSummary) => void;
+}
+
+export interface Sweep {
+  readonly reports: readonly SeedReport[];
+  readonly summary: SeedsSummary;
+  readonly shrunk: ShrunkSeed | undefined;
+}
+
+/** Simulates the seeds, checks their determinism, and shrinks the first failure. @throws UsageError, EnvironmentError */
+export async function sweep(options: SweepOptions): Promise<Sweep> {
+  const { requestOf, from, to, signal, store, notify = () => undefined } = options;
+  const first = plan(requestOf(from)); // validates the request before any work starts
+  await fetchPackages(first, notify, signal);
+  const startMs = monotonicMs();
+  const reports = await checkedReports(options, first.request, first.system.simulation === undefined);
+  const wallSeconds = (monotonicMs() - startMs) / 1000;
+  const summary = summarise({ system: first.request.system, requestOf, reports, asked: to - from + 1, wallSeconds });
+  options.onSummary?.(summary);
+  const failing = options.shrink ? reports.find(isShrinkable) : undefined;
+  const shrunk = failing && (await shrinkSeed(requestOf(failing.seed), { store, signal, notify }));
+  return { reports, summary, shrunk };
+}
+
+const isShrinkable = (report: SeedReport): boolean =>
+  isViolation(report) && report.divergence === undefined && report.hasEndlessLoop === undefined;
+
+async function checkedReports(
+  options: SweepOptions,
+  { system }: RunRequest,
+  hasUserCode: boolean,
+): Promise<SeedReport[]> {
+  const { requestOf, from, to, jobs, signal } = options;
+  // Breakpoints that are set in the main thread do not apply to other threads.
+  const usesThreads = !isInline(system) && !(jobs === 1 && inspector.url() !== undefined);
+  let lowest: { readonly report: SeedReport; readonly trace: Trace } | undefined;
+  const onReport = (report: SeedReport, trace: Trace | undefined): void => {
+    if (trace !== undefined && isShrinkable(report) && report.seed < (lowest?.report.seed ?? Number.POSITIVE_INFINITY))
+      lowest = { report, trace };
+    options.onReport?.(report);
+  };
+  await using simulators = new Simulators(
+    Math.min(jobs, to - from + 1),
+    usesThreads ? options.threadProgram : undefined,
+  );
+  const reports = await simulateSeeds({ ...options, simulators, checksDeterminism: true, onReport });
+  if (lowest === undefined || !usesThreads || !hasUserCode || signal.aborted) return reports;
+  // The seed's thread may have run other seeds before. This thread has not, like the process of a later replay.
+  const { report, trace } = lowest;
+  const divergence = divergenceOf(trace, await simulatedRun(requestOf(report.seed), { signal }));
+  if (divergence === undefined || signal.aborted) return reports;
+  return reports.map((one) => (one === report ? { ...one, divergence } : one));
+}

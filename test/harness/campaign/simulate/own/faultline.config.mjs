@@ -1,0 +1,6 @@
+import { defineConfig, defineSystem } from 'faultline';
+import { systemNamed } from './systems.ts';
+
+export default defineConfig({
+  systems: ['correct', 'drifts', 'spawns', 'forgets'].map((name) => systemNamed(defineSystem, name)),
+});

@@ -1,0 +1,28 @@
+import { get } from 'node:http';
+import { json } from 'node:stream/consumers';
+import type { defineSystem } from '../../../../../harness/api/index.ts';
+
+const server = `${import.meta.dirname}/server.mjs`;
+let connections = 0;
+
+const request = (url: string): Promise<number | null> =>
+  new Promise((resolve, reject) => {
+    get(url, (response) => resolve(json(response) as Promise<number | null>)).on('error', reject);
+  });
+
+/** The name selects the defect. The client of `drifts` keeps state from one run to the next. */
+export const systemNamed = (define: typeof defineSystem, name: string) =>
+  define({
+    name,
+    nodes: 1,
+    start: ({ port }) => ['node', server, port, name],
+    connect: ({ host, port }) => ({ url: `http://${host}:${port}/`, delayMs: name === 'drifts' ? ++connections : 0 }),
+    status: async ({ url }) => (await request(url)) === null,
+    operations: {
+      read: ({ url }, { key }) => request(`${url}?key=${key}`),
+      async write({ url, delayMs }, { key, value }) {
+        if (delayMs > 0) await new Promise((resolve) => setTimeout(resolve, delayMs));
+        await request(`${url}?key=${key}&value=${value}`);
+      },
+    },
+  });
