@@ -81,7 +81,7 @@ export interface FaultSettings {
   readonly groups?: NodeGroups;
   /** The system's nodes run different programs, so `all` has the faults of `forTopologies` as well. */
   readonly hasTopology?: boolean;
-  /** The system cannot be simulated, so `all` has the faults of `forPluggedIn` as well. */
+  /** The system is not a reference system, so `all` has the faults of `forPluggedIn` as well. */
   readonly pluggedIn?: boolean;
 }
 

@@ -14,6 +14,8 @@ export interface Address {
   readonly tls?: Tls;
   /** Path prefix for every request. */
   readonly base?: string;
+  /** 0 for none. Default: undici's 10 s. */
+  readonly connectTimeoutMs?: number;
 }
 
 export const originOf = ({ host, port, tls }: Address): string =>
@@ -71,7 +73,12 @@ export class HttpTransport implements Transport {
         pipelining: 1,
         bodyTimeout: 0,
         headersTimeout: 0,
-        connect: { ca, cert, key },
+        connect: {
+          ca,
+          cert,
+          key,
+          ...(address.connectTimeoutMs === undefined ? {} : { timeout: address.connectTimeoutMs }),
+        },
       });
       this.#clients.set(origin, client);
     }

@@ -14,7 +14,7 @@ import type { Workload } from '../workloads/workload.ts';
 import { faultSettingsFor } from './fault-settings.ts';
 import { configArguments } from './in-use.ts';
 import { declaredOptionName, documentedOptionName } from './option-aliases.ts';
-import { freshScope, referenceTo, type SystemReference, systemNamed } from './systems.ts';
+import { freshScope, referenceTo, type SystemReference, simulatedSecret, systemNamed } from './systems.ts';
 
 /** A run as the user requested it: the options of `faultline run`, or the fields of a campaign file. */
 export interface RunRequest {
@@ -78,7 +78,7 @@ export const defaults = {
 
 /** Resolves and validates the whole request before anything starts. @throws UsageError if the request is invalid */
 export function plan(request: RunRequest): RunPlan {
-  const system = systemNamed(request.system);
+  const system = systemNamed(request.system, request.environment === 'simulated' ? simulatedSecret : undefined);
   const workload = fitToSystem(system, workloadNamed(request.workload));
   const timeLimitMs = durationMs(request.timeLimit, '--time-limit');
   if (timeLimitMs > maxTimeLimitMs)
@@ -186,8 +186,6 @@ function nodesOf({ nodes, environment }: RunRequest, { external, processes, name
 }
 
 function checkEnvironment(name: string, system: System): void {
-  if (name === 'simulated' && system.simulation === undefined)
-    throw new UsageError(`system '${system.name}' cannot be simulated: it runs as processes only`);
   if (!(environments as readonly string[]).includes(name)) throw unknownName('environment', name, environments);
   if (name === 'external' || system.processes !== undefined) return;
   const instead = system.external === undefined ? '' : ', or run it with --environment external';

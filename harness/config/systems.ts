@@ -73,6 +73,12 @@ export const freshScope = (): string => `${randomUUID().slice(0, 8)}-`;
  */
 const freshSecret = (): string => `secret${randomBytes(16).toString('hex')}`;
 
+/** Nothing outside a simulation can reach its nodes, and equal seeds must give them equal input. */
+export const simulatedSecret = `secret${'0123456789abcdef'.repeat(2)}`;
+
+/** Compiling a file takes longer than simulating a short seed. */
+let lastSimulated: { readonly source: string; readonly system: System } | undefined;
+
 /** Stored runs and scripts may name a file of a clone by its path in release 0.1.0. */
 const currentPath = (path: string): string =>
   existsSync(path) ? path : path.replace(/(?<=^|\/)(system-under-test)\/(?=raft-kv\/raft-kv\.yaml$)/, '$1/reference/');
@@ -80,7 +86,10 @@ const currentPath = (path: string): string =>
 function systemIn(path: string, runSecret = freshSecret()): System {
   const folder = dirname(resolve(path));
   try {
-    return boundSystem(LocatedYaml.parse(readTextFile(path, 'system file'), path), {
+    const text = readTextFile(path, 'system file');
+    const source = JSON.stringify([runSecret, folder, path, text]);
+    if (lastSimulated?.source === source) return lastSimulated.system;
+    const system = boundSystem(LocatedYaml.parse(text, path), {
       folder,
       secretOf: (name) => process.env[name],
       runSecret,
@@ -88,6 +97,8 @@ function systemIn(path: string, runSecret = freshSecret()): System {
       textOf: (file) => readTextFile(resolve(folder, file), 'file'),
       clientsOf: (program) => clientsByProgram(program) as ClientDefinition<unknown>,
     });
+    if (runSecret === simulatedSecret) lastSimulated = { source, system };
+    return system;
   } catch (error) {
     if (error instanceof UsageError) throw error;
     if (error instanceof FileError) throw new UsageError(error.message, { cause: error });

@@ -139,17 +139,17 @@ export class NodeControl {
   get roles(): Pick<Cluster, 'roles'> {
     const { roles } = this.#env.system.health;
     if (roles === undefined) return {};
-    const nodesIn = async (role: string): Promise<readonly NodeName[]> => roles[role]?.(await this.#statuses()) ?? [];
+    const nodesIn = async (role: string): Promise<readonly NodeName[]> => roles[role]?.(await this.statuses()) ?? [];
     return { roles: { names: Object.keys(roles), nodesIn } };
   }
 
   async #leaderStatus(): Promise<NodeStatus | undefined> {
-    const statuses = await this.#statuses();
+    const statuses = await this.statuses();
     const [leader] = this.#env.system.health.roles?.leader?.(statuses) ?? [];
     return leader === undefined ? undefined : statuses.get(leader);
   }
 
-  async #statuses(): Promise<Statuses> {
+  async statuses(): Promise<Statuses> {
     const { nodes } = this.#env;
     const statuses = await Promise.all(
       nodes.map((node) => this.#fetchStatus(this.#leaderTransport, node, leaderTimeoutMs)),

@@ -7,8 +7,10 @@ const maxTailLength = 2000;
 const searchedBytes = 256 * 1024;
 
 /** The last lines of a log, or the start of a last line that is too long; empty if there is no log. */
-export function logTail(path: string): string {
-  const text = endOfFile(path).trimEnd();
+export const logTail = (path: string): string => tailOf(endOfFile(path));
+
+export function tailOf(log: string): string {
+  const text = log.trimEnd();
   if (text.length <= maxTailLength) return text;
   const lineBreak = text.indexOf('\n', text.length - maxTailLength);
   if (lineBreak >= 0) return text.slice(lineBreak + 1);

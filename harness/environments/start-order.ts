@@ -18,6 +18,8 @@ export interface StartOrderOptions {
   state(node: NodeName): ProcessState;
   isReady(node: NodeName): Promise<boolean>;
   describe(node: NodeName): StartedNode;
+  /** For nodes whose output is not in the run's directory yet. */
+  logTail?(node: NodeName): string;
   /** Aborted when the cluster is stopped. */
   readonly signal: AbortSignal;
 }
@@ -50,7 +52,7 @@ function groupsOf({ system: { topology, bootstrap }, nodes }: ClusterPlan): Grou
 
 /** `attempt` may be user code that never returns. */
 async function retry(
-  { plan, time, state, signal }: StartOrderOptions,
+  { plan, time, state, signal, logTail: tailInMemory }: StartOrderOptions,
   nodes: readonly NodeName[],
   failure: string,
   attempt: () => Promise<void>,
@@ -58,16 +60,17 @@ async function retry(
   const limitMs = plan.system.processes?.readyWithinMs ?? defaultReadyTimeoutMs;
   const endNs = time.nowNs() + limitMs * nsPerMs;
   const logOf = (node: NodeName): string => join(plan.runDirectory, files.nodeLog(node));
+  const describeLog = (node: NodeName): string =>
+    tailInMemory === undefined
+      ? `its log ${logOf(node)} ends with: ${oneLine(exitMessage(logTail(logOf(node))))}`
+      : `its log ends with: ${oneLine(exitMessage(tailInMemory(node)))}`;
   const finished = new AbortController();
   const timedOut = sleep(time, limitMs, AbortSignal.any([signal, finished.signal])).then(() => false);
   let reason = 'it did not return';
   try {
     while (!signal.aborted && time.nowNs() < endNs) {
       const dead = nodes.find((node) => state(node) === 'gone');
-      if (dead !== undefined) {
-        const last = oneLine(exitMessage(logTail(logOf(dead))));
-        throw new EnvironmentError(`node ${dead} did not start: it exited; its log ${logOf(dead)} ends with: ${last}`);
-      }
+      if (dead !== undefined) throw new EnvironmentError(`node ${dead} did not start: it exited; ${describeLog(dead)}`);
       try {
         if (await Promise.race([attempt().then(() => true), timedOut])) return;
       } catch (error) {
@@ -79,5 +82,6 @@ async function retry(
     finished.abort('finished');
   }
   if (signal.aborted) throw new EnvironmentError('interrupted while the nodes were starting');
-  throw new EnvironmentError(`${failure} after ${limitMs / 1000} s: ${reason}; see ${logOf(nodes[0]!)}`);
+  const log = tailInMemory === undefined ? `see ${logOf(nodes[0]!)}` : describeLog(nodes[0]!);
+  throw new EnvironmentError(`${failure} after ${limitMs / 1000} s: ${reason}; ${log}`);
 }

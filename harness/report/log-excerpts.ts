@@ -4,6 +4,7 @@ import { basename, join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { seconds } from '../support/format.ts';
 import { printable } from '../support/terminal.ts';
+import { parseVirtualTimestamp } from '../support/virtual-timestamp.ts';
 import type { Report } from './data/report.ts';
 import { parseLogTimestamp, zoneOffsetOf } from './log-time.ts';
 
@@ -12,6 +13,8 @@ export interface ExcerptOptions {
   readonly startedAt: string | undefined;
   /** The interval to extract; undefined selects the end of the log. */
   readonly window: { readonly fromNs: number; readonly toNs: number } | undefined;
+  /** The lines start with virtual times. */
+  readonly isSimulated?: boolean;
   /** The nodes to list first. */
   readonly nodes: readonly string[];
 }
@@ -38,7 +41,7 @@ export async function logExcerpts(directory: string, excerpt: ExcerptOptions): P
 
 async function excerptOf(
   path: string,
-  { startedAt, window }: ExcerptOptions,
+  { startedAt, window, isSimulated }: ExcerptOptions,
 ): Promise<{ text: string; about: string }> {
   const startMs = startedAt === undefined ? Number.NaN : Date.parse(startedAt);
   const end = new TailBuffer(maxLines);
@@ -48,7 +51,12 @@ async function excerptOf(
   let zoneMs: number | undefined;
   let atNs = Number.NaN;
   for await (let text of truncatedLines(path)) {
-    const stamp = parseLogTimestamp(text);
+    const virtual = isSimulated ? parseVirtualTimestamp(text) : undefined;
+    if (virtual !== undefined) {
+      atNs = virtual.atNs;
+      text = `${seconds(atNs).padStart(10)}  ${virtual.text}`;
+    }
+    const stamp = isSimulated ? undefined : parseLogTimestamp(text);
     // A line without a timestamp, such as part of a stack trace, inherits the previous one.
     if (stamp !== undefined && !Number.isNaN(startMs)) {
       zoneMs ??= stamp.zoned ? 0 : zoneOffsetOf(stamp.atMs - startMs);

@@ -42,6 +42,7 @@ export async function readRunFiles(directory: string): Promise<Report> {
     collected,
     logs: await logExcerpts(directory, {
       startedAt: run?.startedAt,
+      isSimulated: run?.environment === 'simulated',
       window: diagnosis?.window,
       nodes: nodesOf(collected.operations, diagnosis),
     }),

@@ -13,6 +13,7 @@ import { Clients } from './clients.ts';
 import { healJournal } from './heal-journal.ts';
 import { faultsOf, withoutLeader } from './inject-faults.ts';
 import { forLaterPhase, loadWithFaults } from './load-with-faults.ts';
+import { separateFromHost } from './on-virtual-time.ts';
 import { leaderIn, serverIn, untilReady, untilRecovered, type WaitOptions } from './readiness.ts';
 import { recordOf } from './record-run.ts';
 import { type RunOptions, RunState } from './run-state.ts';
@@ -48,7 +49,8 @@ export interface RunOutcome {
 export const run = async (options: RunOptions): Promise<RunOutcome> => outcomeOf(await runUnchecked(options));
 
 /** `run` up to the point where the nodes have stopped. */
-export async function runUnchecked(options: RunOptions): Promise<RunState> {
+export async function runUnchecked(given: RunOptions): Promise<RunState> {
+  const options = separateFromHost(given);
   const { plan, schedule, environment } = options;
   const state = new RunState(options);
   await options.persist(recordOf(state));
@@ -56,6 +58,8 @@ export async function runUnchecked(options: RunOptions): Promise<RunState> {
   state.phase('start');
   let running: RunningCluster | undefined;
   let unhealed: string | undefined;
+  // A simulated node cannot fill the host's disk.
+  const isHostDiskFull = (crash: Crash): boolean => environment.drive === undefined && isDiskFull(crash);
   try {
     running = await environment.start(clusterPlan(options), options.signal);
     const faults = schedule === undefined ? faultsOf(plan, running.cluster) : [];
@@ -84,7 +88,7 @@ export async function runUnchecked(options: RunOptions): Promise<RunState> {
     state.infrastructureError =
       unhealed ??
       running.infrastructureError() ??
-      diskFullError(running.crashes()) ??
+      diskFullError(running.crashes().filter(isHostDiskFull)) ??
       neverStarted(state, running.crashes());
   } catch (error) {
     // An interrupt makes the start or the set-up fail. Such a run is undecided, like any other interrupted run.
@@ -96,7 +100,7 @@ export async function runUnchecked(options: RunOptions): Promise<RunState> {
     // Nodes that exited because the environment failed, or that never started, do not count as crashes.
     const isBroken =
       running?.infrastructureError() !== undefined || neverStarted(state, running?.crashes() ?? []) !== undefined;
-    state.crashes = isBroken ? [] : (running?.crashes().filter((crash) => !isDiskFull(crash)) ?? []);
+    state.crashes = isBroken ? [] : (running?.crashes().filter((crash) => !isHostDiskFull(crash)) ?? []);
     await running?.stop();
     state.end();
   }
@@ -208,16 +212,16 @@ async function finalOperations(state: RunState, clients: Clients): Promise<void>
 /** A node that exited because the host's disk is full is not evidence against the system. */
 const isDiskFull = ({ logTail }: Crash): boolean => logTail.includes('ENOSPC');
 
-function diskFullError(crashes: readonly Crash[]): string | undefined {
-  const crash = crashes.find(isDiskFull);
+function diskFullError([crash]: readonly Crash[]): string | undefined {
   return crash && `${crash.node} exited because the disk is full: free some space, or set TMPDIR to another disk`;
 }
 
 /** A server that exits before it ever served is more likely misconfigured than buggy. */
 function neverStarted({ notReady, options }: RunState, [crash]: readonly Crash[]): string | undefined {
-  if (notReady === undefined || crash === undefined || options.plan.request.environment === 'simulated')
-    return undefined;
+  const { plan, runDirectory } = options;
+  const isReference = plan.environment === 'simulated' && plan.system.simulation !== undefined;
+  if (notReady === undefined || crash === undefined || isReference) return undefined;
   const { node, how, logTail } = crash;
-  const log = `its log ${options.runDirectory}/${node}.log ends with: ${exitMessage(logTail)}`;
+  const log = `its log ${runDirectory && `${runDirectory}/${node}.log `}ends with: ${exitMessage(logTail)}`;
   return `node ${node} did not start: it terminated with ${how} before the cluster was ready; ${log}`;
 }

@@ -5,7 +5,6 @@
  * `actionKinds` fully defines each kind. The schedule format, recording, replay, healing and the report's story all
  * derive from it.
  */
-import type { z } from 'zod';
 import type { NodeName } from '../cluster.ts';
 import type { ActionDefinition, CapabilityMethod, CapabilityName } from './definition.ts';
 import { administer } from './kinds/admin.ts';
@@ -50,9 +49,7 @@ export const actionKinds = {
 };
 
 export type ActionKind = keyof typeof actionKinds;
-type Fields<Kind extends ActionKind> = {
-  readonly [Field in keyof (typeof actionKinds)[Kind]['fields']]: z.infer<(typeof actionKinds)[Kind]['fields'][Field]>;
-};
+type Fields<Kind extends ActionKind> = Parameters<(typeof actionKinds)[Kind]['begin']>[1];
 /** The fields of each kind of action, apart from its times. */
 export type ActionKinds = { readonly [Kind in ActionKind]: Fields<Kind> };
 

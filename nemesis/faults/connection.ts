@@ -71,7 +71,7 @@ function connectionFault(
   return {
     rhythm: defaultRhythm,
     possible(cluster) {
-      if (cluster.connections === undefined) return 'it needs real connections: use --environment local or docker';
+      if (cluster.connections === undefined) return 'it needs TCP connections: use --environment local or docker';
       return scope === undefined || routesIn(cluster, scope).length > 0 || noLinks(scope);
     },
     async inject(stage, { links, share, outcome }) {

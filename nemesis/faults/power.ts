@@ -12,7 +12,8 @@ export const power = (only?: TargetSet): Fault<KillTarget> => ({
   name: 'power',
   summary: 'cuts the power of nodes, which loses unsynced writes, and restarts them',
   possible: (cluster) =>
-    cluster.power !== undefined || 'power loss needs containers with their own disks (--environment docker)',
+    cluster.power !== undefined ||
+    'power loss needs containers with their own disks (--environment docker), or your own Node.js program in simulation',
 
   async inject({ cluster }: Stage, { nodes }) {
     const supply = powerOf(cluster);

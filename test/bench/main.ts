@@ -13,6 +13,7 @@ const benches: ReadonlyMap<string, string> = new Map([
   ['in-doubt', 'in-doubt.ts'],
   ['commit', 'commit.ts'],
   ['raft', 'raft.ts'],
+  ['simulation', 'simulation.ts'],
   ['checkers', 'checkers/main.ts'],
   ['transactions', 'checkers/transactions.ts'],
   ['follow', 'checkers/follow.ts'],

@@ -1,17 +1,20 @@
 /**
  * The simulated environment: nodes, links, disks, clocks and clients run in one thread, on virtual time, from one seed.
- * The nodes run the same code as they do in processes; only their I/O is simulated.
+ * The nodes run the same code as they do in processes; only their I/O is simulated. Reference systems receive their I/O
+ * as an argument, and are hosted here. Other Node.js programs need the runtime of `program-cluster.ts`.
  */
+
 import type { Cluster, NodeName } from '../../../nemesis/cluster.ts';
 import type { NodeStatus } from '../../../system-under-test/contract/health.ts';
 import { DirectPerformer, type Performer } from '../../client/performer.ts';
 import type { Transport } from '../../client/transport.ts';
-import { EnvironmentError, UsageError } from '../../support/errors.ts';
+import { EnvironmentError } from '../../support/errors.ts';
 import { randomFrom } from '../../support/random.ts';
 import type { ClusterPlan, Crash, Environment, RunningCluster } from '../environment.ts';
 import { NodeControl } from '../node-control.ts';
 import type { DiskContents } from './disk-contents.ts';
 import { drawMs, type LatencyProfile, latencyProfileOf } from './latency-profile.ts';
+import { linkCapabilities } from './link-capabilities.ts';
 import { PauseGate } from './pause-gate.ts';
 import { SimulatedNetwork } from './simulated-network.ts';
 import { SimulatedNode, type SimulatedNodeContext, type Wire } from './simulated-node.ts';
@@ -24,8 +27,8 @@ export interface SimulatedEnvironment extends Environment {
   readonly reached: ReadonlyMap<string, number>;
 }
 
-/** Virtual time starts at 0, and `drive` advances it. */
-export function simulatedEnvironment(wire: Wire = (value) => value): SimulatedEnvironment {
+/** Virtual time starts at 0, and `drive` advances it. For `callbackTimeoutMs`, see `RuntimeOptions`. */
+export function simulatedEnvironment(wire: Wire = (value) => value, callbackTimeoutMs?: number): SimulatedEnvironment {
   const simulation = new Simulation();
   const reached = new Map<string, number>();
   return {
@@ -33,9 +36,11 @@ export function simulatedEnvironment(wire: Wire = (value) => value): SimulatedEn
     name: 'simulated',
     time: simulation,
     drive: (work) => simulation.drive(work),
-    async start(plan) {
-      if (plan.system.simulation === undefined)
-        throw new UsageError(`system '${plan.system.name}' cannot be simulated: it only runs as processes`);
+    async start(plan, signal) {
+      if (plan.system.simulation === undefined) {
+        const { startPrograms } = await simulation.waitFor(import('./program-cluster.ts'));
+        return startPrograms(plan, { simulation, callbackTimeoutMs }, signal);
+      }
       const note = (milestone: string): void => void reached.set(milestone, (reached.get(milestone) ?? 0) + 1);
       const cluster = new SimulatedCluster(plan, simulation, { wire, reached: note });
       await cluster.start();
@@ -108,7 +113,12 @@ class SimulatedCluster implements RunningCluster {
       leader: () => this.#control.leader(),
       ...this.#control.roles,
       ...this.#control.administration,
-      ...this.#links(),
+      ...linkCapabilities({
+        simulation: this.#simulation,
+        network: this.#network,
+        state: (node) => this.#node(node).state,
+        carriesMessages: true,
+      }),
       ...this.#processes(),
       ...(clocks === undefined ? {} : { clocks }),
       ...(disks === undefined ? {} : { disks }),
@@ -165,28 +175,6 @@ class SimulatedCluster implements RunningCluster {
       latencyMs,
       ...(gate === undefined ? {} : { gate }),
     });
-  }
-
-  #links(): Pick<Cluster, 'partitioning' | 'linkQualities'> {
-    const network = this.#network;
-    const simulation = this.#simulation;
-    const probe: NonNullable<Cluster['linkQualities']>['probe'] = (links, payloadBytes = 0) =>
-      Promise.all(
-        links.map((link) => {
-          const dead = [link.to, link.from].find((end) => this.#node(end).state !== 'running');
-          if (dead === undefined) return network.probe(link, payloadBytes);
-          return { link, state: 'unmeasurable', how: `${dead} is not running` } as const;
-        }),
-      );
-    return {
-      partitioning: { cut: (links) => simulation.atOnce(() => network.cut(links)), probe },
-      linkQualities: {
-        shape: (links, quality) => simulation.atOnce(() => network.shape(links, quality)),
-        unshape: () => simulation.atOnce(() => network.unshape()),
-        probe,
-        volley: (links, probes) => Promise.all(links.map((link) => network.volley(link, probes))),
-      },
-    };
   }
 
   #processes(): Pick<Cluster, 'processes' | 'clientProcesses'> {

@@ -17,6 +17,7 @@ export class Simulation implements Time {
   #order = 0;
   #turns = 0;
   #driver: Driver | undefined;
+  #realWork: Promise<void> | undefined;
 
   nowNs(): number {
     return this.#nowNs;
@@ -54,6 +55,15 @@ export class Simulation implements Time {
     next.run!();
   }
 
+  /** Waits for real I/O without advancing virtual time. Only before `useDriver`. */
+  waitFor<T>(realWork: Promise<T>): Promise<T> {
+    const done = (): void => {
+      this.#realWork = undefined;
+    };
+    this.#realWork = realWork.then(done, done);
+    return realWork;
+  }
+
   /** Replaces the loop of `drive`, from the next event on. */
   useDriver(driver: Driver): void {
     this.#driver = driver;
@@ -70,6 +80,10 @@ export class Simulation implements Time {
       const turn = (): void => {
         if (settled) {
           resolve(done);
+          return;
+        }
+        if (this.#realWork !== undefined) {
+          void this.#realWork.then(whenSettled);
           return;
         }
         if (this.#driver !== undefined) {

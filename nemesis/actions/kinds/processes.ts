@@ -5,6 +5,9 @@ import { percent, uniformWording } from '../wording.ts';
 
 type NodeFields = { readonly node: NodeName };
 
+type KillFields = NodeFields & { readonly power?: true };
+type KillMethod = 'processes.kill' | 'processes.start' | 'power.cut' | 'dataLoss.destroy' | 'membership.replace';
+
 export const startUnlessKilled = async (
   { node }: NodeFields,
   { cluster, isKilled }: ReplayState<unknown>,
@@ -18,18 +21,21 @@ function recordKill(log: ActionRecorder<NodeFields>, node: NodeName): void {
   log.begin({ node });
 }
 
-/** The node stays down until it is restarted. */
-export const kill = define({
-  fields: { node },
+/** The node stays down until it is restarted. With `power`, it also loses unsynced writes, where the cluster can do that. */
+export const kill = define<KillFields, 'processes', KillMethod>({
+  fields: { node, power: z.literal(true).exactOptional() },
   capability: 'processes',
   stopsNode: true,
-  begin: (processes, { node }) => processes.kill(node),
+  begin: (processes, { node, power }, { cluster }) => (power && cluster.power?.cut(node)) || processes.kill(node),
   end: (_, action, now) => startUnlessKilled(action, now),
   heal: (processes, { nodes }) => repairEach(nodes, 'start', (node) => processes.start(node)),
   recorders: {
     'processes.kill': recordKill,
-    // In the simulator, where most replays run, a kill is a power loss.
-    'power.cut': recordKill,
+    // The disk of a node that is down already can still lose its unsynced writes.
+    'power.cut'(log, node) {
+      log.endProcess(node);
+      log.begin({ node, power: true });
+    },
     'dataLoss.destroy': recordKill,
     // A new, running server replaces the node.
     'membership.replace': (log, node) => log.end(at(node)),
@@ -44,7 +50,8 @@ export const kill = define({
     state: 'killed',
     several: { started: 'killed', active: 'down', ended: 'restarted' },
     one: {
-      started: (be, _, fault) => (fault === 'power' ? `${be} killed by a power loss` : `${be} killed`),
+      started: (be, [action], fault) =>
+        fault === 'power' || action?.power ? `${be} killed by a power loss` : `${be} killed`,
       ended: (be) => `${be} restarted`,
     },
   },

@@ -9,7 +9,7 @@ const ownDirectory = dirname(fileURLToPath(import.meta.url));
 export class Refusal extends UsageError {
   /** `what` completes "n1 ...". */
   constructor(who: string, what: string, place: string | undefined = callingLine()) {
-    super(`cannot simulate: ${who} ${what}${place === undefined ? '' : ` at ${place}`}; use --environment local`);
+    super(`cannot simulate: ${who} ${what}${place ? ` at ${place}` : ''}; use --environment local`);
   }
 }
 

@@ -47,7 +47,6 @@ export class Runtime {
   readonly #options: RuntimeOptions;
   readonly #alive = new Set<SimulatedProcess>();
   #failure: { readonly error: unknown } | undefined;
-  #realWork: Promise<void> | undefined;
 
   constructor(options: RuntimeOptions) {
     installPatches();
@@ -70,17 +69,6 @@ export class Runtime {
     this.#failure ??= { error };
   }
 
-  /** Waits for real I/O without advancing virtual time. The caller continues inside the simulation. */
-  waitFor<T>(realWork: Promise<T>): Promise<T> {
-    return new Promise((resolve, reject) => {
-      const { simulation } = this.#options;
-      this.#realWork = realWork.then(
-        (result) => void simulation.after(0, () => resolve(result)),
-        (error: unknown) => void simulation.after(0, () => reject(error)),
-      );
-    });
-  }
-
   #create(name: string, incarnation: number, isNode: boolean, log: (text: string) => void): SimulatedProcess {
     const { simulation, seed } = this.#options;
     const abort = (error: Error): void => this.abort(error);
@@ -93,8 +81,6 @@ export class Runtime {
   async #drive(isSettled: () => boolean): Promise<void> {
     const isOver = (): boolean => isSettled() || this.#failure !== undefined;
     while (!isOver()) {
-      await this.#realWork;
-      this.#realWork = undefined;
       // Microtasks cannot be drained from within a microtask.
       await new Promise((resolve) => setImmediate(() => resolve(withUncaughtErrors(() => this.#runBatch(isOver)))));
     }
@@ -107,7 +93,7 @@ export class Runtime {
     const endMs = realNowMs() + maxBatchMs;
     const batch = (): void => {
       drain(); // what a terminated process has left
-      for (let event = 1; event < eventsPerBatch && !isOver() && this.#realWork === undefined; event++) {
+      for (let event = 1; event < eventsPerBatch && !isOver(); event++) {
         simulation.step();
         drain();
         if (event % 16 === 0 && realNowMs() > endMs) return;

@@ -1,0 +1,213 @@
+/** A cluster of unchanged Node.js programs on virtual time. As in the local environment, each has its ports on 127.0.0.1. */
+import { join } from 'node:path';
+import { type Cluster, clientsEnd, type NodeName } from '../../../nemesis/cluster.ts';
+import type { NodeStatus } from '../../../system-under-test/contract/health.ts';
+import { clientNodes, roleOf } from '../../../system-under-test/contract/topology.ts';
+import { type Address, HttpTransport } from '../../client/http-transport.ts';
+import { DirectPerformer, type Performer } from '../../client/performer.ts';
+import { TimeLimit } from '../../client/time-limit.ts';
+import type { Transport } from '../../client/transport.ts';
+import { files } from '../../store/names.ts';
+import { EnvironmentError } from '../../support/errors.ts';
+import { sleep } from '../../support/time.ts';
+import type { ClusterPlan, Crash, RunningCluster } from '../environment.ts';
+import { NodeControl } from '../node-control.ts';
+import { allPortsOf } from '../ports.ts';
+import { startInOrder } from '../start-order.ts';
+import { linksOfTopology, peerAddressOf, routesBetween } from '../topology-links.ts';
+import { latencyProfileOf } from './latency-profile.ts';
+import { linkCapabilities } from './link-capabilities.ts';
+import { PolledStatuses } from './polled-statuses.ts';
+import { host, type ProgramLaunch, programLaunches } from './program-launch.ts';
+import { ProgramLog } from './program-log.ts';
+import { ProgramNode } from './program-node.ts';
+import { Volume } from './runtime/fs/volume.ts';
+import { TcpNetwork } from './runtime/net/tcp-network.ts';
+import { Runtime, type RuntimeOptions } from './runtime/runtime.ts';
+import { epochMs, type Simulation } from './simulation.ts';
+
+const readyCheckTimeoutMs = 1000;
+
+/** @throws Refusal if the system cannot be simulated; EnvironmentError if a node does not start */
+export async function startPrograms(
+  plan: ClusterPlan,
+  options: Omit<RuntimeOptions, 'seed'>,
+  signal: AbortSignal,
+): Promise<RunningCluster> {
+  const launches = await options.simulation.waitFor(programLaunches(plan, signal));
+  const runtime = new Runtime({ ...options, seed: plan.seed });
+  await sleep(options.simulation, 0); // continue inside the runtime
+  const cluster = new ProgramCluster(plan, options.simulation, runtime, launches);
+  try {
+    await cluster.start(signal);
+  } catch (error) {
+    await cluster.stop();
+    throw error;
+  }
+  return cluster;
+}
+
+class ProgramCluster implements RunningCluster {
+  readonly cluster: Cluster;
+  readonly #plan: ClusterPlan;
+  readonly #simulation: Simulation;
+  readonly #launches: ReadonlyMap<NodeName, ProgramLaunch>;
+  readonly #network: TcpNetwork;
+  readonly #nodes = new Map<NodeName, ProgramNode>();
+  readonly #control: NodeControl;
+  readonly #statuses: PolledStatuses;
+  readonly #crashes: Crash[] = [];
+
+  constructor(
+    plan: ClusterPlan,
+    simulation: Simulation,
+    runtime: Runtime,
+    launches: ReadonlyMap<NodeName, ProgramLaunch>,
+  ) {
+    const { system, seed, nodes, runDirectory } = plan;
+    this.#plan = plan;
+    this.#simulation = simulation;
+    this.#launches = launches;
+    const latencyProfile = latencyProfileOf(seed);
+    const ports = new Map(
+      [...launches].flatMap(([name, { launch }]) => allPortsOf(launch).map((port) => [port, name])),
+    );
+    const network = new TcpNetwork({ runtime, simulation, seed, latencyProfile, ports });
+    this.#network = network;
+    for (const [name, { launch, command, directory }] of launches) {
+      const volume = new Volume({ simulation, seed, name, sync: latencyProfile.sync, directory: launch.dataDirectory });
+      const log = new ProgramLog(simulation, runDirectory === '' ? undefined : join(runDirectory, files.nodeLog(name)));
+      const listens = roleOf(system.topology, name)?.listens ?? true;
+      const onCrash = (crash: Crash): void => void this.#crashes.push(crash);
+      const context = { simulation, runtime, network, volume, log, command, directory, listens, onCrash };
+      this.#nodes.set(name, new ProgramNode(name, context));
+    }
+    this.#control = new NodeControl({
+      ...{ system, nodes, time: simulation, samples: 1 },
+      cluster: launches.get(nodes[0]!)!.launch.cluster,
+      wallMs: () => epochMs + simulation.nowMs(),
+      transport: () => this.transport(),
+      addressOf: this.#addressOf,
+      state: (node) => this.#node(node).state,
+      restartWithoutData: keepsItsData,
+      wipe: keepsItsData,
+    });
+    this.#statuses = new PolledStatuses(simulation, () => this.#control.statuses());
+    this.cluster = this.#capabilities();
+  }
+
+  async start(signal: AbortSignal): Promise<void> {
+    const asEnvironmentError = (error: Error): never => {
+      throw new EnvironmentError(error.message, { cause: error });
+    };
+    await startInOrder({
+      plan: this.#plan,
+      time: this.#simulation,
+      start: (group) => Promise.all(group.map((node) => this.#node(node).start().catch(asEnvironmentError))),
+      state: (node) => this.#node(node).state,
+      isReady: async (node) => (await this.status(node, readyCheckTimeoutMs)) !== undefined,
+      describe: (name) => {
+        const { launch } = this.#launches.get(name)!;
+        return { name, host, port: launch.clientPort, address: peerAddressOf(this.#plan.system, name, launch) };
+      },
+      logTail: (node) => this.#node(node).logTail,
+      signal,
+    });
+  }
+
+  client(): Performer {
+    const { system, nodes } = this.#plan;
+    const time = this.#simulation;
+    return new DirectPerformer({
+      ...{ system, time, transport: this.transport(), limit: new TimeLimit(time) },
+      nodes: clientNodes(system.topology, nodes),
+      pause: (ms) => sleep(time, ms),
+    });
+  }
+
+  transport(): Transport {
+    return new HttpTransport(this.#addressOf, {}, this.#plan.system.connections);
+  }
+
+  async status(node: NodeName, timeoutMs: number): Promise<NodeStatus | undefined> {
+    const status = await this.#control.status(node, timeoutMs);
+    if (status !== undefined) this.#node(node).hasServed = true;
+    if (status?.role !== undefined) this.#statuses.start();
+    return status;
+  }
+
+  crashes(): readonly Crash[] {
+    return [...this.#crashes];
+  }
+
+  infrastructureError(): undefined {
+    return undefined;
+  }
+
+  async stop(): Promise<void> {
+    await this.#control.close();
+    for (const node of this.#nodes.values()) node.kill();
+  }
+
+  /** undici's connect timeout is off, because its timer is shared with real runs. Each request has a timeout. */
+  readonly #addressOf = (node: NodeName): Address => {
+    const { tls } = this.#plan.system;
+    return { host, port: this.#launches.get(node)!.launch.clientPort, connectTimeoutMs: 0, ...(tls && { tls }) };
+  };
+
+  #capabilities(): Cluster {
+    const { system, nodes } = this.#plan;
+    const { roles = {} } = system.health;
+    const simulation = this.#simulation;
+    const act = <T>(node: NodeName, action: (node: ProgramNode) => T | Promise<T>): Promise<T> =>
+      simulation.atOnce(() => action(this.#node(node)));
+    const state = (node: NodeName) => this.#node(node).state;
+    const nodesIn = async (role: string): Promise<readonly NodeName[]> =>
+      system.topology?.roles.find(({ name }) => name === role)?.nodes ??
+      roles[role]?.(await this.#statuses.next()) ??
+      [];
+    const routes = routesBetween(system, nodes, true);
+    const fromClients = clientNodes(system.topology, nodes).map((to) => ({ from: clientsEnd, to }));
+    return {
+      nodes,
+      clients: [],
+      leader: async () => (await nodesIn('leader'))[0],
+      roles: { names: Object.keys(roles), nodesIn },
+      addressOf: this.#addressOf,
+      ...linksOfTopology(system, routes),
+      ...linkCapabilities({ simulation, network: this.#network.links, state, carriesMessages: false }),
+      connections: this.#network.connections([...routes, ...fromClients]),
+      processes: {
+        kill: (node) => act(node, (it) => it.kill()),
+        start: (node) => act(node, (it) => it.start()),
+        pause: (node) => act(node, (it) => it.process?.loop.pause()),
+        resume: (node) => act(node, (it) => it.process?.loop.resume()),
+        state: async (node) => state(node),
+      },
+      power: { cut: (node) => act(node, (it) => it.cutPower()) },
+      clocks: {
+        jump: (node, byMs) => act(node, (it) => it.process?.clock.jump(byMs)),
+        setRate: (node, rate) => act(node, (it) => it.process?.clock.setRate(rate)),
+        reset: (node) => act(node, (it) => it.process?.clock.reset()),
+        read: async (node) => this.#node(node).readClock(),
+      },
+      disks: {
+        slowSync: (node, delayMs) => act(node, (it) => it.slowSync(delayMs)),
+        syncMs: async (node) => this.#node(node).syncMs,
+      },
+      space: {
+        fill: (node) => act(node, (it) => it.setDiskFull(true)),
+        free: (node) => act(node, (it) => it.setDiskFull(false)),
+        leftBytes: async (node) => this.#node(node).leftBytes,
+      },
+    };
+  }
+
+  #node(name: NodeName): ProgramNode {
+    const node = this.#nodes.get(name);
+    if (node === undefined) throw new EnvironmentError(`unknown node ${name}`);
+    return node;
+  }
+}
+
+const keepsItsData = (): Promise<void> => Promise.reject(new Error('simulated programs cannot lose their data'));

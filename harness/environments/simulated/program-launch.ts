@@ -1,0 +1,85 @@
+/** Assigns ports and directories to the nodes of a simulated cluster, and evaluates their start commands. */
+import { join } from 'node:path';
+import type { NodeName } from '../../../nemesis/cluster.ts';
+import type { NodeLaunch, NodeProcesses } from '../../../system-under-test/contract/nodes.ts';
+import { dependencyAddresses, roleOf } from '../../../system-under-test/contract/topology.ts';
+import { printable } from '../../support/terminal.ts';
+import type { ClusterPlan, NpmPackage } from '../environment.ts';
+import { npmPackage } from '../local/npm-package.ts';
+import { nodeSeed } from '../node-seed.ts';
+import { assignPorts, type Ports, portsPerNode } from '../ports.ts';
+import { type NodeCommand, parseNodeCommand } from './runtime/modules/node-command.ts';
+import { Refusal } from './runtime/refusal.ts';
+
+export const host = '127.0.0.1';
+/** n1 has the ports from 21000, n2 those from 22000. */
+const firstPort = 21_000;
+const portsApart = 1000;
+
+export interface ProgramLaunch {
+  readonly launch: NodeLaunch;
+  readonly command: NodeCommand;
+  /** The working directory. */
+  readonly directory: string;
+}
+
+/** @throws Refusal if a node is not a Node.js program that faultline starts */
+export async function programLaunches(
+  plan: ClusterPlan,
+  signal: AbortSignal,
+): Promise<ReadonlyMap<NodeName, ProgramLaunch>> {
+  const { system, nodes, seed, options, bugs } = plan;
+  const { topology } = system;
+  const processes = system.processes!;
+  const service = topology?.roles.find(({ endpoint }) => endpoint !== undefined);
+  if (service !== undefined)
+    throw new Refusal(
+      `role '${service.name}'`,
+      'is a service outside the cluster',
+      system.placeOf?.(['roles', service.name]),
+    );
+  if (processes.fixedPorts === undefined) throw new Refusal(`system '${system.name}'`, 'chooses its own ports', '');
+  const portsOf = (node: NodeName): Ports => {
+    const first = firstPort + portsApart * nodes.indexOf(node);
+    return assignPorts(
+      processes,
+      Array.from({ length: portsPerNode(processes) }, (_, at) => first + at),
+    );
+  };
+  const byNode = <T>(select: (ports: Ports) => T): Record<NodeName, T> =>
+    Object.fromEntries(nodes.map((node) => [node, select(portsOf(node))]));
+  const peers = byNode(({ peerPort }) => `${host}:${peerPort}`);
+  const addresses = byNode(({ ports }) =>
+    Object.fromEntries(Object.entries(ports).map(([name, port]) => [name, `${host}:${port}`])),
+  );
+  const installed = await installedPackage(processes, signal);
+  const directory = processes.folder ?? process.cwd();
+  const launches = new Map<NodeName, ProgramLaunch>();
+  for (const [index, id] of nodes.entries()) {
+    const launch: NodeLaunch = {
+      ...{ id, host, peers, addresses, options, bugs, generation: 1, members: nodes, testHooks: false },
+      ...portsOf(id),
+      dependencies: dependencyAddresses(topology, id, (to) => `${host}:${portsOf(to).clientPort}`),
+      dataDirectory: `/faultline/${id}`,
+      ...(installed && { packageFolder: join(installed.home, installed.path) }),
+      cluster: 'simulated',
+      seed: nodeSeed(seed, index, 0),
+    };
+    const role = roleOf(topology, id);
+    const who = role === undefined ? `system '${system.name}'` : `role '${role.name}'`;
+    launches.set(id, { launch, directory, command: parseNodeCommand(who, await processes.command(launch), directory) });
+  }
+  return launches;
+}
+
+/** Asking npm for its settings takes longer than a seed. */
+const packages = new Map<string, NpmPackage>();
+
+/** Installs the system's npm package, if it has one. */
+async function installedPackage(processes: NodeProcesses, signal: AbortSignal): Promise<NpmPackage | undefined> {
+  const spec = await processes.npmPackage?.();
+  if (spec === undefined) return undefined;
+  const notify = (line: string): void => void process.stderr.write(`${printable(line)}\n`);
+  if (!packages.has(spec)) packages.set(spec, await npmPackage(spec, notify, { signal }));
+  return packages.get(spec);
+}

@@ -1,0 +1,148 @@
+import type { ClockReading, ProcessState, Remains } from '../../../nemesis/cluster.ts';
+import { oneLine } from '../../support/terminal.ts';
+import { sleep } from '../../support/time.ts';
+import type { Crash } from '../environment.ts';
+import { exitMessage } from '../node-log.ts';
+import { drawMs, type LatencyDistribution } from './latency-profile.ts';
+import type { ProgramLog } from './program-log.ts';
+import type { Volume } from './runtime/fs/volume.ts';
+import type { NodeCommand } from './runtime/modules/node-command.ts';
+import type { TcpNetwork } from './runtime/net/tcp-network.ts';
+import type { Runtime } from './runtime/runtime.ts';
+import type { SimulatedProcess } from './runtime/simulated-process.ts';
+import { startProgram } from './runtime/start-program.ts';
+import { epochMs, type Simulation } from './simulation.ts';
+
+export interface ProgramNodeContext {
+  readonly simulation: Simulation;
+  readonly runtime: Runtime;
+  readonly network: TcpNetwork;
+  readonly volume: Volume;
+  readonly log: ProgramLog;
+  readonly command: NodeCommand;
+  /** The working directory. */
+  readonly directory: string;
+  /** False for a node that never listens, so that its start does not wait for that. */
+  readonly listens: boolean;
+  onCrash(crash: Crash): void;
+}
+
+/** The time that Node takes before it runs a script. */
+const startup: LatencyDistribution = { minMs: 30, meanExtraMs: 5 };
+/** A process that is not listening by then is assumed to be waiting for something else, such as its peers. */
+const listenTimeoutMs = 3000;
+const pollIntervalMs = 20;
+/** The free space that a disk reports unless it is full. */
+const freeBytes = 2 ** 30;
+
+/** A node that runs a Node.js program, across all its incarnations. Faults of its clocks and disk end with each. */
+export class ProgramNode {
+  readonly name: string;
+  readonly #context: ProgramNodeContext;
+  #incarnations = 0;
+  #process: SimulatedProcess | undefined;
+  #mayExit = false;
+
+  constructor(name: string, context: ProgramNodeContext) {
+    this.name = name;
+    this.#context = context;
+  }
+
+  get state(): ProcessState {
+    if (this.#process === undefined) return 'gone';
+    return this.#process.loop.isPaused ? 'stopped' : 'running';
+  }
+
+  get logTail(): string {
+    return this.#context.log.tail;
+  }
+
+  /** Undefined while the node is down. */
+  get process(): SimulatedProcess | undefined {
+    return this.#process;
+  }
+
+  get syncMs(): number {
+    return this.#context.volume.syncMs;
+  }
+
+  get leftBytes(): number {
+    return this.#context.volume.isFull ? 0 : freeBytes;
+  }
+
+  /** Resolves once the node listens. @throws with the last log line if it exits before that */
+  async start(): Promise<void> {
+    if (this.#process !== undefined) return;
+    const { simulation, network, listens } = this.#context;
+    const started = this.#spawn();
+    const timeoutMs = listens ? listenTimeoutMs : 5 * startup.minMs;
+    for (let waitedMs = 0; waitedMs < timeoutMs && started.isAlive; waitedMs += pollIntervalMs) {
+      if (network.isListening(this.name)) return;
+      await sleep(simulation, pollIntervalMs);
+    }
+    if (started.isAlive || started.exitStatus === 'SIGKILL') return;
+    const last = oneLine(exitMessage(this.logTail));
+    throw new Error(
+      `node ${this.name} did not start: it terminated with ${started.exitStatus}; ${last === '' ? 'its log is empty' : `its log ends with: ${last}`}`,
+    );
+  }
+
+  /** What the process has written stays on its disk, synced or not. */
+  kill(): void {
+    this.#mayExit = true;
+    this.#process?.exit('SIGKILL');
+  }
+
+  cutPower(): Remains {
+    this.kill();
+    return this.#context.volume.powerLoss();
+  }
+
+  slowSync(delayMs: number): void {
+    if (this.#process !== undefined) this.#context.volume.slowSync(delayMs);
+  }
+
+  /** A process may exit because its disk is, or was, full. */
+  setDiskFull(isFull: boolean): void {
+    if (this.#process === undefined) return;
+    this.#context.volume.isFull = isFull;
+    this.#mayExit ||= isFull;
+  }
+
+  readClock(): ClockReading {
+    if (this.state !== 'running') throw new Error(`${this.name} returned no clock reading`);
+    const { clock } = this.#process!;
+    const atMs = this.#context.simulation.nowMs();
+    return { atMs, wallOffsetMs: clock.wallMs() - epochMs - atMs, monotonicMs: clock.monotonicMs(), uncertaintyMs: 0 };
+  }
+
+  #spawn(): SimulatedProcess {
+    const { runtime, network, volume, log, command, directory } = this.#context;
+    const spawned = runtime.spawn(this.name, ++this.#incarnations, (text) => log.write(text));
+    this.#process = spawned;
+    this.#mayExit = false;
+    spawned.onExit(() => this.#onExit(spawned));
+    spawned.loop.block(drawMs(startup, spawned.random('startup')));
+    startProgram(spawned, { command, directory, volume, network });
+    return spawned;
+  }
+
+  #onExit({ exitStatus, softRefusal }: SimulatedProcess): void {
+    const { simulation, runtime, volume, log, onCrash } = this.#context;
+    this.#process = undefined;
+    volume.isFull = false;
+    volume.slowSync(0);
+    log.flush();
+    if (this.#mayExit) return;
+    if (softRefusal !== undefined && this.#isCausedByRefusal(softRefusal)) runtime.abort(softRefusal);
+    else onCrash({ node: this.name, atNs: simulation.nowNs(), how: exitStatus!, logTail: log.tail });
+  }
+
+  /** A program that has served clients without an optional addon did not need it. */
+  #isCausedByRefusal(refusal: Error): boolean {
+    return !this.hasServed || exitMessage(this.logTail).includes(refusal.message);
+  }
+
+  /** Set once the node has reported that it is ready. */
+  hasServed = false;
+}

@@ -1,0 +1,31 @@
+import { outsideSimulation } from '../environments/simulated/runtime/current.ts';
+import type { Time } from '../support/time.ts';
+import type { RunOptions } from './run-state.ts';
+
+/**
+ * While users' programs are simulated, all code that an event runs gets virtual timers and sockets. This keeps the run's
+ * output on real ones, and lets interrupts enter as events, so that no client continues on real sockets.
+ */
+export function separateFromHost(options: RunOptions): RunOptions {
+  const { plan, environment, history, signal, stopEarly, onPhase, onEvent } = options;
+  if (environment.drive === undefined || plan.system.simulation !== undefined) return options;
+  return {
+    ...options,
+    signal: asEvent(signal, environment.time),
+    ...(stopEarly && { stopEarly: asEvent(stopEarly, environment.time) }),
+    history: {
+      append: (line) => outsideSimulation(() => history.append(line)),
+      close: () => outsideSimulation(() => history.close()),
+      readBack: () => history.readBack(),
+    },
+    onPhase: (name) => outsideSimulation(() => onPhase(name)),
+    ...(onEvent && { onEvent: (event) => outsideSimulation(() => onEvent(event)) }),
+  };
+}
+
+function asEvent(signal: AbortSignal, time: Time): AbortSignal {
+  const controller = new AbortController();
+  if (signal.aborted) controller.abort(signal.reason);
+  signal.addEventListener('abort', () => time.after(0, () => controller.abort(signal.reason)), { once: true });
+  return controller.signal;
+}
