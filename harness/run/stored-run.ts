@@ -141,8 +141,10 @@ async function execute(
       return environment.drive === undefined ? pendingWrite : Promise.resolve();
     },
   });
-  const state = await (environment.drive?.(work) ?? work).finally(() => progress?.end());
-  await Promise.allSettled([pendingWrite]);
+  const state = await (environment.drive?.(work) ?? work).finally(() => {
+    progress?.end();
+    return Promise.allSettled([pendingWrite]);
+  });
   return checkInterruptibly(() => outcomeOf(state), signal);
 }
 
