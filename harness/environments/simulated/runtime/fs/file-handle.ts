@@ -11,6 +11,7 @@ import { runAsPromise, type Steps } from './steps.ts';
 
 export type Call<T = unknown> = (files: Descriptors, ...args: unknown[]) => Steps<T>;
 
+export const retain = Symbol('retain');
 const defaultReadBytes = 16_384;
 
 /** The asynchronous forms of `read` may leave out the buffer, or have it in their options. */
@@ -110,7 +111,20 @@ export class FileHandle extends EventEmitter {
     return Readable.toWeb(this.createReadStream({ autoClose }));
   }
 
-  /** Waits for the pending operations. */
+  /** Delays `close` until the returned function is called. */
+  [retain](): () => void {
+    let release!: () => void;
+    const released = new Promise<void>((resolve) => {
+      release = resolve;
+    });
+    this.#pending.add(released);
+    return () => {
+      this.#pending.delete(released);
+      release();
+    };
+  }
+
+  /** Waits for the pending operations and streams. */
   readonly close = (): Promise<void> => {
     if (this.#closing !== undefined) return this.#closing;
     const close = (): Promise<void> => {

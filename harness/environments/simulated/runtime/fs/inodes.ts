@@ -1,4 +1,5 @@
 import { epochMs } from '../../simulation.ts';
+import { user } from '../builtins/machine.ts';
 
 /** A growable array of bytes. Whatever lies between the end of the buffer and `size` is zero. */
 export class Bytes {
@@ -48,8 +49,8 @@ abstract class Attributes {
   readonly ino: number;
   permissions: number;
   links = 0;
-  uid = 0;
-  gid = 0;
+  uid = user.uid;
+  gid = user.gid;
   atimeMs: number;
   mtimeMs: number;
   ctimeMs: number;

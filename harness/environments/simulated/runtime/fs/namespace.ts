@@ -20,7 +20,7 @@ const umask = 0o022;
 
 const isDots = (name: string): boolean => name === '.' || name === '..';
 
-/** The system calls that take a path, with the errors of Linux in its order. As for root, permissions are not checked. */
+/** The system calls that take a path, with the errors of Linux in its order. Permissions are not checked. */
 export class Namespace {
   readonly cwd: () => string;
   readonly #process: SimulatedProcess;

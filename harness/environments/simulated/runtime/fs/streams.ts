@@ -1,6 +1,6 @@
 import fs from 'node:fs';
 import { toOptions } from './arguments.ts';
-import { FileHandle } from './file-handle.ts';
+import { FileHandle, retain } from './file-handle.ts';
 
 type Stream = fs.ReadStream | fs.WriteStream;
 type StreamConstructor = (this: Stream | undefined, path: unknown, options?: unknown) => Stream | undefined;
@@ -16,7 +16,11 @@ function streamClass(base: typeof fs.ReadStream | typeof fs.WriteStream, module:
     options.fs ||= module;
     const handle = options.fd;
     if (handle instanceof FileHandle) {
-      const close = (_: number, done: (error?: unknown) => void): void => void handle.close().then(() => done(), done);
+      const release = handle[retain]();
+      const close = (_: number, done: (error?: unknown) => void): void => {
+        release();
+        handle.close().then(() => done(), done);
+      };
       Object.assign(options, { fd: handle.fd, fs: { ...module, close } });
       handle.once('close', () => (this as Stream).close());
     }
