@@ -18,6 +18,7 @@ export interface CommonJsContext {
   onMainModule(module: NodeJS.Module): void;
   importModule(specifier: unknown, parentUrl: string, options?: ImportCallOptions): Promise<unknown>;
   requireModule(file: string): unknown;
+  onMissing(path: string): void;
   syncBuiltins(): void;
 }
 
@@ -90,6 +91,7 @@ export function createCommonJs(context: CommonJsContext): CommonJs {
         const file = resolveRequire(request, base, paths, command);
         if (file !== undefined) return file;
       }
+      if (/^[./]/.test(request)) context.onMissing(resolve(parent?.path ?? directory, request));
       const stack: string[] = [];
       for (let one = parent; one; one = one.parent) stack.push(one.filename ?? one.id);
       throw notFound(request, stack);

@@ -18,6 +18,7 @@ export interface EsModulesContext {
   compile(file: string): Compiled;
   loadCommonJs(file: string): unknown;
   isMain(url: string): boolean;
+  onMissing(path: string): void;
 }
 
 type Exports = Record<string, unknown>;
@@ -39,7 +40,7 @@ export class EsModules {
     this.#context = context;
   }
 
-  /** Loads and evaluates a module in microtasks, and returns an object that has its namespace. */
+  /** Loads and evaluates a module, in microtasks. */
   async run(url: string, type?: string): Promise<ModuleRecord> {
     const record = this.#link(url, type);
     // The body of a module with `await` can be resumed only after a microtask.
@@ -50,8 +51,8 @@ export class EsModules {
 
   /** `import()`. */
   async import(specifier: unknown, parentUrl: string, options?: ImportCallOptions): Promise<unknown> {
-    const { process, dialect } = this.#context;
-    const url = resolveImport(`${specifier}`, parentUrl, dialect);
+    const { process } = this.#context;
+    const url = this.#resolve(`${specifier}`, parentUrl);
     const isRead = url.startsWith('file:') && !this.#records.has(url);
     await (isRead ? new Promise<void>((resolve) => process.request(resolve)) : undefined);
     return (await this.run(url, options?.with?.type)).namespace;
@@ -77,6 +78,17 @@ export class EsModules {
     for (const update of this.#builtinUpdates) update();
   }
 
+  #resolve(specifier: string, parentUrl: string): string {
+    const { dialect, onMissing } = this.#context;
+    try {
+      return resolveImport(specifier, parentUrl, dialect);
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code === 'ERR_MODULE_NOT_FOUND')
+        onMissing(fileOf(resolveImport(specifier, parentUrl, dialect, true)));
+      throw error;
+    }
+  }
+
   /** Instantiates nothing unless the whole graph loads. */
   #link(url: string, type: string | undefined): ModuleRecord {
     const seen = new Set<ModuleRecord>();
@@ -86,9 +98,7 @@ export class EsModules {
       if (this.#linked.has(record) || seen.has(record)) return record;
       seen.add(record);
       const requests = record.source.format === 'module' ? record.source.requests : [];
-      record.dependencies = requests.map((request) =>
-        load(resolveImport(request.specifier, ownUrl, this.#context.dialect), request.type),
-      );
+      record.dependencies = requests.map((request) => load(this.#resolve(request.specifier, ownUrl), request.type));
       order.push(record);
       return record;
     };

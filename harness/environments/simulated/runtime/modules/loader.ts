@@ -1,6 +1,8 @@
 /** Loads a node's program. Each process has its own modules, and only their compiled code is shared. */
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { outsideSimulation } from '../current.ts';
 import type { SimulatedProcess } from '../simulated-process.ts';
 import { createCommonJs } from './commonjs.ts';
 import { EsModules } from './es-modules.ts';
@@ -36,11 +38,19 @@ export function runMain(process: SimulatedProcess, options: MainOptions): Promis
       throw error;
     }
   };
+  // A program that reads its data with `require` would otherwise seem to have lost that data.
+  const onMissing = (path: string): void => {
+    const fs = options.builtin('fs') as typeof import('node:fs');
+    const isWritten = (file: string): boolean => fs.existsSync(file) && !outsideSimulation(() => existsSync(file));
+    const written = [path, `${path}.js`, `${path}.json`].find(isWritten);
+    if (written !== undefined) process.refuse(`loads a module from its simulated disk (${written})`);
+  };
   const esModules: EsModules = new EsModules({
     process,
     dialect: command,
     builtin,
     compile,
+    onMissing,
     loadCommonJs: (file) => commonJs.load(file, file === main),
     isMain: (url) => url === mainUrl,
   });
@@ -49,6 +59,7 @@ export function runMain(process: SimulatedProcess, options: MainOptions): Promis
     process,
     builtin,
     compile,
+    onMissing,
     importModule: (specifier, parentUrl, attributes) => esModules.import(specifier, parentUrl, attributes),
     requireModule: (file) => esModules.require(file),
     syncBuiltins: () => esModules.syncBuiltins(),

@@ -1,0 +1,2 @@
+exports.early = Object.keys(require('../modules-commonjs.cjs'));
+exports.parent = module.parent === require.main;

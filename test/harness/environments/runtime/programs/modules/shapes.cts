@@ -1,0 +1,2 @@
+const area = (side: number): number => side * side;
+module.exports = { area };

@@ -1,0 +1,3 @@
+console.log('slow starts');
+await new Promise(setImmediate);
+console.log('slow ends');
