@@ -10,8 +10,9 @@ const maxOutOfBandDelayMs = 1000;
 const unshaped: LinkQuality = {};
 
 export interface Packet {
-  /** On a bandwidth-limited link, its JSON length determines the transfer time. */
   readonly content: unknown;
+  /** Determines the transfer time on a bandwidth-limited link. The default is the JSON length of the content. */
+  readonly bytes?: number | undefined;
   readonly arrive: (content: unknown) => void;
 }
 
@@ -54,8 +55,8 @@ export class SimulatedLink {
     return this.#quality;
   }
 
-  send(message: unknown): void {
-    this.#submit(this.#messages, { content: message, arrive: this.#context.deliver });
+  send(message: unknown, bytes?: number): void {
+    this.#submit(this.#messages, { content: message, bytes, arrive: this.#context.deliver });
   }
 
   /**
@@ -115,7 +116,9 @@ export class SimulatedLink {
     }
     const nowMs = simulation.nowMs();
     const transferMs =
-      bytesPerSecond === undefined ? 0 : (1000 * JSON.stringify(packet.content).length) / bytesPerSecond;
+      bytesPerSecond === undefined
+        ? 0
+        : (1000 * (packet.bytes ?? JSON.stringify(packet.content).length)) / bytesPerSecond;
     const arrivalMs = Math.max(nowMs + travelMs, this.#messages.lastArrivalMs, lane.lastArrivalMs) + transferMs;
     lane.lastArrivalMs = arrivalMs;
     if (lane === this.#messages) this.#scheduleDelivery(packet, arrivalMs - nowMs);

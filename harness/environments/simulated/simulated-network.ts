@@ -34,8 +34,8 @@ export class SimulatedNetwork {
     this.#deliver = deliver;
   }
 
-  send(from: string, to: string, message: unknown): void {
-    this.#link(from, to).send(message);
+  send(from: string, to: string, message: unknown, bytes?: number): void {
+    this.#link(from, to).send(message, bytes);
   }
 
   /** Cuts exactly these links and heals all others. */

@@ -2,6 +2,7 @@ import { syncBuiltinESMExports } from 'node:module';
 import { patchBuiltins } from './builtins/shared-patches.ts';
 import { patchClocks } from './clocks.ts';
 import { patchGlobals } from './globals.ts';
+import { patchNetwork } from './net/patch-network.ts';
 import { patchTimers } from './timers.ts';
 import { patchMicrotasks } from './uncaught.ts';
 
@@ -16,5 +17,6 @@ export function installPatches(): void {
   patchTimers();
   patchClocks();
   patchBuiltins();
+  patchNetwork();
   syncBuiltinESMExports();
 }

@@ -1,0 +1,61 @@
+import { isWildcard, type Port } from './addresses.ts';
+import type { ServerHandle } from './server-handle.ts';
+
+/** Linux's default range. */
+const firstEphemeralPort = 32_768;
+const ephemeralPorts = 28_232;
+
+/** The ports and Unix sockets of the simulated machine, which all processes share. */
+export class PortTable {
+  readonly #assigned: ReadonlyMap<number, string>;
+  /** The process that last listened on each port, or the node to which it is assigned. */
+  readonly #owners: Map<Port, string>;
+  readonly #listeners = new Map<Port, readonly ServerHandle[]>();
+  #allocated = 0;
+
+  constructor(assigned: ReadonlyMap<number, string>) {
+    this.#assigned = assigned;
+    this.#owners = new Map(assigned);
+  }
+
+  ephemeral(): number {
+    for (;;) {
+      const port = firstEphemeralPort + (this.#allocated++ % ephemeralPorts);
+      if (!this.#assigned.has(port) && this.listener(port) === undefined) return port;
+    }
+  }
+
+  /** Undefined if the port is not assigned and has never had a listener. */
+  owner(port: Port, address?: string): string | undefined {
+    return this.listener(port, address)?.host.process.name ?? this.#owners.get(port);
+  }
+
+  /** Every loopback address reaches a port's listener. The address only selects among several. */
+  listener(port: Port, address?: string): ServerHandle | undefined {
+    const listeners = this.#listeners.get(port);
+    return listeners?.find((listener) => listener.address === address) ?? listeners?.[0];
+  }
+
+  isListening(name: string): boolean {
+    return [...this.#listeners.values()].flat().some(({ host }) => host.process.name === name);
+  }
+
+  /** Returns false if the address is in use. */
+  add(listener: ServerHandle): boolean {
+    const others = this.#listeners.get(listener.port) ?? [];
+    if (others.some((other) => covers(other, listener) || covers(listener, other))) return false;
+    this.#listeners.set(listener.port, [...others, listener]);
+    this.#owners.set(listener.port, listener.host.process.name);
+    return true;
+  }
+
+  delete(listener: ServerHandle): void {
+    const others = this.#listeners.get(listener.port)?.filter((other) => other !== listener) ?? [];
+    this.#listeners.set(listener.port, others);
+  }
+}
+
+const covers = ({ address, isDualStack }: ServerHandle, other: ServerHandle): boolean =>
+  isDualStack ||
+  address === other.address ||
+  (isWildcard(address) && address.includes(':') === other.address.includes(':'));
