@@ -23,8 +23,11 @@ export interface EsModulesContext {
 
 type Exports = Record<string, unknown>;
 
+const [major, minor] = versions.node.split('.').map(Number) as [number, number];
+const hasMetaMain = major > 24 || (major === 24 && minor >= 2) || (major === 22 && minor >= 18);
+const missingTypeCode = major > 20 ? 'ERR_IMPORT_ATTRIBUTE_MISSING' : 'ERR_IMPORT_ASSERTION_TYPE_MISSING';
 /** The exports that hold all of `module.exports`. */
-const wholeExports = Number.parseInt(versions.node, 10) >= 23 ? ['default', 'module.exports'] : ['default'];
+const wholeExports = major >= 23 ? ['default', 'module.exports'] : ['default'];
 const files = new ThreadCache<string>();
 const fileOf = (url: string): string => files.get(url, () => fileURLToPath(url));
 
@@ -120,14 +123,14 @@ export class EsModules {
     const { dialect, isMain } = this.#context;
     const paths = url.startsWith('file:') ? { dirname: dirname(fileOf(url)), filename: fileOf(url) } : {};
     const resolve = (specifier: unknown): string => resolveImport(`${specifier}`, url, dialect, true);
-    return Object.assign(Object.create(null), paths, { main: isMain(url), resolve, url });
+    return Object.assign(Object.create(null), paths, hasMetaMain && { main: isMain(url) }, { resolve, url });
   }
 
   #recordOf(url: string, type: string | undefined): ModuleRecord {
     const isJson = /^file:[^?#]*\.json($|[?#])|^data:application\/json/.test(url);
     if (isJson && type === undefined && !this.#context.dialect.isTsx) {
       const message = `Module "${url}" needs an import attribute of "type: json"`;
-      throw codedError('ERR_IMPORT_ATTRIBUTE_MISSING', message, TypeError);
+      throw codedError(missingTypeCode, message, TypeError);
     }
     if (type !== undefined && !(isJson && type === 'json')) {
       const code = type === 'json' ? 'ERR_IMPORT_ATTRIBUTE_TYPE_INCOMPATIBLE' : 'ERR_IMPORT_ATTRIBUTE_UNSUPPORTED';
