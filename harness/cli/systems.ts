@@ -117,7 +117,7 @@ const environmentsOf = ({ processes, external, simulation }: System): string[] =
 const maySimulate = ({ processes, simulation }: System, group: Group): boolean =>
   simulation === undefined &&
   processes !== undefined &&
-  (group === 'own' || (processes.npmPackage !== undefined && processes.install === undefined));
+  (group === 'own' || (processes.npmPackage !== undefined && !processes.install));
 
 function formatList(all: readonly SystemDescription[]): string {
   const sections = Object.entries(headings).map(([group, heading]) => {

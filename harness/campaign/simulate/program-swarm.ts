@@ -51,6 +51,7 @@ function drawFaults(random: Random, { topology, health }: System, nodes: number)
       if (name === 'disk') return 'disk:full';
       // Links are byte streams, and fewer than three nodes have no minority.
       const isImpossible = ['duplicate', 'reorder'].includes(variant) || (variant === 'minority' && nodes < 3);
+      if (variant.startsWith('leader') && health.hasLeader !== true) return name;
       // With roles, a particular shape may separate only nodes that never connect.
       return isImpossible || (name === 'partition' && topology !== undefined) ? name : fault;
     });
