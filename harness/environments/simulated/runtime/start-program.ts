@@ -2,6 +2,7 @@ import { builtinModulesOf } from './builtins/builtin-modules.ts';
 import { defineLazy } from './builtins/copies.ts';
 import { Lifecycle } from './builtins/lifecycle.ts';
 import { createProcessObject } from './builtins/process-object.ts';
+import { restoreSharedObjectsAfter } from './builtins/shared-objects.ts';
 import { createFsModule } from './fs/fs-module.ts';
 import type { Volume } from './fs/volume.ts';
 import { runMain } from './modules/loader.ts';
@@ -33,6 +34,7 @@ export function startProgram(node: SimulatedProcess, options: ProgramOptions): v
   node.hooks = lifecycle;
   node.globals.process = process;
   defineLazy(node.globals, 'console', () => builtin('console'));
+  restoreSharedObjectsAfter(node);
   network.attach(node);
   node.loop.io(() => {
     const onMainModule = (mainModule: NodeJS.Module): void => void Object.assign(process, { mainModule });

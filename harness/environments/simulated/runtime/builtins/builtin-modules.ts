@@ -6,6 +6,7 @@ import { outsideSimulation } from '../current.ts';
 import type { SimulatedProcess } from '../simulated-process.ts';
 import { type AnyFunction, copyOf, refusing } from './copies.ts';
 import { heapStatistics, osMembers } from './machine.ts';
+import { observerClassOf } from './performance.ts';
 import { createConsole } from './standard-streams.ts';
 
 interface Program {
@@ -35,6 +36,7 @@ const special: Record<string, (program: Program) => unknown> = {
   fs: ({ createFs }) => createFs(),
   'fs/promises': ({ builtin }) => (builtin('fs') as typeof import('node:fs')).promises,
   os: ({ node }) => copyOf(original('os'), osMembers(node)),
+  perf_hooks: ({ node }) => copyOf(original('perf_hooks'), { PerformanceObserver: observerClassOf(node) }),
   tty: () => copyOf(original('tty'), { isatty: () => false }),
   sys: ({ builtin }) => builtin('util'),
   'path/posix': ({ builtin }) => (builtin('path') as PlatformPath).posix,

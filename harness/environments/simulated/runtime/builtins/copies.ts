@@ -24,7 +24,7 @@ export function copyOf<T extends object>(original: T, overrides: object = {}): T
   const copy = Object.create(Object.getPrototypeOf(original));
   for (const key of Reflect.ownKeys(original)) {
     const descriptor = Object.getOwnPropertyDescriptor(original, key)!;
-    if (key in overrides && Object.hasOwn(overrides, key)) continue;
+    if (Object.hasOwn(overrides, key)) continue;
     if (descriptor.get === undefined && descriptor.enumerable) copy[key] = descriptor.value;
     else if (descriptor.enumerable) defineLazy(copy, key, () => Reflect.get(original, key));
     else Object.defineProperty(copy, key, { ...descriptor, configurable: true });

@@ -5,16 +5,16 @@ const steps = [
   },
   () => {
     process.once('unhandledRejection', (reason, promise) => next(reason, promise instanceof Promise));
-    Promise.reject(new Error('rejected'));
+    void Promise.reject(new Error('rejected'));
   },
   () => {
     process.once('uncaughtException', next);
-    Promise.reject('no error');
+    void Promise.reject('no error');
   },
   () => {
     process.once('unhandledRejection', (_, promise) => setImmediate(() => promise.catch(() => undefined)));
     process.once('rejectionHandled', () => next(new Error('handled late')));
-    Promise.reject(new Error('late'));
+    void Promise.reject(new Error('late'));
   },
   () => {
     process.setUncaughtExceptionCaptureCallback((error) => {

@@ -55,7 +55,7 @@ let rounds = 0;
 process.on('beforeExit', (code) => {
   console.log('beforeExit', code);
   process.exitCode = 256 + 3;
-  if (++rounds < 3) Promise.resolve().then(() => setTimeout(() => console.log('revived'), 1));
+  if (++rounds < 3) void Promise.resolve().then(() => setTimeout(() => console.log('revived'), 1));
 });
 process.on('exit', (code) => {
   console.log('exit', code);
