@@ -1,6 +1,6 @@
 /**
  * Computes the common calls of `crypto.subtle` with their synchronous equivalents, and refuses the others. `importKey`
- * and `exportKey` need no patch where they do not use the thread pool.
+ * needs no patch, because it does not use the thread pool.
  */
 import crypto, { KeyObject, type webcrypto } from 'node:crypto';
 import type { SimulatedProcess } from '../simulated-process.ts';
@@ -116,8 +116,25 @@ const operations: Record<string, Operation> = {
       : undefined,
 };
 
+/** The binary formats of asymmetric keys, for which Node 20 uses the thread pool. */
+function exportBinary(format: unknown, key: Key | undefined): Buffer | undefined {
+  if (!key?.extractable) return undefined;
+  if (format === 'pkcs8' && key.type === 'private') return KeyObject.from(key).export({ type: format, format: 'der' });
+  if (key.type !== 'public') return undefined;
+  if (format === 'spki') return KeyObject.from(key).export({ type: format, format: 'der' });
+  const { x, y } = format === 'raw' ? KeyObject.from(key).export({ format: 'jwk' }) : {};
+  if (x === undefined) return undefined;
+  const first = Buffer.from(x, 'base64url');
+  // 4 marks an uncompressed point (SEC 1).
+  return y === undefined ? first : Buffer.concat([Buffer.of(4), first, Buffer.from(y, 'base64url')]);
+}
+
 export function patchSubtleCrypto(): void {
   const prototype = Object.getPrototypeOf(crypto.subtle);
+  patchFunction(prototype, 'exportKey', async (_, args, real, self) => {
+    const bytes = exportBinary(args[0], args[1] as Key | undefined);
+    return bytes === undefined ? real.apply(self, args) : new Uint8Array(bytes).buffer;
+  });
   const unpatched = ['constructor', 'importKey', 'exportKey', 'getPublicKey'];
   for (const method of Object.getOwnPropertyNames(prototype).filter((name) => !unpatched.includes(name)))
     patchFunction(prototype, method, async (owner, [given, ...args]) => {

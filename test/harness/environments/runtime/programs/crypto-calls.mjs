@@ -34,6 +34,7 @@ for (const [type, hash, algorithm] of pairs) {
   for (const given of [signature, data]) console.log(await subtle.verify(algorithm, verifier, given, data));
   console.log(hex(await subtle.exportKey('spki', verifier)) === hex(publicKey.export({ type: 'spki', format: 'der' })));
   console.log(hex(await subtle.exportKey('pkcs8', signer)).length > 0);
+  console.log(await subtle.exportKey('raw', verifier).then((raw) => raw.byteLength, nameOf));
 }
 
 console.log(hex(await subtle.digest('SHA-1', data)), await subtle.digest('MD5', data).catch(nameOf));
