@@ -52,7 +52,10 @@ export async function loadWithFaults(
     maxExtensionMs: plan.timeLimitMs,
     onSoloPhaseEnd(lateMs) {
       const leftMs = lateMs + (endNs - time.nowNs()) / nsPerMs;
-      void sleep(time, Math.max(0, leftMs), stopLoad).then(() => loadOver.abort());
+      void sleep(time, Math.max(0, leftMs), stopLoad).then(() => {
+        if (lateMs > 0 && !stopLoad.aborted) recording.loadEndedLate();
+        loadOver.abort();
+      });
     },
   };
   const allowsOvertime = limits === undefined && schedule === undefined && faults.length > 0;

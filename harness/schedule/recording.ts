@@ -19,7 +19,6 @@ export interface ScheduleRecordingOptions {
 
 /** Records a run as a schedule, from the start of its load. */
 export class ScheduleRecording {
-  readonly #plan: RunPlan;
   readonly #after: FinalPhases;
   readonly leader: string | undefined;
   readonly #nowMs: () => number;
@@ -29,11 +28,12 @@ export class ScheduleRecording {
   readonly #beganMs: number;
   #endedMs: number | undefined;
   #ended = false;
+  #request: Schedule['request'];
 
   constructor({ plan, cluster, leader, time, after = allFinalPhases }: ScheduleRecordingOptions) {
     const beganNs = time.nowNs();
     this.#beganMs = beganNs / nsPerMs;
-    this.#plan = plan;
+    this.#request = plan.request;
     this.#after = { majority: after.majority, final: after.final };
     this.leader = leader;
     this.#nowMs = () => (time.nowNs() - beganNs) / nsPerMs;
@@ -65,6 +65,11 @@ export class ScheduleRecording {
     this.#endedMs = toNanosecond(atMs - this.#beganMs);
   }
 
+  /** Extends the time limit until now, because a replay drops the operations after it. */
+  loadEndedLate(): void {
+    this.#request = { ...this.#request, timeLimit: `${toNanosecond(this.#nowMs())}ms` };
+  }
+
   /** Stops recording operations. Those after the load are the same in every run. */
   end(): void {
     this.#ended = true;
@@ -74,7 +79,7 @@ export class ScheduleRecording {
     const endedMs = this.#endedMs ?? this.#nowMs();
     return {
       version: 1,
-      request: this.#plan.request,
+      request: this.#request,
       leaders: this.#leaders,
       ...this.#after,
       endedMs,

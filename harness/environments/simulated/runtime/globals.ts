@@ -88,8 +88,25 @@ function globalObjectOf({ globals }: SimulatedProcess): object {
   });
 }
 
+/** Client code is loaded once per thread, so it keeps the host's globals. Only the connections of `fetch` are its own. */
+function clientsGlobalObjectOf({ globals }: SimulatedProcess): object {
+  const holder = (name: PropertyKey): object =>
+    typeof name === 'symbol' && name.description?.startsWith('undici.') ? globals : hostGlobal;
+  return new Proxy(globals, {
+    has: (_, name) => name in holder(name),
+    get: (_, name) => Reflect.get(holder(name), name),
+    set: (_, name, value) => Reflect.set(holder(name), name, value),
+    defineProperty: (_, name, descriptor) =>
+      Reflect.defineProperty(holder(name), name, descriptor) &&
+      // A proxy must have every property that it reports as not configurable.
+      (descriptor.configurable !== false || Reflect.defineProperty(globals, name, descriptor)),
+    deleteProperty: (_, name) => Reflect.deleteProperty(holder(name), name),
+  });
+}
+
 export function patchGlobals(): void {
-  for (const name of ['globalThis', 'global']) defineProcessGlobal(name, (process) => process.local(globalObjectOf));
+  for (const name of ['globalThis', 'global'])
+    defineProcessGlobal(name, (process) => process.local(process.isNode ? globalObjectOf : clientsGlobalObjectOf));
   for (const name of ['process', 'console']) virtualize(name);
   // An assignment to an undeclared variable reaches the prototype of the global object.
   const undeclared: ProxyHandler<object> = {

@@ -30,11 +30,11 @@ test.each(faults)(
     expect(first.record.faults[0]!.proven).toBeGreaterThan(0);
     const parsed = parseSchedule(serialiseSchedule(first.schedule!));
     if (!('schedule' in parsed)) throw new Error(parsed.problem);
-    const again = await simulatedRun(request(fault), parsed);
+    const again = await simulatedRun(parsed.schedule.request, parsed);
     const operations = (history: string) =>
       history
         .split('\n')
-        .filter((line) => line.includes('"load"') && !line.includes('"nemesis"'))
+        .filter((line) => line !== '' && !line.includes('"nemesis"'))
         .map((line) => ({ ...JSON.parse(line), index: 0 }));
     expect(operations(first.history).length).toBeGreaterThan(200);
     expect(operations(again.history)).toEqual(operations(first.history));
