@@ -39,6 +39,8 @@ const freeBytes = 2 ** 30;
 export class ProgramNode {
   readonly name: string;
   readonly #context: ProgramNodeContext;
+  /** Set once the node has reported that it is ready. */
+  hasServed = false;
   #incarnations = 0;
   #process: SimulatedProcess | undefined;
   #mayExit = false;
@@ -142,7 +144,4 @@ export class ProgramNode {
   #isCausedByRefusal(refusal: Error): boolean {
     return !this.hasServed || exitMessage(this.logTail).includes(refusal.message);
   }
-
-  /** Set once the node has reported that it is ready. */
-  hasServed = false;
 }

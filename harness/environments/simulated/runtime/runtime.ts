@@ -72,7 +72,7 @@ export class Runtime {
   #create(name: string, incarnation: number, isNode: boolean, log: (text: string) => void): SimulatedProcess {
     const { simulation, seed } = this.#options;
     const abort = (error: Error): void => this.abort(error);
-    const created = new SimulatedProcess({ simulation, name, seed, incarnation, isNode, log, abort, drain });
+    const created = new SimulatedProcess({ simulation, name, seed, incarnation, isNode, log, abort, drain, switchTo });
     this.#alive.add(created);
     created.onExit(() => this.#alive.delete(created));
     return created;
@@ -108,7 +108,9 @@ export class Runtime {
         ...(inspector.url() ? {} : { timeout: callbackTimeoutMs }),
       });
     } catch (error) {
+      const stuck = switchTo(undefined);
       recoverFromInterruption();
+      switchTo(stuck);
       if ((error as NodeJS.ErrnoException | undefined)?.code === 'ERR_SCRIPT_EXECUTION_TIMEOUT')
         this.#onTimeout(callbackTimeoutMs);
       else this.abort(error);

@@ -5,7 +5,6 @@ import { type Random, randomFrom } from '../../../support/random.ts';
 import { nsPerMs } from '../../../support/time.ts';
 import { drawMs, type LatencyDistribution } from '../latency-profile.ts';
 import { epochMs, type Simulation } from '../simulation.ts';
-import { outsideSimulation, switchTo } from './current.ts';
 import { EventLoop } from './event-loop.ts';
 import { Refusal } from './refusal.ts';
 
@@ -24,6 +23,8 @@ export interface ProcessContext {
   abort(error: Error): void;
   /** Runs all ticks and microtasks. */
   drain(): void;
+  /** Changes the current process, and returns the previous one. */
+  switchTo(next: SimulatedProcess | undefined): SimulatedProcess | undefined;
 }
 
 /** How a process reacts to what Node would report to its `process` object. */
@@ -70,7 +71,7 @@ export class SimulatedProcess {
   #lastReadNs = 0;
 
   constructor(context: ProcessContext) {
-    const { simulation } = context;
+    const { simulation, switchTo } = context;
     this.#context = context;
     this.name = context.name;
     this.isNode = context.isNode;
@@ -197,9 +198,9 @@ export class SimulatedProcess {
     this.loop.stop();
     const listeners = this.#exitListeners;
     this.#exitListeners = [];
-    outsideSimulation(() => {
-      for (const listener of listeners) listener();
-    });
+    const previous = this.#context.switchTo(undefined);
+    for (const listener of listeners) listener();
+    this.#context.switchTo(previous);
   }
 
   #countClockRead(): void {

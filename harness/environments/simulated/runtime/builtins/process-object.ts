@@ -2,6 +2,7 @@ import { isBuiltin } from 'node:module';
 import { resolve } from 'node:path';
 import host from 'node:process';
 import { inspect } from 'node:util';
+import { refuseAddon } from '../modules/addons.ts';
 import type { NodeCommand } from '../modules/node-command.ts';
 import type { SimulatedProcess } from '../simulated-process.ts';
 import { nextTick } from '../uncaught.ts';
@@ -55,7 +56,6 @@ const constantMembers = {
 const hostMembers = ['version', 'versions', 'platform', 'arch', 'features', 'release', 'config', 'execPath'] as const;
 const refusedMembers = Object.entries({
   binding: "uses Node's internal bindings",
-  dlopen: 'loads a native addon',
   execve: 'replaces its process',
   setuid: 'changes its user',
   setgid: 'changes its group',
@@ -103,6 +103,7 @@ export function createProcessObject(node: SimulatedProcess, options: ProcessOpti
       lifecycle.captureCallback = callback;
     },
     getBuiltinModule: (name: string) => (isBuiltin(name) ? builtin(name.replace(/^node:/, '')) : undefined),
+    dlopen: (_: unknown, file: string) => refuseAddon(node, file),
     _rawDebug: (...args: unknown[]) => (builtin('console') as Console).error(...args),
   });
   for (const name of hostMembers) Reflect.set(process, name, host[name]);

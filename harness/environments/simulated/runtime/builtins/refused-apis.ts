@@ -1,4 +1,5 @@
 /** Refuses what would run or wait outside the simulation. This applies to clients too. */
+// Not execa: this file patches the module, and starts nothing.
 import childProcess from 'node:child_process';
 import dgram from 'node:dgram';
 import workerThreads from 'node:worker_threads';

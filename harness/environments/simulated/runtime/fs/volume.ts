@@ -53,10 +53,15 @@ export class Volume {
     return this.#recentMs.toSorted((a, b) => a - b)[this.#recentMs.length >>> 1] ?? 0;
   }
 
-  /** Adds `delayMs` to each sync; 0 heals. */
+  /** Adds `delayMs` to each sync; 0 heals. Also times a sync of its own, since a program may never sync. */
   slowSync(delayMs: number): void {
     this.#slowMs = delayMs;
-    this.#recentMs = [];
+    const recentMs: number[] = [];
+    this.#recentMs = recentMs;
+    if (delayMs === 0) return;
+    const { simulation, sync } = this.#options;
+    const durationMs = drawMs(sync, this.#syncRandom) + delayMs;
+    simulation.after(durationMs, () => recentMs.push(durationMs));
   }
 
   nextIno(): number {

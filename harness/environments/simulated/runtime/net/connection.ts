@@ -1,5 +1,9 @@
 import type { ConnectionDisruptor, DisruptableConnection } from '../../../local/connection-disruptor.ts';
-import type { Endpoint } from './endpoint.ts';
+
+interface Endpoint {
+  readonly peer: Endpoint | undefined;
+  onReset(): void;
+}
 
 /** A connection between two processes, as the faults `lost-reply` and `connection-reset` see it. */
 export class Connection implements DisruptableConnection {

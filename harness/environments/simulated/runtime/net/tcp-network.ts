@@ -5,7 +5,6 @@ import type { LatencyProfile } from '../../latency-profile.ts';
 import { SimulatedNetwork } from '../../simulated-network.ts';
 import type { Simulation } from '../../simulation.ts';
 import type { Refusal } from '../refusal.ts';
-import type { Runtime } from '../runtime.ts';
 import type { SimulatedProcess } from '../simulated-process.ts';
 import { Connection } from './connection.ts';
 import type { Endpoint, Segment } from './endpoint.ts';
@@ -14,7 +13,7 @@ import { Host } from './host.ts';
 import { PortTable } from './port-table.ts';
 
 export interface TcpNetworkOptions {
-  readonly runtime: Runtime;
+  readonly runtime: { readonly clients: SimulatedProcess; abort(error: Error): void };
   readonly simulation: Simulation;
   readonly seed: number;
   readonly latencyProfile: LatencyProfile;
