@@ -5,14 +5,15 @@ import type { RunOptions } from './run-state.ts';
 /**
  * While users' programs are simulated, all code that an event runs gets virtual timers and sockets. This keeps the run's
  * output on real ones, and lets interrupts enter as events, so that no client continues on real sockets.
+ * `finished` releases the signals, which would otherwise keep the whole simulation in memory.
  */
-export function separateFromHost(options: RunOptions): RunOptions {
+export function separateFromHost(options: RunOptions, finished: AbortSignal): RunOptions {
   const { plan, environment, history, signal, stopEarly, onPhase, onEvent } = options;
   if (environment.drive === undefined || plan.system.simulation !== undefined) return options;
   return {
     ...options,
-    signal: asEvent(signal, environment.time),
-    ...(stopEarly && { stopEarly: asEvent(stopEarly, environment.time) }),
+    signal: asEvent(signal, environment.time, finished),
+    ...(stopEarly && { stopEarly: asEvent(stopEarly, environment.time, finished) }),
     history: {
       append: (line) => outsideSimulation(() => history.append(line)),
       close: () => outsideSimulation(() => history.close()),
@@ -23,9 +24,11 @@ export function separateFromHost(options: RunOptions): RunOptions {
   };
 }
 
-function asEvent(signal: AbortSignal, time: Time): AbortSignal {
+function asEvent(signal: AbortSignal, time: Time, finished: AbortSignal): AbortSignal {
   const controller = new AbortController();
   if (signal.aborted) controller.abort(signal.reason);
-  signal.addEventListener('abort', () => time.after(0, () => controller.abort(signal.reason)), { once: true });
+  const forward = (): void => void time.after(0, () => controller.abort(signal.reason));
+  signal.addEventListener('abort', forward);
+  finished.addEventListener('abort', () => signal.removeEventListener('abort', forward));
   return controller.signal;
 }

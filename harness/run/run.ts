@@ -49,8 +49,12 @@ export interface RunOutcome {
 export const run = async (options: RunOptions): Promise<RunOutcome> => outcomeOf(await runUnchecked(options));
 
 /** `run` up to the point where the nodes have stopped. */
-export async function runUnchecked(given: RunOptions): Promise<RunState> {
-  const options = separateFromHost(given);
+export function runUnchecked(options: RunOptions): Promise<RunState> {
+  const finished = new AbortController();
+  return runPhases(separateFromHost(options, finished.signal)).finally(() => finished.abort('finished'));
+}
+
+async function runPhases(options: RunOptions): Promise<RunState> {
   const { plan, schedule, environment } = options;
   const state = new RunState(options);
   await options.persist(recordOf(state));

@@ -59,6 +59,8 @@ export interface SimulationOptions {
   readonly schedule?: Schedule;
   /** See `RunOptions`. */
   readonly verdictOnly?: true;
+  /** Ends the run soon after a node has crashed. */
+  readonly stopAtCrash?: boolean;
   readonly signal?: AbortSignal;
 }
 
@@ -69,7 +71,7 @@ export const simulatedRun = async (request: RunRequest, options: SimulationOptio
 /** The check is separate, because it must not run inside the simulation, and because a repetition rarely needs it. */
 async function uncheckedRun(
   request: RunRequest,
-  { environment = simulatedEnvironment(), schedule, verdictOnly, signal }: SimulationOptions,
+  { environment = simulatedEnvironment(), schedule, verdictOnly, stopAtCrash, signal }: SimulationOptions,
 ): Promise<Trace & { check(): SimulatedRun }> {
   let history = '';
   let events = 0;
@@ -78,6 +80,7 @@ async function uncheckedRun(
     plan: plan({ ...request, environment: environment.name }),
     ...(schedule === undefined ? {} : { schedule }),
     ...(verdictOnly && { verdictOnly }),
+    ...(stopAtCrash && { stopEarly: new AbortController().signal }),
     environment,
     runDirectory: '',
     storeDirectory: '',

@@ -1,6 +1,6 @@
 import type { RunRequest } from '../../config/plan.ts';
 import { formatStory } from '../../diagnosis/story.ts';
-import { evidenceOf } from '../../run/verdict/check-run.ts';
+import { crashChecker, evidenceOf } from '../../run/verdict/check-run.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
 import { shrink } from '../../schedule/shrinking/shrink.ts';
 import type { Finding, VerdictRecord } from '../../store/run-record.ts';
@@ -54,12 +54,13 @@ export async function shrinkFailure(request: RunRequest, limits: ShrinkLimits): 
   if (signal.aborted) return undefined;
   const checker = primaryChecker(first.verdict);
   if (checker === undefined || first.schedule === undefined) return undefined;
+  const stopAtCrash = checker === crashChecker;
   const { schedule, runs } = await shrink({
     ...limits,
     schedule: first.schedule,
     async fails(schedule) {
       try {
-        const { verdict } = await simulatedRun(schedule.request, { schedule, verdictOnly: true, signal });
+        const { verdict } = await simulatedRun(schedule.request, { schedule, verdictOnly: true, stopAtCrash, signal });
         return !signal.aborted && violated(verdict, checker) !== undefined;
       } catch (error) {
         // A smaller run may lead a program to something that the runtime refuses.

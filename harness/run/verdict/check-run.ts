@@ -22,7 +22,8 @@ import { type LoadStats, weaknesses } from './weak-evidence.ts';
 
 /** The checker of liveness; all others check safety. */
 export const livenessChecker = 'makes progress';
-const stateCheckers = ['replicas agree', 'nodes stayed up'];
+export const crashChecker = 'nodes stayed up';
+const stateCheckers = ['replicas agree', crashChecker];
 const wellFormedChecker = 'answers are well-formed';
 
 /** True if the checker's finding comes from the harness's own observations instead of the history. */
@@ -70,7 +71,7 @@ export function checkRun(state: RunState): VerdictRecord {
       ? [witness(stateCheckers[0]!, state.divergence)]
       : []),
     ...(state.progressWithinMs === undefined ? [] : [witness(livenessChecker, state.notLive)]),
-    witness(stateCheckers[1]!, crashed(state.crashes), crashDetails(state.crashes)),
+    witness(crashChecker, crashed(state.crashes), crashDetails(state.crashes)),
     wellFormed(state.clients?.protocolErrors ?? []),
   ];
   const timeMs = interrupted === undefined ? checkLimits.timeMs : interruptedCheckMs;
