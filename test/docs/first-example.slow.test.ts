@@ -5,7 +5,7 @@ import { faultline, temporaryStore } from '../support/command-line.ts';
 import { commandsOfManual } from './commands.ts';
 
 const [first] = commandsOfManual()
-  .filter(({ page, line }) => page === 'README.md' && line.startsWith('npx faultline run '))
+  .filter(({ page, line }) => page === 'README.md' && line.startsWith('npx faultline simulate '))
   .map(({ line }) => line.split(' ').slice(2));
 
 const store = temporaryStore();
@@ -15,8 +15,20 @@ afterAll(() => {
   store.remove();
 });
 
-test("the README's first example injects its fault with the code for macOS", async () => {
-  const { stdout, stderr } = await faultline(...first!, '--time-limit', '8s', '--store', store.path, '--json');
+const onProcesses = ['run', '--system', 'antietcd', '--workload', 'register', '--nodes', '3', '--store', store.path];
+
+test("the README's first example finds and shrinks the crash with the code for macOS, and the replay is exact", async () => {
+  const { stdout, stderr, code } = await faultline(...first!, '--store', store.path, '--json');
+  expect(code, stderr).toBe(1);
+  const { violations, shrunk } = JSON.parse(stdout);
+  expect(violations[0].why).toMatch(/crashed .* BUG: revision \d+ not locked/);
+  expect(shrunk.to).toEqual({ deeds: 1, operations: 3 });
+  const replayed = await faultline('replay', 'latest', '--store', store.path, '--json');
+  expect(JSON.parse(replayed.stdout)).toMatchObject([{ violations: 1, digest: shrunk.digest }]);
+});
+
+test('on processes, a pause is injected with the code for macOS', async () => {
+  const { stdout, stderr } = await faultline(...onProcesses, '--nemesis', 'pause', '--time-limit', '8s', '--json');
   expect(stdout, stderr).not.toBe('');
   // Whether the bug shows is a matter of timing, and a crash may end the run before a pause is proven.
   const { verdict, infrastructureError, faults, opsPerSecond } = JSON.parse(stdout) as RunSummary;
@@ -26,8 +38,8 @@ test("the README's first example injects its fault with the code for macOS", asy
   expect(opsPerSecond).toBeGreaterThan(0);
 });
 
-test('the same example with partitions is refused with the code for macOS, and the error names the alternative', async () => {
-  const { code, stderr } = await faultline(...first!, '--nemesis', 'partition', '--store', store.path);
+test('on processes, partitions are refused with the code for macOS, and the error names the alternative', async () => {
+  const { code, stderr } = await faultline(...onProcesses, '--nemesis', 'partition');
   expect(stderr).toContain('--environment docker');
   expect(code).toBe(64);
 });

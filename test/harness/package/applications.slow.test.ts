@@ -34,7 +34,11 @@ async function followReadme(example: string): Promise<void> {
   for (const line of lines) {
     const run = (command: string) => execa('sh', ['-c', command], { cwd, env, all: true, reject: false });
     const promised = promisedExitCode(line);
-    let result = await run(line.replace(/--time-limit \S+/, '--time-limit 10s'));
+    let result = await run(
+      line.includes(' simulate ')
+        ? `${line.replace(/#.*/, '')} --no-shrink`
+        : line.replace(/--time-limit \S+/, '--time-limit 10s'),
+    );
     // A short run may miss a bug or prove too little. A violation or an error of the fixed version is never retried.
     for (let attempt = 1; attempt < maxAttempts && result.exitCode !== promised; attempt++) {
       if (result.exitCode !== exitCodes.undecided && result.exitCode !== exitCodes.pass) break;
@@ -53,6 +57,8 @@ test.concurrent('bullmq', { timeout: 600_000 }, async (context) => {
   needs('redis-server')(context);
   await followReadme('bullmq');
 });
+
+test.concurrent.each(['frameworks', 'packages'])('%s', { timeout: 600_000 }, followReadme);
 
 // Three MongoDB servers need the machine to themselves.
 test('mongodb', { timeout: 600_000 }, async (context) => {

@@ -64,6 +64,14 @@ describe.concurrent.each(nodes)('a package that was installed in an empty direct
     expect(await faultline('systems')).toContain('etcd');
   });
 
+  test("simulates a user's server in threads, with equal digests", async () => {
+    const system = join(root, 'test/harness/environments/runtime/store/store.yaml');
+    const runArgs = ['--system', system, '--workload', 'set', '--nemesis', 'power', '--time-limit', '5s', '--json'];
+    const summaryOf = async (jobs: string) =>
+      JSON.parse(await faultline('simulate', ...runArgs, '--seeds', '1..3', '--jobs', jobs));
+    expect(await summaryOf('2')).toMatchObject({ verdict: 'pass', digest: (await summaryOf('1')).digest });
+  });
+
   test('is a library', async () => {
     writeFileSync(join(directory, 'use.js'), `${library}\nconsole.log(kind);\n`);
     expect(await run('use.js')).toBe('violation\n');
