@@ -28,6 +28,8 @@ export interface SeedsSummary {
   readonly nondeterministic?: readonly (Divergence & { readonly seed: number })[];
   /** Coverage requirements that most of the seeds they applied to did not meet. */
   readonly notShown: readonly string[];
+  /** The first seed that missed one of them. Its run shows why. */
+  readonly notShownExample?: SeedFailure;
   /** The number of seeds that reached each milestone of the system, rarest first. */
   readonly reached: Readonly<Record<string, number>>;
   readonly virtualSeconds: number;
@@ -55,6 +57,8 @@ export function summarise({ system, requestOf, reports, asked: requested, wallSe
     }));
   const undecided = failuresOf(reports.filter(({ safety, liveness }) => [safety, liveness].includes('undecided')));
   const notShown = unmetRequirements(reports);
+  const missing = reports.find(({ shown }) => notShown.some((name) => shown[name] === false));
+  const [notShownExample] = failuresOf(missing === undefined ? [] : [missing]);
   const nondeterministic = reports.flatMap(({ seed, divergence }) => (divergence ? [{ seed, ...divergence }] : []));
   const decided = reports.length === requested && undecided.length + notShown.length + nondeterministic.length === 0;
   return {
@@ -68,6 +72,7 @@ export function summarise({ system, requestOf, reports, asked: requested, wallSe
     undecided,
     ...(nondeterministic.length > 0 && { nondeterministic }),
     notShown,
+    ...(notShownExample && { notShownExample }),
     reached: reachedBy(reports, Object.keys(systems[system]?.simulation?.milestones ?? {})),
     virtualSeconds: round(reports.reduce((sum, report) => sum + report.virtualSeconds, 0)),
     wallSeconds: round(wallSeconds),
@@ -100,7 +105,7 @@ const round = (value: number): number => Math.round(value * 1000) / 1000;
 
 export function formatSeedsSummary(summary: SeedsSummary): string {
   const { seeds, violations, livenessFailures, undecided, notShown, reached } = summary;
-  const { virtualSeconds, wallSeconds, events, digest, nondeterministic = [] } = summary;
+  const { virtualSeconds, wallSeconds, events, digest, nondeterministic = [], notShownExample: example } = summary;
   const failures = [
     ...violations.map((one) => ({ kind: 'violation', ...one })),
     ...livenessFailures.map((one) => ({ kind: 'no progress', ...one })),
@@ -114,6 +119,7 @@ export function formatSeedsSummary(summary: SeedsSummary): string {
     ),
     ...nondeterministic.map((one) => `not deterministic  seed ${one.seed}: ${formatDivergence(one).join('\n  ')}`),
     ...(notShown.length === 0 ? [] : [`coverage missing in most seeds: ${notShown.join(', ')}`]),
+    ...(example === undefined ? [] : [`  seed ${example.seed}: ${example.why}`, `  ${example.replay}`]),
     ...(never.length === 0 ? [] : [`never reached: ${never.join(', ')}`]),
     `${summary.verdict}  ${counted(seeds, 'seed')}: ${counted(violations.length, 'violation')}, ${counted(livenessFailures.length, 'liveness failure')}, ${undecided.length} undecided${differing}`,
     `${Math.round((60 * seeds) / wallSeconds)} seeds a minute, ${Math.round(virtualSeconds / wallSeconds)} times real time, ${events} events, digest ${digest.slice(0, 16)}`,

@@ -42,7 +42,9 @@ export function parseNodeCommand(who: string, command: Command, directory: strin
   const { program = 'node' } = command;
   const name = basename(program).replace(/\.(exe|cmd)$/, '');
   if (program !== process.execPath && !['node', 'nodejs', 'tsx'].includes(name))
-    refuse(`runs the program "${program}", but only "node SCRIPT" is supported`);
+    refuse(
+      `runs the program "${program}", but only "node SCRIPT" is supported${name === 'env' ? " (set variables in the field 'environment')" : ''}`,
+    );
 
   const words = [...command.arguments];
   const ownFlags = takeFlags(words);
