@@ -31,7 +31,7 @@ export interface RunOptions {
   /** Seed for all random choices. Default: a random seed. */
   readonly seed?: number;
   /** Where the nodes run. Default: `'local'`. */
-  readonly environment?: 'local' | 'docker' | 'external' | 'simulated';
+  readonly environment?: 'local' | 'docker' | 'compose' | 'ssh' | 'external' | 'simulated';
   /** The isolation level to check. Default: the level that the system declares, or `'strict-serializable'`. */
   readonly isolation?: IsolationName;
   /** Bugs to plant in the system. */

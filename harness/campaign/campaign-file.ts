@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { System } from '../../system-under-test/contract/system.ts';
 import { FileError, fields, LocatedYaml } from '../../system-under-test/define/yaml/located-yaml.ts';
-import { defaults, isolationWhereChecked, plan, type RunPlan, type RunRequest } from '../config/plan.ts';
+import { defaults, isolationWhereChecked, outlivesRun, plan, type RunPlan, type RunRequest } from '../config/plan.ts';
 import { systemNamed } from '../config/systems.ts';
 import { UsageError } from '../support/errors.ts';
 import { readTextFile } from '../support/text-file.ts';
@@ -74,7 +74,7 @@ const staleLeaderMatrix: Matrix = { nemeses: ['stale-leader'], concurrency: '4n'
 /** True if `stale-leader` can be injected and the system has no simulation that would cover it instead. */
 function electsLeaders({ health, simulation, processes }: System, environment: string | undefined): boolean {
   const canPartition = environment === 'docker' || (processes?.direct === undefined && process.platform === 'linux');
-  const hasFollowers = processes !== undefined && (processes.maxNodes ?? 3) >= 3 && environment !== 'external';
+  const hasFollowers = processes !== undefined && (processes.maxNodes ?? 3) >= 3 && !outlivesRun(environment);
   return simulation === undefined && health.hasLeader === true && hasFollowers && canPartition;
 }
 

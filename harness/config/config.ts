@@ -13,7 +13,7 @@ export interface CampaignConfig {
   /** Faults to inject, as in `['partition', 'kill,pause']`. */
   readonly nemeses?: OneOrMore<string>;
   /** Where the nodes run. */
-  readonly environment?: 'local' | 'docker' | 'external' | 'simulated';
+  readonly environment?: 'local' | 'docker' | 'compose' | 'ssh' | 'external' | 'simulated';
   /** Number of nodes. */
   readonly nodes?: number;
   /** Number of clients: `10`, or `2n` for two per node. */

@@ -17,6 +17,13 @@ export function faultSettingsFor({ health, simulation, topology }: System, nodes
   };
 }
 
+/** Whether the run may slow down the links between its nodes. */
+export const shapesLinks = (nemesis: string): boolean =>
+  nemesis
+    .split(',')
+    .map(faultNameIn)
+    .some((name) => name === 'link' || name === 'all');
+
 /** Whether the run may inject faults into the connections of its clients. */
 export const disruptsClients = (nemesis: string, { topology }: System): boolean =>
   nemesis

@@ -60,10 +60,12 @@ async function importModule(path: string, loadApi: LoadApi): Promise<unknown> {
 }
 
 /** Makes the system's commands relative to the config file's directory. */
-const startedIn = (folder: string, { processes, external, configured, ...system }: System): System => ({
+const startedIn = (folder: string, { processes, external, compose, ssh, configured, ...system }: System): System => ({
   ...system,
   ...(processes && { processes: { folder, ...processes } }),
   ...(external && { external: { folder, ...external } }),
+  ...(compose && { compose: { folder, ...compose } }),
+  ...(ssh && { ssh: { folder, ...ssh } }),
   ...(configured && { configured: (...given) => startedIn(folder, configured(...given)) }),
 });
 

@@ -11,6 +11,7 @@ import { workloadNamed, workloads } from '../workloads/catalogue.ts';
 import { fitToSystem } from '../workloads/fit-to-system.ts';
 import { atIsolation, isolationOf, levelNamed } from '../workloads/isolation.ts';
 import type { Workload } from '../workloads/workload.ts';
+import { type ResolvedCompose, resolveCompose, withComposeRoles } from './compose-project.ts';
 import { faultSettingsFor } from './fault-settings.ts';
 import { configArguments } from './in-use.ts';
 import { declaredOptionName, documentedOptionName } from './option-aliases.ts';
@@ -39,6 +40,8 @@ export interface RunPlan {
   readonly system: System;
   /** Lets client processes load the system. */
   readonly reference: SystemReference;
+  /** Present in the `compose` environment. */
+  readonly compose?: ResolvedCompose;
   readonly workload: Workload;
   /** As written; `all` means every fault that is possible on the running cluster. */
   readonly nemesis: string;
@@ -59,7 +62,12 @@ export interface RunPlan {
   readonly upgraded?: Pick<RunPlan, 'system' | 'options'>;
 }
 
-export const environments = ['local', 'docker', 'external', 'simulated'] as const;
+export const environments = ['local', 'docker', 'compose', 'ssh', 'external', 'simulated'] as const;
+
+/** Whether the nodes, and their data, may exist before and after a run. */
+export const outlivesRun = (environment: string | undefined): boolean =>
+  environment === 'compose' || environment === 'ssh' || environment === 'external';
+
 const maxNodes = 9;
 /** Times are nanoseconds in doubles, which are exact for 104 days, and a load may last twice its time limit. */
 export const maxTimeLimitMs = 50 * 24 * 3_600_000;
@@ -86,25 +94,29 @@ export function plan(request: RunRequest): RunPlan {
       `--time-limit: expected at most 50d (the limit on the duration of a run), found '${request.timeLimit}'`,
     );
   checkEnvironment(request.environment, system);
+  const bugs = [...new Set(request.bugs)];
+  const [options, newOptions] = [optionsOf(system, request, bugs, 0), optionsOf(system, request, bugs, -1)];
+  const scope = outlivesRun(request.environment) ? freshScope() : '';
+  const defined = system.configured?.(options, scope, bugs) ?? system;
+  const compose = request.environment === 'compose' ? resolveCompose(defined, options) : undefined;
+  const configured = compose === undefined ? defined : withComposeRoles(defined, compose);
+  const { topology } = configured;
   const size = nodesOf(request, system);
-  const nodes = system.topology ? managedNodes(system.topology) : Array.from({ length: size }, (_, i) => `n${i + 1}`);
-  checkNemesis(request, workload, system, nodes);
+  const nodes = topology ? managedNodes(topology) : Array.from({ length: size }, (_, i) => `n${i + 1}`);
+  checkNemesis(request, workload, configured, nodes);
   const seed = wholeNumber(request.seed, '--seed', 0, Number.MAX_SAFE_INTEGER);
   if (!(request.rate > 0 && Number.isFinite(request.rate)))
     throw new UsageError(`--rate: '${request.rate}' must be greater than 0`);
   if (request.rate > maxRate)
     throw new UsageError(`--rate: expected at most ${maxRate} (the limit on the rate), found ${request.rate}`);
-  const bugs = [...new Set(request.bugs)];
-  const requested = concurrency(request.concurrency, clientNodes(system.topology, nodes).length, '--concurrency');
-  const [options, newOptions] = [optionsOf(system, request, bugs, 0), optionsOf(system, request, bugs, -1)];
-  const scope = request.environment === 'external' ? freshScope() : '';
+  const requested = concurrency(request.concurrency, clientNodes(topology, nodes).length, '--concurrency');
   const reference = referenceTo(request.system, options, scope, bugs);
-  const configured = system.configured?.(options, scope, bugs) ?? system;
   const isolation = isolationFor(request, configured, workload);
   return {
     request,
     system: configured,
     reference,
+    ...(compose && { compose }),
     workload: atIsolation(workload, isolation),
     ...(isolation === undefined ? {} : { isolation }),
     nemesis: request.nemesis,
@@ -175,7 +187,8 @@ function checkNemesis(request: RunRequest, workload: Workload, system: System, n
 }
 
 /** The system file fixes the number of external nodes. For other environments it may set a maximum. */
-function nodesOf({ nodes, environment }: RunRequest, { external, processes, name }: System): number {
+function nodesOf({ nodes, environment }: RunRequest, { external, ssh, processes, name }: System): number {
+  if (environment === 'ssh') return ssh!.hosts.length;
   if (environment !== 'external' && nodes > maxNodes)
     throw new UsageError(`--nodes: ${nodes} must be a whole number from 1 to ${maxNodes} (the limit on nodes)`);
   if (environment !== 'external')
@@ -187,8 +200,11 @@ function nodesOf({ nodes, environment }: RunRequest, { external, processes, name
 
 function checkEnvironment(name: string, system: System): void {
   if (!(environments as readonly string[]).includes(name)) throw unknownName('environment', name, environments);
-  if (name === 'external' || system.processes !== undefined) return;
-  const instead = system.external === undefined ? '' : ', or run it with --environment external';
+  if ((name === 'compose' || name === 'ssh') && system[name] === undefined)
+    throw new UsageError(`--environment ${name} needs a field '${name}' in the definition of system '${system.name}'`);
+  if (outlivesRun(name) || system.processes !== undefined) return;
+  const other = (['compose', 'ssh', 'external'] as const).find((field) => system[field] !== undefined);
+  const instead = other === undefined ? '' : `, or run it with --environment ${other}`;
   throw new UsageError(
     `${missingStartMessage(system)}, which --environment ${name} needs: add a field 'start'${instead}`,
   );

@@ -2,12 +2,14 @@
  * An environment hosts the nodes of a run. The run loop gets its cluster, time and transport only from here, so
  * simulated and real runs execute the same code.
  */
+
 import type { Cluster } from '../../nemesis/cluster.ts';
 import type { Journal } from '../../nemesis/journal.ts';
 import type { NodeStatus } from '../../system-under-test/contract/health.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
 import type { Performer } from '../client/performer.ts';
 import type { Transport } from '../client/transport.ts';
+import type { ResolvedCompose } from '../config/compose-project.ts';
 import type { SystemReference } from '../config/systems.ts';
 import type { Time } from '../support/time.ts';
 
@@ -15,6 +17,10 @@ export interface ClusterPlan {
   readonly system: System;
   /** Lets client processes load the system. Absent for an unmodified built-in system. */
   readonly reference?: SystemReference;
+  /** Present in the `compose` environment. */
+  readonly compose?: ResolvedCompose | undefined;
+  /** The run has faults that act in proxies between the nodes: slow links, lost replies or resets. */
+  readonly proxiesNodes?: boolean;
   readonly nodes: readonly string[];
   readonly options: Readonly<Record<string, string>>;
   readonly bugs: readonly string[];
@@ -89,5 +95,12 @@ export interface Crash {
   readonly logTail: string;
 }
 
-/** Default time for a cluster or a restarted node to become ready. A system can override it. */
+/** The time that a cluster may take to become ready, and to recover from faults. */
+export function readyTimeoutMs({ processes, compose, ssh }: System, environment?: string): number {
+  const existing = environment === 'compose' ? compose : environment === 'ssh' ? ssh : undefined;
+  if (existing !== undefined) return 1000 * (existing.readyWithinSeconds ?? 60);
+  return processes?.readyWithinMs ?? defaultReadyTimeoutMs;
+}
+
+/** The system guarantees the longer of ten election timeouts and 5 s. This allows three times that for a busy host. */
 export const defaultReadyTimeoutMs = 15_000;

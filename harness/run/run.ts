@@ -1,8 +1,9 @@
 import type { Statuses } from '../../system-under-test/contract/health.ts';
 import { clientNodes } from '../../system-under-test/contract/topology.ts';
-import { disruptsClients } from '../config/fault-settings.ts';
+import { disruptsClients, shapesLinks } from '../config/fault-settings.ts';
+import { outlivesRun } from '../config/plan.ts';
 import type { ClusterPlan, Crash, RunningCluster } from '../environments/environment.ts';
-import { defaultReadyTimeoutMs } from '../environments/environment.ts';
+import { readyTimeoutMs } from '../environments/environment.ts';
 import { exitMessage } from '../environments/node-log.ts';
 import { ScheduleRecording } from '../schedule/recording.ts';
 import type { Schedule } from '../schedule/schedule.ts';
@@ -21,8 +22,6 @@ import { setUp } from './set-up.ts';
 import { stayedDown } from './stayed-down.ts';
 import { checkRun } from './verdict/check-run.ts';
 
-/** The system guarantees the longer of ten election timeouts and 5 s. This allows three times that for a busy host. */
-const recoveryLimitMs = 15_000;
 /**
  * The final phase is abandoned after this long without a success. Each final operation reads one key on one node, so
  * there may be many.
@@ -128,7 +127,7 @@ async function healRemaining(state: RunState, { cluster }: RunningCluster): Prom
   const remaining = (await healJournal(journal, cluster, environment.time)).join('; ');
   if (remaining === '') return undefined;
   state.notRecovered = `healing failed: ${remaining}`;
-  if (plan.environment === 'external') return `could not heal ${remaining}; 'faultline clean' tries again`;
+  if (outlivesRun(plan.environment)) return `could not heal ${remaining}; 'faultline clean' tries again`;
   // These nodes stop with the run, which ends their faults.
   for (const fault of journal.active) journal.remove(fault);
   return undefined;
@@ -142,7 +141,8 @@ function clusterPlan({ plan, runDirectory, storeDirectory, basePort, journal }: 
   const clientProcesses = workload.clients === 'processes' ? concurrency : 0;
   const ports = basePort === undefined ? {} : { basePort };
   const proxiesClients = plan.environment !== 'external' && disruptsClients(plan.nemesis, system);
-  const where = { runDirectory, storeDirectory, proxiesClients, ...ports };
+  const proxiesNodes = proxiesClients || shapesLinks(plan.nemesis);
+  const where = { runDirectory, storeDirectory, proxiesClients, proxiesNodes, compose: plan.compose, ...ports };
   const upgraded = plan.upgraded === undefined ? {} : { upgraded: plan.upgraded };
   return { system, reference, nodes, options, bugs, seed, clientProcesses, journal, ...where, ...upgraded };
 }
@@ -154,8 +154,8 @@ const waitFor = ({ options }: RunState, running: RunningCluster): Omit<WaitOptio
 
 /** Resolves to the nodes' statuses, or to undefined if the cluster never became ready. */
 async function waitUntilReady(state: RunState, running: RunningCluster): Promise<Statuses | undefined> {
-  const { system } = state.options.plan;
-  const limitMs = system.processes?.readyWithinMs ?? defaultReadyTimeoutMs;
+  const { system, environment } = state.options.plan;
+  const limitMs = readyTimeoutMs(system, environment);
   const { missing, statuses } = await untilReady({ ...waitFor(state, running), limitMs });
   if (missing === undefined) return statuses;
   state.notReady = state.interrupted ?? `the cluster never became ready: ${missing}`;
@@ -177,7 +177,8 @@ function startClients(state: RunState, running: RunningCluster, leader: string |
 async function recover(state: RunState, running: RunningCluster): Promise<void> {
   state.phase('recover');
   // Killed nodes must restart, so allow the system's startup time.
-  const limitMs = state.progressWithinMs ?? state.options.plan.system.processes?.readyWithinMs ?? recoveryLimitMs;
+  const { system, environment } = state.options.plan;
+  const limitMs = state.progressWithinMs ?? readyTimeoutMs(system, environment);
   const { missing, statuses, divergence } = await untilRecovered({ ...waitFor(state, running), limitMs });
   state.statuses = statuses;
   state.divergence = divergence;

@@ -1,5 +1,6 @@
 import type { AdminCommand } from './admin.ts';
 import type { DiskHooks, LogOnDisk, NodeClocks } from './clocks-and-disks.ts';
+import type { ComposeProject, InFolder, SshHosts } from './existing-cluster.ts';
 import type { External } from './external.ts';
 import type { Health, NodeStatus } from './health.ts';
 import type { Tls } from './http.ts';
@@ -42,6 +43,9 @@ export interface System<Connection = unknown> {
   readonly simulation?: Simulation;
   /** An already running cluster, for the `external` environment. */
   readonly external?: External;
+  /** For the environments of the same names. */
+  readonly compose?: InFolder<ComposeProject>;
+  readonly ssh?: InFolder<SshHosts>;
   /** For systems whose clients do not speak HTTP. */
   readonly connections?: Connections<Connection>;
   /** Opens a session and returns its client id. Absent if the system has no sessions. */

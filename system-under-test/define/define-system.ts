@@ -50,6 +50,7 @@ function systemOf<Client>(definition: SystemDefinition<Client>, setting: Setting
     ? { ...client.health, servedBy: 'leader', hasLeader: true as const }
     : client.health;
   const topology = definedTopology(definition, options);
+  const inFolder = definition.directory === undefined ? {} : { folder: definition.directory };
   return {
     name,
     summary,
@@ -63,6 +64,8 @@ function systemOf<Client>(definition: SystemDefinition<Client>, setting: Setting
     ...(definition.jobs && { jobs: definition.jobs }),
     ...((definition.start ?? topology) && { processes: processesOf(definition, topology, options) }),
     ...(definition.external && { external: externalOf(definition.external) }),
+    ...(definition.compose && { compose: { ...definition.compose, ...inFolder } }),
+    ...(definition.ssh && { ssh: { ...definition.ssh, ...inFolder } }),
     placeOf: (field) => [name, ...definitionFieldOf(field)].join('.'),
     ...(setUp && {
       async setUp({ connection }) {

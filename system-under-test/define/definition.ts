@@ -1,3 +1,4 @@
+import type { ComposeProject, SshHosts } from '../contract/existing-cluster.ts';
 import type { JobGuarantees } from '../contract/jobs.ts';
 import type { OptionDeclaration } from '../contract/options.ts';
 import type { StartedNode } from '../contract/topology.ts';
@@ -159,11 +160,13 @@ export interface ExternalNodes {
   readonly probe?: OnLink;
 }
 
-/** The argument of `defineSystem`. One of `start`, `roles` and `external` is required. */
+/** The argument of `defineSystem`. One of `start`, `roles`, `compose`, `ssh` and `external` is required. */
 export type SystemDefinition<Client, Role extends string = string> = SystemParts<Client, Role> &
   (
     | { readonly start: NonNullable<SystemParts<Client, Role>['start']> }
     | { readonly roles: object; readonly clientsUse: string }
+    | { readonly compose: ComposeProject }
+    | { readonly ssh: SshHosts }
     | { readonly external: ExternalNodes }
   );
 
@@ -186,6 +189,10 @@ interface SystemParts<Client, Role extends string> {
   readonly install?: string;
   /** True if only the leader serves clients. They then look for it; `status` must report `leads`. */
   readonly onlyLeaderServes?: boolean;
+  /** A Compose project, for `--environment compose`. */
+  readonly compose?: ComposeProject;
+  /** Hosts on which the nodes are running, for `--environment ssh`. */
+  readonly ssh?: SshHosts;
   /** Nodes that are already running, for `--environment external`. */
   readonly external?: ExternalNodes;
   /** The maximum cluster size, which caps `--nodes`. Use 1 for a standalone server. */

@@ -1,5 +1,6 @@
 import type { ExternalNodes, SystemDefinition } from './definition.ts';
 import { operationForms } from './operation-forms.ts';
+import { composeSchema, sshSchema } from './yaml/existing-cluster.ts';
 
 const fields = {
   name: "a name for --system, as in 'my-store'",
@@ -10,12 +11,15 @@ const fields = {
 
 const kinds = { name: 'string', start: 'function', connect: 'function', operations: 'object' } as const;
 
+const withoutStart = ['roles', 'compose', 'ssh', 'external'];
+
 /** Validates at run time, for callers without type checking. @throws TypeError */
 export function requireDefinition<Client>(definition: SystemDefinition<Client>): void {
   const given = definition as unknown as Readonly<Record<string, unknown>>;
   const system = typeof given?.name === 'string' ? `defineSystem, '${given.name}'` : 'defineSystem';
   for (const field of Object.keys(fields) as (keyof typeof fields)[]) {
-    if (field === 'start' && given?.start === undefined && (given?.external ?? given?.roles) !== undefined) continue;
+    if (field === 'start' && given?.start === undefined && withoutStart.some((other) => given?.[other] !== undefined))
+      continue;
     if (typeof given?.[field] !== kinds[field] || given[field] === null)
       throw new TypeError(`${system}: '${field}' must be ${fields[field]}`);
   }
@@ -24,6 +28,10 @@ export function requireDefinition<Client>(definition: SystemDefinition<Client>):
   if (definition.nodes !== undefined && !(Number.isInteger(definition.nodes) && definition.nodes >= 1))
     throw new TypeError(`${system}: 'nodes' must be a whole number, as in nodes: 1 for a standalone server`);
   requireExternal(definition.external, system);
+  for (const [field, schema] of Object.entries({ compose: composeSchema, ssh: sshSchema })) {
+    const [issue] = schema.optional().safeParse(given[field]).error?.issues ?? [];
+    if (issue !== undefined) throw new TypeError(`${system}: ${[field, ...issue.path].join('.')}: ${issue.message}`);
+  }
   requireRoles(definition, system);
   for (const [name, call] of Object.entries(definition.operations)) {
     if (!Object.hasOwn(operationForms, name))
@@ -38,7 +46,7 @@ function requireRoles<Client>(definition: SystemDefinition<Client>, system: stri
     if (definition.clientsUse !== undefined) throw new TypeError(`${system}: 'clientsUse' needs 'roles'`);
     return;
   }
-  const misplaced = (['start', 'nodes', 'ports', 'bootstrap', 'external', 'probe'] as const).find(
+  const misplaced = (['start', 'nodes', 'ports', 'bootstrap', 'external', 'ssh', 'probe'] as const).find(
     (field) => field in definition,
   );
   if (misplaced !== undefined) throw new TypeError(`${system}: '${misplaced}' cannot be combined with 'roles'`);

@@ -11,7 +11,7 @@ import type { LocatedYaml } from './located-yaml.ts';
 /** Resolves to undefined if there is no response. */
 export type Send = (endpoint: Endpoint, request: HttpRequest) => Promise<HttpResponse | undefined>;
 
-const notWithRoles = ['start', 'external', 'probe', 'members', 'clock'] as const;
+const notWithRoles = ['start', 'external', 'ssh', 'probe', 'members', 'clock'] as const;
 const onlyWithRoles = ['clientsUse', 'install', 'readyWithin'] as const;
 
 /**

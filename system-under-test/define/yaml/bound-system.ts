@@ -145,6 +145,8 @@ function systemOf(file: BoundFile, setting: Setting): System {
     bugs: [],
     ...(compiled.start === undefined ? {} : { processes: processesOf(file, compiled.start, surroundings) }),
     ...(binding.external === undefined ? {} : { external: externalOf(file, binding.external.urls, surroundings) }),
+    ...(binding.compose && { compose: { ...binding.compose, folder: file.folder } }),
+    ...(binding.ssh && { ssh: { ...binding.ssh, folder: file.folder } }),
     ...(compiled.setup.length === 0 ? {} : { setUp: (context) => setUp(compiled.setup, surroundings, context) }),
     ...(members === undefined ? {} : { members: membersOf(members, surroundings) }),
     ...(clock === undefined ? {} : { clocks: clocksOf(clock, surroundings) }),

@@ -2,11 +2,13 @@
  * The schema of a system file: how nodes start, how their status is queried, and each operation's requests and response
  * rules. `binding.schema.json` is generated from it.
  */
+
 import { z } from 'zod';
 import type { HookName } from '../../contract/external.ts';
 import { methods } from '../../contract/http.ts';
 import type { Json } from '../../contract/json.ts';
 import { type OperationName, operationForms } from '../operation-forms.ts';
+import { composeSchema, sshSchema } from './existing-cluster.ts';
 import { fields } from './located-yaml.ts';
 
 /** A JSONata expression. Numbers, true, false and null are literals. */
@@ -227,6 +229,8 @@ export const bindingSchema = fields({
     .describe(
       'nodes that are already running, and the shell commands that inject faults, run in the directory of this file',
     ),
+  compose: composeSchema.optional(),
+  ssh: sshSchema.optional(),
   tls: fields({ ca: z.string().optional(), certificate: z.string().optional(), key: z.string().optional() })
     .optional()
     .describe('for HTTPS: paths of PEM files, relative to this file'),
