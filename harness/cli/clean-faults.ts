@@ -8,6 +8,7 @@ import { useConfig } from '../api/use-config.ts';
 import { systemBehind } from '../config/systems.ts';
 import { addressesOf, externalEnvironment } from '../environments/external/external.ts';
 import { FaultJournal, type JournalRecord, storedJournals } from '../environments/fault-journal.ts';
+import { cleanHost } from '../environments/ssh/session.ts';
 import { healJournal } from '../run/heal-journal.ts';
 import { shellCommand } from '../support/format.ts';
 import { isAlive } from '../support/process-table.ts';
@@ -41,7 +42,16 @@ export async function cleanFaults(store: string): Promise<CleanedFaults> {
         `${run} has left faults active; run: ${shellCommand(['faultline', 'clean', '--store', record.store])}`,
       );
     } else {
-      const journal = new FaultJournal(record, { path, active: record.active });
+      const journal = new FaultJournal(record, { ...record, path });
+      if (
+        record.hosts !== undefined &&
+        !(await cleanHosts(record.hosts, journal, (line) => lines.push(`${run}: ${line}`)))
+      ) {
+        isHealed = false;
+        lines.push(`  run this command again, or heal manually and delete ${path}`);
+        continue;
+      }
+      if (record.hosts !== undefined && record.active.length === 0) continue;
       const remaining = await heal(record, journal).catch((error: Error) => [
         `${journal.active.map(describeFault).join(', ')} (${error.message})`,
       ]);
@@ -56,6 +66,26 @@ export async function cleanFaults(store: string): Promise<CleanedFaults> {
     }
   }
   return { lines, warnings, isHealed };
+}
+
+/** Resolves to false if a host may still have faults. */
+async function cleanHosts(
+  hosts: NonNullable<JournalRecord['hosts']>,
+  journal: FaultJournal,
+  report: (line: string) => void,
+): Promise<boolean> {
+  const results = await Promise.allSettled(hosts.map(cleanHost));
+  for (const [at, result] of results.entries()) {
+    if (result.status === 'rejected') report(`could not heal ${(result.reason as Error).message}`);
+    else
+      report(
+        `${hosts[at]!.ssh} ${result.value.length > 0 ? `had ${result.value.join(', ')}: healed` : 'has healed itself'}`,
+      );
+  }
+  const remaining = hosts.filter((_, at) => results[at]!.status === 'rejected');
+  // The record takes the identity of its last writer, which is this short-lived process.
+  journal.setHosts(remaining);
+  return remaining.length === 0;
 }
 
 const canonical = (path: string): string => (existsSync(path) ? realpathSync(path) : path);

@@ -46,25 +46,30 @@ const journalSchema = z.object({
   /** Addresses of external nodes, as `host:port`. Absent if the nodes exit with the harness. */
   addresses: z.array(z.string()).optional(),
   active: z.array(activeFault),
+  /** SSH hosts that may have faults. Each keeps its own record of them. */
+  hosts: z.array(z.object({ ssh: z.string(), config: z.string().optional() })).optional(),
 });
 
 export type JournalRecord = z.infer<typeof journalSchema>;
-export type JournalledRun = Omit<JournalRecord, 'version' | 'harness' | 'active'>;
+export type JournalledRun = Omit<JournalRecord, 'version' | 'harness' | 'active' | 'hosts'>;
+type Hosts = NonNullable<JournalRecord['hosts']>;
 
 const keyOf = (fault: ActiveFault): string =>
   fault.kind === 'cut'
     ? `cut ${fault.from} ${fault.to}`
     : `${fault.kind} ${fault.node} ${fault.kind === 'own' ? fault.fault : ''}`;
 
-/** The journal file exists only while a fault is active. */
+/** The journal file exists only while a fault is active or an SSH host is in use. */
 export class FaultJournal implements Journal {
   readonly run: JournalledRun;
   #active: readonly ActiveFault[];
+  #hosts: Hosts;
   #path: string | undefined;
 
-  constructor(run: JournalledRun, stored?: { readonly path: string; readonly active: readonly ActiveFault[] }) {
+  constructor(run: JournalledRun, stored?: { readonly path: string } & Pick<JournalRecord, 'active' | 'hosts'>) {
     this.run = run;
     this.#active = stored?.active ?? [];
+    this.#hosts = stored?.hosts ?? [];
     this.#path = stored?.path;
   }
 
@@ -89,17 +94,34 @@ export class FaultJournal implements Journal {
     }
   }
 
+  /** @throws if a new host cannot be recorded; it must not be harmed then. */
+  setHosts(hosts: Hosts): void {
+    const grows = hosts.length > this.#hosts.length;
+    this.#hosts = hosts;
+    try {
+      this.#write(this.#active);
+    } catch (error) {
+      if (grows) throw error;
+    }
+  }
+
   #without(fault: ActiveFault): readonly ActiveFault[] {
     return this.#active.filter((other) => keyOf(other) !== keyOf(fault));
   }
 
   #write(active: readonly ActiveFault[]): void {
     this.#path ??= join(writableDirectory(), `${randomUUID()}.json`);
-    if (active.length === 0) {
+    if (active.length === 0 && this.#hosts.length === 0) {
       rmSync(this.#path, { force: true });
       return;
     }
-    const record: JournalRecord = { ...this.run, version: 1, harness: identityOf(process.pid), active: [...active] };
+    const record: JournalRecord = {
+      ...this.run,
+      version: 1,
+      harness: identityOf(process.pid),
+      active: [...active],
+      hosts: this.#hosts.length > 0 ? this.#hosts : undefined,
+    };
     const temporary = `${this.#path}.${process.pid}.tmp`;
     writeFileSync(temporary, `${JSON.stringify(record, null, 2)}\n`, { mode: 0o600, flush: true });
     renameSync(temporary, this.#path);

@@ -1,5 +1,228 @@
-import type { Environment } from '../environment.ts';
+/**
+ * The ssh environment: nodes that are already running on Linux hosts. A script on each host injects the faults, and
+ * undoes them when its connection ends.
+ */
+import { randomUUID } from 'node:crypto';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Clocks, Cluster, NodeName } from '../../../nemesis/cluster.ts';
+import type { NodeStatus } from '../../../system-under-test/contract/health.ts';
+import { type Address, HttpTransport } from '../../client/http-transport.ts';
+import type { Performer } from '../../client/performer.ts';
+import type { Transport } from '../../client/transport.ts';
+import { files } from '../../store/names.ts';
+import { realTime } from '../../support/real-time.ts';
+import type { Time } from '../../support/time.ts';
+import type { ClusterPlan, Crash, Environment, RunningCluster } from '../environment.ts';
+import { FaultJournal } from '../fault-journal.ts';
+import { connectionCapability } from '../local/proxy-control.ts';
+import { SupervisedClients } from '../local/supervised-clients.ts';
+import { gapMarker, logLimit } from '../log-limit.ts';
+import { NodeControl } from '../node-control.ts';
+import { tailOf } from '../node-log.ts';
+import { startOrStop } from '../start-or-stop.ts';
+import { Host, obstacleOf } from './host.ts';
+import { HostLinks } from './links.ts';
+import { cleanHost } from './session.ts';
 
-export function sshEnvironment(_notify: (line: string) => void): Environment {
-  throw new Error('not written yet');
+const crashLogBytes = 16 * 1024;
+
+export function sshEnvironment(notify: (line: string) => void): Environment {
+  const time = realTime();
+  return { name: 'ssh', time, start: (plan, signal) => startOrStop(new SshCluster(plan, time, notify), signal) };
+}
+
+async function rejectDataAccess(): Promise<never> {
+  throw new Error('cannot access the data of nodes on SSH hosts');
+}
+
+class SshCluster implements RunningCluster {
+  readonly #plan: ClusterPlan;
+  readonly #time: Time;
+  readonly #notify: (line: string) => void;
+  readonly #hosts = new Map<NodeName, Host>();
+  /** The hosts that may have faults. */
+  #inUse: readonly Host[] = [];
+  readonly #crashes: Crash[] = [];
+  readonly #control: NodeControl;
+  readonly #clients: SupervisedClients;
+  #capabilities: Pick<Cluster, 'partitioning' | 'linkQualities' | 'clocks'> = {};
+  #starting: Promise<void> | undefined;
+  #stopped: Promise<void> | undefined;
+
+  constructor(plan: ClusterPlan, time: Time, notify: (line: string) => void) {
+    this.#plan = plan;
+    this.#time = time;
+    this.#notify = notify;
+    const cluster = `run-${randomUUID()}`;
+    this.#clients = new SupervisedClients({ plan, time, headers: {}, addressOf: this.#addressOf }, cluster);
+    this.#control = new NodeControl({
+      ...{ system: plan.system, cluster, nodes: plan.nodes, time, wallMs: () => Date.now(), samples: 3 },
+      transport: () => this.transport(),
+      state: (node) => this.#hostOf(node).state,
+      restartWithoutData: rejectDataAccess,
+      wipe: rejectDataAccess,
+    });
+  }
+
+  start(): Promise<void> {
+    this.#starting ??= this.#connect();
+    return this.#starting;
+  }
+
+  async #connect(): Promise<void> {
+    const { system, nodes, runDirectory } = this.#plan;
+    mkdirSync(runDirectory, { recursive: true });
+    for (const [index, node] of nodes.entries()) this.#hosts.set(node, new Host(system.ssh!, index));
+    const hosts = [...this.#hosts.values()];
+    await Promise.all(
+      hosts.map(async (host) => {
+        const healed = await host.open();
+        if (healed.length > 0) this.#notify(`${host.session.name}: undid ${healed.join(', ')} of an earlier run`);
+        host.onCrash = () => this.#recordCrash(host);
+      }),
+    );
+    const withSudo = hosts.filter(({ session }) => session.usesSudo).map(({ session }) => session.name);
+    if (withSudo.length > 0) this.#notify(`using sudo on ${withSudo.join(', ')} to inject faults as root`);
+    this.#capabilities = { ...(await this.#linkCapabilities(hosts)), ...(await this.#clockCapability(hosts)) };
+    this.#recordInUse(hosts);
+    await this.#clients.start();
+  }
+
+  #recordInUse(hosts: readonly Host[]): void {
+    const { journal } = this.#plan;
+    this.#inUse = hosts;
+    if (journal instanceof FaultJournal) journal.setHosts(hosts.map(({ destination }) => destination));
+  }
+
+  async #linkCapabilities(hosts: readonly Host[]): Promise<Pick<Cluster, 'partitioning' | 'linkQualities'>> {
+    const { port } = this.#plan.system.ssh!;
+    const links = new HostLinks(hosts, port);
+    const noFirewall = await links.firewallObstacle();
+    if (noFirewall !== undefined) {
+      this.#notify(`network faults cannot be tested: ${noFirewall}`);
+      return {};
+    }
+    if (links.harnessHost !== undefined)
+      this.#notify(
+        `faultline runs on ${links.harnessHost.session.name}: its connections to port ${port} are never cut`,
+      );
+    const { partitioning, linkQualities } = links;
+    const noNetem = await links.netemObstacle();
+    if (noNetem === undefined) return { partitioning, linkQualities };
+    if (this.#plan.proxiesNodes) this.#notify(`slow links cannot be tested: ${noNetem}`);
+    return { partitioning };
+  }
+
+  async #clockCapability(hosts: readonly Host[]): Promise<Pick<Cluster, 'clocks'>> {
+    if (!this.#plan.system.ssh!.allowClockChanges) return {};
+    const refusal = await obstacleOf(Promise.all(hosts.map((host) => host.allowClockChanges())));
+    if (refusal !== undefined) {
+      this.#notify(`clock faults are refused on ${refusal}`);
+      return {};
+    }
+    const send = async (node: NodeName, operation: string, ...values: number[]): Promise<void> =>
+      void (await this.#hostOf(node).session.request(operation, ...values));
+    const clocks: Clocks = {
+      jump: (node, byMs) => send(node, 'jump', byMs),
+      setRate: (node, rate) => send(node, 'rate', rate),
+      reset: (node) => send(node, 'reset'),
+      read: (node) => this.#hostOf(node).readClock(this.#time),
+    };
+    return { clocks };
+  }
+
+  get cluster(): Cluster {
+    const { proxies, capabilities } = this.#clients;
+    const act = (operation: Parameters<Host['act']>[0]) => async (node: NodeName) =>
+      void (await this.#hostOf(node).act(operation));
+    return {
+      nodes: this.#plan.nodes,
+      ...capabilities,
+      leader: () => this.#control.leader(),
+      addressOf: this.#addressOf,
+      ...this.#control.roles,
+      processes: {
+        ...{ kill: act('kill'), start: act('start'), pause: act('pause'), resume: act('resume') },
+        state: (node) => this.#hostOf(node).act('state'),
+      },
+      ...this.#capabilities,
+      ...connectionCapability(proxies.routes, [proxies.control]),
+    };
+  }
+
+  client(worker: number): Performer {
+    return this.#clients.client(worker);
+  }
+
+  transport(): Transport {
+    return new HttpTransport(this.#addressOf, {}, this.#plan.system.connections);
+  }
+
+  status(node: NodeName, timeoutMs: number): Promise<NodeStatus | undefined> {
+    return this.#control.status(node, timeoutMs);
+  }
+
+  crashes(): readonly Crash[] {
+    return this.#crashes;
+  }
+
+  async #recordCrash(host: Host): Promise<void> {
+    if (this.#stopped !== undefined) return;
+    // Only a process's parent learns its exit code.
+    const crash = { node: host.node, atNs: this.#time.nowNs(), how: 'an unknown exit status', logTail: '' };
+    this.#crashes.push(crash);
+    crash.logTail = tailOf(String(await host.log(crashLogBytes).catch(() => '')));
+  }
+
+  infrastructureError(): string | undefined {
+    if (this.#stopped !== undefined) return undefined;
+    const ended = this.#inUse.find(({ session }) => session.ended !== undefined)?.session.ended;
+    return ended && `lost the connection to ${ended}`;
+  }
+
+  stop(): Promise<void> {
+    this.#stopped ??= this.#tearDown();
+    return this.#stopped;
+  }
+
+  async #tearDown(): Promise<void> {
+    if (this.#inUse.length === 0) await Promise.all([...this.#hosts.values()].map((host) => host.close()));
+    await this.#starting?.catch(() => undefined);
+    const hosts = this.#inUse;
+    const [errors] = await Promise.all([
+      Promise.all(hosts.map((host) => this.#release(host))),
+      this.#control.close(),
+      this.#clients.end(),
+    ]);
+    for (const error of errors) if (error) this.#notify(`faults may remain; 'faultline clean' tries again: ${error}`);
+    if (hosts.length > 0) this.#recordInUse(hosts.filter((_, at) => errors[at] !== undefined));
+  }
+
+  /** Resolves to an error message if something may remain on the host. */
+  async #release(host: Host): Promise<string | undefined> {
+    // Healing comes first, since a large log takes time. `close` retries a heal that fails.
+    await obstacleOf(host.session.request('heal'));
+    await obstacleOf(this.#collectLog(host));
+    return (await host.close()) ? undefined : obstacleOf(cleanHost(host.destination));
+  }
+
+  async #collectLog(host: Host): Promise<void> {
+    const { tailBytes } = logLimit;
+    const log = await host.log(tailBytes);
+    const gap = Buffer.from(log.length < tailBytes ? '' : gapMarker(tailBytes));
+    writeFileSync(join(this.#plan.runDirectory, files.nodeLog(host.node)), Buffer.concat([gap, log]));
+  }
+
+  readonly #addressOf = (node: NodeName): Address | undefined => {
+    const { ssh, tls } = this.#plan.system;
+    const host = this.#hosts.get(node);
+    return host && { host: host.address, port: ssh!.port, ...(tls && { tls }) };
+  };
+
+  #hostOf(node: NodeName): Host {
+    const host = this.#hosts.get(node);
+    if (host === undefined) throw new Error(`unknown node ${node}`);
+    return host;
+  }
 }

@@ -1,0 +1,47 @@
+import type { System } from '../../../system-under-test/contract/system.ts';
+import { Host, obstacleOf } from './host.ts';
+import { HostLinks } from './links.ts';
+
+interface Finding {
+  readonly what: string;
+  readonly state: string;
+  readonly ok: boolean | undefined;
+}
+
+/** Reports which hosts can be reached and which faults they support. It injects no fault. */
+export async function checkSsh({ ssh }: System): Promise<readonly Finding[]> {
+  if (ssh === undefined) return [{ what: 'ssh', state: "the system has no field 'ssh'", ok: false }];
+  const hosts: Host[] = [];
+  const check = async (index: number): Promise<Finding> => {
+    const what = `host of n${index + 1}`;
+    try {
+      const host = new Host(ssh, index);
+      hosts.push(host);
+      await host.open();
+      const { name, usesSudo } = host.session;
+      return { what, state: `${name}: the node is ${host.state}${usesSudo ? '; uses sudo' : ''}`, ok: true };
+    } catch (error) {
+      return { what, state: (error as Error).message.replaceAll('\n', ' '), ok: false };
+    }
+  };
+  const fault = (what: string, obstacle: string | undefined): Finding =>
+    obstacle === undefined ? { what, state: 'available', ok: true } : { what, state: obstacle, ok: undefined };
+  const onAll = (work: (host: Host) => Promise<unknown>) => obstacleOf(Promise.all(hosts.map(work)));
+  try {
+    const reached = await Promise.all(ssh.hosts.map((_, index) => check(index)));
+    if (reached.some(({ ok }) => !ok)) return reached;
+    const links = new HostLinks(hosts, ssh.port);
+    return [
+      ...reached,
+      fault('kill', await onAll((host) => host.session.request('restartable'))),
+      fault('partitions', await links.firewallObstacle()),
+      fault('slow links', await links.netemObstacle()),
+      fault(
+        'clock faults',
+        ssh.allowClockChanges ? await onAll((host) => host.allowClockChanges()) : 'ssh.allowClockChanges is not set',
+      ),
+    ];
+  } finally {
+    await Promise.all(hosts.map((host) => host.close()));
+  }
+}
