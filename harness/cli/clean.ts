@@ -1,4 +1,5 @@
 import { resolve } from 'node:path';
+import { cleanCompose } from '../environments/compose/release.ts';
 import { cleanDocker } from '../environments/docker/containers.ts';
 import { engine } from '../environments/docker/image.ts';
 import { clean as cleanLocal, formatCleanResult } from '../environments/local/clean.ts';
@@ -18,12 +19,18 @@ export const clean: Command = {
     for (const warning of faults.warnings) logToStderr(`faultline: ${warning}`);
     // Without a Docker engine there are no containers to remove.
     const docker = await engine().catch(() => undefined);
+    const projects = await cleanCompose(docker);
+    for (const error of projects.errors) logToStderr(`faultline: ${error}`);
     const runs = docker === undefined ? [] : await cleanDocker(docker);
-    const lines = [...faults.lines, ...runs.map((run) => `run ${run}: removed its containers and its network`)];
+    const lines = [
+      ...faults.lines,
+      ...projects.lines,
+      ...runs.map((run) => `run ${run}: removed its containers and its network`),
+    ];
     const local = cleanLocal(liveDirectoryOf(store));
     if (lines.length === 0 || Object.values(local).some((found) => found.length > 0))
       lines.push(...formatCleanResult(local));
     process.stdout.write(`${printable(lines.join('\n'))}\n`);
-    return faults.isHealed ? exitCodes.pass : exitCodes.error;
+    return faults.isHealed && projects.errors.length === 0 ? exitCodes.pass : exitCodes.error;
   },
 };

@@ -1,11 +1,201 @@
+/** Resolves the field `compose` of a system into roles and nodes, without starting anything. */
+import { existsSync, realpathSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
+import type { ComposeProject } from '../../system-under-test/contract/existing-cluster.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
+import type { Role } from '../../system-under-test/contract/topology.ts';
+import { healthWithRoles } from '../../system-under-test/define/roles.ts';
+import { UsageError, unknownName } from '../support/errors.ts';
+import { type ComposeCall, findCompose, optionVariable } from './compose-command.ts';
+import { type ComposeNode, type ComposeRole, rolesOf, stemOf } from './compose-roles.ts';
+import { configuredProject, containersOf, type ProjectContainer, type Service } from './compose-services.ts';
 
 export interface ResolvedCompose {
+  /** The user's name for the project. A project that faultline starts gets another. */
   readonly project: string;
+  /** How to start the project. Undefined if it is running. */
+  readonly call: ComposeCall | undefined;
+  /** `port` is inside the container. It is undefined only outside the role that clients use. */
+  readonly nodes: readonly (ComposeNode & { readonly port: number | undefined })[];
+  readonly roles: readonly ComposeRole[];
+  readonly clientsUse: string;
+  /** The run's `--nemesis`, if known. */
+  readonly nemesis: string | undefined;
 }
 
-export function resolveCompose(_system: System, _options: Readonly<Record<string, string>>): ResolvedCompose {
-  throw new Error('not written yet');
+const maxNodes = 9;
+
+/** @throws UsageError; EnvironmentError if the Docker engine cannot be queried */
+export function resolveCompose(
+  system: System,
+  options: Readonly<Record<string, string>>,
+  nemesis?: string,
+): ResolvedCompose {
+  const given = system.compose!;
+  const defaults = Object.fromEntries(Object.entries(system.options).map(([name, one]) => [name, one.default]));
+  const call = given.file === undefined ? undefined : callOf(given, given.folder, { ...defaults, ...options });
+  const configured = call && configuredProject(call, given.profiles ?? []);
+  const project = given.project ?? configured!.name;
+  // Unrelated projects share a derived name if their directories do.
+  const containers = containersOf(project).filter(
+    ({ directory }) => given.project !== undefined || isSameDirectory(directory, call!.directory),
+  );
+  const isRunning = containers.some(({ status }) => ['running', 'paused', 'restarting'].includes(status));
+  if (!isRunning && configured === undefined)
+    throw new UsageError(`the Compose project '${project}' is not running: start it, or set compose.file`);
+  const all = isRunning ? asRunning(configured?.services, containers) : configured!.services;
+  const chosen = chosenServices(all, given.services);
+  if (isRunning) requireRunning(project, chosen, containers);
+  const roles = rolesOf(chosen, all);
+  const count = roles.flatMap(({ nodes }) => nodes).length;
+  if (count === 0 || count > maxNodes)
+    throw new UsageError(
+      `expected 1 to ${maxNodes} nodes in the Compose project '${project}', found ${count}: list the services to test in compose.services`,
+    );
+  const served = servedRole(roles, given.clientsUse, system.topology?.clientsUse);
+  const nodes = roles.flatMap((role) =>
+    role.nodes.map((node) => {
+      const service = role.services.find(({ name }) => name === node.service)!;
+      const port =
+        role === served ? (given.port ?? clientPort(service)) : (only(service.published) ?? only(service.exposed));
+      return { ...node, port };
+    }),
+  );
+  return { project, call: isRunning ? undefined : call, nodes, roles, clientsUse: served.name, nemesis };
 }
 
-export const withComposeRoles = (system: System, _compose: ResolvedCompose): System => system;
+const only = <Item>(items: readonly Item[]): Item | undefined => (items.length === 1 ? items[0] : undefined);
+
+const isSameDirectory = (labelled: string | undefined, directory: string): boolean =>
+  labelled !== undefined && existsSync(labelled) && realpathSync(labelled) === realpathSync(directory);
+
+function callOf(
+  { file, profiles = [] }: ComposeProject,
+  folder = '.',
+  options: Readonly<Record<string, string>> = {},
+): ComposeCall {
+  const files = [file!].flat().map((one) => resolve(folder, one));
+  const missing = files.find((one) => !existsSync(one));
+  if (missing !== undefined) throw new UsageError(`expected a Compose file at ${missing}, found none`);
+  const [program, ...first] = findCompose();
+  return {
+    program,
+    arguments: [...first, ...files.map((one) => `--file=${one}`), ...profiles.map((one) => `--profile=${one}`)],
+    directory: dirname(files[0]!),
+    variables: Object.fromEntries(Object.entries(options).map(([name, value]) => [optionVariable(name), value])),
+  };
+}
+
+/** The containers take precedence over the file, since the project may have been scaled. */
+function asRunning(configured: readonly Service[] | undefined, containers: readonly ProjectContainer[]): Service[] {
+  const names = configured?.map(({ name }) => name) ?? [...new Set(containers.map(({ service }) => service))].sort();
+  return names.map((name) => {
+    const inFile = configured?.find((service) => service.name === name);
+    const own = containers.filter(({ service }) => service === name);
+    if (own.length === 0) return inFile!;
+    const { published, exposed, dependsOn } = own[0]!;
+    const hasCompleted =
+      published.length === 0 &&
+      containers.every(
+        (one) => stemOf(one.service) !== stemOf(name) || (one.status === 'exited' && one.exitCode === 0),
+      );
+    const replicas = own.map(({ replica }) => replica).sort((a, b) => a - b);
+    const isOneShot = hasCompleted || (inFile?.isOneShot ?? false);
+    return { dependsOn, ...inFile, name, replicas, published, exposed, isOneShot };
+  });
+}
+
+function chosenServices(all: readonly Service[], wanted?: readonly string[]): Service[] {
+  const names = all.map(({ name }) => name);
+  const unknown = wanted?.find((name) => !names.includes(name));
+  if (unknown !== undefined) throw unknownName('Compose service', unknown, names);
+  return all.filter(({ name, replicas, isOneShot }) => replicas.length > 0 && (wanted?.includes(name) ?? !isOneShot));
+}
+
+function requireRunning(project: string, chosen: readonly Service[], containers: readonly ProjectContainer[]): void {
+  const down = chosen.flatMap(({ name }) => {
+    const own = containers.filter(({ service }) => service === name);
+    const status = own.length === 0 ? 'no container' : own.find((one) => one.status !== 'running')?.status;
+    return status === undefined ? [] : [`${name} (${status})`];
+  });
+  if (down.length > 0)
+    throw new UsageError(
+      `the Compose project '${project}' is only partly running; not running: ${down.join(', ')}. Start or stop all of it, or list the services to test in compose.services`,
+    );
+}
+
+function servedRole(roles: readonly ComposeRole[], given: string | undefined, ofSystem?: string): ComposeRole {
+  const names = roles.map(({ name }) => name);
+  const found =
+    roles.find(({ name }) => name === (given ?? ofSystem)) ??
+    (given === undefined ? only(roles) : roles.find(({ services }) => services.some(({ name }) => name === given)));
+  if (found !== undefined) return found;
+  if (given !== undefined) throw unknownName('service or role in compose.clientsUse', given, names);
+  throw new UsageError(
+    `the Compose project has several roles (${names.join(', ')}): set compose.clientsUse to the one that clients connect to`,
+  );
+}
+
+function clientPort({ name, published }: Service): number {
+  if (published.length === 1) return published[0]!;
+  throw new UsageError(
+    `expected the service '${name}' to publish one TCP port, found ${published.join(', ') || 'none'}: set compose.port to the port inside its containers that clients connect to`,
+  );
+}
+
+/** Replaces the system's roles. Those of the same name keep their readiness check and their bootstrap. */
+export function withComposeRoles(system: System, { roles, clientsUse }: ResolvedCompose): System {
+  const own = system.topology?.roles ?? [];
+  const topology = {
+    clientsUse,
+    roles: roles.map(({ name, nodes, dependsOn }): Role => {
+      const same = own.find((role) => role.name === name);
+      const bootstrap = same?.bootstrap ?? (name === clientsUse ? system.bootstrap : undefined);
+      return {
+        ...{ name, nodes: nodes.map((node) => node.name), dependsOn },
+        ...{ listens: name === clientsUse, hasPeerPort: false, hasPeers: same?.hasPeers ?? nodes.length > 1 },
+        ...(same?.isReady && { isReady: same.isReady }),
+        ...(bootstrap && { bootstrap }),
+      };
+    }),
+  };
+  const moving = Object.entries(system.health.roles ?? {}).filter(([name]) => !own.some((role) => role.name === name));
+  const health = healthWithRoles({ ...system.health, roles: Object.fromEntries(moving) }, topology);
+  return { ...system, topology, health };
+}
+
+interface ComposeProposal {
+  readonly roles: readonly {
+    readonly name: string;
+    readonly services: readonly string[];
+    readonly nodes: readonly string[];
+    readonly ports: readonly number[];
+    readonly image?: string;
+  }[];
+  readonly clientsUse: string | undefined;
+  readonly port: number | undefined;
+}
+
+/** Clients probably use the role that publishes a port and that no other such role depends on. @throws UsageError */
+export function proposeCompose(file: string): ComposeProposal {
+  const { services: all } = configuredProject(callOf({ file }), []);
+  const roles = rolesOf(chosenServices(all), all);
+  const portsOf = ({ services }: ComposeRole, kind: 'published' | 'exposed'): number[] => [
+    ...new Set(services.flatMap((service) => service[kind])),
+  ];
+  const publishing = roles.filter((role) => portsOf(role, 'published').length > 0);
+  const outermost = publishing.filter(({ name }) => !publishing.some(({ dependsOn }) => dependsOn.includes(name)));
+  const served = only(roles) ?? only(outermost);
+  const proposed = roles.map((role) => {
+    const { image } = role.services[0]!;
+    return {
+      name: role.name,
+      services: role.services.map(({ name }) => name),
+      nodes: role.nodes.map(({ name }) => name),
+      ports: portsOf(role, publishing.includes(role) ? 'published' : 'exposed'),
+      ...(image === undefined ? {} : { image }),
+    };
+  });
+  const port = only(proposed.find(({ name }) => name === served?.name)?.ports ?? []);
+  return { roles: proposed, clientsUse: served?.name, port };
+}

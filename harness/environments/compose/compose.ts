@@ -1,5 +1,223 @@
-import type { Environment } from '../environment.ts';
+/**
+ * The compose environment: the nodes are the containers of the user's Compose project. A running project is joined and
+ * left running. Any other is started under a unique name, and removed afterwards.
+ */
+import { randomUUID } from 'node:crypto';
+import { mkdirSync } from 'node:fs';
+import type Docker from 'dockerode';
+import type { Cluster, NodeName } from '../../../nemesis/cluster.ts';
+import { choose, parseNemesis } from '../../../nemesis/nemeses.ts';
+import type { NodeStatus } from '../../../system-under-test/contract/health.ts';
+import { type Address, HttpTransport } from '../../client/http-transport.ts';
+import type { Performer } from '../../client/performer.ts';
+import type { Transport } from '../../client/transport.ts';
+import type { ResolvedCompose } from '../../config/compose-project.ts';
+import { faultSettingsFor } from '../../config/fault-settings.ts';
+import { UsageError } from '../../support/errors.ts';
+import { realTime } from '../../support/real-time.ts';
+import type { Time } from '../../support/time.ts';
+import { imageExists } from '../docker/base-image.ts';
+import { buildImage, engine as reachEngine } from '../docker/image.ts';
+import { type ClusterPlan, type Crash, type Environment, type RunningCluster, readyTimeoutMs } from '../environment.ts';
+import { connectionCapability } from '../local/proxy-control.ts';
+import { SupervisedClients } from '../local/supervised-clients.ts';
+import { NodeControl } from '../node-control.ts';
+import { startOrStop } from '../start-or-stop.ts';
+import { startInOrder } from '../start-order.ts';
+import type { NetworkFaults } from './network-faults.ts';
+import { Project } from './project.ts';
+import { ProjectNodes } from './project-nodes.ts';
 
-export function composeEnvironment(_notify: (line: string) => void): Environment {
-  throw new Error('not written yet');
+const readyCheckTimeoutMs = 2000;
+/** The image of the reference systems, which no registry has. */
+const nodeImage = 'faultline-node';
+
+export function composeEnvironment(notify: (line: string) => void): Environment {
+  const time = realTime();
+  return {
+    name: 'compose',
+    time,
+    async start(plan, signal) {
+      if (plan.basePort !== undefined)
+        throw new UsageError('--base-port does not apply to --environment compose: set the ports in the Compose file');
+      const engine = await reachEngine();
+      const { call, roles } = plan.compose!;
+      const usesNodeImage = roles.some(({ services }) => services.some(({ image }) => image === nodeImage));
+      if (call && usesNodeImage && !(await imageExists(engine, nodeImage))) await buildImage(engine, notify);
+      return startOrStop(new ComposeCluster(plan, time, engine, notify), signal);
+    },
+  };
+}
+
+async function rejectDataAccess(): Promise<never> {
+  throw new Error('cannot delete the data of a Compose service');
+}
+
+class ComposeCluster implements RunningCluster {
+  readonly #plan: ClusterPlan;
+  readonly #compose: ResolvedCompose;
+  readonly #time: Time;
+  readonly #engine: Docker;
+  readonly #notify: (line: string) => void;
+  readonly #clusterId = `run-${randomUUID()}`;
+  readonly #stopping = new AbortController();
+  readonly #nodes: ProjectNodes;
+  readonly #clients: SupervisedClients;
+  readonly #control: NodeControl;
+  #project: Project | undefined;
+  #network: NetworkFaults | undefined;
+  #starting: Promise<void> | undefined;
+  #stopped: Promise<void> | undefined;
+
+  constructor(plan: ClusterPlan, time: Time, engine: Docker, notify: (line: string) => void) {
+    this.#plan = plan;
+    this.#compose = plan.compose!;
+    this.#time = time;
+    this.#engine = engine;
+    this.#notify = notify;
+    this.#nodes = new ProjectNodes({ plan, time, engine, restarted: async (...at) => this.#network?.reattach(...at) });
+    const addressOf = (node: NodeName) => this.#addressOf(node);
+    this.#clients = new SupervisedClients({ plan, time, headers: {}, addressOf }, this.#clusterId);
+    this.#control = new NodeControl({
+      ...{ system: plan.system, cluster: this.#clusterId, nodes: plan.nodes, time, wallMs: Date.now, samples: 3 },
+      transport: () => this.transport(),
+      // The readiness check of a role that clients do not use needs no port, unless the system defines one.
+      addressOf: (node) => addressOf(node) ?? (this.#nodes.get(node).route ? undefined : { host: '', port: 0 }),
+      state: (node) => this.#nodes.get(node).state,
+      restartWithoutData: rejectDataAccess,
+      wipe: rejectDataAccess,
+    });
+  }
+
+  start(): Promise<void> {
+    this.#starting ??= this.#startOrJoin();
+    return this.#starting;
+  }
+
+  async #startOrJoin(): Promise<void> {
+    const { call, nemesis } = this.#compose;
+    const { runDirectory, options } = this.#plan;
+    mkdirSync(runDirectory, { recursive: true });
+    const { SystemTime: since } = (await this.#engine.info()) as { readonly SystemTime: string };
+    const project = new Project(this.#engine, this.#clusterId, this.#compose);
+    this.#project = project;
+    if (call === undefined) {
+      const note = Object.keys(options).length > 0 ? '; options do not change its containers' : '';
+      this.#notify(`joining the running Compose project '${project.name}'${note}`);
+    } else {
+      this.#notify(`starting the Compose project '${this.#compose.project}' as '${project.name}'`);
+      await project.up(call, this.#stopping.signal);
+    }
+    await this.#nodes.attach(project, since);
+    await this.#clients.start();
+    if (call !== undefined) await this.#bootstrap();
+    this.#stopping.signal.throwIfAborted();
+    if (nemesis !== 'none') await this.#attachNetwork();
+  }
+
+  #bootstrap(): Promise<void> {
+    const { system } = this.#plan;
+    const processes = { ...system.processes!, readyWithinMs: readyTimeoutMs(system, 'compose') };
+    return startInOrder({
+      plan: { ...this.#plan, system: { ...system, processes } },
+      time: this.#time,
+      start: async () => undefined,
+      state: (node) => this.#nodes.stateAtStart(node),
+      isReady: async (node) => (await this.status(node, readyCheckTimeoutMs)) !== undefined,
+      describe: (node) => this.#nodes.describe(node),
+      signal: this.#stopping.signal,
+    });
+  }
+
+  /** @throws UsageError if a requested network fault is impossible */
+  async #attachNetwork(): Promise<void> {
+    const { system, nodes, seed, runDirectory, proxiesNodes = false } = this.#plan;
+    const faults = await import('./network-faults.ts');
+    const startOf = (node: NodeName): string => this.#nodes.get(node).inspection.State.StartedAt;
+    const containers = new Map(nodes.map((node) => [node, this.#nodes.get(node).inspection.Id]));
+    const starts = nodes.map(startOf);
+    const network = await faults.NetworkFaults.attach({
+      ...{ engine: this.#engine, cluster: this.#clusterId, seed, containers, runDirectory, notify: this.#notify },
+      usesProxies: proxiesNodes,
+      state: (node) => this.#nodes.get(node).state,
+    });
+    this.#network = network;
+    for (const [at, node] of nodes.entries())
+      if (startOf(node) !== starts[at]) await network.reattach(node, containers.get(node)!);
+    if (network.obstacle === undefined) return;
+    const { nemesis = 'all' } = this.#compose;
+    const requested = parseNemesis(nemesis, faultSettingsFor(system, nodes));
+    if (requested.kind === 'unknown') return;
+    const choice = choose(requested, this.cluster);
+    if (choice.kind === 'impossible' && /cannot (cut|shape) links|needs TCP connections/.test(choice.why))
+      throw new UsageError(`--nemesis ${nemesis}: network faults are impossible: ${network.obstacle}`);
+    if (requested.kind !== 'faults') this.#notify(`network faults cannot be tested here: ${network.obstacle}`);
+  }
+
+  get cluster(): Cluster {
+    const { proxies } = this.#clients;
+    const { routes = [], controls = [], capabilities } = this.#network ?? {};
+    const on = (action: 'kill' | 'start' | 'pause' | 'resume') => async (node: NodeName) =>
+      void (await this.#nodes.get(node)[action]());
+    return {
+      nodes: this.#plan.nodes,
+      ...this.#clients.capabilities,
+      leader: () => this.#control.leader(),
+      addressOf: (node) => this.#addressOf(node),
+      ...this.#control.roles,
+      ...this.#control.administration,
+      processes: {
+        ...{ kill: on('kill'), start: on('start'), pause: on('pause'), resume: on('resume') },
+        state: (node) => this.#nodes.get(node).refresh(),
+      },
+      ...capabilities,
+      ...connectionCapability([...routes, ...proxies.routes], [...controls, proxies.control]),
+    };
+  }
+
+  client(worker: number): Performer {
+    return this.#clients.client(worker);
+  }
+
+  transport(): Transport {
+    return new HttpTransport((node) => this.#addressOf(node), {}, this.#plan.system.connections);
+  }
+
+  status(node: NodeName, timeoutMs: number): Promise<NodeStatus | undefined> {
+    return this.#control.status(node, timeoutMs);
+  }
+
+  crashes(): readonly Crash[] {
+    return this.#nodes.crashes();
+  }
+
+  infrastructureError(): string | undefined {
+    if (this.#stopped !== undefined) return this.#nodes.error;
+    const unwatched = this.#project?.isWatched
+      ? undefined
+      : 'the watchdog of the Compose project exited during the run';
+    return this.#nodes.error ?? this.#network?.infrastructureError() ?? unwatched;
+  }
+
+  stop(): Promise<void> {
+    this.#stopped ??= this.#tearDown();
+    return this.#stopped;
+  }
+
+  async #tearDown(): Promise<void> {
+    this.#stopping.abort(new Error('interrupted while the nodes were starting'));
+    await this.#starting?.catch(() => undefined);
+    await Promise.allSettled([this.#control.close(), this.#clients.end(), this.#nodes.close()]);
+    try {
+      await this.#network?.close();
+    } finally {
+      await this.#project?.release();
+    }
+  }
+
+  #addressOf(node: NodeName): Address | undefined {
+    const { endpoint } = this.#nodes.get(node);
+    const { tls } = this.#plan.system;
+    return endpoint && tls ? { ...endpoint, tls } : endpoint;
+  }
 }

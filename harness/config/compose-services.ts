@@ -1,0 +1,145 @@
+/** Reads the services of a Compose project, from its files or its containers. Nothing that may be secret is kept. */
+import { existsSync, readFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { parseDocument } from 'yaml';
+import { EnvironmentError, UsageError } from '../support/errors.ts';
+import { oneLine } from '../support/terminal.ts';
+import { type ComposeCall, composeError, runSync } from './compose-command.ts';
+
+export interface Service {
+  readonly name: string;
+  /** The numbers that Compose gives to its containers. */
+  readonly replicas: readonly number[];
+  /** TCP ports inside the containers. */
+  readonly published: readonly number[];
+  readonly exposed: readonly number[];
+  readonly dependsOn: readonly string[];
+  readonly isOneShot: boolean;
+  readonly image?: string;
+}
+
+/** Compose 1 and its successors set the same labels. */
+export const composeLabels = {
+  project: 'com.docker.compose.project',
+  service: 'com.docker.compose.service',
+  replica: 'com.docker.compose.container-number',
+  oneOff: 'com.docker.compose.oneoff',
+  directory: 'com.docker.compose.project.working_dir',
+  dependsOn: 'com.docker.compose.depends_on',
+} as const;
+
+type Port = string | number | { readonly target: number; readonly protocol?: string };
+
+interface ConfiguredService {
+  readonly image?: string;
+  readonly ports?: readonly Port[];
+  readonly expose?: readonly Port[];
+  readonly profiles?: readonly string[];
+  readonly restart?: string;
+  readonly scale?: number;
+  readonly deploy?: { readonly replicas?: number };
+  readonly depends_on?: readonly string[] | Readonly<Record<string, { readonly condition?: string }>>;
+}
+
+/** Compose 1 prints some ports as `[IP:][PUBLISHED:]TARGET[/PROTOCOL]`. */
+export function tcpPorts(ports: readonly Port[] = []): number[] {
+  const texts = ports.map((port) =>
+    typeof port === 'object' ? `${port.target}/${port.protocol ?? 'tcp'}` : `${port}`,
+  );
+  const targets = texts.flatMap((text) => {
+    const [, first, last = first] = /(?:^|:)(\d+)(?:-(\d+))?(?:\/tcp)?$/.exec(text) ?? [];
+    return Array.from({ length: Number(last) - Number(first) + 1 }, (_, at) => Number(first) + at);
+  });
+  return [...new Set(targets)].sort((a, b) => a - b);
+}
+
+/** @throws UsageError if Compose rejects the files */
+export function configuredProject(
+  call: ComposeCall,
+  profiles: readonly string[],
+): { readonly name: string; readonly services: readonly Service[] } {
+  const { status, stdout, stderr, error } = runSync(call.program, [...call.arguments, 'config'], call);
+  if (status !== 0) throw new UsageError(`Compose cannot read the project: ${error?.message ?? composeError(stderr)}`);
+  const config = parseConfig(stdout);
+  // Compose 1 prints no name, and includes the services of inactive profiles.
+  const active = profiles.length > 0 ? profiles : (setting(call, 'COMPOSE_PROFILES')?.split(',') ?? []);
+  const all = Object.entries(config.services ?? {}).filter(
+    ([, service]) => config.name !== undefined || (service.profiles?.some((one) => active.includes(one)) ?? true),
+  );
+  const awaited = all.flatMap(([, { depends_on = {} }]) =>
+    Object.entries(depends_on).flatMap(([name, { condition }]) =>
+      condition === 'service_completed_successfully' ? [name] : [],
+    ),
+  );
+  const services = all.map(([name, { image, ports, expose, restart, scale, deploy, depends_on = [] }]) => ({
+    name,
+    replicas: Array.from({ length: Number(scale ?? deploy?.replicas ?? 1) }, (_, at) => at + 1),
+    published: tcpPorts(ports),
+    exposed: tcpPorts(expose),
+    dependsOn: Array.isArray(depends_on) ? depends_on : Object.keys(depends_on),
+    isOneShot: awaited.includes(name) || (restart === 'no' && (ports ?? expose) === undefined),
+    ...(image === undefined ? {} : { image }),
+  }));
+  const derived = setting(call, 'COMPOSE_PROJECT_NAME') ?? basename(call.directory);
+  return { name: config.name ?? derived.toLowerCase().replaceAll(/[^-_a-z\d]/g, ''), services };
+}
+
+function parseConfig(text: string): { name?: string; services?: Record<string, ConfiguredService> } {
+  const document = parseDocument(text);
+  // The parser's message would quote the text.
+  if (document.errors.length > 0)
+    throw new UsageError("expected YAML from Compose's config command, found other output");
+  return document.toJS() ?? {};
+}
+
+function setting({ directory }: ComposeCall, name: string): string | undefined {
+  const path = join(directory, '.env');
+  const text = existsSync(path) ? readFileSync(path, 'utf8') : '';
+  return process.env[name] || new RegExp(`^(?:export )?${name} *= *["']?([^"'\\s]+)`, 'm').exec(text)?.[1];
+}
+
+export interface ProjectContainer {
+  readonly service: string;
+  readonly replica: number;
+  /** As the engine reports it, such as `running`, `paused` or `exited`. */
+  readonly status: string;
+  readonly exitCode: number;
+  readonly directory: string | undefined;
+  readonly published: readonly number[];
+  readonly exposed: readonly number[];
+  readonly dependsOn: readonly string[];
+}
+
+interface Inspection {
+  readonly State: { readonly Status: string; readonly ExitCode: number };
+  readonly Config: { readonly Labels: Readonly<Record<string, string>>; readonly ExposedPorts?: object };
+  readonly HostConfig: { readonly PortBindings?: object };
+}
+
+/** Uses the Docker CLI, because planning is synchronous. Omits the containers of `compose run`. */
+export function containersOf(project: string): ProjectContainer[] {
+  const filters = [`${composeLabels.project}=${project}`, `${composeLabels.oneOff}=False`];
+  const ids = docker(['ps', '--all', '--quiet', ...filters.map((label) => `--filter=label=${label}`)]).match(/\w+/g);
+  if (ids === null) return [];
+  return (JSON.parse(docker(['container', 'inspect', ...ids])) as Inspection[]).map(
+    ({ State, Config: { Labels, ExposedPorts }, HostConfig }) => ({
+      service: Labels[composeLabels.service]!,
+      replica: Number(Labels[composeLabels.replica]),
+      status: State.Status,
+      exitCode: State.ExitCode,
+      directory: Labels[composeLabels.directory],
+      published: tcpPorts(Object.keys(HostConfig.PortBindings ?? {})),
+      exposed: tcpPorts(Object.keys(ExposedPorts ?? {})),
+      // A list of `SERVICE:CONDITION:RESTART`. Compose 1 does not set it.
+      dependsOn: Labels[composeLabels.dependsOn]?.match(/(?<=^|,)[^:,]+/g) ?? [],
+    }),
+  );
+}
+
+function docker(args: readonly string[]): string {
+  const { status, stdout, stderr, error } = runSync('docker', args);
+  if (status === 0) return stdout;
+  throw new EnvironmentError(
+    `cannot list the project's containers with 'docker': ${error?.message ?? oneLine(stderr)}`,
+  );
+}

@@ -1,0 +1,50 @@
+/** How the harness reaches a port of a container: at the container's address if possible, else at a published port. */
+import { BlockList, connect } from 'node:net';
+import { networkInterfaces } from 'node:os';
+import type { ContainerInspectInfo } from 'dockerode';
+import type { Endpoint } from '../../../system-under-test/contract/topology.ts';
+
+/** Addresses and ephemeral ports change when a container restarts, so a route is applied to each inspection. */
+export type Route = (container: ContainerInspectInfo) => Endpoint | undefined;
+
+const loopback = '127.0.0.1';
+const probeTimeoutMs = 2000;
+
+/** Undefined if there is no route. */
+export async function routeTo(container: ContainerInspectInfo, port: number): Promise<Route | undefined> {
+  if (container.HostConfig.NetworkMode === 'host') return () => ({ host: loopback, port });
+  for (const network of Object.keys(container.NetworkSettings.Networks)) {
+    const direct: Route = ({ NetworkSettings }) => {
+      const host = NetworkSettings.Networks[network]?.IPAddress;
+      return host ? { host, port } : undefined;
+    };
+    const endpoint = direct(container);
+    if (endpoint !== undefined && isOnLocalNetwork(endpoint.host) && (await responds(endpoint))) return direct;
+  }
+  // The second choice, because a published port adds a hop and turns a refused connection into a reset.
+  const published: Route = ({ NetworkSettings }) => {
+    const binding = NetworkSettings.Ports?.[`${port}/tcp`]?.find(({ HostIp }) => !HostIp.includes(':'));
+    return binding && { host: binding.HostIp.replace(/^(0\.0\.0\.0)?$/, loopback), port: Number(binding.HostPort) };
+  };
+  return published(container) && published;
+}
+
+/** If the engine runs in a VM, a container's address may belong to an unrelated host, which must not be contacted. */
+function isOnLocalNetwork(host: string): boolean {
+  const local = new BlockList();
+  for (const { family, address, cidr } of Object.values(networkInterfaces()).flatMap((all) => all ?? []))
+    if (family === 'IPv4' && cidr !== null) local.addSubnet(address, Number(cidr.split('/')[1]));
+  return local.check(host);
+}
+
+/** A refusal counts, since the server may not be listening yet. */
+const responds = (endpoint: Endpoint): Promise<boolean> =>
+  new Promise((resolve) => {
+    const socket = connect({ ...endpoint, timeout: probeTimeoutMs });
+    const settle = (responded: boolean): void => {
+      socket.destroy();
+      resolve(responded);
+    };
+    socket.once('connect', () => settle(true)).once('timeout', () => settle(false));
+    socket.once('error', ({ code }: NodeJS.ErrnoException) => settle(code === 'ECONNREFUSED'));
+  });

@@ -1,0 +1,92 @@
+/** A run's hold on a Compose project: joins or starts it, and releases it however the run ends. */
+import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { fileURLToPath } from 'node:url';
+import type Docker from 'dockerode';
+import { type ComposeCall, composeError } from '../../config/compose-command.ts';
+import type { ResolvedCompose } from '../../config/compose-project.ts';
+import type { ComposeNode } from '../../config/compose-roles.ts';
+import { composeLabels } from '../../config/compose-services.ts';
+import { EnvironmentError, UsageError } from '../../support/errors.ts';
+import { identify, send } from '../../support/process-table.ts';
+import { isOwnerAlive } from '../docker/labels.ts';
+import { currentEngine, projectStateFiles, readState, StateFile, uniqueProjectName } from './project-state.ts';
+import { release } from './release.ts';
+
+const watchdog = fileURLToPath(new URL('./watchdog.ts', import.meta.url));
+const maxErrorLength = 16_384;
+
+export class Project {
+  readonly name: string;
+  readonly file: StateFile;
+  readonly #engine: Docker;
+  readonly #watchdog: ChildProcess;
+
+  /** @throws UsageError if another run has joined the project */
+  constructor(engine: Docker, cluster: string, { project, call }: ResolvedCompose) {
+    if (call === undefined && projectStateFiles().some((path) => isJoinedIn(path, project)))
+      throw new UsageError(`another run is injecting faults into the Compose project '${project}': wait until it ends`);
+    this.#engine = engine;
+    this.name = call === undefined ? project : uniqueProjectName();
+    this.file = new StateFile(cluster, this.name, call !== undefined);
+    this.#watchdog = spawn(process.execPath, [watchdog, this.file.path], {
+      detached: true,
+      stdio: ['pipe', 'ignore', 'ignore'],
+      env: { ...process.env, NODE_OPTIONS: '' },
+    }).on('error', () => undefined);
+  }
+
+  /** Whether a watchdog would release the project if the harness died. */
+  get isWatched(): boolean {
+    const { pid, exitCode, signalCode } = this.#watchdog;
+    return pid !== undefined && exitCode === null && signalCode === null;
+  }
+
+  /** Compose gets its own process group, so that an abort also ends the plugins that it has started. */
+  async up({ program, arguments: args, directory, variables }: ComposeCall, signal: AbortSignal): Promise<void> {
+    signal.throwIfAborted();
+    const child = spawn(program, [...args, `--project-name=${this.name}`, 'up', '--detach'], {
+      ...{ cwd: directory, env: { ...process.env, ...variables } },
+      ...{ detached: true, stdio: ['ignore', 'ignore', 'pipe'] },
+    });
+    const abort = (): void => void (child.pid !== undefined && send(-child.pid, 'SIGKILL'));
+    let stderr = '';
+    child.stderr!.on('data', (chunk) => {
+      stderr = `${stderr}${chunk}`.slice(-maxErrorLength);
+    });
+    signal.addEventListener('abort', abort);
+    if (child.pid !== undefined) this.file.update({ up: identify(child.pid) });
+    const [code] = await once(child, 'close').finally(() => signal.removeEventListener('abort', abort));
+    if (signal.aborted) throw new EnvironmentError('interrupted while the nodes were starting');
+    this.file.update({ up: undefined });
+    if (code !== 0) throw new EnvironmentError(`Compose could not start the project: ${composeError(stderr)}`);
+  }
+
+  async release(): Promise<void> {
+    try {
+      await release(this.#engine, this.file.path, this.file.state);
+    } finally {
+      if (this.isWatched) await Promise.all([once(this.#watchdog, 'exit'), this.#watchdog.kill('SIGKILL')]);
+    }
+  }
+}
+
+/** The id of a node's container. */
+export async function containerOf(engine: Docker, project: string, { service, replica }: ComposeNode): Promise<string> {
+  const wanted = { project, service, replica, oneOff: 'False' };
+  const label = Object.entries(wanted).map(([key, value]) => `${composeLabels[key as keyof typeof wanted]}=${value}`);
+  const found = await engine.listContainers({ all: true, filters: { label } });
+  if (found.length === 1) return found[0]!.Id;
+  throw new EnvironmentError(
+    `expected one container for replica ${replica} of the service '${service}' in the Compose project '${project}', found ${found.length}`,
+  );
+}
+
+function isJoinedIn(path: string, project: string): boolean {
+  try {
+    const state = readState(path);
+    return state?.project === project && state.engine === currentEngine() && isOwnerAlive(state.owner);
+  } catch {
+    return false; // `faultline clean` reports such files
+  }
+}
