@@ -74,7 +74,7 @@ export class Session {
     this.#exitCode = child.then(({ exitCode, code }) => {
       const said = code === 'ENOENT' ? 'ssh is not installed' : stderr.trim().split(/\r?\n/).at(-1);
       const remedy = remedies.find(([pattern]) => pattern.test(stderr))?.[1];
-      this.ended ??= `${this.name}: ${said || 'the SSH session has ended'}${remedy ? `\n${remedy}` : ''}`;
+      this.ended ??= `${this.name}: ${said || 'the SSH session has ended; a host ends it after 30 s without a heartbeat'}${remedy ? `\n${remedy}` : ''}`;
       for (const request of this.#waiting.splice(0)) request.reject(new EnvironmentError(this.ended));
       return exitCode;
     });

@@ -57,13 +57,13 @@ export async function startHosts(engine: Docker, directory: string, { count = 3,
   writeFileSync(system, example.replace(/hosts: \[.*\]/, `hosts: [${names.join(', ')}]\n  config: config`));
   return {
     ...{ ids, addresses, config, system, on },
-    /** The rules, the files and the processes of each host. */
+    /** The rules, files and processes of each host, except the files that PAM and sudo create at any login. */
     snapshot: () =>
       Promise.all(
         ids.map((_, at) =>
           on(
             at,
-            `nft list ruleset; find /run /tmp /root /home ! -path '/run/sudo*' | sort
+            `nft list ruleset; find /run /tmp /root /home ! -path '/run/sudo*' ! -name 'motd*' | sort
             ps -eo user,state,args | grep -v -e sshd -e 'ps -eo' -e grep -e sort -e 'sed s' | sed 's/ [RSD] / /' | sort`,
           ),
         ),
