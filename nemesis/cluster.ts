@@ -293,6 +293,8 @@ export interface Cluster {
   readonly roles?: Roles;
   /** The node's client address. Absent if the nodes are simulated. */
   addressOf?(node: NodeName): { readonly host: string; readonly port: number } | undefined;
+  /** Why links cannot get faults, if the environment usually supports that. */
+  readonly networkObstacle?: string;
   /** Cuts links between nodes. */
   readonly partitioning?: Partitioning;
   /** Kills, pauses and starts nodes. */

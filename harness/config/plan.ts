@@ -98,7 +98,7 @@ export function plan(request: RunRequest): RunPlan {
   const [options, newOptions] = [optionsOf(system, request, bugs, 0), optionsOf(system, request, bugs, -1)];
   const scope = outlivesRun(request.environment) ? freshScope() : '';
   const defined = system.configured?.(options, scope, bugs) ?? system;
-  const compose = request.environment === 'compose' ? resolveCompose(defined, options) : undefined;
+  const compose = request.environment === 'compose' ? resolveCompose(defined, options, request.nemesis) : undefined;
   const configured = compose === undefined ? defined : withComposeRoles(defined, compose);
   const { topology } = configured;
   const size = nodesOf(request, system);

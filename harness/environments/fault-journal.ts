@@ -7,23 +7,12 @@
  * commands and no secrets.
  */
 import { randomUUID } from 'node:crypto';
-import {
-  chmodSync,
-  existsSync,
-  lstatSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
-import { homedir, tmpdir } from 'node:os';
-import { dirname, isAbsolute, join } from 'node:path';
+import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { z } from 'zod';
 import type { ActiveFault, Journal } from '../../nemesis/journal.ts';
-import { EnvironmentError } from '../support/errors.ts';
-import { makeWritable } from '../support/host.ts';
 import { identityOf } from './local/live-registry.ts';
+import { requirePrivate, stateFiles, writableDirectory } from './private-state.ts';
 
 const activeFault: z.ZodType<ActiveFault> = z.union([
   z.object({ kind: z.enum(['kill', 'pause']), node: z.string() }),
@@ -110,7 +99,7 @@ export class FaultJournal implements Journal {
   }
 
   #write(active: readonly ActiveFault[]): void {
-    this.#path ??= join(writableDirectory(), `${randomUUID()}.json`);
+    this.#path ??= join(writableDirectory('faults'), `${randomUUID()}.json`);
     if (active.length === 0 && this.#hosts.length === 0) {
       rmSync(this.#path, { force: true });
       return;
@@ -128,61 +117,12 @@ export class FaultJournal implements Journal {
   }
 }
 
-/** Candidate journal directories. The second is for users without a writable home directory, as in many containers. */
-function directories(): string[] {
-  const temporary = join(tmpdir(), `faultline-faults-${process.getuid?.()}`);
-  try {
-    const { XDG_STATE_HOME = '' } = process.env;
-    const state = isAbsolute(XDG_STATE_HOME) ? XDG_STATE_HOME : join(homedir(), '.local/state');
-    return [join(state, 'faultline/faults'), temporary];
-  } catch {
-    return [temporary];
-  }
-}
-
-/** @throws EnvironmentError */
-function writableDirectory(): string {
-  const errors: string[] = [];
-  for (const directory of directories()) {
-    try {
-      const isNew = !existsSync(directory);
-      makeWritable(directory);
-      if (isNew) chmodSync(directory, 0o700);
-      requirePrivate(directory);
-      return directory;
-    } catch (error) {
-      errors.push((error as Error).message);
-    }
-  }
-  throw new EnvironmentError(`cannot record the fault for 'faultline clean'; set XDG_STATE_HOME: ${errors.join('; ')}`);
-}
-
-function requirePrivate(path: string): void {
-  const stat = lstatSync(path);
-  if (stat.isSymbolicLink()) throw new Error(`${path} is a symbolic link`);
-  if (stat.uid !== process.getuid?.()) throw new Error(`${path} belongs to another user`);
-  if ((stat.mode & 0o022) !== 0) throw new Error(`${path} is writable by other users`);
-}
-
 export type StoredJournal =
   | { readonly path: string; readonly record: JournalRecord }
   | { readonly path: string; readonly refusal: string };
 
 /** This user's journals, across all stores. */
-export const storedJournals = (): StoredJournal[] =>
-  directories().flatMap((directory) =>
-    namesIn(directory)
-      .filter((name) => name.endsWith('.json'))
-      .flatMap((name) => readJournal(join(directory, name)) ?? []),
-  );
-
-function namesIn(directory: string): string[] {
-  try {
-    return readdirSync(directory).sort();
-  } catch {
-    return []; // no run of this user has written there
-  }
-}
+export const storedJournals = (): StoredJournal[] => stateFiles('faults').flatMap((path) => readJournal(path) ?? []);
 
 function readJournal(path: string): StoredJournal | undefined {
   try {

@@ -1,6 +1,6 @@
 import { relative, resolve } from 'node:path';
 import type { FaultReport, NemesisReport } from '../../nemesis/nemesis.ts';
-import { unmanagedNodes } from '../../system-under-test/contract/topology.ts';
+import { servingRole, unmanagedNodes } from '../../system-under-test/contract/topology.ts';
 import { commandOf } from '../config/plan.ts';
 import type { FaultRecord, Phase, RunRecord, ScheduleStep } from '../store/run-record.ts';
 import { isModulePath } from '../support/module-file.ts';
@@ -13,13 +13,14 @@ export function recordOf(state: RunState): RunRecord {
   const { workload } = plan.request;
   const { servedBy } = plan.system.health;
   const { topology } = plan.system;
+  const clientsUse = servingRole(topology);
   const lag = loopLag();
   return {
     version: 1,
     faultline,
     system: plan.system.name,
     ...(servedBy === undefined ? {} : { servedBy }),
-    ...(topology === undefined ? {} : { clientsUse: topology.clientsUse }),
+    ...(clientsUse === undefined ? {} : { clientsUse }),
     workload: plan.workload.name,
     ...(isModulePath(workload) ? { workloadFile: relative(runDirectory, resolve(workload)) } : {}),
     nemesis: plan.nemesis,

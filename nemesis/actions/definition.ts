@@ -2,7 +2,9 @@ import { z } from 'zod';
 import type { Cluster, NodeName } from '../cluster.ts';
 import type { ActionWording } from './wording.ts';
 
-export type Capabilities = Required<Omit<Cluster, 'nodes' | 'links' | 'clients' | 'leader' | 'roles'>>;
+export type Capabilities = Required<
+  Omit<Cluster, 'nodes' | 'links' | 'clients' | 'leader' | 'roles' | 'networkObstacle'>
+>;
 export type CapabilityName = keyof Capabilities;
 
 /** One method of a capability, such as `processes.kill`. */

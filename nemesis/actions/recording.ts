@@ -41,7 +41,7 @@ export interface Recording {
 /** `nowMs` counts from the start of the fault phase. */
 export function record(cluster: Cluster, nowMs: () => number): Recording {
   const log = new ActionLog(nowMs);
-  const { nodes, links, clients, leader: _, roles, addressOf, ...capabilities } = cluster;
+  const { nodes, links, clients, leader: _, roles, addressOf, networkObstacle: __, ...capabilities } = cluster;
   const names = [...recordedMethods, ...Object.keys(readOnlyMethods)] as readonly CapabilityMethod[];
   const wrapped = Object.entries(capabilities).map(([capability, methods]) => [
     capability,

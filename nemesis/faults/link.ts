@@ -31,7 +31,10 @@ export const link = (only?: LinkDefect, { scope, delayMs }: LinkSettings = {}): 
 
   possible(cluster) {
     if (cluster.linkQualities === undefined)
-      return 'the environment cannot shape links between these nodes; containers can (--environment docker)';
+      return (
+        cluster.networkObstacle ??
+        'the environment cannot shape links between these nodes; containers can (--environment docker)'
+      );
     if (only !== undefined && !supportedDefects(cluster.linkQualities).includes(only))
       return `the links of this environment are byte streams, which cannot '${only}'; simulated links can`;
     if (scope !== undefined && !linksIn(cluster).some(scope.includes)) return noLinks(scope);

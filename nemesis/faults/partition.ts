@@ -37,7 +37,10 @@ export const partition = (only?: ShapeName): Fault<PartitionTarget> => ({
 
   possible(cluster) {
     if (cluster.partitioning === undefined)
-      return 'the environment cannot cut links between these nodes; containers can (--environment docker)';
+      return (
+        cluster.networkObstacle ??
+        'the environment cannot cut links between these nodes; containers can (--environment docker)'
+      );
     const needed = only === undefined ? 2 : shapes[only].minNodes;
     const { length } = linkEndsIn(cluster);
     return length >= needed || `it needs ${needed} nodes, but there are ${length}`;

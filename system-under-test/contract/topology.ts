@@ -59,6 +59,10 @@ export const unmanagedNodes = (topology: Topology | undefined): string[] =>
 export const clientNodes = (topology: Topology | undefined, nodes: readonly string[]): readonly string[] =>
   topology === undefined ? nodes : nodesIn(topology, [topology.clientsUse]);
 
+/** The role that clients use, if there are others that they do not. */
+export const servingRole = (topology: Topology | undefined): string | undefined =>
+  topology?.roles.length === 1 ? undefined : topology?.clientsUse;
+
 export const dependenciesOf = (topology: Topology, node: string): string[] =>
   nodesIn(topology, roleOf(topology, node)?.dependsOn ?? []);
 

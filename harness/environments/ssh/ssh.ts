@@ -95,13 +95,15 @@ class SshCluster implements RunningCluster {
     if (journal instanceof FaultJournal) journal.setHosts(hosts.map(({ destination }) => destination));
   }
 
-  async #linkCapabilities(hosts: readonly Host[]): Promise<Pick<Cluster, 'partitioning' | 'linkQualities'>> {
+  async #linkCapabilities(
+    hosts: readonly Host[],
+  ): Promise<Pick<Cluster, 'partitioning' | 'linkQualities' | 'networkObstacle'>> {
     const { port } = this.#plan.system.ssh!;
     const links = new HostLinks(hosts, port);
     const noFirewall = await links.firewallObstacle();
     if (noFirewall !== undefined) {
       this.#notify(`network faults cannot be tested: ${noFirewall}`);
-      return {};
+      return { networkObstacle: noFirewall };
     }
     if (links.harnessHost !== undefined)
       this.#notify(
@@ -111,7 +113,7 @@ class SshCluster implements RunningCluster {
     const noNetem = await links.netemObstacle();
     if (noNetem === undefined) return { partitioning, linkQualities };
     if (this.#plan.proxiesNodes) this.#notify(`slow links cannot be tested: ${noNetem}`);
-    return { partitioning };
+    return { partitioning, networkObstacle: noNetem };
   }
 
   async #clockCapability(hosts: readonly Host[]): Promise<Pick<Cluster, 'clocks'>> {

@@ -2,7 +2,7 @@ import { type Checker, type Finding, judge, type Limits } from '../../../checker
 import { readHistory } from '../../../checkers/history/format.ts';
 import type { History } from '../../../checkers/history/history.ts';
 import { graver, pass, undecided, type Verdict, violation } from '../../../checkers/verdict.ts';
-import { unmanagedNodes } from '../../../system-under-test/contract/topology.ts';
+import { servingRole, unmanagedNodes } from '../../../system-under-test/contract/topology.ts';
 import { defaults } from '../../config/plan.ts';
 import { diagnose } from '../../diagnosis/diagnose.ts';
 import { factsOf } from '../../diagnosis/run-facts.ts';
@@ -57,7 +57,7 @@ export function checkRun(state: RunState): VerdictRecord {
       ...claimsOf(requested, history.named, options.environment.time.nowNs()),
       history,
       operations: plan.workload.operations,
-      servedBy: plan.system.health.servedBy ?? plan.system.topology?.clientsUse,
+      servedBy: plan.system.health.servedBy ?? servingRole(plan.system.topology),
       notReady: state.notReady,
       notRecovered: state.notRecovered,
       unrecognisedResponses: state.clients?.unrecognisedResponses,
