@@ -3,6 +3,7 @@ import type { RunOptions, RunResult } from './run.ts';
 import type { SimulateOptions, SimulateResult } from './simulate.ts';
 
 export type { Cluster } from '../../nemesis/cluster.ts';
+export type { ComposeProject, SshHost, SshHosts } from '../../system-under-test/contract/existing-cluster.ts';
 export type { JobGuarantees } from '../../system-under-test/contract/jobs.ts';
 export type { Json } from '../../system-under-test/contract/json.ts';
 export { defineSystem } from '../../system-under-test/define/define-system.ts';

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import type { System } from '../../system-under-test/contract/system.ts';
 import { FileError, fields, LocatedYaml } from '../../system-under-test/define/yaml/located-yaml.ts';
+import { resolveCompose } from '../config/compose-project.ts';
 import { defaults, isolationWhereChecked, outlivesRun, plan, type RunPlan, type RunRequest } from '../config/plan.ts';
 import { systemNamed } from '../config/systems.ts';
 import { UsageError } from '../support/errors.ts';
@@ -158,15 +159,22 @@ interface Setting extends Pick<RunRequest, 'workload' | 'options'>, Pick<Campaig
 /** The default nemeses, except faults that cannot be injected into the system or that it does not claim to tolerate. */
 function defaultNemeses(name: string, { workload, options, environment }: Setting): readonly string[] {
   const system = systemNamed(name);
-  const { clocks, processes, simulation } = system;
+  const { clocks, simulation } = system;
   const impossible = {
-    partition: processes?.maxNodes === 1 || (processes?.direct && environment !== 'docker'),
+    partition: !hasLinksToCut(system, { options, environment }),
     // The clocks of third-party systems can only be set in containers.
     clock: clocks === undefined || (simulation === undefined && environment !== 'docker'),
   } as Readonly<Record<string, boolean | undefined>>;
   return ['none', 'partition', 'kill', 'pause', 'clock', 'all'].filter(
     (fault) => !impossible[fault] && exceededLimit(system, { workload, options, faults: [fault] }) === undefined,
   );
+}
+
+function hasLinksToCut(system: System, { options, environment }: Omit<Setting, 'workload'>): boolean {
+  const { compose, ssh, processes } = system;
+  if (environment === 'compose' && compose) return resolveCompose(system, options).nodes.length > 1;
+  if (environment === 'ssh' && ssh) return ssh.hosts.length > 1;
+  return processes?.maxNodes !== 1 && (!processes?.direct || environment === 'docker');
 }
 
 /** Parses one matrix or a list of matrices. */

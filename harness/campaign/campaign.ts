@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { argumentsOf, type RunPlan } from '../config/plan.ts';
+import { argumentsOf, outlivesRun, type RunPlan } from '../config/plan.ts';
 import type { RunSummary } from '../store/run-summary.ts';
 import { errorFields } from '../store/run-summary.ts';
 import { exitCodes } from '../support/exit-codes.ts';
@@ -36,14 +36,25 @@ const launcher = join(root, 'harness/cli/faultline.js');
  * Executes the plans in order, `jobs` at a time. Each run is a separate process, so a crash affects no other run and
  * the timestamps in its history depend only on its own event loop. The campaign holds each run's stdin open, so the
  * runs exit with it even if it is killed.
+ *
+ * Runs on the user's own clusters execute one at a time, even for different systems: two names may refer to one host,
+ * and copies of a Compose project share its fixed ports and named volumes.
  */
 export async function runCampaign(plans: readonly RunPlan[], options: CampaignOptions): Promise<FinishedRun[]> {
   const ended: FinishedRun[] = [];
   const waiting = [...plans];
+  let exclusive: RunPlan | undefined;
+  // A worker that finds only blocked runs ends. The worker that blocks them executes them.
+  const next = (): RunPlan | undefined => {
+    const at = waiting.findIndex(({ environment }) => exclusive === undefined || !outlivesRun(environment));
+    return at === -1 ? undefined : waiting.splice(at, 1)[0];
+  };
   const work = async (): Promise<void> => {
-    for (let plan = waiting.shift(); plan !== undefined && !options.signal.aborted; plan = waiting.shift()) {
+    for (let plan = next(); plan !== undefined && !options.signal.aborted; plan = next()) {
+      if (outlivesRun(plan.environment)) exclusive = plan;
       options.onStart(plan);
       const run = await runInChildProcess(plan, options);
+      if (exclusive === plan) exclusive = undefined;
       ended.push(run);
       options.onEnd(run);
     }

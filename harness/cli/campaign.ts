@@ -38,7 +38,10 @@ export const campaign: Command = {
         type: 'string',
         describe: 'isolation level to check; overrides the campaign file',
       })
-      .option('jobs', { type: 'number', describe: 'number of parallel runs' })
+      .option('jobs', {
+        type: 'number',
+        describe: 'number of parallel runs; in compose, ssh and external, one at a time',
+      })
       .option('seed', { type: 'number', describe: 'seed of the first run; each later run adds 1' })
       .option('shard', { type: 'string', describe: 'run one shard of the campaign: 2/5 is the second of five' })
       .option('json', { type: 'boolean', describe: 'print one JSON object per run' }),

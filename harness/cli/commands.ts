@@ -150,16 +150,16 @@ export const commandGroups: readonly CommandGroup[] = [
     title: 'Set up and clean up',
     commands: [
       {
-        usage: 'system <action> <file>',
+        usage: 'system <action> [file]',
         summary: 'init: write a starter file for your system; check: start the system and test that file',
-        examples: ['system init my-db.yaml', 'system check my-db.yaml'],
+        examples: ['system init my-db.yaml', 'system init --compose compose.yaml', 'system check my-db.yaml'],
         hasVerdict: true,
         load: async () => (await import('./system.ts')).system,
       },
       {
         usage: 'doctor',
-        summary: 'try every fault on this machine, and report what is missing',
-        examples: ['doctor'],
+        summary: "report what is missing for faults on this machine, or on a system's Compose project or hosts",
+        examples: ['doctor', 'doctor --system my-db.yaml'],
         hasVerdict: true,
         load: async () => (await import('./doctor.ts')).doctor,
       },

@@ -24,7 +24,10 @@ export const replay: Command = {
   options: (argv: Argv) =>
     choiceOptions(storeOption(argv), { systemDemanded: false })
       .positional('what', { type: 'string', describe: 'run directories, schedule files, or seeds' })
-      .option('environment', { type: 'string', describe: 'simulated or local; default: as in the original run' })
+      .option('environment', {
+        type: 'string',
+        describe: 'where nodes run, as for run; default: as in the original run',
+      })
       .option('times', {
         type: 'number',
         default: 1,

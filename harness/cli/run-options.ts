@@ -12,7 +12,7 @@ export function runOptions(argv: Argv): Argv {
       type: 'string',
       default: defaults.environment,
       describe:
-        'where nodes run: local (processes), docker (containers), external (already running) or simulated (virtual time; for Node programs)',
+        'where nodes run: local (processes), docker (containers), compose (your Compose project), ssh (your hosts), external (already running; your fault commands) or simulated (virtual time; for Node programs)',
     })
     .option('seed', { type: 'number', describe: 'seed of all random choices; default: a new one' });
 }

@@ -1,22 +1,20 @@
 import { randomUUID } from 'node:crypto';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { basename, join } from 'node:path';
-import type { OperationName } from '../../system-under-test/define/operation-forms.ts';
-import { startingFile } from '../../system-under-test/define/yaml/starting-file.ts';
-import { isConfigName } from '../config/find.ts';
+import { join } from 'node:path';
+import type { System } from '../../system-under-test/contract/system.ts';
+import { resolveCompose, withComposeRoles } from '../config/compose-project.ts';
 import { missingStartMessage } from '../config/plan.ts';
-import { startingConfig } from '../config/starting-config.ts';
-import { systemNamed } from '../config/systems.ts';
+import { freshScope, systemNamed } from '../config/systems.ts';
 import { createEnvironment } from '../environments/by-name.ts';
 import { UsageError } from '../support/errors.ts';
 import { exitCodes } from '../support/exit-codes.ts';
 import { onInterrupt } from '../support/interrupt.ts';
-import { isModulePath } from '../support/module-file.ts';
 import { printable } from '../support/terminal.ts';
-import { checkSystem } from '../system-check/check-system.ts';
-import { operationNames, workloadNamed } from '../workloads/catalogue.ts';
-import { type Args, type Command, text } from './command.ts';
+import { checkSystem, type SystemCheck } from '../system-check/check-system.ts';
+import { type Command, text } from './command.ts';
+import { existingClusters, requireField } from './existing-clusters.ts';
+import { defaultCommand, defaultComposeStarter, initSystem } from './system-init.ts';
 
 /** `faultline system check FILE | init FILE`: validates or creates a system definition file. */
 export const system: Command = {
@@ -30,8 +28,8 @@ export const system: Command = {
       .option('environment', {
         type: 'string',
         default: 'local',
-        choices: ['local', 'docker'],
-        describe: 'check: where nodes run',
+        choices: ['local', 'docker', ...existingClusters],
+        describe: 'check: where nodes run; it kills and pauses them',
       })
       .option('workload', {
         type: 'string',
@@ -40,51 +38,50 @@ export const system: Command = {
       })
       .option('command', {
         type: 'string',
-        default: './server --port {{clientPort}} --data {{directory}}',
+        defaultDescription: JSON.stringify(defaultCommand),
         describe: 'init: the command that starts a node',
+      })
+      .option('compose', {
+        type: 'string',
+        describe: `init: propose roles and ports from this Compose file; file then defaults to ${defaultComposeStarter}`,
       }),
-  run: (args) => (args.action === 'init' ? init(args) : check(args)),
+  async run(args) {
+    const fromCompose = text(args, 'compose') !== undefined;
+    if (fromCompose && args.action === 'check')
+      throw new UsageError('--compose applies only to init; to check a Compose project, use --environment compose');
+    const file = text(args, 'file') ?? (fromCompose ? defaultComposeStarter : undefined);
+    if (file === undefined) throw new UsageError('missing argument: faultline system <action> <file>');
+    return args.action === 'init' ? initSystem(args, file) : check(systemNamed(file), text(args, 'environment')!);
+  },
 };
 
-async function init(args: Args): Promise<number> {
-  const path = text(args, 'file')!;
-  const name = basename(path)
-    .replace(/\.\w+$/, '')
-    .toLowerCase()
-    .replaceAll(/[^a-z0-9]+/g, '-');
-  const workload = text(args, 'workload')!;
-  const operations = operationNames(workloadNamed(workload)) as readonly OperationName[];
-  const isConfig = isModulePath(path);
-  const content = isConfig
-    ? startingConfig(operations, workload)
-    : startingFile({ name, command: text(args, 'command')!.split(/\s+(?![^{]*\}\})/), operations });
-  try {
-    writeFileSync(path, content, { flag: 'wx' });
-  } catch (error) {
-    throw new UsageError(`cannot write ${path}: ${(error as Error).message}`, { cause: error });
+/** The system as a run in `environment` would see it. @throws UsageError if it cannot run there */
+function inEnvironment(system: System, environment: string): Pick<SystemCheck, 'system' | 'compose'> {
+  if (environment !== 'compose' && environment !== 'ssh') {
+    if (system.processes !== undefined) return { system };
+    const other = existingClusters.find((field) => system[field] !== undefined);
+    const instead = other === undefined ? '' : `, or check it with --environment ${other}`;
+    throw new UsageError(`${missingStartMessage(system)}, which the check requires: add a field 'start'${instead}`);
   }
-  process.stdout.write(
-    `wrote ${path}: edit it to describe how your system starts and what its requests look like, then run\n`,
-  );
-  const check = isConfig ? ['my-store', ...(isConfigName(path) ? [] : ['--config', path])] : [path];
-  process.stdout.write(`npx faultline system check ${check.join(' ')}\n`);
-  return exitCodes.pass;
+  requireField(system, environment);
+  const scoped = system.configured?.({}, freshScope(), []) ?? system;
+  if (environment === 'ssh') return { system: scoped };
+  const compose = resolveCompose(scoped, {}, 'none');
+  return { system: withComposeRoles(scoped, compose), compose };
 }
 
-async function check(args: Args): Promise<number> {
-  const system = systemNamed(text(args, 'file')!);
+async function check(system: System, environment: string): Promise<number> {
   if (system.placeOf === undefined)
     throw new UsageError(`system '${system.name}' is built in; check takes a system of your own`);
-  if (system.processes === undefined)
-    throw new UsageError(`${missingStartMessage(system)}, which the check requires: add a field 'start'`);
+  const checked = inEnvironment(system, environment);
   const directory = mkdtempSync(join(tmpdir(), 'faultline-system-'));
   const interrupt = onInterrupt();
   let mistakes = 0;
   let namesLog = false;
   try {
     await checkSystem({
-      system,
-      environment: createEnvironment(text(args, 'environment')!),
+      ...checked,
+      environment: createEnvironment(environment),
       where: { runDirectory: join(directory, 'run'), storeDirectory: directory },
       signal: interrupt.signal,
       series: randomUUID().slice(0, 8),

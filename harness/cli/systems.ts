@@ -107,8 +107,10 @@ function groupOf(nameOrPath: string): Group {
   return pluggedIn.has(nameOrPath) ? 'third-party' : 'own';
 }
 
-const environmentsOf = ({ processes, external, simulation }: System): string[] => [
+const environmentsOf = ({ processes, compose, ssh, external, simulation }: System): string[] => [
   ...(processes === undefined ? [] : ['local', 'docker']),
+  ...(compose === undefined ? [] : ['compose']),
+  ...(ssh === undefined ? [] : ['ssh']),
   ...(external === undefined ? [] : ['external']),
   ...(simulation === undefined ? [] : ['simulated']),
 ];

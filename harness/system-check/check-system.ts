@@ -3,7 +3,13 @@ import type { System } from '../../system-under-test/contract/system.ts';
 import { clientNodes, managedNodes, type Role, roleOf } from '../../system-under-test/contract/topology.ts';
 import { RequestContext } from '../client/request-context.ts';
 import { TimeLimit } from '../client/time-limit.ts';
-import type { ClusterPlan, Environment, RunningCluster } from '../environments/environment.ts';
+import { outlivesRun } from '../config/plan.ts';
+import {
+  type ClusterPlan,
+  type Environment,
+  type RunningCluster,
+  readyTimeoutMs,
+} from '../environments/environment.ts';
 import { untilReady } from '../run/readiness.ts';
 import { setUp } from '../run/set-up.ts';
 import { files } from '../store/names.ts';
@@ -25,8 +31,6 @@ export interface Finding {
   readonly note?: string;
 }
 
-const readyTimeoutMs = 15_000;
-
 export interface ClusterCheckOptions extends TrialOptions {
   /** Called with each finding as soon as it is known. */
   readonly onFinding: (finding: Finding) => void;
@@ -35,16 +39,21 @@ export interface ClusterCheckOptions extends TrialOptions {
 export interface SystemCheck {
   readonly system: System;
   readonly environment: Environment;
+  readonly compose?: ClusterPlan['compose'];
   readonly where: Pick<ClusterPlan, 'runDirectory' | 'storeDirectory'>;
   readonly signal: AbortSignal;
   readonly series: string;
   readonly onFinding: (finding: Finding) => void;
 }
 
-/** Starts all roles, or up to three nodes, and checks that the system behaves as its system file describes. */
+/**
+ * Starts all roles or up to three nodes, or connects to the system's hosts, and checks that the system behaves as its
+ * system file describes.
+ */
 export async function checkSystem({
   system,
   environment,
+  compose,
   where,
   signal,
   series,
@@ -53,19 +62,24 @@ export async function checkSystem({
   const check = reportingCheck(onFinding);
   await check('every operation is used by a workload', async () => serveWorkloads(system));
   const { topology } = system;
-  const nodes = topology ? managedNodes(topology) : ['n1', 'n2', 'n3'].slice(0, system.processes?.maxNodes);
+  const hosts = environment.name === 'ssh' ? system.ssh!.hosts.map((_, at) => `n${at + 1}`) : undefined;
+  const nodes = hosts ?? (topology ? managedNodes(topology) : ['n1', 'n2', 'n3'].slice(0, system.processes?.maxNodes));
+  const isExisting = outlivesRun(environment.name);
   const served = clientNodes(topology, nodes);
-  const starts = topology
-    ? `all roles start (${nodes.join(', ')})`
-    : ['one node starts', 'two nodes start', 'three nodes start'][nodes.length - 1]!;
+  const starts = isExisting
+    ? `all nodes are running (${nodes.join(', ')})`
+    : topology
+      ? `all roles start (${nodes.join(', ')})`
+      : ['one node starts', 'two nodes start', 'three nodes start'][nodes.length - 1]!;
   let running: RunningCluster | undefined;
   try {
     await check(starts, async () => {
-      const plan = { system, nodes, options: {}, bugs: [], seed: 1, clientProcesses: 0, ...where };
+      const plan = { system, nodes, options: {}, bugs: [], seed: 1, clientProcesses: 0, compose, ...where };
       running = await environment.start(plan, signal).catch((error: unknown) => {
         if (!(error instanceof EnvironmentError)) throw error;
         const message = system.redact?.(error.message) ?? error.message;
-        throw new SystemFileError(placeOfStartError(system, error), message, { cause: error });
+        const place = isExisting ? placeIn(system, environment.name) : placeOfStartError(system, error);
+        throw new SystemFileError(place, message, { cause: error });
       });
     });
     if (running === undefined) return;
@@ -74,7 +88,8 @@ export async function checkSystem({
     const isReady = await check(nodes.length === 1 ? 'the node becomes ready' : `the nodes become ready${elects}`, () =>
       becomesReady(system, started, environment, where.runDirectory, signal),
     );
-    const tryProbe = isReady ? linkProbeCheck(system, started.cluster) : undefined;
+    // The compose and ssh environments send their own probes.
+    const tryProbe = isReady && !isExisting ? linkProbeCheck(system, started.cluster) : undefined;
     if (tryProbe !== undefined) await check('the probe that measures network faults gets a reply', tryProbe);
     const isSetUp =
       isReady &&
@@ -84,7 +99,7 @@ export async function checkSystem({
           throw new SystemFileError(placeIn(system, 'setup'), error.message, { cause: error });
         });
       }));
-    if (isSetUp && system.clocks !== undefined)
+    if (isSetUp && system.clocks !== undefined && !isExisting)
       await check('a node reports its clock', () => checkClock(system, started, environment.time));
     if (isSetUp && started.cluster.membership !== undefined)
       await check('a member can be removed and added', () => checkMembership(system, started));
@@ -172,7 +187,7 @@ function serveWorkloads(system: System): void {
 async function becomesReady(
   system: System,
   running: RunningCluster,
-  { time }: Environment,
+  { name, time }: Environment,
   runDirectory: string,
   signal: AbortSignal,
 ): Promise<void> {
@@ -182,7 +197,7 @@ async function becomesReady(
     health: system.health,
     nodes,
     time,
-    limitMs: system.processes?.readyWithinMs ?? readyTimeoutMs,
+    limitMs: readyTimeoutMs(system, name),
     signal,
   });
   if (missing === undefined) {

@@ -1,25 +1,20 @@
 import { formOf, type OperationName } from '../operation-forms.ts';
 
-export interface StartingFile {
-  readonly name: string;
-  /** The program and arguments that start a node. May contain `{{templates}}`. */
-  readonly command: readonly string[];
-  readonly operations: readonly OperationName[];
-}
+export type StartingFile = { readonly name: string; readonly operations: readonly OperationName[] } & (
+  | /** The program and arguments that start a node. May contain `{{templates}}`. */ {
+      readonly command: readonly string[];
+    }
+  | /** The lines inside the field `compose`. */ { readonly compose: readonly string[] }
+);
 
 /** A complete, valid starter file for a system that accepts JSON. Its comments point out what to adapt. */
-export function startingFile({ name, command, operations }: StartingFile): string {
+export function startingFile({ name, operations, ...nodes }: StartingFile): string {
   return `# Describes ${name} for faultline. Text in {{ }} and the values of when, ok, failed, ready and leads are JSONata.
-# To check this file: npx faultline system check THIS-FILE
-name: ${name}
+# To check this file: npx faultline system check THIS-FILE${'compose' in nodes ? ' --environment compose' : ''}
+name: ${/^\d|^(true|false|null)$/.test(name) ? `'${name}'` : name}
 summary: a one-line description
 
-start:
-  # Starts one node, in this file's directory. It can use node, nodes (each with name and peer, its address for the
-  # others), host, address, clientPort, peerPort, directory (its own, empty at first) and cluster. \`ports: [raft]\` adds
-  # another port between nodes: this one listens on {{ports.raft}}, the first one is reached at {{nodes[0].addresses.raft}}.
-  command:
-${command.map((word) => `    - ${JSON.stringify(word)}`).join('\n')}
+${'compose' in nodes ? ['compose:', ...nodes.compose].join('\n  ') : startSection(nodes.command)}
 
 # Checks whether a node is ready for clients. Optional: \`leads\`, whether it considers itself the leader.
 status:
@@ -35,6 +30,13 @@ answers:
     failed: body
 `;
 }
+
+const startSection = (command: readonly string[]): string => `start:
+  # Starts one node, in this file's directory. It can use node, nodes (each with name and peer, its address for the
+  # others), host, address, clientPort, peerPort, directory (its own, empty at first) and cluster. \`ports: [raft]\` adds
+  # another port between nodes: this one listens on {{ports.raft}}, the first one is reached at {{nodes[0].addresses.raft}}.
+  command:
+${command.map((word) => `    - ${JSON.stringify(word)}`).join('\n')}`;
 
 function section(name: OperationName): string {
   const { summary, arguments: known, gives } = formOf(name);
