@@ -17,6 +17,7 @@ const shop = defineSystem({
     },
   },
   clientsUse: 'app',
+  compose: { file: 'compose.yaml' }, // for --environment compose; its services match the roles
   connect: ({ host, port }) => `http://${host}:${port}/charges`,
   operations: {
     async 'idempotent-request'(url, { key, value }, { signal }) {
