@@ -24,7 +24,9 @@ COPY --chown=node:node . .
 # faults, and for node. The usage error (exit code 64) is raised only after all modules have loaded.
 ENV NODE_COMPILE_CACHE=/var/cache/node
 ARG HOST=harness/environments/docker/inside/main.ts
-RUN node ${HOST} </dev/null
+ARG NETWORK_HELPER=harness/environments/compose/inside/main.ts
+# The network helper is root without CAP_DAC_OVERRIDE, so file modes apply to it.
+RUN find . ! -perm -o=r -exec chmod a+rX {} + && node ${HOST} </dev/null && node ${NETWORK_HELPER} </dev/null
 USER node
 ARG NODES=system-under-test/reference/raft-kv/main.ts
 RUN for program in ${NODES}; do node ${program} 2>/dev/null; [ $? = 64 ] || exit 1; done

@@ -3,6 +3,7 @@
  * on it is started, killed and paused like a process on any server. This file defines the RPC interface between harness
  * and host: one line of JSON per message, over the container's stdin and stdout.
  */
+
 import type { Link, LinkQuality, NodeName, ProcessState, Remains } from '../../../nemesis/cluster.ts';
 import type { HttpRequest } from '../../../system-under-test/contract/http.ts';
 import type { Command } from '../../../system-under-test/contract/nodes.ts';
@@ -10,6 +11,7 @@ import type { Reply } from '../../client/transport.ts';
 import type { ProbeRequest, ProbeResult } from '../local/link-probe.ts';
 import type { ProxyReport, ProxyRequest } from '../local/proxy-control.ts';
 import type { Ports } from '../ports.ts';
+import type { RpcResponse } from './inside/serve.ts';
 
 /** Every node has its own host, so all use the same ports. */
 export const clientPort = 8000;
@@ -115,13 +117,6 @@ export interface Host {
   hasLog(): Promise<boolean>;
 }
 
-/** A request from the harness. */
-export interface HostCall {
-  readonly id: number;
-  readonly method: keyof Host;
-  readonly with: readonly unknown[];
-}
-
 export interface NodeExit {
   readonly how: string;
   /** The host killed the node, or an injected fault allows it to exit. */
@@ -138,9 +133,4 @@ export interface HostNodeState {
 }
 
 /** A message from the host: an RPC response or an event. */
-export type HostMessage = HostNodeState &
-  (
-    | { readonly kind: 'answer'; readonly id: number; readonly value?: unknown }
-    | { readonly kind: 'refusal'; readonly id: number; readonly why: string }
-    | ({ readonly kind: 'ended' } & NodeExit)
-  );
+export type HostMessage = HostNodeState & (RpcResponse | ({ readonly kind: 'ended' } & NodeExit));

@@ -16,6 +16,10 @@ const sourceDirectories = packaged ? ['dist'] : ['checkers', 'harness', 'nemesis
 
 /** Each container's first process, relative to the package root. */
 export const hostProgram = relative(root, fileURLToPath(new URL('./inside/main.ts', import.meta.url)));
+export const networkHelperProgram = relative(
+  root,
+  fileURLToPath(new URL('../compose/inside/main.ts', import.meta.url)),
+);
 
 /**
  * Returns the tag of the node image for the current sources and the shell command `install`. Builds the image if it is
@@ -53,6 +57,7 @@ export async function buildImage(
           SOURCES: hash,
           INSTALL: install,
           HOST: hostProgram,
+          NETWORK_HELPER: networkHelperProgram,
           NODES: Object.values(systems)
             .flatMap(({ processes }) => (processes?.main === undefined ? [] : [relative(root, processes.main)]))
             .join(' '),

@@ -47,16 +47,17 @@ export async function isUsed(controls: readonly ProxyControl[], { from, to }: Li
   return used.includes(linkName({ from, to })) || used.includes(linkName({ from: to, to: from }));
 }
 
-/** The capability for these routes, to be spread into a `Cluster`. */
+/** The capability for these routes, to be spread into a `Cluster`. A function supplies routes that change. */
 export function connectionCapability(
-  routes: readonly Link[],
+  routes: readonly Link[] | (() => readonly Link[]),
   controls: readonly ProxyControl[],
 ): Pick<Cluster, 'connections'> {
-  if (routes.length === 0) return {};
+  const current = typeof routes === 'function' ? routes : () => routes;
+  if (current().length === 0) return {};
   const send = (request: ProxyRequest) => Promise.all(controls.map((control) => control(request)));
   return {
     connections: {
-      routes: () => routes,
+      routes: current,
       disrupt: async (links, disruption) => void (await send({ do: 'disrupt', links, disruption })),
       restore: async (kind) => void (await send({ do: 'restore', kind })),
       events: async (kind) => (await send({ do: 'report', kind })).flatMap(({ events }) => events),

@@ -42,14 +42,21 @@ export class Firewall {
   }
 }
 
-/** Applies all lines atomically. */
-function restore(table: 'filter' | 'nat', ...lines: readonly string[]): Promise<void> {
+const restore = (table: 'filter' | 'nat', ...lines: readonly string[]): Promise<string> =>
+  iptables('iptables-restore', ['--noflush', '--wait'], tableInput(table, lines));
+
+/** Input for iptables-restore, which applies all lines atomically. */
+export const tableInput = (table: string, lines: readonly string[]): string =>
+  [`*${table}`, ...lines, 'COMMIT\n'].join('\n');
+
+/** Runs a program of the iptables family, and resolves to its output. */
+export function iptables(program: string, args: readonly string[], input = ''): Promise<string> {
   return new Promise((resolve, reject) => {
-    const child = execFile('iptables-restore', ['--noflush', '--wait'], (error, _, stderr) => {
-      if (error === null) resolve();
-      else reject(new Error(`iptables-restore: ${stderr.trim() || error.message}`));
+    const child = execFile(program, args, (error, stdout, stderr) => {
+      if (error === null) resolve(stdout);
+      else reject(new Error(`${program}: ${stderr.trim() || error.message}`));
     });
     child.stdin?.on('error', () => undefined); // reported through the exit status
-    child.stdin?.end(`*${table}\n${lines.join('\n')}\nCOMMIT\n`);
+    child.stdin?.end(input);
   });
 }

@@ -1,0 +1,99 @@
+/** A container of faultline's in the network namespace of one of the user's, in which nothing is executed. */
+import { randomUUID } from 'node:crypto';
+import { PassThrough } from 'node:stream';
+import type Docker from 'dockerode';
+import { ContainerRpc } from '../docker/container-rpc.ts';
+import { ensureImage, networkHelperProgram } from '../docker/image.ts';
+import { labelsOf } from '../docker/labels.ts';
+import type { Namespace } from './inside/namespace.ts';
+import { helperGid } from './inside/rules.ts';
+import { inspectNetwork, type NodeNetwork } from './node-network.ts';
+
+const heartbeatIntervalMs = 2000;
+const exitTimeoutMs = 15_000;
+const maxOutputLength = 500;
+
+export interface HelperOptions {
+  readonly engine: Docker;
+  readonly cluster: string;
+  readonly image: string;
+  /** Default: NET_ADMIN. For tests. */
+  readonly linuxCapabilities?: readonly string[];
+}
+
+export class NetworkHelper extends ContainerRpc<Namespace> {
+  #heartbeat: NodeJS.Timeout | undefined;
+  /** The end of its stderr, which explains an exit. */
+  output = '';
+
+  /** Also removes the rules of a helper that was killed. Undefined if another helper is running in the namespace. */
+  static async start(options: HelperOptions, node: NodeNetwork): Promise<NetworkHelper | undefined> {
+    const { engine, cluster, image, linuxCapabilities = ['NET_ADMIN'] } = options;
+    if (node.isHost) throw new Error("the container uses the host's network");
+    const container = await engine.createContainer({
+      name: `faultline-network-${randomUUID()}`,
+      ...{ Image: image, Cmd: [networkHelperProgram], User: `0:${helperGid}`, Labels: labelsOf(cluster) },
+      ...{ OpenStdin: true, StdinOnce: true },
+      HostConfig: {
+        ...{ AutoRemove: true, NetworkMode: `container:${node.container}` },
+        ...{ CapDrop: ['ALL'], CapAdd: [...linuxCapabilities] },
+      },
+    });
+    const helper = new NetworkHelper(container);
+    const stderr = new PassThrough().on('data', (bytes) => {
+      helper.output = `${helper.output}${bytes}`.slice(-maxOutputLength);
+    });
+    try {
+      await helper.start(stderr);
+      helper.#heartbeat = setInterval(() => helper.rpc.heartbeat().catch(() => undefined), heartbeatIntervalMs).unref();
+      if (await helper.rpc.claim()) return helper;
+    } catch (error) {
+      const output = helper.gone ? `: ${helper.output.trim()}` : '';
+      await helper.#remove();
+      throw new Error(`${(error as Error).message.trim()}${output}`, { cause: error });
+    }
+    await helper.#remove();
+    return undefined;
+  }
+
+  /** Resolves once the container is removed: to true if the helper confirmed that it removed its rules. */
+  async close(): Promise<boolean> {
+    const isClean = await new Promise<boolean>((resolve) => {
+      setTimeout(resolve, exitTimeoutMs, false).unref();
+      this.rpc.close().then(
+        () => resolve(true),
+        () => resolve(false),
+      );
+    });
+    await this.#remove();
+    return isClean;
+  }
+
+  async #remove(): Promise<void> {
+    clearInterval(this.#heartbeat);
+    // Fails if the container is already removing itself.
+    await this.container
+      .remove({ force: true })
+      .catch(() => this.container.wait({ condition: 'removed', abortSignal: AbortSignal.timeout(exitTimeoutMs) }))
+      .catch(() => undefined);
+    this.closeStdin();
+  }
+}
+
+/**
+ * Removes the rules that killed helpers have left in these containers. Skips a container that is not running, whose
+ * rules ended with its namespace, and one that has a running helper.
+ */
+export async function removeLeftoverRules(
+  options: Omit<HelperOptions, 'image'> & { readonly image?: string },
+  containers: readonly string[],
+): Promise<void> {
+  for (const container of containers) {
+    const node = await inspectNetwork(options.engine, container).catch((error: { readonly statusCode?: number }) => {
+      if (error.statusCode !== 404) throw error;
+    });
+    if (!node?.isRunning || node.isHost || node.addresses.length === 0) continue;
+    const image = options.image ?? (await ensureImage(options.engine, () => undefined));
+    await (await NetworkHelper.start({ ...options, image }, node))?.close();
+  }
+}

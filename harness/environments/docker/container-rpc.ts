@@ -1,0 +1,79 @@
+import { createInterface } from 'node:readline';
+import { PassThrough, type Writable } from 'node:stream';
+import type Docker from 'dockerode';
+import type { RpcCall, RpcResponse } from './inside/serve.ts';
+
+interface PendingCall {
+  resolve(value: unknown): void;
+  reject(error: Error): void;
+}
+
+/** Calls the methods of a container's first process, as JSON lines over its stdin and stdout. */
+export class ContainerRpc<Api extends object, Message extends { readonly kind: string } = RpcResponse> {
+  readonly container: Docker.Container;
+  readonly #pending = new Map<number, PendingCall>();
+  #stream: NodeJS.ReadWriteStream | undefined;
+  #lastId = 0;
+  #gone = false;
+  readonly rpc: Api = new Proxy({} as Api, {
+    get:
+      (_, method: string) =>
+      (...args: readonly unknown[]) =>
+        this.#call(method, args),
+  });
+
+  constructor(container: Docker.Container) {
+    this.container = container;
+  }
+
+  /**
+   * Starts the container, which was created with an open stdin. That closes when this process exits. `stderr` is ended
+   * when the container exits.
+   */
+  async start(stderr: Writable, onMessage?: (message: Message) => void): Promise<void> {
+    const { container } = this;
+    const stream = await container.attach({ stream: true, stdin: true, stdout: true, stderr: true, hijack: true });
+    this.#stream = stream;
+    const stdout = new PassThrough();
+    container.modem.demuxStream(stream, stdout, stderr);
+    createInterface({ input: stdout }).on('line', (text) => {
+      const message = JSON.parse(text);
+      onMessage?.(message);
+      this.#settle(message);
+    });
+    for (const end of ['end', 'close', 'error'])
+      stream.on(end, () => {
+        this.#gone = true;
+        for (const { reject } of this.#pending.values()) reject(new Error('the container has exited'));
+        this.#pending.clear();
+        stderr.end();
+      });
+    await container.start();
+  }
+
+  /** True once the container or the engine has exited. */
+  get gone(): boolean {
+    return this.#gone;
+  }
+
+  closeStdin(): void {
+    this.#stream?.end();
+  }
+
+  #call(method: string, args: readonly unknown[]): Promise<unknown> {
+    return new Promise((resolve, reject) => {
+      if (this.#gone) return reject(new Error('the container has exited'));
+      const call: RpcCall = { id: ++this.#lastId, method, with: args };
+      this.#pending.set(call.id, { resolve, reject });
+      this.#stream!.write(`${JSON.stringify(call)}\n`);
+    });
+  }
+
+  /** Ignores events, which have no id. */
+  #settle(message: RpcResponse): void {
+    const pending = this.#pending.get(message.id);
+    this.#pending.delete(message.id);
+    if (message.kind === 'answer') pending?.resolve(message.value);
+    else pending?.reject(new Error(message.why));
+  }
+}
