@@ -9,7 +9,7 @@ import { ScheduleRecording } from '../schedule/recording.ts';
 import type { Schedule } from '../schedule/schedule.ts';
 import type { RunRecord, VerdictRecord } from '../store/run-record.ts';
 import { EnvironmentError } from '../support/errors.ts';
-import { nsPerMs } from '../support/time.ts';
+import { nsPerMs, sleep } from '../support/time.ts';
 import { Clients } from './clients.ts';
 import { healJournal } from './heal-journal.ts';
 import { faultsOf, withoutLeader } from './inject-faults.ts';
@@ -191,6 +191,9 @@ async function finalOperations(state: RunState, clients: Clients): Promise<void>
   const { plan, environment } = state.options;
   const { time } = environment;
   const late = new AbortController();
+  const { settleMs } = plan.workload;
+  if (settleMs !== undefined && plan.system.simulation === undefined && clients.nodes.length > 1)
+    await sleep(time, settleMs, state.options.signal);
   state.phase('final');
   const startNs = state.nowNs;
   const scheduleCheck = (ms: number) => time.after(ms, checkDeadline);

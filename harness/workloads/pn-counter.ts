@@ -21,6 +21,7 @@ export const pnCounterWorkload: Workload = {
   sessions: false,
   attempts: 1,
   timeoutMs: 1000,
+  settleMs: 5000,
   load: (series = '') =>
     perKey({
       active: activeCounters,

@@ -38,6 +38,11 @@ export interface Workload {
   load(series?: string, nodes?: readonly string[]): Generator;
   /** Returns the operations after recovery, usually reads on every node. `keys` are those used so far, oldest first. */
   final(nodes: readonly string[], keys: readonly Value[]): Generator;
+  /**
+   * For eventual consistency: how long the nodes get to converge before the final operations, in milliseconds. It does not
+   * apply to the reference systems, which report when they have converged.
+   */
+  readonly settleMs?: number;
   /** The final operations only add load, so that a shorter replay can leave them out. */
   readonly finalIsLoad?: true;
   /** Changes a recorded operation for a replay if it depends on an earlier response, such as the token of a lock. */

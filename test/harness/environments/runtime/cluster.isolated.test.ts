@@ -54,6 +54,26 @@ test('a seed gives the same history after other seeds, and at the same time as t
   expect(other).not.toBe(alone);
 });
 
+test('counters get time to converge before the final reads', async () => {
+  const added: { node: string; key: string; delta: number; atMs: number }[] = [];
+  const system = defineSystem({
+    name: 'lagging',
+    start: ({ port, directory }) => ['node', join(import.meta.dirname, 'store/server.cjs'), port, directory],
+    connect: ({ node }) => node,
+    operations: {
+      'counter-add': (node, { key, delta }) => added.push({ node, key, delta, atMs: Date.now() }),
+      // Other nodes see an addition after four seconds.
+      'counter-read': (node, { key }) =>
+        added
+          .filter((one) => one.key === key && (one.node === node || Date.now() - one.atMs > 4000))
+          .reduce((sum, { delta }) => sum + delta, 0),
+    },
+  });
+  const given = { system: registerSystem(system), workload: 'pn-counter', nodes: 2, options: {} };
+  const { verdict } = await simulatedRun({ ...request('none'), ...given });
+  expect(verdict.verdict, verdict.why).toBe('pass');
+});
+
 test('a crash is a violation, and the stored log has virtual times', async () => {
   const signal = new AbortController().signal;
   const run = await runAndStore({ plan: plan(request('none', 'crash')), store: store.path, signal, quiet: true });
