@@ -59,6 +59,7 @@ export { definiteHoldOverlap, type HoldOptions } from './properties/locks/defini
 export { type FencingOptions, fencing } from './properties/locks/fencing.ts';
 export { type LostUpdatesOptions, lostUpdates } from './properties/locks/lost-updates.ts';
 export { tokenOrder } from './properties/locks/token-order.ts';
+export { kafka } from './properties/queues/kafka.ts';
 export { log } from './properties/queues/log.ts';
 export { queue } from './properties/queues/queue.ts';
 export { queueOrder } from './properties/queues/queue-order.ts';

@@ -1,4 +1,5 @@
 import { timeOf } from './event-time.ts';
+import { isKafkaField, withKafkaField } from './kafka-fields.ts';
 import type { EventType, HistoryEvent, ProcessId, Value } from './operation.ts';
 import { invalidField, NotAnOperation, previewJson, RecordError } from './record-error.ts';
 import { canonical, isList } from './tables/values.ts';
@@ -39,6 +40,10 @@ export function asEvent(record: unknown, onUnknownField: (field: string) => void
   let normalized: Record<string, unknown> | undefined;
   for (const field in fields) {
     const content = fields[field];
+    if (isKafkaField(field, fields.f)) {
+      normalized = withKafkaField(normalized ?? fields, field);
+      continue;
+    }
     const read = readField(field, content, onUnknownField);
     if (read === content) continue;
     if (read instanceof RecordError) return read;

@@ -1,7 +1,7 @@
 import type { Budget } from '../../framework/budget.ts';
 import type { History } from '../../history/history.ts';
 import { isFinal } from '../common/final-reads.ts';
-import type { Fetch, RecordObservation } from './log-records.ts';
+import { type Fetch, lowerBound, type RecordObservation } from './log-records.ts';
 
 /** A record that was acknowledged or fetched, and a later fetch that should have returned it. */
 export interface MissingRecord {
@@ -13,7 +13,7 @@ export interface MissingRecord {
 
 /**
  * Finds the records that are missing from the final state of a log. `observations` has the first response for each
- * record.
+ * record, sorted by offset.
  *
  * An empty fetch proves a loss only if it is marked as final and its reader (the node, or else the process) did not
  * catch up later. If another final fetch has the record, the empty one must also be its reader's last: that replica
@@ -32,23 +32,45 @@ export function* findMissingRecords(
   const readers = [...Map.groupBy(final, ({ op }) => history.node(op) ?? history.process[op]!).values()];
   const ends = readers.flatMap((readerFetches) => endsOf(history, readerFetches));
   const lasts = new Set(readers.map((readerFetches) => readerFetches.at(-1)));
-  const lastEnds = ends.filter((fetch) => lasts.has(fetch));
-  const nonEmpty = final.filter(({ records }) => records.length > 0);
-  for (const record of observations) {
+  const [byLastEnd, byNonEmpty, byEnd] = [
+    ends.filter((fetch) => isMarked && lasts.has(fetch)),
+    final.filter(({ records }) => records.length > 0),
+    ends,
+  ].map((candidates) => lastCovering(history, observations, candidates, budget));
+  for (const [at, record] of observations.entries()) {
     budget.step();
-    const covers = ({ from, records, op }: Fetch): boolean =>
-      from <= record.offset &&
-      record.offset <= (records.at(-1)?.offset ?? record.offset) &&
-      history.precedes(record.op, op);
-    if (kept.has(record.element)) {
-      const fetch = isMarked ? lastEnds.findLast(covers) : undefined;
-      if (fetch !== undefined) yield { record, fetch, isProven: true };
-      continue;
-    }
-    budget.checkDeadline();
-    const fetch = nonEmpty.findLast(covers) ?? ends.findLast(covers);
+    const fetch = kept.has(record.element) ? byLastEnd![at] : (byNonEmpty![at] ?? byEnd![at]);
     if (fetch !== undefined) yield { record, fetch, isProven: isMarked || fetch.records.length > 0 };
   }
+}
+
+/**
+ * For each observation, the last invoked fetch whose range includes its offset, if that fetch started after it. The range
+ * of an empty fetch has no end.
+ */
+function lastCovering(
+  history: History,
+  observations: readonly RecordObservation[],
+  fetches: readonly Fetch[],
+  budget: Budget,
+): (Fetch | undefined)[] {
+  const covering = new Array<Fetch | undefined>(observations.length);
+  // Disjoint sets lead to the next observation without a fetch, so that each is visited once.
+  const next = Int32Array.from({ length: observations.length + 1 }, (_, at) => at);
+  const uncovered = (start: number): number => {
+    let at = start;
+    for (; next[at] !== at; at = next[at]!) next[at] = next[next[at]!]!;
+    return at;
+  };
+  for (const fetch of fetches.toSorted((a, b) => b.op - a.op)) {
+    budget.step();
+    const end = lowerBound(observations, (fetch.records.at(-1)?.offset ?? Number.POSITIVE_INFINITY) + 1);
+    for (let at = uncovered(lowerBound(observations, fetch.from)); at < end; at = uncovered(at)) {
+      if (history.precedes(observations[at]!.op, fetch.op)) covering[at] = fetch;
+      next[at] = at + 1;
+    }
+  }
+  return covering;
 }
 
 /** The empty fetches of one reader, except those at whose offset or beyond it later found a record. */

@@ -16,10 +16,14 @@ export interface Fetch {
   readonly op: number;
   readonly from: number;
   readonly records: readonly RecordObservation[];
+  /** The earlier operation that determined `from`, if the fetch has no offset argument. */
+  readonly positionedBy?: number;
 }
 
 /** The parsed operations on one log. */
 export interface LogRecords {
+  /** The words that messages use for the operations. */
+  readonly terms: Readonly<Record<'produce' | 'produced' | 'fetch' | 'fetched', string>>;
   /** Each element's first produce that did not fail, or else a failed one. */
   readonly producers: ReadonlyMap<string, number>;
   /** Elements that may have been added more than once. */
@@ -29,6 +33,27 @@ export interface LogRecords {
   readonly acknowledged: readonly RecordObservation[];
   /** Successful fetches only. */
   readonly fetches: readonly Fetch[];
+}
+
+const terms = { produce: 'produce', produced: 'produced', fetch: 'fetch', fetched: 'fetched' };
+
+/** Updates `LogRecords.producers`. Returns false if an earlier operation may have added the element too. */
+export function addProducer(history: History, producers: Map<string, number>, element: string, op: number): boolean {
+  const earlier = producers.get(element);
+  if (earlier !== undefined && history.outcome[earlier] !== FAILED) return history.outcome[op] === FAILED;
+  producers.set(element, op);
+  return true;
+}
+
+/** The index of the first of the sorted observations at or after this offset. */
+export function lowerBound(observations: readonly RecordObservation[], offset: number): number {
+  let low = 0;
+  for (let high = observations.length; low < high; ) {
+    const middle = (low + high) >>> 1;
+    if (observations[middle]!.offset < offset) low = middle + 1;
+    else high = middle;
+  }
+  return low;
 }
 
 export function parseLogRecords(
@@ -51,10 +76,8 @@ export function parseLogRecords(
     const [input, output] = [valueIn(history.input, op), valueIn(history.output, op)];
     if (input === undefined) throw malformedError(op, 'has no element');
     const element = canonical(input);
-    const earlier = producers.get(element);
     lastProduce = op;
-    if (earlier === undefined || history.outcome[earlier] === FAILED) producers.set(element, op);
-    else if (history.outcome[op] !== FAILED) {
+    if (!addProducer(history, producers, element, op)) {
       repeated.add(element);
       skipped.partly(malformedError(op, `produces ${element} again: the elements of a log must be unique`).message);
     }
@@ -74,10 +97,10 @@ export function parseLogRecords(
     if (history.f[op] === produce) skipped.operation(op, recordProduce);
     else if (history.f[op] === fetch && history.outcome[op] === OK) skipped.operation(op, recordFetch);
   }
-  return { producers, repeated, lastProduce, acknowledged, fetches };
+  return { terms, producers, repeated, lastProduce, acknowledged, fetches };
 }
 
-const isOffset = (value: Value | undefined): value is number => Number.isSafeInteger(value);
+export const isOffset = (value: Value | undefined): value is number => Number.isSafeInteger(value);
 
-const isRecord = (value: Value): value is readonly [number, Value] =>
+export const isRecord = (value: Value): value is readonly [number, Value] =>
   isList(value) && value.length === 2 && isOffset(value[0]);

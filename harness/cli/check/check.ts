@@ -21,6 +21,7 @@ import { caseOfFile, caseOfInvalidFile, resultsOfFiles } from './ci-results.ts';
 import type { FollowRequest } from './follow.ts';
 import { followOptions } from './follow-options.ts';
 import { hintsFor } from './hints.ts';
+import { withInferredModel } from './maelstrom-store.ts';
 import { modelOptions } from './model-options.ts';
 import { formatCheckedFile } from './print.ts';
 import { type PropertyCheck, propertyCheckOf } from './property-check.ts';
@@ -46,9 +47,8 @@ export const check: Command = {
 };
 
 async function checkFiles(args: Args): Promise<number> {
-  const property = await propertyCheckOf(args);
-  const reading = readingOf(args, property);
   const files = texts(args, 'file');
+  const plans = await plansOf(files, args);
   const report = text(args, 'report');
   if (report !== undefined && files.length > 1) throw new UsageError('--report takes one file at a time');
   if (report !== undefined && !existsSync(dirname(report)))
@@ -61,13 +61,13 @@ async function checkFiles(args: Args): Promise<number> {
   await withLimits(args, async (limits) => {
     // Process startup counts against the first file's time limit.
     let sinceMs = 0;
-    for (const file of files) {
+    for (const { file, fileArgs, property, reading } of plans) {
       // After Ctrl-C the current file is undecided and the remaining files are skipped.
       if (limits.signal.aborted) {
         ended.push('undecided');
         return;
       }
-      const checked = await tryCheckFile(file, property, args, { ...limits, sinceMs });
+      const checked = await tryCheckFile(file, property, fileArgs, { ...limits, sinceMs });
       sinceMs = monotonicMs();
       if (checked === undefined) {
         hasInvalidFile = true;
@@ -93,6 +93,28 @@ async function checkFiles(args: Args): Promise<number> {
   return hasInvalidFile && worst !== 'violation' ? exitCodes.usage : exitCodes[worst];
 }
 
+interface FilePlan {
+  readonly file: string;
+  /** The arguments, with the model that was inferred for this file, if any. */
+  readonly fileArgs: Args;
+  readonly property: PropertyCheck | undefined;
+  readonly reading: ReadSettings;
+}
+
+/** Validates the options for all files before the first is checked. @throws UsageError */
+async function plansOf(files: readonly string[], args: Args): Promise<FilePlan[]> {
+  const byModel = new Map<string | undefined, PropertyCheck | undefined>();
+  const plans: FilePlan[] = [];
+  for (const file of files) {
+    const fileArgs = withInferredModel(args, file);
+    const model = text(fileArgs, 'model');
+    if (!byModel.has(model)) byModel.set(model, await propertyCheckOf(fileArgs));
+    const property = byModel.get(model);
+    plans.push({ file, fileArgs, property, reading: readingOf(fileArgs, property) });
+  }
+  return plans;
+}
+
 /** Reports a bad file on stderr instead of throwing, so that the other files are still checked. */
 async function tryCheckFile(
   file: string,
@@ -110,10 +132,11 @@ async function tryCheckFile(
 }
 
 /** Follows a file that is still being written. The final check is the same as for any other file. */
-async function follow(args: Args): Promise<number> {
-  const [file, ...more] = texts(args, 'file');
+async function follow(given: Args): Promise<number> {
+  const [file, ...more] = texts(given, 'file');
   if (file === undefined || more.length > 0) throw new UsageError('--follow takes one file at a time');
   if (file === standardInput) throw new UsageError('--follow needs a file, not standard input');
+  const args = withInferredModel(given, file);
   const property = await propertyCheckOf(args);
   if (text(args, 'report') !== undefined) throw new UsageError('--report cannot be combined with --follow');
   if (text(args, 'junit') !== undefined || text(args, 'summary') !== undefined)

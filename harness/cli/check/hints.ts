@@ -2,14 +2,18 @@ import { distance } from 'fastest-levenshtein';
 import { isKeyedTransaction } from '../../../checkers/history/formats/transaction-event.ts';
 import { ABSENT, type History } from '../../../checkers/history/history.ts';
 import { aliases } from '../../../checkers/history/plain-names.ts';
+import { isList } from '../../../checkers/history/tables/values.ts';
 import type { ReadSettings } from './read.ts';
 
 /** A file with more unknown names was probably made for another model. */
 const maxNames = 5;
+const maxSampledOperations = 1000;
 
 /** Suggests options under which an undecided history might be decided, one line each. */
 export function hintsFor(history: History, { operations, keyed, rename = {} }: ReadSettings): string[] {
   if (operations === undefined || operations.length === 0) return [];
+  if (!operations.includes('poll') && hasKafkaOperations(history))
+    return ['the operations look like those of a Kafka test; if they are, use --model kafka'];
   if (keyed === undefined && operations.includes('txn') && hasKeyedTransactions(history))
     return ['the values look like [key, transaction] pairs; if they are, add --keyed'];
   const used = Array.from(new Set(history.f), (id) => history.names.get(id));
@@ -27,6 +31,12 @@ export function hintsFor(history: History, { operations, keyed, rename = {} }: R
   const more = unknown.length - hints.length;
   return more === 0 ? hints : [...hints, `${more} more names are unknown; check --model`];
 }
+
+const hasKafkaOperations = ({ input, values }: History): boolean =>
+  input.subarray(0, maxSampledOperations).some((id) => {
+    const steps = id === ABSENT ? null : values.get(id);
+    return isList(steps) && steps.some((step) => isList(step) && (step[0] === 'send' || step[0] === 'poll'));
+  });
 
 const hasKeyedTransactions = ({ keys, input, values }: History): boolean =>
   keys.size === 0 && input.some((id) => id !== ABSENT && isKeyedTransaction(values.get(id)));

@@ -47,6 +47,11 @@ export const properties: ReadonlyMap<string, NamedProperty> = new Map(
       summary: 'produce, fetch: one log with offsets, in which nothing is lost, moved, repeated or skipped',
       checker: async () => (await import('../../../checkers/properties/queues/log.ts')).log(),
     },
+    kafka: {
+      summary:
+        "send, poll, txn, assign, subscribe: the rules of log for Kafka's clients, and no consumer skips or rewinds",
+      checker: async () => (await import('../../../checkers/properties/queues/kafka.ts')).kafka(),
+    },
     'pn-counter': {
       summary: 'add and read: the final reads equal the sum of the adds; --initial NUMBER',
       takes: ['initial'],

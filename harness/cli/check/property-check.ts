@@ -28,7 +28,7 @@ interface Prepared {
 }
 
 /** Maelstrom's names for the same models. */
-const maelstromAliases: Readonly<Record<string, string>> = {
+export const maelstromAliases: Readonly<Record<string, string>> = {
   'g-set': 'set-full',
   'g-counter': 'pn-counter',
   'lin-kv': 'kv',

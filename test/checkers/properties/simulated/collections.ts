@@ -1,4 +1,5 @@
 import { counterSimulators } from './counters.ts';
+import { kafkaSimulator } from './kafka.ts';
 import { logSimulator } from './logs.ts';
 import { queueSimulators } from './queues.ts';
 import { setSimulators } from './sets.ts';
@@ -9,4 +10,5 @@ export const collectionSimulators: Simulator[] = [
   ...counterSimulators,
   ...queueSimulators,
   logSimulator,
+  kafkaSimulator,
 ];
