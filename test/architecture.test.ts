@@ -10,13 +10,15 @@ const folders = ['checkers', 'nemesis', 'system-under-test', 'harness'] as const
 /** Packages that only these files may import, because they talk to processes and container engines. */
 const restrictedPackages: Record<string, RegExp> = {
   execa: /^harness\/(environments|campaign|cli|config|support|package)\//,
-  dockerode: /^harness\/environments\/docker\//,
+  dockerode: /^harness\/environments\/(compose|docker)\//,
 };
 
 /** Child processes start through execa, except in these files. Each gives its reason in a comment. */
 const withoutExeca = [
   'harness/cli/faultline.js',
+  'harness/config/compose-command.ts',
   'harness/config/process-tree.ts',
+  'harness/environments/compose/project.ts',
   'harness/environments/docker/inside/container-host.ts',
   'harness/environments/docker/inside/firewall.ts',
   'harness/environments/docker/inside/loop-disk.ts',

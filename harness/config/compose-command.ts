@@ -1,4 +1,5 @@
 /** Finds and runs the user's Compose. Its output may contain secrets, so only error messages are passed on. */
+// Not execa: importing it takes about 130 ms of CPU time, and every plan loads this file.
 import { spawnSync } from 'node:child_process';
 import { UsageError } from '../support/errors.ts';
 import { oneLine } from '../support/terminal.ts';

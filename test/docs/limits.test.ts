@@ -29,6 +29,10 @@ const inSource = (): Record<string, number> => ({
   '`repeat` in a campaign file': evaluated('harness/campaign/campaign-file.ts', /repeat: .*\.max\((\w+)\)/),
   '`jobs` in a campaign file': evaluated('harness/campaign/campaign-file.ts', /jobs: .*\.max\((\w+)\)/),
   shards: constant('harness/campaign/shard.ts', 'maxShards'),
+  'one callback of a simulated node': constant(
+    'harness/environments/simulated/runtime/runtime.ts',
+    'defaultCallbackTimeoutMs',
+  ),
   'time for `setUp`': constant('harness/run/set-up.ts', 'limitMs'),
   'time to shut down after an uncaught error': constant('harness/cli/exit.ts', 'shutdownLimitMs'),
   'time to check a run': evaluated('harness/run/verdict/check-run.ts', /checkLimits = \{ timeMs: (\w+)/),

@@ -2,17 +2,16 @@
  * The compose environment: the nodes are the containers of the user's Compose project. A running project is joined and
  * left running. Any other is started under a unique name, and removed afterwards.
  */
+
 import { randomUUID } from 'node:crypto';
 import { mkdirSync } from 'node:fs';
 import type Docker from 'dockerode';
 import type { Cluster, NodeName } from '../../../nemesis/cluster.ts';
-import { choose, parseNemesis } from '../../../nemesis/nemeses.ts';
 import type { NodeStatus } from '../../../system-under-test/contract/health.ts';
 import { type Address, HttpTransport } from '../../client/http-transport.ts';
 import type { Performer } from '../../client/performer.ts';
 import type { Transport } from '../../client/transport.ts';
 import type { ResolvedCompose } from '../../config/compose-project.ts';
-import { faultSettingsFor } from '../../config/fault-settings.ts';
 import { UsageError } from '../../support/errors.ts';
 import { realTime } from '../../support/real-time.ts';
 import type { Time } from '../../support/time.ts';
@@ -24,7 +23,7 @@ import { SupervisedClients } from '../local/supervised-clients.ts';
 import { NodeControl } from '../node-control.ts';
 import { startOrStop } from '../start-or-stop.ts';
 import { startInOrder } from '../start-order.ts';
-import type { NetworkFaults } from './network-faults.ts';
+import { NetworkFaults } from './network-faults.ts';
 import { Project } from './project.ts';
 import { ProjectNodes } from './project-nodes.ts';
 
@@ -129,34 +128,25 @@ class ComposeCluster implements RunningCluster {
     });
   }
 
-  /** @throws UsageError if a requested network fault is impossible */
   async #attachNetwork(): Promise<void> {
-    const { system, nodes, seed, runDirectory, proxiesNodes = false } = this.#plan;
-    const faults = await import('./network-faults.ts');
+    const { nodes, seed, proxiesNodes = false } = this.#plan;
     const startOf = (node: NodeName): string => this.#nodes.get(node).inspection.State.StartedAt;
     const containers = new Map(nodes.map((node) => [node, this.#nodes.get(node).inspection.Id]));
     const starts = nodes.map(startOf);
-    const network = await faults.NetworkFaults.attach({
-      ...{ engine: this.#engine, cluster: this.#clusterId, seed, containers, runDirectory, notify: this.#notify },
+    const network = await NetworkFaults.attach({
+      ...{ engine: this.#engine, cluster: this.#clusterId, seed, containers, notify: this.#notify },
       usesProxies: proxiesNodes,
       state: (node) => this.#nodes.get(node).state,
     });
     this.#network = network;
     for (const [at, node] of nodes.entries())
       if (startOf(node) !== starts[at]) await network.reattach(node, containers.get(node)!);
-    if (network.obstacle === undefined) return;
-    const { nemesis = 'all' } = this.#compose;
-    const requested = parseNemesis(nemesis, faultSettingsFor(system, nodes));
-    if (requested.kind === 'unknown') return;
-    const choice = choose(requested, this.cluster);
-    if (choice.kind === 'impossible' && /cannot (cut|shape) links|needs TCP connections/.test(choice.why))
-      throw new UsageError(`--nemesis ${nemesis}: network faults are impossible: ${network.obstacle}`);
-    if (requested.kind !== 'faults') this.#notify(`network faults cannot be tested here: ${network.obstacle}`);
+    if (network.obstacle !== undefined) this.#notify(`network faults cannot be tested: ${network.obstacle}`);
   }
 
   get cluster(): Cluster {
     const { proxies } = this.#clients;
-    const { routes = [], controls = [], capabilities } = this.#network ?? {};
+    const { controls = [], capabilities, obstacle } = this.#network ?? {};
     const on = (action: 'kill' | 'start' | 'pause' | 'resume') => async (node: NodeName) =>
       void (await this.#nodes.get(node)[action]());
     return {
@@ -171,7 +161,11 @@ class ComposeCluster implements RunningCluster {
         state: (node) => this.#nodes.get(node).refresh(),
       },
       ...capabilities,
-      ...connectionCapability([...routes, ...proxies.routes], [...controls, proxies.control]),
+      ...(obstacle === undefined ? {} : { networkObstacle: obstacle }),
+      ...connectionCapability(
+        () => [...(this.#network?.routes ?? []), ...proxies.routes],
+        [...controls, proxies.control],
+      ),
     };
   }
 

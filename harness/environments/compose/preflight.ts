@@ -1,9 +1,13 @@
-/** For `doctor --system`: what a run on the system's Compose project would find. Starts nothing. */
+/** For `doctor --system`: what a run on the system's Compose project would find. Starts nothing of the user's. */
+import type Docker from 'dockerode';
 import type { System } from '../../../system-under-test/contract/system.ts';
 import { findCompose, runSync } from '../../config/compose-command.ts';
 import { resolveCompose } from '../../config/compose-project.ts';
 import { engine as reachEngine } from '../docker/engine.ts';
+import { ensureImage } from '../docker/image.ts';
+import { labelsOf } from '../docker/labels.ts';
 import { routeTo } from './client-route.ts';
+import { inspectNetwork } from './node-network.ts';
 import { containerOf } from './project.ts';
 
 interface Finding {
@@ -11,6 +15,21 @@ interface Finding {
   readonly state: string;
   /** Undefined if only a run can decide. */
   readonly ok: boolean | undefined;
+}
+
+/** Tries it in a container that has no network. */
+async function canChangeFirewalls(engine: Docker): Promise<boolean> {
+  const container = await engine.createContainer({
+    Image: await ensureImage(engine, (line) => void process.stderr.write(`${line}\n`)),
+    ...{ User: 'root', Entrypoint: ['iptables', '--new-chain', 'FAULTLINE'], Labels: labelsOf('doctor') },
+    HostConfig: { NetworkMode: 'none', CapDrop: ['ALL'], CapAdd: ['NET_ADMIN'] },
+  });
+  try {
+    await container.start();
+    return (await container.wait()).StatusCode === 0;
+  } finally {
+    await container.remove({ force: true });
+  }
 }
 
 export async function checkCompose(
@@ -46,6 +65,13 @@ export async function checkCompose(
         found(`${name}: port ${port} is published`, true);
       else found(`${name}: port ${port} is not published, so container addresses must be reachable`, undefined);
     }
+    what = 'network faults';
+    for (const node of call === undefined ? nodes : []) {
+      const { isHost } = await inspectNetwork(engine, await containerOf(engine, project, node));
+      if (isHost) throw new Error(`${node.name} uses the host's network, whose firewall faultline never changes`);
+    }
+    if (await canChangeFirewalls(engine)) found('containers with NET_ADMIN can change their firewall', true);
+    else found('a container with NET_ADMIN cannot change its firewall, so only kill and pause work', false);
   } catch (error) {
     found((error as Error).message, false);
   }

@@ -1,4 +1,5 @@
 /** A run's hold on a Compose project: joins or starts it, and releases it however the run ends. */
+// Not execa: every run loads this file, and the watchdog must outlive the harness.
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';

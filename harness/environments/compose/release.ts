@@ -1,4 +1,5 @@
 /** Undoes what a run did to a Compose project: for its normal stop, its watchdog and `faultline clean`. */
+
 import { rmSync } from 'node:fs';
 import { setTimeout as wait } from 'node:timers/promises';
 import type Docker from 'dockerode';
@@ -7,6 +8,7 @@ import { EnvironmentError } from '../../support/errors.ts';
 import { isAlive, send } from '../../support/process-table.ts';
 import { removeRunResources } from '../docker/containers.ts';
 import { isOwnerAlive, runOf } from '../docker/labels.ts';
+import { removeLeftoverRules } from './network-helper.ts';
 import { currentEngine, type ProjectState, projectStateFiles, readState } from './project-state.ts';
 
 const retryMs = 250;
@@ -74,6 +76,17 @@ export const ignoreStatus =
     if (!codes.includes(error.statusCode ?? 0)) throw error;
   };
 
+/** A helper removes its own rules, unless it was killed too. */
+async function removeRules(engine: Docker, { project, owner }: ProjectState): Promise<void> {
+  const cluster = runOf(owner);
+  await removeRunResources(engine, cluster);
+  const containers = await engine.listContainers({ filters: { label: [`${composeLabels.project}=${project}`] } });
+  await removeLeftoverRules(
+    { engine, cluster },
+    containers.map(({ Id }) => Id),
+  );
+}
+
 /** Releases the projects of harnesses that have died. Returns what was done, and what could not be. */
 export async function cleanCompose(engine: Docker | undefined): Promise<{ lines: string[]; errors: string[] }> {
   const [lines, errors]: [string[], string[]] = [[], []];
@@ -84,6 +97,7 @@ export async function cleanCompose(engine: Docker | undefined): Promise<{ lines:
       const project = `the Compose project '${state.project}'`;
       if (engine === undefined || state.engine !== currentEngine())
         throw new Error(`cleaning ${project} needs the Docker engine at ${state.engine || 'the default socket'}`);
+      if (!state.isOurs) await removeRules(engine, state);
       await release(engine, path, state);
       lines.push(`run ${runOf(state.owner)}: ${state.isOurs ? 'removed' : 'restored'} ${project}`);
     } catch (error) {
