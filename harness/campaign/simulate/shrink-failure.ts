@@ -1,4 +1,4 @@
-import type { RunRequest } from '../../config/plan.ts';
+import { plan, type RunRequest } from '../../config/plan.ts';
 import { formatStory } from '../../diagnosis/story.ts';
 import { crashChecker, evidenceOf } from '../../run/verdict/check-run.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
@@ -57,6 +57,8 @@ export async function shrinkFailure(request: RunRequest, limits: ShrinkLimits): 
   const stopAtCrash = checker === crashChecker;
   const { schedule, runs } = await shrink({
     ...limits,
+    // A run of a user's program takes much longer than that of a reference system.
+    maxRunsWithoutProgress: plan(request).system.simulation === undefined ? 100 : undefined,
     schedule: first.schedule,
     async fails(schedule) {
       try {

@@ -8,6 +8,8 @@ export interface ShrinkOptions {
   /** Runs a schedule and returns whether it fails like the original. */
   readonly fails: (schedule: Schedule) => Promise<boolean>;
   readonly maxRuns: number;
+  /** Gives up after this many runs in a row that removed no action and no operation. Default: no limit. */
+  readonly maxRunsWithoutProgress?: number | undefined;
   readonly timeLimitMs: number;
   /** Monotonic. */
   readonly nowMs: () => number;
@@ -24,15 +26,19 @@ export interface ShrinkResult {
 
 /** Searches for a smaller schedule that still fails, until none is left to try or the limits are reached. */
 export async function shrink(options: ShrinkOptions): Promise<ShrinkResult> {
-  const { fails, maxRuns, timeLimitMs, nowMs, signal, onSmaller } = options;
+  const { fails, maxRuns, timeLimitMs, nowMs, signal, onSmaller, maxRunsWithoutProgress = maxRuns } = options;
   const endMs = nowMs() + timeLimitMs;
   let runs = 0;
-  const shouldContinue = (): boolean => runs < maxRuns && nowMs() < endMs && !signal.aborted;
+  let smallest = { size: Number.POSITIVE_INFINITY, runs };
+  const shouldContinue = (): boolean =>
+    runs < Math.min(maxRuns, smallest.runs + maxRunsWithoutProgress) && nowMs() < endMs && !signal.aborted;
   const property = asyncProperty(
     new SmallerSchedules(withFixedConcurrency(options.schedule), shouldContinue),
     async (schedule) => {
       runs++;
       const failed = await fails(schedule);
+      const size = schedule.actions.length + schedule.operations.length;
+      if (failed && size < smallest.size) smallest = { size, runs };
       if (failed) onSmaller?.(schedule, runs);
       return !failed;
     },

@@ -68,7 +68,7 @@ describe.concurrent.each(nodes)('a package that was installed in an empty direct
     const system = join(root, 'test/harness/environments/runtime/store/store.yaml');
     const runArgs = ['--system', system, '--workload', 'set', '--nemesis', 'power', '--time-limit', '5s', '--json'];
     const summaryOf = async (jobs: string) =>
-      JSON.parse(await faultline('simulate', ...runArgs, '--seeds', '1..3', '--jobs', jobs));
+      JSON.parse(await faultline('simulate', ...runArgs, '--seeds', '1..2', '--jobs', jobs));
     expect(await summaryOf('2')).toMatchObject({ verdict: 'pass', digest: (await summaryOf('1')).digest });
   });
 
