@@ -5,6 +5,7 @@ import { faultNameIn } from '../../nemesis/fault-length.ts';
 import { choose, parseNemesis } from '../../nemesis/nemeses.ts';
 import { type NemesisOptions, type NemesisReport, runFaults } from '../../nemesis/nemesis.ts';
 import { schedule as scheduleOf, type Turn } from '../../nemesis/schedule.ts';
+import { servingRole } from '../../system-under-test/contract/topology.ts';
 import { faultSettingsFor } from '../config/fault-settings.ts';
 import type { RunPlan } from '../config/plan.ts';
 import { playActions } from '../schedule/playback.ts';
@@ -70,7 +71,7 @@ export function injectFaults(
     journal: options.journal,
     watchLoad: () => {
       const unserved = clients!.watch(minOkDuringFault);
-      if (plan.system.topology === undefined) return () => unserved().size === 0;
+      if (servingRole(plan.system.topology) === undefined) return () => unserved().size === 0;
       // While a dependency is down, nothing can succeed, so attempts count too. Each has an invocation and a completion.
       return () => [...unserved().values()].every((events) => events >= 2 * minOkDuringFault);
     },

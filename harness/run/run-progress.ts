@@ -66,7 +66,7 @@ export class RunProgress {
 
   #phaseLine(phase: string): string {
     const { workload, nemesis, timeLimitMs, concurrency } = this.#plan;
-    const load = `${workload.name} with ${nemesis} for ${timeLimitMs / 1000} s, ${counted(concurrency, 'client')}`;
+    const load = `${workload.name} with ${nemesis} for ${Math.round(timeLimitMs) / 1000} s, ${counted(concurrency, 'client')}`;
     return `${phase.padEnd(8)} ${phase === 'load' ? load : this.#soFar()}`;
   }
 

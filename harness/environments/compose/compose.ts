@@ -14,7 +14,7 @@ import type { Transport } from '../../client/transport.ts';
 import type { ResolvedCompose } from '../../config/compose-project.ts';
 import { UsageError } from '../../support/errors.ts';
 import { realTime } from '../../support/real-time.ts';
-import type { Time } from '../../support/time.ts';
+import { nsPerMs, sleep, type Time } from '../../support/time.ts';
 import { imageExists } from '../docker/base-image.ts';
 import { buildImage, engine as reachEngine } from '../docker/image.ts';
 import { type ClusterPlan, type Crash, type Environment, type RunningCluster, readyTimeoutMs } from '../environment.ts';
@@ -28,6 +28,7 @@ import { Project } from './project.ts';
 import { ProjectNodes } from './project-nodes.ts';
 
 const readyCheckTimeoutMs = 2000;
+const startTimeoutMs = 3000;
 /** The image of the reference systems, which no registry has. */
 const nodeImage = 'faultline-node';
 
@@ -147,7 +148,7 @@ class ComposeCluster implements RunningCluster {
   get cluster(): Cluster {
     const { proxies } = this.#clients;
     const { controls = [], capabilities, obstacle } = this.#network ?? {};
-    const on = (action: 'kill' | 'start' | 'pause' | 'resume') => async (node: NodeName) =>
+    const on = (action: 'kill' | 'pause' | 'resume') => async (node: NodeName) =>
       void (await this.#nodes.get(node)[action]());
     return {
       nodes: this.#plan.nodes,
@@ -157,7 +158,7 @@ class ComposeCluster implements RunningCluster {
       ...this.#control.roles,
       ...this.#control.administration,
       processes: {
-        ...{ kill: on('kill'), start: on('start'), pause: on('pause'), resume: on('resume') },
+        ...{ kill: on('kill'), start: (node) => this.#startNode(node), pause: on('pause'), resume: on('resume') },
         state: (node) => this.#nodes.get(node).refresh(),
       },
       ...capabilities,
@@ -167,6 +168,16 @@ class ComposeCluster implements RunningCluster {
         [...controls, proxies.control],
       ),
     };
+  }
+
+  /** Also waits a while for the node to respond, so that the next fault does not hit a cluster that is still short of it. */
+  async #startNode(node: NodeName): Promise<void> {
+    const container = this.#nodes.get(node);
+    if ((await container.refresh()) !== 'gone') return;
+    await container.start();
+    const endNs = this.#time.nowNs() + startTimeoutMs * nsPerMs;
+    const isStarting = (): boolean => container.state === 'running' && this.#time.nowNs() < endNs;
+    while (isStarting() && (await this.status(node, readyCheckTimeoutMs)) === undefined) await sleep(this.#time, 50);
   }
 
   client(worker: number): Performer {
