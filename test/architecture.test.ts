@@ -81,13 +81,7 @@ describe('the architecture', () => {
   test('no files of the harness import each other in a cycle', () => {
     const graph = files
       .filter((file) => file.startsWith('harness/'))
-      // Sockets, their hosts and the network refer to each other, so their types must.
-      .map((file) => [file, read(file)] as const)
-      .map(([file, text]) => [
-        file,
-        file.includes('/runtime/net/') ? text.replaceAll(/^import type .*'\.\/.*/gm, '') : text,
-      ])
-      .map(([file, text]) => [file!, staticTargets(file!, text!)] as const);
+      .map((file) => [file, staticTargets(file, read(file))] as const);
     expect(graph.flatMap(([, targets]) => targets).length).toBeGreaterThan(500);
     expect(cyclesIn(new Map(graph))).toEqual([]);
   });

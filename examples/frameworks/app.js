@@ -19,7 +19,7 @@ const lists = {
   read: (list) => withRetry(() => database.send({ list })),
   add(list, item) {
     const id = randomUUID();
-    // With a new id, the database cannot tell a retry from a new request.
+    // With a new id, the database cannot recognize a retry.
     return withRetry(() => database.send({ list, item, requestId: bug === 'unsafe-retry' ? randomUUID() : id }));
   },
 };

@@ -1,6 +1,6 @@
 /**
  * Gives each process its own global variables. All processes run in one JavaScript realm, because objects from Node's
- * modules would fail `instanceof` in another, and because each realm compiles hot code anew. A global that a node
+ * modules would fail `instanceof` in another, and because each realm compiles hot code again. A global that a node
  * assigns becomes an accessor, which returns the value of the current process.
  */
 import { currentProcess } from './current.ts';

@@ -2,16 +2,9 @@ import type { AddressInfo } from 'node:net';
 import type { Port } from './addresses.ts';
 import { uv } from './bindings.ts';
 import type { Connection } from './connection.ts';
-import type { Host } from './host.ts';
+import type { Host, SegmentFrom } from './host.ts';
 
-export interface Segment {
-  /** `window` reports that the program has read another `windowStepBytes`. */
-  readonly kind: 'syn' | 'accept' | 'data' | 'window' | 'fin' | 'reset';
-  readonly from: Endpoint;
-  readonly bytes: Buffer | undefined;
-  /** Assigned when the segment leaves. */
-  sequence: number;
-}
+export type Segment = SegmentFrom<Endpoint>;
 
 /** The sender's and the receiver's buffer together, about as on Linux's loopback interface. */
 const bufferBytes = 2560 * 1024;

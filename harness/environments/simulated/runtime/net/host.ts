@@ -2,8 +2,26 @@ import type { Random } from '../../../../support/random.ts';
 import { currentProcess } from '../current.ts';
 import { callingLine, Refusal } from '../refusal.ts';
 import type { SimulatedProcess } from '../simulated-process.ts';
-import type { Segment } from './endpoint.ts';
-import type { TcpNetwork } from './tcp-network.ts';
+import type { PortTable } from './port-table.ts';
+
+export interface SegmentFrom<Sender> {
+  /** `window` reports that the program has read another `windowStepBytes`. */
+  readonly kind: 'syn' | 'accept' | 'data' | 'window' | 'fin' | 'reset';
+  readonly from: Sender;
+  readonly bytes: Buffer | undefined;
+  /** Assigned when the segment leaves. */
+  sequence: number;
+}
+
+type Segment = SegmentFrom<unknown>;
+
+/** What a host needs of its network. */
+interface Network {
+  readonly ports: PortTable;
+  transmit(segment: Segment): void;
+  abort(refusal: Refusal): void;
+  expectListener(host: Host, port: number, refusal: Refusal): void;
+}
 
 const hosts = new WeakMap<SimulatedProcess, Host>();
 
@@ -16,7 +34,7 @@ export function currentHost(): Host | undefined {
 /** The kernel's side of one process: its open sockets, and the segments that it has yet to send. */
 export class Host {
   readonly process: SimulatedProcess;
-  readonly network: TcpNetwork;
+  readonly network: Network;
   readonly random: Random;
   readonly open = new Set<{ release(): void }>();
   /** The line of the last `fetch` that may be refused. When it connects, the caller is no longer on the stack. */
@@ -24,7 +42,7 @@ export class Host {
   /** Sent during synchronous work that, in virtual time, has not ended yet. */
   #delayed: Segment[] = [];
 
-  constructor(process: SimulatedProcess, network: TcpNetwork) {
+  constructor(process: SimulatedProcess, network: Network) {
     this.process = process;
     this.network = network;
     this.random = process.random('tcp');

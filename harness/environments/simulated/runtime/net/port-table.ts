@@ -1,16 +1,22 @@
 import { isWildcard, type Port } from './addresses.ts';
-import type { ServerHandle } from './server-handle.ts';
+
+interface Listening {
+  readonly port: Port;
+  readonly address: string;
+  readonly isDualStack: boolean;
+  readonly host: { readonly process: { readonly name: string } };
+}
 
 /** Linux's default range. */
 const firstEphemeralPort = 32_768;
 const ephemeralPorts = 28_232;
 
 /** The ports and Unix sockets of the simulated machine, which all processes share. */
-export class PortTable {
+export class PortTable<Listener extends Listening = Listening> {
   readonly #assigned: ReadonlyMap<number, string>;
   /** The process that last listened on each port, or the node to which it is assigned. */
   readonly #owners: Map<Port, string>;
-  readonly #listeners = new Map<Port, readonly ServerHandle[]>();
+  readonly #listeners = new Map<Port, readonly Listener[]>();
   #allocated = 0;
 
   constructor(assigned: ReadonlyMap<number, string>) {
@@ -31,7 +37,7 @@ export class PortTable {
   }
 
   /** Every loopback address reaches a port's listener. The address only selects among several. */
-  listener(port: Port, address?: string): ServerHandle | undefined {
+  listener(port: Port, address?: string): Listener | undefined {
     const listeners = this.#listeners.get(port);
     return listeners?.find((listener) => listener.address === address) ?? listeners?.[0];
   }
@@ -41,7 +47,7 @@ export class PortTable {
   }
 
   /** Returns false if the address is in use. */
-  add(listener: ServerHandle): boolean {
+  add(listener: Listener): boolean {
     const others = this.#listeners.get(listener.port) ?? [];
     if (others.some((other) => covers(other, listener) || covers(listener, other))) return false;
     this.#listeners.set(listener.port, [...others, listener]);
@@ -49,13 +55,13 @@ export class PortTable {
     return true;
   }
 
-  delete(listener: ServerHandle): void {
+  delete(listener: Listener): void {
     const others = this.#listeners.get(listener.port)?.filter((other) => other !== listener) ?? [];
     this.#listeners.set(listener.port, others);
   }
 }
 
-const covers = ({ address, isDualStack }: ServerHandle, other: ServerHandle): boolean =>
+const covers = ({ address, isDualStack }: Listening, other: Listening): boolean =>
   isDualStack ||
   address === other.address ||
   (isWildcard(address) && address.includes(':') === other.address.includes(':'));

@@ -11,6 +11,7 @@ import type { Endpoint, Segment } from './endpoint.ts';
 import { shareDispatcher } from './fetch.ts';
 import { Host } from './host.ts';
 import { PortTable } from './port-table.ts';
+import type { ServerHandle } from './server-handle.ts';
 
 export interface TcpNetworkOptions {
   readonly runtime: { readonly clients: SimulatedProcess; abort(error: Error): void };
@@ -31,7 +32,7 @@ const unknownPortGraceMs = 5000;
 /** TCP between simulated processes, over the links of a `SimulatedNetwork`. */
 export class TcpNetwork {
   readonly links: SimulatedNetwork;
-  readonly ports: PortTable;
+  readonly ports: PortTable<ServerHandle>;
   readonly #options: TcpNetworkOptions;
   readonly #disruptors = new Map<string, { readonly link: Link; readonly disruptor: ConnectionDisruptor }>();
 
