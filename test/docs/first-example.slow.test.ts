@@ -28,7 +28,16 @@ test("the README's first example finds and shrinks the crash with the code for m
 });
 
 test('on processes, a pause is injected with the code for macOS', async () => {
-  const { stdout, stderr } = await faultline(...onProcesses, '--nemesis', 'pause', '--rate', '100', '--time-limit', '8s', '--json');
+  const { stdout, stderr } = await faultline(
+    ...onProcesses,
+    '--nemesis',
+    'pause',
+    '--rate',
+    '100',
+    '--time-limit',
+    '8s',
+    '--json',
+  );
   expect(stdout, stderr).not.toBe('');
   // Whether the bug shows is a matter of timing, and a crash may end the run before a pause is proven.
   const { verdict, infrastructureError, faults, opsPerSecond } = JSON.parse(stdout) as RunSummary;
