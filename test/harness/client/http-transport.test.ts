@@ -283,6 +283,8 @@ test('local resource exhaustion is not attributed to the node', () => {
     import { openSync } from 'node:fs';
     const { HttpTransport } = await import(process.argv[1]);
     const transport = new HttpTransport(() => ({ host: '127.0.0.1', port: 1 }));
+    // The module loader may still be closing a file, which would free a descriptor.
+    while (process.getActiveResourcesInfo().some((name) => name.includes('Req'))) await new Promise(setImmediate);
     try { for (;;) openSync('/dev/null'); } catch {}
     const { error, detail } = await transport.send('n1', { method: 'GET', path: '/' }, { timeoutMs: 1000 });
     console.log(error, detail);
