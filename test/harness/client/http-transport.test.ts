@@ -283,11 +283,13 @@ test('local resource exhaustion is not attributed to the node', () => {
     import { openSync } from 'node:fs';
     const { HttpTransport } = await import(process.argv[1]);
     const transport = new HttpTransport(() => ({ host: '127.0.0.1', port: 1 }));
-    // The module loader may still be closing a file, which would free a descriptor.
-    while (process.getActiveResourcesInfo().some((name) => name.includes('Req'))) await new Promise(setImmediate);
-    try { for (;;) openSync('/dev/null'); } catch {}
-    const { error, detail } = await transport.send('n1', { method: 'GET', path: '/' }, { timeoutMs: 1000 });
-    console.log(error, detail);
+    let reply;
+    // Another thread may release a descriptor, and then the connection is really refused.
+    for (let attempt = 0; attempt < 5 && (reply?.detail.includes('ECONNREFUSED') ?? true); attempt++) {
+      try { for (;;) openSync('/dev/null'); } catch {}
+      reply = await transport.send('n1', { method: 'GET', path: '/' }, { timeoutMs: 1000 });
+    }
+    console.log(reply.error, reply.detail);
     process.exit();`;
   const module = new URL('../../../harness/client/http-transport.ts', import.meta.url).href;
   const words = ['-c', 'ulimit -n 60; exec "$0" "$@"', process.execPath, '--input-type=module', '-e', program, module];
