@@ -25,7 +25,7 @@ const transfers: Readonly<Record<string, readonly [count: string, data: string]>
   write: ['bytesWritten', 'buffer'],
   writev: ['bytesWritten', 'buffers'],
 };
-/** The key under which Node's functions tell `util.promisify` those names. */
+/** The symbol under which `util.promisify` looks up those names. */
 const resultNames = Object.getOwnPropertySymbols(fs.read).find((key) => key.description === 'customPromisifyArgs');
 /** Members that do no I/O, or that Linux lacks. */
 const sharedNames = ['Stats', 'Dirent', '_toUnixTimestamp', 'F_OK', 'R_OK', 'W_OK', 'X_OK'];
