@@ -10,6 +10,7 @@ import { concurrency, durationMs } from '../support/units.ts';
 import { workloadNamed, workloads } from '../workloads/catalogue.ts';
 import { fitToSystem } from '../workloads/fit-to-system.ts';
 import { atIsolation, isolationOf, levelNamed } from '../workloads/isolation.ts';
+import { maelstromWorkload } from '../workloads/maelstrom/catalogue.ts';
 import type { Workload } from '../workloads/workload.ts';
 import { type ResolvedCompose, resolveCompose, withComposeRoles } from './compose-project.ts';
 import { faultSettingsFor } from './fault-settings.ts';
@@ -69,6 +70,8 @@ export const outlivesRun = (environment: string | undefined): boolean =>
   environment === 'compose' || environment === 'ssh' || environment === 'external';
 
 const maxNodes = 9;
+/** These need no proxy for each link. */
+const maxMaelstromNodes = 100;
 /** Times are nanoseconds in doubles, which are exact for 104 days, and a load may last twice its time limit. */
 export const maxTimeLimitMs = 50 * 24 * 3_600_000;
 /** Operations per second; far more than one harness can record. */
@@ -87,7 +90,7 @@ export const defaults = {
 /** Resolves and validates the whole request before anything starts. @throws UsageError if the request is invalid */
 export function plan(request: RunRequest): RunPlan {
   const system = systemNamed(request.system, request.environment === 'simulated' ? simulatedSecret : undefined);
-  const workload = fitToSystem(system, workloadNamed(request.workload));
+  const fitted = system.maelstrom === undefined ? fitToSystem(system, workloadNamed(request.workload)) : undefined;
   const timeLimitMs = durationMs(request.timeLimit, '--time-limit');
   if (timeLimitMs > maxTimeLimitMs)
     throw new UsageError(
@@ -100,12 +103,12 @@ export function plan(request: RunRequest): RunPlan {
   const defined = system.configured?.(options, scope, bugs) ?? system;
   const compose = request.environment === 'compose' ? resolveCompose(defined, options, request.nemesis) : undefined;
   const configured = compose === undefined ? defined : withComposeRoles(defined, compose);
-  const { topology } = configured;
-  const size = nodesOf(request, system);
-  const nodes = topology ? managedNodes(topology) : Array.from({ length: size }, (_, i) => `n${i + 1}`);
+  const { topology, maelstrom } = configured;
+  const workload = fitted ?? maelstromWorkload(request.workload, maelstrom!.settings);
+  const nodes = nodeNames(configured, nodesOf(request, system));
   checkNemesis(request, workload, configured, nodes);
   const seed = wholeNumber(request.seed, '--seed', 0, Number.MAX_SAFE_INTEGER);
-  if (!(request.rate > 0 && Number.isFinite(request.rate)))
+  if (!(request.rate > 0 && Number.isFinite(request.rate)) && !(maelstrom && request.rate === 0))
     throw new UsageError(`--rate: '${request.rate}' must be greater than 0`);
   if (request.rate > maxRate)
     throw new UsageError(`--rate: expected at most ${maxRate} (the limit on the rate), found ${request.rate}`);
@@ -187,19 +190,31 @@ function checkNemesis(request: RunRequest, workload: Workload, system: System, n
 }
 
 /** The system file fixes the number of external nodes. For other environments it may set a maximum. */
-function nodesOf({ nodes, environment }: RunRequest, { external, ssh, processes, name }: System): number {
+function nodesOf({ nodes, environment }: RunRequest, { external, ssh, processes, maelstrom, name }: System): number {
   if (environment === 'ssh') return ssh!.hosts.length;
-  if (environment !== 'external' && nodes > maxNodes)
-    throw new UsageError(`--nodes: ${nodes} must be a whole number from 1 to ${maxNodes} (the limit on nodes)`);
-  if (environment !== 'external')
-    return Math.min(wholeNumber(nodes, '--nodes', 1, maxNodes), processes?.maxNodes ?? maxNodes);
+  const max = maelstrom === undefined ? maxNodes : maxMaelstromNodes;
+  if (environment !== 'external' && nodes > max)
+    throw new UsageError(`--nodes: ${nodes} must be a whole number from 1 to ${max} (the limit on nodes)`);
+  if (environment !== 'external') return Math.min(wholeNumber(nodes, '--nodes', 1, max), processes?.maxNodes ?? max);
   if (external === undefined)
     throw new UsageError(`system '${name}' has no external nodes: its file needs a field 'external'`);
   return external.urls.length;
 }
 
+function nodeNames({ topology, maelstrom }: System, size: number): readonly string[] {
+  if (topology !== undefined) return managedNodes(topology);
+  const given = maelstrom?.settings.nodeNames;
+  if (given !== undefined && given.length < size)
+    throw new UsageError(`--option node-names: expected ${size} names, as many as --nodes, found ${given.length}`);
+  return given?.slice(0, size) ?? Array.from({ length: size }, (_, i) => `n${maelstrom ? i : i + 1}`);
+}
+
 function checkEnvironment(name: string, system: System): void {
   if (!(environments as readonly string[]).includes(name)) throw unknownName('environment', name, environments);
+  if (system.maelstrom !== undefined) {
+    if (name === 'local' || name === 'simulated') return;
+    throw new UsageError(`--environment: expected local or simulated for Maelstrom nodes, found '${name}'`);
+  }
   if ((name === 'compose' || name === 'ssh') && system[name] === undefined)
     throw new UsageError(`--environment ${name} needs a field '${name}' in the definition of system '${system.name}'`);
   if (outlivesRun(name) || system.processes !== undefined) return;
@@ -213,6 +228,8 @@ function checkEnvironment(name: string, system: System): void {
 /** The first half of an error message, including the location in the system file. */
 export const missingStartMessage = (system: System): string =>
   `${system.placeOf!(['start'])}: system '${system.name}' has no start command`;
+
+const positiveInteger = { pattern: /^[1-9]\d*$/, expected: 'a whole number of at least 1' };
 
 /** For an option given as `OLD..NEW`, `side` selects the first or the last value. */
 function optionsOf(system: System, request: RunRequest, bugs: readonly string[], side: 0 | -1): Record<string, string> {
@@ -239,8 +256,9 @@ function optionsOf(system: System, request: RunRequest, bugs: readonly string[],
       system.options[key] ?? fail(unknownName(`option of system '${system.name}'`, name, optionNames(system)));
     if (declared.values !== undefined && !declared.values.includes(value))
       throw unknownName(`value of option '${name}'`, value, declared.values);
-    if (declared.values === undefined && !/^[1-9]\d*$/.test(value))
-      throw new UsageError(`--option ${name}: '${value}' must be a whole number of at least 1`);
+    const { pattern, expected } = declared.format ?? positiveInteger;
+    if (declared.values === undefined && !pattern.test(value))
+      throw new UsageError(`--option ${name}: '${value}' must be ${expected}`);
     options[key] = value;
   }
   return options;

@@ -4,6 +4,7 @@ import { randomBytes, randomUUID } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { dirname, relative, resolve } from 'node:path';
 import { systems as native } from '../../system-under-test/catalogue.ts';
+import { maelstromPrefix } from '../../system-under-test/contract/maelstrom.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
 import type { ClientDefinition } from '../../system-under-test/define/client-side.ts';
 import { boundSystem } from '../../system-under-test/define/yaml/bound-system.ts';
@@ -15,6 +16,7 @@ import { readTextFile } from '../support/text-file.ts';
 import { builtInSystems, pluggedIn } from './built-in-systems.ts';
 import { clientsByProgram } from './client-program.ts';
 import { configPath, ownSystems } from './in-use.ts';
+import { maelstromSystem } from './maelstrom-system.ts';
 
 export const systemNames = (): readonly string[] => [...builtInSystems, ...ownSystems().map(({ name }) => name)];
 
@@ -26,6 +28,7 @@ export function systemNamed(name: string, runSecret?: string): System {
   if (file !== undefined) return systemIn(relative('', file), runSecret);
   const own = ownSystems().find((system) => system.name === name);
   if (own !== undefined) return own;
+  if (name.startsWith(maelstromPrefix)) return maelstromSystem(name);
   if (isModulePath(name)) return systemOfModule(name);
   if (/[/\\]|\.(ya?ml|json)$/.test(name)) return systemIn(currentPath(name), runSecret);
   if (existsSync(`${name}.yaml`)) throw new UsageError(`unknown system '${name}': did you mean the file ${name}.yaml?`);

@@ -11,7 +11,9 @@ import type { Performer } from '../client/performer.ts';
 import type { Transport } from '../client/transport.ts';
 import type { ResolvedCompose } from '../config/compose-project.ts';
 import type { SystemReference } from '../config/systems.ts';
+import type { MessageCounts } from '../store/run-record.ts';
 import type { Time } from '../support/time.ts';
+import type { MaelstromProtocol } from '../workloads/maelstrom/protocol.ts';
 
 export interface ClusterPlan {
   readonly system: System;
@@ -19,6 +21,8 @@ export interface ClusterPlan {
   readonly reference?: SystemReference;
   /** Present in the `compose` environment. */
   readonly compose?: ResolvedCompose | undefined;
+  /** Present if the nodes speak Maelstrom's protocol. */
+  readonly protocol?: MaelstromProtocol | undefined;
   /** The run has faults that act in proxies between the nodes: slow links, lost replies or resets. */
   readonly proxiesNodes?: boolean;
   readonly nodes: readonly string[];
@@ -80,6 +84,10 @@ export interface RunningCluster {
   status(node: string, timeoutMs: number): Promise<NodeStatus | undefined>;
   /** Unexpected node exits so far: crashes and failed invariants. A run must report them. */
   crashes(): readonly Crash[];
+  /** Present if the harness routes the nodes' messages. */
+  messageCounts?(): MessageCounts;
+  /** Describes the messages of nodes that violated their protocol. */
+  protocolErrors?(): readonly string[];
   /** Describes a failure of the environment itself, such as dead link proxies. Undefined while it is healthy. */
   infrastructureError(): string | undefined;
   /** Stops everything that `start` created. Idempotent. Nothing is left behind once it resolves. */

@@ -160,6 +160,11 @@ export class Clients {
     };
   }
 
+  /** The invocations and completions since `watch`. */
+  get eventsSinceWatch(): number {
+    return [...this.#watched.active.values()].reduce((sum, events) => sum + events, 0);
+  }
+
   /**
    * Counts the operations that are invoked from now on and complete, and how many of them get no response. Operations
    * on lost nodes are excluded.

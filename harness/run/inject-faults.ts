@@ -16,6 +16,7 @@ import { nsPerMs, sleep } from '../support/time.ts';
 import { exceededLimit } from '../workloads/known-limits.ts';
 import type { PlannedFaults, RunState } from './run-state.ts';
 import { minOkDuringFault } from './verdict/coverage.ts';
+import { minCountsOf } from './verdict/min-counts.ts';
 
 /** @throws UsageError if an explicitly requested fault cannot be injected into this cluster. */
 export function faultsOf(
@@ -71,6 +72,9 @@ export function injectFaults(
     journal: options.journal,
     watchLoad: () => {
       const unserved = clients!.watch(minOkDuringFault);
+      // Maelstrom nodes need not be available. Two events per operation, and one more for the time to prove the fault.
+      const attempts = minCountsOf(plan)?.duringFault;
+      if (attempts !== undefined) return () => clients!.eventsSinceWatch > 2 * attempts;
       if (servingRole(plan.system.topology) === undefined) return () => unserved().size === 0;
       // While a dependency is down, nothing can succeed, so attempts count too. Each has an invocation and a completion.
       return () => [...unserved().values()].every((events) => events >= 2 * minOkDuringFault);

@@ -111,6 +111,8 @@ async function abortAtCrash(
 export const forLaterPhase = ({ leaseMs }: Workload, generator: Generator): Generator =>
   leaseMs === undefined ? generator : withNewClients(generator);
 
+const idle: Generator = { next: () => ({ kind: 'wait', rest: idle }), update: () => idle };
+
 /** Generates the load until `endNs`, and continues until `lastNs` if progress is checked under load. */
 function generatorOf({ options, recording }: RunState, endNs: number, lastNs: number): Generator {
   const { plan, schedule, environment } = options;
@@ -118,7 +120,7 @@ function generatorOf({ options, recording }: RunState, endNs: number, lastNs: nu
   const nodes = clientNodes(plan.system.topology, plan.nodes);
   const load =
     schedule === undefined
-      ? until(endNs, stagger(rate, workload.load(undefined, nodes)))
+      ? until(endNs, rate === 0 ? idle : stagger(rate, workload.load(undefined, nodes)))
       : playbackGenerator({
           operations: withLeader(schedule, recording!.leader).operations,
           adapt: workload.adapt ?? asRecorded,

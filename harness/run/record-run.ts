@@ -6,6 +6,7 @@ import type { FaultRecord, Phase, RunRecord, ScheduleStep } from '../store/run-r
 import { isModulePath } from '../support/module-file.ts';
 import { nsPerMs, nsPerSecond } from '../support/time.ts';
 import type { RunState } from './run-state.ts';
+import { minCountsOf } from './verdict/min-counts.ts';
 
 /** Builds the run record (`run.json`). May be called at any point in the run. */
 export function recordOf(state: RunState): RunRecord {
@@ -15,6 +16,7 @@ export function recordOf(state: RunState): RunRecord {
   const { topology } = plan.system;
   const clientsUse = servingRole(topology);
   const lag = loopLag();
+  const minCounts = minCountsOf(plan);
   return {
     version: 1,
     faultline,
@@ -36,6 +38,8 @@ export function recordOf(state: RunState): RunRecord {
     startedAt: startedAt.toISOString(),
     ...(campaign === undefined ? {} : { campaign }),
     command: [...(command ?? commandOf(plan))],
+    ...(state.messages && { messages: state.messages }),
+    ...(minCounts && { minCounts }),
     phases: state.phases.map((phase): Phase => ({ ...phase })),
     operations: state.clients?.counts ?? {},
     opsPerSecond: opsPerSecond(state),

@@ -6,7 +6,7 @@ import type { RunPlan } from '../config/plan.ts';
 import type { Crash, Environment } from '../environments/environment.ts';
 import type { ScheduleRecording } from '../schedule/recording.ts';
 import type { Schedule } from '../schedule/schedule.ts';
-import type { ClockSample, RunRecord, ScheduleStep } from '../store/run-record.ts';
+import type { ClockSample, MessageCounts, RunRecord, ScheduleStep } from '../store/run-record.ts';
 import type { Clients } from './clients.ts';
 import { disrupted, type LivenessResult, stalled } from './liveness.ts';
 import { type HistorySink, Recorder } from './recorder.ts';
@@ -88,6 +88,9 @@ export class RunState {
   divergence: string | undefined;
 
   crashes: readonly Crash[] = [];
+  /** See `RunningCluster`. */
+  protocolErrors: readonly string[] = [];
+  messages: MessageCounts | undefined;
   /** A failure of the environment or host, not of the system under test. */
   infrastructureError: string | undefined;
 

@@ -104,7 +104,9 @@ async function runPhases(options: RunOptions): Promise<RunState> {
     const isBroken =
       running?.infrastructureError() !== undefined || neverStarted(state, running?.crashes() ?? []) !== undefined;
     state.crashes = isBroken ? [] : (running?.crashes().filter((crash) => !isHostDiskFull(crash)) ?? []);
+    state.protocolErrors = [...(running?.protocolErrors?.() ?? [])];
     await running?.stop();
+    state.messages = running?.messageCounts?.();
     state.end();
   }
   return state;
@@ -144,7 +146,19 @@ function clusterPlan({ plan, runDirectory, storeDirectory, basePort, journal }: 
   const proxiesNodes = proxiesClients || shapesLinks(plan.nemesis);
   const where = { runDirectory, storeDirectory, proxiesClients, proxiesNodes, compose: plan.compose, ...ports };
   const upgraded = plan.upgraded === undefined ? {} : { upgraded: plan.upgraded };
-  return { system, reference, nodes, options, bugs, seed, clientProcesses, journal, ...where, ...upgraded };
+  return {
+    system,
+    reference,
+    nodes,
+    options,
+    bugs,
+    seed,
+    clientProcesses,
+    journal,
+    protocol: workload.maelstrom,
+    ...where,
+    ...upgraded,
+  };
 }
 
 const waitFor = ({ options }: RunState, running: RunningCluster): Omit<WaitOptions, 'limitMs'> => {
@@ -192,7 +206,11 @@ async function finalOperations(state: RunState, clients: Clients): Promise<void>
   const { time } = environment;
   const late = new AbortController();
   const { settleMs } = plan.workload;
-  if (settleMs !== undefined && plan.system.simulation === undefined && clients.nodes.length > 1)
+  if (
+    settleMs !== undefined &&
+    plan.system.simulation === undefined &&
+    (clients.nodes.length > 1 || plan.system.maelstrom)
+  )
     await sleep(time, settleMs, state.options.signal);
   state.phase('final');
   const startNs = state.nowNs;

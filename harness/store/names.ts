@@ -15,6 +15,8 @@ export const files = {
   verdict: 'verdict.json',
   schedule: 'schedule.json',
   report: 'report.html',
+  /** Only for Maelstrom nodes. */
+  messages: 'messages.jsonl',
   nodeLog: (node: string): string => `${fileName(node)}.log`,
 } as const;
 

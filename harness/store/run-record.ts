@@ -64,6 +64,14 @@ const clockSample = z.object({
   uncertaintyMs: z.number(),
 });
 
+const messageCount = z.object({ sent: z.number(), received: z.number() });
+
+/** `clients`: messages from or to a client. `servers`: all others. Dropped messages count as sent. */
+const messageCounts = z.object({ clients: messageCount, servers: messageCount });
+
+/** How often each kind of operation must succeed, and how many operations must be attempted during each fault. */
+const minCounts = z.object({ ok: z.number(), duringFault: z.number() });
+
 export const runRecordSchema = z.object({
   version: z.literal(1),
   faultline: z.object({ version: z.string(), commit: z.string().exactOptional() }),
@@ -95,6 +103,9 @@ export const runRecordSchema = z.object({
   campaign: z.string().exactOptional(),
   /** The arguments that repeat the run, program name first. */
   command: z.array(z.string()),
+  /** Both only for Maelstrom nodes. */
+  messages: messageCounts.exactOptional(),
+  minCounts: minCounts.exactOptional(),
   phases: z.array(phase),
   /** Counts by phase, then by `f`. */
   operations: z.record(z.string(), z.record(z.string(), outcomeCounts)),
@@ -174,6 +185,8 @@ export type ScheduleStep = z.infer<typeof scheduleStep>;
 export type ClockSample = z.infer<typeof clockSample>;
 export type UnusualResponse = z.infer<typeof unusualResponse>;
 export type OutcomeCounts = z.infer<typeof outcomeCounts>;
+export type MessageCounts = z.infer<typeof messageCounts>;
+export type MinCounts = z.infer<typeof minCounts>;
 export type Latencies = z.infer<typeof latencies>;
 export type Latency = z.infer<typeof latency>;
 export type CoverageCheck = z.infer<typeof coverageCheck>;

@@ -1,3 +1,4 @@
+import { defaultMaelstromSettings } from '../../system-under-test/contract/maelstrom.ts';
 import { operationName } from '../../system-under-test/contract/operation.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
 import { unknownName } from '../support/errors.ts';
@@ -16,6 +17,7 @@ import { ledgerWorkload } from './ledger.ts';
 import { lock } from './lock.ts';
 import { logWorkload } from './log.ts';
 import { longFork } from './long-fork.ts';
+import { maelstromWorkloads } from './maelstrom/catalogue.ts';
 import { multiRegister } from './multi-register.ts';
 import { placement } from './placement.ts';
 import { pnCounterWorkload } from './pn-counter.ts';
@@ -63,8 +65,9 @@ export function workloadNamed(name: string): Workload {
   if (isModulePath(name)) return loadWorkloadFile(name);
   const found = knownWorkloads().find((workload) => workload.name === name);
   const names = knownWorkloads().map((workload) => workload.name);
-  if (found === undefined) throw unknownName('workload', name, names);
-  return found;
+  if (found !== undefined) return found;
+  if (Object.hasOwn(maelstromWorkloads, name)) return maelstromWorkloads[name]!(defaultMaelstromSettings);
+  throw unknownName('workload', name, names);
 }
 
 /** The workload's operations, qualified by `operationName`. */

@@ -7,6 +7,8 @@ import type { Workload } from './workload.ts';
 
 /** Adapts a workload to the system's operations and guarantees. @throws UsageError if it lacks a required operation */
 export function fitToSystem(system: System, workload: Workload): Workload {
+  if (workload.maelstrom !== undefined)
+    throw new UsageError(`workload '${workload.name}' is for Maelstrom nodes: expected --system maelstrom:PATH`);
   const supported = withoutUnsupported(system, workload);
   const submitsJobs = supported.operations.includes('job-submit');
   return submitsJobs && system.jobs !== undefined ? withJobGuarantees(supported, system.jobs) : supported;

@@ -2,6 +2,7 @@ import type { Checker } from '../../checkers/checker.ts';
 import type { Value } from '../../checkers/history/operation.ts';
 import type { ObjectKind } from '../../system-under-test/contract/operation.ts';
 import type { ClientOperation, Completed, Generator } from './generator/generator.ts';
+import type { MaelstromProtocol } from './maelstrom/protocol.ts';
 
 /** What clients do, and how the history is checked. */
 export interface Workload {
@@ -47,6 +48,8 @@ export interface Workload {
   readonly finalIsLoad?: true;
   /** Changes a recorded operation for a replay if it depends on an earlier response, such as the token of a lock. */
   readonly adapt?: Adapt;
+  /** The messages of a workload for Maelstrom nodes. */
+  readonly maelstrom?: MaelstromProtocol;
   /** Returns the checkers for the history. */
   checkers(): readonly Checker[];
 }

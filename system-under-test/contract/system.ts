@@ -6,6 +6,7 @@ import type { Health, NodeStatus } from './health.ts';
 import type { Tls } from './http.ts';
 import type { JobGuarantees } from './jobs.ts';
 import type { KnownLimit } from './known-limit.ts';
+import type { MaelstromProgram } from './maelstrom.ts';
 import type { Members } from './members.ts';
 import type { NodeProcesses } from './nodes.ts';
 import type { NodeContext, Perform } from './operation.ts';
@@ -41,6 +42,8 @@ export interface System<Connection = unknown> {
   bootstrap?(nodes: readonly StartedNode[]): Promise<void>;
   /** Absent for systems that run as processes only. */
   readonly simulation?: Simulation;
+  /** Present if its nodes speak Maelstrom's protocol. The workload then defines the requests, not `operations`. */
+  readonly maelstrom?: MaelstromProgram;
   /** An already running cluster, for the `external` environment. */
   readonly external?: External;
   /** For the environments of the same names. */

@@ -18,6 +18,7 @@ import type { RunState } from '../run-state.ts';
 import { claimsOf } from './claimed-faults.ts';
 import { coverageChecks } from './coverage.ts';
 import { latenciesOf } from './latencies.ts';
+import { minCountsOf } from './min-counts.ts';
 import { type LoadStats, weaknesses } from './weak-evidence.ts';
 
 /** The checker of liveness; all others check safety. */
@@ -58,6 +59,7 @@ export function checkRun(state: RunState): VerdictRecord {
       history,
       operations: plan.workload.operations,
       servedBy: plan.system.health.servedBy ?? servingRole(plan.system.topology),
+      minCounts: minCountsOf(plan),
       notReady: state.notReady,
       notRecovered: state.notRecovered,
       unrecognisedResponses: state.clients?.unrecognisedResponses,
@@ -72,7 +74,7 @@ export function checkRun(state: RunState): VerdictRecord {
       : []),
     ...(state.progressWithinMs === undefined ? [] : [witness(livenessChecker, state.notLive)]),
     witness(crashChecker, crashed(state.crashes), crashDetails(state.crashes)),
-    wellFormed(state.clients?.protocolErrors ?? []),
+    wellFormed([...state.protocolErrors, ...(state.clients?.protocolErrors ?? [])]),
   ];
   const timeMs = interrupted === undefined ? checkLimits.timeMs : interruptedCheckMs;
   const verdict = conclude(history, checkers, coverage, { ...checkLimits, timeMs, now: options.nowMs });

@@ -3,13 +3,13 @@ import { OK } from '../../../checkers/history/history.ts';
 import { isOwnFault } from '../../../nemesis/nemeses.ts';
 import type { FaultWindow } from '../../schedule/fault-windows.ts';
 import { injectionsOf, noteOf } from '../../schedule/notes.ts';
-import type { CoverageCheck } from '../../store/run-record.ts';
+import type { CoverageCheck, MinCounts } from '../../store/run-record.ts';
 import { responseSizeCheck } from '../../store/run-record.ts';
 import { counted } from '../../support/format.ts';
 import type { ClaimedFault, FaultClaims } from './claimed-faults.ts';
 
 /** Every kind of operation must succeed at least this often in a run. */
-const minOkOverall = 10;
+export const minOkOverall = 10;
 /** Every kind of operation must succeed at least this often while a fault is active, summed over its injections. */
 export const minOkDuringFault = 3;
 
@@ -19,6 +19,8 @@ export interface CoverageInput extends FaultClaims {
   readonly operations: readonly string[];
   /** The only role that serves clients. Absent if every node does. See `Health.servedBy`. */
   readonly servedBy?: string | undefined;
+  /** For a system that need not be available during faults. Replaces the default counts. */
+  readonly minCounts?: MinCounts | undefined;
   /** Why the cluster never became ready or never recovered; undefined when it did. */
   readonly notReady: string | undefined;
   readonly notRecovered: string | undefined;
@@ -64,12 +66,13 @@ const mayInterrupt: ReadonlyMap<string, string> = new Map([
 
 const always = { fromNs: 0, toNs: Number.POSITIVE_INFINITY };
 
-function enoughOk({ history }: CoverageInput, f: string): CoverageCheck {
+function enoughOk({ history, minCounts }: CoverageInput, f: string): CoverageCheck {
+  const min = minCounts?.ok ?? minOkOverall;
   const count = countOk(history, f, [always]);
   return {
     name: `enough ${f}`,
-    ok: count >= minOkOverall,
-    what: `${counted(count, `${f} operation`)} succeeded (at least ${minOkOverall} needed)`,
+    ok: count >= min,
+    what: `${counted(count, `${f} operation`)} succeeded (at least ${min} needed)`,
   };
 }
 
@@ -124,6 +127,11 @@ function exercised(
 ): CoverageCheck {
   const servedBy = input.servedBy ?? mayInterrupt.get(fault);
   const name = `operations during ${fault}`;
+  if (input.minCounts !== undefined) {
+    const [tried, min] = [countTried(history, windows), input.minCounts.duringFault];
+    const what = `while '${fault}' was active, ${counted(tried, 'operation')} ran (at least ${min} needed)`;
+    return { name, ok: tried >= min, what };
+  }
   const during = successes(history, operations, windows);
   const hadNoMajority = windows.length > 0 && windows.every(({ servable }) => !servable);
   const hitServingNode =

@@ -47,6 +47,7 @@ function coverageVerdict({ run, verdict, workload }: StoredEvidence, history: Hi
     // A system may not implement an optional operation, in which case no client invoked it.
     operations: workload.operations.filter((f) => !workload.optional?.includes(f) || history.names.find(f) >= 0),
     servedBy: run.servedBy ?? run.clientsUse,
+    minCounts: run.minCounts,
     notReady: missing('ready'),
     notRecovered: missing('recovered'),
     unrecognisedResponses: missing('understood'),

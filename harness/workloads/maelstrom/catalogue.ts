@@ -1,0 +1,15 @@
+import type { MaelstromSettings } from '../../../system-under-test/contract/maelstrom.ts';
+import { unknownName } from '../../support/errors.ts';
+import type { Workload } from '../workload.ts';
+import { echo } from './echo.ts';
+
+/** Maelstrom's workloads. Their checkers must not depend on the settings, because `check` uses the defaults. */
+export const maelstromWorkloads: Readonly<Record<string, (settings: MaelstromSettings) => Workload>> = {
+  echo,
+};
+
+/** @throws UsageError */
+export function maelstromWorkload(name: string, settings: MaelstromSettings): Workload {
+  if (Object.hasOwn(maelstromWorkloads, name)) return maelstromWorkloads[name]!(settings);
+  throw unknownName('Maelstrom workload', name, Object.keys(maelstromWorkloads));
+}

@@ -1,0 +1,66 @@
+/** How a workload's operations become messages to Maelstrom nodes. */
+import { z } from 'zod';
+import type { MessageBody } from '../../../system-under-test/contract/maelstrom.ts';
+import {
+  didNotHappen,
+  type Operation,
+  OperationError,
+  type Seen,
+} from '../../../system-under-test/contract/operation.ts';
+
+export interface MaelstromProtocol {
+  /** A request that each node gets after `init`, also when it restarts. Its reply has no fields. */
+  setUp?(nodes: readonly string[]): MessageBody;
+  /** Creates one client, which may keep state. It is replaced after an indeterminate operation. */
+  client(): (operation: Operation, rpc: Rpc) => Promise<Seen>;
+}
+
+/**
+ * Sends a request to the operation's node, and resolves to the body of its `_ok` reply. Integers beyond 2^53 arrive as
+ * strings of their digits.
+ *
+ * @throws RpcError for an `error` reply or a timeout; OperationError with `brokenContract` if the reply does not fit
+ */
+export type Rpc = <Reply>(request: MessageBody, reply: z.ZodType<Reply>) => Promise<Reply>;
+
+const envelope = { type: z.string(), in_reply_to: z.int(), msg_id: z.number().optional() };
+
+/** The schema of a reply with these fields. Other fields are not allowed. */
+export const replyWith = <Fields extends z.ZodRawShape>(fields: Fields): z.ZodType<z.infer<z.ZodObject<Fields>>> =>
+  z.strictObject({ ...envelope, ...fields }) as unknown as z.ZodType<z.infer<z.ZodObject<Fields>>>;
+
+export const emptyReply = replyWith({});
+
+export const errorCodes = {
+  timeout: 0,
+  'node-not-found': 1,
+  'not-supported': 10,
+  'temporarily-unavailable': 11,
+  'malformed-request': 12,
+  crash: 13,
+  abort: 14,
+  'key-does-not-exist': 20,
+  'key-already-exists': 21,
+  'precondition-failed': 22,
+  'txn-conflict': 30,
+} as const;
+
+const errorNames = new Map(Object.entries(errorCodes).map(([name, code]): [number, string] => [code, name]));
+
+/** All named codes are definite, except `timeout` and `crash`. */
+export class RpcError extends OperationError {
+  readonly code: number;
+
+  constructor(code: number, text?: string) {
+    const name = errorNames.get(code);
+    const isDefinite = name !== undefined && code !== errorCodes.timeout && code !== errorCodes.crash;
+    super(`${name ?? `error ${code}`}${text ? `: ${text}` : ''}`, { didNotHappen: isDefinite });
+    this.code = code;
+  }
+}
+
+/** For a request that changes nothing: any error reply or timeout is a definite failure. */
+export const readOnly = <Reply>(reply: Promise<Reply>): Promise<Reply> =>
+  reply.catch((error: unknown) => {
+    throw error instanceof RpcError ? didNotHappen(error.message) : error;
+  });
