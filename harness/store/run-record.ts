@@ -160,6 +160,16 @@ const latency = z.object({ count: z.number(), medianMs: z.number(), p99Ms: z.num
 /** Each field is absent if there were no such operations. */
 const latencies = z.object({ withFaults: latency.exactOptional(), withoutFaults: latency.exactOptional() });
 
+/** The measurements that Maelstrom reports, with its definitions. */
+const figures = z.object({
+  /** The fraction of all operations that succeeded. */
+  availability: z.number(),
+  /** Messages sent per operation. `servers` leaves out those from or to a client. */
+  messagesPerOp: z.object({ all: z.number(), servers: z.number() }).exactOptional(),
+  /** By quantile: how long reads kept missing an element that was known. */
+  stableLatenciesMs: z.record(z.enum(['0', '0.5', '0.95', '0.99', '1']), z.number()).exactOptional(),
+});
+
 export const verdictRecordSchema = z.object({
   version: z.literal(1),
   verdict: z.enum(['pass', 'violation', 'undecided']),
@@ -168,6 +178,8 @@ export const verdictRecordSchema = z.object({
   diagnosis: diagnosisSchema.exactOptional(),
   /** By `f`, for the load phase. */
   latencies: z.record(z.string(), latencies).exactOptional(),
+  /** Only for Maelstrom nodes. */
+  figures: figures.exactOptional(),
   /** Unusual responses among those that a violation depends on. */
   unusualAnswers: z.array(unusualResponse).exactOptional(),
   findings: z.array(finding),
@@ -187,6 +199,7 @@ export type UnusualResponse = z.infer<typeof unusualResponse>;
 export type OutcomeCounts = z.infer<typeof outcomeCounts>;
 export type MessageCounts = z.infer<typeof messageCounts>;
 export type MinCounts = z.infer<typeof minCounts>;
+export type Figures = z.infer<typeof figures>;
 export type Latencies = z.infer<typeof latencies>;
 export type Latency = z.infer<typeof latency>;
 export type CoverageCheck = z.infer<typeof coverageCheck>;
