@@ -50,6 +50,17 @@ export const commandGroups: readonly CommandGroup[] = [
         load: async () => (await import('./campaign.ts')).campaign,
       },
       {
+        usage: 'maelstrom <action>',
+        summary: "test: run a Maelstrom node, with Maelstrom's flags and exit codes; serve: browse the results",
+        examples: [
+          'maelstrom test -w broadcast --bin ./node --node-count 5 --time-limit 20 --nemesis partition',
+          'maelstrom test -w echo --bin ./node -- --flag-of-the-node',
+          'maelstrom serve',
+        ],
+        hasVerdict: true,
+        load: async () => (await import('./maelstrom/maelstrom.ts')).maelstrom,
+      },
+      {
         usage: 'merge <stores..>',
         summary: 'merge the shards of a campaign that ran on several machines',
         examples: ['merge shards --junit junit.xml'],

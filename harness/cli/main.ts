@@ -21,6 +21,14 @@ const exit = new Exit(reportError);
 const given = hideBin(process.argv);
 const width = process.stdout.columns || 80;
 try {
+  exit.finish(await (isMaelstromRun() ? runMaelstrom() : runCommand()));
+} catch (error) {
+  const advice =
+    error instanceof ParseError ? (await import('./advice.ts')).explainUsageError(given, error.message) : error;
+  exit.fail(await advice);
+}
+
+async function runCommand(): Promise<number> {
   // `--help` and `--version` run no command.
   let result: number = exitCodes.pass;
   let usageText = mainUsage(width);
@@ -66,11 +74,18 @@ try {
   await parser.parseAsync(normaliseArguments(given), {}, (_error, _args, output) => {
     if (output !== '') console.log(output.replace(usagePlaceholder, () => usageText));
   });
-  exit.finish(result);
-} catch (error) {
-  const advice =
-    error instanceof ParseError ? (await import('./advice.ts')).explainUsageError(given, error.message) : error;
-  exit.fail(await advice);
+  return result;
+}
+
+/** Maelstrom's command line has its own syntax, so yargs only prints its help. */
+function isMaelstromRun(): boolean {
+  const own = given.includes('--') ? given.slice(0, given.indexOf('--')) : given;
+  return given[0] === 'maelstrom' && !own.some((word) => ['--help', '-h', '--version'].includes(word));
+}
+
+async function runMaelstrom(): Promise<number> {
+  exit.exitCodeIsVerdict = given[1] === 'test';
+  return (await import('./maelstrom/maelstrom.ts')).runMaelstrom(given.slice(1));
 }
 
 function versionLine(): string {

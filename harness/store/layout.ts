@@ -72,7 +72,7 @@ const groupName = (run: RunName): string => [run.system, run.workload, run.nemes
  * Never throws. The link is only a convenience, so a file system without symlinks, or a user's directory with the same
  * name, must not fail the run.
  */
-async function replaceLink(link: string, target: string): Promise<void> {
+export async function replaceLink(link: string, target: string): Promise<void> {
   const temporary = temporaryBeside(link);
   try {
     await symlink(target, temporary, 'dir');

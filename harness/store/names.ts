@@ -20,6 +20,16 @@ export const files = {
   nodeLog: (node: string): string => `${fileName(node)}.log`,
 } as const;
 
+/** What `faultline maelstrom test` adds to a run's directory. */
+export const maelstromFiles = {
+  results: 'results.edn',
+  history: 'history.edn',
+  text: 'history.txt',
+  log: 'jepsen.log',
+  /** A directory with a second name for each node's log. */
+  nodeLogs: 'node-logs',
+} as const;
+
 export const latest = 'latest';
 
 /** `20261120T093630.123Z`: sorts by time, and is safe in file names and shell commands. */

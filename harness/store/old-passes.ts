@@ -1,6 +1,6 @@
 import { lstatSync, mkdirSync, readdirSync, realpathSync, renameSync, rmSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
-import { files } from './names.ts';
+import { files, maelstromFiles } from './names.ts';
 import { readRunHead, readVerdictHead } from './record-heads.ts';
 
 /** A passing run that may be deleted. */
@@ -15,7 +15,15 @@ export interface OldPass {
 /** Matches the run directory names that `layout.ts` creates. Other directories are never touched. */
 const runName = /^\d{8}T\d{6}\.\d{3}Z-\d+(-\d+)?$/;
 
-const runFiles: readonly string[] = [files.run, files.history, files.verdict, files.schedule, files.report];
+const runFiles: readonly string[] = [
+  files.run,
+  files.history,
+  files.verdict,
+  files.schedule,
+  files.report,
+  files.messages,
+  ...Object.values(maelstromFiles),
+];
 /** Logs of nodes, client processes and their supervisor, and temporary files left by a killed run. */
 const auxiliaryFile = /^((n|c)\d+|keeper)\.log$|^\..*\.tmp$/;
 const isRunFile = (name: string): boolean => runFiles.includes(name) || auxiliaryFile.test(name);
@@ -79,7 +87,12 @@ function latestOf(path: string): string[] {
 
 /** The total size of the run's files. Undefined if the directory contains anything that a run does not write. */
 function bytesWritten(directory: string): number | undefined {
-  const entries = readdirSync(directory, { withFileTypes: true });
-  if (!entries.every((entry) => entry.isFile() && isRunFile(entry.name))) return undefined;
+  const all = readdirSync(directory, { withFileTypes: true });
+  const entries = all.filter((entry) => !(entry.isDirectory() && entry.name === maelstromFiles.nodeLogs));
+  // Maelstrom nodes may have any name. Each of their logs is in both directories.
+  const logs = entries.length < all.length ? readdirSync(join(directory, maelstromFiles.nodeLogs)) : [];
+  if (!logs.every((log) => log.endsWith('.log') && entries.some(({ name }) => name === log))) return undefined;
+  if (!entries.every((entry) => entry.isFile() && (isRunFile(entry.name) || logs.includes(entry.name))))
+    return undefined;
   return entries.reduce((sum, { name }) => sum + lstatSync(join(directory, name)).size, 0);
 }

@@ -161,7 +161,8 @@ function write(value: Value): string {
 const mapKey = (name: string): string =>
   /^(0|-?[1-9]\d*)$/.test(name) && Number.isSafeInteger(Number(name)) ? name : keyword(name);
 
-function writeValue(f: string, value: Value): string {
+/** The value of an operation named `f`, in EDN. */
+export function writeValue(f: string, value: Value): string {
   if (isKeyedTransaction(value)) return `[${write(value[0])} ${writeTransaction(value[1])}]`;
   return f === 'txn' || isTransaction(value) ? writeTransaction(value) : write(value);
 }

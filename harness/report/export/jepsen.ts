@@ -1,5 +1,5 @@
 import { events } from '../../../checkers/history/events.ts';
-import { type EdnEvent, serializeEdnEvent } from '../../../checkers/history/formats/edn.ts';
+import { type EdnEvent, serializeEdnEvent, writeValue } from '../../../checkers/history/formats/edn.ts';
 import type { History } from '../../../checkers/history/history.ts';
 import type { HistoryEvent, Value } from '../../../checkers/history/operation.ts';
 import { timesOf } from '../../../checkers/history/timeline.ts';
@@ -11,6 +11,17 @@ const unknownTime = -1;
  * docs/guide/export.md lists the conventions. With `key`, yields only the operations on that object and omits the key.
  */
 export function* jepsenLines(history: History, key?: Value): Generator<string, void, undefined> {
+  for (const event of jepsenEvents(history, key)) yield serializeEdnEvent(event);
+}
+
+/** A line of Jepsen's `history.txt`: process, type, f, value and error, separated by tabs. */
+export function jepsenTextLine({ process, type, f, value = null, error }: EdnEvent): string {
+  const columns = [typeof process === 'number' ? process : `:${process}`, `:${type}`, `:${f}`, writeValue(f, value)];
+  return [...columns, ...(error === undefined ? [] : [writeValue('', error)])].join('\t');
+}
+
+/** The events of `jepsenLines`. */
+export function* jepsenEvents(history: History, key?: Value): Generator<EdnEvent, void, undefined> {
   const clients = new Clients(history);
   /** By process: the value of its open invocation. */
   const open = new Map<HistoryEvent['process'], Value>();
@@ -28,7 +39,7 @@ export function* jepsenLines(history: History, key?: Value): Generator<string, v
     const index = position++ - presumed.length;
     const event = { ...recorded, index, time: hasTimes ? recorded.time : unknownTime };
     if (isNote) {
-      if (key === undefined) yield serializeEdnEvent(event);
+      if (key === undefined) yield event;
       continue;
     }
     if (event.type === 'invoke' && !history.invocationsKnown) {
@@ -38,12 +49,12 @@ export function* jepsenLines(history: History, key?: Value): Generator<string, v
     if (event.type === 'invoke') open.set(event.process, event.value ?? null);
     const argument = history.invocationsKnown ? open.get(event.process)! : presumed[completed++]!;
     if (key !== undefined && JSON.stringify(event.key) !== JSON.stringify(key)) continue;
-    yield serializeEdnEvent({
+    yield {
       ...keyed(withOutcome(event, argument), key !== undefined),
       // Maelstrom's counter checker treats every operation with this flag as a read.
       ...(event.phase === 'final' && event.f !== 'add' ? { 'final?': true } : {}),
       process: clients.numberOf(event.process),
-    });
+    };
   }
 }
 

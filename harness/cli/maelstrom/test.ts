@@ -1,0 +1,80 @@
+import { appendFileSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { patchNodeFor } from '../../campaign/simulate/prepare.ts';
+import { plan as planOf, type RunPlan, type RunRequest } from '../../config/plan.ts';
+import { runSummary } from '../../report/run-text.ts';
+import { runAndStore, type StoredRun } from '../../run/stored-run.ts';
+import { maelstromFiles } from '../../store/names.ts';
+import { UsageError } from '../../support/errors.ts';
+import { type ExitOutcome, exitCodes } from '../../support/exit-codes.ts';
+import { freshSeed, now, requireWritable } from '../../support/host.ts';
+import { onInterrupt } from '../../support/interrupt.ts';
+import { printable, wantsColour } from '../../support/terminal.ts';
+import { logToStderr } from '../command.ts';
+import { prettyEdn } from './edn.ts';
+import type { TestArguments } from './flags.ts';
+import { requestOf, wholeNumber } from './request.ts';
+import { resultsOf } from './results.ts';
+import { linkNodeLogs, linkRun, logEntry, writeHistories } from './store-files.ts';
+
+/** Scripts search for these lines. */
+const lastLines: Readonly<Record<ExitOutcome, string>> = {
+  pass: 'Everything looks good! ヽ(‘ー`)ノ',
+  violation: 'Analysis invalid! (ﾉಥ益ಥ）ﾉ ┻━┻',
+  undecided: 'Errors occurred during analysis, but no anomalies found. ಠ~ಠ',
+  error: 'The test crashed.',
+};
+
+/** `faultline maelstrom test`. Resolves to one of faultline's exit codes. */
+export async function runTests(given: TestArguments): Promise<number> {
+  const request = requestOf(given, freshSeed(), (line) => logToStderr(`faultline: warning: ${line}`));
+  const count = wholeNumber(given, 'test-count', 1)!;
+  if (request.environment === 'simulated') await patchNodeFor(request.system);
+  const store = resolve(given.last('store')!);
+  const interrupt = onInterrupt();
+  try {
+    for (let done = 0; done < count; done++) {
+      const plan = planWithFlagNames({ ...request, seed: request.seed + done });
+      requireWritable(store);
+      const run = await runAndStore({ plan, store, signal: interrupt.signal, quiet: false });
+      const outcome = await publish(store, run, given.last('logging-json') !== undefined);
+      if (outcome !== 'pass') return exitCodes[outcome];
+    }
+    return exitCodes.pass;
+  } finally {
+    interrupt.done();
+  }
+}
+
+/** The plan's errors name the options of `faultline run`. */
+function planWithFlagNames(request: RunRequest): RunPlan {
+  try {
+    return planOf(request);
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error;
+    const message = error.message
+      .replace(/^--nodes:/, '--node-count:')
+      .replace(/^--option node-names/, '--nodes')
+      .replace(/^--option /, '--')
+      .replace(/^unknown value of option '([\w-]+)'/, 'unknown value of --$1');
+    throw new UsageError(message, { cause: error });
+  }
+}
+
+/** Writes Maelstrom's files and prints the results. */
+async function publish(store: string, run: StoredRun, logsJson: boolean): Promise<ExitOutcome> {
+  const { directory, record, verdict, reportPath, infrastructureError } = run;
+  if (infrastructureError !== undefined) logToStderr(`faultline: ${infrastructureError}`);
+  const { map, outcome, neverOk } = resultsOf(run, writeHistories(run, logsJson));
+  const results = prettyEdn(map);
+  const notes = neverOk.map((f) => `No ${f} operation succeeded, which makes a Maelstrom test invalid.\n`).join('');
+  const output = (colour: boolean): string =>
+    `${printable(results)}\n\n${runSummary({ run: record, verdict, reportPath }, { colour })}\n${notes}${lastLines[outcome]}`;
+  writeFileSync(join(directory, maelstromFiles.results), `${results}\n`);
+  const entry = logEntry(logsJson, now(), 'jepsen test runner', 'jepsen.core', output(false));
+  appendFileSync(join(directory, maelstromFiles.log), `${entry}\n`);
+  linkNodeLogs(run);
+  await linkRun(store, run);
+  process.stdout.write(`\n${output(wantsColour(process.stdout))}\n`);
+  return outcome;
+}
