@@ -116,7 +116,7 @@ function performOperation(
   return perform(operation, context);
 }
 
-function outcomeOf(error: Error): Outcome {
+export function outcomeOf(error: Error): Outcome {
   const { didNotHappen, sessionOver, brokenContract, origin } = error as ErrorDetails;
   const details = { error: error.message, ...(origin && { origin }) };
   if (didNotHappen === true) return { kind: 'fail', ...details, ...(sessionOver === true && { sessionOver }) };

@@ -1,7 +1,8 @@
 /** The system for `--system maelstrom:PATH`: a program that speaks Maelstrom's protocol. */
 
-import { accessSync, constants, statSync } from 'node:fs';
+import { accessSync, constants, existsSync, statSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
+import { brief } from '../../system-under-test/contract/json.ts';
 import {
   defaultMaelstromSettings,
   isClientName,
@@ -14,6 +15,7 @@ import {
 import type { OptionDeclaration } from '../../system-under-test/contract/options.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
 import { UsageError } from '../support/errors.ts';
+import { firstLineOf } from '../support/first-line.ts';
 import { shellCommand } from '../support/format.ts';
 
 const defaults = defaultMaelstromSettings;
@@ -134,7 +136,20 @@ function checkExecutable(given: string, path: string): void {
   if (!stats.isFile()) throw new UsageError(`${given}: ${expected}, found a directory`);
   try {
     accessSync(path, constants.X_OK);
-  } catch {
-    throw new UsageError(`${given} is not executable; run: chmod +x ${shellCommand([given])}`);
+  } catch (cause) {
+    throw new UsageError(`${given} is not executable; run: chmod +x ${shellCommand([given])}`, { cause });
   }
+  const problem = firstLineProblem(firstLineOf(path));
+  if (problem !== undefined) throw new UsageError(`${given}:1: ${problem}`);
+}
+
+/** Why the operating system cannot start a script with this first line. */
+function firstLineProblem(line: string | undefined): string | undefined {
+  if (line === undefined) return undefined;
+  if (line.startsWith('\uFEFF#!')) return "a byte order mark precedes '#!'; save the file as UTF-8 without one";
+  if (!line.startsWith('#!'))
+    return `expected a first line that names the interpreter, such as #!/usr/bin/env python3, found ${brief(line)}`;
+  if (line.endsWith('\r')) return `${brief(line)} has a Windows line ending; save the file with LF line endings`;
+  const [interpreter = ''] = line.slice(2).trim().split(/\s/);
+  return existsSync(interpreter) ? undefined : `the interpreter of ${brief(line)} does not exist`;
 }

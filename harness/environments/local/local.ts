@@ -64,9 +64,18 @@ export function localEnvironment(options: LocalOptions = {}): Environment {
   return { name: 'local', time, start: (plan, signal) => start(plan, time, options, signal) };
 }
 
-async function start(plan: ClusterPlan, time: Time, options: LocalOptions, signal: AbortSignal): Promise<LocalCluster> {
+async function start(
+  plan: ClusterPlan,
+  time: Time,
+  options: LocalOptions,
+  signal: AbortSignal,
+): Promise<RunningCluster> {
   if (process.platform === 'win32')
     throw new EnvironmentError('the local environment needs signals that Windows lacks: use WSL, Linux or macOS');
+  if (plan.system.maelstrom !== undefined) {
+    const { startLocalNodes } = await import('../maelstrom/local-nodes.ts');
+    return startLocalNodes(plan, time, signal);
+  }
   await assertPortsAvailable(plan);
   const withProgram = await withPackage(plan, options.notify ?? (() => undefined), signal);
   return startOrStop(new LocalCluster(withProgram, time, options), signal);

@@ -58,6 +58,8 @@ export interface NodeProcessOptions {
   onSpawn(pid: number | undefined): Promise<void>;
   /** Called with the node's peer address, or undefined once it has exited. */
   onAddressChange(peerAddress: Address | undefined): Promise<void>;
+  /** The node has no ports: it exchanges messages over its standard streams. */
+  readonly usesStdio?: true;
   /** Called when a process exits. `expected` is true if the harness killed it or called `allowExit`. */
   onExit(pid: number, how: string, expected: boolean): void;
 }
@@ -110,6 +112,7 @@ export class NodeProcess {
       try {
         child = this.#spawn(resolved);
         await onSpawn(child.pid);
+        if (this.#options.usesStdio) return;
         const { clientPort, peerPort } = ports ?? (await this.#announcement(child));
         if (ports !== undefined) await this.#listening(child, allPortsOf(ports));
         await this.#options.onAddressChange({ host, port: peerPort });

@@ -1,10 +1,10 @@
 import type { Cluster, LinkQualities, NodeName, ProcessState } from '../../../nemesis/cluster.ts';
-import type { SimulatedNetwork } from './simulated-network.ts';
+import type { LinkSet } from './link-set.ts';
 import type { Simulation } from './simulation.ts';
 
 export interface LinkContext {
-  readonly simulation: Simulation;
-  readonly network: SimulatedNetwork;
+  readonly simulation: Pick<Simulation, 'atOnce'>;
+  readonly network: LinkSet;
   state(node: NodeName): ProcessState;
   /** False if the links carry byte streams, which cannot be duplicated or reordered. */
   readonly carriesMessages: boolean;

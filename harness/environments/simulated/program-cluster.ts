@@ -20,7 +20,7 @@ import { linkCapabilities } from './link-capabilities.ts';
 import { PolledStatuses } from './polled-statuses.ts';
 import { host, type ProgramLaunch, programLaunches } from './program-launch.ts';
 import { ProgramLog } from './program-log.ts';
-import { ProgramNode } from './program-node.ts';
+import { ProgramNode, programClocks } from './program-node.ts';
 import { Volume } from './runtime/fs/volume.ts';
 import { TcpNetwork } from './runtime/net/tcp-network.ts';
 import { Runtime, type RuntimeOptions } from './runtime/runtime.ts';
@@ -185,12 +185,7 @@ class ProgramCluster implements RunningCluster {
         state: async (node) => state(node),
       },
       power: { cut: (node) => act(node, (it) => it.cutPower()) },
-      clocks: {
-        jump: (node, byMs) => act(node, (it) => it.process?.clock.jump(byMs)),
-        setRate: (node, rate) => act(node, (it) => it.process?.clock.setRate(rate)),
-        reset: (node) => act(node, (it) => it.process?.clock.reset()),
-        read: async (node) => this.#node(node).readClock(),
-      },
+      clocks: programClocks(simulation, (node) => this.#node(node)),
       disks: {
         slowSync: (node, delayMs) => act(node, (it) => it.slowSync(delayMs)),
         syncMs: async (node) => this.#node(node).syncMs,

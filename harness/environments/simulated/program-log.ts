@@ -14,6 +14,8 @@ export class ProgramLog {
   #recent = '';
   #unwritten = '';
   #isAtLineStart = true;
+  /** Receives all text as it is written. */
+  onText: ((text: string) => void) | undefined;
 
   /** `path` is undefined for a run that is not stored. */
   constructor(simulation: Simulation, path: string | undefined) {
@@ -26,6 +28,7 @@ export class ProgramLog {
   }
 
   write(text: string): void {
+    this.onText?.(text);
     this.#recent += text;
     if (this.#recent.length > 2 * keptLength) this.#recent = this.#recent.slice(-keptLength);
     if (this.#path === undefined || text === '') return;

@@ -1,4 +1,4 @@
-import type { ClockReading, ProcessState, Remains } from '../../../nemesis/cluster.ts';
+import type { ClockReading, Clocks, NodeName, ProcessState, Remains } from '../../../nemesis/cluster.ts';
 import { oneLine } from '../../support/terminal.ts';
 import { sleep } from '../../support/time.ts';
 import type { Crash } from '../environment.ts';
@@ -24,6 +24,8 @@ export interface ProgramNodeContext {
   readonly directory: string;
   /** False for a node that never listens, so that its start does not wait for that. */
   readonly listens: boolean;
+  /** Takes the standard output, which then is not logged. */
+  onMessages?(text: string): void;
   onCrash(crash: Crash): void;
 }
 
@@ -44,6 +46,7 @@ export class ProgramNode {
   #incarnations = 0;
   #process: SimulatedProcess | undefined;
   #mayExit = false;
+  #writeInput: ((text: string) => void) | undefined;
 
   constructor(name: string, context: ProgramNodeContext) {
     this.name = name;
@@ -95,6 +98,11 @@ export class ProgramNode {
     this.#process?.exit('SIGKILL');
   }
 
+  /** Writes to its standard input. */
+  write(text: string): void {
+    this.#writeInput?.(text);
+  }
+
   cutPower(): Remains {
     this.kill();
     return this.#context.volume.powerLoss();
@@ -119,13 +127,13 @@ export class ProgramNode {
   }
 
   #spawn(): SimulatedProcess {
-    const { runtime, network, volume, log, command, directory } = this.#context;
+    const { runtime, network, volume, log, command, directory, onMessages } = this.#context;
     const spawned = runtime.spawn(this.name, ++this.#incarnations, (text) => log.write(text));
     this.#process = spawned;
     this.#mayExit = false;
     spawned.onExit(() => this.#onExit(spawned));
     spawned.loop.block(drawMs(startup, spawned.random('startup')));
-    startProgram(spawned, { command, directory, volume, network });
+    this.#writeInput = startProgram(spawned, { command, directory, volume, network, onMessages });
     return spawned;
   }
 
@@ -144,4 +152,14 @@ export class ProgramNode {
   #isCausedByRefusal(refusal: Error): boolean {
     return !this.hasServed || exitMessage(this.logTail).includes(refusal.message);
   }
+}
+
+export function programClocks(simulation: Simulation, nodeOf: (name: NodeName) => ProgramNode): Clocks {
+  const clockOf = (node: NodeName) => nodeOf(node).process?.clock;
+  return {
+    jump: (node, byMs) => simulation.atOnce(() => clockOf(node)?.jump(byMs)),
+    setRate: (node, rate) => simulation.atOnce(() => clockOf(node)?.setRate(rate)),
+    reset: (node) => simulation.atOnce(() => clockOf(node)?.reset()),
+    read: async (node) => nodeOf(node).readClock(),
+  };
 }

@@ -2,19 +2,13 @@ import { type LinkQuality, retransmissionMs } from '../../../nemesis/cluster.ts'
 import type { Random } from '../../support/random.ts';
 import type { ScheduledEvent } from './event-queue.ts';
 import { drawMs, type LatencyDistribution } from './latency-profile.ts';
+import type { NetworkLink, Packet } from './link-set.ts';
 import type { Simulation } from './simulation.ts';
 
 /** The maximum extra delay of a duplicated or reordered message. */
-const maxOutOfBandDelayMs = 1000;
+export const maxOutOfBandDelayMs = 1000;
 
 const unshaped: LinkQuality = {};
-
-export interface Packet {
-  readonly content: unknown;
-  /** Determines the transfer time on a bandwidth-limited link. The default is the JSON length of the content. */
-  readonly bytes?: number | undefined;
-  readonly arrive: (content: unknown) => void;
-}
 
 /** A FIFO stream of packets with its own random generator. */
 interface Lane {
@@ -36,7 +30,7 @@ export interface SimulatedLinkContext {
 }
 
 /** One direction between two nodes. Like TCP, it delivers in order and without loss, and stalls while it is cut. */
-export class SimulatedLink {
+export class SimulatedLink implements NetworkLink {
   readonly #context: SimulatedLinkContext;
   readonly #messages: Lane;
   /** Messages in flight, in order. */

@@ -37,6 +37,10 @@ export function simulatedEnvironment(wire: Wire = (value) => value, callbackTime
     time: simulation,
     drive: (work) => simulation.drive(work),
     async start(plan, signal) {
+      if (plan.system.maelstrom !== undefined) {
+        const { startSimulatedNodes } = await simulation.waitFor(import('../maelstrom/simulated-nodes.ts'));
+        return startSimulatedNodes(plan, { simulation, callbackTimeoutMs }, signal);
+      }
       if (plan.system.simulation === undefined) {
         const { startPrograms } = await simulation.waitFor(import('./program-cluster.ts'));
         return startPrograms(plan, { simulation, callbackTimeoutMs }, signal);

@@ -31,6 +31,8 @@ export const replyWith = <Fields extends z.ZodRawShape>(fields: Fields): z.ZodTy
 
 export const emptyReply = replyWith({});
 
+export const replyWithAnyFields: z.ZodType<unknown> = z.unknown();
+
 export const errorCodes = {
   timeout: 0,
   'node-not-found': 1,

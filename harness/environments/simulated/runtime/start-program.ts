@@ -18,14 +18,17 @@ export interface ProgramOptions {
   readonly network: TcpNetwork;
   /** The log of the process receives this text too. */
   onStandardOutput?(text: string): void;
+  /** For a program that exchanges messages over its standard streams. Takes the output instead of the log. */
+  readonly onMessages?: ((text: string) => void) | undefined;
 }
 
-/** Makes a new process run a node's program. Called outside that process. */
-export function startProgram(node: SimulatedProcess, options: ProgramOptions): void {
-  const { command, directory, volume, network } = options;
+/** Makes a new process run a node's program. Called outside that process. Returns the writer of its standard input. */
+export function startProgram(node: SimulatedProcess, options: ProgramOptions): (text: string) => void {
+  const { command, directory, volume, network, onMessages } = options;
   const write = (fd: 1 | 2, text: string): void => {
     if (fd === 1 && node.isAlive) options.onStandardOutput?.(text);
-    node.log(text);
+    if (fd === 2 || onMessages === undefined) node.log(text);
+    else if (node.isAlive) onMessages(text);
   };
   const anyBuiltin = (name: string): unknown => (name === 'module' ? moduleBuiltinOf(node) : builtin(name));
   const lifecycle = new Lifecycle(node, command.execArgv);
@@ -42,4 +45,7 @@ export function startProgram(node: SimulatedProcess, options: ProgramOptions): v
     const evaluation = runMain(node, { command, directory, builtin, onMainModule });
     if (evaluation !== undefined) lifecycle.awaitMain(evaluation);
   });
+  // The pipe stays open, so the process does not end for lack of work.
+  if (onMessages !== undefined) node.loop.ref();
+  return (text) => node.loop.io(() => void process.stdin.push(text));
 }

@@ -1,0 +1,26 @@
+import type { Cluster, NodeName, Processes, ProcessState } from '../../../nemesis/cluster.ts';
+import type { Crash } from '../environment.ts';
+import type { Timing } from './router.ts';
+
+export interface NodeEvents {
+  onOutput(node: NodeName, text: string): void;
+  onCrash(crash: Crash): void;
+}
+
+/** Runs the processes of Maelstrom nodes, on this machine or on virtual time. `start` does not send `init`. */
+export interface NodeHost extends Timing, Omit<Processes, 'state'> {
+  /** Faults that this host supports besides those of processes and links. */
+  readonly capabilities?: Pick<Cluster, 'clocks'>;
+  /** See `Simulation.atOnce`. */
+  atOnce<T>(act: () => T | Promise<T>): Promise<T>;
+  state(node: NodeName): ProcessState;
+  /** False if the process has exited, or has too much unread input. */
+  canWrite(node: NodeName): boolean;
+  write(node: NodeName, text: string): void;
+  /** Closes the node's standard input and waits briefly. A program flushes its output when it exits. */
+  endInput?(node: NodeName): Promise<void>;
+  /** Prints a line to the harness's standard error. */
+  print(line: string): void;
+  infrastructureError?(): string | undefined;
+  stop(): Promise<void>;
+}
