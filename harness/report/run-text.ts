@@ -1,6 +1,6 @@
 import { describeExpected } from '../diagnosis/expected-violation.ts';
 import type { Diagnosis } from '../store/diagnosis.ts';
-import type { FaultRecord, Finding, RunRecord, UnusualResponse, VerdictRecord } from '../store/run-record.ts';
+import type { FaultRecord, Figures, Finding, RunRecord, UnusualResponse, VerdictRecord } from '../store/run-record.ts';
 import { responseSizeCheck } from '../store/run-record.ts';
 import { verdictLine } from '../store/run-summary.ts';
 import { totalOf } from '../store/stored-runs.ts';
@@ -33,6 +33,7 @@ export function runSummary({ run, verdict, reportPath }: SummaryParts, { colour 
     wrapText(oneLine(describeSetup(run)), width),
     operationsTable(run, paint),
     latencyTable(verdict?.latencies ?? {}, paint),
+    verdict?.figures === undefined ? [] : figureLines(verdict.figures),
     run.faults.length === 0 ? ['no faults were injected'] : faultLines(run.faults, paint),
     [
       ...(reportPath === undefined ? [] : [`report  ${oneLine(reportPath)}`]),
@@ -134,6 +135,20 @@ function describeSetup(run: RunRecord): string {
   const tested = [system, ...formatOptions(run)].join(' ');
   const setup = `${tested} · ${workload} · ${nemesis} · ${environment} · ${counted(nodes.length, 'node')}`;
   return `${setup} · seed ${seed}${bugs} · ${describeSuccesses(run.operations)}`;
+}
+
+function figureLines({ availability, messagesPerOp: messages, stableLatenciesMs: ms }: Figures): string[] {
+  // Rounded down, so that 100% means every operation.
+  const lines = [`availability            ${Math.floor(availability * 1e4 + 1e-9) / 100}%`];
+  if (messages)
+    lines.push(
+      `messages per operation  ${messages.servers.toFixed(2)} between servers, ${messages.all.toFixed(2)} in all`,
+    );
+  if (ms)
+    lines.push(
+      `stable latency          median ${ms['0.5']} ms, p95 ${ms['0.95']} ms, p99 ${ms['0.99']} ms, max ${ms['1']} ms`,
+    );
+  return lines;
 }
 
 /** One line per fault, with an example measurement, preferring one that failed to prove the fault. */

@@ -3,6 +3,8 @@ import type { Finding } from '../../store/run-record.ts';
 import type { Failure } from '../failure.ts';
 import { idempotencyFailure, jobQueueFailure } from './applications.ts';
 import { counterFailure } from './counters.ts';
+import { echoFailure } from './echo.ts';
+import { eventualSetFailure } from './eventual-set.ts';
 import { Evidence } from './evidence.ts';
 import { genericFailure } from './generic.ts';
 import { lockFailure } from './locks.ts';
@@ -42,6 +44,8 @@ type Explainer = (evidence: Evidence) => Failure | undefined;
 const explainers: Readonly<Record<string, Explainer>> = {
   'set-full': setFailure,
   broadcast: setFailure,
+  'eventual-set': eventualSetFailure,
+  echo: echoFailure,
   linearizable: objectFailure,
   'counter-bounds': counterFailure,
   'definite-hold': lockFailure,

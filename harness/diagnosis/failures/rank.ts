@@ -11,6 +11,7 @@ const kinds = [
   ['node crashed'],
   ['malformed answer'],
   ['no progress', 'no recovery', 'needless election'],
+  ['limit missed'],
 ];
 
 const unknownRank = kinds.findIndex(({ length }) => length === 0);

@@ -4,6 +4,7 @@ import { registerAnomalies } from '../../../checkers/linearizability/affected/af
 import { models } from '../../../checkers/models/models.ts';
 import { calls } from '../../../checkers/properties/applications/calls.ts';
 import { consistentCut } from '../../../checkers/properties/applications/consistent-cut.ts';
+import { echoes } from '../../../checkers/properties/applications/echoes.ts';
 import { jobs } from '../../../checkers/properties/applications/jobs.ts';
 import { oneChain } from '../../../checkers/properties/applications/one-chain.ts';
 import { placement } from '../../../checkers/properties/applications/placement.ts';
@@ -28,12 +29,15 @@ import {
   readYourWrites,
   writesFollowReads,
 } from '../../../checkers/properties/sessions/session-guarantees.ts';
+import { eventualSet } from '../../../checkers/properties/sets/eventual-set.ts';
 import { broadcast, setFull } from '../../../checkers/properties/sets/set-full.ts';
 import { fieldsOf } from './fields.ts';
 
 const properties: readonly Checker[] = [
   setFull(),
   broadcast(),
+  eventualSet(),
+  echoes(),
   causalReverse(),
   counterBounds(),
   pnCounter(),

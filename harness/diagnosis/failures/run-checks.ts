@@ -4,6 +4,7 @@ import type { Affected, Failure } from '../failure.ts';
 import { buildFailure, truncateHeadline } from './build-failure.ts';
 import { Evidence } from './evidence.ts';
 import { fieldsOf } from './fields.ts';
+import { limitFailure } from './limits.ts';
 import { rankOf } from './rank.ts';
 
 /**
@@ -22,6 +23,7 @@ export const runCheckExplainers: Readonly<Record<string, (finding: Finding, hist
   },
   'makes progress': stalled,
   'answers are well-formed': malformed,
+  'within limits': limitFailure,
 };
 
 /** Times and nodes are reported only if the finding cites an operation for every malformed response. */

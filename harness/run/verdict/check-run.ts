@@ -17,6 +17,7 @@ import { faultsIn, opsPerSecond, recordOf } from '../record-run.ts';
 import type { RunState } from '../run-state.ts';
 import { claimsOf } from './claimed-faults.ts';
 import { coverageChecks } from './coverage.ts';
+import { figuresOf, limitsChecker, withinLimits } from './figures.ts';
 import { latenciesOf } from './latencies.ts';
 import { minCountsOf } from './min-counts.ts';
 import { type LoadStats, weaknesses } from './weak-evidence.ts';
@@ -29,7 +30,7 @@ const wellFormedChecker = 'answers are well-formed';
 
 /** True if the checker's finding comes from the harness's own observations instead of the history. */
 export const isWitness = (checker: string): boolean =>
-  [livenessChecker, ...stateCheckers, wellFormedChecker].includes(checker);
+  [livenessChecker, ...stateCheckers, wellFormedChecker, limitsChecker].includes(checker);
 
 /** The kind of evidence behind a checker's finding: the client history, node state (white-box), or lack of progress. */
 export function evidenceOf(checker: string): 'history' | 'state' | 'liveness' {
@@ -48,6 +49,7 @@ export function checkRun(state: RunState): VerdictRecord {
   if (read.kind !== 'history') throw new Error(`the recorded history is malformed: ${read.problems[0]?.what}`);
   const { history } = read;
   const { plan } = options;
+  const endedEarly = state.infrastructureError ?? interrupted ?? state.stoppedEarly;
   const requested = {
     nemesis: plan.nemesis,
     nodes: [...plan.nodes, ...unmanagedNodes(plan.system.topology)],
@@ -63,7 +65,7 @@ export function checkRun(state: RunState): VerdictRecord {
       notReady: state.notReady,
       notRecovered: state.notRecovered,
       unrecognisedResponses: state.clients?.unrecognisedResponses,
-      interrupted: state.infrastructureError ?? interrupted ?? state.stoppedEarly,
+      interrupted: endedEarly,
     }),
     ...weaknesses(loadOf(state)),
   ];
@@ -77,11 +79,15 @@ export function checkRun(state: RunState): VerdictRecord {
     wellFormed([...state.protocolErrors, ...(state.clients?.protocolErrors ?? [])]),
   ];
   const timeMs = interrupted === undefined ? checkLimits.timeMs : interruptedCheckMs;
-  const verdict = conclude(history, checkers, coverage, { ...checkLimits, timeMs, now: options.nowMs });
-  if (options.verdictOnly) return verdict;
+  const limits = plan.system.maelstrom?.settings.limits;
+  const verdict = conclude(history, checkers, coverage, { ...checkLimits, timeMs, now: options.nowMs }, (findings) =>
+    limits ? withinLimits(limits, figuresOf(history, state.messages, findings), endedEarly === undefined) : [],
+  );
+  const figures = limits && { figures: figuresOf(history, state.messages, verdict.findings) };
+  if (options.verdictOnly) return { ...verdict, ...figures };
   // Put the fields that listings need before the findings, which may be long, so that a listing can stop reading there.
   const { version, verdict: kind, why, ...rest } = verdict;
-  return { version, verdict: kind, why, ...analysisOf(state, history, verdict), ...rest };
+  return { version, verdict: kind, why, ...analysisOf(state, history, verdict), ...figures, ...rest };
 }
 
 function loadOf(state: RunState): LoadStats {
@@ -132,16 +138,18 @@ function expectation(state: RunState, findings: VerdictRecord['findings']): Diag
 
 /**
  * Combines the checkers' findings and the coverage checks into a verdict. A violation needs no coverage; a pass needs
- * all of it.
+ * all of it. `followUp` returns the checkers that depend on the findings of the others.
  */
 export function conclude(
   history: History,
   checkers: readonly Checker[],
   coverage: readonly CoverageCheck[],
   limits: Limits,
+  followUp: (findings: readonly Finding[]) => readonly Checker[] = () => [],
 ): VerdictRecord {
   const startMs = limits.now();
   const findings = judge(checkers, history, limits);
+  findings.push(...judge(followUp(findings), history, limits));
   const missing = missingCoverage(coverage);
   // Missing coverage comes first: it usually explains why a checker could not decide.
   const verdict = [

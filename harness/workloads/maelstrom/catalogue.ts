@@ -1,11 +1,21 @@
 import type { MaelstromSettings } from '../../../system-under-test/contract/maelstrom.ts';
 import { unknownName } from '../../support/errors.ts';
 import type { Workload } from '../workload.ts';
+import { gCounter, pnCounter } from './counters.ts';
 import { echo } from './echo.ts';
+import { linKv } from './lin-kv.ts';
+import { broadcast, gSet } from './sets.ts';
+import { uniqueIds } from './unique-ids.ts';
 
 /** Maelstrom's workloads. Their checkers must not depend on the settings, because `check` uses the defaults. */
 export const maelstromWorkloads: Readonly<Record<string, (settings: MaelstromSettings) => Workload>> = {
   echo,
+  'unique-ids': uniqueIds,
+  broadcast,
+  'g-set': gSet,
+  'g-counter': gCounter,
+  'pn-counter': pnCounter,
+  'lin-kv': linKv,
 };
 
 /** @throws UsageError */

@@ -1,12 +1,12 @@
-import { z } from 'zod';
-import type { Json } from '../../../system-under-test/contract/json.ts';
+import { echoes } from '../../../checkers/properties/applications/echoes.ts';
 import { integer } from '../../support/random.ts';
 import { each, list } from '../generator/combinators.ts';
 import type { Workload } from '../workload.ts';
+import { anyValue } from './fields.ts';
 import { replyWith } from './protocol.ts';
 import { maelstromDefaults } from './settings.ts';
 
-const reply = replyWith({ echo: z.custom<Json>((value) => value !== undefined) });
+const reply = replyWith({ echo: anyValue });
 
 export const echo = (): Workload => ({
   ...maelstromDefaults,
@@ -15,7 +15,7 @@ export const echo = (): Workload => ({
   operations: ['echo'],
   load: () => each((_, { random }) => ({ f: 'echo', value: `Please echo ${integer(random, 0, 128)}` })),
   final: () => list([]),
-  checkers: () => [],
+  checkers: () => [echoes()],
   maelstrom: {
     client:
       () =>

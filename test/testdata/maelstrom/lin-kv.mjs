@@ -1,0 +1,15 @@
+#!/usr/bin/env node
+// A proxy for the lin-kv service. `lossy` never replies to half of the updates, which is legal.
+// Bug: `seq-kv` uses that service instead, so reads can be stale.
+import { on, rpc } from '../../../examples/maelstrom/node.mjs';
+
+const mode = process.argv[2];
+let updates = 0;
+
+for (const type of ['read', 'write', 'cas']) {
+  on(type, async (request) => {
+    const { value } = await rpc(mode === 'seq-kv' ? mode : 'lin-kv', request);
+    if (mode === 'lossy' && type !== 'read' && ++updates % 2 === 0) await new Promise(() => {});
+    return { value };
+  });
+}
