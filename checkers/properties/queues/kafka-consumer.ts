@@ -1,4 +1,4 @@
-import type { Poll } from './kafka-operations.ts';
+import type { Assignment, Poll } from './kafka-operations.ts';
 import type { Fetch } from './log-records.ts';
 
 /**
@@ -6,16 +6,24 @@ import type { Fetch } from './log-records.ts';
  * consumer can be rebalanced at any time, and clients need not log that.
  */
 export class Consumer {
+  /** The keys of the last successful `assign`, even if they may have changed since. */
+  lastAssigned: readonly string[] = [];
   private assigned: ReadonlySet<string> = new Set();
   private readonly positions = new Map<string, { readonly from: number; readonly positionedBy: number }>();
   private isAbandoned = false;
 
-  /** Without a seek, the consumer may resume at any offset, such as the committed one. */
-  assign(op: number, keys: readonly string[], seeksToBeginning: boolean): void {
+  /** Without a position, the consumer may resume at any offset, such as the committed one. */
+  assign(op: number, { keys, positions }: Assignment): void {
     this.unassign();
     if (this.isAbandoned) return;
     this.assigned = new Set(keys);
-    if (seeksToBeginning) for (const key of keys) this.positions.set(key, { from: 0, positionedBy: op });
+    for (const [key, from] of positions) this.positions.set(key, { from, positionedBy: op });
+    this.lastAssigned = keys;
+  }
+
+  /** Where the next poll starts, for the keys for which that is known. */
+  get starts(): ReadonlyMap<string, { readonly from: number }> {
+    return this.positions;
   }
 
   unassign(): void {

@@ -2,8 +2,9 @@ import type { Budget } from '../../framework/budget.ts';
 import type { Skipped } from '../../framework/skipped.ts';
 import { type History, OK, UNKNOWN } from '../../history/history.ts';
 import { consumerResults } from '../../history/kafka-fields.ts';
+import { isFinal } from '../common/final-reads.ts';
 import { Consumer } from './kafka-consumer.ts';
-import { type Poll, parseKeys, parseSteps, type Send, valueAt } from './kafka-operations.ts';
+import { type Poll, parseAssignment, parseSteps, type Send, valueAt } from './kafka-operations.ts';
 import { addProducer, type Fetch, type LogRecords, type RecordObservation } from './log-records.ts';
 
 /** The operations on one key, as those of a log. */
@@ -11,6 +12,7 @@ export class KafkaLog implements LogRecords {
   readonly terms = { produce: 'send', produced: 'sent', fetch: 'poll', fetched: 'polled' };
   readonly producers = new Map<string, number>();
   readonly repeated = new Set<string>();
+  isOrderedInRealTime = true;
   lastProduce = -1;
   /** In order of invocation, and then of micro-operations. */
   readonly acknowledged: RecordObservation[] = [];
@@ -19,12 +21,20 @@ export class KafkaLog implements LogRecords {
   readonly unplaced: string[] = [];
   /** Records that a transaction polled after it had sent them. */
   readonly ownReads = new Set<RecordObservation>();
+  /** The committed offsets that assignments returned. */
+  readonly listed: { readonly op: number; readonly offset: number }[] = [];
+  /** The first poll that did not succeed while the key was assigned. It may have committed any offset. */
+  firstUnsuccessfulPoll: number | undefined;
+  /** For each node, the final polls that have returned no record of any key since the node last returned one of this. */
+  readonly emptyPolls = new Map<string | undefined, Fetch[]>();
 }
 
 /** Splits a Kafka history into one log per key, and derives the start of each poll from its consumer's position. */
 export function parseKafkaLogs(history: History, budget: Budget, skipped: Skipped): Map<string, KafkaLog> {
   const logs = new Map<string, KafkaLog>();
   const consumers = new Map<number, Consumer>();
+
+  const logOf = (key: string): KafkaLog => logs.get(key) ?? logs.set(key, new KafkaLog()).get(key)!;
 
   const recordSend = (op: number, log: KafkaLog, { key, element, offset }: Send): void => {
     log.lastProduce = op;
@@ -40,7 +50,18 @@ export function parseKafkaLogs(history: History, budget: Budget, skipped: Skippe
 
   const recordPoll = (op: number, log: KafkaLog, poll: Poll, consumer: Consumer): void => {
     log.fetches.push(consumer.poll(op, poll));
+    log.emptyPolls.delete(history.node(op));
     for (const record of poll.records) if (log.producers.get(record.element) === op) log.ownReads.add(record);
+  };
+
+  const recordEmptyPoll = (op: number, consumer: Consumer): void => {
+    const node = history.node(op);
+    for (const [key, { from }] of consumer.starts) {
+      budget.step();
+      const { emptyPolls } = logOf(key);
+      if (!emptyPolls.has(node)) emptyPolls.set(node, []);
+      emptyPolls.get(node)!.push({ op, from, records: [] });
+    }
   };
 
   /** Returns false if the consumer's assignment is unknown afterwards. */
@@ -51,17 +72,21 @@ export function parseKafkaLogs(history: History, budget: Budget, skipped: Skippe
     if (f === 'debug-topic-partitions') return true;
     if (history.outcome[op] === UNKNOWN && f !== 'crash') consumer.abandon();
     if (f === 'assign' && isOk) {
-      consumer.assign(op, parseKeys(history, op), result === consumerResults.seek);
+      const assignment = parseAssignment(history, op);
+      consumer.assign(op, assignment);
+      for (const [key, offset] of assignment.committed) logOf(key).listed.push({ op, offset });
       return true;
     }
     if (f !== 'send' && f !== 'poll' && f !== 'txn') return false;
     // A failed operation may have consumed records, or rewound the consumer when it aborted.
     const mayMove = !isOk || result === consumerResults.rebalance;
     if (mayMove) consumer.forgetPositions();
-    for (const step of parseSteps(history, op)) {
+    const steps = parseSteps(history, op);
+    if (f === 'poll' && !isOk) for (const key of consumer.lastAssigned) logOf(key).firstUnsuccessfulPoll ??= op;
+    if (f === 'poll' && steps.length === 0 && isFinal(history, op)) recordEmptyPoll(op, consumer);
+    for (const step of steps) {
       budget.step();
-      const log = logs.get(step.key) ?? new KafkaLog();
-      logs.set(step.key, log);
+      const log = logOf(step.key);
       if (step.kind === 'send') recordSend(op, log, step);
       else recordPoll(op, log, step, consumer);
       if (mayMove) consumer.forgetPositions();

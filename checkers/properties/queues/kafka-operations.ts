@@ -1,5 +1,6 @@
 import { CannotCheck } from '../../framework/budget.ts';
 import { ABSENT, type History, OK } from '../../history/history.ts';
+import { consumerResults } from '../../history/kafka-fields.ts';
 import type { Value } from '../../history/operation.ts';
 import { canonical, isList } from '../../history/tables/values.ts';
 import { isOffset, isRecord, type RecordObservation } from './log-records.ts';
@@ -27,11 +28,34 @@ export const valueAt = ({ values }: History, id: number): Value => (id === ABSEN
 const malformed = (history: History, op: number, expected: string, found: Value): CannotCheck =>
   new CannotCheck(`expected ${expected}, found ${canonical(found).slice(0, 80)} at index ${history.index(op)}`);
 
-/** The keys of an `assign`. @throws CannotCheck */
-export function parseKeys(history: History, op: number): string[] {
-  const keys = valueAt(history, history.input[op]!) ?? [];
-  if (!isList(keys)) throw malformed(history, op, 'a list of keys', keys);
-  return keys.map(keyOf);
+/** A successful `assign`. */
+export interface Assignment {
+  readonly keys: readonly string[];
+  /** The offsets at which the next poll starts, where they are known. */
+  readonly positions: ReadonlyMap<string, number>;
+  /** The committed offsets that the system returned. */
+  readonly committed: ReadonlyMap<string, number>;
+}
+
+const isMap = (value: Value | undefined): value is Readonly<Record<string, Value>> =>
+  typeof value === 'object' && value !== null && !isList(value);
+
+const offsetsIn = (value: Value | undefined): Map<string, number> =>
+  new Map(Object.entries(isMap(value) ? value : {}).filter((entry): entry is [string, number] => isOffset(entry[1])));
+
+/** @throws CannotCheck */
+export function parseAssignment(history: History, op: number): Assignment {
+  const [value, result] = [valueAt(history, history.input[op]!) ?? [], valueAt(history, history.result[op]!)];
+  if (isMap(value) && Object.values(value).every(isOffset))
+    return { keys: Object.keys(value), positions: offsetsIn(value), committed: new Map() };
+  if (!isList(value)) throw malformed(history, op, 'a list of keys', value);
+  const keys = value.map(keyOf);
+  const { positions, committed } = isMap(result) ? result : {};
+  return {
+    keys,
+    positions: result === consumerResults.seek ? new Map(keys.map((key) => [key, 0])) : offsetsIn(positions),
+    committed: offsetsIn(committed),
+  };
 }
 
 /** The micro-operations of a `send`, `poll` or `txn`, in order. @throws CannotCheck */

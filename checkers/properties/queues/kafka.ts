@@ -4,6 +4,7 @@ import { type PropertySpec, property } from '../../framework/property.ts';
 import type { Violations } from '../../framework/violations.ts';
 import type { History } from '../../history/history.ts';
 import { pass, undecided } from '../../verdict.ts';
+import { checkCommittedOffsets, checkDelivery, checkSendOrder } from './kafka-guarantees.ts';
 import { type KafkaLog, parseKafkaLogs } from './kafka-logs.ts';
 import { LogCheck } from './log-check.ts';
 
@@ -23,8 +24,11 @@ const spec: PropertySpec = {
  *
  * The violations are those of `log`; `phantom` includes reads of aborted transactions. A consumer with assigned keys must
  * also continue where its last poll ended, unless an `assign`, `subscribe`, `crash`, rebalance, or failed or indeterminate
- * operation came between. An empty poll proves nothing, so an acknowledged record that was neither polled nor passed over
- * makes the verdict undecided.
+ * operation came between. An acknowledged record that was neither polled nor passed over is lost if final polls on every
+ * node found nothing for 5 s; otherwise it makes the verdict undecided.
+ *
+ * An `assign` may also take a map from keys to start offsets, or have the result `{positions, committed}`, two such maps.
+ * A committed offset must not lie beyond a record that no poll has reached (`committed-ahead`).
  *
  * Assumes idempotent producers, `read_committed` consumers, and no retention or compaction. Runs in O(n log n) time in the
  * number of polled records.
@@ -41,16 +45,27 @@ const spec: PropertySpec = {
  * const limits = { timeMs: 1000, memoryBytes: 2 ** 30, now: () => performance.now() };
  * if (read.kind === 'history') console.log(kafka().check(read.history, limits).verdict.kind); // violation
  */
-export const kafka = (): Checker =>
+export const kafka = (): Checker => kafkaChecker('real-time');
+
+/** Maelstrom requires increasing offsets only among the sends of one client. */
+export const maelstromKafka = (): Checker => kafkaChecker('client');
+
+const kafkaChecker = (sendOrder: 'real-time' | 'client'): Checker =>
   property(spec, (history, budget, { violations, skipped }) => {
     if (!history.invocationsKnown) throw new CannotCheck('expected invocations, but the history has only completions');
     budget.claim(512 * history.values.size);
     const logs = parseKafkaLogs(history, budget, skipped);
+    const nodes = [...new Set(Array.from({ length: history.length }, (_, op) => history.node(op)))];
     const tally = { keys: logs.size, acknowledged: 0, neverPolled: 0 };
     let undecidedReason: string | undefined;
     for (const [key, log] of logs) {
       const ofKey = ` of key ${JSON.stringify(key)}`;
+      log.isOrderedInRealTime = sendOrder === 'real-time';
       const check = new LogCheck(history, ofKey, log, violations, budget);
+      const context = { history, log, ofKey, violations };
+      checkDelivery(context, check.fetched, nodes);
+      checkCommittedOffsets(context, budget);
+      if (sendOrder === 'client') checkSendOrder(context);
       checkTransactions(log, ofKey, violations);
       tally.acknowledged += log.acknowledged.length + log.unplaced.length;
       tally.neverPolled += check.neverFetched + log.unplaced.filter((element) => !check.fetched.has(element)).length;

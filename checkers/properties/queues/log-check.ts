@@ -36,7 +36,7 @@ export class LogCheck {
     this.checkLosses();
     this.checkOffsets();
     this.checkOrigins();
-    this.checkOrder();
+    if (records.isOrderedInRealTime !== false) this.checkOrder();
     for (const fetch of records.fetches) this.checkFetch(fetch);
   }
 

@@ -31,6 +31,8 @@ export interface LogRecords {
   /** The most recently invoked produce, or -1. */
   readonly lastProduce: number;
   readonly acknowledged: readonly RecordObservation[];
+  /** False if a produce may get a lower offset than one that another client completed before it. Default: true. */
+  readonly isOrderedInRealTime?: boolean;
   /** Successful fetches only. */
   readonly fetches: readonly Fetch[];
 }

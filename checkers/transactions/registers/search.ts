@@ -4,6 +4,7 @@ import { forbids } from '../isolation.ts';
 import { findMissedWrite } from '../missed-writes.ts';
 import type { AnomalySearch } from '../transactions.ts';
 import { registerDependencyExplainer } from './explain-dependency.ts';
+import { findFinalWriteCycle } from './final-writes.ts';
 import { findNoOrder, isQuicklyOrdered } from './no-order.ts';
 import { RegisterAnalysis } from './registers.ts';
 
@@ -15,6 +16,7 @@ export function searchRegisters(search: AnomalySearch, searchCycles: (because: D
   const { micro, dependencies, findings, isolation, checkpoint } = search;
   const registers = new RegisterAnalysis(micro, dependencies, findings, search.initial);
   const committed = dependencies.committed();
+  findFinalWriteCycle(registers, findings, checkpoint);
   checkpoint();
   if (!findings.has() && isQuicklyOrdered(registers, committed, checkpoint)) return;
   registers.findDependencies();

@@ -7,6 +7,7 @@ import { echoFailure } from './echo.ts';
 import { eventualSetFailure } from './eventual-set.ts';
 import { Evidence } from './evidence.ts';
 import { genericFailure } from './generic.ts';
+import { kafkaFailure } from './kafka.ts';
 import { lockFailure } from './locks.ts';
 import { objectFailure } from './objects.ts';
 import { propertyFailure } from './properties.ts';
@@ -54,6 +55,7 @@ const explainers: Readonly<Record<string, Explainer>> = {
   'lost-updates': tokenFailure,
   idempotency: idempotencyFailure,
   'job-queue': jobQueueFailure,
+  kafka: kafkaFailure,
   'list-append': transactionFailure,
   'rw-register': transactionFailure,
 };

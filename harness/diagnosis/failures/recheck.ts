@@ -17,6 +17,7 @@ import { uniqueIds } from '../../../checkers/properties/counters/unique-ids.ts';
 import { definiteHoldOverlap } from '../../../checkers/properties/locks/definite-hold.ts';
 import { fencing } from '../../../checkers/properties/locks/fencing.ts';
 import { tokenOrder } from '../../../checkers/properties/locks/token-order.ts';
+import { kafka } from '../../../checkers/properties/queues/kafka.ts';
 import { log } from '../../../checkers/properties/queues/log.ts';
 import { queue } from '../../../checkers/properties/queues/queue.ts';
 import { queueOrder } from '../../../checkers/properties/queues/queue-order.ts';
@@ -49,6 +50,7 @@ const properties: readonly Checker[] = [
   queue(),
   queueOrder(),
   log(),
+  kafka(),
   uniqueIds(),
   placement(),
   consistentCut(),

@@ -15,13 +15,19 @@ export interface TransactionShape {
 }
 
 interface KeyInUse {
-  readonly name: string;
+  readonly name: Value;
   readonly written: number;
 }
 
-/** Endless transactions of reads and writes over a few keys, as in Elle. Keys are named `series` and a number. */
-export function transactions(shape: TransactionShape, series: string): Generator {
-  const fresh = (number: number): KeyInUse => ({ name: `${series}${number}`, written: 0 });
+/**
+ * Endless transactions of reads and writes over a few keys, as in Elle. Keys are named `series` and a number, or are
+ * the integers from `series` on.
+ */
+export function transactions(shape: TransactionShape, series: string | number): Generator {
+  const fresh = (number: number): KeyInUse => ({
+    name: typeof series === 'number' ? series + number : `${series}${number}`,
+    written: 0,
+  });
   const go = (keys: readonly KeyInUse[], created: number): Generator => ({
     next({ free, random }) {
       let [inUse, used] = [keys, created];

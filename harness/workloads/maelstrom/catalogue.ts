@@ -3,8 +3,10 @@ import { unknownName } from '../../support/errors.ts';
 import type { Workload } from '../workload.ts';
 import { gCounter, pnCounter } from './counters.ts';
 import { echo } from './echo.ts';
+import { kafka } from './kafka.ts';
 import { linKv } from './lin-kv.ts';
 import { broadcast, gSet } from './sets.ts';
+import { txnListAppend, txnRwRegister } from './txn.ts';
 import { uniqueIds } from './unique-ids.ts';
 
 /** Maelstrom's workloads. Their checkers must not depend on the settings, because `check` uses the defaults. */
@@ -16,6 +18,9 @@ export const maelstromWorkloads: Readonly<Record<string, (settings: MaelstromSet
   'g-counter': gCounter,
   'pn-counter': pnCounter,
   'lin-kv': linKv,
+  kafka,
+  'txn-list-append': txnListAppend,
+  'txn-rw-register': txnRwRegister,
 };
 
 /** @throws UsageError */
