@@ -164,7 +164,9 @@ const mapKey = (name: string): string =>
 /** The value of an operation named `f`, in EDN. */
 export function writeValue(f: string, value: Value): string {
   if (isKeyedTransaction(value)) return `[${write(value[0])} ${writeTransaction(value[1])}]`;
-  return f === 'txn' || isTransaction(value) ? writeTransaction(value) : write(value);
+  const isKafkaStep =
+    (f === 'send' || f === 'poll') && isList(value) && value.every((step) => isList(step) && step[0] === f);
+  return f === 'txn' || isKafkaStep || isTransaction(value) ? writeTransaction(value) : write(value);
 }
 
 /** Jepsen names micro-operations with keywords: `[[:r 1 nil] [:append 1 2]]`. */

@@ -22,6 +22,8 @@ export function float(value: number): Edn {
   return new Literal(Number.isInteger(rounded) ? rounded.toFixed(1) : String(rounded));
 }
 
+const lineWidth = 72;
+
 /** `column` is where the value starts on its first line. */
 export function prettyEdn(value: Edn, column = 0): string {
   if (typeof value !== 'object') return JSON.stringify(value);
@@ -30,6 +32,6 @@ export function prettyEdn(value: Edn, column = 0): string {
   const newLine = `\n${' '.repeat(column + 1)}`;
   if (Array.isArray(value)) return `[${value.map((item) => prettyEdn(item)).join(newLine)}]`;
   const entries = Object.entries(value).map(([key, item]) => `${key} ${prettyEdn(item, column + key.length + 2)}`);
-  // Short maps of measurements fit on one line.
-  return `{${entries.join(entries.length <= 2 && !entries.join('').includes('\n') ? ', ' : `,${newLine}`)}}`;
+  const fitsLine = entries.length <= 2 && column + entries.join(', ').length <= lineWidth;
+  return `{${entries.join(fitsLine ? ', ' : `,${newLine}`)}}`;
 }

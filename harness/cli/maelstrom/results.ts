@@ -1,7 +1,9 @@
 /** The contents of `results.edn`, with Maelstrom's keys. Keys for which a run has no measurement are left out. */
 import type { HistoryEvent } from '../../../checkers/history/operation.ts';
+import type { Stability } from '../../../checkers/properties/sets/stability.ts';
 import type { StoredRun } from '../../run/stored-run.ts';
 import { isWitness } from '../../run/verdict/check-run.ts';
+import { limitsChecker } from '../../run/verdict/figures.ts';
 import type { Figures, Finding, MessageCounts, VerdictRecord } from '../../store/run-record.ts';
 import { type ExitOutcome, mostSevere } from '../../support/exit-codes.ts';
 import { type Edn, type EdnMap, float, keyword } from './edn.ts';
@@ -34,7 +36,8 @@ export function resultsOf(run: CheckedRun, { byF }: Stats): Results {
     ? []
     : [...byF].flatMap(([f, { ok }]) => (ok === 0 && f !== 'crash' ? [f] : []));
   const outcome = mostSevere([outcomeOf(run), neverOk.length > 0 ? 'violation' : 'pass']);
-  const part = (name: string): EdnMap => judged(findings.filter(({ checker }) => partOf(checker) === name));
+  const parts = partsOf(findings);
+  const part = (name: string): EdnMap => judged(parts[name] ?? []);
   const total = (type: keyof Counts): number => [...byF.values()].reduce((sum, counts) => sum + counts[type], 0);
   const map = {
     ':perf': { ':valid?': true },
@@ -46,7 +49,7 @@ export function resultsOf(run: CheckedRun, { byF }: Stats): Results {
     },
     ':availability': { ...part('availability'), ...(figures && { ':ok-fraction': float(figures.availability) }) },
     ':net': { ...(run.record.messages && netOf(run.record.messages, figures)), ...part('net') },
-    ':workload': { ...part('workload'), ...latenciesOf(figures) },
+    ':workload': { ...part('workload'), ...stabilityOf(run.verdict) },
     ':valid?': validity(outcome),
   };
   return { map, outcome, neverOk };
@@ -61,9 +64,15 @@ function outcomeOf({ verdict, infrastructureError }: CheckedRun): ExitOutcome {
   return mostSevere([verdict.verdict, infrastructureError !== undefined || neverStarted ? 'error' : 'pass']);
 }
 
-function partOf(checker: string): string {
-  if (isWitness(checker)) return 'exceptions';
-  return { availability: 'availability', 'messages per operation': 'net' }[checker] ?? 'workload';
+/** The findings by the part of the results that reports them. The limits have one finding, with a reason for each. */
+function partsOf(findings: readonly Finding[]): Partial<Record<string, Finding[]>> {
+  const single = findings.flatMap((finding) =>
+    finding.checker === limitsChecker ? finding.why.split('; ').map((why) => ({ ...finding, why })) : [finding],
+  );
+  return Object.groupBy(single, ({ checker, why }) => {
+    if (checker !== limitsChecker) return isWitness(checker) ? 'exceptions' : 'workload';
+    return why.startsWith('availability') ? 'availability' : why.includes('per operation') ? 'net' : 'workload';
+  });
 }
 
 const validity = (outcome: ExitOutcome): Edn =>
@@ -100,8 +109,20 @@ function netOf({ clients, servers }: MessageCounts, figures: Figures | undefined
   };
 }
 
-function latenciesOf(figures: Figures | undefined): EdnMap {
-  if (figures?.stableLatenciesMs === undefined) return {};
-  const quantiles = Object.entries(figures.stableLatenciesMs).sort(([a], [b]) => Number(a) - Number(b));
-  return { ':stable-latencies': new Map(quantiles) };
+/** Only for sets. The counts pool the reads of all nodes, so an invalid run may have no lost element. */
+function stabilityOf({ findings, figures }: VerdictRecord): EdnMap {
+  const counts = findings
+    .map(({ details }) => details as Stability | undefined)
+    .find((each) => each?.stable !== undefined);
+  const quantiles = Object.entries(figures?.stableLatenciesMs ?? {}).sort(([a], [b]) => Number(a) - Number(b));
+  return {
+    ...(counts && {
+      ':attempt-count': counts.stable + counts.lost + counts.neverRead,
+      ':stable-count': counts.stable,
+      ':lost-count': counts.lost,
+      ':stale-count': counts.stale,
+      ':never-read-count': counts.neverRead,
+    }),
+    ...(quantiles.length > 0 && { ':stable-latencies': new Map(quantiles) }),
+  };
 }
