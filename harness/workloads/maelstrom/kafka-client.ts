@@ -2,12 +2,13 @@ import { z } from 'zod';
 import type { Json } from '../../../system-under-test/contract/json.ts';
 import { OperationError, type Seen } from '../../../system-under-test/contract/operation.ts';
 import type { Completed } from '../generator/generator.ts';
+import { anyValue } from './fields.ts';
 import { emptyReply, type MaelstromProtocol, type Rpc, readOnly, replyWith } from './protocol.ts';
 
 type Offsets = Readonly<Record<string, number>>;
 type Records = Readonly<Record<string, readonly (readonly [offset: number, element: Json])[]>>;
 
-const record = z.tuple([z.int(), z.custom<Json>((value) => value !== undefined)]);
+const record = z.tuple([z.int(), anyValue]);
 const sendReply = replyWith({ offset: z.int() });
 // Go encodes an empty slice or map as null.
 const pollReply = replyWith({ msgs: z.record(z.string(), z.array(record).nullable()).nullable() });

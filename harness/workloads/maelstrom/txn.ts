@@ -8,14 +8,14 @@ import { insist, phases } from '../generator/combinators.ts';
 import type { Generator } from '../generator/generator.ts';
 import { type TransactionShape, transactions } from '../generator/transactions.ts';
 import type { Workload } from '../workload.ts';
+import { anyValue } from './fields.ts';
 import { batchesOf, firstKeyOf, keysPerRequest } from './keys.ts';
 import { type MaelstromProtocol, replyWith } from './protocol.ts';
 import { maelstromDefaults } from './settings.ts';
 
 type Step = readonly [f: string, key: Json, value: Json];
 
-const json = z.custom<Json>((value) => value !== undefined);
-const reply = replyWith({ txn: z.array(z.tuple([z.string(), json, json])).nullable() });
+const reply = replyWith({ txn: z.array(z.tuple([z.string(), anyValue, anyValue])).nullable() });
 
 export const txnListAppend = (settings: MaelstromSettings): Workload => ({
   ...transactional(settings, 'append'),

@@ -35,7 +35,7 @@ on('txn', async ({ txn }) => {
   const steps = [];
   for (const step of txn) {
     steps.push(apply(step, stamp));
-    if (variant === 'interleaved' && writes.length > 0) await sleep(20);
+    if (variant === 'interleaved' && writes.length === txn.length) await sleep(20);
   }
   if (writes.length > 0) for (const peer of node.peers) replicate(peer, { type: 'replicate', writes, stamp });
   if (variant === 'drops-writes') return { txn: steps.filter(([f]) => f === 'r') };
