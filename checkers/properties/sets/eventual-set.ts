@@ -31,8 +31,9 @@ export const eventualSet = (): Checker =>
       if (isFinal(history, read)) finals.set(read, absent);
       if (hasDuplicates) notes.add('duplicated', () => ['a read returned an element twice', read]);
     });
-    for (const [read, absent] of finals) checkFinalRead(history, read, absent, violations);
+    // An altered element is also missing, so it comes first.
     for (const element of elements) checkOrigin(history, element, violations);
+    for (const [read, absent] of finals) checkFinalRead(history, read, absent, violations);
     const stability = stabilityOf(history, elements);
     const details = { ...stability, ...notes.details(), ...violations.details(history) };
     if (violations.any) return { verdict: violations.verdict(history), details };
@@ -45,9 +46,9 @@ export const nounOf = ({ names }: History): string => (names.find('broadcast') =
 
 const maxListed = 5;
 
-/** `4, 7, 9, 11, 12 and 30 more` */
+/** `4, 7, 9, 11, 12, …` */
 export function listElements(values: readonly Value[]): string {
-  const more = values.length > maxListed ? ` and ${values.length - maxListed} more` : '';
+  const more = values.length > maxListed ? ', …' : '';
   return `${values.slice(0, maxListed).map(quote).join(', ')}${more}`;
 }
 

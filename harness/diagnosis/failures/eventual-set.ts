@@ -38,10 +38,10 @@ function unsent(evidence: Evidence): Failure | undefined {
 const maxNamedNodes = 3;
 
 function missing(evidence: Evidence): Failure | undefined {
-  const { history, focus } = evidence;
+  const { history, focus, cited } = evidence;
   const adds = evidence.affected('missing');
   const gaps = gapsOf(history, adds);
-  const add = adds.find((op) => op === focus) ?? adds[0]!;
+  const add = adds.find((op) => op === focus) ?? cited.find((op) => adds.includes(op)) ?? adds[0]!;
   const gap = gaps.find((one) => one.adds.includes(add));
   if (gap === undefined) return undefined;
   const nodes = [...new Set(gaps.map(({ read }) => history.node(read) ?? 'a node'))];
@@ -49,7 +49,7 @@ function missing(evidence: Evidence): Failure | undefined {
   const named = nodes.length <= maxNamedNodes ? nodes : [...nodes.slice(0, 2), `${nodes.length - 2} other nodes`];
   const noun = nounOf(history);
   const values = [add, ...gap.adds.filter((op) => op !== add)].map((op) => history.values.get(history.input[op]!));
-  const answer = `${counted(elementsOf(history, gap.read).length, noun)}, without ${listElements(values)}`;
+  const answer = `${counted(elementsOf(history, gap.read).length, noun)}; ${values.length} missing: ${listElements(values)}`;
   return buildFailure(history, {
     kind: 'undelivered message',
     headline: `${counted(adds.length, noun)} ${adds.length === 1 ? 'is' : 'are'} missing from ${formatList(named)}`,
