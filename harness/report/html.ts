@@ -1,15 +1,16 @@
 import { deflateRawSync } from 'node:zlib';
 import { verdictLine } from '../store/run-summary.ts';
 import type { Bundle } from './bundle.ts';
+import { type Messages, packMessages } from './data/messages.ts';
 import { packOperations, packReport, type Report } from './data/report.ts';
 
 /** Renders the report page of one run. */
-export function html(report: Report, bundle: Bundle): string {
+export function html(report: Report, bundle: Bundle, messages?: Messages): string {
   const headline = verdictLine(report.verdict);
   const title = `${headline.split(':', 1)[0]} · ${report.title}`;
   const noscript = 'The rest of this report needs JavaScript; verdict.json and history.jsonl beside it do not.';
   const parts = { title, headline, noscript, data: packReport(report), later: packOperations(report.operations) };
-  return pageDocument(parts, bundle);
+  return pageDocument({ ...parts, journal: messages && packMessages(messages) }, bundle);
 }
 
 export interface PageParts {
@@ -22,6 +23,8 @@ export interface PageParts {
   readonly data: Uint8Array;
   /** Data that the first screen does not wait for; it follows the script in the document. */
   readonly later?: Uint8Array;
+  /** The messages of a run with Maelstrom nodes. */
+  readonly journal?: Uint8Array | undefined;
 }
 
 /** Forbids all network requests, so that a shared page cannot leak its contents. */
@@ -31,7 +34,7 @@ export const pagePolicy = "default-src 'none'; script-src 'unsafe-inline'; style
  * Renders a self-contained HTML file: code, styles, and data as compressed base64. Data enters the document only as
  * base64 or escaped text, so no value from a history can become markup.
  */
-export function pageDocument({ title, headline, noscript, data, later }: PageParts, bundle: Bundle): string {
+export function pageDocument({ title, headline, noscript, data, later, journal }: PageParts, bundle: Bundle): string {
   return `<!doctype html>
 <html lang="en">
 <head>
@@ -47,7 +50,7 @@ export function pageDocument({ title, headline, noscript, data, later }: PagePar
 <main id="page"></main>
 ${dataElement('data', data)}
 <script>${inlineScript(bundle.js)}</script>
-${later === undefined ? '' : dataElement('later', later)}
+${later === undefined ? '' : dataElement('later', later)}${journal === undefined ? '' : dataElement('journal', journal)}
 </body>
 </html>
 `;

@@ -4,6 +4,8 @@ import { writeFileAtomic } from '../store/atomic-file.ts';
 import { files } from '../store/names.ts';
 import type { VerdictRecord } from '../store/run-record.ts';
 import { html } from './html.ts';
+import { citedOperations } from './messages/focus.ts';
+import { readMessages } from './messages/read-messages.ts';
 import { readRunFiles, reportOfHistory } from './run-files.ts';
 import { shippedBundle } from './shipped-bundle.ts';
 
@@ -14,7 +16,14 @@ import { shippedBundle } from './shipped-bundle.ts';
 export async function writeReport(runDirectory: string): Promise<string> {
   const [report, bundle] = await Promise.all([readRunFiles(runDirectory), shippedBundle('report')]);
   const path = join(runDirectory, files.report);
-  await writeFileAtomic(path, html(report, bundle));
+  const problems = [...report.problems];
+  const messages = await readMessages(join(runDirectory, files.messages), citedOperations(report)).catch(
+    (error: NodeJS.ErrnoException) => {
+      if (error.code !== 'ENOENT') problems.push(`${files.messages} cannot be read: ${error.message}`);
+      return undefined;
+    },
+  );
+  await writeFileAtomic(path, html({ ...report, problems }, bundle, messages));
   return path;
 }
 

@@ -6,11 +6,14 @@ let operations: Promise<Operations> | undefined;
 
 /** All operations of the run, unpacked after the first screen has been painted. */
 export const allOperations = (): Promise<Operations> => {
-  operations ??= Promise.all([documentParsed(), firstPaint()])
+  operations ??= afterFirstScreen()
     .then(() => readEmbeddedData('later'))
     .then(unpackOperations);
   return operations;
 };
+
+/** Resolves when the data that follows the script can be read. */
+export const afterFirstScreen = (): Promise<unknown> => Promise.all([documentParsed(), firstPaint()]);
 
 const documentParsed = (): Promise<unknown> =>
   document.readyState === 'loading'

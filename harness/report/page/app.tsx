@@ -1,10 +1,12 @@
 import type { Report } from '../data/report.ts';
 import { Charts } from './charts.tsx';
 import { FairTest } from './fair-test.tsx';
+import { Figures } from './figures.tsx';
 import { Findings } from './findings.tsx';
 import { Head } from './head.tsx';
 import { Linearization } from './linearization.tsx';
 import { Measurements } from './measurements.tsx';
+import { MessageSection } from './messages/messages.tsx';
 import { NextSteps } from './next-steps.tsx';
 import { Timeline } from './timeline/timeline.tsx';
 
@@ -15,12 +17,10 @@ export function App({ report }: { readonly report: Report }) {
     <>
       <Head report={report} />
       {isPass ? <FairTest report={report} /> : <NextSteps report={report} />}
-      {report.total > 0 && (
-        <>
-          <Timeline report={report} />
-          <Charts report={report} />
-        </>
-      )}
+      <Figures report={report} />
+      {report.total > 0 && <Timeline report={report} />}
+      <MessageSection report={report} />
+      {report.total > 0 && <Charts report={report} />}
       <Findings report={report} />
       <Linearization report={report} />
       {isPass ? <NextSteps report={report} /> : <FairTest report={report} />}

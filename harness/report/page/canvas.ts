@@ -26,3 +26,17 @@ export function useWidth(element: { readonly current: HTMLElement | null }): num
   }, []);
   return width;
 }
+
+/** Clips the drawing to a rectangle. */
+export function within(
+  context: CanvasRenderingContext2D,
+  [left, top, right, bottom]: readonly [number, number, number, number],
+  paint: () => void,
+): void {
+  context.save();
+  context.beginPath();
+  context.rect(left, top, right - left, bottom - top);
+  context.clip();
+  paint();
+  context.restore();
+}

@@ -1,11 +1,16 @@
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Browser, BrowserContextOptions, Locator, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { rowOf } from '../../../harness/report/data/operations.ts';
+import { readRunFiles } from '../../../harness/report/run-files.ts';
 import { writeReport } from '../../../harness/report/write-report.ts';
+import { files } from '../../../harness/store/names.ts';
+import { sampleVerdict } from '../store/sample-run.ts';
 import { noBrowser, openReport, startBrowser } from './browser.ts';
+import { journalOf, type Sent } from './messages/sample-journal.ts';
 import { writeSampleRun } from './sample-store.ts';
 
 const axe = createRequire(import.meta.url).resolve('axe-core/axe.min.js');
@@ -209,5 +214,44 @@ describe.skipIf(noBrowser !== undefined)(`the timeline of a run ${noBrowser ?? '
     const rectangles = await page.evaluate<number>('rectangles');
     expect(rectangles).toBeGreaterThan(100);
     expect(rectangles).toBeLessThan(20_000);
+  });
+
+  test('the message diagram opens at the violation, and shows the text of messages as text', async () => {
+    const findings = [{ checker: 'test', verdict: 'violation' as const, why: 'wrong', operations: [0] }];
+    const verdict = sampleVerdict({ verdict: 'violation', findings, figures: { availability: 0.9999 } });
+    const run = await writeSampleRun(store, { operations: 20, seed: 3, verdict });
+    const { invokedNs: time, node = '' } = rowOf((await readRunFiles(run)).operations, 0);
+    const markup = '<img src=x onerror=alert(1)>';
+    const sent: Sent[] = [
+      [time / 1e6, 'c0', node, { type: markup, msg_id: 1 }],
+      [time / 1e6, node, 'c0', { type: 'done', in_reply_to: 1 }],
+      ...Array.from({ length: 60 }, (_, i): Sent => [9000 + i, 'n1', 'n2', { type: 'ping' }, i ? 'delivered' : 'cut']),
+    ];
+    await writeFile(join(run, files.messages), journalOf(sent));
+    await open(await writeReport(run));
+    expect(await textIn(page.getByRole('region', { name: 'Availability and traffic' }))).toContain('99.9 %');
+
+    const section = page.locator('#messages');
+    const [canvas, selected] = [section.locator('canvas'), section.locator('aside')];
+    const click = (name: string) => section.getByRole('button', { name }).click();
+    const hasRows = (rows: number) => expect.poll(() => section.locator('tbody tr').count()).toBe(rows);
+    await section.getByText('Visible messages as a table').click();
+    await hasRows(2);
+    await canvas.press('n');
+    await expect.poll(() => textIn(selected)).toContain(`${markup} from c0 to ${node}`);
+    await click('go to its reply');
+    await expect.poll(() => textIn(selected)).toContain(`done from ${node} to c0`);
+    await click('all messages');
+    await hasRows(62);
+    await canvas.press('+');
+    await hasRows(33);
+    await section.getByRole('combobox', { name: 'fate' }).selectOption('dropped');
+    await hasRows(1);
+    await click('messages of the violation');
+    await hasRows(2);
+    await canvas.click({ position: { x: 160, y: 43 } });
+    await expect.poll(() => textIn(selected)).toContain(markup);
+    await page.evaluate(await readFile(axe, 'utf8'));
+    expect((await page.evaluate<{ violations: unknown[] }>(`axe.run('#messages')`)).violations).toEqual([]);
   });
 });

@@ -1,4 +1,5 @@
 import { none, processLabel } from '../../data/operations.ts';
+import { within } from '../canvas.ts';
 import { ticks } from '../view.ts';
 import { drawFaults } from './draw-faults.ts';
 import { drawLanes, drawRows, outlineRow } from './draw-lanes.ts';
@@ -33,19 +34,6 @@ export function draw(context: CanvasRenderingContext2D, scene: Scene): void {
   });
   drawFaults(context, scene, 'fixed');
   drawAxis(context, scene);
-}
-
-function within(
-  context: CanvasRenderingContext2D,
-  [left, top, right, bottom]: readonly [number, number, number, number],
-  paint: () => void,
-): void {
-  context.save();
-  context.beginPath();
-  context.rect(left, top, right - left, bottom - top);
-  context.clip();
-  paint();
-  context.restore();
 }
 
 const ticksOf = (scene: Scene) => ticks(scene.view, (scene.width - labelWidth) / 110);

@@ -18,6 +18,7 @@ export interface FaultBar {
 /** The faults of one node or, if the history does not identify nodes, one kind of fault. */
 export interface FaultRow {
   readonly name: string;
+  readonly isNode: boolean;
   readonly bars: readonly FaultBar[];
   readonly levels: number;
   readonly leaderIntervals: readonly { readonly fromNs: number; readonly toNs: number }[];
@@ -29,7 +30,12 @@ export function faultRowsOf({ run, spans, bands }: Pick<Report, 'run' | 'spans' 
   return [...names].map((name) => {
     const own = spans.filter(({ node }) => node === name);
     const bars = own.filter(({ state }) => state !== 'leader').map(barOf);
-    return { name, ...stackOverlapping(bars), leaderIntervals: own.filter(({ state }) => state === 'leader') };
+    return {
+      name,
+      isNode: true,
+      ...stackOverlapping(bars),
+      leaderIntervals: own.filter(({ state }) => state === 'leader'),
+    };
   });
 }
 
@@ -50,7 +56,7 @@ function faultsOf(bands: readonly Band[]): FaultRow[] {
       toNs: endNs,
       text: `${fault} ${detail}${healed ? '' : ' (not healed)'}`,
     }));
-    return { name, ...stackOverlapping(bars), leaderIntervals: [] };
+    return { name, isNode: false, ...stackOverlapping(bars), leaderIntervals: [] };
   });
 }
 

@@ -1,10 +1,14 @@
 import { panned, type View, widthOf, zoomed } from '../view.ts';
 import { labelWidth, nsAt, type Scene } from './scene.ts';
 
+type Viewport = Pick<Scene, 'view' | 'width' | 'scrollY'>;
+
 /** The callbacks for pointer gestures on the canvas. */
 export interface Gestures {
   /** The scene as it was last drawn. */
-  readonly scene: () => Scene;
+  readonly scene: () => Viewport;
+  /** The pointer's position, with `x` along the axis that zooms. By default, its position on the canvas. */
+  readonly pointOf?: (event: MouseEvent) => Point;
   readonly show: (view: View) => void;
   readonly scrollTo: (y: number) => void;
   readonly choose: (x: number, y: number) => void;
@@ -24,9 +28,10 @@ interface Point {
  * because the framework's wheel listeners are passive and the page would scroll too. Returns a function that removes
  * them.
  */
-export function listen(canvas: HTMLCanvasElement, { scene, show, scrollTo, choose, hover }: Gestures): () => void {
+export function listen(canvas: HTMLCanvasElement, gestures: Gestures): () => void {
+  const { scene, show, scrollTo, choose, hover, pointOf = offsetOf } = gestures;
   const pointers = new Map<number, Point>();
-  let start: { readonly at: readonly Point[]; readonly scene: Scene } | undefined;
+  let start: { readonly at: readonly Point[]; readonly scene: Viewport } | undefined;
   let isClick = false;
 
   const begin = (): void => {
@@ -47,7 +52,7 @@ export function listen(canvas: HTMLCanvasElement, { scene, show, scrollTo, choos
   };
   const end = (event: PointerEvent): void => {
     if (!pointers.delete(event.pointerId)) return;
-    if (event.type === 'pointerup' && isClick) choose(event.offsetX, event.offsetY);
+    if (event.type === 'pointerup' && isClick) choose(pointOf(event).x, pointOf(event).y);
     isClick = false;
     begin(); // another pointer may still be down
   };
@@ -55,13 +60,13 @@ export function listen(canvas: HTMLCanvasElement, { scene, show, scrollTo, choos
   const listeners = {
     pointerdown: (event: PointerEvent): void => {
       canvas.setPointerCapture(event.pointerId);
-      pointers.set(event.pointerId, { x: event.offsetX, y: event.offsetY });
+      pointers.set(event.pointerId, pointOf(event));
       isClick = pointers.size === 1;
       hover(undefined);
       begin();
     },
     pointermove: (event: PointerEvent): void => {
-      const point = { x: event.offsetX, y: event.offsetY };
+      const point = pointOf(event);
       if (!pointers.has(event.pointerId)) {
         hover(point);
         return;
@@ -79,7 +84,7 @@ export function listen(canvas: HTMLCanvasElement, { scene, show, scrollTo, choos
       const isHorizontal = event.shiftKey || Math.abs(event.deltaX) > Math.abs(event.deltaY);
       const by = event.shiftKey ? event.deltaY : event.deltaX;
       if (isHorizontal) show(panned(now.view, (by / (now.width - labelWidth)) * widthOf(now.view)));
-      else show(zoomed(now.view, Math.exp(event.deltaY * 0.002), nsAt(now, Math.max(labelWidth, event.offsetX))));
+      else show(zoomed(now.view, Math.exp(event.deltaY * 0.002), nsAt(now, Math.max(labelWidth, pointOf(event).x))));
     },
   };
   for (const [name, listener] of Object.entries(listeners)) {
@@ -90,6 +95,8 @@ export function listen(canvas: HTMLCanvasElement, { scene, show, scrollTo, choos
       canvas.removeEventListener(name, listener as EventListener);
   };
 }
+
+const offsetOf = (event: MouseEvent): Point => ({ x: event.offsetX, y: event.offsetY });
 
 const middle = (points: readonly Point[]): Point => ({
   x: points.reduce((sum, { x }) => sum + x, 0) / points.length,

@@ -9,14 +9,20 @@ export function Help() {
         Drag to pan. To zoom, click the lanes and scroll, scroll with Ctrl held, or pinch. Drag across the strip above
         the lanes to select a time range. The URL always links to the current view.
       </p>
-      <dl class="keys">
-        {keysHelp.map(([keys, what]) => [
-          <dt key={`${keys}?`}>
-            <kbd>{keys}</kbd>
-          </dt>,
-          <dd key={keys}>{what}</dd>,
-        ])}
-      </dl>
+      <KeysHelp keys={keysHelp} />
     </>
+  );
+}
+
+export function KeysHelp(props: { readonly keys: typeof keysHelp }) {
+  return (
+    <dl class="keys">
+      {props.keys.map(([keys, what]) => [
+        <dt key={`${keys}?`}>
+          <kbd>{keys}</kbd>
+        </dt>,
+        <dd key={keys}>{what}</dd>,
+      ])}
+    </dl>
   );
 }

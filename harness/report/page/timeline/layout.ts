@@ -63,6 +63,7 @@ export function layoutOf(
     putFault(
       faultRows.find((row) => row.name === name) ?? {
         name: name ?? 'no node',
+        isNode: true,
         bars: [],
         levels: 1,
         leaderIntervals: [],
