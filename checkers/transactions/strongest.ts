@@ -2,7 +2,7 @@ import type { History } from '../history/history.ts';
 import { LimitReached } from '../linearizability/limits.ts';
 import { forbids, type Isolation, implies, isolationNamed, isolations } from './isolation.ts';
 import type { TransactionModel } from './model.ts';
-import { checkTransactions, type TransactionOptions, type TransactionResult } from './transactions.ts';
+import { searchAnomalies, type TransactionOptions, type TransactionResult } from './transactions.ts';
 
 /** Checks of other levels are only informational, so each gets a budget proportional to the size of the history. */
 const maxCheckpoints = (history: History): number => 2000 + history.length / 10;
@@ -23,6 +23,7 @@ export function strongestLevels(
   if (result.skipped !== undefined) return [];
   const satisfied = result.verdict.kind === 'pass' ? [isolationNamed(options.isolation ?? 'strict-serializable')] : [];
   const anomalies = result.anomalies.map(({ anomaly }) => anomaly);
+  const areCyclesKnown = result.verdict.kind === 'pass' && anomalies.length > 0;
   // `isolations` lists every level after those that it implies.
   for (const isolation of isolations.toReversed()) {
     if (
@@ -35,7 +36,7 @@ export function strongestLevels(
       options.checkpoint?.();
       if (remaining-- < 0) throw new LimitReached('too much work');
     };
-    const other = checkTransactions(model, history, { ...options, isolation, checkpoint });
+    const other = searchAnomalies(model, history, { ...options, isolation, checkpoint, areCyclesKnown });
     if (other.verdict.kind === 'pass') satisfied.push(isolation);
     else anomalies.push(...other.anomalies.map(({ anomaly }) => anomaly));
   }

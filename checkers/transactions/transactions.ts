@@ -96,6 +96,15 @@ export function checkTransactions(
   history: History,
   options: TransactionOptions = {},
 ): TransactionResult {
+  return searchAnomalies(model, history, options);
+}
+
+interface SearchOptions extends TransactionOptions {
+  /** An earlier search of this history has reported its cycles, which do not depend on the level. */
+  readonly areCyclesKnown?: boolean;
+}
+
+export function searchAnomalies(model: TransactionModel, history: History, options: SearchOptions): TransactionResult {
   const { checkpoint = () => {} } = options;
   const isolation = isolationNamed(options.isolation ?? 'strict-serializable');
   const findings = new AnomalyCollector();
@@ -122,7 +131,7 @@ export function checkTransactions(
 }
 
 /** The shared state of a search for anomalies. */
-export interface AnomalySearch extends TransactionOptions {
+export interface AnomalySearch extends SearchOptions {
   readonly isolation: Isolation;
   readonly checkpoint: () => void;
   readonly micro: MicroOperations;

@@ -13,16 +13,16 @@ import { RegisterAnalysis } from './registers.ts';
  * cycles are searched first, because a cycle is a better explanation than the absence of an order.
  */
 export function searchRegisters(search: AnomalySearch, searchCycles: (because: DependencyExplainer) => Graph): void {
-  const { micro, dependencies, findings, isolation, checkpoint } = search;
+  const { micro, dependencies, findings, isolation, checkpoint, areCyclesKnown } = search;
   const registers = new RegisterAnalysis(micro, dependencies, findings, search.initial);
   const committed = dependencies.committed();
-  findFinalWriteCycle(registers, findings, checkpoint);
+  if (!areCyclesKnown) findFinalWriteCycle(registers, findings, checkpoint);
   checkpoint();
-  if (!findings.has() && isQuicklyOrdered(registers, committed, checkpoint)) return;
+  if (!areCyclesKnown && !findings.has() && isQuicklyOrdered(registers, committed, checkpoint)) return;
   registers.findDependencies();
   checkpoint();
   const explain = registerDependencyExplainer(micro, registers);
-  const graph = searchCycles(explain);
+  const graph = areCyclesKnown ? dependencies.graph() : searchCycles(explain);
   if (!findings.has((anomaly) => forbids(isolation, anomaly)))
     findNoOrder(registers, committed, isolation, findings, checkpoint);
   findMissedWrite(search, graph, explain, (row) => registers.source[row]!);
