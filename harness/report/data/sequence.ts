@@ -72,7 +72,7 @@ export function sequenceOf(list: readonly Message[], shown: readonly number[]): 
 export const positionOf = ({ stepNs }: Sequence, ns: number): number => lowerBound(stepNs, ns);
 
 /** The lane of all clients, if they are folded. */
-export const clientsLane = 'all clients';
+const clientsLane = 'all clients';
 
 export const laneOf = (name: string, foldsClients: boolean): string =>
   foldsClients && isClientName(name) ? clientsLane : name;

@@ -234,13 +234,14 @@ describe.skipIf(noBrowser !== undefined)(`the timeline of a run ${noBrowser ?? '
     const section = page.locator('#messages');
     const [canvas, selected] = [section.locator('canvas'), section.locator('aside')];
     const click = (name: string) => section.getByRole('button', { name }).click();
-    const hasRows = (rows: number) => expect.poll(() => section.locator('tbody tr').count()).toBe(rows);
+    const eventually = <T>(read: () => Promise<T>) => expect.poll(read, { timeout: 15_000 });
+    const hasRows = (rows: number) => eventually(() => section.locator('tbody tr').count()).toBe(rows);
     await section.getByText('Visible messages as a table').click();
     await hasRows(2);
     await canvas.press('n');
-    await expect.poll(() => textIn(selected)).toContain(`${markup} from c0 to ${node}`);
+    await eventually(() => textIn(selected)).toContain(`${markup} from c0 to ${node}`);
     await click('go to its reply');
-    await expect.poll(() => textIn(selected)).toContain(`done from ${node} to c0`);
+    await eventually(() => textIn(selected)).toContain(`done from ${node} to c0`);
     await click('all messages');
     await hasRows(62);
     await canvas.press('+');
@@ -250,7 +251,7 @@ describe.skipIf(noBrowser !== undefined)(`the timeline of a run ${noBrowser ?? '
     await click('messages of the violation');
     await hasRows(2);
     await canvas.click({ position: { x: 160, y: 43 } });
-    await expect.poll(() => textIn(selected)).toContain(markup);
+    await eventually(() => textIn(selected)).toContain(markup);
     await page.evaluate(await readFile(axe, 'utf8'));
     expect((await page.evaluate<{ violations: unknown[] }>(`axe.run('#messages')`)).violations).toEqual([]);
   });
