@@ -21,6 +21,7 @@ const checkDefault = (option: string): string =>
 
 const inSource = (): Record<string, number> => ({
   nodes: constant('harness/config/plan.ts', 'maxNodes'),
+  'Maelstrom nodes': constant('harness/config/plan.ts', 'maxMaelstromNodes'),
   clients: constant('harness/support/units.ts', 'maxClients'),
   rate: constant('harness/config/plan.ts', 'maxRate'),
   duration: constant('harness/config/plan.ts', 'maxTimeLimitMs'),
@@ -40,6 +41,7 @@ const inSource = (): Record<string, number> => ({
   'HTTP response size': constant('harness/client/http-transport.ts', 'maxResponseBytes'),
   'HTTP response nesting': constant('system-under-test/contract/nesting.ts', 'maxNesting'),
   'client program line': constant('harness/config/client-program.ts', 'maxLineBytes'),
+  'line from a Maelstrom node': constant('harness/environments/maelstrom/node-output.ts', 'maxLineLength'),
   'log size': logLimit.maxBytes,
   'log head': logLimit.headBytes,
   'log tail': logLimit.tailBytes,

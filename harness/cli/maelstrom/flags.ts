@@ -61,7 +61,7 @@ export const serveFlags = {
   store,
 } as const satisfies Flags;
 
-export interface Parsed<Name extends string> {
+interface Parsed<Name extends string> {
   /** Every value of the flag in order, or else its default. A flag without a value has the value `true`. */
   all(name: Name): readonly string[];
   last(name: Name): string | undefined;

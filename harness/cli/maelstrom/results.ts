@@ -22,7 +22,7 @@ export class Stats {
   }
 }
 
-export interface Results {
+interface Results {
   readonly map: EdnMap;
   readonly outcome: ExitOutcome;
   /** The kinds of operation without any success, which make a run invalid in Maelstrom. */
