@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { maelstromPrefix } from '../../system-under-test/contract/maelstrom.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
 import { FileError, fields, LocatedYaml } from '../../system-under-test/define/yaml/located-yaml.ts';
 import { resolveCompose } from '../config/compose-project.ts';
@@ -149,6 +150,8 @@ export const readCampaignFile = (path: string): readonly Matrix[] =>
 
 /** The default campaign workloads that the system supports, or all of its workloads if it supports none of them. */
 function defaultWorkloads(system: string): readonly string[] {
+  if (system.startsWith(maelstromPrefix))
+    throw new UsageError(`${system}: expected a campaign file that names its workload, as in 'workloads: broadcast'`);
   const offered = workloadsFor(systemNamed(system)).map(({ name }) => name);
   const usual = campaignWorkloads.filter((name) => offered.includes(name));
   return usual.length > 0 ? usual : offered;
@@ -159,9 +162,12 @@ interface Setting extends Pick<RunRequest, 'workload' | 'options'>, Pick<Campaig
 /** The default nemeses, except faults that cannot be injected into the system or that it does not claim to tolerate. */
 function defaultNemeses(name: string, { workload, options, environment }: Setting): readonly string[] {
   const system = systemNamed(name);
-  const { clocks, simulation } = system;
+  const { clocks, simulation, maelstrom } = system;
   const impossible = {
     partition: !hasLinksToCut(system, { options, environment }),
+    // Maelstrom nodes usually keep their data in memory.
+    kill: maelstrom !== undefined,
+    all: maelstrom !== undefined,
     // The clocks of third-party systems can only be set in containers.
     clock: clocks === undefined || (simulation === undefined && environment !== 'docker'),
   } as Readonly<Record<string, boolean | undefined>>;

@@ -37,7 +37,10 @@ function requireKnownOperations(
 ): void {
   const { workload, system } = plan({ ...request, environment });
   const isKnown = (f: string): boolean =>
-    workload.operations.includes(f) || Object.hasOwn(system.operations, operationName({ ...workload, f }));
+    workload.operations.includes(f) ||
+    // These lists include operations that need not succeed.
+    (system.maelstrom !== undefined && workload.checkers().some(({ operations }) => operations?.includes(f))) ||
+    Object.hasOwn(system.operations, operationName({ ...workload, f }));
   const index = operations.findIndex(({ f }) => !isKnown(f));
   if (index < 0) return;
   const { message } = unknownName('operation', operations[index]!.f, workload.operations);

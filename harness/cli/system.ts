@@ -71,6 +71,8 @@ function inEnvironment(system: System, environment: string): Pick<SystemCheck, '
 }
 
 async function check(system: System, environment: string): Promise<number> {
+  if (system.maelstrom !== undefined)
+    throw new UsageError(`check takes a system file; to try ${system.name}, use faultline maelstrom test`);
   if (system.placeOf === undefined)
     throw new UsageError(`system '${system.name}' is built in; check takes a system of your own`);
   const checked = inEnvironment(system, environment);

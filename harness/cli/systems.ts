@@ -1,10 +1,13 @@
 import { systems as referenceSystems } from '../../system-under-test/catalogue.ts';
+import type { MaelstromProgram } from '../../system-under-test/contract/maelstrom.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
 import type { Topology } from '../../system-under-test/contract/topology.ts';
 import { pluggedIn } from '../config/built-in-systems.ts';
 import { documentedOptionName } from '../config/option-aliases.ts';
 import { systemNamed, systemNames } from '../config/systems.ts';
 import { workloadsFor } from '../workloads/catalogue.ts';
+import { maelstromWorkloads } from '../workloads/maelstrom/catalogue.ts';
+import type { Workload } from '../workloads/workload.ts';
 import { columns, truncatedColumns } from './columns.ts';
 import { type Command, text } from './command.ts';
 import { jsonOption, printList } from './lists.ts';
@@ -60,8 +63,9 @@ interface OptionDescription {
   readonly name: string;
   readonly summary: string;
   readonly default: string;
-  /** Absent if any positive integer is allowed. */
+  /** Both are absent if any positive integer is allowed. */
   readonly values?: readonly string[];
+  readonly format?: string;
 }
 
 function describeSystem(nameOrPath: string): SystemDescription {
@@ -72,17 +76,23 @@ function describeSystem(nameOrPath: string): SystemDescription {
     summary: system.summary,
     environments: environmentsOf(system),
     ...(maySimulate(system, groupOf(nameOrPath)) && { simulatedIfNode: true }),
-    workloads: workloadsFor(system).map(({ name, summary }) => ({ name, summary })),
+    workloads: (system.maelstrom ? maelstromWorkloadsOf(system.maelstrom) : workloadsFor(system)).map(
+      ({ name, summary }) => ({ name, summary }),
+    ),
     options: Object.entries(system.options).map(([name, option]) => ({
       name: documentedOptionName(system.name, name),
       summary: option.summary,
       default: option.default,
       ...(option.values === undefined ? {} : { values: option.values }),
+      ...(option.format && { format: option.format.expected }),
     })),
     bugs: system.bugs.map(({ name }) => name),
     ...(system.topology && describeRoles(system.topology)),
   };
 }
+
+const maelstromWorkloadsOf = ({ settings }: MaelstromProgram): Workload[] =>
+  Object.values(maelstromWorkloads).map((create) => create(settings));
 
 const describeRoles = ({ roles, clientsUse }: Topology): Pick<SystemDescription, 'roles' | 'clientsUse'> => ({
   roles: roles.map(({ name, nodes, dependsOn, endpoint }) => ({
@@ -107,7 +117,8 @@ function groupOf(nameOrPath: string): Group {
   return pluggedIn.has(nameOrPath) ? 'third-party' : 'own';
 }
 
-const environmentsOf = ({ processes, compose, ssh, external, simulation }: System): string[] => [
+const environmentsOf = ({ processes, compose, ssh, external, simulation, maelstrom }: System): string[] => [
+  ...(maelstrom ? ['local'] : []),
   ...(processes === undefined ? [] : ['local', 'docker']),
   ...(compose === undefined ? [] : ['compose']),
   ...(ssh === undefined ? [] : ['ssh']),
@@ -116,10 +127,11 @@ const environmentsOf = ({ processes, compose, ssh, external, simulation }: Syste
 ];
 
 /** Of the third-party systems, only those that come entirely from npm are Node programs. */
-const maySimulate = ({ processes, simulation }: System, group: Group): boolean =>
-  simulation === undefined &&
-  processes !== undefined &&
-  (group === 'own' || (processes.npmPackage !== undefined && !processes.install));
+const maySimulate = ({ processes, simulation, maelstrom }: System, group: Group): boolean =>
+  maelstrom !== undefined ||
+  (simulation === undefined &&
+    processes !== undefined &&
+    (group === 'own' || (processes.npmPackage !== undefined && !processes.install)));
 
 function formatList(all: readonly SystemDescription[]): string {
   const sections = Object.entries(headings).map(([group, heading]) => {
@@ -151,7 +163,7 @@ function formatDetails(system: SystemDescription, nameOrPath: string): string {
     section(
       'Options (--option NAME=VALUE):',
       system.options.map((option) => [
-        `${option.name}=${option.values?.join('|') ?? 'N'}`,
+        `${option.name}=${option.values?.join('|') ?? (option.format ? 'VALUE' : 'N')}`,
         `${option.summary} (default ${option.default})`,
       ]),
     ),

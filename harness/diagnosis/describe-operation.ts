@@ -24,6 +24,7 @@ export function describeOperation(operation: Operation, { answer }: DescribeOpti
     );
   }
   const request =
+    (isPresent(key) ? undefined : keylessDescriptions[f]?.(input)) ??
     requestDescriptions[f]?.(formatKey(key), input) ??
     ['calls', f, ...[key, input].filter(isPresent).map(plainText)].join(' ');
   const where = node === undefined ? '' : ` at ${node}`;
@@ -31,6 +32,12 @@ export function describeOperation(operation: Operation, { answer }: DescribeOpti
 }
 
 const isPresent = (value: Value | undefined): boolean => value !== undefined && value !== null;
+
+const keylessDescriptions: Readonly<Record<string, (value: Value | undefined) => string>> = {
+  read: () => 'reads',
+  add: (value) => `adds ${plainText(value)}`,
+  broadcast: (value) => `broadcasts ${plainText(value)}`,
+};
 
 const requestDescriptions: Readonly<Record<string, (key: string, value: Value | undefined) => string>> = {
   read: (key) => `reads ${key}`,

@@ -43,7 +43,7 @@ export function diagnose({ history, findings, facts }: FailedRun): Diagnosis | u
     revision: diagnosisRevision,
     kind,
     headline,
-    sentence,
+    sentence: failure.sentence ?? sentence,
     ...(association && { association }),
     story: [...story],
     operations: operations.map(({ operation, role }) => ({ operation, role })),

@@ -17,6 +17,8 @@ export interface Failure {
   /** Lower is more severe. The most severe failure of a run is reported; the first one wins a tie. */
   readonly rank: number;
   readonly headline: string;
+  /** Replaces the sentence about faults, for a failure that is explained by something else. */
+  readonly sentence?: string;
   /** A plural label for the affected operations: `lost writes`. */
   readonly what: string;
   /** The noun that the sentence uses for them if the headline has another subject: `transactions`. */

@@ -75,9 +75,9 @@ export interface RunningCluster {
   readonly cluster: Cluster;
   /**
    * Creates the executor of one client's operations. The client closes it when it retires. If clients run in separate
-   * processes, `worker` selects the process.
+   * processes, `worker` selects the process. `process` is the client's number in the history.
    */
-  client(worker: number): Performer;
+  client(worker: number, process?: number): Performer;
   /** Creates a transport for the harness's own requests. */
   transport(): Transport;
   /** Resolves to undefined if the node does not respond within `timeoutMs`. */

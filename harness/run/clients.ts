@@ -209,7 +209,7 @@ export class Clients {
     const { system, workload } = plan;
     const { nodes } = this;
     const first = worker % nodes.length;
-    const performer = running.client(worker);
+    const performer = running.client(worker, process);
     const client = new Client({
       performer,
       nodes: [...nodes.slice(first), ...nodes.slice(0, first)],

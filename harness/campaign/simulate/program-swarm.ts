@@ -19,12 +19,28 @@ export function drawForProgram(
   system: System,
   fixed: Partial<RunRequest>,
 ): Pick<RunRequest, 'workload' | 'nodes' | 'nemesis'> {
+  if (system.maelstrom !== undefined) return drawForMaelstrom(random, fixed);
   const workload = fixed.workload ?? pick(random, supportedWorkloads(system));
   const { topology, processes } = system;
   const wanted = fixed.nodes ?? Number(pickWeighted(random, { 3: 12, 5: 6, 4: 1 }));
   const size = topology ? managedNodes(topology).length : Math.min(wanted, processes?.maxNodes ?? wanted);
   // With roles, the number in the request has no effect.
   return { workload, nodes: topology ? Math.min(size, wanted) : size, nemesis: drawFaults(random, system, size) };
+}
+
+/** Without kills, because such nodes usually keep their data in memory. */
+function drawForMaelstrom(
+  random: Random,
+  { workload, ...fixed }: Partial<RunRequest>,
+): Pick<RunRequest, 'workload' | 'nodes' | 'nemesis'> {
+  if (workload === undefined) throw new UsageError('--swarm: a Maelstrom node needs --workload');
+  const nodes = fixed.nodes ?? Number(pickWeighted(random, { 2: 2, 3: 8, 5: 8, 7: 2 }));
+  const isPossible = (fault: string): boolean => fault === 'pause' || (nodes >= 2 && linkFaults.includes(fault));
+  const faults = drawMixture(random, nodes, isPossible).split(',');
+  const nemesis = faults
+    .map((fault) => fault.replace(nodes < 3 ? /:(leader.*|minority)$/ : /:leader.*$/, ''))
+    .join(',');
+  return { workload, nodes, nemesis };
 }
 
 function supportedWorkloads(system: System): string[] {

@@ -1,7 +1,7 @@
 import { systems } from '../../../system-under-test/catalogue.ts';
 import { commandOf, plan, type RunRequest } from '../../config/plan.ts';
 import type { VerdictKind } from '../../store/run-record.ts';
-import { counted } from '../../support/format.ts';
+import { counted, shellCommand } from '../../support/format.ts';
 import { type Divergence, formatDivergence } from './divergence.ts';
 import type { SeedReport } from './one-run.ts';
 import { digestOf } from './seeds.ts';
@@ -53,7 +53,7 @@ export function summarise({ system, requestOf, reports, asked: requested, wallSe
       seed: report.seed,
       why: whyOf(report),
       ...report.told,
-      ...(report.divergence === undefined && { replay: commandOf(plan(requestOf(report.seed))).join(' ') }),
+      ...(report.divergence === undefined && { replay: shellCommand(commandOf(plan(requestOf(report.seed)))) }),
     }));
   const undecided = failuresOf(reports.filter(({ safety, liveness }) => [safety, liveness].includes('undecided')));
   const notShown = unmetRequirements(reports);

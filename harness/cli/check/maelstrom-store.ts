@@ -9,7 +9,8 @@ import { maelstromAliases } from './property-check.ts';
 /** The model for each Maelstrom workload that has one. */
 const models: ReadonlyMap<string, string> = new Map([
   ...Object.entries(maelstromAliases),
-  ...['broadcast', 'kafka', 'pn-counter', 'unique-ids'].map((name) => [name, name] as const),
+  ...['broadcast', 'pn-counter', 'unique-ids'].map((name) => [name, name] as const),
+  ['kafka', 'maelstrom-kafka'],
 ]);
 
 /** Adds `--model` if it is missing and the file is in a Maelstrom store, and logs the choice. */

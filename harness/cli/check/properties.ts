@@ -52,6 +52,10 @@ export const properties: ReadonlyMap<string, NamedProperty> = new Map(
         "send, poll, txn, assign, subscribe: the rules of log for Kafka's clients, and no consumer skips or rewinds",
       checker: async () => (await import('../../../checkers/properties/queues/kafka.ts')).kafka(),
     },
+    'maelstrom-kafka': {
+      summary: "kafka with the guarantees of Maelstrom's workload: only the sends of one client are ordered",
+      checker: async () => (await import('../../../checkers/properties/queues/kafka.ts')).maelstromKafka(),
+    },
     'pn-counter': {
       summary: 'add and read: the final reads equal the sum of the adds; --initial NUMBER',
       takes: ['initial'],

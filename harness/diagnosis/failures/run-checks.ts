@@ -31,7 +31,10 @@ function malformed(finding: Finding, history: History): Failure {
   const [, count = 'Some'] = /^(\d+) (?:answer|response)/.exec(finding.why) ?? [];
   const { cited } = new Evidence(finding, history);
   const affected = cited.length === Number(count) ? cited : [];
-  return buildFailure(history, {
+  // The mistakes of Maelstrom nodes come with the offending line.
+  const [, mistake] =
+    /; the first: (?:\w+: )?(\S+ (?:printed a line|sent a message|replied with) .*)$/s.exec(finding.why) ?? [];
+  const failure = buildFailure(history, {
     kind: 'malformed answer',
     headline: `${count} response${count === '1' ? '' : 's'} violated the protocol`,
     what: 'malformed responses',
@@ -39,6 +42,7 @@ function malformed(finding: Finding, history: History): Failure {
     affected,
     culprit: affected[0],
   });
+  return mistake === undefined ? failure : { ...failure, sentence: mistake };
 }
 
 function crashed({ why, details }: Finding): Failure {

@@ -22,6 +22,8 @@ import { createServices, type Service } from './services.ts';
 const initTimeoutMs = 10_000;
 /** Another fault may pause a node while it restarts. */
 const restartTimeoutMs = 60_000;
+/** The client of process 3 in the history is `c3`, so the senders of `init` have numbers far from those. */
+const firstSetUpClient = 100_000;
 const maxProtocolErrors = 1000;
 
 export class MaelstromCluster implements RunningCluster {
@@ -74,8 +76,8 @@ export class MaelstromCluster implements RunningCluster {
     this.#hasStarted = true;
   }
 
-  client(): Performer {
-    const client = this.#newClient();
+  client(worker: number, process = worker): Performer {
+    const client = this.#newClient(process);
     const perform = this.#plan.protocol!.client();
     return {
       perform: async ({ node, operation, timeoutMs }) => {
@@ -141,7 +143,7 @@ export class MaelstromCluster implements RunningCluster {
     if (this.#stopped !== undefined || (this.#hasStarted && this.#host.state(node) === 'gone')) return;
     const timeoutMs = this.#hasStarted ? restartTimeoutMs : initTimeoutMs;
     const { nodes, protocol } = this.#plan;
-    const client = this.#newClient();
+    const client = this.#newClient(firstSetUpClient + this.#clients.size);
     this.#starting.set(node, client);
     let request: MessageBody = { type: 'init', node_id: node, node_ids: nodes };
     try {
@@ -186,8 +188,9 @@ export class MaelstromCluster implements RunningCluster {
     this.#starting.get(crash.node)?.abort(new Error(describeCrash(crash)));
   }
 
-  #newClient(): RpcClient {
-    const name = `c${this.#clients.size}`;
+  #newClient(number: number): RpcClient {
+    const name = `c${number}`;
+    if (this.#clients.has(name)) return this.#newClient(number + 1);
     const client = new RpcClient(name, this.#host.time, (message) => this.#router.send(message));
     this.#clients.set(name, client);
     return client;

@@ -19,7 +19,7 @@ export class DeliveryQueue {
       run();
       return;
     }
-    const event = new ScheduledEvent(this.#time.nowNs() + delayMs * nsPerMs, this.#order++, run);
+    const event = new ScheduledEvent(this.#time.nowNs() + Math.ceil(delayMs * nsPerMs), this.#order++, run);
     this.#queue.push(event);
     if (this.#queue.first === event) this.#wait();
   };

@@ -1,10 +1,14 @@
+import { maelstromPrefix } from '../../../system-under-test/contract/maelstrom.ts';
+import { plan } from '../../config/plan.ts';
 import type { Schedule } from '../schedule.ts';
 import { renameNodes } from '../swap-leader.ts';
 
 /** Removes nodes. Operations that were sent to a removed node go to a remaining one. */
 export function fewerNodes(schedule: Schedule, from: number, count: number): Schedule | undefined {
   const { request, leaders, actions, operations } = schedule;
-  const all = Array.from({ length: request.nodes }, (_, at) => `n${at + 1}`);
+  const all = request.system.startsWith(maelstromPrefix)
+    ? plan(request).nodes
+    : Array.from({ length: request.nodes }, (_, at) => `n${at + 1}`);
   const remaining = all.toSpliced(from, count);
   const [first] = leaders;
   if (remaining.length === 0 || (first !== undefined && !remaining.includes(first.node))) return undefined;

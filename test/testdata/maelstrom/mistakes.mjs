@@ -1,0 +1,25 @@
+#!/usr/bin/env node
+// An echo and id server that makes the mistake that its argument names.
+import { createInterface } from 'node:readline';
+
+const [mistake] = process.argv.slice(2);
+let buffered = '';
+let ids = 0n;
+
+function reply({ src, dest, body }) {
+  const isInit = body.type === 'init';
+  const answer = { type: `${body.type}_ok`, in_reply_to: body.msg_id, echo: body.echo };
+  if (mistake === 'exit') throw new Error('no such table');
+  if (mistake === 'debug-at-start' || (mistake === 'debug' && !isInit)) console.log('got', body.type);
+  if (mistake === 'init-without-reply-to' || (mistake === 'no-reply-to' && !isInit)) answer.in_reply_to = undefined;
+  if (mistake === 'extra-field' && !isInit) answer.note = 1;
+  if (body.type === 'generate') answer.id = 'ID';
+  const line = JSON.stringify({ src: dest, dest: mistake === 'unknown-dest' ? 'client' : src, body: answer });
+  if (mistake === 'unflushed') buffered += `${line}\n`;
+  else if (mistake === 'no-newline') process.stdout.write(line);
+  else console.log(line.replace('"ID"', 2n ** 62n + ids++));
+}
+
+createInterface({ input: process.stdin })
+  .on('line', (line) => reply(JSON.parse(line)))
+  .on('close', () => process.stdout.write(buffered));
