@@ -39,7 +39,8 @@ function requireKnownOperations(
   const isKnown = (f: string): boolean =>
     workload.operations.includes(f) ||
     // These lists include operations that need not succeed.
-    (system.maelstrom !== undefined && workload.checkers().some(({ operations }) => operations?.includes(f))) ||
+    ((system.maelstrom !== undefined || workload.object === 'feed') &&
+      workload.checkers().some(({ operations }) => operations?.includes(f))) ||
     Object.hasOwn(system.operations, operationName({ ...workload, f }));
   const index = operations.findIndex(({ f }) => !isKnown(f));
   if (index < 0) return;

@@ -13,6 +13,7 @@ import { RequestContext } from './request-context.ts';
 import { type ResponseShape, ResponseShapes } from './response-shapes.ts';
 import type { TimeLimit } from './time-limit.ts';
 import type { Transport } from './transport.ts';
+import { Watcher, watcherOf } from './watcher.ts';
 
 /** One attempt at an operation, or at opening a session. */
 export interface Attempt {
@@ -61,6 +62,8 @@ export class DirectPerformer implements Performer {
   readonly #options: PerformerOptions;
   /** Undefined for reference systems, whose responses always match what their operations expect. */
   readonly #forms: ResponseShapes | undefined;
+  /** Present once this client has acted as a watcher. */
+  #watcher: Watcher | undefined;
 
   constructor(options: PerformerOptions) {
     this.#options = options;
@@ -70,6 +73,14 @@ export class DirectPerformer implements Performer {
   async perform({ node, operation, session, timeoutMs, thinkMs }: Attempt): Promise<Outcome> {
     const { system, nodes, transport, time, pause, limit } = this.#options;
     if (thinkMs !== undefined) await pause(thinkMs);
+    if (operation !== 'open-session' && watcherOf(operation) !== undefined) {
+      this.#watcher ??= new Watcher(system.operations['feed-watch']!);
+      const seen =
+        operation.f === 'subscribe'
+          ? this.#watcher.subscribe(operation, { node, nodes, transport, time, timeoutMs })
+          : this.#watcher.take(operation);
+      return { kind: 'ok', ...seen, servedBy: this.#watcher.node ?? node };
+    }
     const context = new RequestContext({ node, nodes, transport, time, timeoutMs, session });
     try {
       const work =
@@ -91,6 +102,7 @@ export class DirectPerformer implements Performer {
   }
 
   close(): Promise<void> {
+    this.#watcher?.close();
     this.#options.limit?.close();
     return this.#options.transport.close();
   }

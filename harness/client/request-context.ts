@@ -1,4 +1,5 @@
 import type { HttpRequest, HttpResponse } from '../../system-under-test/contract/http.ts';
+import type { Json } from '../../system-under-test/contract/json.ts';
 import { NoResponse, type OperationContext, type Session } from '../../system-under-test/contract/operation.ts';
 import { nsPerMs, type Time } from '../support/time.ts';
 import type { Reply, Transport } from './transport.ts';
@@ -11,12 +12,15 @@ export interface ContextOptions {
   /** The total time for all requests made through this context. */
   readonly timeoutMs: number;
   readonly session?: Session | undefined;
+  /** Present for a subscription. `timeoutMs` then applies to each request. */
+  readonly emit?: (message: Json) => Promise<void>;
 }
 
 /** The context passed to an operation or to a status query. It tracks whether any request may have taken effect. */
 export class RequestContext implements OperationContext {
   readonly node: string;
   readonly session?: Session;
+  readonly emit?: (message: Json) => Promise<void>;
   readonly #options: ContextOptions;
   readonly #startedNs: number;
   /** Created lazily, because few operations use the signal. */
@@ -38,6 +42,7 @@ export class RequestContext implements OperationContext {
     this.node = options.node;
     this.#lastContacted = options.node;
     if (options.session !== undefined) this.session = options.session;
+    if (options.emit !== undefined) this.emit = options.emit;
     this.#startedNs = options.time.nowNs();
   }
 
@@ -118,7 +123,7 @@ export class RequestContext implements OperationContext {
   /** @throws NoResponse if no time is left */
   #remainingMs(what: string): number {
     const { time, timeoutMs } = this.#options;
-    const leftMs = timeoutMs - (time.nowNs() - this.#startedNs) / nsPerMs;
+    const leftMs = this.emit === undefined ? timeoutMs - (time.nowNs() - this.#startedNs) / nsPerMs : timeoutMs;
     if (leftMs > 0 && !this.#isOver) return leftMs;
     throw this.#noResponse('timeout', { notSent: true, detail: `${what}: no time is left` });
   }

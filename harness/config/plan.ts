@@ -3,6 +3,7 @@ import { faultNameIn } from '../../nemesis/fault-length.ts';
 import { nemesisNames, parseNemesis } from '../../nemesis/nemeses.ts';
 import { documentedScenarioName } from '../../nemesis/scenario-aliases.ts';
 import { fitsTimeLimit } from '../../nemesis/schedule.ts';
+import type { OptionDeclaration } from '../../system-under-test/contract/options.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
 import { clientNodes, managedNodes } from '../../system-under-test/contract/topology.ts';
 import { UsageError, unknownName } from '../support/errors.ts';
@@ -57,6 +58,8 @@ export interface RunPlan {
   readonly seed: number;
   readonly bugs: readonly string[];
   readonly options: Readonly<Record<string, string>>;
+  /** The values given for `Workload.options`. */
+  readonly workloadOptions?: Readonly<Record<string, string>>;
   /** The isolation level that `workload` checks, if the request or the system chose one. */
   readonly isolation?: Isolation;
   /** The configuration that `upgrade` restarts nodes with, if an option was given as `OLD..NEW`. */
@@ -90,7 +93,9 @@ export const defaults = {
 /** Resolves and validates the whole request before anything starts. @throws UsageError if the request is invalid */
 export function plan(request: RunRequest): RunPlan {
   const system = systemNamed(request.system, request.environment === 'simulated' ? simulatedSecret : undefined);
-  const fitted = system.maelstrom === undefined ? fitToSystem(system, workloadNamed(request.workload)) : undefined;
+  const named = system.maelstrom === undefined ? workloadNamed(request.workload) : undefined;
+  const [workloadOptions, forSystem] = splitOptions(request, system, named);
+  const fitted = named && fitToSystem(system, named, workloadOptions);
   const timeLimitMs = durationMs(request.timeLimit, '--time-limit');
   if (timeLimitMs > maxTimeLimitMs)
     throw new UsageError(
@@ -98,7 +103,7 @@ export function plan(request: RunRequest): RunPlan {
     );
   checkEnvironment(request.environment, system);
   const bugs = [...new Set(request.bugs)];
-  const [options, newOptions] = [optionsOf(system, request, bugs, 0), optionsOf(system, request, bugs, -1)];
+  const [options, newOptions] = [optionsOf(system, forSystem, bugs, 0), optionsOf(system, forSystem, bugs, -1)];
   const scope = outlivesRun(request.environment) ? freshScope() : '';
   const defined = system.configured?.(options, scope, bugs) ?? system;
   const compose = request.environment === 'compose' ? resolveCompose(defined, options, request.nemesis) : undefined;
@@ -131,6 +136,7 @@ export function plan(request: RunRequest): RunPlan {
     seed,
     bugs,
     options,
+    workloadOptions,
     ...(changingOption(system, request) !== undefined
       ? { upgraded: { options: newOptions, system: system.configured?.(newOptions, scope, bugs) ?? system } }
       : {}),
@@ -229,7 +235,23 @@ function checkEnvironment(name: string, system: System): void {
 export const missingStartMessage = (system: System): string =>
   `${system.placeOf!(['start'])}: system '${system.name}' has no start command`;
 
+/** Returns the options of the workload, and the request without them. */
+function splitOptions(request: RunRequest, system: System, workload?: Workload): [Record<string, string>, RunRequest] {
+  const declared = workload?.options ?? {};
+  const given = Object.entries(request.options);
+  const own = given.filter(([name]) => Object.hasOwn(declared, name) && !Object.hasOwn(system.options, name));
+  for (const [name, value] of own) checkOptionValue(name, value, declared[name]!);
+  const options = Object.fromEntries(given.filter((entry) => !own.includes(entry)));
+  return [Object.fromEntries(own), { ...request, options }];
+}
+
 const positiveInteger = { pattern: /^[1-9]\d*$/, expected: 'a whole number of at least 1' };
+
+function checkOptionValue(name: string, value: string, { values, format = positiveInteger }: OptionDeclaration): void {
+  if (values !== undefined && !values.includes(value)) throw unknownName(`value of option '${name}'`, value, values);
+  if (values === undefined && !format.pattern.test(value))
+    throw new UsageError(`--option ${name}: '${value}' must be ${format.expected}`);
+}
 
 /** For an option given as `OLD..NEW`, `side` selects the first or the last value. */
 function optionsOf(system: System, request: RunRequest, bugs: readonly string[], side: 0 | -1): Record<string, string> {
@@ -254,11 +276,7 @@ function optionsOf(system: System, request: RunRequest, bugs: readonly string[],
     const value = values.at(side)!;
     const declared =
       system.options[key] ?? fail(unknownName(`option of system '${system.name}'`, name, optionNames(system)));
-    if (declared.values !== undefined && !declared.values.includes(value))
-      throw unknownName(`value of option '${name}'`, value, declared.values);
-    const { pattern, expected } = declared.format ?? positiveInteger;
-    if (declared.values === undefined && !pattern.test(value))
-      throw new UsageError(`--option ${name}: '${value}' must be ${expected}`);
+    checkOptionValue(name, value, declared);
     options[key] = value;
   }
   return options;

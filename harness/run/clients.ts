@@ -1,5 +1,7 @@
+import type { Operation } from '../../system-under-test/contract/operation.ts';
 import { clientNodes } from '../../system-under-test/contract/topology.ts';
 import { Client, type ClientResult } from '../client/client.ts';
+import { watcherOf } from '../client/watcher.ts';
 import type { RunPlan } from '../config/plan.ts';
 import type { RunningCluster } from '../environments/environment.ts';
 import type { OutcomeCounts } from '../store/run-record.ts';
@@ -54,7 +56,7 @@ export class Clients {
   readonly finalAttempts = new Map<string, NodeAttempts>();
   /** The process number of each worker's current client. Numbers are never reused. */
   readonly #processes: number[];
-  readonly #slots: ClientSlot[] = [];
+  readonly #slots = new Map<number, ClientSlot>();
   readonly #protocolErrors: string[] = [];
   /** Responses that the system definition cannot interpret, by operation name. */
   readonly #unrecognised = new Map<string, { readonly count: number; readonly first: string }>();
@@ -85,7 +87,7 @@ export class Clients {
 
   /** Responses that violate the system's own protocol. */
   get protocolErrors(): readonly string[] {
-    return [...this.#protocolErrors, ...this.#slots.flatMap((slot) => slot.client.protocolErrors)];
+    return [...this.#protocolErrors, ...[...this.#slots.values()].flatMap((slot) => slot.client.protocolErrors)];
   }
 
   /** An explanation if, for some operation, more responses were unrecognised than successful. Undefined otherwise. */
@@ -119,7 +121,10 @@ export class Clients {
   /** Performs and records one operation. Never rejects because of a node's behaviour. */
   readonly #perform = async (worker: number, process: number, operation: ClientOperation): Promise<ClientResult> => {
     const { recorder, onInvoke, time } = this.#options;
-    const client = this.#clientOf(worker, process);
+    const { workload, concurrency } = this.#options.plan;
+    const watcher = workload.object === 'feed' ? watcherOf({ ...operation, object: 'feed' } as Operation) : undefined;
+    // A watcher keeps its subscription, whichever worker acts for it, so it has a slot after those of the workers.
+    const client = watcher === undefined ? this.#clientOf(worker, process) : this.#clientOf(concurrency + watcher, 0);
     const { phase } = recorder;
     const watched = this.#watched;
     const responses = this.#responses;
@@ -134,7 +139,7 @@ export class Clients {
     recorder.complete(process, operation, result);
     if (result.type === 'ok' && result.look !== undefined)
       this.understood.note({ f: operation.f, rule: result.rule }, result.look, index);
-    this.#updateServingNode(worker, result);
+    if (watcher === undefined) this.#updateServingNode(worker, result);
     this.#count(phase, operation.f, result.type);
     if (phase === 'final') this.#countFinal(result);
     increment(this.#watched.active, operation.f);
@@ -175,7 +180,7 @@ export class Clients {
   }
 
   async close(): Promise<void> {
-    await Promise.all(this.#slots.map((slot) => slot.close()));
+    await Promise.all([...this.#slots.values()].map((slot) => slot.close()));
   }
 
   /** Assigns the node that the operation is sent to first. */
@@ -199,7 +204,7 @@ export class Clients {
   }
 
   #clientOf(worker: number, process: number): Client {
-    const slot = this.#slots[worker];
+    const slot = this.#slots.get(worker);
     if (slot?.process === process) return slot.client;
     if (slot !== undefined) {
       this.#protocolErrors.push(...slot.client.protocolErrors);
@@ -223,7 +228,7 @@ export class Clients {
         this.#unrecognised.set(f, { count: count + 1, first });
       },
     });
-    this.#slots[worker] = { process, client, close: () => performer.close() };
+    this.#slots.set(worker, { process, client, close: () => performer.close() });
     return client;
   }
 

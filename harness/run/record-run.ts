@@ -33,7 +33,7 @@ export function recordOf(state: RunState): RunRecord {
     timeLimitMs: plan.timeLimitMs,
     seed: plan.seed,
     bugs: [...plan.bugs],
-    options: { ...plan.options },
+    options: { ...plan.options, ...plan.workloadOptions },
     ...(plan.isolation === undefined ? {} : { isolation: plan.isolation }),
     startedAt: startedAt.toISOString(),
     ...(campaign === undefined ? {} : { campaign }),

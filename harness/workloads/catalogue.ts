@@ -30,6 +30,7 @@ import { snapshotWorkload } from './snapshot.ts';
 import { tccWorkload } from './tcc.ts';
 import { unfencedLock } from './unfenced-lock.ts';
 import { uniqueIdsWorkload } from './unique-ids.ts';
+import { watchWorkload } from './watch/watch.ts';
 import type { Workload } from './workload.ts';
 import { loadWorkloadFile } from './workload-file.ts';
 import { wr } from './wr.ts';
@@ -41,7 +42,7 @@ export const workloads: readonly Workload[] = [
   ...[register, multiRegister, append, wr, writeSkew, longFork, bank],
   ...[sessions, set, counter, lock, fencedLock, unfencedLock, writeOnce, pnCounterWorkload, uniqueIdsWorkload],
   ...[archive, placement, snapshotWorkload, sagaWorkload, tccWorkload, ledgerWorkload, jobsWorkload, callsWorkload],
-  ...[queueWorkload, fifoQueueWorkload, logWorkload, idempotencyWorkload, jobQueueWorkload],
+  ...[queueWorkload, fifoQueueWorkload, logWorkload, idempotencyWorkload, jobQueueWorkload, watchWorkload],
 ];
 
 let userWorkloads: readonly Workload[] = [];

@@ -6,10 +6,14 @@ import { withJobGuarantees } from './job-queue.ts';
 import type { Workload } from './workload.ts';
 
 /** Adapts a workload to the system's operations and guarantees. @throws UsageError if it lacks a required operation */
-export function fitToSystem(system: System, workload: Workload): Workload {
+export function fitToSystem(
+  system: System,
+  workload: Workload,
+  options: Readonly<Record<string, string>> = {},
+): Workload {
   if (workload.maelstrom !== undefined)
     throw new UsageError(`workload '${workload.name}' is for Maelstrom nodes: expected --system maelstrom:PATH`);
-  const supported = withoutUnsupported(system, workload);
+  const supported = withoutUnsupported(system, workload.configured?.(options, system) ?? workload);
   const submitsJobs = supported.operations.includes('job-submit');
   return submitsJobs && system.jobs !== undefined ? withJobGuarantees(supported, system.jobs) : supported;
 }
@@ -21,8 +25,9 @@ function withoutUnsupported(system: System, workload: Workload): Workload {
     throw new UsageError(
       `system '${system.name}' does not support '${needed}', which workload '${workload.name}' requires`,
     );
-  const names = operationNames(workload);
-  const lacking = workload.operations.filter((_, at) => !offered(names[at]!));
+  const operations = [...workload.operations, ...(workload.occasional ?? [])];
+  const names = operationNames({ ...workload, operations });
+  const lacking = operations.filter((_, at) => !offered(names[at]!));
   if (lacking.length === 0) return workload;
   return {
     ...workload,

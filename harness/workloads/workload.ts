@@ -1,6 +1,8 @@
 import type { Checker } from '../../checkers/checker.ts';
 import type { Value } from '../../checkers/history/operation.ts';
 import type { ObjectKind } from '../../system-under-test/contract/operation.ts';
+import type { OptionDeclaration } from '../../system-under-test/contract/options.ts';
+import type { WatchGuarantees } from '../../system-under-test/contract/watch.ts';
 import type { ClientOperation, Completed, Generator } from './generator/generator.ts';
 import type { MaelstromProtocol } from './maelstrom/protocol.ts';
 
@@ -14,6 +16,12 @@ export interface Workload {
   readonly operations: readonly string[];
   /** The `operations` that a system need not support. The load omits those that it lacks. */
   readonly optional?: readonly string[];
+  /** Further operations of the load, which need not succeed. The load omits those that the system lacks. */
+  readonly occasional?: readonly string[];
+  /** Settings that `--option` can change, by name. An option of the system with the same name takes precedence. */
+  readonly options?: Readonly<Record<string, OptionDeclaration>>;
+  /** Returns the workload for these values of its options, and for what the system guarantees. */
+  configured?(options: Readonly<Record<string, string>>, system: { readonly watch?: WatchGuarantees }): Workload;
   /** Not every system with these operations guarantees the property, so campaigns and swarms run it only on request. */
   readonly onRequest?: true;
   /** The kind of object that the operations act on, if their names are ambiguous. */

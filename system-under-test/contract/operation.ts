@@ -16,9 +16,9 @@ export interface Operation {
 /**
  * The kind of object that a key names, where `f` alone is ambiguous: `add` and `read` differ between sets and counters,
  * and a `txn` appends to lists, adds to counters, or by default writes registers. A lease is a lock without a fencing
- * token, together with the data that clients `read` and `write` under it.
+ * token, together with the data that clients `read` and `write` under it. A feed has keys whose changes can be watched.
  */
-export type ObjectKind = 'set' | 'counter' | 'list' | 'lease';
+export type ObjectKind = 'set' | 'counter' | 'list' | 'lease' | 'feed';
 
 /** The operation's key in `System.operations`. */
 export const operationName = ({ f, object }: Pick<Operation, 'f' | 'object'>): string =>
@@ -47,6 +47,11 @@ export interface OperationContext<Connection = unknown> extends NodeContext<Conn
   readonly session?: Session;
   /** The client's monotonic clock, with an arbitrary origin, for measuring elapsed time. */
   nowMs(): number;
+  /**
+   * Only for `feed-watch`: passes on a `WatchMessage`, and resolves when the watcher wants the next one. Rejects if the
+   * message is invalid. Such a context has no overall timeout, only one for each request.
+   */
+  readonly emit?: (message: Json) => Promise<void>;
 }
 
 export interface Session {

@@ -14,6 +14,7 @@ import type { OptionDeclaration } from './options.ts';
 import type { PlantedBug } from './planted-bug.ts';
 import type { Simulation } from './simulation.ts';
 import type { Endpoint, StartedNode, Topology } from './topology.ts';
+import type { WatchGuarantees } from './watch.ts';
 
 /**
  * The harness's whole interface to a system: operations, health checks and optional capabilities. Omitting a capability
@@ -33,6 +34,7 @@ export interface System<Connection = unknown> {
    */
   readonly isolation?: string;
   readonly jobs?: JobGuarantees;
+  readonly watch?: WatchGuarantees;
   readonly health: Health;
   /** Absent if the system does not define how to start its nodes. */
   readonly processes?: NodeProcesses;
