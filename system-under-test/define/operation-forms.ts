@@ -1,5 +1,6 @@
 import type { Json } from '../contract/json.ts';
 import type { Operation, Seen } from '../contract/operation.ts';
+import { watchMessageForms } from '../contract/watch.ts';
 import { decodeResponse as read, requestOf } from '../kit/client/operations.ts';
 
 /**
@@ -14,6 +15,8 @@ interface OperationForm {
 }
 
 const grant = ['lock', 'owner', 'token'];
+
+const position = 'the position of the write, such as a revision, or true if the system does not report it';
 
 const transaction = (writes: string) => ({
   summary: `executes all \`ops\` as one transaction, in order: ["r", key, null] reads a key, ${writes}`,
@@ -106,6 +109,24 @@ export const operationForms = {
     arguments: ['key'],
     gives:
       '{"finished": B, "effects": N}, where N counts the committed effects, and optionally "executions": a list of {"worker": W, "startedMs": T, "endedMs": T}, without "endedMs" if there is no end',
+  },
+  'feed-put': { summary: 'sets a watched key to a value', arguments: ['key', 'value'], gives: position },
+  'feed-delete': {
+    summary: 'deletes a watched key',
+    arguments: ['key'],
+    gives: `${position}; false if the key did not exist`,
+  },
+  'feed-batch': {
+    summary: 'applies all `changes` at one position; each is {"key": K, "value": V}, where V is null for a delete',
+    arguments: ['changes'],
+    gives: position,
+  },
+  'feed-compact': { summary: 'lets the system discard the changes before `position`', arguments: ['position'] },
+  'feed-watch': {
+    summary:
+      'streams the changes of all keys with `prefix` after the position `after`, or from now on if it is null; `progress` requests progress notifications',
+    arguments: ['prefix', 'after', 'progress'],
+    gives: `any number of messages: ${watchMessageForms}`,
   },
 } as const satisfies Record<string, OperationForm>;
 

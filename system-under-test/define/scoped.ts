@@ -1,7 +1,7 @@
 import { fieldsIn, isList, type Json } from '../contract/json.ts';
 import type { Operation, Seen } from '../contract/operation.ts';
 
-type Pair = readonly [name: Json, amount: Json];
+type Pair = readonly [Json, Json];
 type Triple = readonly [Json, Json, Json];
 
 /** Operations whose value names accounts, mapped to the field that lists the accounts and amounts. */
@@ -17,6 +17,8 @@ export function scoped(operation: Operation, scope: string): Operation {
     const steps = operation.value as readonly Triple[];
     return { ...operation, value: steps.map(([f, key, given]) => [f, within(key), given]) };
   }
+  if (operation.object === 'feed' && operation.f === 'batch')
+    return { ...operation, value: (operation.value as readonly Pair[]).map(([key, value]) => [within(key), value]) };
   // A ledger's accounts are shared by all runs.
   if (operation.key === undefined || operation.f === 'get-balance') return operation;
   const named = { ...operation, key: within(operation.key) };
@@ -37,4 +39,17 @@ export function unscoped(seen: Seen, { f }: Operation, scope: string): Seen {
     amount,
   ]);
   return { ...seen, value: { ...fieldsIn(seen.value), entries: known } as Json };
+}
+
+/** Removes the scope prefix from the keys in a watch message. An invalid message is left for `emit` to reject. */
+export function unscopedMessage(message: Json, scope: string): Json {
+  const { events } = fieldsIn(message);
+  if (scope === '' || !isList(events)) return message;
+  return {
+    events: events.map((event) => {
+      const { key } = fieldsIn(event);
+      const isScoped = typeof key === 'string' && key.startsWith(scope);
+      return isScoped ? ({ ...fieldsIn(event), key: key.slice(scope.length) } as Json) : event;
+    }),
+  };
 }

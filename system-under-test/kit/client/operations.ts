@@ -2,6 +2,7 @@ import { brief, fieldsIn, isList, type Json } from '../../contract/json.ts';
 import { type Operation, operationName, type Seen } from '../../contract/operation.ts';
 import { applicationCodecs } from './application-codecs.ts';
 import type { Codec } from './codec.ts';
+import { feedCodecs } from './feed-codecs.ts';
 
 /** Keyed by `f`, or by `operationName` if an object kind needs its own codec. */
 const codecs: Readonly<Record<string, Codec>> = {
@@ -92,6 +93,7 @@ export const operationNames: readonly string[] = [
 function codecOf(operation: Operation): Codec {
   const { f } = operation;
   if (Object.hasOwn(applicationCodecs, f)) return applicationCodecs[f]!;
+  if (Object.hasOwn(feedCodecs, operationName(operation))) return feedCodecs[operationName(operation)]!;
   const name = [operationName(operation), f].find((known) => Object.hasOwn(codecs, known));
   const binding = name === undefined ? undefined : codecs[name];
   if (binding === undefined)
@@ -129,6 +131,7 @@ function emptyValue(object: Operation['object']): Json {
     case 'counter':
       return 0;
     case 'lease':
+    case 'feed':
     case undefined:
       return null;
   }
