@@ -63,7 +63,7 @@ export class MaelstromCluster implements RunningCluster {
       ...linkCapabilities({ simulation: host, network: this.#router.links, state: host.state, carriesMessages: true }),
       processes: {
         kill: (node) => host.atOnce(() => this.#kill(node)),
-        start: (node) => host.atOnce(() => (host.state(node) === 'gone' ? this.#startNodes([node]) : undefined)),
+        start: (node) => host.atOnce(() => (host.state(node) === 'gone' ? this.#startNode(node) : undefined)),
         pause: (node) => host.atOnce(() => host.pause(node)),
         resume: (node) => host.atOnce(() => host.resume(node)),
         state: async (node) => host.state(node),
@@ -72,7 +72,7 @@ export class MaelstromCluster implements RunningCluster {
   }
 
   async start(): Promise<void> {
-    await this.#startNodes(this.#plan.nodes);
+    await Promise.all(this.#plan.nodes.map((node) => this.#startNode(node)));
     this.#hasStarted = true;
   }
 
@@ -128,19 +128,20 @@ export class MaelstromCluster implements RunningCluster {
     return this.#stopped;
   }
 
-  /** All processes exist before any learns its peers, so that no early message is dropped. */
-  async #startNodes(nodes: readonly NodeName[]): Promise<void> {
-    const [errors, crashes] = [this.#protocolErrors.length, this.#crashes.length];
-    for (const node of nodes) this.#outputs.set(node, this.#newOutput(node));
-    await Promise.all(nodes.map((node) => this.#host.start(node)));
-    if (!this.#hasStarted && this.#protocolErrors.length > errors) throw new EnvironmentError(this.#protocolErrors[0]!);
-    const crash = this.#crashes.slice(crashes).find(({ node }) => nodes.includes(node));
-    if (crash !== undefined) throw new EnvironmentError(`node ${crash.node} did not start: ${describeCrash(crash)}`);
-    await Promise.all(nodes.map((node) => this.#initialise(node)));
+  /** A node finds `init` in its input when it starts, because some fail if a timer fires before that. */
+  async #startNode(node: NodeName): Promise<void> {
+    this.#outputs.set(node, this.#newOutput(node));
+    let initialised: Promise<void> | undefined;
+    const onSpawn = (): void => {
+      initialised = this.#initialise(node);
+      initialised.catch(() => undefined); // awaited below
+    };
+    await this.#host.start(node, onSpawn);
+    await initialised;
   }
 
   async #initialise(node: NodeName): Promise<void> {
-    if (this.#stopped !== undefined || (this.#hasStarted && this.#host.state(node) === 'gone')) return;
+    if (this.#stopped !== undefined) return;
     const timeoutMs = this.#hasStarted ? restartTimeoutMs : initTimeoutMs;
     const { nodes, protocol } = this.#plan;
     const client = this.#newClient(firstSetUpClient + this.#clients.size);

@@ -50,6 +50,7 @@ function localHost(plan: ClusterPlan, time: Time, events: NodeEvents): NodeHost 
   let supervisor: SupervisorHandle | undefined;
   supervising.catch(() => undefined); // reported by the first start
   const children = new Map<NodeName, ChildProcess>();
+  const spawnListeners = new Map<NodeName, () => void>();
   const unwritten = new Map<NodeName, string>();
   const print = (line: string): void => void process.stderr.write(`${printable(line)}\n`);
 
@@ -57,12 +58,15 @@ function localHost(plan: ClusterPlan, time: Time, events: NodeEvents): NodeHost 
     const environment = environmentMarkerOf(cluster, name);
     const child = startPipedNode({ program: path, arguments: args, environment }, dataDirectory);
     children.set(name, child);
+    child.stdin?.on('error', () => undefined); // the node may exit first
     child.stdout?.setEncoding('utf8').on('data', (text: string) => {
       if (children.get(name) === child) events.onOutput(name, text);
     });
     child.stderr?.pipe(limitedLogStream(logPath).on('error', () => child.stderr?.resume()));
     if (settings.logs.stderr && child.stderr)
       createInterface({ input: child.stderr }).on('line', (line) => print(`${name}: ${line}`));
+    spawnListeners.get(name)?.();
+    flush();
     return child;
   }
 
@@ -105,7 +109,10 @@ function localHost(plan: ClusterPlan, time: Time, events: NodeEvents): NodeHost 
     schedule: queue.schedule,
     overheadMs: () => 0,
     atOnce: async (act) => act(),
-    start: (node) => nodes.get(node)!.start(),
+    start(node, onSpawn) {
+      spawnListeners.set(node, onSpawn);
+      return nodes.get(node)!.start();
+    },
     kill: (node) => nodes.get(node)!.kill(),
     pause: (node) => nodes.get(node)!.pause(),
     resume: (node) => nodes.get(node)!.resume(),

@@ -7,8 +7,10 @@ export interface NodeEvents {
   onCrash(crash: Crash): void;
 }
 
-/** Runs the processes of Maelstrom nodes, on this machine or on virtual time. `start` does not send `init`. */
-export interface NodeHost extends Timing, Omit<Processes, 'state'> {
+/** Runs the processes of Maelstrom nodes, on this machine or on virtual time. */
+export interface NodeHost extends Timing, Omit<Processes, 'state' | 'start'> {
+  /** Calls `onSpawn` as soon as the process has an input. Nodes that start together are spawned before any runs. */
+  start(node: NodeName, onSpawn: () => void): Promise<void>;
   /** Faults that this host supports besides those of processes and links. */
   readonly capabilities?: Pick<Cluster, 'clocks'>;
   /** See `Simulation.atOnce`. */

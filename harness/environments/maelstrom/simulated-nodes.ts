@@ -87,7 +87,11 @@ function simulatedHost(plan: ClusterPlan, { simulation, runtime, command }: Host
     overheadMs: (from, to) =>
       overhead.minMs + (from === '' ? 0 : (overhead.maxMs - overhead.minMs) * randomFrom(seed, `${from}>${to}`)()),
     atOnce: (act) => simulation.atOnce(act),
-    start: (node) => nodeOf(node).start(),
+    start(node, onSpawn) {
+      const started = nodeOf(node).start();
+      onSpawn();
+      return started;
+    },
     kill: async (node) => nodeOf(node).kill(),
     pause: async (node) => nodeOf(node).process?.loop.pause(),
     resume: async (node) => nodeOf(node).process?.loop.resume(),
