@@ -1,4 +1,5 @@
 /** A cluster of Maelstrom nodes. The harness is their network, their clients and their services. */
+
 import type { Cluster, NodeName } from '../../../nemesis/cluster.ts';
 import type { NodeStatus } from '../../../system-under-test/contract/health.ts';
 import { isClientName, isServiceName, type MessageBody } from '../../../system-under-test/contract/maelstrom.ts';
@@ -11,6 +12,7 @@ import { emptyReply, errorCodes, RpcError, replyWithAnyFields } from '../../work
 import type { ClusterPlan, Crash, RunningCluster } from '../environment.ts';
 import { exitMessage } from '../node-log.ts';
 import { linkCapabilities } from '../simulated/link-capabilities.ts';
+import { HeldInput } from './held-input.ts';
 import type { SentMessage } from './journal.ts';
 import { excerpt, type Message, messageOf } from './message.ts';
 import type { NodeEvents, NodeHost } from './node-host.ts';
@@ -31,6 +33,7 @@ export class MaelstromCluster implements RunningCluster {
   readonly #plan: ClusterPlan;
   readonly #host: NodeHost;
   readonly #router: Router;
+  readonly #fromPeers: HeldInput;
   readonly #services: Readonly<Record<string, Service>>;
   readonly #clients = new Map<string, RpcClient>();
   readonly #outputs = new Map<NodeName, NodeOutput>();
@@ -49,6 +52,7 @@ export class MaelstromCluster implements RunningCluster {
     });
     this.#plan = plan;
     this.#host = host;
+    this.#fromPeers = new HeldInput(host, plan.nodes);
     this.#services = createServices(plan.seed);
     this.#router = new Router(plan, {
       ...host,
@@ -122,6 +126,7 @@ export class MaelstromCluster implements RunningCluster {
   stop(): Promise<void> {
     if (this.#stopped !== undefined) return this.#stopped;
     this.#router.close();
+    this.#fromPeers.close();
     this.#outputs.clear();
     for (const client of this.#clients.values()) client.abort(new Error('the run has ended'));
     this.#stopped = this.#host.stop();
@@ -154,6 +159,7 @@ export class MaelstromCluster implements RunningCluster {
         await client.call(node, request, emptyReply, timeoutMs);
       }
       this.#ready.add(node);
+      this.#fromPeers.release(node);
     } catch (cause) {
       const isTimeout = cause instanceof RpcError && cause.code === errorCodes.timeout;
       const why = isTimeout
@@ -219,7 +225,8 @@ export class MaelstromCluster implements RunningCluster {
 
   #deliver(message: SentMessage): void {
     const { id, src, dest, body, text, hasId } = message;
-    if (this.#outputs.has(dest)) this.#host.write(dest, hasId ? `${text}\n` : `{"id":${id},${text.slice(1)}\n`);
+    const input = this.#outputs.has(src) ? this.#fromPeers : this.#host;
+    if (this.#outputs.has(dest)) input.write(dest, hasId ? `${text}\n` : `{"id":${id},${text.slice(1)}\n`);
     else if (!isServiceName(dest)) this.#clients.get(dest)?.receive(message);
     else if (!isServiceName(src))
       this.#router.send(

@@ -40,6 +40,11 @@ describe('Maelstrom nodes on virtual time', () => {
     expect(history).toContain('"4611686018427387907"');
   });
 
+  it('get the messages of their peers only after they have answered init', async () => {
+    const { verdict, record } = await simulatedRun(request('slow-init', { nodes: 3 }));
+    expect([verdict.verdict, record.messages?.servers]).toEqual(['pass', { sent: 9, received: 9 }]);
+  });
+
   it('get swarms without kills', () => {
     const { system } = request('none');
     const plans = Array.from({ length: 40 }, (_, seed) => plan(swarmRequest({ system, workload: 'echo' }, seed)));
