@@ -2,6 +2,7 @@ import type { Json } from '../../contract/json.ts';
 import type { Clock } from '../../contract/world.ts';
 import type { Command, Operation, Origin, Position, Response } from './command.ts';
 import type { NumberedCall } from './rules.ts';
+import type { Watchers } from './watchers.ts';
 
 /** The base type of every logged operation. */
 export interface AnyOperation {
@@ -52,6 +53,8 @@ export interface ApplicationContext<Op extends AnyOperation = Operation> {
 export interface Application<Op extends AnyOperation = Operation, Query = string> {
   readonly machine: StateMachine<Op, Query>;
   readonly overseer?: LeaderTasks<Op>;
+  /** Present if the machine has a change feed. */
+  readonly watchers?: Watchers;
   /** How long an operation may wait in a queue, in addition to the request timeout. Default: 0. */
   waitMsOf?(operation: Op): number;
 }

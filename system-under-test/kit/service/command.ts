@@ -37,6 +37,9 @@ export type MicroOperation =
   | readonly ['append', string, Json]
   | readonly ['add', string, number];
 
+/** A null value deletes the key. */
+export type FeedChange = { readonly key: string; readonly value: Json };
+
 export type Operation =
   | { readonly op: 'session' }
   | { readonly op: 'write'; readonly key: string; readonly value: Json }
@@ -57,6 +60,10 @@ export type Operation =
   | { readonly op: 'release'; readonly lock: string; readonly owner: string; readonly token: number }
   | { readonly op: 'fenced-read'; readonly resource: string; readonly token: number }
   | { readonly op: 'fenced-write'; readonly resource: string; readonly token: number; readonly value: Json }
+  | { readonly op: 'feed-put'; readonly key: string; readonly value: Json }
+  | { readonly op: 'feed-delete'; readonly key: string }
+  | { readonly op: 'feed-batch'; readonly changes: readonly FeedChange[] }
+  | { readonly op: 'feed-compact'; readonly position: number }
   /** The TTL has elapsed on the leader's clock since the grant or renewal at log index `renewal`. */
   | { readonly op: 'expire'; readonly lock: string; readonly token: number; readonly renewal: number }
   /** The acquire at log index `waiter` has timed out on the leader's clock. */

@@ -9,6 +9,7 @@ import {
   type Response,
   type SessionCall,
 } from './command.ts';
+import { Feed, type FeedSnapshot, type FeedUpdate } from './feed.ts';
 import { Keys } from './keys.ts';
 import { Locks, type Waiter } from './locks.ts';
 import { LoggedMachine, type LogState } from './logged-machine.ts';
@@ -23,6 +24,7 @@ export interface MachineListener {
   answered(origin: Origin, response: Response): void;
   /** The lock's lease or queue changed. */
   lockChanged(lock: string): void;
+  feedChanged?(update: FeedUpdate): void;
   readonly reached: Reached;
 }
 
@@ -37,14 +39,17 @@ export interface MachineSnapshot extends LogState {
   readonly sessions: ReturnType<Sessions['snapshot']>;
   readonly locks: ReturnType<Locks['snapshot']>;
   readonly resources: ReturnType<Resources['snapshot']>;
+  /** Absent if the feed was never written. */
+  readonly feed?: FeedSnapshot;
 }
 
 /**
- * The replicated state machine: keys, exactly-once sessions, locks and fenced resources. A pure function of the log,
- * with no clock, randomness or I/O. An entry's effect and the applied index change together.
+ * The replicated state machine: keys, exactly-once sessions, locks, fenced resources and a change feed. A pure function
+ * of the log, with no clock, randomness or I/O. An entry's effect and the applied index change together.
  */
 export class Machine extends LoggedMachine {
   readonly locks: Locks;
+  readonly feed: Feed;
   readonly #listener: MachineListener;
   readonly #rules: ServiceRules;
   readonly #keys: Keys;
@@ -58,6 +63,7 @@ export class Machine extends LoggedMachine {
     this.#keys = new Keys(rules);
     this.#sessions = new Sessions(rules, maxSessions);
     this.#resources = new Resources(rules);
+    this.feed = new Feed(rules, (update) => listener.feedChanged?.(update));
     this.locks = new Locks(rules, {
       isAlive: ({ session }) => session === null || this.#sessions.has(session.client),
       respond: (waiter, response) => this.#respondToWaiter(waiter, response),
@@ -94,6 +100,7 @@ export class Machine extends LoggedMachine {
   }
 
   snapshot(): MachineSnapshot {
+    const feed = this.feed.snapshot();
     return this.#rules.inSnapshot({
       applied: this.applied,
       digest: this.digest,
@@ -101,6 +108,7 @@ export class Machine extends LoggedMachine {
       sessions: this.#sessions.snapshot(),
       locks: this.locks.snapshot(),
       resources: this.#resources.snapshot(),
+      ...(feed && { feed }),
     });
   }
 
@@ -110,6 +118,7 @@ export class Machine extends LoggedMachine {
     this.#sessions.restore(snapshot.sessions);
     this.locks.restore(snapshot.locks);
     this.#resources.restore(snapshot.resources);
+    this.feed.restore(snapshot.feed);
   }
 
   /** Undefined if the response is deferred until a lock is free. */
@@ -166,6 +175,11 @@ export class Machine extends LoggedMachine {
         return this.#resources.fencedRead(operation.resource, operation.token);
       case 'fenced-write':
         return this.#resources.fencedWrite(operation.resource, operation.token, operation.value);
+      case 'feed-put':
+      case 'feed-delete':
+      case 'feed-batch':
+      case 'feed-compact':
+        return this.feed.apply(operation);
       default:
         return unknownOperation(operation);
     }

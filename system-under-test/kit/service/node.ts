@@ -1,3 +1,4 @@
+import { notAnOperation } from '../../contract/client-errors.ts';
 import type { NodeStatus } from '../../contract/health.ts';
 import type { Json } from '../../contract/json.ts';
 import type { World } from '../../contract/world.ts';
@@ -12,6 +13,7 @@ import { type PendingRead, Reads } from './reads.ts';
 import { notLeader, Requests } from './requests.ts';
 import type { DriverRules, Submission } from './rules.ts';
 import { Storage } from './storage.ts';
+import type { WatcherRequest } from './watchers.ts';
 
 export interface NodeOptions extends ServiceOptions {
   /** The host's name. */
@@ -203,6 +205,14 @@ export class ServiceNode<Op extends AnyOperation = Operation, Query = string> {
     this.#handle({ kind: 'read', id: this.#reads.add({ value, respond, dueMs }) });
   }
 
+  /** Creates or polls a watcher. Any node serves these from its own state, however stale. Responds exactly once. */
+  watch(request: WatcherRequest, respond: Respond): void {
+    const { watchers } = this.#application;
+    const { id, generation } = this.#options;
+    if (watchers === undefined) respond(notAnOperation('this service has no change feed'));
+    else watchers.perform(request, `${id}.${generation}.${this.#incarnation}`, respond);
+  }
+
   /** Changes the membership or transfers leadership. This node must be the leader. Responds exactly once. */
   admin(order: ClusterCommand, respond: Respond): void {
     const id = this.#nextRequest++;
@@ -248,6 +258,7 @@ export class ServiceNode<Op extends AnyOperation = Operation, Query = string> {
   stop(): void {
     this.#stopped = true;
     this.#application.overseer?.follow();
+    this.#application.watchers?.stop();
   }
 
   #now() {

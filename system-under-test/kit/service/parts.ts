@@ -2,6 +2,7 @@ import type { Health } from '../../contract/health.ts';
 import type { System } from '../../contract/system.ts';
 import { openSession, perform, status } from '../client/api-client.ts';
 import { divergence, leaderRole, needlessElection, notCaughtUp, withoutLeader } from '../client/consensus-health.ts';
+import { watchFeed } from '../client/feed-watch.ts';
 import { operationNames } from '../client/operations.ts';
 import { partsOf } from '../node/parts.ts';
 import type { NodeProgram } from '../node/program.ts';
@@ -18,10 +19,15 @@ export const consensusHealth = {
   progress: { withinMs: progressWithinMs, disruption: needlessElection },
 } satisfies Health;
 
+const writesOfFeed = ['feed-put', 'feed-delete', 'feed-batch', 'feed-compact'];
+
 /** The `System` capabilities shared by all systems that run the service, on any protocol. */
 export const servicePartsOf = (program: NodeProgram) =>
   ({
-    operations: Object.fromEntries(operationNames.map((name) => [name, perform])),
+    operations: {
+      ...Object.fromEntries([...operationNames, ...writesOfFeed].map((name) => [name, perform])),
+      'feed-watch': watchFeed,
+    },
     health: consensusHealth,
     ...partsOf(program, logName),
     openSession,

@@ -1,11 +1,13 @@
 import type { Json } from '../../contract/json.ts';
-import { isList } from '../../contract/json.ts';
+import { fieldsIn, isList } from '../../contract/json.ts';
 import { Fields, isName, Malformed, nameRule } from '../node/fields.ts';
-import type { MicroOperation, Operation, SessionCall } from './command.ts';
+import type { FeedChange, MicroOperation, Operation, SessionCall } from './command.ts';
+import type { WatcherRequest } from './watchers.ts';
 
 /** A client request. Excludes the operations that only the leader proposes (`expire`, `abandon`). */
 export type Request =
   | Exclude<Operation, { op: 'expire' | 'abandon' }>
+  | WatcherRequest
   | { readonly op: 'read'; readonly key: string }
   | { readonly op: 'add-server'; readonly server: string }
   | { readonly op: 'remove-server'; readonly server: string }
@@ -79,6 +81,12 @@ const parsers: { readonly [Op in Exclude<Request['op'], AdminOperationName>]: Pa
     token: fields.integer('token', 1),
     value: fields.json('value'),
   }),
+  'feed-put': (fields) => ({ op: 'feed-put', ...parseChange(fields) }),
+  'feed-delete': (fields) => ({ op: 'feed-delete', key: fields.name('key') }),
+  'feed-batch': (fields) => ({ op: 'feed-batch', changes: parseChanges(fields.json('changes')) }),
+  'feed-compact': (fields) => ({ op: 'feed-compact', position: fields.integer('position', 0) }),
+  'feed-watch': parseWatch,
+  'feed-poll': (fields) => ({ op: 'feed-poll', watcher: fields.name('watcher') }),
 };
 
 const parsersWithAdmin: { readonly [Op in Request['op']]: Parse<Op> } = {
@@ -90,6 +98,35 @@ const parsersWithAdmin: { readonly [Op in Request['op']]: Parse<Op> } = {
 
 function parseHold(fields: Fields): { readonly lock: string; readonly owner: string; readonly token: number } {
   return { lock: fields.name('lock'), owner: fields.name('owner'), token: fields.integer('token', 1) };
+}
+
+function parseChange(fields: Fields): FeedChange {
+  return { key: fields.name('key'), value: fields.json('value') };
+}
+
+function parseChanges(given: Json): readonly FeedChange[] {
+  if (!isList(given) || given.length === 0 || given.length > maxMicroOperations)
+    throw new Malformed(`"changes" must be a list of 1 to ${maxMicroOperations} changes`);
+  const changes = given.map((change, at) => {
+    const { key, value, ...others } = fieldsIn(change);
+    if (value === undefined || Object.keys(others).length > 0)
+      throw new Malformed(`"changes"[${at}] must be an object of "key" and "value"`);
+    if (!isName(key)) throw new Malformed(`"changes"[${at}]: the key ${nameRule}`);
+    return { key, value };
+  });
+  if (new Set(changes.map(({ key }) => key)).size < changes.length)
+    throw new Malformed('the keys of "changes" must be distinct');
+  return changes;
+}
+
+function parseWatch(fields: Fields): Extract<Request, { op: 'feed-watch' }> {
+  const optional = (field: string): Json => (fields.has(field) ? fields.json(field) : null);
+  const [prefix, after, progress] = [fields.json('prefix'), optional('after'), optional('progress') ?? false];
+  if (prefix !== '' && !isName(prefix)) throw new Malformed(`"prefix" ${nameRule}, or empty`);
+  if (after !== null && !(typeof after === 'number' && Number.isSafeInteger(after) && after >= 0))
+    throw new Malformed('"after" must be a whole number from 0, or null');
+  if (typeof progress !== 'boolean') throw new Malformed('"progress" must be true or false');
+  return { op: 'feed-watch', prefix, after, progress };
 }
 
 export function parseSession(fields: Fields): SessionCall | undefined {

@@ -2,6 +2,7 @@ import type { IsIntact } from '../../contract/world.ts';
 import type { Outcome, Respond } from '../node/program.ts';
 import { checksumHolds } from '../world/record.ts';
 import type { Command, Operation, Origin } from './command.ts';
+import { type FeedRules, feedRules } from './feed-rules.ts';
 import type { MachineSnapshot } from './machine.ts';
 import { memberOf } from './member.ts';
 import { indeterminateOutcomes } from './requests.ts';
@@ -24,7 +25,7 @@ export interface DriverRules<Op = Operation> {
  * The safety decisions of the service, each a named rule, so that a planted bug replaces exactly one. All are pure, and
  * none depends on time.
  */
-export interface ServiceRules extends DriverRules {
+export interface ServiceRules extends DriverRules, FeedRules {
   /** How to handle a call, given the `latest` call that its session executed. */
   readonly shouldExecute: (latest: LoggedCall, call: NumberedCall) => SessionDecision;
   /**
@@ -86,6 +87,7 @@ export interface Lease {
 }
 
 export const rules: ServiceRules = {
+  ...feedRules,
   memberOf,
 
   /** Always a single entry, so that a transaction takes effect at one log index or not at all. */

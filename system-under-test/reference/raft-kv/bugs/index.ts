@@ -6,6 +6,7 @@ import { memberAndElectionBugs } from './members-and-elections.ts';
 import { readBugs } from './reads.ts';
 import { sessionBugs } from './sessions.ts';
 import { snapshotBugs } from './snapshots.ts';
+import { watchBugs } from './watches.ts';
 
 /** The planted bugs of Raft and of the service on top of it. */
 export const bugs: readonly Bug[] = [
@@ -16,4 +17,5 @@ export const bugs: readonly Bug[] = [
   ...memberAndElectionBugs,
   ...lockBugs,
   ...counterAndTransactionBugs,
+  ...watchBugs,
 ];

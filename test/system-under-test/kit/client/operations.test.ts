@@ -108,6 +108,16 @@ describe('request encoding and response decoding of every operation', () => {
       false,
       ok({ result: false }),
     ],
+    [{ f: 'put', object: 'feed', key: 'x', value: 3 }, 'feed-put', { key: 'x', value: 3 }, 7, ok({ result: 7 })],
+    [{ f: 'delete', object: 'feed', key: 'x' }, 'feed-delete', { key: 'x' }, false, ok({ result: false })],
+    [
+      { f: 'batch', object: 'feed', value: [['x', null]] },
+      'feed-batch',
+      { changes: [{ key: 'x', value: null }] },
+      7,
+      ok({ result: 7 }),
+    ],
+    [{ f: 'compact', object: 'feed', value: 7 }, 'feed-compact', { position: 7 }, true, ok()],
   ];
 
   test.each(table)('%j -> %s %j; %j means %j', async (asked, name, body, value, answer) => {
@@ -116,9 +126,9 @@ describe('request encoding and response decoding of every operation', () => {
     expect(outcome).toEqual(answer);
   });
 
-  test('the catalogue offers exactly the operations in this table', () => {
+  test('the catalogue offers exactly the operations in this table, besides streams', () => {
     expect(new Set(table.map(([call]) => operationName(call)))).toEqual(
-      new Set(Object.keys(raftKv.operations).filter((name) => !name.endsWith('-txn'))),
+      new Set(Object.keys(raftKv.operations).filter((name) => !name.endsWith('-txn') && name !== 'feed-watch')),
     );
   });
 
