@@ -12,6 +12,7 @@ import {
   processOfName,
   textOf,
 } from './data/operations.ts';
+import { describeMessages, messagesIn } from './feed/messages.ts';
 
 /** A history in the form that the page displays. */
 export interface HistoryData {
@@ -39,6 +40,10 @@ const maxInvolvedTextLength = 4_000;
 
 /** The spacing of events in a history without reliable times. */
 const untimedStepNs = 1e6;
+
+/** The time at which the page shows an invocation. */
+export const invokedNsOf = (history: History, op: number): number =>
+  history.timed ? history.invokedNs[op]! : history.invokedAt[op]! * untimedStepNs;
 
 /** Converts a history to columns for the page. Linear in the number of operations. */
 export function collectHistoryData(history: History, options: CollectOptions = {}): HistoryData {
@@ -73,7 +78,7 @@ export function collectHistoryData(history: History, options: CollectOptions = {
   let endNs = 0;
   for (let op = 0; op < history.length; op++) {
     const invokedAt = history.invokedAt[op]!;
-    const invokedNs = timeOf(invokedAt, history.invokedNs[op]!);
+    const invokedNs = invokedNsOf(history, op);
     const outcome = history.outcome[op]!;
     const f = history.names.get(history.f[op]!);
     const phase = history.phase(op) ?? phaseAt?.(invokedNs);
@@ -111,7 +116,8 @@ export function collectHistoryData(history: History, options: CollectOptions = {
     columns.key[row] = keys.code(history.key[op]!, whole);
     columns.input[row] = values.code(history.input[op]!, whole);
     columns.output[row] = values.code(history.output[op]!, whole);
-    columns.result[row] = values.code(history.result[op]!, whole);
+    columns.result[row] =
+      f === 'watch' ? values.messages(history.result[op]!, whole) : values.code(history.result[op]!, whole);
     if (node !== undefined) columns.node[row] = texts.code(node);
     if (phase !== undefined) columns.phase[row] = texts.code(phase);
     if (error !== undefined) columns.error[row] = texts.code(textOf(error, maxInvolvedTextLength));
@@ -183,6 +189,13 @@ class ValueCodes {
     if (whole) return this.encode(this.table.get(id), maxInvolvedTextLength);
     if (this.codes[id] === none) this.codes[id] = this.encode(this.table.get(id), this.maxTextLength);
     return this.codes[id]!;
+  }
+
+  /** Encodes the result of a `watch`, whose JSON would be cut off after two events. */
+  messages(id: number, whole: boolean): number {
+    const messages = id === ABSENT ? undefined : messagesIn(this.table.get(id));
+    if (messages === undefined) return this.code(id, whole);
+    return this.texts.code(describeMessages(messages, whole ? maxInvolvedTextLength : this.maxTextLength));
   }
 
   private encode(value: Value, maxLength: number): number {

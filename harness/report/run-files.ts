@@ -8,9 +8,11 @@ import { readActions } from '../store/read-actions.ts';
 import type { ReadResult, RunRecord, VerdictRecord } from '../store/run-record.ts';
 import { type CollectOptions, collectHistoryData, type HistoryData } from './collect.ts';
 import { bandsOf } from './data/bands.ts';
+import { type FeedView, linkedOperations } from './data/feed.ts';
 import { none, type Operations, rowOf, rowOfIndex } from './data/operations.ts';
 import type { Report } from './data/report.ts';
 import { withDiagnosis } from './diagnosed.ts';
+import { feedViewsOf } from './feed/views.ts';
 import { describeIsolationLevels } from './levels.ts';
 import { linearizationsOf } from './linearizations.ts';
 import { logExcerpts } from './log-excerpts.ts';
@@ -28,10 +30,12 @@ export async function readRunFiles(directory: string): Promise<Report> {
     run,
     schedule: await readActions(directory),
   });
-  const collected = collectHistoryData(read.history, collectOptions(run, verdict));
+  const feeds = feedViewsOf(read.history, verdict?.findings ?? []);
+  const collected = collectHistoryData(read.history, collectOptions(run, verdict, feeds));
   const diagnosis = verdict?.diagnosis;
   return assemble({
     ...more,
+    feeds,
     orders: linearizationsOf(read.history, verdict, collected.operations),
     similar: diagnosis === undefined ? [] : await similarFailures(directory, diagnosis.kind),
     ...(existsSync(join(directory, files.schedule)) ? { replay: replayCommand(directory) } : {}),
@@ -52,7 +56,8 @@ export async function readRunFiles(directory: string): Promise<Report> {
 /** Builds the report of an imported history, for `faultline check`. */
 export function reportOfHistory(history: History, title: string, storedVerdict: VerdictRecord): Report {
   const { verdict, ...more } = withDiagnosis(history, storedVerdict, { run: undefined, schedule: undefined });
-  const collected = collectHistoryData(history, collectOptions(undefined, verdict));
+  const feeds = feedViewsOf(history, storedVerdict.findings);
+  const collected = collectHistoryData(history, collectOptions(undefined, verdict, feeds));
   const problems = history.timed ? [] : [untimed];
   return assemble({
     title,
@@ -61,6 +66,7 @@ export function reportOfHistory(history: History, title: string, storedVerdict: 
     problems,
     collected,
     ...more,
+    feeds,
     orders: linearizationsOf(history, verdict, collected.operations),
     logs: [],
     similar: [],
@@ -70,7 +76,10 @@ export function reportOfHistory(history: History, title: string, storedVerdict: 
 const untimed = 'this history has missing or non-monotonic times: its events are drawn in order, 1 ms apart';
 
 interface Parts
-  extends Pick<Report, 'title' | 'run' | 'verdict' | 'isolation' | 'spans' | 'orders' | 'logs' | 'similar' | 'replay'> {
+  extends Pick<
+    Report,
+    'title' | 'run' | 'verdict' | 'isolation' | 'spans' | 'feeds' | 'orders' | 'logs' | 'similar' | 'replay'
+  > {
   readonly problems: string[];
   readonly collected: HistoryData;
 }
@@ -88,8 +97,13 @@ function assemble({ collected, problems, ...parts }: Parts): Report {
   return { ...parts, levels, problems, operations, total, counts, bands: bandsOf(notes, endNs), endNs };
 }
 
-function collectOptions(run: RunRecord | undefined, verdict: VerdictRecord | undefined): CollectOptions {
+function collectOptions(
+  run: RunRecord | undefined,
+  verdict: VerdictRecord | undefined,
+  feeds: readonly FeedView[],
+): CollectOptions {
   const involved = new Set([
+    ...linkedOperations(feeds),
     ...(verdict?.findings ?? []).flatMap((finding) => finding.operations),
     ...(verdict?.diagnosis?.operations ?? []).map(({ operation }) => operation),
   ]);

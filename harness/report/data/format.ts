@@ -6,6 +6,8 @@ import { type Row, textOf } from './operations.ts';
 export function formatOperation(row: Row): string {
   const steps = row.f === 'txn' ? stepsOf(row) : undefined;
   if (steps !== undefined) return `${describeTransaction(steps, row.outcome === 'ok')}${formatNonSuccess(row)}`;
+  const watcher = /^(subscribe|watch)$/.test(row.f) ? /"watcher":(\d+)/.exec(row.input ?? '')?.[1] : undefined;
+  if (watcher !== undefined && row.outcome === 'ok') return `watcher ${watcher} ${describeWatching(row)}`;
   const subject = row.key === undefined ? row.f : `${row.f} ${row.key}`;
   const argument = row.input === undefined || (isRead(row) && row.input === 'null') ? '' : ` ${row.input}`;
   return `${subject}${argument}${formatResponse(row)}`;
@@ -23,6 +25,15 @@ function stepsOf({ outcome, input, output }: Row) {
     return undefined;
   }
 }
+
+function describeWatching({ f, key = '', result = '' }: Row): string {
+  if (f === 'subscribe')
+    return `subscribes to ${key} ${/"after":(\d+)/.exec(result)?.[1]?.replace(/^/, 'after ') ?? 'from now'}`;
+  const text = result.replaceAll('\n', '; ');
+  return `receives ${text.length <= maxMessagesLength ? text : `${text.slice(0, maxMessagesLength)}…`}`;
+}
+
+const maxMessagesLength = 80;
 
 function formatResponse(row: Row): string {
   if (row.outcome !== 'ok') return formatNonSuccess(row);

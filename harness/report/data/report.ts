@@ -3,6 +3,7 @@ import type { Finding, RunRecord, VerdictRecord } from '../../store/run-record.t
 import type { Band } from './bands.ts';
 import { citedRows, selectRows } from './cited-rows.ts';
 import { type Container, pack, unpack } from './container.ts';
+import type { FeedView } from './feed.ts';
 import type { Counts, Operations } from './operations.ts';
 import { decodeOperations, type EncodedOperations, encodeOperations } from './operations-codec.ts';
 
@@ -32,6 +33,8 @@ export interface Report {
   readonly logs: readonly LogExcerpt[];
   /** Linearizations of a few keys; empty if linearizability was not checked. */
   readonly orders: readonly KeyOrder[];
+  /** The anomalies of a change feed. */
+  readonly feeds?: readonly FeedView[];
   /** Nearby runs in the store with the same kind of failure. */
   readonly similar: readonly SimilarFailure[];
   /** The command that replays this run's schedule; absent if none was recorded. */

@@ -1,6 +1,7 @@
 import type { Report } from '../data/report.ts';
 import { Charts } from './charts.tsx';
 import { FairTest } from './fair-test.tsx';
+import { Feed } from './feed.tsx';
 import { Figures } from './figures.tsx';
 import { Findings } from './findings.tsx';
 import { Head } from './head.tsx';
@@ -16,6 +17,7 @@ export function App({ report }: { readonly report: Report }) {
   return (
     <>
       <Head report={report} />
+      <Feed views={report.feeds ?? []} />
       {isPass ? <FairTest report={report} /> : <NextSteps report={report} />}
       <Figures report={report} />
       {report.total > 0 && <Timeline report={report} />}

@@ -5,6 +5,7 @@ import { readEmbeddedData } from './embedded.ts';
 import './base.css';
 import './first-screen/first-screen.css';
 import './transactions.css';
+import './feed.css';
 import './definitions.css';
 
 const page = document.getElementById('page')!;

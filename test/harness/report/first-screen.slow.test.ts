@@ -4,11 +4,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { writeReport } from '../../../harness/report/write-report.ts';
+import { writeHistoryReport, writeReport } from '../../../harness/report/write-report.ts';
 import { files } from '../../../harness/store/names.ts';
 import { sampleVerdict } from '../store/sample-run.ts';
 import { noBrowser, openReport, startBrowser, turnTo } from './browser.ts';
 import { reportOfCycle } from './cycle.ts';
+import { events, findingOf, SampleFeed } from './feed/sample-feed.ts';
 import { sampleDiagnosis } from './sample-diagnosis.ts';
 import { type SampleRunOptions, writeSampleRun } from './sample-store.ts';
 
@@ -145,6 +146,35 @@ describe.skipIf(noBrowser !== undefined)(`the first screen of a run ${noBrowser 
     );
     await page.setViewportSize({ width: 320, height: 800 });
     await expect.poll(() => page.evaluate('document.documentElement.scrollWidth')).toBe(320);
+  });
+
+  test('shows a feed beside its writes as text, and links each anomaly to the timeline', async () => {
+    const key = `w/<img src=x onerror="alert(1)">${'long'.repeat(10)}`;
+    const feed = new SampleFeed();
+    const [subscribe] = [feed.subscribe(0, 0), feed.subscribe(1, 0)];
+    const write = feed.put(key, 1, 1);
+    feed.put('w/a', 2, 2);
+    feed.watch(1, events([1, key, 1]));
+    const common = { watcher: 0, subscribe, watch: feed.watch(0, events([2, 'w/a', 2]), events([2, 'w/a', 2])) };
+    const finding = findingOf(
+      { ...common, kind: 'lost-event', message: 0, position: 1, key, write },
+      { ...common, kind: 'duplicate-event', message: 1, position: 2, key: 'w/a' },
+    );
+    const to = join(store, 'feed.html');
+    const verdict = sampleVerdict({ verdict: 'violation', why: finding.why, findings: [finding] });
+    await writeHistoryReport({ history: feed.history(), title: 'feed.jsonl', verdict, to });
+    await open(to);
+    const marked = page.locator('.feed .refused');
+    expect((await marked.innerText()).replaceAll(/\s+/g, ' ')).toBe(
+      `1 put ${key} 1 client 0 at n1, 0.004 s, ok ✗ missing received by watcher 1 at n2, 0.008 s`,
+    );
+    expect(await page.locator('img').count()).toBe(0);
+    expect(await seriousAccessibilityIssues()).toEqual([]);
+    await expect.poll(() => page.evaluate('document.documentElement.scrollWidth <= innerWidth')).toBe(true);
+    await page.getByLabel('anomaly').selectOption('duplicate event at position 2, watcher 0');
+    await expect.poll(() => marked.innerText()).toMatch(/✗ repeated[\s\S]*message 1,[\s\S]*message 2,/);
+    await marked.getByRole('link').last().click();
+    await page.getByRole('heading', { name: 'watcher 0 receives 2: put w/a 2; 2: put w/a 2' }).waitFor();
   });
 
   test('an undecided run shows the missing evidence and advice', async () => {
