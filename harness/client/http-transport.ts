@@ -1,11 +1,25 @@
 import { isUtf8 } from 'node:buffer';
 import { Client, errors } from 'undici';
 import { parseJson } from '../../checkers/history/tables/exact-number.ts';
-import type { HttpRequest, HttpResponse, Tls } from '../../system-under-test/contract/http.ts';
+import type {
+  HttpRequest,
+  HttpResponse,
+  StreamRequest,
+  StreamResponse,
+  Tls,
+} from '../../system-under-test/contract/http.ts';
 import type { Json } from '../../system-under-test/contract/json.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
 import { OpenConnections, refusalDelay } from './open-connections.ts';
-import { type ClientError, failedReply, type Reply, type SendOptions, type Transport } from './transport.ts';
+import { openStream } from './open-stream.ts';
+import {
+  type ClientError,
+  failedReply,
+  type Reply,
+  type SendOptions,
+  type StreamOptions,
+  type Transport,
+} from './transport.ts';
 
 export interface Address {
   readonly host: string;
@@ -87,6 +101,13 @@ export class HttpTransport implements Transport {
     if (lacking !== undefined) return failedReply('not-sent', `the header ${lacking[0]} has no value`);
     const path = `${address.base ?? ''}${request.path}`;
     return dispatch(client, { ...request, path }, this.#headers, options.timeoutMs);
+  }
+
+  async stream(node: string, request: StreamRequest, options: StreamOptions): Promise<StreamResponse> {
+    const address = this.#addressOf(node);
+    if (address === undefined) throw new Error('no-address');
+    const headers = { ...this.#headers, ...inLowerCase(request.headers ?? {}) };
+    return openStream(address, { ...request, path: `${address.base ?? ''}${request.path}`, headers }, options);
   }
 
   async close(): Promise<void> {

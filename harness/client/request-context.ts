@@ -1,4 +1,9 @@
-import type { HttpRequest, HttpResponse } from '../../system-under-test/contract/http.ts';
+import type {
+  HttpRequest,
+  HttpResponse,
+  StreamRequest,
+  StreamResponse,
+} from '../../system-under-test/contract/http.ts';
 import type { Json } from '../../system-under-test/contract/json.ts';
 import { NoResponse, type OperationContext, type Session } from '../../system-under-test/contract/operation.ts';
 import { nsPerMs, type Time } from '../support/time.ts';
@@ -86,6 +91,19 @@ export class RequestContext implements OperationContext {
     const error = this.#noResponse(errorMessageOf(reply), { notSent, isHarmless, detail });
     this.#mayHaveChanged ||= !notSent && !isHarmless;
     throw error;
+  };
+
+  readonly stream = async (request: StreamRequest, node = this.node): Promise<StreamResponse> => {
+    const { transport } = this.#options;
+    if (transport.stream === undefined) throw new Error('this transport does not support streams');
+    const timeoutMs = this.#remainingMs(`${request.path} to ${node}`);
+    this.#mayHaveChanged = true;
+    this.#startRequest(node);
+    try {
+      return await transport.stream(node, request, { timeoutMs, signal: this.signal });
+    } finally {
+      this.#endRequest(node);
+    }
   };
 
   readonly connection = async (node = this.node): Promise<never> => {

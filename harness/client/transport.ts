@@ -1,5 +1,10 @@
 import { type ErrorCode, isDefinite } from '../../system-under-test/contract/client-errors.ts';
-import type { HttpRequest, HttpResponse } from '../../system-under-test/contract/http.ts';
+import type {
+  HttpRequest,
+  HttpResponse,
+  StreamRequest,
+  StreamResponse,
+} from '../../system-under-test/contract/http.ts';
 
 /** The outcome of one request, as seen from the client's socket. Failures are values, not rejections. */
 export type Reply =
@@ -14,9 +19,16 @@ export interface SendOptions {
   readonly timeoutMs: number;
 }
 
+export interface StreamOptions extends SendOptions {
+  /** Closes the stream. */
+  readonly signal: AbortSignal;
+}
+
 /** Sends one client's requests to nodes by name. Never retries. */
 export interface Transport {
   send(node: string, request: HttpRequest, options: SendOptions): Promise<Reply>;
+  /** Opens a stream, which only its signal or its reader closes. Rejects if there is no response in time. */
+  stream?(node: string, request: StreamRequest, options: StreamOptions): Promise<StreamResponse>;
   /** Returns the connection to a node of a non-HTTP system. Rejects if none exists or can be opened in time. */
   connect?(node: string, options: SendOptions): Promise<unknown>;
   /** Closes these connections, or the one to `node`, so that late responses cannot be matched to later requests. */

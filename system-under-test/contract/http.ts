@@ -36,3 +36,31 @@ export interface Tls {
   readonly certificate?: string;
   readonly key?: string;
 }
+
+export const streamFormats = ['json-lines', 'sse', 'websocket'] as const;
+
+/** A request whose response is a stream of messages. */
+export interface StreamRequest extends Omit<HttpRequest, 'harmless'> {
+  readonly format: (typeof streamFormats)[number];
+  /** Sent as JSON: as WebSocket messages, or else as the lines of the body, instead of `body`. */
+  readonly send?: readonly Json[];
+}
+
+/** A line, a server-sent event or a WebSocket message. */
+export interface StreamMessage {
+  /** Parsed as in `HttpResponse` if it is JSON, and otherwise the text. */
+  readonly body: Json;
+  /** The type of a server-sent event. */
+  readonly event?: string;
+  /** The last event id of a server-sent event, if the stream has set one. */
+  readonly id?: string;
+}
+
+/** Only a response that refuses the stream has a `body` or `text`. */
+export interface StreamResponse extends HttpResponse {
+  /**
+   * Absent if the server refused the stream. The connection is read only as fast as this is iterated, and closed when
+   * the iteration ends. Throws if the stream breaks or is invalid. An incomplete last message is never delivered.
+   */
+  readonly messages?: AsyncIterable<StreamMessage>;
+}

@@ -2,7 +2,7 @@
  * An operation is a single async function that receives a context for reaching the system and returns what it observed.
  * The same function runs against real sockets, in client processes that can be paused, and on virtual time.
  */
-import type { HttpRequest, HttpResponse } from './http.ts';
+import type { HttpRequest, HttpResponse, StreamRequest, StreamResponse } from './http.ts';
 import type { Json } from './json.ts';
 
 /** An operation as a client invokes it; `f`, `key` and `value` are as in the history. */
@@ -52,6 +52,11 @@ export interface OperationContext<Connection = unknown> extends NodeContext<Conn
    * message is invalid. Such a context has no overall timeout, only one for each request.
    */
   readonly emit?: (message: Json) => Promise<void>;
+  /**
+   * Opens a stream from `node`, by default the context's, on a connection of its own that `signal` closes. Only opening
+   * it has a timeout. Rejects if there is no response.
+   */
+  readonly stream?: (request: StreamRequest, node?: string) => Promise<StreamResponse>;
 }
 
 export interface Session {

@@ -274,6 +274,71 @@ operations:
       - when: status = 200
         ok: body.succeeded = true
 
+  feed-put:
+    request:
+      method: POST
+      path: /v3/kv/put
+      body: { key: '{{$base64encode(key)}}', value: '{{$base64encode($json(value))}}' }
+    answers:
+      - when: status = 200
+        ok: body.header.revision
+
+  feed-delete:
+    request: { method: POST, path: /v3/kv/deleterange, body: { key: '{{$base64encode(key)}}' } }
+    answers:
+      - when: status = 200
+        ok: '$exists(body.deleted) ? body.header.revision : false'
+
+  # A transaction that only deletes missing keys has no revision of its own.
+  feed-batch:
+    request:
+      method: POST
+      path: /v3/kv/txn
+      body:
+        success: >-
+          {{changes.(value = null
+            ? {"requestDeleteRange": {"key": $base64encode(key)}}
+            : {"requestPut": {"key": $base64encode(key), "value": $base64encode($json(value))}}
+          )[]}}
+    answers:
+      - when: status = 200
+        ok: >-
+          $exists(body.responses.response_put) or $exists(body.responses.response_delete_range.deleted)
+            ? body.header.revision : true
+
+  feed-compact:
+    request: { method: POST, path: /v3/kv/compaction, body: { revision: '{{$string(position)}}' } }
+    answers:
+      - when: status = 200
+        ok: true
+
+  # The gateway reads several requests from one body. The range ends after every ASCII key with the prefix.
+  feed-watch:
+    request: { method: POST, path: /v3/watch }
+    format: json-lines
+    send:
+      - create_request:
+          key: '{{$base64encode(prefix)}}'
+          range_end: '{{$base64encode(prefix & "\uffff")}}'
+          start_revision: '{{after != null ? $string(after + 1)}}'
+      - '{{progress ? {"progress_request": {} } }}'
+    messages:
+      - when: body.result.canceled = true
+        cancelled: body.result.cancel_reason ?? "compacted at " & body.result.compact_revision
+      - when: body.result.created = true
+        created: true
+      - when: $exists(body.result.events)
+        events: >-
+          body.result.events.{
+            "position": kv.mod_revision,
+            "key": $base64decode(kv.key),
+            "value": type = "DELETE" ? null : $parse($base64decode(kv.value))
+          }
+      - when: $exists(body.result)
+        progress: body.result.header.revision
+      - when: $exists(body.error) # the stream ends after this
+        ignore: true
+
 # Definite failures: InvalidArgument, OutOfRange, FailedPrecondition and NotFound (api/v3rpc/rpctypes/error.go), as
 # grpc-gateway maps them (runtime/errors.go; 412 in old releases). A timeout or a lost leader is Unavailable, which is 503.
 answers:

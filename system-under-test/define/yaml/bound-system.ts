@@ -9,12 +9,13 @@ import type { Command, NodeLaunch, NodeProcesses } from '../../contract/nodes.ts
 import {
   type ErrorDetails,
   type NodeContext,
+  type OperationContext,
   OperationError,
   type Perform,
-  type Seen,
 } from '../../contract/operation.ts';
 import type { System } from '../../contract/system.ts';
 import { peerPortName, roleOf, type Topology } from '../../contract/topology.ts';
+import type { WatchGuarantees } from '../../contract/watch.ts';
 import { perform as performOverApi } from '../../kit/client/api-client.ts';
 import { leaderRole, withoutLeader } from '../../kit/client/consensus-health.ts';
 import { httpProbe } from '../../kit/client/http-probe.ts';
@@ -25,6 +26,7 @@ import { echoProbe, healthWithRoles, launchInRole } from '../roles.ts';
 import { scoped, unscoped } from '../scoped.ts';
 import { BoundOperation, customSignature, excerpt, responseVariables, signatureOf } from './bound-operation.ts';
 import { boundTopology, declaredTopology, type Send } from './bound-roles.ts';
+import { boundWatch } from './bound-watch.ts';
 import { type CompiledBinding, type CompiledStart, compileBinding } from './compiled-binding.ts';
 import type { Context, Program } from './compiler.ts';
 import { type Binding, bindingSchema, usesRunSecret } from './format.ts';
@@ -140,6 +142,7 @@ function systemOf(file: BoundFile, setting: Setting): System {
     summary: binding.summary,
     ...(binding.isolation === undefined ? {} : { isolation: binding.isolation }),
     ...(binding.jobs === undefined ? {} : { jobs: binding.jobs as JobGuarantees }),
+    ...(binding.watch === undefined ? {} : { watch: binding.watch as WatchGuarantees }),
     ...clients,
     options: binding.options as System['options'],
     bugs: [],
@@ -205,22 +208,27 @@ function operationsOf({ binding, compiled, secrets }: BoundFile, { scope }: Sett
       performOverApi(scoped(operation, scope), context, await compiled.headers(surroundings));
     return [name, perform] as const;
   });
-  return hidingSecrets(Object.fromEntries([...served, ...own]), secrets);
+  const watch = compiled.watch && { 'feed-watch': boundWatch(compiled.watch, surroundings, scope) };
+  return hidingSecrets({ ...Object.fromEntries([...served, ...own]), ...watch }, secrets);
 }
 
 const hidingSecrets = (operations: System['operations'], secrets: BoundFile['secrets']): System['operations'] =>
   Object.fromEntries(Object.entries(operations).map(([name, perform]) => [name, withoutSecrets(perform, secrets)]));
 
-/** Redacts results and errors, because a server may echo a secret in its response. */
+/** Redacts results, watch messages and errors, because a server may echo a secret in its response. */
 function withoutSecrets(perform: Perform, secrets: Readonly<Record<string, string>>): Perform {
   if (Object.keys(secrets).length === 0) return perform;
   const hide = (text: string): string => redacted(text, secrets);
+  const hideIn = <Value>(given: Value): Value =>
+    JSON.parse(JSON.stringify(given), (_, value) => (typeof value === 'string' ? hide(value) : value));
   return async (operation, context) => {
+    const { emit } = context;
+    const hiding: OperationContext =
+      emit === undefined
+        ? context
+        : { ...context, nodes: context.nodes, signal: context.signal, emit: (message) => emit(hideIn(message)) };
     try {
-      const answer = await perform(operation, context);
-      return JSON.parse(JSON.stringify(answer), (_, value) =>
-        typeof value === 'string' ? hide(value) : value,
-      ) as Seen;
+      return hideIn(await perform(operation, hiding));
     } catch (error) {
       // biome-ignore lint/style/useErrorCause: the original error and its cause still contain the secrets
       throw new OperationError(hide((error as Error).message), { ...(error as ErrorDetails), cause: undefined });

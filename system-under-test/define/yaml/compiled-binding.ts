@@ -3,6 +3,7 @@ import type { HttpRequest } from '../../contract/http.ts';
 import type { Json } from '../../contract/json.ts';
 import type { Origin } from '../../contract/operation.ts';
 import { formOf, type OperationName, ownArguments } from '../operation-forms.ts';
+import { type CompiledWatch, compileWatch } from './compiled-watch.ts';
 import { Compiler, EvaluationError, inText, type Program, program, readsFieldsOf } from './compiler.ts';
 import {
   type Binding,
@@ -95,6 +96,7 @@ export interface CompiledBinding {
   readonly clock: { readonly request: Program<HttpRequest>; readonly milliseconds: Program<unknown> } | undefined;
   readonly setup: readonly Program<HttpRequest>[];
   readonly operations: ReadonlyMap<OperationName, readonly CompiledStep[]>;
+  readonly watch: CompiledWatch | undefined;
   readonly ownOperations: ReadonlyMap<string, readonly CompiledStep[]>;
 }
 
@@ -122,6 +124,7 @@ export function compileBinding(yaml: LocatedYaml, binding: Binding): CompiledBin
     };
   };
   const { status, start, members, clock } = binding;
+  const { 'feed-watch': watch, ...operations } = binding.operations;
   const known = [...launchNames, ...(start?.ports ?? []).map((name) => `ports.${name}`)];
   const readAt = (field: Field, given: Expression): Program<unknown> =>
     program(compiler.source(field, given, responseNames));
@@ -191,11 +194,12 @@ export function compileBinding(yaml: LocatedYaml, binding: Binding): CompiledBin
     },
     setup: binding.setup.map((request, at) => requestAt(['setup', at], request, [])),
     operations: new Map(
-      Object.entries(binding.operations).map(([name, given]) => [
+      Object.entries(operations).map(([name, given]) => [
         name as OperationName,
         stepsOf(['operations', name], formOf(name as OperationName).arguments, given as Step | readonly Step[]),
       ]),
     ),
+    watch: watch && compileWatch(yaml, compiler, requestAt, watch),
     ownOperations: new Map(
       Object.entries(binding.ownOperations).map(([name, given]) => [
         name,

@@ -5,9 +5,10 @@
 
 import { z } from 'zod';
 import type { HookName } from '../../contract/external.ts';
-import { methods } from '../../contract/http.ts';
+import { methods, streamFormats } from '../../contract/http.ts';
 import type { Json } from '../../contract/json.ts';
 import { type OperationName, operationForms } from '../operation-forms.ts';
+import { watchGuarantees } from '../watch-guarantees.ts';
 import { composeSchema, sshSchema } from './existing-cluster.ts';
 import { fields } from './located-yaml.ts';
 
@@ -65,6 +66,52 @@ const step = fields({
 });
 
 const operation = z.union([step, z.array(step).min(1)]).describe('one request, or several in order');
+
+export const messageOutcomes = ['events', 'progress', 'created', 'cancelled', 'ignore'] as const;
+
+const subscriptionOutcomes = {
+  created: z.literal(true).optional().describe('the subscription is established, and will deliver every later change'),
+  cancelled: expression.optional().describe('the server ended the subscription on purpose; the value is the reason'),
+};
+
+const hasOneOutcome = (given: Readonly<Record<string, unknown>>): boolean =>
+  messageOutcomes.filter((outcome) => given[outcome] !== undefined).length === 1;
+
+const messageRule = fields({
+  when: expression
+    .optional()
+    .describe('condition on body, and for sse on event and id; without it, the rule matches every message'),
+  events: expression
+    .optional()
+    .describe('one {"position": N, "key": K, "value": V} or a list of them; V is null for a delete'),
+  progress: expression.optional().describe('all events up to this position have been delivered'),
+  ...subscriptionOutcomes,
+  ignore: z.literal(true).optional().describe('the message has no meaning for the feed, such as a heartbeat'),
+}).refine(hasOneOutcome, `a rule needs exactly one of ${messageOutcomes.join(', ')}`);
+
+const watch = fields({
+  request: request.describe('opens the stream; a header without a value is omitted'),
+  format: z.enum(streamFormats).describe('one JSON value per line, server-sent events, or WebSocket messages'),
+  send: z
+    .array(z.json())
+    .optional()
+    .describe('JSON values to send as WebSocket messages, or as the lines of the body; one without a value is omitted'),
+  answers: z
+    .array(
+      fields({ when: expression.describe('condition on status, headers and body'), ...subscriptionOutcomes }).refine(
+        hasOneOutcome,
+        'a rule needs exactly one of created, cancelled',
+      ),
+    )
+    .default([])
+    .describe('rules for the response that opens or refuses the stream'),
+  messages: z
+    .array(messageRule)
+    .min(1)
+    .describe('the first matching rule decides what a message means; if none matches, the subscription ends'),
+});
+
+const operationNames = Object.keys(operationForms) as OperationName[];
 
 type HookField = HookName | 'heal';
 
@@ -146,6 +193,7 @@ export const bindingSchema = fields({
   })
     .optional()
     .describe('for the job-queue workload: what the queue guarantees'),
+  watch: watchGuarantees.optional().describe('for the watch workload: what the change feed guarantees'),
   options: z.record(z.string(), option).default({}).describe('set with --option NAME=VALUE, used as options.NAME'),
   secrets: z
     .array(z.string())
@@ -271,7 +319,7 @@ export const bindingSchema = fields({
     .optional()
     .describe('bytes to send to the peer port, and the expected response; default: any response to an HTTP request'),
   serves: z
-    .array(z.enum(Object.keys(operationForms) as [OperationName, ...OperationName[]]))
+    .array(z.enum(operationNames.filter((name) => !name.startsWith('feed-'))))
     .default([])
     .describe('operations that the system serves itself, as described in contract/openapi.json'),
   clients: fields({
@@ -279,18 +327,16 @@ export const bindingSchema = fields({
       .array(template)
       .min(1)
       .describe('program and arguments, run in the directory of this file; the host and port of a node are appended'),
-    operations: z
-      .array(z.enum(Object.keys(operationForms) as [OperationName, ...OperationName[]]))
-      .min(1)
-      .describe('operations that the program supports'),
+    operations: z.array(z.enum(operationNames)).min(1).describe('operations that the program supports'),
   })
     .optional()
     .describe('a client program, for systems without HTTP; see docs/guide/clients-in-any-language.md'),
-  operations: fields(
-    Object.fromEntries(
+  operations: fields({
+    ...Object.fromEntries(
       Object.entries(operationForms).map(([name, { summary }]) => [name, operation.optional().describe(summary)]),
     ),
-  ).default({}),
+    'feed-watch': watch.optional().describe(operationForms['feed-watch'].summary),
+  }).default({}),
   ownOperations: z
     .record(
       z
@@ -315,6 +361,7 @@ export const usesRunSecret = (binding: Binding): boolean =>
 export type Binding = z.output<typeof bindingSchema>;
 export type BoundRequest = z.output<typeof request>;
 export type BoundRole = z.output<typeof role>;
+export type BoundWatch = z.output<typeof watch>;
 export type Rule = z.output<typeof rule>;
 export type Step = z.output<typeof step>;
 export type Expression = z.output<typeof expression>;
