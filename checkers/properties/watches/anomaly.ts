@@ -21,4 +21,6 @@ export interface WatchAnomaly {
   readonly key?: string;
   /** The history index of the invocation of its write. */
   readonly write?: number;
+  /** An earlier message that the revealing one contradicts, such as the notification that overtook the event. */
+  readonly earlier?: { readonly watch: number; readonly message: number };
 }

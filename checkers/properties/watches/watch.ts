@@ -1,9 +1,137 @@
 import type { Checker } from '../../checker.ts';
-import { undecided } from '../../verdict.ts';
+import { CannotCheck } from '../../framework/budget.ts';
+import { type PropertySpec, property } from '../../framework/property.ts';
+import type { Violations } from '../../framework/violations.ts';
+import { type History, NEVER, OK } from '../../history/history.ts';
+import { pass, undecided } from '../../verdict.ts';
+import { isFinal } from '../common/final-reads.ts';
+import type { WatchAnomaly } from './anomaly.ts';
+import { Delivery, type FeedContext, type Found } from './delivery.ts';
+import { parseSubscriptions, type Subscription } from './feed-history.ts';
+import { KnownLog } from './known-log.ts';
+import { checkMissing } from './missing-events.ts';
 
-/** Checks a change feed. */
-export const watch = (): Checker => ({
+const spec: PropertySpec = {
   name: 'watch',
-  operations: ['put', 'delete', 'batch', 'compact', 'subscribe', 'watch'],
-  check: () => ({ checker: 'watch', verdict: undecided('watches are not checked yet') }),
-});
+  writes: ['put', 'delete', 'batch'],
+  reads: ['compact', 'subscribe', 'watch'],
+  keys: 'shared',
+};
+
+const maxAnomaliesPerKind = 10;
+
+/**
+ * Checks a change feed: each subscription delivers the changes of its prefix, in order, once, and without gaps.
+ *
+ * `put`, `delete` and `batch` (a list of `[key, value]`, where null deletes) have their position as the `result`, or true
+ * if it is unknown. Values must be unique. `subscribe` has a prefix as its key, `{watcher, guarantees}` as its value and
+ * `{after}` as its result. `watch` takes `{watcher}`, and its result lists the messages since the watcher's last operation:
+ * `{events: [{position, key, value}]}`, `{progress}`, `{created}`, `{cancelled}` or `{ended}`.
+ *
+ * Reports lost, duplicate, reordered and invented events, split batches, early progress notifications, messages from
+ * before the requested start, and writes of the final phase that an open subscription does not deliver in time. The
+ * guarantees `order`, `duplicates`, `latestOnly`, `atomic` and `withinMs` relax these rules.
+ *
+ * Runs in O(n log n) time in the number of events, plus a binary search per subscription and key of its prefix.
+ *
+ * @example
+ * import { readHistory, watch } from 'faultline/checkers';
+ *
+ * const read = readHistory(`
+ * {"process":0,"type":"invoke","f":"put","key":"a","value":"x"}
+ * {"process":0,"type":"ok","f":"put","key":"a","result":1}
+ * {"process":0,"type":"invoke","f":"put","key":"a","value":"y"}
+ * {"process":0,"type":"ok","f":"put","key":"a","result":2}
+ * {"process":1,"type":"invoke","f":"subscribe","key":"a","value":{"watcher":0,"after":0}}
+ * {"process":1,"type":"ok","f":"subscribe","key":"a","result":{"after":0}}
+ * {"process":1,"type":"invoke","f":"watch","value":{"watcher":0}}
+ * {"process":1,"type":"ok","f":"watch","result":[{"events":[{"position":2,"key":"a","value":"y"}]}]}
+ * `);
+ * const limits = { timeMs: 1000, memoryBytes: 2 ** 30, now: () => performance.now() };
+ * if (read.kind === 'history') console.log(watch().check(read.history, limits).verdict.kind); // violation
+ */
+export const watch = (): Checker =>
+  property(spec, (history, budget, { violations, skipped }) => {
+    if (!history.invocationsKnown) throw new CannotCheck('expected invocations, but the history has only completions');
+    budget.claim(400 * history.length);
+    const subscriptions = parseSubscriptions(history, budget, skipped);
+    const log = new KnownLog(history, subscriptions, budget, skipped);
+    const context: FeedContext = { history, log, budget, found: [] };
+    const finalWrites = log.writes.filter(({ op }) => isFinal(history, op));
+    const finalChanges = finalWrites
+      .filter(({ op }) => history.outcome[op] === OK)
+      .flatMap(({ changes }) => changes.filter(({ isKnown }) => isKnown));
+    if (finalChanges.length > 0 && !history.timed) skipped.partly('expected times, to check the final writes');
+    const served = new Set<number>();
+    /** The subscriptions of the final phase that ended, or that may never have been established. */
+    const inconclusive: Subscription[] = [];
+    let events = 0;
+    for (const subscription of subscriptions) {
+      const delivery = new Delivery(context, subscription);
+      checkMissing(context, delivery, history.timed ? finalChanges : []);
+      events += delivery.eventCount;
+      const { op, watcher, watches, after, end } = subscription;
+      if (!isFinal(history, watches.at(-1) ?? op)) continue;
+      if (finalWrites.some(({ changes }) => changes.some((it) => delivery.delivered.has(it)))) served.add(watcher);
+      if (end !== undefined || (after === null && delivery.establishedAt === NEVER)) inconclusive.push(subscription);
+    }
+    const anomalies = record(history, context.found, violations);
+    const cancellations = subscriptions.filter(({ end }) => end?.isCancelled).length;
+    const counts = { subscriptions: subscriptions.length, events, cancellations };
+    const details = { ...counts, ...violations.details(history), anomalies };
+    if (violations.any) return { verdict: violations.verdict(history), details };
+    if (events === 0) return { verdict: undecided(`no events were delivered${commonEnd(subscriptions)}`), details };
+    if (finalWrites.length === 0) return { verdict: pass, details };
+    if (finalChanges.length === 0) return { verdict: undecided('no final write was acknowledged'), details };
+    const latest = new Map(subscriptions.map((subscription) => [subscription.watcher, subscription]));
+    const unserved = inconclusive.filter(({ watcher }) => !served.has(watcher));
+    const starved = unserved.find((subscription) => latest.get(subscription.watcher) === subscription);
+    if (starved === undefined) return { verdict: pass, details };
+    const why =
+      starved.end === undefined
+        ? ', and no message shows that its subscription was established'
+        : commonEnd(unserved.filter(({ watcher }) => watcher === starved.watcher));
+    return { verdict: undecided(`watcher ${starved.watcher} received no final write${why}`), details };
+  });
+
+/** Adds the anomalies to the violations, earliest first, and returns the first ones of each kind. */
+function record(history: History, found: Found[], violations: Violations): WatchAnomaly[] {
+  const anomalies: WatchAnomaly[] = [];
+  found.sort(
+    (a, b) =>
+      a.place.watch - b.place.watch ||
+      (a.place.message ?? NEVER) - (b.place.message ?? NEVER) ||
+      (a.position ?? 0) - (b.position ?? 0),
+  );
+  for (const { kind, subscription, place, what, position, key, write, earlier } of found) {
+    const { op, watcher, prefix, after } = subscription;
+    const why = `watcher ${watcher}, subscribed to ${prefix}${after === null ? '' : ` after ${after}`}, ${what}`;
+    const operations = [write, op, earlier?.watch, place.watch].filter((it) => it !== undefined);
+    const before = violations.counts[kind] ?? 0;
+    violations.add(kind, place.watch, () => ({ why, operations }));
+    const isExcused = (violations.counts[kind] ?? 0) === before;
+    if (isExcused || before >= maxAnomaliesPerKind) continue;
+    anomalies.push({
+      kind,
+      why,
+      watcher,
+      subscribe: history.index(op),
+      watch: history.index(place.watch),
+      ...(place.message !== undefined && { message: place.message }),
+      ...(position !== undefined && { position }),
+      ...(key !== undefined && { key }),
+      ...(write !== undefined && { write: history.index(write) }),
+      ...(earlier !== undefined && { earlier: { watch: history.index(earlier.watch), message: earlier.message! } }),
+    });
+  }
+  return anomalies;
+}
+
+/** `; 7 of 9 subscriptions ended with "connection refused"` */
+function commonEnd(subscriptions: readonly Subscription[]): string {
+  const ends = subscriptions.flatMap(({ end }) =>
+    end === undefined ? [] : [`${end.isCancelled ? 'were cancelled' : 'ended'} with ${JSON.stringify(end.reason)}`],
+  );
+  const [common] = [...Map.groupBy(ends, (end) => end).values()].sort((a, b) => b.length - a.length);
+  return common === undefined ? '' : `; ${common.length} of ${subscriptions.length} subscriptions ${common[0]}`;
+}

@@ -56,6 +56,10 @@ export const properties: ReadonlyMap<string, NamedProperty> = new Map(
       summary: "kafka with the guarantees of Maelstrom's workload: only the sends of one client are ordered",
       checker: async () => (await import('../../../checkers/properties/queues/kafka.ts')).maelstromKafka(),
     },
+    watch: {
+      summary: 'put, delete, batch, subscribe, watch: a change feed loses, repeats, reorders and invents no event',
+      checker: async () => (await import('../../../checkers/properties/watches/watch.ts')).watch(),
+    },
     'pn-counter': {
       summary: 'add and read: the final reads equal the sum of the adds; --initial NUMBER',
       takes: ['initial'],
