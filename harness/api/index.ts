@@ -6,6 +6,12 @@ export type { Cluster } from '../../nemesis/cluster.ts';
 export type { ComposeProject, SshHost, SshHosts } from '../../system-under-test/contract/existing-cluster.ts';
 export type { JobGuarantees } from '../../system-under-test/contract/jobs.ts';
 export type { Json } from '../../system-under-test/contract/json.ts';
+export type {
+  WatchEvent,
+  WatchGuarantees,
+  WatchMessage,
+  WatchRequest,
+} from '../../system-under-test/contract/watch.ts';
 export { defineSystem } from '../../system-under-test/define/define-system.ts';
 export type { DefinedSystem } from '../../system-under-test/define/defined-system.ts';
 export type {

@@ -1,6 +1,7 @@
 import type { Argv } from 'yargs';
 import { models as modelCatalogue } from '../../checkers/index.ts';
 import { faultSummaries, scenarioSummaries } from '../../nemesis/nemeses.ts';
+import type { OptionDeclaration } from '../../system-under-test/contract/options.ts';
 import { exitCodes } from '../support/exit-codes.ts';
 import { printable } from '../support/terminal.ts';
 import { knownWorkloads, requiredOperations } from '../workloads/catalogue.ts';
@@ -24,6 +25,27 @@ export function printList(args: Args, data: unknown, formatted: string): number 
 const rowsOf = (items: readonly Item[], indent = ''): (readonly [string, string])[] =>
   items.map(({ name, summary }) => [`${indent}${name}`, summary]);
 
+export interface OptionDescription extends Item {
+  readonly default: string;
+  /** Both are absent if any positive integer is allowed. */
+  readonly values?: readonly string[];
+  readonly format?: string;
+}
+
+export const describeOptions = (options: Readonly<Record<string, OptionDeclaration>>): OptionDescription[] =>
+  Object.entries(options).map(([name, option]) => ({
+    name,
+    summary: option.summary,
+    default: option.default,
+    ...(option.values === undefined ? {} : { values: option.values }),
+    ...(option.format && { format: option.format.expected }),
+  }));
+
+export const optionRow = (option: OptionDescription): readonly [string, string] => [
+  `${option.name}=${option.values?.join('|') ?? (option.format ? 'VALUE' : 'N')}`,
+  `${option.summary} (default ${option.default})`,
+];
+
 export const workloads: Command = {
   options: jsonOption,
   async run(args) {
@@ -31,8 +53,13 @@ export const workloads: Command = {
       name: workload.name,
       summary: workload.summary,
       operations: requiredOperations(workload),
+      ...(workload.options && { options: describeOptions(workload.options) }),
     }));
-    return printList(args, items, columns(rowsOf(items)));
+    const rows = items.flatMap(({ name, summary, options = [] }) => [
+      [name, summary] as const,
+      ...options.map(optionRow).map(([usage, meaning]) => ['', `--option ${usage}: ${meaning}`] as const),
+    ]);
+    return printList(args, items, columns(rows));
   },
 };
 

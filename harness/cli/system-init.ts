@@ -23,7 +23,9 @@ export function initSystem(args: Args, path: string): number {
   if (composeFile === '') throw new UsageError('--compose: expected the path of a Compose file, such as compose.yaml');
   if (composeFile !== undefined && command !== undefined)
     throw new UsageError('--command does not apply with --compose: the Compose file starts the nodes');
-  const operations = operationNames(workloadNamed(workload)) as readonly OperationName[];
+  const chosen = workloadNamed(workload);
+  const used = [...chosen.operations, ...(chosen.occasional ?? [])];
+  const operations = operationNames({ ...chosen, operations: used }) as readonly OperationName[];
   const proposal = composeFile === undefined ? undefined : proposeCompose(composeFile);
   if (proposal?.roles.length === 0)
     throw new UsageError(`expected a service that keeps running in ${composeFile}, found none`);

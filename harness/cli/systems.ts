@@ -5,12 +5,12 @@ import type { Topology } from '../../system-under-test/contract/topology.ts';
 import { pluggedIn } from '../config/built-in-systems.ts';
 import { documentedOptionName } from '../config/option-aliases.ts';
 import { systemNamed, systemNames } from '../config/systems.ts';
-import { workloadsFor } from '../workloads/catalogue.ts';
+import { requiredOperations, workloads, workloadsFor } from '../workloads/catalogue.ts';
 import { maelstromWorkloads } from '../workloads/maelstrom/catalogue.ts';
 import type { Workload } from '../workloads/workload.ts';
 import { columns, truncatedColumns } from './columns.ts';
 import { type Command, text } from './command.ts';
-import { jsonOption, printList } from './lists.ts';
+import { describeOptions, jsonOption, type OptionDescription, optionRow, printList } from './lists.ts';
 
 const headings = {
   reference: 'Reference systems (part of faultline, with planted bugs):',
@@ -44,6 +44,8 @@ interface SystemDescription {
   readonly simulatedIfNode?: true;
   /** The built-in workloads that a campaign runs by default. */
   readonly workloads: readonly { readonly name: string; readonly summary: string }[];
+  /** Further workloads whose operations it has. Campaigns and swarms run them only on request. */
+  readonly onRequest?: SystemDescription['workloads'];
   readonly options: readonly OptionDescription[];
   readonly bugs: readonly string[];
   /** Present if the nodes run different programs. */
@@ -59,17 +61,11 @@ interface RoleDescription {
   readonly managed: boolean;
 }
 
-interface OptionDescription {
-  readonly name: string;
-  readonly summary: string;
-  readonly default: string;
-  /** Both are absent if any positive integer is allowed. */
-  readonly values?: readonly string[];
-  readonly format?: string;
-}
-
 function describeSystem(nameOrPath: string): SystemDescription {
   const system = systemNamed(nameOrPath);
+  const onRequest = workloads
+    .filter((it) => it.onRequest && requiredOperations(it).every((name) => Object.hasOwn(system.operations, name)))
+    .map(({ name, summary }) => ({ name, summary }));
   return {
     name: system.name,
     group: groupOf(nameOrPath),
@@ -79,12 +75,10 @@ function describeSystem(nameOrPath: string): SystemDescription {
     workloads: (system.maelstrom ? maelstromWorkloadsOf(system.maelstrom) : workloadsFor(system)).map(
       ({ name, summary }) => ({ name, summary }),
     ),
-    options: Object.entries(system.options).map(([name, option]) => ({
-      name: documentedOptionName(system.name, name),
-      summary: option.summary,
-      default: option.default,
-      ...(option.values === undefined ? {} : { values: option.values }),
-      ...(option.format && { format: option.format.expected }),
+    ...(onRequest.length > 0 && { onRequest }),
+    options: describeOptions(system.options).map((option) => ({
+      ...option,
+      name: documentedOptionName(system.name, option.name),
     })),
     bugs: system.bugs.map(({ name }) => name),
     ...(system.topology && describeRoles(system.topology)),
@@ -160,13 +154,15 @@ function formatDetails(system: SystemDescription, nameOrPath: string): string {
       'Workloads (--workload NAME):',
       system.workloads.map(({ name, summary }) => [name, summary]),
     ),
-    section(
-      'Options (--option NAME=VALUE):',
-      system.options.map((option) => [
-        `${option.name}=${option.values?.join('|') ?? (option.format ? 'VALUE' : 'N')}`,
-        `${option.summary} (default ${option.default})`,
-      ]),
-    ),
+    ...(system.onRequest === undefined
+      ? []
+      : [
+          section(
+            'Only on request (faultline workloads lists their options):',
+            system.onRequest.map(({ name, summary }) => [name, summary]),
+          ),
+        ]),
+    section('Options (--option NAME=VALUE):', system.options.map(optionRow)),
     ...(system.group === 'reference'
       ? [`Planted bugs: ${system.bugs.length}; see faultline bugs --system ${nameOrPath}\n`]
       : []),

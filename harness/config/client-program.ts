@@ -31,7 +31,7 @@ export const clientProgram = ({ command, operations }: ClientProgramOptions): Cl
   clientsByProgram({ command: async () => command, operations });
 
 type ClientsByProgram = Pick<SystemDefinition<ClientProgram>, 'close' | 'operations'> & {
-  readonly connect: (address: ClientAddress) => Awaitable<ClientProgram>;
+  readonly connect: (address: ClientAddress, attempt?: { readonly signal: AbortSignal }) => Awaitable<ClientProgram>;
 };
 
 /** Like `clientProgram`, for a command that is resolved asynchronously and runs in a given directory. */
@@ -44,12 +44,14 @@ export const clientsByProgram = ({
   readonly operations: ClientProgramOptions['operations'];
   readonly directory?: string;
 }): ClientsByProgram => ({
-  connect: async ({ host, port }) => ClientProgram.start([...(await command()), host, String(port)], directory),
+  connect: async ({ host, port }, attempt) =>
+    ClientProgram.start([...(await command()), host, String(port)], directory, attempt?.signal),
   close: (program) => program.end(),
   operations: Object.fromEntries(
     operations.map((operation) => [
       operation,
-      (program: ClientProgram, args: object) => program.ask({ operation, ...args }),
+      (program: ClientProgram, args: object) =>
+        operation === 'feed-watch' ? program.stream({ operation, ...args }) : program.ask({ operation, ...args }),
     ]),
   ),
 });
@@ -58,18 +60,20 @@ export const clientsByProgram = ({
 interface ClientMessage {
   /** The id of the operation, so that a duplicate response is not matched to the next operation. */
   readonly id?: number;
-  readonly type: 'ready' | 'ok' | 'fail' | 'info';
+  readonly type: 'ready' | 'ok' | 'fail' | 'info' | 'message';
   readonly value?: unknown;
   readonly error?: string;
 }
 
-const types: readonly unknown[] = ['ready', 'ok', 'fail', 'info'] satisfies ClientMessage['type'][];
+const types: readonly unknown[] = ['ready', 'ok', 'fail', 'info', 'message'] satisfies ClientMessage['type'][];
 
 /** The same limit as for an HTTP response. */
 const maxLineBytes = 32 * 2 ** 20;
 /** Only the end of standard error is kept, for its last line. */
 const maxStderrLength = 2000;
 const lineFeed = 10;
+/** The time for a subscribed program to unsubscribe and exit after its standard input has closed. */
+const stopTimeoutMs = 200;
 
 class ClientProgram {
   readonly #tree: ProcessTree;
@@ -80,6 +84,9 @@ class ClientProgram {
   #waiting: { readonly resolve: (message: ClientMessage) => void; readonly reject: (error: Error) => void } | undefined;
   #stderr = '';
   #lastId = 0;
+  /** Present during a subscription: the lines that have not been requested yet. */
+  #backlog: string[] | undefined;
+  #isStopping = false;
 
   private constructor([program, ...args]: readonly string[], directory: string | undefined) {
     this.#tree = startTree(program!, args, directory);
@@ -98,8 +105,10 @@ class ClientProgram {
   }
 
   /** Resolves when the program is connected to its node. */
-  static async start(command: readonly string[], directory?: string): Promise<ClientProgram> {
+  static async start(command: readonly string[], directory?: string, signal?: AbortSignal): Promise<ClientProgram> {
+    signal?.throwIfAborted();
     const program = new ClientProgram(command, directory);
+    signal?.addEventListener('abort', () => program.#end(new Error('the client was stopped before it was ready')));
     try {
       const { type, error } = await program.#next();
       if (type === 'ready') return program;
@@ -112,20 +121,51 @@ class ClientProgram {
 
   async ask(payload: object): Promise<never> {
     const response = this.#next();
-    this.#tree.child.stdin.write(`${JSON.stringify({ id: ++this.#lastId, ...payload })}\n`);
+    this.#send(payload);
     const { type, value = null, error = 'no reason given' } = await response;
     if (type === 'ok') return value as never;
     throw type === 'fail' ? didNotHappen(error) : new Error(error);
   }
 
+  /** Yields the messages of a subscription, which is the program's last operation. */
+  async *stream(payload: object): AsyncGenerator<unknown> {
+    this.#backlog = [];
+    this.#send(payload);
+    try {
+      for (;;) {
+        const { type, value = null, error = 'no reason given' } = await this.#next();
+        if (type === 'ok') return;
+        if (type !== 'message') throw new Error(error);
+        yield value;
+      }
+    } finally {
+      this.end();
+    }
+  }
+
   end(): void {
-    this.#tree.end();
+    if (this.#isStopping) return;
+    this.#isStopping = true;
+    if (this.#backlog === undefined) this.#tree.end();
+    else {
+      this.#backlog = undefined;
+      this.#tree.child.stdout.resume();
+      this.#tree.child.stdin.end();
+      setTimeout(this.#tree.end, stopTimeoutMs).unref();
+    }
+  }
+
+  #send(payload: object): void {
+    this.#tree.child.stdin.write(`${JSON.stringify({ id: ++this.#lastId, ...payload })}\n`);
   }
 
   #next(): Promise<ClientMessage> {
     return new Promise((resolve, reject) => {
-      if (this.#failure === undefined) this.#waiting = { resolve, reject };
-      else reject(this.#failure);
+      this.#waiting = { resolve, reject };
+      const line = this.#backlog?.shift();
+      if (line !== undefined) this.#take(line);
+      else if (this.#failure !== undefined) reject(this.#failure);
+      else this.#tree.child.stdout.resume();
     });
   }
 
@@ -149,15 +189,24 @@ class ClientProgram {
     const parts = this.#partial;
     this.#partial = [];
     this.#partialBytes = 0;
-    if (this.#waiting !== undefined && parts.length > 0) this.#take(Buffer.concat(parts).toString().replace(/\r$/, ''));
+    if (parts.length === 0) return;
+    const line = (): string => Buffer.concat(parts).toString().replace(/\r$/, '');
+    if (this.#waiting !== undefined) this.#take(line());
+    else if (this.#backlog !== undefined) {
+      this.#backlog.push(line());
+      this.#tree.child.stdout.pause();
+    }
   }
 
   #take(line: string): void {
     const message = parseMessage(line);
-    if (message !== undefined && message.type !== 'ready' && message.id !== this.#lastId) return;
+    const isStray = message !== undefined && message.type !== 'ready' && message.id !== this.#lastId;
+    // Skipping a line of a subscription would look like a lost event.
+    const isSubscribed = this.#backlog !== undefined;
+    if (isStray && !isSubscribed) return;
     const waiting = this.#waiting;
     this.#waiting = undefined;
-    if (message === undefined)
+    if (message === undefined || isStray || (message.type === 'message' && !isSubscribed))
       waiting?.reject(
         new Error(`invalid response from the client: ${line.slice(0, 200)}; see docs/guide/clients-in-any-language.md`),
       );

@@ -2,6 +2,7 @@ import type { System } from '../contract/system.ts';
 import { leaderRole, withoutLeader } from '../kit/client/consensus-health.ts';
 import { ClientSlot, noop, withTimeout } from './client-slot.ts';
 import { type AnyCall, adaptCustomOperation, adaptOperation, type Setting } from './defined-operation.ts';
+import { adaptWatch } from './defined-watch.ts';
 import type { Status, SystemDefinition } from './definition.ts';
 import type { OperationName } from './operation-forms.ts';
 
@@ -22,7 +23,10 @@ export function clientSide<Client>(
   const calls = Object.entries(operations) as [OperationName, AnyCall<Client>][];
   return {
     operations: Object.fromEntries([
-      ...calls.map(([name, call]) => [name, adaptOperation(name, call, setting)]),
+      ...calls.map(([name, call]) => [
+        name,
+        name === 'feed-watch' ? adaptWatch(call, setting) : adaptOperation(name, call, setting),
+      ]),
       ...Object.entries(ownOperations).map(([name, call]) => [name, adaptCustomOperation(name, call, setting)]),
     ]),
     connections: {

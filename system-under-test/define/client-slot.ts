@@ -12,7 +12,7 @@ type Connector<Client> = Pick<SystemDefinition<Client>, 'connect' | 'close'>;
 /** Shorter than the operation timeout, so that an operation without a connection is a definite failure. */
 const connectWaitMs = 1000;
 /** A connection attempt may outlast one call and serve a later one. */
-const connectTimeoutMs = 10_000;
+export const connectTimeoutMs = 10_000;
 
 /**
  * Holds one client's connection to one node. If connecting fails, the next call tries again. A connection that arrives
@@ -22,6 +22,8 @@ export class ClientSlot<Client> {
   readonly #connector: Connector<Client>;
   readonly address: ClientTarget;
   #connecting: Promise<Client> | undefined;
+  /** Present while a connection attempt is in progress. */
+  #attempt: AbortController | undefined;
   /** The in-flight calls, which are rejected with the client library's uncaught errors. */
   readonly #calls = new Set<(error: Error) => void>();
 
@@ -31,11 +33,11 @@ export class ClientSlot<Client> {
   }
 
   /** @throws OperationError with `didNotHappen` if there is no connection */
-  async client(): Promise<Client> {
+  async client(waitMs = connectWaitMs): Promise<Client> {
     this.#connecting ??= this.#connect();
     const connecting = this.#connecting;
     try {
-      return await withTimeout(connectWaitMs, connecting);
+      return await withTimeout(waitMs, connecting);
     } catch (error) {
       throw didNotHappen(`${noConnection}: ${messageOf(error)}`, { cause: error });
     }
@@ -52,6 +54,7 @@ export class ClientSlot<Client> {
   }
 
   close(): void {
+    this.#abortAttempt();
     this.#connecting?.then((client) => this.#end(client), noop);
   }
 
@@ -61,8 +64,10 @@ export class ClientSlot<Client> {
 
   async #connect(): Promise<Client> {
     let isAbandoned = false;
+    this.#attempt = new AbortController();
+    const { signal } = this.#attempt;
     const connected = async (): Promise<Client> => {
-      const client = await this.#connector.connect(this.address);
+      const client = await this.#connector.connect(this.address, { signal });
       if (client instanceof EventEmitter) client.on('error', noop);
       if (isAbandoned) this.#end(client);
       return client;
@@ -72,8 +77,15 @@ export class ClientSlot<Client> {
     } catch (error) {
       isAbandoned = true;
       this.#connecting = undefined;
+      this.#abortAttempt();
       throw error;
+    } finally {
+      this.#attempt = undefined;
     }
+  }
+
+  #abortAttempt(): void {
+    guarded(noop, () => this.#attempt?.abort());
   }
 
   #end(client: Client): void {

@@ -62,6 +62,7 @@ function systemOf<Client>(definition: SystemDefinition<Client>, setting: Setting
     bugs: [],
     ...(isolation && { isolation: typeof isolation === 'function' ? isolation(options) : isolation }),
     ...(definition.jobs && { jobs: definition.jobs }),
+    ...(definition.watch && { watch: definition.watch }),
     ...((definition.start ?? topology) && { processes: processesOf(definition, topology, options) }),
     ...(definition.external && { external: externalOf(definition.external) }),
     ...(definition.compose && { compose: { ...definition.compose, ...inFolder } }),

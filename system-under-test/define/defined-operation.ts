@@ -55,7 +55,7 @@ async function invoke<Client>(
     .catch(rethrowAsOperationError);
 }
 
-const callContext = <Client>({
+export const callContext = <Client>({
   node,
   nodes,
   signal,
@@ -74,7 +74,7 @@ function rethrowAsOperationError(error: unknown): never {
 }
 
 /** Non-JSON values would be altered in the history: a Date becomes a string, and a Map an empty object. */
-function isJson(value: unknown): value is Json {
+export function isJson(value: unknown): value is Json {
   if (value === null || typeof value === 'string' || typeof value === 'boolean') return true;
   if (typeof value === 'number') return Number.isFinite(value);
   if (typeof value !== 'object') return false;
@@ -83,7 +83,7 @@ function isJson(value: unknown): value is Json {
   return (kind === Object.prototype || kind === null) && Object.values(value).every(isJson);
 }
 
-function formatValue(value: unknown): string {
+export function formatValue(value: unknown): string {
   const text = inspect(value, { depth: 2, breakLength: Number.POSITIVE_INFINITY });
   return text.length <= 200 ? text : `${text.slice(0, 200)}…`;
 }

@@ -2,6 +2,7 @@ import type { ComposeProject, SshHosts } from '../contract/existing-cluster.ts';
 import type { JobGuarantees } from '../contract/jobs.ts';
 import type { OptionDeclaration } from '../contract/options.ts';
 import type { StartedNode } from '../contract/topology.ts';
+import type { WatchGuarantees } from '../contract/watch.ts';
 import type { DefinedOperations, OwnOperation } from './operations.ts';
 
 export type Awaitable<T> = T | PromiseLike<T>;
@@ -208,8 +209,10 @@ interface SystemParts<Client, Role extends string> {
   readonly isolation?: string | ((options: Readonly<Record<string, string>>) => string);
   /** For the `job-queue` workload: what the queue guarantees. */
   readonly jobs?: JobGuarantees;
-  /** Returns a client that is connected to one node. */
-  readonly connect: (address: ClientTarget) => Awaitable<Client>;
+  /** For the `watch` workload: what the change feed guarantees. */
+  readonly watch?: WatchGuarantees;
+  /** Returns a client that is connected to one node. `signal` is aborted if the attempt is abandoned. */
+  readonly connect: (address: ClientTarget, attempt: { readonly signal: AbortSignal }) => Awaitable<Client>;
   /** Closes a client. */
   readonly close?: (client: Client) => unknown;
   /** Returns a node's status. By default, a node is ready as soon as it accepts a connection. */

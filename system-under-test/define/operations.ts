@@ -1,4 +1,5 @@
 import type { Json } from '../contract/json.ts';
+import type { WatchMessage, WatchRequest } from '../contract/watch.ts';
 import type { Awaitable } from './definition.ts';
 
 /** The third argument of an operation. */
@@ -9,7 +10,7 @@ export interface CallContext<Client> {
   readonly nodes: readonly string[];
   /** Returns a client that is connected to another node. */
   readonly connect: (node: string) => Promise<Client>;
-  /** Aborted when the operation has finished or timed out. */
+  /** Aborted when the operation has finished or timed out, or when its subscription has ended. */
   readonly signal: AbortSignal;
   /** The values of the system's options. */
   readonly options: Readonly<Record<string, string>>;
@@ -170,4 +171,21 @@ export interface DefinedOperations<Client> {
       }[];
     }
   >;
+  /** Sets a watched key. Returns the position of the write, such as a revision, or true if the system reports none. */
+  readonly 'feed-put'?: Call<Client, Key & { readonly value: Json }, number | string | true>;
+  /** Deletes a watched key. Returns the same as `feed-put`, or false if the key did not exist. */
+  readonly 'feed-delete'?: Call<Client, Key, number | string | boolean>;
+  /** Applies all changes at one position; a value of null deletes. Returns the same as `feed-put`. */
+  readonly 'feed-batch'?: Call<
+    Client,
+    { readonly changes: readonly { readonly key: string; readonly value: Json }[] },
+    number | string | true
+  >;
+  /** Lets the system discard the changes before `position`. */
+  readonly 'feed-compact'?: Call<Client, { readonly position: number }, unknown>;
+  /**
+   * Streams the changes of all keys with `prefix`, as an async generator or another async iterable. When the
+   * subscription ends, `signal` is aborted and the iterable is closed. Finishing or throwing ends the subscription.
+   */
+  readonly 'feed-watch'?: Call<Client, { readonly prefix: string } & WatchRequest, AsyncIterable<WatchMessage>>;
 }

@@ -1,5 +1,6 @@
 import type { ExternalNodes, SystemDefinition } from './definition.ts';
 import { operationForms } from './operation-forms.ts';
+import { watchGuarantees } from './watch-guarantees.ts';
 import { composeSchema, sshSchema } from './yaml/existing-cluster.ts';
 
 const fields = {
@@ -28,7 +29,7 @@ export function requireDefinition<Client>(definition: SystemDefinition<Client>):
   if (definition.nodes !== undefined && !(Number.isInteger(definition.nodes) && definition.nodes >= 1))
     throw new TypeError(`${system}: 'nodes' must be a whole number, as in nodes: 1 for a standalone server`);
   requireExternal(definition.external, system);
-  for (const [field, schema] of Object.entries({ compose: composeSchema, ssh: sshSchema })) {
+  for (const [field, schema] of Object.entries({ compose: composeSchema, ssh: sshSchema, watch: watchGuarantees })) {
     const [issue] = schema.optional().safeParse(given[field]).error?.issues ?? [];
     if (issue !== undefined) throw new TypeError(`${system}: ${[field, ...issue.path].join('.')}: ${issue.message}`);
   }
