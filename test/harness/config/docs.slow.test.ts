@@ -22,7 +22,7 @@ test('the examples of the manual, and the output of system init, have no type er
     ];
     for (const { path } of pages) examples.push(...examplesOf(path).filter((code) => code.startsWith('import ')));
     expect(examples.length).toBeGreaterThan(3);
-    for (const workload of ['register', 'set', 'lock', 'append', 'fenced-lock'])
+    for (const workload of ['register', 'set', 'lock', 'append', 'fenced-lock', 'watch'])
       examples.push(startingConfig(operationNames(workloadNamed(workload)) as readonly OperationName[], workload));
     for (const [at, example] of examples.entries())
       writeFileSync(join(folder, `example-${at}.ts`), example.replace("'../store.ts'", "'./store.ts'"));
