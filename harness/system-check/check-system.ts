@@ -166,7 +166,7 @@ function asMistake(error: unknown): SystemFileError {
 function serveWorkloads(system: System): void {
   const needs = workloads.map((workload) => ({
     name: workload.name,
-    operations: operationNames(workload),
+    operations: operationNames({ ...workload, operations: [...workload.operations, ...(workload.occasional ?? [])] }),
     needed: requiredOperations(workload),
   }));
   for (const offered of Object.keys(system.operations)) {

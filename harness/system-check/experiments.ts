@@ -5,6 +5,7 @@ import type { RunningCluster } from '../environments/environment.ts';
 import { untilReady } from '../run/readiness.ts';
 import type { Time } from '../support/time.ts';
 import { applicationExperiments } from './applications.ts';
+import { feedExperiments } from './feeds.ts';
 import { queueAndLogExperiments } from './queues-and-logs.ts';
 import { transactionExperiments } from './transactions.ts';
 import {
@@ -126,6 +127,7 @@ export const experiments: readonly Experiment[] = [
   ...transactionExperiments,
   ...queueAndLogExperiments,
   ...applicationExperiments,
+  ...feedExperiments,
   {
     needs: ['acquire', 'release'],
     shows: 'a lock has one holder, and its tokens increase',
@@ -223,6 +225,7 @@ export const experiments: readonly Experiment[] = [
 
 /** One call of each mutating operation. */
 const changes: readonly (readonly [name: string, value: Json])[] = [
+  ['feed-put', 1],
   ['write', 1],
   ['cas', [null, 1]],
   ['set-add', 1],

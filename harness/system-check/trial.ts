@@ -91,6 +91,14 @@ export class Trial {
     return placeIn(this.#system, 'operations', name);
   }
 
+  get system(): System {
+    return this.#system;
+  }
+
+  sleep(ms: number): Promise<void> {
+    return sleep(this.#time, ms);
+  }
+
   /** The nodes that clients use. */
   get nodes(): readonly string[] {
     return clientNodes(this.#system.topology, this.#running.cluster.nodes);
@@ -118,7 +126,12 @@ export class Trial {
 
   /** Returns a client for several operations that resolves nodes through `addressOf`. */
   clientBy(addressOf: (node: string) => Address | undefined) {
-    const client = this.#client(new HttpTransport(addressOf, {}, this.#system.connections));
+    return this.client(new HttpTransport(addressOf, {}, this.#system.connections));
+  }
+
+  /** Returns a client for several operations. */
+  client(transport = this.#running.transport()) {
+    const client = this.#client(transport);
     return {
       ask: (step: Step, node: string): Promise<Outcome> =>
         client.perform({ node, operation: operationOf(step), timeoutMs }),
@@ -261,7 +274,7 @@ const pick = (name: 'value' | 'result', value: Json | undefined): Expected =>
 
 /** The inverse of `operationName`. */
 export function operationNamed(name: string): Operation {
-  const [, object, f] = /^(set|counter|list|lease)-(.*)$/.exec(name) ?? [];
+  const [, object, f] = /^(set|counter|list|lease|feed)-(.*)$/.exec(name) ?? [];
   return f === undefined ? { f: name } : { f, object: object as NonNullable<Operation['object']> };
 }
 

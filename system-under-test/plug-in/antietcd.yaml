@@ -14,6 +14,12 @@ options:
   election-ms:
     summary: election timeout, in milliseconds
     default: '1000'
+  snapshot-keys:
+    summary: which keys of a resumed watch's snapshot are recorded; antietcd also sends those outside the watched range
+    default: all
+    values: [all, watched]
+# A resumed watch starts with a snapshot: the last change of each key, in the order of the keys.
+watch: { latestOnly: true, order: per-key }
 start:
   npm: antietcd@{{options.version}}
   command:
@@ -133,6 +139,62 @@ operations:
         - when: body.succeeded = false
           again: true
   list-txn: *transaction
+  # Only directories can be watched, so each character of a key is a directory: w/a is stored as w/%2F/a.
+  feed-put:
+    request:
+      method: POST
+      path: /v3/kv/put
+      body:
+        key: &path '{{$base64encode($join($split(key, "").$encodeUrlComponent($), "/"))}}'
+        value: '{{$base64encode($json(value))}}'
+    answers:
+      - when: status = 200 and $exists(body.header)
+        ok: body.header.revision
+  feed-delete:
+    request: { method: POST, path: /v3/kv/deleterange, body: { key: *path } }
+    answers:
+      - when: status = 200 and $exists(body.header)
+        ok: 'body.deleted > 0 ? body.header.revision : false'
+  feed-batch:
+    request:
+      method: POST
+      path: /v3/kv/txn
+      body:
+        success: >-
+          {{changes.(
+            $key := $base64encode($join($split(key, "").$encodeUrlComponent($), "/"));
+            value = null
+              ? {"request_delete_range": {"key": $key} }
+              : {"request_put": {"key": $key, "value": $base64encode($json(value))} }
+          )[]}}
+    answers:
+      - when: status = 200 and $exists(body.responses)
+        ok: >-
+          $exists(body.responses.response_put) or $sum(body.responses.response_delete_range.deleted) > 0
+            ? body.header.revision : true
+  feed-watch:
+    request: { path: /v3/watch }
+    format: websocket
+    send:
+      - create_request:
+          key: '{{$base64encode($join($split(prefix, "").$encodeUrlComponent($), "/") & "/")}}'
+          range_end: '{{$base64encode($join($split(prefix, "").$encodeUrlComponent($), "/") & "0")}}'
+          start_revision: '{{after != null ? after + 1}}'
+    messages:
+      - when: body.result.canceled = true
+        cancelled: body.result.cancel_reason
+      # Without its position, an event cannot be recorded. The watcher starts again, as after a compaction.
+      - when: $exists(body.result.events[$not($exists(kv.mod_revision))])
+        cancelled: '"a delete has no revision"'
+      - when: $count(body.result.events) > 0
+        events: >-
+          [body.result.events.{
+            "position": kv.mod_revision,
+            "key": $decodeUrlComponent($replace($base64decode(kv.key), "/", "")),
+            "value": type = "DELETE" ? null : $parse($base64decode(kv.value))
+          }[$$.options.`snapshot-keys` = "all" or $not($$.body.result.created = true) or $substring(key, 0, $length($$.prefix)) = $$.prefix]]
+      - when: body.result.created = true
+        created: true
 answers:
   - when: status in [400, 404, 405]
     failed: body

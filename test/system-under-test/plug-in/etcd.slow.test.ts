@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { afterAll, beforeEach, describe, expect, test } from 'vitest';
 import { engineFor } from '../../harness/environments/docker/need-engine.ts';
 import { summaryOfRun, temporaryStore } from '../../support/command-line.ts';
@@ -56,6 +57,19 @@ describe.concurrent('etcd in processes', () => {
     const { verdict, why } = await run('append', ...asked);
     expect(verdict, why).toBe('violation');
     expect(why).toMatch(/^not strict-serializable: /);
+  });
+
+  test('passes watch without deletes, progress requests and slow readers', async () => {
+    const options = ['deletes', 'progress-requests', 'slow-readers'].map((name) => `--option=${name}=off`);
+    const { verdict, why } = await run('watch', '--time-limit', '2s', ...options);
+    expect(verdict, why).toBe('pass');
+  });
+
+  test('before 3.4.25, sends progress notifications ahead of events (etcd-io/etcd, #15220)', async ({ skip }) => {
+    skip(!/Version: 3\.4\.(1?\d|2[0-4])\b/.test(execFileSync('etcd', ['--version'], { encoding: 'utf8' })));
+    const { verdict, why } = await run('watch', '--time-limit', '6s', '--option', 'deletes=off');
+    expect(verdict, why).toBe('violation');
+    expect(why).toMatch(/progress notification/);
   });
 
   test.each(['sessions', 'set', 'counter', 'multi-register', 'wr', 'bank', 'lock'])(
