@@ -42,6 +42,11 @@ const calls: Record<keyof typeof operationForms, Operation> = {
   'idempotent-effects': { f: 'idempotent-effects', key: 'k' },
   'job-submit': { f: 'job-submit', key: 'j', value: { effects: 'exactly-once' } },
   'job-status': { f: 'job-status', key: 'j' },
+  'feed-put': { f: 'put', object: 'feed', key: 'w/a', value: 1 },
+  'feed-delete': { f: 'delete', object: 'feed', key: 'w/a' },
+  'feed-batch': { f: 'batch', object: 'feed', value: [['w/a', 1]] },
+  'feed-compact': { f: 'compact', object: 'feed', value: 3 },
+  'feed-watch': { f: 'watch', object: 'feed', key: 'w/', value: { after: 3, progress: false } },
 };
 
 test.each(Object.entries(calls))('the request for %s matches the document', (name, operation) => {
