@@ -6,6 +6,7 @@ import { formatShrunkSeed } from '../campaign/simulate/shrink-seed.ts';
 import { formatSeedsSummary } from '../campaign/simulate/summary.ts';
 import { swarmRequest } from '../campaign/simulate/swarm.ts';
 import { defaultRate, sweep } from '../campaign/simulate/sweep.ts';
+import { LocalExecutor, threadProgramFor } from '../campaign/work/local-executor.ts';
 import { defaults, type RunRequest } from '../config/plan.ts';
 import { UsageError } from '../support/errors.ts';
 import { type RunOptions, settingsOf } from './run.ts';
@@ -74,11 +75,16 @@ export async function simulate(given: SimulateOptions): Promise<SimulateResult> 
     if (workload === undefined) throw new UsageError('missing workload: name one, or set swarm');
     return { ...defaults, rate: defaultRate, ...settings, workload, environment: 'simulated', seed };
   };
+  const local = { threadProgram: threadProgramFor(settings.system, jobs, threadProgram), store: resolve(store) };
+  await using executor = new LocalExecutor({
+    ...local,
+    jobs: Math.min(atLeastOne(jobs, 'jobs'), range.to - range.from + 1),
+  });
   const { summary, shrunk } = await sweep({
     ...range,
     requestOf,
-    jobs: atLeastOne(jobs, 'jobs'),
-    threadProgram,
+    executor,
+    usesThreads: local.threadProgram !== undefined,
     stopAfter: atLeastOne(stopAfter, 'stopAfter'),
     shrink,
     store: resolve(store),

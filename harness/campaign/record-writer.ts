@@ -29,10 +29,15 @@ export class CampaignRecordWriter {
     this.#head = head;
   }
 
-  static async begin(store: string, { startedAt, ...beginning }: CampaignStart): Promise<CampaignRecordWriter> {
+  /** `resumedId` is the id of an interrupted campaign, whose runs are all added again. */
+  static async begin(
+    store: string,
+    { startedAt, ...beginning }: CampaignStart,
+    resumedId?: string,
+  ): Promise<CampaignRecordWriter> {
     // Shards may start in the same millisecond, and their records may later be copied into one directory.
     const shard = beginning.sharding === undefined ? '' : `-shard${beginning.sharding.here[0]}`;
-    const id = await newId(store, `${compactTime(startedAt)}${shard}`);
+    const id = resumedId ?? (await newId(store, `${compactTime(startedAt)}${shard}`));
     const writer = new CampaignRecordWriter(store, {
       version: 1,
       id,

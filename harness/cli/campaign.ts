@@ -19,6 +19,7 @@ import { printable, wantsColour } from '../support/terminal.ts';
 import { commandCatching } from './bugs.ts';
 import { CiReporter, ciOptions } from './ci-reporter.ts';
 import { type Command, flag, logToStderr, number, text } from './command.ts';
+import { endExecution, executionOptions, openCheckpoint, openResumable, queueUrl } from './execution.ts';
 import { storeOption } from './store-option.ts';
 
 /**
@@ -27,7 +28,7 @@ import { storeOption } from './store-option.ts';
  */
 export const campaign: Command = {
   options: (argv: Argv) =>
-    ciOptions(storeOption(argv))
+    executionOptions(ciOptions(storeOption(argv)))
       .positional('file', {
         type: 'string',
         describe: 'a campaign file; docs/guide/runs-and-campaigns.md has an example',
@@ -46,29 +47,38 @@ export const campaign: Command = {
       .option('shard', { type: 'string', describe: 'run one shard of the campaign: 2/5 is the second of five' })
       .option('json', { type: 'boolean', describe: 'print one JSON object per run' }),
   async run(args) {
-    const { runs, jobs, ...beginning } = planCampaign({
+    const request = {
       file: text(args, 'file'),
       shard: text(args, 'shard'),
       system: text(args, 'system'),
       environment: text(args, 'environment'),
       isolation: text(args, 'isolation'),
       seed: number(args, 'seed'),
-      freshSeed: freshSeed(),
-    });
+    };
+    const seed = freshSeed();
+    const fresh = planCampaign({ ...request, freshSeed: seed });
+    const systemsOf = (): string[] => [...new Set(fresh.runs.map(({ plan }) => plan.request.system))];
+    const checkpoint = await openCheckpoint(args, ['campaign', request], systemsOf);
+    const { choices, startedAt } = checkpoint;
+    choices.seed ??= seed;
+    const { runs, jobs, ...beginning } =
+      choices.seed === seed ? fresh : planCampaign({ ...request, freshSeed: Number(choices.seed) });
     const plans = runs.map(({ plan }) => plan);
     const store = resolve(text(args, 'store')!);
     requireWritable(store);
     const ci = new CiReporter(args);
-    await prepareImages(plans);
+    if (queueUrl(args) === undefined) await prepareImages(plans);
     const json = flag(args, 'json');
     const interrupt = onInterrupt();
     const progress = json ? silentProgress : progressOf(plans.length);
-    const writer = await CampaignRecordWriter.begin(store, { startedAt: now(), ...beginning });
+    const writer = await CampaignRecordWriter.begin(store, { startedAt, ...beginning }, choices.id?.toString());
+    choices.id = writer.id;
+    const local = { jobs: jobsThatFit(number(args, 'jobs') ?? jobs, plans) };
+    await using executor = await openResumable(args, checkpoint, local, interrupt.signal);
     const pendingWrites: Promise<void>[] = [];
     const ended = await runCampaign(plans, {
-      store,
+      executor,
       id: writer.id,
-      jobs: jobsThatFit(number(args, 'jobs') ?? jobs, plans),
       signal: interrupt.signal,
       onStart: progress.start,
       onEnd: (run) => {
@@ -88,6 +98,7 @@ export const campaign: Command = {
       const isDefault = text(args, 'file') === undefined && configInUse().campaign === undefined;
       if (isDefault && done.overview.groups.length === 0) process.stdout.write(sampleOfViolation());
     }
+    endExecution(checkpoint, executor, interrupt.signal.aborted);
     const missing: ExitOutcome[] = ended.length < plans.length ? ['undecided'] : [];
     const ciOutcome = await ci.report(resultsOf(done.record, done.overview, runs), 'run');
     interrupt.done();

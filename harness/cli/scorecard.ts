@@ -1,5 +1,4 @@
 import { writeFile } from 'node:fs/promises';
-import { resolve } from 'node:path';
 import type { Argv } from 'yargs';
 import { systems } from '../../system-under-test/catalogue.ts';
 import type { PlantedBug } from '../../system-under-test/contract/planted-bug.ts';
@@ -10,7 +9,6 @@ import { type MeasureOptions, measureBug } from '../campaign/scorecard/measure.t
 import { onProcesses } from '../campaign/scorecard/on-processes.ts';
 import { scorecardPage } from '../campaign/scorecard/page.ts';
 import type { Score } from '../campaign/scorecard/score.ts';
-import { Simulators } from '../campaign/simulate/simulators.ts';
 import { defaults } from '../config/plan.ts';
 import { engine, ensureImage } from '../environments/docker/image.ts';
 import { UsageError, unknownName } from '../support/errors.ts';
@@ -19,6 +17,7 @@ import { onInterrupt } from '../support/interrupt.ts';
 import { wantsColour } from '../support/terminal.ts';
 import { commandCatching } from './bugs.ts';
 import { type Args, type Command, flag, logToStderr, number, text, texts } from './command.ts';
+import { endExecution, executionOptions, openCheckpoint, openResumable, queueUrl } from './execution.ts';
 import { threadsOf } from './simulate.ts';
 import { storeOption } from './store-option.ts';
 
@@ -27,7 +26,7 @@ import { storeOption } from './store-option.ts';
  */
 export const scorecard: Command = {
   options: (argv: Argv) =>
-    storeOption(argv)
+    executionOptions(storeOption(argv))
       .option('system', {
         type: 'string',
         default: defaults.system,
@@ -51,15 +50,16 @@ export const scorecard: Command = {
     const bugs = selectBugs(system.bugs, texts(args, 'bug'));
     const environment = text(args, 'environment')!;
     const json = flag(args, 'json');
-    if (environment === 'docker') await ensureImage(await engine(), logToStderr, system.processes?.install);
+    if (environment === 'docker' && queueUrl(args) === undefined)
+      await ensureImage(await engine(), logToStderr, system.processes?.install);
     const interrupt = onInterrupt();
     const { signal } = interrupt;
-    await using simulators = environment === 'simulated' ? new Simulators(threadsOf(args), threadProgram) : undefined;
-    const runTrials =
-      simulators === undefined
-        ? onProcesses({ store: resolve(text(args, 'store')!), jobs: threadsOf(args), signal })
-        : inSimulation(simulators, signal);
     const workload = text(args, 'workload');
+    const checkpoint = await openCheckpoint(args, ['scorecard', system.name, environment, workload], () => [
+      system.name,
+    ]);
+    await using executor = await openResumable(args, checkpoint, { jobs: threadsOf(args), threadProgram }, signal);
+    const runTrials = (environment === 'simulated' ? inSimulation : onProcesses)(executor, signal);
     const measureOptions: MeasureOptions = { system: system.name, environment, workload, runTrials, ...limits(args) };
     const scores: Score[] = [];
     for (const bug of bugs) {
@@ -69,13 +69,14 @@ export const scorecard: Command = {
       if (json) process.stdout.write(`${JSON.stringify(score)}\n`);
       else process.stderr.write(`[${scores.length}/${bugs.length}] ${cells(score).join('  ')}\n`);
     }
+    endExecution(checkpoint, executor, signal.aborted);
     interrupt.done();
     if (!json) process.stdout.write(`\n${scorecardTable(scores, { colour: wantsColour(process.stdout) })}`);
     const page = text(args, 'page');
     const commandOf = (bug: PlantedBug): string => commandCatching(system.name, bug, workload);
     if (page !== undefined)
       await writeFile(page, scorecardPage({ system: system.name, environment, scores, bugs, commandOf }));
-    if (signal.aborted) return exitCodes.undecided;
+    if (signal.aborted || executor.machineFailures.some(({ isFinal }) => isFinal)) return exitCodes.undecided;
     return scores.some(isGap) ? exitCodes.violation : exitCodes.pass;
   },
 };

@@ -11,13 +11,15 @@ import { formatShrunkSeed } from '../campaign/simulate/shrink-seed.ts';
 import { formatSeedsSummary } from '../campaign/simulate/summary.ts';
 import { swarmRequest } from '../campaign/simulate/swarm.ts';
 import { defaultRate, sweep } from '../campaign/simulate/sweep.ts';
+import { threadProgramFor } from '../campaign/work/local-executor.ts';
 import { defaults, type RunRequest } from '../config/plan.ts';
 import { exitCodes, mostSevere } from '../support/exit-codes.ts';
-import { monotonicMs, now } from '../support/host.ts';
+import { monotonicMs } from '../support/host.ts';
 import { onInterrupt } from '../support/interrupt.ts';
 import { printable } from '../support/terminal.ts';
 import { CiReporter, ciOptions } from './ci-reporter.ts';
 import { type Args, type Command, flag, logToStderr, number, text } from './command.ts';
+import { endExecution, executionOptions, openCheckpoint, openResumable, queueUrl } from './execution.ts';
 import { choiceOptions, givenSettings, runRequest } from './run-options.ts';
 import { storeOption } from './store-option.ts';
 
@@ -27,7 +29,7 @@ const progressEveryMs = 1000;
 export const simulate: Command = {
   simulates: true,
   options: (argv: Argv) =>
-    ciOptions(choiceOptions(storeOption(argv)))
+    executionOptions(ciOptions(choiceOptions(storeOption(argv))))
       .option('seeds', { type: 'string', demandOption: true, describe: 'a range such as 1..1000, or one seed' })
       .option('swarm', {
         type: 'boolean',
@@ -61,14 +63,21 @@ export const simulate: Command = {
     const json = flag(args, 'json');
     const ci = new CiReporter(args);
     const interrupt = onInterrupt();
-    const startedAt = now();
     const store = resolve(text(args, 'store')!);
+    const system = text(args, 'system')!;
+    // Without the last seed, so that a resumed command may go further.
+    const checkpoint = await openCheckpoint(args, ['simulate', settingsKey(args), from], () => [system]);
+    const { startedAt } = checkpoint;
+    const jobs = Math.min(threadsOf(args), to - from + 1);
+    const local = { jobs, threadProgram: threadProgramFor(system, threadsOf(args), threadProgram) };
+    await using executor = await openResumable(args, checkpoint, local, interrupt.signal);
     const { reports, summary, shrunk } = await sweep({
       requestOf,
       from,
       to,
-      jobs: threadsOf(args),
-      threadProgram,
+      executor,
+      usesThreads: local.threadProgram !== undefined || queueUrl(args) !== undefined,
+      earlierSeconds: checkpoint.earlierMs / 1000,
       stopAfter: atLeastOne(number(args, 'stop-after')!, '--stop-after'),
       shrink: flag(args, 'shrink'),
       store,
@@ -79,12 +88,12 @@ export const simulate: Command = {
         onSummary: (summary) => process.stdout.write(printable(formatSeedsSummary(summary))),
       }),
     });
-    if (json)
-      process.stdout.write(
-        `${printable(JSON.stringify({ ...summary, ...(shrunk === undefined ? {} : { shrunk }) }))}\n`,
-      );
+    endExecution(checkpoint, executor, interrupt.signal.aborted);
+    const { machineFailures } = executor;
+    const extras = { ...(shrunk && { shrunk }), ...(machineFailures.length > 0 && { machineFailures }) };
+    if (json) process.stdout.write(`${printable(JSON.stringify({ ...summary, ...extras }))}\n`);
     else if (shrunk !== undefined) process.stdout.write(`\n${printable(formatShrunkSeed(shrunk))}`);
-    const seeds = { system: text(args, 'system')!, title: titleOf(args), startedAt, summary };
+    const seeds = { system, title: titleOf(args), startedAt, summary };
     if (shard.of > 1)
       await writeShardRecord(store, { ...seeds, question: settingsKey(args), ...whole, shard, reports, requestOf });
     const ciOutcome = await ci.report(resultsOfSeeds(seeds), 'simulation');

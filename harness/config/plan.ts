@@ -295,17 +295,19 @@ function fail(error: UsageError): never {
 }
 
 /** The command that repeats this run. */
-export const commandOf = (plan: RunPlan): string[] => ['npx', 'faultline', ...argumentsOf(plan)];
+export const commandOf = (plan: RunPlan): string[] => [
+  ...['npx', 'faultline'],
+  ...argumentsOf({ ...plan.request, nodes: plan.nodes.length, bugs: plan.bugs }),
+];
 
 /** The arguments of `faultline` that repeat this run. */
-export function argumentsOf(plan: RunPlan): string[] {
-  const { request, nodes } = plan;
+export function argumentsOf(request: RunRequest): string[] {
   return [
     'run',
     ...['--system', request.system, '--workload', request.workload, '--nemesis', request.nemesis],
-    ...['--environment', request.environment, '--nodes', String(nodes.length), '--concurrency', request.concurrency],
-    ...['--rate', String(request.rate), '--time-limit', request.timeLimit, '--seed', String(plan.seed)],
-    ...plan.bugs.flatMap((bug) => ['--bug', bug]),
+    ...['--environment', request.environment, '--nodes', String(request.nodes), '--concurrency', request.concurrency],
+    ...['--rate', String(request.rate), '--time-limit', request.timeLimit, '--seed', String(request.seed)],
+    ...request.bugs.flatMap((bug) => ['--bug', bug]),
     ...Object.entries(request.options).flatMap(([name, value]) => ['--option', `${name}=${value}`]),
     ...(request.isolation === undefined ? [] : ['--isolation', request.isolation]),
     ...configArguments(),

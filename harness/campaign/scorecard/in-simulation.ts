@@ -1,13 +1,13 @@
 import { simulateSeeds } from '../simulate/seeds.ts';
-import type { Simulators } from '../simulate/simulators.ts';
+import type { Executor } from '../work/unit.ts';
 import type { TrialRunner } from './measure.ts';
 
-/** Runs trials in simulation, on all threads. */
+/** Runs trials in simulation. */
 export const inSimulation =
-  (simulators: Simulators, signal: AbortSignal): TrialRunner =>
+  (executor: Executor, signal: AbortSignal): TrialRunner =>
   (request, { maxSeeds, enough, caught }) =>
     simulateSeeds({
-      simulators,
+      executor,
       requestOf: (seed) => ({ ...request, seed }),
       from: 1,
       to: maxSeeds,

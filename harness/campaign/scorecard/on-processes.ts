@@ -6,26 +6,20 @@ import { files } from '../../store/names.ts';
 import { EnvironmentError } from '../../support/errors.ts';
 import { type FinishedRun, runCampaign } from '../campaign.ts';
 import { catchesOf } from '../simulate/catches.ts';
+import type { Executor } from '../work/unit.ts';
 import type { TrialRunner } from './measure.ts';
 import type { Trial } from './score.ts';
 
-export interface ProcessRuns {
-  readonly store: string;
-  /** Number of concurrent runs. */
-  readonly jobs: number;
-  readonly signal: AbortSignal;
-}
-
-/** Runs trials on real processes, `jobs` at a time. Each run is kept in the store. */
+/** Runs trials on real processes, as many at a time as the executor has slots. Each run is kept in the store. */
 export const onProcesses =
-  ({ store, jobs, signal }: ProcessRuns): TrialRunner =>
+  (executor: Executor, signal: AbortSignal): TrialRunner =>
   async (request, { maxSeeds, enough, caught }) => {
     const trials: Trial[] = [];
     while (trials.length < maxSeeds && trials.filter(caught).length < enough && !signal.aborted) {
       const from = trials.length + 1;
-      const seeds = Array.from({ length: Math.min(jobs, maxSeeds - trials.length) }, (_, i) => from + i);
+      const seeds = Array.from({ length: Math.min(executor.slots, maxSeeds - trials.length) }, (_, i) => from + i);
       const plans = seeds.map((seed) => plan({ ...request, seed }));
-      const ended = await runCampaign(plans, { store, jobs, signal, onStart: () => undefined, onEnd: () => undefined });
+      const ended = await runCampaign(plans, { executor, signal, onStart: () => undefined, onEnd: () => undefined });
       trials.push(...(await Promise.all(ended.map(trialOf))).sort((a, b) => a.seed - b.seed));
     }
     return trials;
@@ -38,5 +32,6 @@ async function trialOf({ plan: { seed }, wallMs, result }: FinishedRun): Promise
   if (infrastructureError !== undefined) throw new EnvironmentError(infrastructureError); // further runs would count as misses
   const verdict = await readVerdictRecord(dir);
   if (!verdict.ok) throw new Error(`${dir}: ${verdict.problem}`);
+  if (verdict.record.verdict !== 'violation') return { ...trial, catches: [] };
   return { ...trial, catches: catchesOf(verdict.record, await readFile(join(dir, files.history), 'utf8')) };
 }

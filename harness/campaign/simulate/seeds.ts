@@ -1,17 +1,17 @@
 import { createHash } from 'node:crypto';
 import type { RunRequest } from '../../config/plan.ts';
 import { UsageError } from '../../support/errors.ts';
+import { type Executor, NoResult, type SeedUnit } from '../work/unit.ts';
 import type { Trace } from './divergence.ts';
-import type { SeedJob, SeedReport } from './one-run.ts';
-import type { Simulators } from './simulators.ts';
+import type { SeedReport } from './one-run.ts';
 
 export interface SeedsOptions {
-  readonly simulators: Pick<Simulators, 'threads' | 'simulate'>;
+  readonly executor: Pick<Executor, 'capacity' | 'simulate' | 'withdraw'>;
   readonly requestOf: (seed: number) => RunRequest;
   readonly from: number;
   /** Inclusive. */
   readonly to: number;
-  /** No further seed is started after this many failures. */
+  /** The seeds after this many failures are left out. */
   readonly stopAfter: number;
   readonly failed?: (report: SeedReport) => boolean;
   /** Repeats the first seed and every seed with a violation. */
@@ -24,35 +24,56 @@ export interface SeedsOptions {
 export const isViolation = ({ verdict }: SeedReport): boolean => verdict === 'violation';
 
 /**
- * Simulates a range of seeds, starting them in order. Resolves to the reports sorted by seed. After an interrupt or
- * `stopAfter` failures, only the seeds that finished are included.
+ * Simulates a range of seeds, starting them in order. Resolves to the reports sorted by seed, which do not depend on
+ * the order in which the seeds finish. After an interrupt, only the seeds that finished are included. A seed that no
+ * machine could simulate is missing.
  *
  * @throws the error of the lowest seed that throws one. No seed is started after an error.
  */
 export async function simulateSeeds(options: SeedsOptions): Promise<SeedReport[]> {
-  const { simulators, requestOf, from, to, stopAfter, failed = isViolation, signal, onReport } = options;
+  const { executor, requestOf, from, stopAfter, failed = isViolation, signal, onReport } = options;
   const reports: SeedReport[] = [];
-  let next = from;
-  let failures = 0;
+  const failing: number[] = [];
   const errors = new Map<number, unknown>();
-  const work = async (): Promise<void> => {
-    while (next <= to && failures < stopAfter && errors.size === 0 && !signal.aborted) {
-      const seed = next++;
-      const repeat: SeedJob['repeat'] = seed === from ? 'always' : 'on-violation';
-      try {
-        const job = { request: requestOf(seed), ...(options.checksDeterminism && { repeat }) };
-        const { report, trace } = await simulators.simulate(job, signal);
-        reports.push(report);
-        if (failed(report)) failures++;
-        onReport?.(report, trace);
-      } catch (error) {
-        errors.set(seed, error);
-      }
+  const pending = new Set<number>();
+  let [next, last, lowestPending] = [from, options.to, from];
+
+  async function simulate(seed: number): Promise<void> {
+    const repeat = seed === from ? 'always' : 'on-violation';
+    const unit: SeedUnit = { kind: 'seed', request: requestOf(seed), ...(options.checksDeterminism && { repeat }) };
+    const { report, trace } = await executor.simulate(unit, signal);
+    if (seed > last) return;
+    reports.push(report);
+    if (failed(report) && failing.push(seed) >= stopAfter)
+      last = Math.min(last, failing.sort((a, b) => a - b)[stopAfter - 1]!);
+    onReport?.(report, trace);
+  }
+
+  await new Promise<void>((resolve) => {
+    function advance(): void {
+      while (next <= last && pending.size < executor.capacity && !signal.aborted) start(next++);
+      while (lowestPending < next && !pending.has(lowestPending)) lowestPending++;
+      if (pending.size === 0) resolve();
+      else if (lowestPending > last) executor.withdraw();
     }
-  };
-  await Promise.all(Array.from({ length: simulators.threads }, work));
-  if (errors.size > 0 && !signal.aborted) throw errors.get(Math.min(...errors.keys()));
-  return reports.sort((a, b) => a.seed - b.seed);
+    function start(seed: number): void {
+      pending.add(seed);
+      const onError = (error: unknown): void => {
+        if (error instanceof NoResult) return;
+        errors.set(seed, error);
+        last = Math.min(last, seed);
+      };
+      void simulate(seed)
+        .catch(onError)
+        .then(() => {
+          pending.delete(seed);
+          advance();
+        });
+    }
+    advance();
+  });
+  if (errors.has(last) && !signal.aborted) throw errors.get(last);
+  return reports.filter(({ seed }) => seed <= last).sort((a, b) => a.seed - b.seed);
 }
 
 /** A single hash of all histories, in seed order. */

@@ -1,13 +1,13 @@
 /** The work of `faultline simulate` and of `simulate()`. */
-import inspector from 'node:inspector';
-import { plan, type RunRequest } from '../../config/plan.ts';
+
+import { plan } from '../../config/plan.ts';
 import { monotonicMs } from '../../support/host.ts';
+import type { Executor } from '../work/unit.ts';
 import { divergenceOf, type Trace } from './divergence.ts';
 import { type SeedReport, simulatedRun } from './one-run.ts';
-import { fetchPackages, isInline } from './prepare.ts';
+import { fetchPackages } from './prepare.ts';
 import { isViolation, type SeedsOptions, simulateSeeds } from './seeds.ts';
 import { type ShrunkSeed, shrinkSeed } from './shrink-seed.ts';
-import { Simulators } from './simulators.ts';
 import { type SeedsSummary, summarise } from './summary.ts';
 
 /**
@@ -17,8 +17,11 @@ import { type SeedsSummary, summarise } from './summary.ts';
 export const defaultRate = 50;
 
 export interface SweepOptions extends Pick<SeedsOptions, 'requestOf' | 'from' | 'to' | 'stopAfter' | 'signal'> {
-  readonly jobs: number;
-  readonly threadProgram: URL;
+  readonly executor: Executor;
+  /** False if the executor simulates in the calling thread. */
+  readonly usesThreads: boolean;
+  /** The time spent before it was resumed. */
+  readonly earlierSeconds?: number;
   readonly shrink: boolean;
   /** Receives the shrunk run. */
   readonly store: string;
@@ -41,8 +44,8 @@ export async function sweep(options: SweepOptions): Promise<Sweep> {
   const first = plan(requestOf(from)); // validates the request before any work starts
   await fetchPackages(first, notify, signal);
   const startMs = monotonicMs();
-  const reports = await checkedReports(options, first.request, first.system.simulation === undefined);
-  const wallSeconds = (monotonicMs() - startMs) / 1000;
+  const reports = await checkedReports(options, first.system.simulation === undefined);
+  const wallSeconds = (monotonicMs() - startMs) / 1000 + (options.earlierSeconds ?? 0);
   const summary = summarise({ system: first.request.system, requestOf, reports, asked: to - from + 1, wallSeconds });
   options.onSummary?.(summary);
   const failing = options.shrink ? reports.find(isShrinkable) : undefined;
@@ -53,25 +56,15 @@ export async function sweep(options: SweepOptions): Promise<Sweep> {
 const isShrinkable = (report: SeedReport): boolean =>
   isViolation(report) && report.divergence === undefined && report.hasEndlessLoop === undefined;
 
-async function checkedReports(
-  options: SweepOptions,
-  { system }: RunRequest,
-  hasUserCode: boolean,
-): Promise<SeedReport[]> {
-  const { requestOf, from, to, jobs, signal } = options;
-  // Breakpoints that are set in the main thread do not apply to other threads.
-  const usesThreads = !isInline(system) && !(jobs === 1 && inspector.url() !== undefined);
+async function checkedReports(options: SweepOptions, hasUserCode: boolean): Promise<SeedReport[]> {
+  const { requestOf, usesThreads, signal } = options;
   let lowest: { readonly report: SeedReport; readonly trace: Trace } | undefined;
   const onReport = (report: SeedReport, trace: Trace | undefined): void => {
     if (trace !== undefined && isShrinkable(report) && report.seed < (lowest?.report.seed ?? Number.POSITIVE_INFINITY))
       lowest = { report, trace };
     options.onReport?.(report);
   };
-  await using simulators = new Simulators(
-    Math.min(jobs, to - from + 1),
-    usesThreads ? options.threadProgram : undefined,
-  );
-  const reports = await simulateSeeds({ ...options, simulators, checksDeterminism: true, onReport });
+  const reports = await simulateSeeds({ ...options, checksDeterminism: true, onReport });
   if (lowest === undefined || !usesThreads || !hasUserCode || signal.aborted) return reports;
   // The seed's thread may have run other seeds before. This thread has not, like the process of a later replay.
   const { report, trace } = lowest;

@@ -1,10 +1,12 @@
 /** The commands for Compose projects and SSH hosts, with fake `docker` and `ssh` programs. */
+
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { runCampaign } from '../../../harness/campaign/campaign.ts';
 import { defaultCampaign } from '../../../harness/campaign/campaign-file.ts';
+import { LocalExecutor } from '../../../harness/campaign/work/local-executor.ts';
 import { defaults, plan } from '../../../harness/config/plan.ts';
 import { exitCodes } from '../../../harness/support/exit-codes.ts';
 import { temporaryStore } from '../../support/command-line.ts';
@@ -79,7 +81,8 @@ test("runs on the user's clusters execute one at a time, beside other runs", asy
   const plans = ['ssh', 'compose', 'external', 'local'].map((environment) => ({ ...base, request, environment }));
   const events: string[] = [];
   await runCampaign(plans, {
-    ...{ store: folder.path, jobs: 3, signal: new AbortController().signal },
+    executor: new LocalExecutor({ store: folder.path, jobs: 3 }),
+    signal: new AbortController().signal,
     onStart: ({ environment }) => events.push(`+${environment}`),
     onEnd: ({ plan }) => events.push(`-${plan.environment}`),
   });

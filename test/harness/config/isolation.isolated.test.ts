@@ -47,7 +47,7 @@ test.each(['append', 'wr', 'write-skew', 'long-fork', 'multi-register'])(
       isolation: 'snapshot-isolation',
       strongest: ['strict-serializable'],
     });
-    expect(argumentsOf(plan(asked)).join(' ')).toContain('--isolation PL-SI');
+    expect(argumentsOf(plan(asked).request).join(' ')).toContain('--isolation PL-SI');
   },
 );
 

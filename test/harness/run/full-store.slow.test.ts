@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { causeIn } from '../../../harness/campaign/campaign.ts';
+import { causeIn } from '../../../harness/campaign/work/child-run.ts';
 import type { CheckedFile } from '../../../harness/cli/check/check-file.ts';
 import { writeCheckReport } from '../../../harness/cli/check/report.ts';
 import { HistoryFile } from '../../../harness/run/history-file.ts';

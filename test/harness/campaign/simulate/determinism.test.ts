@@ -47,8 +47,9 @@ describe('two runs of a seed', () => {
 describe('a range of seeds', () => {
   const simulateWith = (onJob: (job: SeedJob) => void) =>
     simulateSeeds({
-      simulators: {
-        threads: 2,
+      executor: {
+        capacity: 2,
+        withdraw: () => undefined,
         async simulate(job) {
           onJob(job);
           return { report: { seed: job.request.seed, verdict: 'pass' } as SeedReport };

@@ -1,0 +1,71 @@
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { argumentsOf } from '../../config/plan.ts';
+import { errorFields, type RunSummary } from '../../store/run-summary.ts';
+import { exitCodes } from '../../support/exit-codes.ts';
+import { now } from '../../support/host.ts';
+import { root } from '../../support/installation.ts';
+import type { RunResult, RunUnit } from './unit.ts';
+
+const sigintDelayMs = 2000;
+const launcher = join(root, 'harness/cli/faultline.js');
+
+/**
+ * Each run is a separate process, so a crash affects no other run and the timestamps in its history depend only on its own
+ * event loop. The caller holds the run's stdin open, so the run exits with it even if it is killed.
+ */
+export async function runInChildProcess(
+  { request, campaign: id }: RunUnit,
+  store: string,
+  signal: AbortSignal,
+): Promise<RunResult> {
+  const startedAt = now().toISOString();
+  const campaign = id === undefined ? [] : ['--campaign', id];
+  const child = execa(
+    process.execPath,
+    [launcher, ...argumentsOf(request), '--store', store, ...campaign, '--json', '--end-with-stdin'],
+    {
+      stdin: 'pipe',
+      stdout: 'pipe',
+      stderr: 'pipe',
+      reject: false,
+      // Ctrl-C reaches the terminal's whole process group. In all other cases, closing stdin stops the run.
+      cleanup: true,
+    },
+  );
+  let sigintTimer: NodeJS.Timeout | undefined;
+  const stop = (): void => {
+    child.stdin.end();
+    // A run that is checking a long history does not read its input, but reacts to SIGINT.
+    sigintTimer = setTimeout(() => child.kill('SIGINT'), sigintDelayMs);
+  };
+  signal.addEventListener('abort', stop, { once: true });
+  const { stdout, stderr, exitCode, durationMs } = await child;
+  clearTimeout(sigintTimer);
+  signal.removeEventListener('abort', stop);
+  const isInterrupted = signal.aborted && exitCode === undefined && stdout === '';
+  const result = isInterrupted ? ({ kind: 'interrupted' } as const) : resultOf(stdout, stderr, exitCode);
+  return { startedAt, wallMs: durationMs, result };
+}
+
+function resultOf(stdout: string, stderr: string, exitCode: number | undefined): RunResult['result'] {
+  try {
+    const summary = JSON.parse(stdout) as RunSummary;
+    if (exitCode !== exitCodes.error || summary.infrastructureError !== undefined) return { kind: 'summary', summary };
+    // The run has a verdict, but its process also hit an uncaught error.
+    return {
+      kind: 'summary',
+      summary: { ...summary, ...errorFields(causeIn(stderr) ?? `the run exited with code ${exitCode}`) },
+    };
+  } catch {
+    const why = causeIn(stderr);
+    return { kind: 'error', why: why ?? `the run exited with code ${exitCode} and no message` };
+  }
+}
+
+/** Extracts the cause of a failure from a run's stderr: the last error message, or else the last line. */
+export function causeIn(stderr: string): string | undefined {
+  const lines = stderr.split('\n').filter((line) => line.trim() !== '');
+  const errorLine = lines.findLast((line) => /^(faultline: |\w*Error\b)/.test(line));
+  return (errorLine ?? lines.at(-1))?.replace(/^faultline: /, '');
+}

@@ -1,0 +1,56 @@
+import inspector from 'node:inspector';
+import type { SeedResult } from '../simulate/one-run.ts';
+import { isInline } from '../simulate/prepare.ts';
+import { Simulators } from '../simulate/simulators.ts';
+import { runInChildProcess } from './child-run.ts';
+import type { Executor, RunResult, RunUnit, SeedUnit } from './unit.ts';
+
+export interface LocalExecutorOptions {
+  readonly jobs: number;
+  /** Without one, seeds are simulated in the calling thread, one at a time. */
+  readonly threadProgram?: URL | undefined;
+  /** Receives the runs. */
+  readonly store: string;
+}
+
+/** Undefined if threads cannot load the system, or under a debugger, whose breakpoints do not apply to them. */
+export const threadProgramFor = (system: string, jobs: number, program: URL): URL | undefined =>
+  isInline(system) || (jobs === 1 && inspector.url() !== undefined) ? undefined : program;
+
+/** Executes units on this machine: seeds in threads, and runs in child processes. */
+export class LocalExecutor implements Executor {
+  readonly slots: number;
+  readonly capacity: number;
+  readonly machineFailures = [];
+  readonly workers = [];
+  readonly #options: LocalExecutorOptions;
+  #simulators: Simulators | undefined;
+  #inThisThread: Promise<unknown> = Promise.resolve();
+
+  constructor(options: LocalExecutorOptions) {
+    this.#options = options;
+    this.slots = options.jobs;
+    this.capacity = options.jobs;
+  }
+
+  simulate({ kind: _, ...job }: SeedUnit, signal: AbortSignal): Promise<SeedResult> {
+    const { jobs, threadProgram } = this.#options;
+    this.#simulators ??= new Simulators(jobs, threadProgram);
+    const simulators = this.#simulators;
+    if (threadProgram !== undefined) return simulators.simulate(job, signal);
+    const result = this.#inThisThread.then(() => simulators.simulate(job, signal));
+    this.#inThisThread = result.catch(() => undefined);
+    return result;
+  }
+
+  run(unit: RunUnit, signal: AbortSignal): Promise<RunResult> {
+    return runInChildProcess(unit, this.#options.store, signal);
+  }
+
+  /** Its units are all executing, and a new thread would cost more than the rest of a seed. */
+  withdraw(): void {}
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#simulators?.[Symbol.asyncDispose]();
+  }
+}

@@ -1,0 +1,46 @@
+import type { SeedResult } from '../simulate/one-run.ts';
+import type { Checkpoint } from './checkpoint.ts';
+import { type Executor, idOf, type RunResult, type RunUnit, type SeedUnit } from './unit.ts';
+
+/** Records the results of `inner` in the checkpoint, and answers from it what was finished before an interruption. */
+export function resumingExecutor(inner: Executor, checkpoint: Checkpoint): Executor {
+  return {
+    get capacity() {
+      return inner.capacity;
+    },
+    get slots() {
+      return inner.slots;
+    },
+    get machineFailures() {
+      return inner.machineFailures;
+    },
+    get workers() {
+      return inner.workers;
+    },
+    async simulate(unit: SeedUnit, signal): Promise<SeedResult> {
+      const id = idOf(unit);
+      const earlier = checkpoint.earlier.get(id);
+      if (earlier !== undefined) return earlier as SeedResult;
+      const result = await inner.simulate(unit, signal);
+      checkpoint.add(id, { report: result.report });
+      return result;
+    },
+    async run(unit: RunUnit, signal): Promise<RunResult> {
+      const id = idOf(unit);
+      const earlier = checkpoint.earlier.get(id);
+      if (earlier !== undefined) return earlier as RunResult;
+      const done = await inner.run(unit, signal);
+      if (isFinished(done, signal)) checkpoint.add(id, done);
+      return done;
+    },
+    withdraw: () => inner.withdraw(),
+    [Symbol.asyncDispose]: () => inner[Symbol.asyncDispose](),
+  };
+}
+
+/** A violation stands even if its run was cut short. Other such runs, and those that their machine failed, are repeated. */
+function isFinished({ result }: RunResult, signal: AbortSignal): boolean {
+  if (result.kind !== 'summary') return false;
+  const { verdict, infrastructureError } = result.summary;
+  return verdict === 'violation' || (infrastructureError === undefined && (verdict === 'pass' || !signal.aborted));
+}

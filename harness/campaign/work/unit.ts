@@ -1,0 +1,83 @@
+/** The unit of work of `simulate`, `campaign` and `scorecard`, and the interface of whatever executes it. */
+import { createHash } from 'node:crypto';
+import type { RunRequest } from '../../config/plan.ts';
+import type { RunSummary } from '../../store/run-summary.ts';
+import { EnvironmentError } from '../../support/errors.ts';
+import type { SeedJob, SeedResult } from '../simulate/one-run.ts';
+
+/** One simulated seed. Nothing of it is stored. */
+export interface SeedUnit extends SeedJob {
+  readonly kind: 'seed';
+}
+
+/** One run in a process of its own, which is stored. */
+export interface RunUnit {
+  readonly kind: 'run';
+  readonly request: RunRequest;
+  /** See `RunRecord.campaign`. */
+  readonly campaign?: string;
+  /** Distinguishes the runs of a campaign that have the same request. */
+  readonly place: number;
+}
+
+/** Units and their results are JSON. */
+export type WorkUnit = SeedUnit | RunUnit;
+
+/** A run interrupted by Ctrl-C may exit before it reports a summary or an error. */
+export interface RunResult {
+  /** ISO 8601. */
+  readonly startedAt: string;
+  readonly wallMs: number;
+  readonly result:
+    | { readonly kind: 'summary'; readonly summary: RunSummary }
+    | { readonly kind: 'error'; readonly why: string }
+    | { readonly kind: 'interrupted' };
+}
+
+/** Equal for equal units. */
+export const idOf = (unit: WorkUnit): string =>
+  createHash('sha256').update(JSON.stringify(unit)).digest('base64url').slice(0, 22);
+
+/** `seed 7`, `raft-kv register kill, seed 7`. */
+export const describeUnit = ({ kind, request }: WorkUnit): string =>
+  `${kind === 'run' ? `${request.system} ${request.workload} ${request.nemesis}, ` : ''}seed ${request.seed}`;
+
+/** An attempt at a unit that failed because of a worker, not because of the system under test. */
+export interface MachineFailure {
+  /** See `describeUnit`. */
+  readonly unit: string;
+  readonly worker: string;
+  readonly why: string;
+  /** There will be no further attempt, so the unit has no result. */
+  readonly isFinal: boolean;
+}
+
+/** The unit has no result, because every attempt ended in a `MachineFailure` or because it was withdrawn. */
+export class NoResult extends EnvironmentError {}
+
+export interface Executor extends AsyncDisposable {
+  /** How many units may be pending at once. It can change between results. */
+  readonly capacity: number;
+  /** How many units can execute at once, as far as is known. At least 1. */
+  readonly slots: number;
+  /** @throws NoResult; any error of the simulation, with the seed in its message; the reason of an abort */
+  simulate(unit: SeedUnit, signal: AbortSignal): Promise<SeedResult>;
+  /** The run's directory is in the caller's store. A unit without a result resolves to an `error`. */
+  run(unit: RunUnit, signal: AbortSignal): Promise<RunResult>;
+  /** No pending unit is needed any more. Each settles soon, with its result or with `NoResult`. */
+  withdraw(): void;
+  readonly machineFailures: readonly MachineFailure[];
+  /** Empty unless the units go to a queue. */
+  readonly workers: readonly WorkerStatus[];
+}
+
+export interface WorkerStatus {
+  /** Its host and process id. */
+  readonly name: string;
+  readonly slots: number;
+  /** The units that it is executing, and those that it has finished since it started. */
+  readonly busy: number;
+  readonly finished: number;
+  /** Why it does not take the units of this executor. */
+  readonly refusal?: string;
+}

@@ -1,0 +1,98 @@
+/** Where and how `simulate`, `campaign` and `scorecard` execute their units: on this machine or on a queue, anew or resumed. */
+import { resolve } from 'node:path';
+import type { Argv } from 'yargs';
+import { Checkpoint } from '../campaign/work/checkpoint.ts';
+import { codeVersion } from '../campaign/work/code-version.ts';
+import { LocalExecutor, type LocalExecutorOptions } from '../campaign/work/local-executor.ts';
+import { resumingExecutor } from '../campaign/work/resuming-executor.ts';
+import type { Executor, MachineFailure } from '../campaign/work/unit.ts';
+import { UsageError } from '../support/errors.ts';
+import { counted } from '../support/format.ts';
+import { oneLine } from '../support/terminal.ts';
+import { durationMs } from '../support/units.ts';
+import { type Args, flag, logToStderr, text } from './command.ts';
+
+export const queueVariable = 'FAULTLINE_QUEUE';
+
+export const executionOptions = (argv: Argv): Argv =>
+  argv
+    .option('resume', { type: 'boolean', describe: 'continue the interrupted command with the same options' })
+    .option('queue', {
+      type: 'string',
+      describe: `let faultline worker do the work, through this Redis or Valkey URL; without a value, ${queueVariable}`,
+    })
+    .option('job-timeout', { type: 'string', describe: 'with --queue: time limit of one seed or run, such as 10m' });
+
+/** Undefined without `--queue`. @throws UsageError */
+export function queueUrl(args: Args): string | undefined {
+  const given = text(args, 'queue');
+  if (given !== '') return given;
+  const url = process.env[queueVariable];
+  if (url) return url;
+  throw new UsageError(`--queue: expected a URL such as redis://localhost:6379, here or in ${queueVariable}`);
+}
+
+/** `settings` name the command and determine its units. @throws UsageError */
+export async function openCheckpoint(args: Args, settings: unknown, systems: () => string[]): Promise<Checkpoint> {
+  const store = resolve(text(args, 'store')!);
+  const options = { store, settings, code: () => codeVersion(systems()), notify: logToStderr };
+  if (!flag(args, 'resume')) return new Checkpoint(options);
+  const resumed = await Checkpoint.resume(options);
+  logToStderr(
+    resumed === undefined
+      ? `--resume: ${text(args, 'store')} has no interrupted command with these options; starting from the beginning`
+      : `resuming after ${counted(resumed.earlier.size, 'finished job')}`,
+  );
+  return resumed ?? new Checkpoint(options);
+}
+
+/** The executor that the options select, without a checkpoint. `submission` identifies the command on a queue. */
+export async function openExecutor(
+  args: Args,
+  submission: string,
+  local: Omit<LocalExecutorOptions, 'store'>,
+  signal: AbortSignal,
+): Promise<Executor> {
+  const store = resolve(text(args, 'store')!);
+  const [url, timeout] = [queueUrl(args), text(args, 'job-timeout')];
+  if (url === undefined && timeout !== undefined) throw new UsageError('--job-timeout applies only with --queue');
+  if (url === undefined) return new LocalExecutor({ ...local, store });
+  const jobTimeoutMs = timeout === undefined ? undefined : durationMs(timeout, '--job-timeout');
+  const { openQueue } = await import('../campaign/queue/queue-executor.ts');
+  return openQueue({ url, submission, store, jobTimeoutMs, signal, notify: logToStderr });
+}
+
+export async function openResumable(
+  args: Args,
+  checkpoint: Checkpoint,
+  local: Omit<LocalExecutorOptions, 'store'>,
+  signal: AbortSignal,
+): Promise<Executor> {
+  const executor = await openExecutor(args, checkpoint.id, local, signal);
+  // A submitter that is killed finds its jobs again by this id.
+  if (queueUrl(args) !== undefined) checkpoint.save();
+  return resumingExecutor(executor, checkpoint);
+}
+
+const maxListedFailures = 20;
+
+/** Lists the failures of machines, and keeps the checkpoint only if work is left. */
+export function endExecution(checkpoint: Checkpoint, executor: Executor, isCutShort: boolean): void {
+  const failures = executor.machineFailures;
+  if (failures.length > 0) logToStderr(formatMachineFailures(failures));
+  if (!isCutShort && !failures.some(({ isFinal }) => isFinal)) checkpoint.remove();
+  else if (checkpoint.save()) logToStderr('to continue, repeat the command with --resume');
+}
+
+export const formatMachineFailures = (failures: readonly MachineFailure[]): string =>
+  [
+    `${counted(failures.length, 'machine failure')}, which say nothing about the system:`,
+    ...failures
+      .toSorted((a, b) => Number(b.isFinal) - Number(a.isFinal))
+      .slice(0, maxListedFailures)
+      .map(({ unit, worker, why, isFinal }) =>
+        oneLine(`${unit} on ${worker}: ${why} (${isFinal ? 'given up' : 'retried'})`),
+      )
+      .map((line) => `  ${line}`),
+    ...(failures.length > maxListedFailures ? [`  and ${failures.length - maxListedFailures} more`] : []),
+  ].join('\n');
