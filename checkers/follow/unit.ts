@@ -27,6 +27,7 @@ const prefixClosedProperties = [
   'unique-ids',
   'idempotency',
   'job-queue',
+  'watch',
   ...keySubsetProperties,
 ];
 

@@ -3,6 +3,7 @@ import type { Value } from '../../checkers/history/operation.ts';
 import { isList } from '../../checkers/history/tables/values.ts';
 import { totalOf } from '../../checkers/properties/applications/cuts/amounts.ts';
 import { type Cut, findCutFormatError } from '../../checkers/properties/applications/cuts/cut.ts';
+import { describeBatch, describeWatcher } from './describe-feed.ts';
 import { describeTransaction, formatKey, isTransaction, plainText } from './describe-transaction.ts';
 import { formatList } from './grammar.ts';
 
@@ -23,12 +24,23 @@ export function describeOperation(operation: Operation, { answer }: DescribeOpti
       `${client} ${steps}${node === undefined ? '' : ` at ${node}`}${ended === undefined ? '' : `: ${ended}`}`,
     );
   }
+  const ofWatcher = describeWatcher(operation, answer);
+  if (ofWatcher !== undefined) return toSingleLine(ofWatcher);
   const request =
+    describeFeedWrite(operation) ??
     (isPresent(key) ? undefined : keylessDescriptions[f]?.(input)) ??
     requestDescriptions[f]?.(formatKey(key), input) ??
     ['calls', f, ...[key, input].filter(isPresent).map(plainText)].join(' ');
   const where = node === undefined ? '' : ` at ${node}`;
   return toSingleLine(`${client} ${request}${where}: ${answer ?? describeResponse(operation)}`);
+}
+
+/** Other workloads use these names too, with other arguments. */
+function describeFeedWrite({ f, key, input }: Operation): string | undefined {
+  if (f === 'compact' && !isPresent(key) && typeof input === 'number') return `compacts up to ${input}`;
+  if (f === 'batch') return describeBatch(input);
+  if (key === undefined || f !== (isPresent(input) ? 'put' : 'delete')) return undefined;
+  return describeBatch([[key, input ?? null]]);
 }
 
 const isPresent = (value: Value | undefined): boolean => value !== undefined && value !== null;

@@ -4,7 +4,7 @@ import { type History, NEVER } from '../../history/history.ts';
 import { canonical } from '../../history/tables/values.ts';
 import type { WatchAnomaly } from './anomaly.ts';
 import { type FeedEvent, messagesOf, type Subscription } from './feed-history.ts';
-import type { Change, KnownLog, LogWrite } from './known-log.ts';
+import type { Change, KnownLog } from './known-log.ts';
 import { firstIndex, getOrAdd } from './lookups.ts';
 
 /** A message: a `watch` operation, and an index into its result. */
@@ -60,7 +60,7 @@ export class Delivery {
   /** The first message with each change. */
   readonly delivered = new Map<Change, Place>();
   /** The first message with a part of each batch that must arrive as a whole. */
-  readonly batches = new Map<LogWrite, Place>();
+  readonly batches = new Map<readonly Change[], Place>();
   readonly notifications: Mark[] = [];
   eventCount = 0;
   /** When the watcher first knew that the subscription was established. */
@@ -167,8 +167,9 @@ export class Delivery {
     report: (kind: Found['kind'], how: string, at: Place) => void,
   ): void {
     const { write, key, low: position } = change;
-    const isAtomic = this.subscription.guarantees.atomic && write !== undefined && write.changes.length > 1;
-    const batch = isAtomic ? getOrAdd(this.batches, write, () => place) : place;
+    const parts = write?.changes ?? change.siblings!;
+    const isAtomic = this.subscription.guarantees.atomic && parts.length > 1;
+    const batch = isAtomic ? getOrAdd(this.batches, parts, () => place) : place;
     const marks = this.marksOrderedWith(key);
     if (position <= (this.notifications.at(-1)?.position ?? -1)) {
       const notification = firstFrom(this.notifications, position)!;

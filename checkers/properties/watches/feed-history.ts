@@ -6,7 +6,7 @@ import type { Value } from '../../history/operation.ts';
 import { isList } from '../../history/tables/values.ts';
 import { field, inputOf, keyNameOf, malformed } from '../common/operation-fields.ts';
 
-export interface Guarantees {
+interface Guarantees {
   readonly order: 'total' | 'per-key';
   readonly duplicates: boolean;
   readonly latestOnly: boolean;
@@ -23,14 +23,14 @@ export interface FeedEvent {
   readonly value?: Value;
 }
 
-export type Message =
+type Message =
   | { readonly events: readonly FeedEvent[] }
   | { readonly progress: number }
   | { readonly created: true }
   | { readonly cancelled: Value }
   | { readonly ended: Value };
 
-export interface Write {
+interface Write {
   readonly op: number;
   /** The keys and their values; null deletes. */
   readonly pairs: readonly (readonly [string, Value])[];

@@ -14,6 +14,8 @@ export interface Change {
   readonly value: Value;
   /** Undefined for a delete event that several writes could explain. */
   readonly write: LogWrite | undefined;
+  /** Without a write: the deletes at the same position, if a batch can explain that. */
+  readonly siblings?: readonly Change[];
   /** Whether it definitely took effect. */
   isKnown: boolean;
   /** The bounds of its position. They are equal if the position is known, and lie between integers otherwise. */
@@ -21,7 +23,7 @@ export interface Change {
   high: number;
 }
 
-export interface LogWrite {
+interface LogWrite {
   readonly op: number;
   readonly isVoid: boolean;
   /** False for a batch of deletes: if it had no effect, it may have returned the position of another write. */
@@ -174,6 +176,8 @@ export class KnownLog {
       }
     }
     const anonymous: Change[] = [];
+    const hasBatches = this.writes.some((it) => it.position === undefined && !it.isVoid && it.changes.length > 1);
+    const batches = new Map<number, Change[]>();
     for (const [key, { placed, unplaced, seen }] of this.deletes) {
       let used = 0;
       const inTimeOrder = [...seen].sort(([, a], [, b]) => history.completedAt[a.by]! - history.completedAt[b.by]!);
@@ -186,7 +190,9 @@ export class KnownLog {
           event.change = change;
         } else if (used < unplaced.length && !history.precedes(event.by, unplaced[used]!)) {
           used++;
-          event.change = { key, value: null, write: undefined, isKnown: true, low: position, high: position };
+          const siblings = hasBatches ? getOrAdd(batches, position, (): Change[] => []) : [];
+          event.change = { key, value: null, write: undefined, siblings, isKnown: true, low: position, high: position };
+          siblings.push(event.change);
           anonymous.push(event.change);
         }
       }
@@ -207,10 +213,13 @@ export class KnownLog {
     const placed = changes.filter((change) => change.low === change.high && this.invokedAt(change) >= 0);
     const lowestFrom = new Float64Array(placed.length + 1).fill(Number.POSITIVE_INFINITY);
     for (let at = placed.length - 1; at >= 0; at--) lowestFrom[at] = Math.min(lowestFrom[at + 1]!, placed[at]!.low);
+    const lowestAfter = (change: Change): number =>
+      lowestFrom[firstIndex(placed, ({ write }) => this.history.precedes(change.write!.op, write!.op))]!;
+    // Some systems acknowledge a write before they assign its position.
+    const isInRealTime = placed.every((change) => change.low <= lowestAfter(change));
     for (const change of unplaced) {
-      const { op } = change.write!;
-      change.low = this.reachedBefore(op) + 0.25;
-      change.high = lowestFrom[firstIndex(placed, ({ write }) => this.history.precedes(op, write!.op))]! - 0.25;
+      change.low = this.reachedBefore(change.write!.op) + 0.25;
+      if (isInRealTime) change.high = lowestAfter(change) - 0.25;
     }
   }
 

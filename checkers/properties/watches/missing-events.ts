@@ -61,7 +61,7 @@ function checkGaps({ budget }: FeedContext, delivery: Delivery, keyLog: KeyLog, 
 
 /** The end of the stream does not excuse the rest of an atomic batch. */
 function checkBatches(delivery: Delivery, reported: Set<Change>): void {
-  for (const [{ changes }, place] of delivery.batches) {
+  for (const [changes, place] of delivery.batches) {
     for (const change of changes) {
       if (!change.isKnown || !change.key.startsWith(delivery.subscription.prefix)) continue;
       if (delivery.delivered.has(change) || reported.has(change)) continue;

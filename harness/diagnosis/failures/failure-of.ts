@@ -15,6 +15,7 @@ import { runCheckExplainers } from './run-checks.ts';
 import { setFailure } from './sets.ts';
 import { tokenFailure } from './tokens.ts';
 import { transactionFailure } from './transactions.ts';
+import { watchFailure } from './watches.ts';
 
 /**
  * Interprets a finding: what failed, all affected operations, and a counterexample. Undefined if the finding is not a
@@ -56,6 +57,7 @@ const explainers: Readonly<Record<string, Explainer>> = {
   idempotency: idempotencyFailure,
   'job-queue': jobQueueFailure,
   kafka: kafkaFailure,
+  watch: watchFailure,
   'list-append': transactionFailure,
   'rw-register': transactionFailure,
 };

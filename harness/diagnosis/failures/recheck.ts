@@ -32,6 +32,7 @@ import {
 } from '../../../checkers/properties/sessions/session-guarantees.ts';
 import { eventualSet } from '../../../checkers/properties/sets/eventual-set.ts';
 import { broadcast, setFull } from '../../../checkers/properties/sets/set-full.ts';
+import { watch } from '../../../checkers/properties/watches/watch.ts';
 import { fieldsOf } from './fields.ts';
 
 const properties: readonly Checker[] = [
@@ -51,6 +52,7 @@ const properties: readonly Checker[] = [
   queueOrder(),
   log(),
   kafka(),
+  watch(),
   uniqueIds(),
   placement(),
   consistentCut(),

@@ -4,6 +4,7 @@ import { logSimulator } from './logs.ts';
 import { queueSimulators } from './queues.ts';
 import { setSimulators } from './sets.ts';
 import type { Simulator } from './simulator.ts';
+import { watchSimulator } from './watches.ts';
 
 export const collectionSimulators: Simulator[] = [
   ...setSimulators,
@@ -11,4 +12,5 @@ export const collectionSimulators: Simulator[] = [
   ...queueSimulators,
   logSimulator,
   kafkaSimulator,
+  watchSimulator,
 ];

@@ -53,7 +53,7 @@ function withOperation(
     index: 0,
     time: events[at - 1]?.time ?? 0,
     process: 100_000 + events.length,
-    f: 'compact',
+    f: 'defragment',
     ...fields,
   };
   return events.toSpliced(at, 0, { ...common, type: 'invoke' }, { ...common, type });
@@ -100,7 +100,7 @@ describe.each(simulators.map((simulator) => [simulator.name, simulator] as const
   test('a violation is reported whatever happens on another key', () =>
     forExecutions(simulator, (events, kind, random) => {
       if (kind !== 'violation') return;
-      const names = [...simulator.checker().operations!, 'compact'];
+      const names = [...simulator.checker().operations!, 'defragment'];
       let noisy = [...events];
       for (let count = 1 + random.below(6); count > 0; count--) {
         const value = random.pick([null, 1, 1, 'text', [1], { a: 1 }, 1e300]);

@@ -1,0 +1,99 @@
+import { FAILED, type History } from '../../../checkers/history/history.ts';
+import { isList } from '../../../checkers/history/tables/values.ts';
+import type { WatchAnomaly } from '../../../checkers/properties/watches/anomaly.ts';
+import { describeMessage } from '../describe-feed.ts';
+import type { Failure } from '../failure.ts';
+import { opAt } from '../operation-index.ts';
+import { buildFailure, type CitedOperation, withCount } from './build-failure.ts';
+import type { Evidence } from './evidence.ts';
+import { type Fields, fieldsOf, recordsIn } from './fields.ts';
+
+/** Most severe first: the kind of failure, its headline, and what is wrong with the event. */
+const kinds: Readonly<Record<WatchAnomaly['kind'], readonly [kind: string, headline: string, flaw: string]>> = {
+  'invented-event': ['invented event', 'A watcher received an event that matches no write', 'matches no write'],
+  'lost-event': ['lost event', 'A watcher missed an event', 'is missing'],
+  'early-progress': ['wrong progress', 'A progress notification overtook an event', 'comes too late'],
+  'reordered-event': ['reordered event', 'A watcher received events out of order', 'comes too late'],
+  'duplicate-event': ['duplicate event', 'A watcher received an event again', 'is a repeat'],
+  'split-batch': ['split batch', 'A batch did not arrive in one message', 'is apart from its batch'],
+  'before-start': ['message before start', 'A watcher received a message from before its start', 'is before the start'],
+  'stalled-watch': ['stalled watch', 'A write after healing did not reach a watcher', 'is overdue'],
+};
+
+/** A compaction this many positions from the event belongs in the story. */
+const maxCompactionDistance = 2;
+
+export function watchFailure(evidence: Evidence): Failure | undefined {
+  const { history, finding, focus } = evidence;
+  const { anomalies, violations } = fieldsOf(finding.details);
+  const row = (index: unknown): number => (typeof index === 'number' ? opAt(history, index) : -1);
+  for (const [name, [kind, usual, flaw]] of Object.entries(kinds)) {
+    const listed = recordsIn(anomalies).filter((it) => it.kind === name && row(it.watch) >= 0);
+    const anomaly = listed.find(({ watch }) => row(watch) === focus) ?? listed[0];
+    if (anomaly === undefined) continue;
+    const [watch, write, subscribe] = [row(anomaly.watch), row(anomaly.write), row(anomaly.subscribe)];
+    const earlier = fieldsOf(anomaly.earlier);
+    const earlierWatch = row(earlier.watch);
+    const revealing = messageAt(history, watch, anomaly.message);
+    const contradicted = messageAt(history, earlierWatch, earlier.message);
+    const isNotification = revealing?.startsWith('progress') === true;
+    const isBackwards = name === 'early-progress' && anomaly.key === undefined;
+    const isSkipped = name === 'early-progress' && isNotification;
+    const problem = isBackwards ? 'goes backwards' : isSkipped ? 'is missing' : flaw;
+    const isSameWatch = earlierWatch === watch && earlier.message !== anomaly.message;
+    const shown = `${isSameWatch ? `${contradicted}, later ` : ''}${revealing === undefined ? '' : `${revealing}; `}`;
+    const count = fieldsOf(violations)[name];
+    return buildFailure(history, {
+      kind,
+      headline: withCount(
+        isBackwards ? 'A progress notification went backwards' : usual,
+        typeof count === 'number' ? count : 1,
+      ),
+      what: 'deliveries that show it',
+      noun: 'deliveries',
+      moment: 'received',
+      affected: evidence.affected(name),
+      culprit: { op: watch, answer: `${shown}${subjectOf(anomaly)} ${problem}` },
+      causes: [
+        citedWrite(history, write),
+        nearCompaction(history, watch, anomaly.position),
+        subscribe,
+        contradicted === undefined ? undefined : { op: earlierWatch, answer: contradicted },
+      ],
+    });
+  }
+  return undefined;
+}
+
+/** `w/a1 at 42` */
+function subjectOf({ key, position }: Fields): string {
+  if (typeof key !== 'string') return 'the notification';
+  return typeof position === 'number' ? `${key} at ${position}` : `the change of ${key}`;
+}
+
+function messageAt(history: History, op: number, index: unknown): string | undefined {
+  const messages = op < 0 ? undefined : history.operation(op).result;
+  const message = isList(messages) && typeof index === 'number' ? messages[index] : undefined;
+  return message === undefined ? undefined : describeMessage(message);
+}
+
+function citedWrite(history: History, op: number): CitedOperation | undefined {
+  if (op < 0) return undefined;
+  const { result } = history.operation(op);
+  return typeof result === 'number' ? { op, answer: `position ${result}` } : op;
+}
+
+/** The last compaction before the message that came close to the position, or else the first that passed it. */
+function nearCompaction(history: History, watch: number, position: unknown): number | undefined {
+  if (typeof position !== 'number') return undefined;
+  const compact = history.names.find('compact');
+  let found: number | undefined;
+  for (let op = 0; op < history.length && !history.precedes(watch, op); op++) {
+    if (history.f[op] !== compact || history.outcome[op] === FAILED) continue;
+    const { input } = history.operation(op);
+    if (typeof input !== 'number') continue;
+    if (Math.abs(input - position) <= maxCompactionDistance) found = op;
+    else if (input > position) found ??= op;
+  }
+  return found;
+}
