@@ -30,7 +30,7 @@ export async function readRunFiles(directory: string): Promise<Report> {
     run,
     schedule: await readActions(directory),
   });
-  const feeds = feedViewsOf(read.history, verdict?.findings ?? []);
+  const feeds = feedViewsOf(read.history, verdict?.findings ?? [], verdict?.diagnosis?.operations);
   const collected = collectHistoryData(read.history, collectOptions(run, verdict, feeds));
   const diagnosis = verdict?.diagnosis;
   return assemble({
@@ -56,7 +56,7 @@ export async function readRunFiles(directory: string): Promise<Report> {
 /** Builds the report of an imported history, for `faultline check`. */
 export function reportOfHistory(history: History, title: string, storedVerdict: VerdictRecord): Report {
   const { verdict, ...more } = withDiagnosis(history, storedVerdict, { run: undefined, schedule: undefined });
-  const feeds = feedViewsOf(history, storedVerdict.findings);
+  const feeds = feedViewsOf(history, storedVerdict.findings, verdict?.diagnosis?.operations);
   const collected = collectHistoryData(history, collectOptions(undefined, verdict, feeds));
   const problems = history.timed ? [] : [untimed];
   return assemble({

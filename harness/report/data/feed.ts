@@ -24,6 +24,8 @@ export interface FeedRow {
   readonly isOutside?: boolean;
   /** The subscription passed this change without delivering it, which some guarantees allow. */
   readonly isSkipped?: boolean;
+  /** A delete in a batch that no subscription delivered; it has no effect if the key did not exist. */
+  readonly mayBeVoid?: boolean;
   /** Rows were left out before this one. */
   readonly followsGap?: boolean;
   /** Such as `put w/a1 7`. Present for a write, and for a change that only events show. */
@@ -58,6 +60,8 @@ export interface FeedDelivery extends Link {
   readonly part?: readonly [number, number];
   /** It is in the message that revealed the anomaly. */
   readonly reveals?: boolean;
+  /** It is in an earlier message that the revealing one contradicts. */
+  readonly isContradicted?: boolean;
 }
 
 export interface FeedWitness extends Link {

@@ -20,8 +20,11 @@ export interface Latency {
   readonly quantiles: readonly { readonly quantile: number; readonly ms: readonly (number | null)[] }[];
 }
 
-/** Selects one function by its position in `texts`; undefined selects all. */
-export type Kind = number | undefined;
+/** Selects one function by its position in `texts`, or all but some; undefined selects all. */
+export type Kind = number | { readonly except: readonly number[] } | undefined;
+
+export const isOfKind = (f: number, kind: Kind): boolean =>
+  kind === undefined || (typeof kind === 'number' ? f === kind : !kind.except.includes(f));
 
 const plottedQuantiles = [0.5, 0.95, 0.99, 1] as const;
 
@@ -35,7 +38,7 @@ export function rateOf(operations: Operations, window: Window, kind?: Kind): Rat
   const each = 1e9 / widthNs;
   for (let row = 0; row < operations.length; row++) {
     const at = completedNs[row] === none ? invokedNs[row]! : completedNs[row]!;
-    if (at < window.fromNs || at > window.toNs || (kind !== undefined && f[row] !== kind)) continue;
+    if (at < window.fromNs || at > window.toNs || !isOfKind(f[row]!, kind)) continue;
     series[outcome[row]!]![bucketOf(at, window, widthNs)]! += each;
   }
   return { atNs: midpoints(window, widthNs), perSecond: { ok: series[0]!, failed: series[1]!, unknown: series[2]! } };
@@ -51,7 +54,7 @@ export function latencyOf(operations: Operations, window: Window, kind?: Kind): 
   const counts = new Int32Array(window.buckets);
   let taken = 0;
   for (let row = first; row < end; row++) {
-    if (outcome[row] !== ok || (kind !== undefined && f[row] !== kind)) continue;
+    if (outcome[row] !== ok || !isOfKind(f[row]!, kind)) continue;
     samples[taken++] = (completedNs[row]! - invokedNs[row]!) / 1e6;
     counts[bucketOf(invokedNs[row]!, window, widthNs)]!++;
   }

@@ -15,6 +15,8 @@ export interface Focus {
   readonly write: number | undefined;
   readonly position: number | undefined;
   readonly key: string | undefined;
+  /** An earlier message that the revealing one contradicts. */
+  readonly earlier: { readonly watch: number; readonly message: number } | undefined;
 }
 
 /** A row before it is marked and selected. */
@@ -24,6 +26,7 @@ export interface Entry {
   readonly type: (typeof types)[number];
   readonly key?: string;
   readonly change?: string;
+  readonly isDelete?: boolean;
   write?: number;
   readonly deliveries: FeedDelivery[];
   readonly witnesses: FeedWitness[];
@@ -67,6 +70,8 @@ export function positionsOfInterest({ history, takes, positionOf }: FeedIndex, f
   const events = revealing !== undefined && 'events' in revealing ? revealing.events : [];
   const next = events.find(({ position }) => position >= (focus.position ?? beforeAll));
   const found = [focus.position, positionOf[focus.write ?? -1], next?.position ?? (revealing && highestIn(revealing))];
+  const earlier = focus.earlier && messagesOf(history, focus.earlier.watch)[focus.earlier.message];
+  if (earlier !== undefined && 'progress' in earlier) found.push(earlier.progress);
   // Within a long message, the end of the previous one says nothing about the anomaly.
   if (events[0] === undefined || events[0].position >= (focus.position ?? 0)) found.push(reached);
   return found.filter((position): position is number => position !== undefined && position >= 0);
@@ -87,10 +92,15 @@ export function entriesAround(index: FeedIndex, focus: Focus, centres: readonly 
     return entries.get(name)!;
   };
   const change = (place: number, { key, value = null }: Change, suffix = ''): Entry =>
-    entry(place, 'change', canonical([key, value]) + suffix, { key, change: describeChange({ key, value }) });
+    entry(place, 'change', canonical([key, value]) + suffix, {
+      key,
+      isDelete: value === null,
+      change: describeChange({ key, value }),
+    });
 
   const positionOfWrite = (op: number): number =>
-    op === focus.write && Number.isNaN(positionOf[op]) ? (focus.position ?? Number.NaN) : positionOf[op]!;
+    (op === focus.write && typeof valueAt(history, history.result[op]!) !== 'number' ? focus.position : undefined) ??
+    positionOf[op]!;
   for (const op of index.writes) {
     const place = positionOfWrite(op);
     if (!isNear(place)) continue;
@@ -115,7 +125,8 @@ export function entriesAround(index: FeedIndex, focus: Focus, centres: readonly 
     const link = linkOf(history, take.op);
     for (const [at, message] of messagesOf(history, take.op).entries()) {
       const reveals = take.op === focus.watch && at === focus.message;
-      const common = { ...link, message: take.earlier + at + 1, ...(reveals && { reveals }) };
+      const isContradicted = take.op === focus.earlier?.watch && at === focus.earlier.message;
+      const common = { ...link, message: take.earlier + at + 1, reveals, isContradicted };
       if ('events' in message) {
         const { length } = message.events;
         for (const [part, event] of message.events.entries()) {

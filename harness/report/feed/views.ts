@@ -1,6 +1,7 @@
 import { ABSENT, FAILED, type History } from '../../../checkers/history/history.ts';
 import type { WatchAnomaly } from '../../../checkers/properties/watches/anomaly.ts';
 import { opAt } from '../../diagnosis/operation-index.ts';
+import type { Diagnosis } from '../../store/diagnosis.ts';
 import type { Finding } from '../../store/run-record.ts';
 import type { FeedRow, FeedView } from '../data/feed.ts';
 import { type Fields, recordOf, recordsIn } from '../data/fields.ts';
@@ -14,6 +15,8 @@ const maxViews = 24;
 const maxMarkedRows = 8;
 const maxDeliveries = 4;
 const maxUnplacedWrites = 6;
+/** In operations of the history. */
+const maxUnplacedDistance = 100;
 
 const marks: Readonly<Record<WatchAnomaly['kind'], string>> = {
   'lost-event': 'missing',
@@ -26,11 +29,21 @@ const marks: Readonly<Record<WatchAnomaly['kind'], string>> = {
   'stalled-watch': 'not delivered in time',
 };
 
-/** The views of the `watch` checker's anomalies, without those that cite operations that the history lacks. */
-export function feedViewsOf(history: History, findings: readonly Finding[]): FeedView[] {
+/**
+ * The views of the `watch` checker's anomalies, beginning with the diagnosis's example. Those that cite operations that
+ * the history lacks are left out.
+ */
+export function feedViewsOf(
+  history: History,
+  findings: readonly Finding[],
+  example: Diagnosis['operations'] = [],
+): FeedView[] {
+  const cited = new Set<unknown>(example.map(({ operation }) => operation));
+  const score = ({ watch, write }: Fields): number => (cited.has(watch) ? 1 + Number(cited.has(write)) : 0);
   const anomalies = findings
     .filter(({ checker, verdict }) => checker === 'watch' && verdict === 'violation')
     .flatMap(({ details }) => recordsIn(recordOf(details).anomalies))
+    .sort((a, b) => score(b) - score(a))
     .flatMap((fields) => anomalyOf(history, fields) ?? []);
   if (anomalies.length === 0) return [];
   const index = indexFeed(history);
@@ -43,16 +56,18 @@ export function feedViewsOf(history: History, findings: readonly Finding[]): Fee
 type Anomaly = Focus & Pick<WatchAnomaly, 'kind' | 'why' | 'watcher'>;
 
 function anomalyOf(history: History, fields: Fields): Anomaly | undefined {
-  const number = (name: string) => (typeof fields[name] === 'number' ? fields[name] : undefined);
-  const [subscribe, watch, write] = ['subscribe', 'watch', 'write'].map((name) => {
-    const op = opAt(history, number(name) ?? -1);
+  const numberOf = (given: unknown) => (typeof given === 'number' ? given : undefined);
+  const cited = recordOf(fields.earlier);
+  const [subscribe, watch, write, before] = [fields.subscribe, fields.watch, fields.write, cited.watch].map((given) => {
+    const op = typeof given === 'number' ? opAt(history, given) : -1;
     return op < 0 ? undefined : op;
   });
   const kind = String(fields.kind) as Anomaly['kind'];
   if (subscribe === undefined || watch === undefined || !Object.hasOwn(marks, kind)) return undefined;
   const key = typeof fields.key === 'string' ? fields.key : undefined;
-  const [watcher, message, position] = [Number(fields.watcher), number('message'), number('position')];
-  return { kind, why: String(fields.why), watcher, subscribe, watch, write, message, position, key };
+  const [watcher, message, position] = [Number(fields.watcher), numberOf(fields.message), numberOf(fields.position)];
+  const earlier = before === undefined ? undefined : { watch: before, message: Number(cited.message) };
+  return { kind, why: String(fields.why), watcher, subscribe, watch, write, message, position, key, earlier };
 }
 
 function viewOf(index: FeedIndex, anomaly: Anomaly): FeedView {
@@ -61,16 +76,22 @@ function viewOf(index: FeedIndex, anomaly: Anomaly): FeedView {
   const prefix = keyOf(history, anomaly.subscribe);
   const centres = positionsOfInterest(index, anomaly);
   const entries = entriesAround(index, anomaly, centres);
-  const marked = markedOf(entries, anomaly, prefix).slice(0, maxMarkedRows);
+  const marked = markedOf(entries, anomaly, prefix)
+    .filter((entry) => entry.key === anomaly.key || !mayBeVoid(history, entry))
+    .slice(0, maxMarkedRows);
   const anchors = [
-    ...marked.map((entry) => entries.indexOf(entry)),
-    ...centres.map((centre) => entries.findIndex(({ place }) => place >= centre)).filter((at) => at >= 0),
-  ];
+    ...marked.map((entry, nth) => ({ at: entries.indexOf(entry), rows: nth === marked.length - 1 ? radius + 2 : 2 })),
+    ...centres.map((centre) => ({ at: entries.findIndex(({ place }) => place >= centre), rows: 2 })),
+  ].filter(({ at }) => at >= 0);
+  const rankOf = ({ place }: Entry): number => lowerBound(positions, place);
   // Large batches would otherwise fill the view.
   const isShown = (entry: Entry, at: number): boolean =>
     entry.type === 'boundary' ||
-    (entry.type === 'progress' && isRevealing(entry)) ||
-    anchors.some((anchor) => Math.abs(anchor - at) <= radius + 2);
+    (entry.type === 'progress' && isCited(entry)) ||
+    anchors.some(
+      (anchor) =>
+        Math.abs(anchor.at - at) <= anchor.rows && Math.abs(rankOf(entries[anchor.at]!) - rankOf(entry)) <= radius,
+    );
   const shown = entries.flatMap((entry, at) => (isShown(entry, at) ? [{ entry, at }] : []));
   const delivered = entries.filter(({ place, deliveries }) => place >= 0 && deliveries.length > 0);
   const isSkipped = ({ place, key, deliveries }: Entry): boolean =>
@@ -86,12 +107,11 @@ function viewOf(index: FeedIndex, anomaly: Anomaly): FeedView {
         (previous.entry.place >= 0 &&
           (positions[lowerBound(positions, previous.entry.place + 1)] ?? Number.POSITIVE_INFINITY) <
             entry.place + (entry.type === 'boundary' ? 1 : 0)));
-    const mark = entry.type === 'change' ? marks[kind] : kind === 'early-progress' ? 'too early' : marks[kind];
     return {
       ...rowOf(history, entry, prefix),
-      ...(isSkipped(entry) && { isSkipped: true }),
+      ...(mayBeVoid(history, entry) ? { mayBeVoid: true } : isSkipped(entry) && { isSkipped: true }),
       ...(followsGap && { followsGap }),
-      ...(marked.includes(entry) && { mark, witnesses: entry.witnesses }),
+      ...(marked.includes(entry) && { mark: markOf(entry, anomaly), witnesses: entry.witnesses }),
     };
   });
   const place = anomaly.position === undefined ? '' : ` at position ${anomaly.position}`;
@@ -111,26 +131,40 @@ function viewOf(index: FeedIndex, anomaly: Anomaly): FeedView {
   };
 }
 
+const mayBeVoid = (history: History, { isDelete, write, deliveries, witnesses }: Entry): boolean =>
+  isDelete === true &&
+  deliveries.length + witnesses.length === 0 &&
+  write !== undefined &&
+  history.names.get(history.f[write]!) === 'batch';
+
 const isRevealing = ({ deliveries }: Entry): boolean => deliveries.some(({ reveals }) => reveals);
 
-/** The rows of the anomaly's event, or else those of the message that revealed it. */
+const isCited = ({ deliveries }: Entry): boolean => deliveries.some((it) => it.reveals || it.isContradicted);
+
+/** The rows of the anomaly's change and of a notification that overtook it, or else those of the revealing message. */
 function markedOf(entries: readonly Entry[], { kind, position, key, write }: Anomaly, prefix: string): Entry[] {
-  const isSubject = (entry: Entry): boolean =>
-    entry.type === 'change' &&
-    (position === undefined ? write !== undefined && entry.write === write : entry.place === position) &&
-    (key === undefined || kind === 'split-batch' ? entry.key!.startsWith(prefix) : entry.key === key);
-  const subjects = entries.filter(isSubject);
+  if (key === undefined) return entries.filter(isRevealing);
+  const subjects = entries.filter(
+    (entry) =>
+      (position === undefined ? write !== undefined && entry.write === write : entry.place === position) &&
+      (kind === 'split-batch' ? entry.key?.startsWith(prefix) : entry.key === key),
+  );
   const isAbsent = kind === 'lost-event' || kind === 'stalled-watch';
   // An event may have the position and the key of a write, but another value.
   const precise = subjects.filter(isAbsent ? ({ deliveries }) => deliveries.length === 0 : isRevealing);
-  const found = kind === 'split-batch' || precise.length === 0 ? subjects : precise;
-  if (kind === 'early-progress')
-    return [...entries.filter((it) => it.type === 'progress' && isRevealing(it)), ...found];
-  return found.length > 0 || (isAbsent && write !== undefined) ? found : entries.filter(isRevealing);
+  const notifications = kind === 'early-progress' ? entries.filter((it) => it.type === 'progress' && isCited(it)) : [];
+  const found = [...notifications, ...(kind === 'split-batch' || precise.length === 0 ? subjects : precise)];
+  // A write without a position is marked among the unplaced ones.
+  return found.length > 0 || write !== undefined ? found : entries.filter(isRevealing);
+}
+
+function markOf({ type }: Entry, { kind, key }: Anomaly): string {
+  if (type !== 'progress' || kind !== 'early-progress') return marks[kind];
+  return key === undefined ? 'goes backwards' : 'too early';
 }
 
 function rowOf(history: History, { type, place, key, change, write, deliveries }: Entry, prefix: string): FeedRow {
-  const kept = deliveries.filter(({ reveals }, at) => at < maxDeliveries - 1 || reveals).slice(0, maxDeliveries);
+  const kept = deliveries.filter((it, at) => at < 2 || it.reveals || it.isContradicted).slice(0, maxDeliveries);
   const result = write === undefined ? ABSENT : history.result[write]!;
   return {
     ...(type !== 'boundary' && { position: place }),
@@ -150,7 +184,10 @@ function unplacedOf(index: FeedIndex, anomaly: Anomaly, shown: readonly number[]
   const distance = (op: number): number => Math.abs(op - centre);
   const [first, last] = [Math.min(centre, ...shown), Math.max(centre, ...shown)];
   const isRelevant = (op: number): boolean =>
-    op >= first - radius && op <= last + radius && (op === anomaly.write || history.outcome[op] !== FAILED);
+    op >= first - radius &&
+    op <= last + radius &&
+    distance(op) <= maxUnplacedDistance &&
+    (op === anomaly.write || history.outcome[op] !== FAILED);
   const changesIn = (op: number) => changesOf(history, op).filter(({ key }) => key.startsWith(prefix));
   const isMarked = (op: number, key: string): boolean => op === anomaly.write && key === (anomaly.key ?? key);
   return index.writes

@@ -32,6 +32,14 @@ function AllCharts({ report, operations }: { readonly report: Report; readonly o
     () => [...new Set(Object.values(report.counts).flatMap((count) => Object.keys(count)))],
     [report],
   );
+  // A watcher's operations make no request and always succeed at once, so they would hide an outage.
+  const requests = useMemo(
+    () =>
+      report.run?.workload === 'watch'
+        ? { except: ['subscribe', 'watch'].map((name) => operations.texts.indexOf(name)) }
+        : undefined,
+    [report, operations],
+  );
   const container = useRef<HTMLDivElement>(null);
   const width = useWidth(container);
   const colours = useColours();
@@ -39,14 +47,14 @@ function AllCharts({ report, operations }: { readonly report: Report; readonly o
 
   const frame = { endNs: report.endNs, width, colours, faultRows };
   const buckets = Math.max(20, Math.min(240, Math.floor(width / 6)));
-  const selection = { operations, buckets, kind: kind === '' ? undefined : operations.texts.indexOf(kind) };
+  const selection = { operations, buckets, kind: kind === '' ? requests : operations.texts.indexOf(kind) };
   return (
     <>
       <div class="tools">
         <label>
           operations{' '}
           <select value={kind} onChange={(event) => setKind(event.currentTarget.value)}>
-            <option value="">all</option>
+            <option value="">{requests === undefined ? 'all' : 'all but subscribe and watch'}</option>
             {kinds.map((name) => (
               <option key={name}>{name}</option>
             ))}

@@ -92,11 +92,14 @@ function Row({ row, previous }: { readonly row: FeedRow; readonly previous: Feed
         ))}
         {omittedDeliveries !== undefined && <div class="muted">and {count(omittedDeliveries)} more</div>}
         {row.isSkipped && mark === undefined && 'not delivered'}
+        {row.mayBeVoid && !isOutside && mark === undefined && (
+          <span class="muted">no event; the key may not have existed</span>
+        )}
         {isAbsent && isOutside && 'outside the prefix'}
         {isAbsent &&
           witnesses.map(({ watcher, operation, node, atNs }) => (
             <div key={watcher}>
-              received by <a href={linkTo(operation)}>watcher {watcher}</a>
+              another subscription received it: <a href={linkTo(operation)}>watcher {watcher}</a>
               {atNode(node)}, {seconds(atNs)}
             </div>
           ))}
@@ -123,9 +126,9 @@ function Write({ change, write }: { readonly change: string | undefined; readonl
 }
 
 function Delivery({ delivery }: { readonly delivery: FeedDelivery }) {
-  const { operation, text, message, part, node, atNs, reveals } = delivery;
+  const { operation, text, message, part, node, atNs, reveals, isContradicted } = delivery;
   return (
-    <div class={reveals ? 'reveals' : ''}>
+    <div class={reveals || isContradicted ? 'reveals' : ''}>
       <a href={linkTo(operation)}>{text}</a>{' '}
       <span class="about">
         {message === undefined ? atNode(node) && `at ${node}, ` : `message ${message}`}

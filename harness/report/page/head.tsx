@@ -1,7 +1,8 @@
 import { describeExpected } from '../../diagnosis/expected-violation.ts';
 import { formatList } from '../../diagnosis/grammar.ts';
-import type { UnusualResponse } from '../../store/run-record.ts';
+import type { UnusualResponse, VerdictRecord } from '../../store/run-record.ts';
 import { counted } from '../../support/format.ts';
+import { recordOf } from '../data/fields.ts';
 import { checkersOf, describeSuccesses } from '../data/header.ts';
 import type { Report } from '../data/report.ts';
 import { undecidedReasonsOf } from '../data/undecided.ts';
@@ -88,7 +89,13 @@ function sentenceOf({ verdict, run, counts }: Report): string {
   const injected = faults.reduce((sum, { injections }) => sum + injections, 0);
   const underFaults =
     injected === 0 ? '' : `, under ${counted(injected, 'fault')}: ${formatList(faults.map(({ name }) => name))}`;
-  return `${describeSuccesses(counts)}, verified by ${counted(checkersOf(verdict, run).length, 'checker')}${underFaults}.`;
+  return `${describeSuccesses(counts)}, verified by ${counted(checkersOf(verdict, run).length, 'checker')}${underFaults}.${describeFeed(verdict)}`;
+}
+
+function describeFeed({ findings }: VerdictRecord): string {
+  const { subscriptions, events } = recordOf(findings.find(({ checker }) => checker === 'watch')?.details);
+  if (typeof subscriptions !== 'number' || typeof events !== 'number') return '';
+  return ` ${counted(subscriptions, 'subscription')} delivered ${counted(events, 'event')}.`;
 }
 
 function UndecidedDetails({ report }: { readonly report: Report }) {

@@ -1,6 +1,6 @@
 import type uPlot from 'uplot';
 import { lowerBound, none, type Operations, ok, outcomes } from '../data/operations.ts';
-import type { Kind } from '../data/series.ts';
+import { isOfKind, type Kind } from '../data/series.ts';
 import type { Colours } from './colours.ts';
 import type { View } from './view.ts';
 
@@ -21,7 +21,7 @@ export function eachLatency(
   const { invokedNs, completedNs, f } = operations.columns;
   const end = lowerBound(invokedNs, view.toNs, operations.length);
   for (let row = lowerBound(invokedNs, view.fromNs, operations.length); row < end; row++) {
-    if (completedNs[row] === none || (kind !== undefined && f[row] !== kind)) continue;
+    if (completedNs[row] === none || !isOfKind(f[row]!, kind)) continue;
     visit(row, Math.max(minLatencyMs, (completedNs[row]! - invokedNs[row]!) / 1e6));
   }
 }

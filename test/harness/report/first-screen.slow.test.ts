@@ -166,7 +166,7 @@ describe.skipIf(noBrowser !== undefined)(`the first screen of a run ${noBrowser 
     await open(to);
     const marked = page.locator('.feed .refused');
     expect((await marked.innerText()).replaceAll(/\s+/g, ' ')).toBe(
-      `1 put ${key} 1 client 0 at n1, 0.004 s, ok ✗ missing received by watcher 1 at n2, 0.008 s`,
+      `1 put ${key} 1 client 0 at n1, 0.004 s, ok ✗ missing another subscription received it: watcher 1 at n2, 0.008 s`,
     );
     expect(await page.locator('img').count()).toBe(0);
     expect(await seriousAccessibilityIssues()).toEqual([]);

@@ -41,6 +41,7 @@ test('a lost delete is shown with its compaction and the watcher that received i
   const batch = [
     ['w/a1', 4],
     ['w/a2', null],
+    ['w/a3', null],
   ];
   feed.add('batch', { value: batch }, 5);
   feed.watch(1, events([1, 'w/a1', 1], [2, 'w/a1', null]));
@@ -59,6 +60,7 @@ test('a lost delete is shown with its compaction and the watcher that received i
     '4 | put w/a2 3 (ok) | skipped',
     '5 | put w/a1 4 (ok) | #2.1',
     '5 | delete w/a2 (ok) | #2.2',
+    '5 | delete w/a3 (ok)',
     '5 | progress up to 5 #3',
     'cancelled: compacted #4',
   ]);
@@ -77,7 +79,13 @@ test.each<[WatchAnomaly['kind'], number, WatcherMessage[], Partial<WatchAnomaly>
     { position: 1, key: 'w/a' },
     ['1 | put w/a 9 (no write) | #1 | INVENTED'],
   ],
-  ['invented-event', 0, [events([7, 'w/c', 4])], { position: 7 }, ['7* | put w/c 4 (failed) | #1 | INVENTED']],
+  [
+    'invented-event',
+    0,
+    [events([7, 'w/c', 4])],
+    { position: 7, key: 'w/c' },
+    ['7* | put w/c 4 (failed) | #1 | INVENTED'],
+  ],
   [
     'split-batch',
     1,
@@ -89,10 +97,11 @@ test.each<[WatchAnomaly['kind'], number, WatcherMessage[], Partial<WatchAnomaly>
     'early-progress',
     0,
     [{ progress: 2 }, first],
-    { position: 1, key: 'w/a' },
-    ['1 | put w/a 1 (ok) | #2 | OVERTAKEN BY A PROGRESS NOTIFICATION'],
+    { position: 1, key: 'w/a', earlier: { watch: 8, message: 0 } },
+    ['1 | put w/a 1 (ok) | #2 | OVERTAKEN BY A PROGRESS NOTIFICATION', '2 | progress up to 2 #1 | TOO EARLY'],
   ],
-  ['early-progress', 0, [first, { progress: 2 }], {}, ['2 | progress up to 2 #2 | TOO EARLY']],
+  ['early-progress', 0, [second, { progress: 1 }], { position: 1 }, ['1 | progress up to 1 #2 | GOES BACKWARDS']],
+  ['before-start', 2, [{ progress: 1 }], { position: 1 }, ['1 | progress up to 1 #1 | BEFORE THE START']],
 ])('marks the row of a %s', (kind, after, messages, fields, marked) => {
   const feed = new SampleFeed();
   const subscribe = feed.subscribe(0, after);
@@ -143,11 +152,20 @@ test.each(['lost-event', 'stalled-watch'] as const)('the view of a %s in a long 
   expect(lines.length).toBeLessThan(25);
   expect(lines).toContain('1000 | put w/a 1000 (ok) | #1000');
   expect(lines.filter((line) => line.startsWith('…')).map((line) => line.split(' ')[1])).toEqual(
-    isLost ? ['996', '1997'] : ['996', '2996'],
+    isLost ? ['997', '1999'] : ['998', '2996'],
   );
   expect(lines.filter((line) => /[A-Z]/.test(line))).toEqual([
     isLost ? '1001 | put w/a 1001 (ok) | MISSING' : '3000 | put w/a 3000 (ok) | NOT DELIVERED IN TIME',
   ]);
+});
+
+test("the diagnosis's example comes first", () => {
+  const feed = new SampleFeed();
+  const common = { kind: 'stalled-watch', watcher: 0, subscribe: feed.subscribe(0, 0) } as const;
+  const [early, late] = [feed.watch(0), feed.watch(0)];
+  const finding = findingOf({ ...common, watch: early }, { ...common, watch: late });
+  const views = feedViewsOf(feed.history(), [finding], [{ operation: late, role: 'culprit' }]);
+  expect(views.map(({ watch }) => watch)).toEqual([late, early]);
 });
 
 test('anomalies of another version or another history are left out', () => {
