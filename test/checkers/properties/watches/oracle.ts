@@ -119,7 +119,12 @@ export function isLegal(given: readonly Call[], guarantees: Guarantees): boolean
       if (before.some((it) => it.key !== undefined && areOrdered(it, item) && it.position > item.position))
         return false;
       for (const sibling of atomic ? known : []) {
-        if (sibling.position !== change.position || !sibling.key.startsWith(subscribe.key!)) continue;
+        if (
+          sibling.write !== change.write ||
+          sibling.position !== change.position ||
+          !sibling.key.startsWith(subscribe.key!)
+        )
+          continue;
         const first = items.find((it) => isSame(it, sibling));
         const isStale = duplicates && first !== undefined && delivers(items.slice(0, items.indexOf(first)), sibling);
         if (first === undefined ? !latestOnly : first.message !== item.message && !isStale) return false;
