@@ -36,7 +36,7 @@ const impureFiles: readonly RegExp[] = [
   // checkers receive them as arguments.
   /^checkers\/parallel\//,
   /^harness\/(api|campaign|cli|config|environments|package|report|serve|store)\//,
-  /^harness\/client\/(http-transport|open-connections)\.ts$/,
+  /^harness\/client\/(http-transport|open-connections|open-stream|websocket)\.ts$/,
   /^harness\/run\/(follow\/|(history-file|stored-run|run-progress|interruptible-check|try-faults)\.ts$)/,
   /^harness\/support\/(?!(time|random|units|format|errors|exit-codes)\.ts$)/,
 ];

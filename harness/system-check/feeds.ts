@@ -1,7 +1,6 @@
 import { canonical } from '../../checkers/history/tables/values.ts';
-import { fieldsIn, type Json } from '../../system-under-test/contract/json.ts';
 import { defaultWatchWithinMs, type WatchEvent, type WatcherMessage } from '../../system-under-test/contract/watch.ts';
-import { type Expected, type Experiment, SystemFileError, type Trial } from './trial.ts';
+import { type Expected, type Experiment, type Step, SystemFileError, type Trial } from './trial.ts';
 
 const pollMs = 20;
 /** For a system that does not report when a subscription is established. */
@@ -18,9 +17,9 @@ export const feedExperiments: readonly Experiment[] = [
       const prefix = trial.key('feed/');
       const [a, b] = [`${prefix}a`, `${prefix}b`];
       const offers = (name: string): boolean => Object.hasOwn(trial.system.operations, name);
-      const write = async (name: string, key: string, value?: Json): Promise<{ readonly position?: number }> => {
+      const write = async (...step: Step): Promise<{ readonly position?: number }> => {
         const isDone = ({ result }: Expected): boolean => result !== false;
-        const { result } = await trial.expect([name, key, value], isDone, 'the key exists, so this must be a position');
+        const { result } = await trial.expect(step, isDone, 'the key exists, so this must be a position');
         return typeof result === 'number' ? { position: result } : {};
       };
       const { position } = await watching(trial, prefix, null, async (expect) => {
@@ -68,7 +67,7 @@ async function watching<Result>(
     for (let waitedMs = 0; !isDone() && waitedMs < limitMs; waitedMs += pollMs) {
       await trial.sleep(pollMs);
       const outcome = await client.ask(['feed-watch', prefix, { watcher: 0 }], trial.nodes[0]!);
-      for (const message of fieldsIn(outcome as Json).result as readonly WatcherMessage[]) {
+      for (const message of (outcome.kind === 'ok' ? outcome.result : []) as readonly WatcherMessage[]) {
         if ('ended' in message) throw mistake(trial, `${subject} ended: ${message.ended}`);
         if ('cancelled' in message) throw mistake(trial, `${subject} was cancelled: ${message.cancelled}`);
         isCreated = true;
