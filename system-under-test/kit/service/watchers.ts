@@ -11,7 +11,7 @@ export type WatcherRequest =
   | ({ readonly op: 'feed-watch'; readonly prefix: string } & WatchRequest)
   | { readonly op: 'feed-poll'; readonly watcher: string };
 
-/** The size of a watcher's buffer, and so of a catch-up batch. Small, so that short tests fill it. */
+/** The size of a watcher's buffer, and of its first catch-up batch. Small, so that short tests fill it. */
 export const maxBufferedMessages = 8;
 /** A poll without events gets its response after this time, well within a client's timeout. */
 export const pollMs = 500;
@@ -25,6 +25,8 @@ interface Watcher extends Cursor {
   readonly progress: boolean;
   next: number;
   buffer: WatchMessage[];
+  /** Doubles with each poll until the watcher has caught up, so that a long backlog takes few round trips. */
+  batchSize: number;
   isCancelled: boolean;
   /** The poll that waits for messages. */
   poll: Respond | undefined;
@@ -61,7 +63,7 @@ export class Watchers {
       if (update === 'snapshot') watcher.next = this.#rules.nextAfterSnapshot(watcher);
       this.#checkCompaction(watcher);
       const isLive = update === 'write' && watcher.next === this.#feed.latest;
-      if (isLive || watcher.poll !== undefined) this.#fill(watcher);
+      if (isLive || watcher.poll !== undefined) this.#fill(watcher, maxBufferedMessages);
       if (watcher.poll !== undefined && watcher.buffer.length > 0) this.#respond(watcher);
     }
   }
@@ -76,7 +78,7 @@ export class Watchers {
     const start = this.#rules.watchStart(after ?? latest, latest);
     const watcher: Watcher = {
       ...{ id, prefix, progress, start, next: start },
-      ...{ buffer: [], isCancelled: false, poll: undefined, timer: undefined },
+      ...{ buffer: [], batchSize: maxBufferedMessages, isCancelled: false, poll: undefined, timer: undefined },
     };
     this.#watchers.set(id, watcher);
     this.#checkCompaction(watcher);
@@ -92,14 +94,16 @@ export class Watchers {
     }
     watcher.poll?.(ok([]));
     watcher.poll = respond;
-    this.#fill(watcher);
+    this.#fill(watcher, watcher.batchSize);
+    const isBehind = watcher.next <= this.#feed.latest;
+    watcher.batchSize = isBehind ? 2 * watcher.batchSize : maxBufferedMessages;
     if (watcher.buffer.length > 0) this.#respond(watcher);
     else this.#setTimer(watcher, pollMs, () => this.#respond(watcher));
   }
 
-  /** Moves revisions into the buffer until it is full or the watcher has caught up. */
-  #fill(watcher: Watcher): void {
-    while (!watcher.isCancelled && !isFull(watcher) && watcher.next <= this.#feed.latest) {
+  /** Moves revisions into the buffer until it has `limit` messages or the watcher has caught up. */
+  #fill(watcher: Watcher, limit: number): void {
+    while (!watcher.isCancelled && watcher.buffer.length < limit && watcher.next <= this.#feed.latest) {
       const position = watcher.next++;
       const changes = this.#feed.changesAt(position).filter(({ key }) => key.startsWith(watcher.prefix));
       if (changes.length === 0) continue;
@@ -111,7 +115,7 @@ export class Watchers {
   #checkCompaction(watcher: Watcher): void {
     const { oldest } = this.#feed;
     if (watcher.isCancelled || watcher.next >= oldest) return;
-    watcher.isCancelled = this.#rules.cancelsCompacted({ isBufferFull: isFull(watcher) });
+    watcher.isCancelled = this.#rules.cancelsCompacted({ isBufferFull: watcher.buffer.length >= maxBufferedMessages });
     if (watcher.isCancelled)
       watcher.buffer.push({ cancelled: `revision ${watcher.next} was compacted; the oldest is ${oldest}` });
     else watcher.next = oldest;
@@ -140,5 +144,3 @@ export class Watchers {
     watcher.timer = this.#clock.after(delayMs, run);
   }
 }
-
-const isFull = ({ buffer }: Watcher): boolean => buffer.length >= maxBufferedMessages;

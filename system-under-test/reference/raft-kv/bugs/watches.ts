@@ -5,9 +5,9 @@ const withoutFaults = { workload: 'watch', nemesis: 'none', checker: 'watch' };
 /** A partitioned node needs a snapshot, and no compaction cancels its watchers first. */
 const withSnapshots = {
   workload: 'watch',
-  nemesis: 'partition',
+  nemesis: 'partition:minority',
   checker: 'watch',
-  options: { 'snapshot-entries': '50', compactions: 'off' },
+  options: { 'snapshot-entries': '10', compactions: 'off' },
 };
 
 const compactionDropsDelete: Bug = {
@@ -20,7 +20,7 @@ const compactionDropsDelete: Bug = {
     replaces: 'service rule keptAtCompaction',
     options: {},
     shownBy: 'history',
-    caughtBy: withoutFaults,
+    caughtBy: { ...withoutFaults, timeLimit: '30s' },
   },
   plant: wrongServiceRules(() => ({ keptAtCompaction: (changes) => changes.filter(({ value }) => value !== null) })),
 };
@@ -35,7 +35,7 @@ const progressOvertakesEvents: Bug = {
     replaces: 'service rule mayReportProgress',
     options: {},
     shownBy: 'history',
-    caughtBy: withoutFaults,
+    caughtBy: { ...withoutFaults, timeLimit: '5s' },
   },
   plant: wrongServiceRules(() => ({ mayReportProgress: ({ next }, latest) => next <= latest + 1 })),
 };
@@ -50,7 +50,7 @@ const slowWatcherSkips: Bug = {
     replaces: 'service rule cancelsCompacted',
     options: {},
     shownBy: 'history',
-    caughtBy: withoutFaults,
+    caughtBy: { ...withoutFaults, timeLimit: '10s' },
   },
   plant: wrongServiceRules(() => ({ cancelsCompacted: ({ isBufferFull }) => !isBufferFull })),
 };
@@ -65,7 +65,7 @@ const batchInPieces: Bug = {
     replaces: 'service rule inMessages',
     options: {},
     shownBy: 'history',
-    caughtBy: withoutFaults,
+    caughtBy: { ...withoutFaults, timeLimit: '5s' },
   },
   plant: wrongServiceRules(() => ({ inMessages: (events) => events.map((event) => [event]) })),
 };
@@ -80,7 +80,7 @@ const futureStartIgnored: Bug = {
     replaces: 'service rule watchStart',
     options: {},
     shownBy: 'history',
-    caughtBy: { workload: 'watch', nemesis: 'partition', checker: 'watch' },
+    caughtBy: { workload: 'watch', nemesis: 'partition', checker: 'watch', timeLimit: '15s' },
   },
   plant: wrongServiceRules(() => ({ watchStart: (after, latest) => Math.min(after, latest) + 1 })),
 };
@@ -95,7 +95,7 @@ const replayAfterSnapshot: Bug = {
     replaces: 'service rule nextAfterSnapshot',
     options: {},
     shownBy: 'history',
-    caughtBy: withSnapshots,
+    caughtBy: { ...withSnapshots, timeLimit: '12s' },
   },
   plant: wrongServiceRules(() => ({ nextAfterSnapshot: ({ start }) => start })),
 };
@@ -110,14 +110,15 @@ const silentAfterSnapshot: Bug = {
     replaces: 'service rule nextAfterSnapshot',
     options: {},
     shownBy: 'history',
-    caughtBy: withSnapshots,
+    // Only a watcher that lasts until the final write shows it, so a longer run does not help.
+    caughtBy: { ...withSnapshots, timeLimit: '8s' },
   },
   plant: wrongServiceRules(() => ({ nextAfterSnapshot: () => Number.POSITIVE_INFINITY })),
 };
 
 export const watchBugs: readonly Bug[] = [
-  compactionDropsDelete,
   progressOvertakesEvents,
+  compactionDropsDelete,
   slowWatcherSkips,
   batchInPieces,
   futureStartIgnored,

@@ -46,12 +46,13 @@ async function start() {
 
 const upTo = (last: number): number[] => Array.from({ length: last }, (_, at) => at + 1);
 
-test('a watcher catches up in batches, is then notified of progress, and follows its prefix', async () => {
+test('a watcher catches up in growing batches, is then notified of progress, and follows its prefix', async () => {
   const { put, watch } = await start();
-  const last = maxBufferedMessages + 1;
+  const last = 3 * maxBufferedMessages + 1;
   await put(last);
   const poll = await watch({ after: 0, progress: true });
   expect(await poll()).toEqual(upTo(maxBufferedMessages));
+  expect(await poll()).toEqual(upTo(last - 1).slice(maxBufferedMessages));
   expect(await poll()).toEqual([last, { progress: last }]);
   await put(1, 'b');
   await put(1);
