@@ -40,6 +40,8 @@ export function isLegal(given: readonly Call[], guarantees: Guarantees): boolean
   const seen = all.filter((item, at) => item.key !== undefined && all.findIndex((it) => isSame(it, item)) === at);
   const unmatched = seen.filter((item) => writeOf(item) === undefined);
   for (const item of unmatched) {
+    // The position belongs to a write that had not begun, so no other write can explain the event.
+    if (writes.some((it) => has(it, item) && positions.get(it) === item.position && !mayDoNothing(it))) return false;
     const needed = unmatched.filter((it) => it.key === item.key && it.call.to <= item.call.to);
     const spare = writes.filter((it) => has(it, item) && positions.get(it) === undefined && it.from < item.call.to);
     if (item.value !== null || needed.length > spare.length) return false;
