@@ -7,6 +7,7 @@ import { UsageError } from '../support/errors.ts';
 import { runsIn, startsWithTime, subdirectories } from './merge-runs.ts';
 import { campaignDirectory, campaignsDirectoryName, readCampaigns } from './record.ts';
 import { readSeedsRecords } from './seeds-record.ts';
+import { soaksDirectoryName } from './soak/record.ts';
 
 /**
  * Each path is a store, an empty directory, or a directory of stores. The entries of one store, which is what `shards/*`
@@ -36,7 +37,9 @@ async function storesAt(path: string, all: readonly string[]): Promise<string[]>
   );
 }
 
-const isEmpty = async (path: string): Promise<boolean> => (await readdir(path)).every((name) => name.startsWith('.'));
+/** The records of soaks are not merged. */
+const isEmpty = async (path: string): Promise<boolean> =>
+  (await readdir(path)).every((name) => name.startsWith('.') || name === soaksDirectoryName);
 
 async function isStore(path: string): Promise<boolean> {
   const holds = (id: string): boolean => startsWithTime(id) || recordIn(campaignDirectory(path, id)) !== undefined;

@@ -12,8 +12,11 @@ import { formatSeedsSummary } from '../campaign/simulate/summary.ts';
 import { swarmRequest } from '../campaign/simulate/swarm.ts';
 import { defaultRate, sweep } from '../campaign/simulate/sweep.ts';
 import { threadProgramFor } from '../campaign/work/local-executor.ts';
+import type { Executor } from '../campaign/work/unit.ts';
 import { defaults, type RunRequest } from '../config/plan.ts';
+import { UsageError } from '../support/errors.ts';
 import { exitCodes, mostSevere } from '../support/exit-codes.ts';
+import { counted } from '../support/format.ts';
 import { monotonicMs } from '../support/host.ts';
 import { onInterrupt } from '../support/interrupt.ts';
 import { printable } from '../support/terminal.ts';
@@ -30,7 +33,11 @@ export const simulate: Command = {
   simulates: true,
   options: (argv: Argv) =>
     executionOptions(ciOptions(choiceOptions(storeOption(argv))))
-      .option('seeds', { type: 'string', demandOption: true, describe: 'a range such as 1..1000, or one seed' })
+      .option('seeds', { type: 'string', describe: 'a range such as 1..1000, or one seed; with --for, the first seed' })
+      .option('for', {
+        type: 'string',
+        describe: 'simulate fresh seeds for this long, such as 8h, and group the failures',
+      })
       .option('swarm', {
         type: 'boolean',
         describe: 'each seed chooses the options that you leave out: workload, size, clients, faults',
@@ -45,7 +52,11 @@ export const simulate: Command = {
         type: 'number',
         describe: 'number of threads; default: one per core. Under a debugger, 1 uses the main thread',
       })
-      .option('stop-after', { type: 'number', default: 1, describe: 'stop after this many failing seeds' })
+      .option('stop-after', {
+        type: 'number',
+        defaultDescription: '1; with --for, never',
+        describe: 'stop after this many failing seeds',
+      })
       .option('shrink', {
         type: 'boolean',
         default: true,
@@ -53,7 +64,14 @@ export const simulate: Command = {
       })
       .option('json', { type: 'boolean', describe: 'print one JSON object' }),
   async run(args) {
-    const given = text(args, 'seeds')!;
+    const stopAfter = stopAfterOf(args);
+    if (text(args, 'for') !== undefined) {
+      const settings = { requestOf: seedRequests(args), title: titleOf(args), question: settingsKey(args) };
+      return (await import('./soak.ts')).runSoak(args, { ...settings, jobs: threadsOf(args), stopAfter });
+    }
+    const given = text(args, 'seeds');
+    if (given === undefined)
+      throw new UsageError('simulate needs --seeds with a range such as 1..1000, or --for with a duration such as 10m');
     const whole = seedRange(given, '--seeds');
     if (!given.includes('..') && whole.from > 1 && !flag(args, 'json'))
       logToStderr(`simulating only seed ${whole.from}; for ${whole.from} seeds, use --seeds 1..${whole.from}`);
@@ -78,11 +96,11 @@ export const simulate: Command = {
       executor,
       usesThreads: local.threadProgram !== undefined || queueUrl(args) !== undefined,
       earlierSeconds: checkpoint.earlierMs / 1000,
-      stopAfter: atLeastOne(number(args, 'stop-after')!, '--stop-after'),
+      stopAfter: stopAfter ?? 1,
       shrink: flag(args, 'shrink'),
       store,
       signal: interrupt.signal,
-      onReport: progress(json, from, to),
+      onReport: progress(json, from, to, queueUrl(args) === undefined ? undefined : executor),
       ...(!json && {
         notify: logToStderr,
         onSummary: (summary) => process.stdout.write(printable(formatSeedsSummary(summary))),
@@ -123,8 +141,13 @@ function titleOf(args: Args): string {
 /** @throws UsageError */
 export const threadsOf = (args: Args): number => atLeastOne(number(args, 'jobs') ?? availableParallelism(), '--jobs');
 
+function stopAfterOf(args: Args): number | undefined {
+  const given = number(args, 'stop-after');
+  return given === undefined ? undefined : atLeastOne(given, '--stop-after');
+}
+
 /** Prints failures immediately and, on a terminal, one progress line per second. */
-function progress(json: boolean, from: number, to: number): (report: SeedReport) => void {
+function progress(json: boolean, from: number, to: number, queue: Executor | undefined): (report: SeedReport) => void {
   let done = 0;
   let lastPrintedMs = monotonicMs();
   return (report) => {
@@ -133,6 +156,9 @@ function progress(json: boolean, from: number, to: number): (report: SeedReport)
     if (isViolation(report)) logToStderr(`seed ${report.seed}: ${report.told?.headline ?? report.why}`);
     if (!process.stderr.isTTY || monotonicMs() - lastPrintedMs < progressEveryMs) return;
     lastPrintedMs = monotonicMs();
-    process.stderr.write(`${done} of ${to - from + 1} seeds\n`);
+    const workers = queue?.workers.filter(({ refusal }) => refusal === undefined);
+    process.stderr.write(
+      `${done} of ${to - from + 1} seeds${workers ? `, ${counted(workers.length, 'worker')}` : ''}\n`,
+    );
   };
 }

@@ -2,6 +2,7 @@ import type { StoreUpdate } from '../report/overview/updates.ts';
 import { CampaignIndex } from './campaign-index.ts';
 import { LiveRuns } from './live-runs.ts';
 import { RunIndex } from './run-index.ts';
+import { SoakIndex } from './soak-index.ts';
 
 /** Keeps the first response fast. */
 const maxRunsPerUpdate = 1_500;
@@ -14,6 +15,7 @@ export class StoreUpdates {
   readonly #server: string;
   readonly #runs: RunIndex;
   readonly #campaigns: CampaignIndex;
+  readonly #soaks: SoakIndex;
   readonly #live: LiveRuns;
   #refreshing: Promise<StoreUpdate['live']> | undefined;
 
@@ -22,6 +24,7 @@ export class StoreUpdates {
     this.#server = server;
     this.#runs = new RunIndex(store);
     this.#campaigns = new CampaignIndex(store, this.#runs);
+    this.#soaks = new SoakIndex(store);
     this.#live = new LiveRuns(store);
   }
 
@@ -41,6 +44,7 @@ export class StoreUpdates {
       gone,
       behind: runs.length - batch.length + this.#runs.unread,
       campaigns: this.#campaigns.heads,
+      soaks: this.#soaks.views,
       live,
     };
   }
@@ -52,6 +56,7 @@ export class StoreUpdates {
   async #refresh(): Promise<StoreUpdate['live']> {
     this.#runs.refresh();
     await this.#campaigns.refresh();
+    await this.#soaks.refresh();
     return this.#live.poll(this.#runs.open);
   }
 }

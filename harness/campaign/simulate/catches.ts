@@ -53,3 +53,9 @@ function completionOf(invocation: number, events: readonly HistoryEvent[]): numb
   const completion = events.findIndex((event, at) => at > invocation && event.process === process);
   return completion < 0 ? invocation : completion;
 }
+
+/** Chooses among violated checkers: evidence from the client history, then from node state, then lack of progress. */
+export function primaryChecker(violations: readonly { readonly checker: string }[]): string | undefined {
+  const by = (evidence: Catch['evidence']) => violations.find(({ checker }) => evidenceOf(checker) === evidence);
+  return (by('history') ?? by('state') ?? by('liveness'))?.checker;
+}

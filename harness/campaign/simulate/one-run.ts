@@ -30,6 +30,8 @@ export interface SeedReport {
   readonly why: string;
   /** The explanation of a failure: see `Diagnosis`. */
   readonly told?: Pick<Diagnosis, 'headline' | 'sentence'>;
+  /** See `Diagnosis.kind`. */
+  readonly failureKind?: string;
   /** The verdict on client responses and node state, regardless of how long operations took. */
   readonly safety: VerdictKind;
   /**
@@ -158,7 +160,7 @@ async function summariseRun(seed: number, run: SimulatedRun, startMs: number): P
     seed,
     verdict: verdict.verdict,
     why: verdict.why,
-    ...(verdict.diagnosis && { told: explanationOf(verdict.diagnosis) }),
+    ...(verdict.diagnosis && { told: explanationOf(verdict.diagnosis), failureKind: verdict.diagnosis.kind }),
     safety: worstVerdict(safety),
     liveness: worstVerdict(liveness),
     shown: Object.fromEntries(verdict.vacuity.map(({ name, ok }) => [name, ok])),

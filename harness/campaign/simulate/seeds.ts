@@ -23,6 +23,9 @@ export interface SeedsOptions {
 /** True for a safety or a liveness violation. */
 export const isViolation = ({ verdict }: SeedReport): boolean => verdict === 'violation';
 
+export const isShrinkable = (report: SeedReport): boolean =>
+  isViolation(report) && report.divergence === undefined && report.hasEndlessLoop === undefined;
+
 /**
  * Simulates a range of seeds, starting them in order. Resolves to the reports sorted by seed, which do not depend on
  * the order in which the seeds finish. After an interrupt, only the seeds that finished are included. A seed that no

@@ -1,10 +1,11 @@
 import { plan, type RunRequest } from '../../config/plan.ts';
 import { formatStory } from '../../diagnosis/story.ts';
-import { crashChecker, evidenceOf } from '../../run/verdict/check-run.ts';
+import { crashChecker } from '../../run/verdict/check-run.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
 import { shrink } from '../../schedule/shrinking/shrink.ts';
 import type { Finding, VerdictRecord } from '../../store/run-record.ts';
 import { UsageError } from '../../support/errors.ts';
+import { primaryChecker } from './catches.ts';
 import { historyDigest, simulatedRun } from './one-run.ts';
 
 export interface ScheduleSize {
@@ -38,6 +39,8 @@ export interface ShrinkLimits {
   /** Monotonic. */
   readonly nowMs: () => number;
   readonly signal: AbortSignal;
+  /** The smaller runs must also have the same kind of diagnosis, not only violate the same checker. */
+  readonly keepsKind?: boolean;
   readonly onSmaller?: (size: ScheduleSize, runs: number) => void;
 }
 
@@ -52,9 +55,11 @@ export async function shrinkFailure(request: RunRequest, limits: ShrinkLimits): 
   const { signal } = limits;
   const first = await simulatedRun(request, { signal });
   if (signal.aborted) return undefined;
-  const checker = primaryChecker(first.verdict);
+  const checker = primaryChecker(first.verdict.findings.filter(({ verdict }) => verdict === 'violation'));
   if (checker === undefined || first.schedule === undefined) return undefined;
   const stopAtCrash = checker === crashChecker;
+  const kind = limits.keepsKind ? first.verdict.diagnosis?.kind : undefined;
+  const options = { stopAtCrash, signal, ...(kind === undefined && { verdictOnly: true as const }) };
   const { schedule, runs } = await shrink({
     ...limits,
     // A run of a user's program takes much longer than that of a reference system.
@@ -62,7 +67,8 @@ export async function shrinkFailure(request: RunRequest, limits: ShrinkLimits): 
     schedule: first.schedule,
     async fails(schedule) {
       try {
-        const { verdict } = await simulatedRun(schedule.request, { schedule, verdictOnly: true, stopAtCrash, signal });
+        const { verdict } = await simulatedRun(schedule.request, { schedule, ...options });
+        if (kind !== undefined && verdict.diagnosis?.kind !== kind) return false;
         return !signal.aborted && violated(verdict, checker) !== undefined;
       } catch (error) {
         // A smaller run may lead a program to something that the runtime refuses.
@@ -93,13 +99,6 @@ export async function shrinkFailure(request: RunRequest, limits: ShrinkLimits): 
 
 export const violated = ({ findings }: VerdictRecord, name: string): Finding | undefined =>
   findings.find(({ verdict, checker }) => verdict === 'violation' && checker === name);
-
-/** Prefers evidence from the client history, then from node state, then from lack of progress. */
-function primaryChecker({ findings }: VerdictRecord): string | undefined {
-  const checkers = findings.filter(({ verdict }) => verdict === 'violation').map(({ checker }) => checker);
-  const by = (evidence: ReturnType<typeof evidenceOf>) => checkers.find((checker) => evidenceOf(checker) === evidence);
-  return by('history') ?? by('state') ?? by('liveness');
-}
 
 const sizeOf = ({ actions, operations }: Schedule): ScheduleSize => ({
   deeds: actions.length,

@@ -22,7 +22,7 @@ export interface ShrunkSeed extends Omit<ShrunkFailure, 'schedule'> {
   readonly notReproduced?: true;
 }
 
-const size = ({ deeds, operations }: ShrunkFailure['to']): string =>
+export const formatSize = ({ deeds, operations }: ShrunkFailure['to']): string =>
   `${counted(deeds, 'fault')}, ${counted(operations, 'operation')}`;
 
 interface ShrinkSeedOptions {
@@ -44,13 +44,23 @@ export async function shrinkSeed(
     onSmaller({ deeds, operations }, runs) {
       if (monotonicMs() - lastPrintedMs < progressEveryMs) return;
       lastPrintedMs = monotonicMs();
-      notify(`shrinking: ${size({ deeds, operations })} after ${counted(runs, 'run')}`);
+      notify(`shrinking: ${formatSize({ deeds, operations })} after ${counted(runs, 'run')}`);
     },
   });
   if (failure === undefined) return undefined;
-  const { schedule, ...details } = failure;
-  const common = { seed: request.seed, ...details };
-  const replayOfSeed = shellCommand(commandOf(plan(request)));
+  const { schedule: _, ...details } = failure;
+  const { directory, ...problems } = await storeShrunk(failure, store);
+  const isReplayable = directory !== undefined && problems.notReproduced === undefined;
+  const replay = shellCommand(isReplayable ? replayCommand(directory) : commandOf(plan(request)));
+  return { seed: request.seed, ...details, replay, ...problems };
+}
+
+/** Runs the smallest schedule again, as a stored run. */
+export async function storeShrunk(
+  failure: ShrunkFailure,
+  store: string,
+): Promise<Pick<ShrunkSeed, 'infrastructureError' | 'notReproduced'> & { readonly directory?: string }> {
+  const { schedule } = failure;
   const runOptions = {
     plan: plan(schedule.request),
     schedule,
@@ -64,12 +74,12 @@ export async function shrinkSeed(
     if (infrastructureError !== undefined) throw new EnvironmentError(infrastructureError);
     const digest = historyDigest(await readFile(join(directory, files.history), 'utf8'));
     if (digest !== failure.digest || violated(verdict, failure.checker) === undefined)
-      return { ...common, replay: replayOfSeed, notReproduced: true };
-    return { ...common, replay: shellCommand(replayCommand(directory)) };
+      return { directory, notReproduced: true };
+    return { directory };
   } catch (error) {
     // Report the failure even if it cannot be stored.
     if (!(error instanceof EnvironmentError || error instanceof UsageError)) throw error;
-    return { ...common, replay: replayOfSeed, ...errorFields(error.message) };
+    return errorFields(error.message);
   }
 }
 
@@ -86,7 +96,7 @@ export const formatShrunkSeed = ({
   notReproduced,
 }: ShrunkSeed): string =>
   [
-    `Smallest failing run: ${size(to)} (seed ${seed} had ${size(from)}; shrunk in ${counted(runs, 'run')})`,
+    `Smallest failing run: ${formatSize(to)} (seed ${seed} had ${formatSize(from)}; shrunk in ${counted(runs, 'run')})`,
     ...story.map((line) => `  ${line}`),
     `  ${headline}`,
     ...(sentence === '' ? [] : [`  ${sentence}`]),

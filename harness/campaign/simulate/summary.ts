@@ -1,10 +1,10 @@
-import { systems } from '../../../system-under-test/catalogue.ts';
 import { commandOf, plan, type RunRequest } from '../../config/plan.ts';
 import type { VerdictKind } from '../../store/run-record.ts';
 import { counted, shellCommand } from '../../support/format.ts';
 import { type Divergence, formatDivergence } from './divergence.ts';
 import type { SeedReport } from './one-run.ts';
 import { digestOf } from './seeds.ts';
+import { addReport, isUndecided, noTotals, reachedBy, unmetRequirements, verdictOf } from './totals.ts';
 
 export interface SeedFailure {
   readonly seed: number;
@@ -55,14 +55,15 @@ export function summarise({ system, requestOf, reports, asked: requested, wallSe
       ...report.told,
       ...(report.divergence === undefined && { replay: shellCommand(commandOf(plan(requestOf(report.seed)))) }),
     }));
-  const undecided = failuresOf(reports.filter(({ safety, liveness }) => [safety, liveness].includes('undecided')));
-  const notShown = unmetRequirements(reports);
+  const undecided = failuresOf(reports.filter(isUndecided));
+  const totals = noTotals();
+  for (const report of reports) addReport(totals, report);
+  const notShown = unmetRequirements(totals);
   const missing = reports.find(({ shown }) => notShown.some((name) => shown[name] === false));
   const [notShownExample] = failuresOf(missing === undefined ? [] : [missing]);
   const nondeterministic = reports.flatMap(({ seed, divergence }) => (divergence ? [{ seed, ...divergence }] : []));
-  const decided = reports.length === requested && undecided.length + notShown.length + nondeterministic.length === 0;
   return {
-    verdict: reports.some(({ verdict }) => verdict === 'violation') ? 'violation' : decided ? 'pass' : 'undecided',
+    verdict: verdictOf(totals, reports.length === requested),
     seeds: reports.length,
     violations: failuresOf(reports.filter(({ safety }) => safety === 'violation')),
     livenessFailures: failuresOf(
@@ -73,32 +74,12 @@ export function summarise({ system, requestOf, reports, asked: requested, wallSe
     ...(nondeterministic.length > 0 && { nondeterministic }),
     notShown,
     ...(notShownExample && { notShownExample }),
-    reached: reachedBy(reports, Object.keys(systems[system]?.simulation?.milestones ?? {})),
-    virtualSeconds: round(reports.reduce((sum, report) => sum + report.virtualSeconds, 0)),
+    reached: reachedBy(totals, system),
+    virtualSeconds: round(totals.virtualSeconds),
     wallSeconds: round(wallSeconds),
-    events: reports.reduce((sum, report) => sum + report.events, 0),
+    events: totals.events,
     digest: digestOf(reports),
   };
-}
-
-/**
- * A single run is undecided if it misses a coverage requirement (a fault took effect, operations ran during it). Across
- * many seeds, one can cover what another misses, so a requirement is unmet only if more than half of the seeds it
- * applied to missed it.
- */
-function unmetRequirements(reports: readonly SeedReport[]): string[] {
-  const balance = new Map<string, number>();
-  for (const { shown } of reports) {
-    for (const [claim, ok] of Object.entries(shown)) balance.set(claim, (balance.get(claim) ?? 0) + (ok ? 1 : -1));
-  }
-  return [...balance].filter(([, surplus]) => surplus < 0).map(([claim]) => claim);
-}
-
-function reachedBy(reports: readonly SeedReport[], milestones: readonly string[]): Record<string, number> {
-  const counts = milestones.map(
-    (name) => [name, reports.filter(({ reached }) => (reached[name] ?? 0) > 0).length] as const,
-  );
-  return Object.fromEntries(counts.sort(([, a], [, b]) => a - b));
 }
 
 const round = (value: number): number => Math.round(value * 1000) / 1000;

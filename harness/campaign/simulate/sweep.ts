@@ -6,7 +6,7 @@ import type { Executor } from '../work/unit.ts';
 import { divergenceOf, type Trace } from './divergence.ts';
 import { type SeedReport, simulatedRun } from './one-run.ts';
 import { fetchPackages } from './prepare.ts';
-import { isViolation, type SeedsOptions, simulateSeeds } from './seeds.ts';
+import { isShrinkable, type SeedsOptions, simulateSeeds } from './seeds.ts';
 import { type ShrunkSeed, shrinkSeed } from './shrink-seed.ts';
 import { type SeedsSummary, summarise } from './summary.ts';
 
@@ -52,9 +52,6 @@ export async function sweep(options: SweepOptions): Promise<Sweep> {
   const shrunk = failing && (await shrinkSeed(requestOf(failing.seed), { store, signal, notify }));
   return { reports, summary, shrunk };
 }
-
-const isShrinkable = (report: SeedReport): boolean =>
-  isViolation(report) && report.divergence === undefined && report.hasEndlessLoop === undefined;
 
 async function checkedReports(options: SweepOptions, hasUserCode: boolean): Promise<SeedReport[]> {
   const { requestOf, usesThreads, signal } = options;

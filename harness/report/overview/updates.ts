@@ -1,5 +1,6 @@
 import type { RunRecord, VerdictRecord } from '../../store/run-record.ts';
 import type { RunDot } from './overview.ts';
+import type { SoakView } from './soak.ts';
 
 /** The response to a poll by the page: the full state at first, and later the changes. */
 export interface StoreUpdate {
@@ -15,6 +16,8 @@ export interface StoreUpdate {
   readonly behind: number;
   /** Newest first. */
   readonly campaigns: readonly CampaignHead[];
+  /** Newest first. */
+  readonly soaks: readonly SoakView[];
   readonly live: readonly LiveRun[];
 }
 

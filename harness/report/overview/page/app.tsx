@@ -1,11 +1,13 @@
 import { useContext, useEffect } from 'preact/hooks';
 import { counted } from '../../../support/format.ts';
+import { isLiveSoak } from '../soak.ts';
 import { Campaign, Legend } from './campaign.tsx';
 import { Cells } from './cells.tsx';
 import { Compare } from './compare.tsx';
 import { Failures } from './failures.tsx';
 import { linkTo, type Route, useRoute } from './route.ts';
 import { Runs } from './runs.tsx';
+import { Soaks } from './soaks.tsx';
 import { type OverviewState, Store } from './state.ts';
 import { useStoreUpdates } from './use-updates.ts';
 
@@ -14,6 +16,7 @@ const lastRuns = 20;
 
 const views = [
   { view: '', name: 'Campaign', served: false },
+  { view: 'soaks', name: 'Soaks', served: true },
   { view: 'matrix', name: 'Matrix', served: true },
   { view: 'failures', name: 'Failures', served: true },
   { view: 'runs', name: 'Runs', served: false },
@@ -37,6 +40,7 @@ export function App({ state }: { readonly state: OverviewState }) {
       <nav aria-label="Views">
         {views
           .filter((entry) => served || !entry.served)
+          .filter((entry) => entry.view !== 'soaks' || state.soaks.length > 0)
           .map((entry) => (
             <a key={entry.view} href={linkTo(entry.view)} aria-current={entry.view === view ? 'page' : undefined}>
               {entry.name}
@@ -49,6 +53,11 @@ export function App({ state }: { readonly state: OverviewState }) {
         </p>
       )}
       {state.behind > 0 && <p class="notice">Still loading: {counted(state.behind, 'older run')} remaining.</p>}
+      {view === '' && state.soaks.some(isLiveSoak) && (
+        <p class="notice">
+          <a href={linkTo('soaks', { soak: state.soaks.find(isLiveSoak)?.id })}>A soak is running</a>.
+        </p>
+      )}
       <View state={state} route={route} served={served} />
     </>
   );
@@ -68,6 +77,8 @@ function View({
   switch (view) {
     case 'runs':
       return <Runs runs={runs} query={query} comparable={served} />;
+    case 'soaks':
+      return <Soaks soaks={state.soaks} id={query.soak} />;
     case 'matrix':
       return (
         <>

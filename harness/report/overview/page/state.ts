@@ -1,5 +1,6 @@
 import { createContext } from 'preact';
 import type { RunDot } from '../overview.ts';
+import type { SoakView } from '../soak.ts';
 import type { CampaignData, CampaignHead, LiveRun } from '../updates.ts';
 
 /** The state of the overview page, loaded from a campaign's file or from the server. */
@@ -7,6 +8,7 @@ export interface OverviewState {
   /** Newest first. */
   readonly runs: readonly RunDot[];
   readonly campaigns: readonly CampaignHead[];
+  readonly soaks: readonly SoakView[];
   readonly live: readonly LiveRun[];
   /** The number of stored runs that are not loaded yet. */
   readonly behind: number;
@@ -17,12 +19,13 @@ export interface OverviewState {
 /** The base URL of the run directories, and whether a server provides their records. */
 export const Store = createContext<{ readonly base: string; readonly served: boolean }>({ base: '', served: false });
 
-export const reportOf = (base: string, { id, missing }: RunDot): string | undefined =>
+export const reportOf = (base: string, { id, missing }: Pick<RunDot, 'id' | 'missing'>): string | undefined =>
   missing || id === '' ? undefined : `${base}${id.split('/').map(encodeURIComponent).join('/')}/report.html`;
 
 export const stateOfCampaign = ({ runs, ...head }: CampaignData): OverviewState => ({
   runs: [...runs].reverse(),
   campaigns: [head],
+  soaks: [],
   live: [],
   behind: 0,
 });

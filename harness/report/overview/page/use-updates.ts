@@ -1,5 +1,6 @@
 import { useEffect, useState } from 'preact/hooks';
 import type { RunDot } from '../overview.ts';
+import { isLiveSoak } from '../soak.ts';
 import type { StoreUpdate } from '../updates.ts';
 import { newestFirst, type OverviewState } from './state.ts';
 
@@ -35,12 +36,13 @@ async function poll(
       for (const id of update.gone) runs.delete(id);
       const changed = update.server !== cursor.server || update.runs.length + update.gone.length > 0;
       cursor = { version: update.version, server: update.server };
-      const { campaigns, live, behind } = update;
+      const { campaigns, soaks, live, behind } = update;
       show((before) => ({
         runs: changed || before === undefined ? [...runs.values()].sort(newestFirst) : before.runs,
-        ...{ campaigns, live, behind },
+        ...{ campaigns, soaks, live, behind },
       }));
-      const isLive = live.length > 0 || (campaigns[0] !== undefined && campaigns[0].endedAt === undefined);
+      const isLive =
+        live.length > 0 || soaks.some(isLiveSoak) || (campaigns[0] !== undefined && campaigns[0].endedAt === undefined);
       await pause(
         behind > 0
           ? update.runs.length > 0
@@ -53,7 +55,7 @@ async function poll(
     } catch {
       if (signal.aborted) return;
       show((before) => ({
-        ...(before ?? { runs: [], campaigns: [], behind: 0 }),
+        ...(before ?? { runs: [], campaigns: [], soaks: [], behind: 0 }),
         live: [],
         connectionError: 'The server is not responding. Is faultline serve still running?',
       }));

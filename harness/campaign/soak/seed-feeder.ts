@@ -1,0 +1,105 @@
+import type { RunRequest } from '../../config/plan.ts';
+import type { SeedReport } from '../simulate/one-run.ts';
+import { type Executor, NoResult } from '../work/unit.ts';
+import type { SoakGroup, SoakRecord } from './record.ts';
+import { tallyError, tallyReport } from './tally.ts';
+
+/** Enough to hide the latency of a queue, and few enough that little is withdrawn at the deadline. */
+const pendingPerSlot = 4;
+/** Seeds are repeated to check their determinism: the first, and then one of this many. */
+const repeatEvery = 1000;
+const maxErrorsInARow = 20;
+
+export interface FeederOptions {
+  readonly record: SoakRecord;
+  readonly executor: Pick<Executor, 'capacity' | 'slots' | 'simulate' | 'withdraw'>;
+  readonly requestOf: (seed: number) => RunRequest;
+  /** Called after each seed, with the group that it has created. */
+  onSettled(created: SoakGroup | undefined): void;
+}
+
+/** Keeps an executor supplied with seeds, and counts each in the record exactly once. */
+export class SeedFeeder {
+  /** Set after many errors in a row, which indicate a problem that all seeds share. */
+  fatal: { readonly error: unknown } | undefined;
+  readonly #options: FeederOptions;
+  /** Seeds that were started earlier and have no result. */
+  readonly #unfinished: number[];
+  /** Each seed has its own signal, because an executor may leave its listeners on it. */
+  readonly #running = new Map<number, AbortController>();
+  /** Not counted until another seed succeeds, so that a resumed soak repeats them if the executor itself was broken. */
+  readonly #errors = new Map<number, unknown>();
+  #isWithdrawn = false;
+
+  constructor(options: FeederOptions) {
+    this.#options = options;
+    this.#unfinished = [...options.record.pending];
+  }
+
+  get running(): number {
+    return this.#running.size;
+  }
+
+  /** See `SoakRecord.pending`. */
+  get pending(): number[] {
+    return [...this.#unfinished, ...this.#running.keys(), ...this.#errors.keys()].sort((a, b) => a - b);
+  }
+
+  fill(): void {
+    const { executor, record } = this.#options;
+    while (this.#running.size < Math.min(executor.capacity, pendingPerSlot * executor.slots))
+      void this.#simulate(this.#unfinished.shift() ?? record.nextSeed++);
+  }
+
+  withdraw(): void {
+    this.#isWithdrawn = true;
+    this.#options.executor.withdraw();
+  }
+
+  /** Stops waiting for the running seeds. They stay pending. */
+  abandon(reason: unknown): void {
+    const running = [...this.#running];
+    this.#running.clear();
+    for (const [seed, controller] of running) {
+      this.#unfinished.push(seed);
+      controller.abort(reason);
+    }
+  }
+
+  /** Counts the errors that no success has followed yet. If no seed has ever succeeded, they are fatal instead. */
+  countErrors(): void {
+    const { record, requestOf } = this.#options;
+    if (record.totals.seeds === 0 && this.#errors.size > 0) this.#giveUp();
+    if (this.fatal !== undefined) return;
+    for (const [seed, error] of this.#errors) tallyError(record, error, requestOf(seed));
+    this.#errors.clear();
+  }
+
+  #giveUp(): void {
+    this.fatal ??= { error: this.#errors.get(Math.min(...this.#errors.keys())) };
+  }
+
+  async #simulate(seed: number): Promise<void> {
+    const { record, onSettled } = this.#options;
+    const controller = new AbortController();
+    this.#running.set(seed, controller);
+    const outcome = await this.#execute(seed, controller.signal).catch((error: unknown) => ({ error }));
+    if (!this.#running.delete(seed)) return;
+    let created: SoakGroup | undefined;
+    if ('report' in outcome) {
+      created = tallyReport(record, outcome.report, outcome.request);
+      this.countErrors();
+    } else if (!(outcome.error instanceof NoResult)) {
+      if (this.#errors.set(seed, outcome.error).size >= maxErrorsInARow) this.#giveUp();
+    } else if (this.#isWithdrawn) this.#unfinished.push(seed);
+    else record.givenUp++;
+    onSettled(created);
+  }
+
+  async #execute(seed: number, signal: AbortSignal): Promise<{ report: SeedReport; request: RunRequest }> {
+    const { executor, requestOf, record } = this.#options;
+    const request = requestOf(seed);
+    const repeat = (seed - record.firstSeed) % repeatEvery === 0 ? 'always' : 'on-violation';
+    return { report: (await executor.simulate({ kind: 'seed', request, repeat }, signal)).report, request };
+  }
+}

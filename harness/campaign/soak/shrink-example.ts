@@ -1,0 +1,89 @@
+/** Shrinks a failure of a soak in a thread, because a simulation blocks the event loop that feeds the workers. */
+import { readlinkSync, rmdirSync, rmSync } from 'node:fs';
+import { basename, dirname, join, relative } from 'node:path';
+import Tinypool from 'tinypool';
+import { configPath } from '../../config/in-use.ts';
+import type { RunRequest } from '../../config/plan.ts';
+import { replayCommand } from '../../run/stored-run.ts';
+import { latest } from '../../store/names.ts';
+import { removeRuns } from '../../store/old-passes.ts';
+import { monotonicMs } from '../../support/host.ts';
+import { defaultShrinkLimits, type ScheduleSize, shrinkFailure } from '../simulate/shrink-failure.ts';
+import { storeShrunk } from '../simulate/shrink-seed.ts';
+import type { SoakExample } from './record.ts';
+
+export interface ShrinkTask {
+  readonly request: RunRequest;
+  /** The size of the current example. A result that is not smaller is not stored. */
+  readonly toBeat: ScheduleSize | undefined;
+}
+
+/** Empty if the result is not smaller. */
+export interface ShrinkResult {
+  readonly example?: SoakExample;
+  readonly problem?: string;
+}
+
+/** `hurry` ends the search with its best result so far, and `signal` abandons it. */
+export type Shrink = (task: ShrinkTask, hurry: AbortSignal, signal: AbortSignal) => Promise<ShrinkResult>;
+
+export interface ShrinkJob extends ShrinkTask {
+  readonly store: string;
+  readonly config: string | undefined;
+  /** Shared memory, because a busy thread receives no messages. Nonzero ends the search. */
+  readonly hurry: Int32Array;
+}
+
+/** Each task gets a new thread, which has no state from other seeds, like the process of a later replay. */
+export const shrinkInThread =
+  (program: URL, store: string): Shrink =>
+  async (task, hurry, signal) => {
+    const job: ShrinkJob = { ...task, store, config: configPath(), hurry: new Int32Array(new SharedArrayBuffer(4)) };
+    hurry.addEventListener('abort', () => Atomics.store(job.hurry, 0, 1));
+    const pool = new Tinypool({ filename: program.href, minThreads: 1, maxThreads: 1 });
+    try {
+      return await pool.run(job, { signal });
+    } finally {
+      await pool.destroy();
+    }
+  };
+
+export async function shrinkExample({ request, toBeat, store, hurry }: ShrinkJob): Promise<ShrinkResult> {
+  let skippedMs = 0;
+  const nowMs = (): number => {
+    if (Atomics.load(hurry, 0) !== 0) skippedMs += defaultShrinkLimits.timeLimitMs;
+    return monotonicMs() + skippedMs;
+  };
+  const { signal } = new AbortController();
+  const failure = await shrinkFailure(request, { ...defaultShrinkLimits, nowMs, signal, keepsKind: true });
+  if (failure === undefined) return { problem: `seed ${request.seed} did not fail again in a new thread` };
+  const { to: size, headline, sentence, story } = failure;
+  if (toBeat !== undefined && (size.deeds - toBeat.deeds || size.operations - toBeat.operations) >= 0) return {};
+  const { directory, notReproduced, infrastructureError } = await storeShrunk(failure, store);
+  if (directory === undefined) return { problem: `the smallest run was not stored: ${infrastructureError}` };
+  const run = relative(store, directory);
+  if (notReproduced) {
+    removeExample(store, run);
+    return { problem: 'the smallest run did not repeat exactly' };
+  }
+  const shrunk = { run, size, story: [...story] };
+  return { example: { seed: request.seed, headline, sentence, command: replayCommand(directory), shrunk } };
+}
+
+/** Deletes a stored run, the `latest` links to it, and its parent directory if that is then empty. */
+export function removeExample(store: string, run: string): void {
+  const [directory, parent] = [join(store, run), join(store, dirname(run))];
+  const unlink = (link: string, target: string) => () => readlinkSync(link) === target && rmSync(link);
+  for (const step of [
+    unlink(join(store, latest), run),
+    unlink(join(parent, latest), basename(run)),
+    () => removeRuns(store, [{ directory }]),
+    () => rmdirSync(parent),
+  ]) {
+    try {
+      step();
+    } catch {
+      // The user has deleted it already, or the directory has other runs.
+    }
+  }
+}
