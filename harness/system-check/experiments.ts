@@ -225,7 +225,6 @@ export const experiments: readonly Experiment[] = [
 
 /** One call of each mutating operation. */
 const changes: readonly (readonly [name: string, value: Json])[] = [
-  ['feed-put', 1],
   ['write', 1],
   ['cas', [null, 1]],
   ['set-add', 1],
@@ -237,6 +236,7 @@ const changes: readonly (readonly [name: string, value: Json])[] = [
   ['lease-write', 1],
   ['idempotent-request', 1],
   ['job-submit', null],
+  ['feed-put', 1],
 ];
 
 /** Replaces the last response of each operation with HTTP 504. A gateway timeout leaves the outcome indeterminate. */

@@ -38,8 +38,20 @@ const startSection = (command: readonly string[]): string => `start:
   command:
 ${command.map((word) => `    - ${JSON.stringify(word)}`).join('\n')}`;
 
+const watchSection = `  feed-watch:
+    request:
+      path: '/feed-watch?prefix={{$encodeUrlComponent(prefix)}}'
+      headers: { last-event-id: '{{after != null ? after}}' } # omitted if it has no value
+    format: sse # or json-lines, or websocket
+    # The first matching rule applies. Besides events, a rule can have progress, created, cancelled or ignore.
+    messages:
+      - when: event = "message"
+        events: '{"position": id, "key": body.key, "value": body.value}'
+`;
+
 function section(name: OperationName): string {
   const { summary, arguments: known, gives } = formOf(name);
+  if (name === 'feed-watch') return `  # ${summary}.\n${watchSection}`;
   const body = known.map((argument) => `${argument}: '{{${argument}}}'`).join(', ');
   return `  # ${summary}.
 ${gives === undefined ? '' : `  # Result (ok): ${gives}.\n`}  ${name}:
