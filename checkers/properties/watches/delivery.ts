@@ -150,9 +150,11 @@ export class Delivery {
       if (!guarantees.duplicates) report('duplicate-event', ' again', first);
       return;
     }
-    this.delivered.set(change, place);
+    // A change that was skipped in favour of a later one may come back as a repeat.
     const isSuperseded = guarantees.latestOnly && (this.marksOfKey(key).at(-1)?.position ?? -1) > position;
-    if (!guarantees.duplicates || (this.covers(change) && !isSuperseded)) this.checkPlace(change, place, report);
+    if (guarantees.duplicates && isSuperseded) return;
+    this.delivered.set(change, place);
+    if (!guarantees.duplicates || this.covers(change)) this.checkPlace(change, place, report);
     raise(this.marks, position, place);
     raise(
       getOrAdd(this.marksByKey, key, () => []),
