@@ -74,6 +74,8 @@ export function isLegal(given: readonly Call[], guarantees: Guarantees): boolean
             it.write.from > change.write!.to,
         )
       : change.position <= position;
+  // The bounds of a write without a position can contradict each other, and then prove nothing.
+  const isAfterStart = (change: Known, start: number) => isAbove(change, start) && !isUpTo(change, start);
 
   return calls.every((subscribe) => {
     if (subscribe.f !== 'subscribe') return true;
@@ -92,10 +94,10 @@ export function isLegal(given: readonly Call[], guarantees: Guarantees): boolean
     const established = watches.find((call) => messagesOf(call).some((it) => !isEnd(it)));
     const covers = (change: Known) => {
       if (!change.key.startsWith(subscribe.key!)) return false;
-      if (after !== null) return isAbove(change, after);
+      if (after !== null) return isAfterStart(change, after);
       if (change.write && !mayDoNothing(change.write) && established && change.write.from > established.to) return true;
       const first = items.find((it, at) => (it.key === undefined ? at === 0 : areOrdered(it, change)));
-      return !duplicates && first !== undefined && isAbove(change, first.position);
+      return !duplicates && first !== undefined && isAfterStart(change, first.position);
     };
     const delivers = (some: Item[], change: Known) =>
       some.some((it) => isSame(it, change) || (latestOnly && it.key === change.key && !isAbove(change, it.position)));
