@@ -6,9 +6,11 @@ import type { Browser, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { writeCampaignPage } from '../../../../harness/campaign/campaign-page.ts';
 import { type CampaignRecord, writeCampaignRecord } from '../../../../harness/campaign/record.ts';
+import { writeSoakRecord } from '../../../../harness/campaign/soak/record.ts';
 import { type RunningServer, serve } from '../../../../harness/serve/server.ts';
 import { writeVerdictRecord } from '../../../../harness/store/layout.ts';
 import { files } from '../../../../harness/store/names.ts';
+import { storedSoak } from '../../campaign/soak/stored-record.ts';
 import { sampleVerdict } from '../../store/sample-run.ts';
 import { noBrowser, openReport, startBrowser } from '../browser.ts';
 import { writeSampleRun } from '../sample-store.ts';
@@ -173,9 +175,33 @@ describe.skipIf(noBrowser !== undefined)(`the overview page ${noBrowser ?? ''}`,
       expect(await page.evaluate('self.origin')).toBe('null');
     });
 
+    test('shows a soak live, with its names as text, and marks it when its record is not updated', async () => {
+      const soak = storedSoak();
+      const markup = '<img src=x onerror=alert(1)>';
+      const [group] = soak.groups;
+      group!.example.shrunk!.run = (await storedDot(served, { seed: 151 }, 'lost write')).id;
+      group!.kind = markup;
+      soak.workers[0]!.name = markup;
+      await writeSoakRecord(served, soak);
+      await open('soaks');
+      expect(await textOf('[role=alert]')).toMatch(/^Not updated since 2026-01-26 18:11/);
+      const updatedAt = new Date(Date.now() + 3_600_000).toISOString();
+      await writeSoakRecord(served, { ...soak, updatedAt, totals: { ...soak.totals, seeds: 120_500 } });
+      await expect.poll(() => textOf('h1'), pollOptions).toBe('14 of 120,500 seeds failed so far');
+      expect(await page.locator('[role=alert], img').count()).toBe(0);
+      expect(await textOf('.figures')).toMatch(/running Time left 7 h 0 min Seeds 120,500 Seeds per minute 2,100/);
+      expect(await textOf('.workers tbody')).toMatch(/^<img .* 8 3 70,000 worker-3:9 Refuses this work: it has/);
+      expect(await textOf('[aria-labelledby=machines]')).toMatch(/^3 machine failures .* seed 5012 on worker-2:31/);
+      expect(await textOf('.failures > li')).toMatch(/^<img .* 14 seeds .* 2 faults, 1 operation .* faultline replay/);
+      await page.getByRole('link', { name: '1 acknowledged write was lost' }).click();
+      await page.waitForURL('**/*-151/report.html');
+      await page.waitForSelector('h1');
+    });
+
     test('each view is accessible to screen readers and keyboards', async () => {
+      await writeSoakRecord(served, storedSoak());
       await open('');
-      for (const view of ['Campaign', 'Matrix', 'Failures', 'Runs']) {
+      for (const view of ['Campaign', 'Soaks', 'Matrix', 'Failures', 'Runs']) {
         await page.getByRole('navigation').getByRole('link', { name: view }).press('Enter');
         expect(await seriousAccessibilityIssues(page)).toEqual([]);
       }

@@ -1,0 +1,202 @@
+import { expect, test } from 'vitest';
+import type { SeedReport } from '../../../../harness/campaign/simulate/one-run.ts';
+import { newSoakRecord, type SoakRecord } from '../../../../harness/campaign/soak/record.ts';
+import type { Shrink } from '../../../../harness/campaign/soak/shrink-example.ts';
+import { type SoakOptions, soak } from '../../../../harness/campaign/soak/soak.ts';
+import { formatSoak, resultsOfSoak, soakVerdict } from '../../../../harness/campaign/soak/summary.ts';
+import { type MachineFailure, NoResult, type SeedUnit } from '../../../../harness/campaign/work/unit.ts';
+import { seedRequests } from '../../../../harness/cli/simulate.ts';
+import { aborted, nsPerSecond, sleep } from '../../../../harness/support/time.ts';
+import { VirtualTime } from '../../../support/virtual-time.ts';
+import { storedSoak } from './stored-record.ts';
+
+const requestOf = seedRequests({ system: 'raft-kv', workload: 'set' });
+
+const pass: SeedReport = {
+  ...{ seed: 0, verdict: 'pass', why: '', safety: 'pass', liveness: 'pass', shown: { kill: true }, reached: {} },
+  ...{ events: 10, virtualSeconds: 2, catches: [], wallSeconds: 0.1, hash: 'a' },
+};
+
+const failure = (failureKind: string, seed: number): Partial<SeedReport> => ({
+  ...{ verdict: 'violation', safety: 'violation', failureKind, told: { headline: `${seed} lost`, sentence: '' } },
+  catches: [{ checker: 'set-full', evidence: 'history', why: '', atSeconds: 1, completed: 1, size: 1 }],
+});
+
+/** An executor whose seeds take 70 to 130 ms of virtual time, once it has a worker. */
+class Fleet {
+  readonly time = new VirtualTime();
+  readonly capacity = 1000;
+  readonly machineFailures: MachineFailure[] = [];
+  readonly workers = [];
+  readonly finished: number[] = [];
+  readonly saved: SoakRecord[] = [];
+  readonly deleted: string[] = [];
+  readonly #withdrawn = new AbortController();
+  readonly #outcome: (seed: number) => Partial<SeedReport>;
+  slots = 1;
+  joinsAtSeconds = 0;
+  pending = 0;
+  maxPending = 0;
+
+  constructor(outcome: (seed: number) => Partial<SeedReport> = () => ({})) {
+    this.#outcome = outcome;
+  }
+
+  get seconds(): number {
+    return this.time.nowNs() / nsPerSecond;
+  }
+
+  async simulate({ request: { seed } }: SeedUnit, signal: AbortSignal) {
+    this.maxPending = Math.max(this.maxPending, ++this.pending);
+    const ended = AbortSignal.any([signal, this.#withdrawn.signal]);
+    await sleep(this.time, Math.max(0, this.joinsAtSeconds - this.seconds) * 1000 + 70 + ((seed * 37) % 61), ended);
+    this.pending--;
+    if (ended.aborted) throw new NoResult('withdrawn');
+    const report = { ...pass, seed, ...this.#outcome(seed) };
+    this.finished.push(seed);
+    return { report };
+  }
+
+  withdraw(): void {
+    this.#withdrawn.abort();
+  }
+
+  async soak(seconds: number, options: Partial<SoakOptions> = {}): Promise<SoakRecord> {
+    const { id, system, title, question, code, submitter, startedAt } = storedSoak();
+    const head = { id, system, title, question, code, submitter, startedAt, firstSeed: 1, durationMs: seconds * 1000 };
+    const save = async (record: SoakRecord, replaced: readonly string[]): Promise<void> => {
+      this.saved.push(structuredClone(record));
+      this.deleted.push(...replaced);
+    };
+    const { signal } = new AbortController();
+    const record = newSoakRecord(head);
+    const defaults = { record, requestOf, signal, save, isLocal: false, stopAfter: undefined, shrink: undefined };
+    await this.time.run(soak({ ...defaults, executor: this, time: this.time, ...options }));
+    return this.saved.at(-1)!;
+  }
+
+  /** Takes `seconds` unless it is hurried. The result has `operationsOf(seed)` operations. */
+  shrink(seconds: number, operationsOf: (seed: number) => number = () => 1): Shrink {
+    return async ({ request: { seed }, toBeat }, hurry) => {
+      await sleep(this.time, seconds * 1000, hurry);
+      const size = { deeds: 1, operations: operationsOf(seed) };
+      if (toBeat !== undefined && size.operations >= toBeat.operations) return {};
+      return {
+        example: { seed, headline: '', sentence: '', command: [], shrunk: { run: `r/${seed}`, size, story: [] } },
+      };
+    };
+  }
+}
+
+test('runs until the deadline with four seeds pending per slot, also when workers join late', async () => {
+  const fleet = new Fleet();
+  fleet.joinsAtSeconds = 5;
+  fleet.time.after(5000, () => {
+    expect(fleet.maxPending).toBe(4);
+    fleet.slots = 3;
+  });
+  const record = await fleet.soak(7);
+  expect([fleet.maxPending, Math.floor(fleet.seconds), soakVerdict(record)]).toEqual([12, 7, 'pass']);
+  expect(record.totals.seeds).toBe(fleet.finished.length);
+  expect(record.totals.seeds).toBeGreaterThan(200);
+});
+
+test('is undecided without a seed', async () => {
+  const fleet = new Fleet();
+  fleet.joinsAtSeconds = 100;
+  const record = await fleet.soak(2);
+  expect([soakVerdict(record), record.givenUp]).toEqual(['undecided', 0]);
+  expect(formatSoak(record)).toContain('no seed finished');
+});
+
+test('groups failures by kind, not by headline, and stops only if asked to', async () => {
+  const outcome = (seed: number) => (seed % 5 === 0 ? failure(seed % 15 === 0 ? 'stale' : 'lost', seed) : {});
+  const fleet = new Fleet(outcome);
+  const record = await fleet.soak(5);
+  const multiples = (of: number) => fleet.finished.filter((seed) => seed % of === 0).length;
+  expect(record.groups).toMatchObject([
+    { kind: 'lost', workload: 'set', count: multiples(5) - multiples(15), firstSeeds: [5, 10, 20, 25, 35] },
+    { kind: 'stale', checker: 'set-full', count: multiples(15) },
+  ]);
+  expect(resultsOfSoak(record).cases.map(({ name, verdict }) => `${verdict} ${name}`)).toEqual([
+    'violation swarm',
+    'violation swarm: lost (set, set-full)',
+    'violation swarm: stale (set, set-full)',
+  ]);
+  expect(await new Fleet(outcome).soak(100, { stopAfter: 2 })).toMatchObject({ state: 'ended', totals: { failed: 2 } });
+});
+
+test('the record stops growing, even if every seed has a new kind of failure', async () => {
+  const fleet = new Fleet((seed) => ({ ...failure(`key ${seed}`, seed), liveness: 'undecided' }));
+  const { groups, undecided, totals } = await fleet.soak(8);
+  expect([groups.length, undecided.length]).toEqual([101, 20]);
+  expect(groups.at(-1)).toMatchObject({ kind: 'other failures', count: totals.seeds - 100 });
+});
+
+const divergence = { event: 1, first: 'a', second: 'b' };
+const raise = (error: Error): never => {
+  throw error;
+};
+
+test.each<[string, (seed: number) => Partial<SeedReport>, string]>([
+  ['checker undecided', (seed) => (seed === 3 ? { safety: 'undecided' } : {}), 'undecided'],
+  ['not deterministic', (seed) => (seed === 3 ? { divergence } : {}), 'undecided'],
+  ['coverage missing in most seeds: kill', (seed) => ({ shown: { kill: seed % 3 === 0 } }), 'undecided'],
+  ['no result', (seed) => (seed === 3 ? raise(new NoResult('lost')) : {}), 'undecided'],
+  ['simulation error', (seed) => (seed === 3 ? raise(new Error('broken')) : {}), 'error'],
+])('lists "%s" apart from failures, and continues', async (title, outcome, verdict) => {
+  const record = await new Fleet(outcome).soak(1);
+  const { cases, problems } = resultsOfSoak(record);
+  expect([cases, problems]).toMatchObject([[{ verdict }], [{ title: `${title}: raft-kv swarm` }]]);
+  expect(record.totals.seeds).toBeGreaterThan(20);
+});
+
+test('errors in a row end the soak, and their seeds stay pending', async () => {
+  const fleet = new Fleet((seed) => (fleet.seconds > 1 ? raise(new Error(`broken at ${seed}`)) : {}));
+  await expect(fleet.soak(100)).rejects.toThrow('broken at');
+  const { state, errors, pending, totals, nextSeed } = fleet.saved.at(-1)!;
+  expect([state, errors.count, totals.seeds + pending.length]).toEqual(['interrupted', 0, nextSeed - 1]);
+});
+
+test('resumes for the remaining time and counts each seed once, after an interrupt or from any saved state', async () => {
+  // The events of a seed identify it, so their sum shows a seed that is missing or counted twice.
+  const outcome = (seed: number) => ({ events: seed });
+  const [first, interrupt] = [new Fleet(outcome), new AbortController()];
+  first.machineFailures.push({ unit: 'seed 1', worker: 'w', why: 'killed', isFinal: false });
+  first.time.after(7000, () => interrupt.abort());
+  expect(soakVerdict(await first.soak(9, { signal: interrupt.signal }))).toBe('undecided');
+  expect(first.saved.map(({ elapsedMs }) => elapsedMs)).toEqual([0, 3000, 6000, 7000]);
+  for (const saved of first.saved) {
+    const fleet = new Fleet(outcome);
+    const record = await fleet.soak(9, { record: structuredClone(saved) });
+    const counted = Array.from({ length: record.nextSeed - 1 }, (_, at) => at + 1).filter(
+      (seed) => !record.pending.includes(seed),
+    );
+    expect(record.totals).toMatchObject({ seeds: counted.length, events: counted.reduce((a, b) => a + b) });
+    expect(fleet.finished.length).toBe(counted.length - saved.totals.seeds);
+    expect([Math.floor(fleet.seconds), soakVerdict(record)]).toEqual([9 - saved.elapsedMs / 1000, 'pass']);
+    expect(record.machineFailures.count).toBe(1);
+  }
+});
+
+test('shrinks later failures within a tenth of the time, keeps the smallest, and deletes the others', async () => {
+  const fleet = new Fleet((seed) => (seed % 50 === 0 ? failure('lost', seed) : {}));
+  const sizes = [9, 4, 6, 2, 7];
+  const seeds: number[] = [];
+  const shrink = fleet.shrink(1, (seed) => sizes[seeds.push(seed) - 1]!);
+  const { groups, shrinkingMs } = await fleet.soak(45, { shrink });
+  expect([seeds[0], seeds.length, shrinkingMs]).toEqual([50, 5, 5000]);
+  expect(groups[0]!.example).toMatchObject({ seed: seeds[3], shrunk: { size: { operations: 2 } } });
+  expect(fleet.deleted).toEqual([`r/${seeds[0]}`, `r/${seeds[1]}`]);
+});
+
+test('after the deadline, groups share 20 s of shrinking, and a hung attempt is abandoned after 60 s', async () => {
+  const outcome = (seed: number) => failure(`kind ${seed % 4}`, seed);
+  const slow = new Fleet(outcome);
+  const { groups } = await slow.soak(1, { shrink: slow.shrink(60) });
+  expect([groups.filter(({ example }) => example.shrunk).length, Math.floor(slow.seconds)]).toEqual([4, 21]);
+  const hung = new Fleet(outcome);
+  const record = await hung.soak(1, { shrink: (_task, _hurry, signal) => aborted(signal).then(() => ({})) });
+  expect(Math.floor(hung.seconds)).toBe(61);
+  expect(formatSoak(record)).toMatch(/not shrunk\n.*\n {2}npx faultline run .*--seed \d/);
+});
