@@ -37,7 +37,7 @@ export function describeOperation(operation: Operation, { answer }: DescribeOpti
 
 /** Other workloads use these names too, with other arguments. */
 function describeFeedWrite({ f, key, input }: Operation): string | undefined {
-  if (f === 'compact' && !isPresent(key) && typeof input === 'number') return `compacts up to ${input}`;
+  if (f === 'compact' && !isPresent(key) && typeof input === 'number') return `compacts before ${input}`;
   if (f === 'batch') return describeBatch(input);
   if (key === undefined || f !== (isPresent(input) ? 'put' : 'delete')) return undefined;
   return describeBatch([[key, input ?? null]]);

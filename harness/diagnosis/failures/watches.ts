@@ -49,9 +49,9 @@ export function watchFailure(evidence: Evidence): Failure | undefined {
         isBackwards ? 'A progress notification went backwards' : usual,
         typeof count === 'number' ? count : 1,
       ),
-      what: 'deliveries that show it',
-      noun: 'deliveries',
-      moment: 'received',
+      what: 'messages that show it',
+      noun: 'messages',
+      moment: 'sent',
       affected: evidence.affected(name),
       culprit: { op: watch, answer: `${shown}${subjectOf(anomaly)} ${problem}` },
       causes: [

@@ -32,7 +32,8 @@ const typeOf = (argument: string, operation: OperationName): Json =>
 
 /** The OpenAPI document of the operations that a system may serve itself. `openapi.json` is generated from it. */
 export function openApi(): Json {
-  const names = Object.keys(operationForms) as OperationName[];
+  // A feed needs a stream, which this contract does not define.
+  const names = (Object.keys(operationForms) as OperationName[]).filter((name) => !name.startsWith('feed-'));
   const paths = new Map<string, readonly OperationName[]>();
   for (const name of names) {
     const path = `/v1/${routeNames[name] ?? name}`;

@@ -17,7 +17,7 @@ test('the published document is generated from the operations', async () => {
 });
 
 const grant = { owner: 'p1', token: 7 };
-const calls: Record<keyof typeof operationForms, Operation> = {
+const calls: Record<Exclude<keyof typeof operationForms, `feed-${string}`>, Operation> = {
   read: { f: 'read', key: 'x' },
   write: { f: 'write', key: 'x', value: 1 },
   cas: { f: 'cas', key: 'x', value: [1, 2] },
@@ -42,11 +42,6 @@ const calls: Record<keyof typeof operationForms, Operation> = {
   'idempotent-effects': { f: 'idempotent-effects', key: 'k' },
   'job-submit': { f: 'job-submit', key: 'j', value: { effects: 'exactly-once' } },
   'job-status': { f: 'job-status', key: 'j' },
-  'feed-put': { f: 'put', object: 'feed', key: 'w/a', value: 1 },
-  'feed-delete': { f: 'delete', object: 'feed', key: 'w/a' },
-  'feed-batch': { f: 'batch', object: 'feed', value: [['w/a', 1]] },
-  'feed-compact': { f: 'compact', object: 'feed', value: 3 },
-  'feed-watch': { f: 'watch', object: 'feed', key: 'w/', value: { after: 3, progress: false } },
 };
 
 test.each(Object.entries(calls))('the request for %s matches the document', (name, operation) => {

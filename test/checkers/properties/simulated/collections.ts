@@ -1,5 +1,5 @@
 import { counterSimulators } from './counters.ts';
-import { kafkaSimulator } from './kafka.ts';
+import { kafkaSimulator, maelstromKafkaSimulator } from './kafka.ts';
 import { logSimulator } from './logs.ts';
 import { queueSimulators } from './queues.ts';
 import { setSimulators } from './sets.ts';
@@ -12,5 +12,6 @@ export const collectionSimulators: Simulator[] = [
   ...queueSimulators,
   logSimulator,
   kafkaSimulator,
+  maelstromKafkaSimulator,
   watchSimulator,
 ];

@@ -1,5 +1,5 @@
 import type { HistoryEvent, Value } from '../../../../checkers/history/operation.ts';
-import { kafka } from '../../../../checkers/properties/queues/kafka.ts';
+import { kafka, maelstromKafka } from '../../../../checkers/properties/queues/kafka.ts';
 import type { Random } from '../../linearizability/random.ts';
 import type { Simulator } from './simulator.ts';
 
@@ -196,4 +196,10 @@ export const kafkaSimulator: Simulator = {
       conclusive: isShown && broker.acknowledged.length > 0 && broker.defect === undefined,
     };
   },
+};
+
+export const maelstromKafkaSimulator: Simulator = {
+  ...kafkaSimulator,
+  name: 'maelstrom-kafka',
+  checker: maelstromKafka,
 };

@@ -31,7 +31,7 @@ test('shows the write, the compaction, the subscription and the message that ski
   expect(explain(afterCompaction({ events: [{ position: 43, key: 'w/b', value: 7 }] }))).toEqual([
     'A watcher missed an event',
     'client 0 deletes w/a at n1: position 42',
-    'client 1 compacts up to 42 at n1: ok',
+    'client 1 compacts before 42 at n1: ok',
     'watcher 3 subscribes to w/ after 41 at n1',
     'watcher 3 receives at n1: event 43; w/a at 42 is missing',
   ]);
