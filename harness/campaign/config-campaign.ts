@@ -8,9 +8,9 @@ import { type Matrix, parseCampaign } from './campaign-file.ts';
  * Returns the config file's campaign in the form of a campaign file, or undefined if it has none. @throws UsageError
  */
 export function configCampaign(): readonly Matrix[] | undefined {
-  const { campaign, systems = [] } = configInUse();
+  const { campaign, systemNames: systems = [] } = configInUse();
   if (campaign === undefined) return undefined;
-  const own = systems.length === 0 ? {} : { systems: systems.map(({ name }) => name) };
+  const own = systems.length === 0 ? {} : { systems };
   const matrices = asList(campaign).map(({ timeLimit, ...given }) => ({
     ...own,
     ...given,

@@ -35,9 +35,9 @@ export interface CampaignConfig {
 }
 
 /** The default export of `faultline.config.ts`. */
-export interface Config {
-  /** Your systems. */
-  readonly systems?: readonly DefinedSystem[];
+export interface Config<Listed extends DefinedSystem | string = DefinedSystem> {
+  /** Your systems: results of `defineSystem`, or paths of system files, relative to the config file. */
+  readonly systems?: readonly Listed[];
   /** Your workloads, in addition to the built-in ones. */
   readonly workloads?: readonly WorkloadDefinition[];
   /** Your faults, in addition to the built-in ones. */
@@ -56,7 +56,9 @@ export interface Config {
  *   campaign: { systems: 'raft-kv', workloads: ['register', 'set'], nemeses: ['partition', 'kill'], timeLimit: '10s' },
  * });
  */
-export const defineConfig = (config: Config): Config => config;
+export const defineConfig = <Listed extends DefinedSystem | string = DefinedSystem>(
+  config: Config<Listed>,
+): Config<Listed> => config;
 
 /**
  * Returns its argument, with its types checked. Use it for a workload in `defineConfig`, or in a separate file.

@@ -6,14 +6,13 @@ import { systemIn } from '../../system-under-test/define/system-in.ts';
 import { registerUserWorkloads } from '../workloads/catalogue.ts';
 import type { Workload } from '../workloads/workload.ts';
 import { builtInSystems } from './built-in-systems.ts';
-import type { Config } from './config.ts';
 import { faultIn } from './define-fault.ts';
 import { configIn } from './find.ts';
-import { type LoadApi, loadConfig } from './load.ts';
+import { type LoadApi, type LoadedConfig, loadConfig } from './load.ts';
 import { requireOwnName } from './validate-config.ts';
 
 /** The active config file. A process has at most one, just as it has one working directory. */
-let inUse: { readonly path: string; readonly config: Config; readonly isFound: boolean } | undefined;
+let inUse: { readonly path: string; readonly config: LoadedConfig; readonly isFound: boolean } | undefined;
 
 /** Loads the config at `path`, or else the one in the working directory, if present. @throws UsageError */
 export async function activateConfig(path: string | undefined, loadApi: LoadApi): Promise<void> {
@@ -40,7 +39,7 @@ export const ownSystems = (): readonly System[] => [
   ...(inUse?.config.systems ?? []).map(systemIn).filter(({ name }) => !registered.has(name)),
 ];
 
-export const configInUse = (): Config => inUse?.config ?? {};
+export const configInUse = (): LoadedConfig => inUse?.config ?? {};
 
 /** The path from which another process can load the config, if there is one. */
 export const configPath = (): string | undefined => inUse?.path;

@@ -4,21 +4,31 @@ import { pathToFileURL } from 'node:url';
 import type { System } from '../../system-under-test/contract/system.ts';
 import type { DefinedSystem } from '../../system-under-test/define/defined-system.ts';
 import { systemIn } from '../../system-under-test/define/system-in.ts';
+import { LocatedYaml } from '../../system-under-test/define/yaml/located-yaml.ts';
 import { UsageError } from '../support/errors.ts';
+import { readTextFile } from '../support/text-file.ts';
 import { parseWorkload } from '../workloads/workload-file.ts';
 import { builtInSystems } from './built-in-systems.ts';
 import type { Config } from './config.ts';
-import { requireConfig } from './validate-config.ts';
+import { requireConfig, requireSystemNames } from './validate-config.ts';
 
 /** Loads the module that a config file imports as `faultline`. */
 export type LoadApi = () => Promise<unknown>;
+
+/** Its `systems` are those that the config defines itself. */
+export interface LoadedConfig extends Config {
+  /** The absolute paths of the system files that it lists, by system name. Each run loads its file again. */
+  readonly systemFiles?: ReadonlyMap<string, string>;
+  /** The names of both kinds, in the order of the config. */
+  readonly systemNames?: readonly string[];
+}
 
 /**
  * Loads a config from a JavaScript or TypeScript module, which may import any dependency of its project. Loading does
  * not depend on whether this Node version strips types.
  * @throws UsageError that names the file
  */
-export async function loadConfig(path: string, loadApi: LoadApi): Promise<Config> {
+export async function loadConfig(path: string, loadApi: LoadApi): Promise<LoadedConfig> {
   const absolute = resolve(path);
   const displayPath = relative('', absolute);
   if (!existsSync(absolute)) throw new UsageError(`config file ${displayPath}: no such file`);
@@ -30,18 +40,39 @@ export async function loadConfig(path: string, loadApi: LoadApi): Promise<Config
       cause: error,
     });
   }
-  requireConfig(config, displayPath, builtInSystems);
+  requireConfig(config, displayPath);
+  const listed = (config.systems ?? []).map((one) => (typeof one === 'string' ? resolve(dirname(absolute), one) : one));
+  const systemNames = listed.map((one, at) =>
+    typeof one === 'string' ? nameInFile(one, `config file ${displayPath}: systems[${at}]`) : one.name,
+  );
+  requireSystemNames(systemNames, displayPath, builtInSystems);
   return {
     ...config,
-    systems: (config.systems ?? []).map((defined) => {
-      const system = systemIn(defined);
-      const placeOf = (field: readonly string[]): string => `${displayPath}: ${system.placeOf!(field)}`;
-      return startedIn(dirname(absolute), { ...system, placeOf }) as unknown as DefinedSystem;
-    }),
+    systemNames,
+    systemFiles: new Map(listed.flatMap((one, at) => (typeof one === 'string' ? [[systemNames[at]!, one]] : []))),
+    systems: listed
+      .filter((one) => typeof one !== 'string')
+      .map((defined) => {
+        const system = systemIn(defined);
+        const placeOf = (field: readonly string[]): string => `${displayPath}: ${system.placeOf!(field)}`;
+        return startedIn(dirname(absolute), { ...system, placeOf }) as unknown as DefinedSystem;
+      }),
     workloads: (config.workloads ?? []).map((workload, at) =>
       parseWorkload(workload, `config file ${displayPath}: workloads[${at}]`),
     ),
   };
+}
+
+/** The rest of the file is validated when the system is used, because it may need environment variables. */
+function nameInFile(absolute: string, where: string): string {
+  const path = relative('', absolute);
+  try {
+    const { name } = LocatedYaml.parse(readTextFile(path, 'system file'), path).content as { name?: unknown };
+    if (typeof name === 'string' && /^[a-z0-9][a-z0-9-]*$/.test(name)) return name;
+    throw new Error(`${path}: expected a field 'name' of lowercase letters, digits and dashes`);
+  } catch (error) {
+    throw new UsageError(`${where}: ${messageOf(error)}`, { cause: error });
+  }
 }
 
 /** Returns the module's default export. */

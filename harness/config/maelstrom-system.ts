@@ -113,7 +113,7 @@ export function maelstromSystem(name: string): System {
   return system;
 }
 
-function commandIn(text: string): readonly [path: string, ...args: string[]] {
+export function commandIn(text: string): readonly [path: string, ...args: string[]] {
   if (text !== '' && !text.startsWith('[')) return [text];
   try {
     const words: unknown[] = JSON.parse(text);

@@ -15,19 +15,23 @@ import { defaultExportOf, isModulePath } from '../support/module-file.ts';
 import { readTextFile } from '../support/text-file.ts';
 import { builtInSystems, pluggedIn } from './built-in-systems.ts';
 import { clientsByProgram } from './client-program.ts';
-import { configPath, ownSystems } from './in-use.ts';
+import { configInUse, configPath, ownSystems } from './in-use.ts';
 import { maelstromSystem } from './maelstrom-system.ts';
 
-export const systemNames = (): readonly string[] => [...builtInSystems, ...ownSystems().map(({ name }) => name)];
+export const systemNames = (): readonly string[] => [...builtInSystems, ...ownNames()];
+
+const ownNames = (): readonly string[] => [
+  ...new Set([...ownSystems().map(({ name }) => name), ...(configInUse().systemNames ?? [])]),
+];
 
 /** Finds a system by name or by the path of its system file. @throws UsageError */
 export function systemNamed(name: string, runSecret?: string): System {
   const known = native[name];
   if (known !== undefined) return known;
-  const file = pluggedIn.get(name);
-  if (file !== undefined) return systemIn(relative('', file), runSecret);
   const own = ownSystems().find((system) => system.name === name);
   if (own !== undefined) return own;
+  const file = pluggedIn.get(name) ?? configInUse().systemFiles?.get(name);
+  if (file !== undefined) return systemIn(relative('', file), runSecret);
   if (name.startsWith(maelstromPrefix)) return maelstromSystem(name);
   if (isModulePath(name)) return systemOfModule(name);
   if (/[/\\]|\.(ya?ml|json)$/.test(name)) return systemIn(currentPath(name), runSecret);
@@ -53,7 +57,7 @@ export function referenceTo(
   scope: string,
   bugs: readonly string[],
 ): SystemReference {
-  const config = ownSystems().some((system) => system.name === name) ? configPath() : undefined;
+  const config = ownNames().includes(name) ? configPath() : undefined;
   return { name, options, scope, bugs, ...(config === undefined ? {} : { config }) };
 }
 

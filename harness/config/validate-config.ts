@@ -1,12 +1,13 @@
 import { actionKinds } from '../../nemesis/actions/action.ts';
 import { faultVariants, scenarioNames } from '../../nemesis/nemeses.ts';
+import type { DefinedSystem } from '../../system-under-test/define/defined-system.ts';
 import { UsageError, unknownName } from '../support/errors.ts';
 import type { Config } from './config.ts';
 
 const fieldNames: readonly (keyof Config)[] = ['systems', 'workloads', 'faults', 'campaign'];
 
-/** `taken` lists the names of the built-in systems. @throws UsageError if the config is invalid */
-export function requireConfig(given: unknown, path: string, taken: readonly string[]): asserts given is Config {
+/** @throws UsageError if the config is invalid */
+export function requireConfig(given: unknown, path: string): asserts given is Config<DefinedSystem | string> {
   const fail = (what: string): never => {
     throw new UsageError(`config file ${path}: ${what}`);
   };
@@ -19,15 +20,22 @@ export function requireConfig(given: unknown, path: string, taken: readonly stri
   if (!Array.isArray(systems)) return fail("'systems' must be a list, as in systems: [store]");
   if (!Array.isArray(workloads)) return fail("'workloads' must be a list, as in workloads: [pairs]");
   if (!Array.isArray(faults)) return fail("'faults' must be a list, as in faults: [readOnly]");
-  const names = new Set<string>();
   for (const [at, system] of systems.entries()) {
+    if (typeof system === 'string' && /\.(ya?ml|json)$/.test(system)) continue;
     if (typeof system?.name !== 'string' || system.operations === undefined || system.health === undefined)
-      return fail(`systems[${at}] must be the result of defineSystem({ … })`);
-    requireOwnName(system.name, taken, `config file ${path}: `);
-    if (names.has(system.name)) return fail(`two systems are named '${system.name}'`);
-    names.add(system.name);
+      return fail(
+        `systems[${at}] must be the result of defineSystem({ … }), or the path of a YAML or JSON system file`,
+      );
   }
   requireFaults(faults, fail);
+}
+
+/** `taken` lists the names of the built-in systems. @throws UsageError */
+export function requireSystemNames(names: readonly string[], path: string, taken: readonly string[]): void {
+  for (const [at, name] of names.entries()) {
+    requireOwnName(name, taken, `config file ${path}: `);
+    if (names.indexOf(name) < at) throw new UsageError(`config file ${path}: two systems are named '${name}'`);
+  }
 }
 
 export function requireOwnName(name: string, taken: readonly string[], where = ''): void {

@@ -103,6 +103,8 @@ export const runRecordSchema = z.object({
   campaign: z.string().exactOptional(),
   /** The arguments that repeat the run, program name first. */
   command: z.array(z.string()),
+  /** For a run on a worker: the files that were not sent, or were sent without their beginning. */
+  leftOut: z.array(z.string()).exactOptional(),
   /** Both only for Maelstrom nodes. */
   messages: messageCounts.exactOptional(),
   minCounts: minCounts.exactOptional(),

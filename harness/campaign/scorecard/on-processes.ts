@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { plan } from '../../config/plan.ts';
@@ -33,5 +34,10 @@ async function trialOf({ plan: { seed }, wallMs, result }: FinishedRun): Promise
   const verdict = await readVerdictRecord(dir);
   if (!verdict.ok) throw new Error(`${dir}: ${verdict.problem}`);
   if (verdict.record.verdict !== 'violation') return { ...trial, catches: [] };
-  return { ...trial, catches: catchesOf(verdict.record, await readFile(join(dir, files.history), 'utf8')) };
+  const history = join(dir, files.history);
+  if (!existsSync(history))
+    throw new EnvironmentError(
+      `${dir}: the run found a violation, but its history was too large to send through the queue, so it cannot be scored; run the scorecard without --queue`,
+    );
+  return { ...trial, catches: catchesOf(verdict.record, await readFile(history, 'utf8')) };
 }

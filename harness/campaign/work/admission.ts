@@ -1,15 +1,165 @@
-import { systemNames } from '../../config/systems.ts';
-import { codeVersion } from './code-version.ts';
+/** Decides which units may go through a queue. A job selects among code that the worker has, and supplies none. */
+import { z } from 'zod';
+import { faultNameIn } from '../../../nemesis/fault-length.ts';
+import { maelstromPrefix } from '../../../system-under-test/contract/maelstrom.ts';
+import { builtInSystems } from '../../config/built-in-systems.ts';
+import { configInUse } from '../../config/in-use.ts';
+import { declaredOptionName } from '../../config/option-aliases.ts';
+import { plan, type RunRequest } from '../../config/plan.ts';
+import { simulatedSecret, systemNamed } from '../../config/systems.ts';
+import { UsageError, unknownName } from '../../support/errors.ts';
+import { isModulePath } from '../../support/module-file.ts';
+import { oneLine } from '../../support/terminal.ts';
+import { workloadNamed } from '../../workloads/catalogue.ts';
+import { builtInCode, configCode } from './code-version.ts';
 import type { WorkUnit } from './unit.ts';
 
-export const requiredCode = (unit: WorkUnit): string => codeVersion([unit.request.system]);
+/** In the others, a run would act on a cluster that workers share. */
+const environments = ['local', 'docker', 'simulated'];
 
-export const offeredCode = (): readonly string[] => [...new Set([codeVersion([]), codeVersion(systemNames())])];
+/** Becomes an argument of the run's process, so it cannot start with a dash. */
+const words = (max: number) =>
+  z
+    .string()
+    .max(max)
+    .regex(
+      /^[\p{L}\p{N}_][\p{L}\p{N}_ ,:=.+-]*$/u,
+      "expected a letter or digit, followed by letters, digits, spaces and '_,:=.+-'",
+    );
 
+const name = words(100);
+const plainValue = /^\w[\w.+-]*$/;
+const maxItems = 64;
+
+const request = z.strictObject({
+  system: name,
+  workload: name,
+  nemesis: words(2000),
+  environment: name,
+  nodes: z.int().positive(),
+  concurrency: name,
+  rate: z.number().positive(),
+  timeLimit: name,
+  seed: z.int().nonnegative(),
+  bugs: z.array(name).max(maxItems),
+  options: z
+    .record(name, z.string().max(1000))
+    .refine((options) => Object.keys(options).length <= maxItems, `expected at most ${maxItems} options`),
+  isolation: name.optional(),
+});
+
+const workUnit = z.discriminatedUnion('kind', [
+  z.strictObject({
+    kind: z.literal('seed'),
+    request: request.extend({ environment: z.literal('simulated') }),
+    repeat: z.enum(['always', 'on-violation']).optional(),
+  }),
+  z.strictObject({
+    kind: z.literal('run'),
+    request,
+    campaign: z
+      .string()
+      .max(100)
+      .regex(/^\w[\w.-]*$/, 'expected the id of a campaign')
+      .optional(),
+    place: z.int().nonnegative(),
+  }),
+]);
+
+const job = z.strictObject({ code: z.string().max(200), unit: z.unknown() });
+
+const maxRefusalLength = 500;
+
+/** The code that a worker needs for the unit. @throws UsageError, with the remedy, if the unit cannot go to a queue */
+export function requiredCode(unit: WorkUnit): string {
+  try {
+    requireNoPaths(unit.request);
+    parsed(workUnit, unit);
+    requireKnown(unit.request);
+  } catch (error) {
+    throw error instanceof UsageError ? new UsageError(`--queue: ${error.message}`, { cause: error }) : error;
+  }
+  return codeOf(unit.request);
+}
+
+/** The values of `requiredCode` that this process can serve. @throws UsageError */
+export const offeredCode = (): readonly string[] => [...new Set([builtInCode(), configCode()])];
+
+/** Validates the untrusted data of a job. No system or workload is loaded before its name is known to be permitted. */
 export function admit(data: unknown): { unit: WorkUnit } | { refusal: string } {
-  const { code, unit } = data as { code: string; unit: WorkUnit };
-  if (!systemNames().includes(unit?.request?.system)) return { refusal: 'unknown system' };
-  return code === requiredCode(unit)
-    ? { unit }
-    : { refusal: `the job needs ${code}, but this worker has ${requiredCode(unit)}` };
+  try {
+    const { code, unit: given } = parsed(job, data);
+    // First, because the units of another version may have another form.
+    requireCode(code, offeredCode());
+    parsed(workUnit, given);
+    // Not the parsed copy: the order of the fields determines the unit's id.
+    const unit = given as WorkUnit;
+    requireNoPaths(unit.request);
+    requireKnown(unit.request);
+    requireCode(code, [codeOf(unit.request)]);
+    plan(unit.request);
+    return { unit };
+  } catch (error) {
+    return { refusal: oneLine((error as Error).message.slice(0, maxRefusalLength)) };
+  }
+}
+
+function parsed<Value>(schema: z.ZodType<Value>, given: unknown): Value {
+  const { data, error } = schema.safeParse(given);
+  if (error === undefined) return data;
+  const { path, message } = error.issues[0]!;
+  throw new UsageError(`invalid job: ${path.length === 0 ? '' : `${path.join('.')}: `}${message}`);
+}
+
+function requireCode(code: string, own: readonly string[]): void {
+  if (!own.includes(code)) throw new UsageError(`the job needs ${code}, but this worker has ${own.at(-1)}`);
+}
+
+/** @throws UsageError if `plan` would treat the system or the workload as a file or a program */
+export function requireNoPaths({ system, workload }: Pick<RunRequest, 'system' | 'workload'>): void {
+  if (system.startsWith(maelstromPrefix))
+    throw new UsageError(`workers do not run Maelstrom programs, found '${system}'; use --shard for several machines`);
+  if (/[/\\.]/.test(system))
+    throw new UsageError(
+      `expected the name of a system, found the path '${system}'; add it to 'systems' in faultline.config.ts, and use its name`,
+    );
+  if (isModulePath(workload))
+    throw new UsageError(
+      `expected the name of a workload, found the path '${workload}'; add it to 'workloads' in faultline.config.ts, and use its name`,
+    );
+}
+
+function requireKnown(request: RunRequest): void {
+  const { system, environment, options } = request;
+  const systems = [...builtInSystems, ...(configInUse().systemNames ?? [])];
+  if (!systems.includes(system)) throw unknownName('system', system, systems);
+  if (!environments.includes(environment))
+    throw new UsageError(
+      `expected the environment local, docker or simulated, found '${environment}'; test your own cluster without --queue`,
+    );
+  for (const [option, value] of Object.entries(options)) {
+    if (option in Object.prototype) throw new UsageError(`unknown option '${option}'`);
+    if (!plainValue.test(value) && !isListed(request, option, value))
+      throw new UsageError(
+        `option '${option}': expected a word or a number, found '${value}'; list the value in the option's 'values'`,
+      );
+  }
+}
+
+/** A value that the worker's own code lists may be anything, even a path. */
+function isListed(request: RunRequest, option: string, value: string): boolean {
+  const system = systemNamed(request.system, simulatedSecret);
+  const { values = [] } =
+    system.options[declaredOptionName(system, option)] ?? workloadNamed(request.workload).options?.[option] ?? {};
+  return values.includes(value) || value.split('..').every((side) => values.includes(side));
+}
+
+function codeOf({ system, workload, nemesis }: RunRequest): string {
+  const { workloads = [], faults = [] } = configInUse();
+  const named = nemesis.split(',').map(faultNameIn);
+  const usesConfig =
+    !builtInSystems.includes(system) ||
+    workloads.some(({ name }) => name === workload) ||
+    faults.some(({ name }) => named.includes(name));
+  return usesConfig ? configCode() : builtInCode();
 }

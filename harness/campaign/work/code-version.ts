@@ -1,7 +1,91 @@
+/** Identifies code in words for a message. Results are combined only if their code has the same words. */
+import { execFileSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { maelstromPrefix } from '../../../system-under-test/contract/maelstrom.ts';
+import { configInUse, configPath } from '../../config/in-use.ts';
+import { commandIn } from '../../config/maelstrom-system.ts';
+import { UsageError } from '../../support/errors.ts';
+import { packaged, root } from '../../support/installation.ts';
 import { faultlineVersion } from '../../support/version.ts';
+import { codeVersionVariable, projectOf, sourceDigest } from './source-digest.ts';
 
-/** Identifies the code that determines the results of these systems, in words for a message. */
-export function codeVersion(_systems: readonly string[]): string {
-  const { version, commit } = faultlineVersion();
-  return `faultline ${version}${commit === undefined ? '' : ` (${commit})`}`;
+/** A process keeps running the code that it loaded, so each part is computed once. */
+const cache = new Map<string, string>();
+
+function cached(key: string, compute: () => string): string {
+  if (!cache.has(key)) cache.set(key, compute());
+  return cache.get(key)!;
+}
+
+/** `faultline 0.1.0 (1a2b3c4)`; in a clone with uncommitted changes, `faultline 0.1.0 (1a2b3c4+9e8d7c6b)`. */
+export const builtInCode = (): string =>
+  cached('faultline', () => {
+    const { version, commit } = faultlineVersion();
+    // The length of an abbreviated commit depends on the clone.
+    const build = [commit?.slice(0, 7), packaged ? undefined : changesInClone(root)].filter(Boolean).join('+');
+    return `faultline ${version}${build === '' ? '' : ` (${build})`}`;
+  });
+
+/** `faultline 0.1.0 (1a2b3c4), config 5d6e7f80`. Without a config, `builtInCode`. @throws UsageError */
+export const configCode = (): string => codeWith(configFiles());
+
+/**
+ * The code behind a command's systems, as given to `--system`. The list may also have workloads, of which only paths
+ * count. A config's workloads and faults apply to every system. @throws UsageError
+ */
+export function codeVersion(systems: readonly string[]): string {
+  const { systemNames = [], workloads = [], faults = [] } = configInUse();
+  const usesConfig = workloads.length + faults.length > 0 || systems.some((name) => systemNames.includes(name));
+  return codeWith([...(usesConfig ? configFiles() : []), ...systems.flatMap(filesIn)]);
+}
+
+function configFiles(): string[] {
+  const path = configPath();
+  return path === undefined ? [] : [resolve(path), ...(configInUse().systemFiles?.values() ?? [])];
+}
+
+/** A Maelstrom program's arguments may be files too, such as the script of an interpreter. */
+function filesIn(name: string): string[] {
+  const words = name.startsWith(maelstromPrefix)
+    ? commandIn(name.slice(maelstromPrefix.length))
+    : [name].filter((one) => /[/\\.]/.test(one));
+  return words.map((word) => resolve(word)).filter((path) => existsSync(path));
+}
+
+function codeWith(files: readonly string[]): string {
+  if (files.length === 0) return builtInCode();
+  const digest = (): string => sourceDigest(projectOf(files[0]!), { files, directories: files.map(projectOf) });
+  return `${builtInCode()}, config ${declaredVersion() ?? cached(JSON.stringify(files), digest)}`;
+}
+
+function declaredVersion(): string | undefined {
+  const given = process.env[codeVersionVariable] || undefined;
+  if (given === undefined || /^[!-~]{1,100}$/.test(given)) return given;
+  throw new UsageError(
+    `${codeVersionVariable}: expected at most 100 ASCII characters without spaces, found ${JSON.stringify(given)}`,
+  );
+}
+
+const sources = ['checkers', 'docker', 'harness', 'nemesis', 'system-under-test', 'package.json', 'package-lock.json'];
+
+/** A digest of the source files that differ from the commit, if any do. Without git, of all source files. */
+export function changesInClone(clone: string): string | undefined {
+  const changed = changedFiles(clone);
+  if (changed?.length === 0) return undefined;
+  const paths = (changed ?? sources).map((name) => join(clone, name));
+  return sourceDigest(clone, { files: paths, directories: changed === undefined ? paths : [] });
+}
+
+function changedFiles(clone: string): string[] | undefined {
+  if (!existsSync(join(clone, '.git'))) return undefined;
+  try {
+    const status = ['--no-optional-locks', 'status', '--porcelain', '-z', '--untracked-files=all', '--no-renames'];
+    return execFileSync('git', [...status, '--', ...sources], { cwd: clone, stdio: 'pipe', encoding: 'utf8' })
+      .split('\0')
+      .filter((line) => line !== '')
+      .map((line) => line.slice('XY '.length));
+  } catch {
+    return undefined;
+  }
 }

@@ -1,25 +1,160 @@
-import { cp } from 'node:fs/promises';
-import { join, relative } from 'node:path';
+/** Moves a run from a worker's store to the submitter's. */
+import { existsSync } from 'node:fs';
+import { mkdir, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { dirname, join, relative, resolve, sep } from 'node:path';
+import { z } from 'zod';
+import { configArguments } from '../../config/in-use.ts';
+import { relocatedReport } from '../../report/relocate-report.ts';
+import { replayCommand } from '../../run/stored-run.ts';
+import { parseSchedule } from '../../schedule/schedule.ts';
+import { markLatest } from '../../store/layout.ts';
+import { files } from '../../store/names.ts';
+import { parseRunRecord, type RunRecord, serialise } from '../../store/run-record.ts';
+import { endOf } from '../../store/run-summary.ts';
+import { describeDiskError } from '../../support/disk-errors.ts';
+import { EnvironmentError } from '../../support/errors.ts';
+import { oneLine } from '../../support/terminal.ts';
+import { runsIn } from '../merge-runs.ts';
+import { requireNoPaths } from './admission.ts';
+import { maxEvidence, packedFiles, packFiles, unpackFiles } from './evidence-files.ts';
 import type { RunResult } from './unit.ts';
 
-export interface Evidence {
-  readonly id: string;
-  readonly from: string;
-}
-type Packed = { result: RunResult; evidence?: Evidence };
+const evidenceSchema = packedFiles.extend({
+  /** The run's directory within a store. Its group has two dashes, so it is not `latest` or `campaigns`. */
+  id: z
+    .string()
+    .max(255)
+    .regex(/^(?=[^/]*-[^/]*-)\w[\w.+,=-]*\/\d{8}T\d{6}\.\d{3}Z-\d+(-\d+)?$/),
+});
 
-export async function packRun(result: RunResult, store: string): Promise<Packed> {
-  if (result.result.kind !== 'summary') return { result };
-  const { dir } = result.result.summary;
-  return { result, evidence: { id: relative(store, dir), from: dir } };
+export type Evidence = z.infer<typeof evidenceSchema>;
+
+export interface PackedRun {
+  readonly result: RunResult;
+  readonly evidence?: Evidence;
 }
 
-export async function unpackRun({ result, evidence }: Packed, store: string): Promise<RunResult> {
-  if (evidence === undefined || result.result.kind !== 'summary') return result;
-  const dir = join(store, evidence.id);
-  await cp(evidence.from, dir, { recursive: true });
-  return {
-    ...result,
-    result: { kind: 'summary', summary: { ...result.result.summary, dir, report: join(dir, 'report.html') } },
-  };
+/** The fields that a campaign reads. */
+const resultSchema = z.object({
+  startedAt: z.iso.datetime(),
+  wallMs: z.number().nonnegative(),
+  result: z.discriminatedUnion('kind', [
+    z.object({
+      kind: z.literal('summary'),
+      summary: z.object({
+        verdict: z.enum(['pass', 'violation', 'undecided']),
+        why: z.string(),
+        infrastructureError: z.string().optional(),
+      }),
+    }),
+    z.object({ kind: z.literal('error'), why: z.string() }),
+    z.object({ kind: z.literal('interrupted') }),
+  ]),
+});
+
+/**
+ * Packs the run's directory, and makes the result's paths relative to the store. A run that crashed has no summary that
+ * names its directory, which is therefore found only if `store` has no other run.
+ */
+export async function packRun(given: RunResult, store: string, limit = maxEvidence): Promise<PackedRun> {
+  const prefix = JSON.stringify(resolve(store) + sep).slice(1, -1);
+  const result = JSON.parse(JSON.stringify(given).replaceAll(prefix, '')) as RunResult;
+  const summary = given.result.kind === 'summary' ? given.result.summary : undefined;
+  const directory = summary?.dir ?? (await onlyRunIn(store));
+  if (directory === undefined || !existsSync(directory)) return { result };
+  const packed = await packFiles(directory, summary !== undefined && endOf(summary) === 'pass', limit);
+  if (packed.files[0]?.name !== files.run) return { result };
+  return { result, evidence: { id: relative(resolve(store), directory).split(sep).join('/'), ...packed } };
 }
+
+async function onlyRunIn(store: string): Promise<string | undefined> {
+  const ids = await runsIn(store).catch(() => []);
+  return ids.length === 1 ? resolve(store, ids[0]!) : undefined;
+}
+
+/**
+ * Stores the evidence, unless the store has it already, and returns the result with the paths of this store. Without
+ * evidence, the summary's `dir` is the store itself. @throws EnvironmentError if the input is invalid or cannot be stored
+ */
+export async function unpackRun(
+  { result, evidence }: PackedRun,
+  store: string,
+  limit = maxEvidence,
+): Promise<RunResult> {
+  try {
+    resultSchema.parse(result);
+    let dir = resolve(store);
+    if (evidence !== undefined) {
+      const checked = evidenceSchema.parse(evidence);
+      dir = await storeRun(dir, checked, await unpackFiles(checked, limit));
+    }
+    if (result.result.kind !== 'summary') return result;
+    const report = evidence !== undefined && existsSync(join(dir, files.report)) ? join(dir, files.report) : '';
+    return { ...result, result: { kind: 'summary', summary: { ...result.result.summary, dir, report } } };
+  } catch (error) {
+    const problem = error instanceof z.ZodError ? z.prettifyError(error) : (error as Error).message;
+    throw new EnvironmentError(`cannot store a worker's run: ${describeDiskError(error) ?? oneLine(problem)}`, {
+      cause: error,
+    });
+  }
+}
+
+/** Two workers may start the same seed in the same millisecond, so only an equal record means the same run. */
+async function storeRun(store: string, { id, leftOut }: Evidence, contents: Map<string, Buffer>): Promise<string> {
+  const run = { ...localRecord(contents), ...(leftOut.length > 0 && { leftOut }) };
+  await mkdir(dirname(join(store, id)), { recursive: true });
+  for (let attempt = 1; ; ) {
+    const directory = join(store, attempt === 1 ? id : `${id}-${attempt}`);
+    if (!existsSync(directory)) await writeRun(store, directory, run, contents);
+    else if ((await readFile(join(directory, files.run), 'utf8').catch(() => '')) === serialise(run)) return directory;
+    else attempt++;
+  }
+}
+
+/** The arguments that `argumentsOf` produces, apart from `--config`. */
+const runFlag = /^--(system|workload|nemesis|environment|nodes|concurrency|rate|time-limit|seed|bug|option|isolation)$/;
+
+/**
+ * The run's record with this machine's config in its command. `check`, `replay` and the command load the code that a
+ * run names, so it must not name a file or a program.
+ */
+function localRecord(contents: Map<string, Buffer>): RunRecord {
+  const read = parseRunRecord(contents.get(files.run)?.toString() ?? '');
+  if (!read.ok) throw new Error(`${files.run}: ${read.problem}`);
+  const { workloadFile: _, ...run } = read.record;
+  requireNoPaths(run);
+  const schedule = contents.has(files.schedule) ? parseSchedule(contents.get(files.schedule)!.toString()) : undefined;
+  if (schedule !== undefined && 'schedule' in schedule) requireNoPaths(schedule.schedule.request);
+  const names: Record<string, string> = { '--system': run.system, '--workload': run.workload };
+  const flags = run.command.flatMap((word, at) =>
+    at % 2 === 1 && runFlag.test(word) ? [word, names[word] ?? run.command[at + 1] ?? ''] : [],
+  );
+  return { ...run, command: ['npx', 'faultline', 'run', ...flags, ...configArguments()] };
+}
+
+/** The directory appears complete or not at all. If another writer is first, its directory stays. */
+async function writeRun(store: string, directory: string, run: RunRecord, given: Map<string, Buffer>): Promise<void> {
+  const contents = new Map<string, Buffer | string>(given).set(files.run, serialise(run));
+  if (given.has(files.report)) {
+    const replay = given.has(files.schedule) ? replayCommand(directory) : undefined;
+    const problems = run.leftOut ? [describeLeftOut(run.leftOut)] : [];
+    const page = given.get(files.report)!.toString();
+    contents.set(files.report, await relocatedReport(page, { directory, run, replay, problems }));
+  }
+  const temporary = await mkdtemp(join(store, '.incoming-'));
+  try {
+    // `mkdtemp` restricts its directory to the owner.
+    const staged = join(temporary, '.run');
+    await mkdir(staged);
+    for (const [name, content] of contents) await writeFile(join(staged, name), content, { flag: 'wx' });
+    await rename(staged, directory);
+    await markLatest(store, directory);
+  } catch (error) {
+    if (!existsSync(directory)) throw error;
+  } finally {
+    await rm(temporary, { recursive: true, force: true });
+  }
+}
+
+const describeLeftOut = (leftOut: readonly string[]): string =>
+  `the worker that executed this run did not send ${leftOut.join(', ')}`;

@@ -1,0 +1,43 @@
+import { inflateRawSync } from 'node:zlib';
+import type { RunRecord } from '../store/run-record.ts';
+import { unpackOperations, unpackReport } from './data/report.ts';
+import { html } from './html.ts';
+import { shippedBundle } from './shipped-bundle.ts';
+import { similarFailures } from './similar-failures.ts';
+
+const maxDataBytes = 256 * 2 ** 20;
+
+export interface Relocation {
+  /** The run's new directory. Its parent must exist. */
+  readonly directory: string;
+  readonly run: RunRecord;
+  readonly replay: readonly string[] | undefined;
+  readonly problems: readonly string[];
+}
+
+/**
+ * Renders the report of a run from another machine for its place in this store, without needing the history. Only the
+ * data of `page` is used, so none of its markup or script survives. @throws if `page` is not a report
+ */
+export async function relocatedReport(page: string, { directory, run, replay, problems }: Relocation): Promise<string> {
+  const { replay: _, ...report } = unpackReport(dataIn(page, 'data'));
+  const kind = report.verdict?.diagnosis?.kind;
+  const relocated = {
+    ...report,
+    run,
+    ...(replay && { replay }),
+    operations: unpackOperations(dataIn(page, 'later')),
+    problems: [...report.problems, ...problems],
+    similar: kind === undefined ? [] : await similarFailures(directory, kind),
+  };
+  return html(relocated, await shippedBundle('report'));
+}
+
+function dataIn(page: string, id: string): Uint8Array {
+  const tag = `<script type="application/octet-stream" id="${id}">`;
+  const at = page.indexOf(tag);
+  if (at === -1) throw new Error(`expected an element with the id '${id}'`);
+  const base64 = page.slice(at + tag.length, page.indexOf('<', at + tag.length));
+  // A copy, because the columns of the container must be aligned.
+  return new Uint8Array(inflateRawSync(Buffer.from(base64, 'base64'), { maxOutputLength: maxDataBytes }));
+}
