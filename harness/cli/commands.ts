@@ -68,6 +68,12 @@ export const commandGroups: readonly CommandGroup[] = [
         load: async () => (await import('./merge.ts')).merge,
       },
       {
+        usage: 'worker',
+        summary: 'execute the seeds and runs that other machines submit with --queue',
+        examples: ['worker --queue redis://localhost:6379 --jobs 4'],
+        load: async () => (await import('./worker.ts')).worker,
+      },
+      {
         usage: 'scorecard',
         summary: 'measure how often and how fast each planted bug is caught, and check that the correct build passes',
         examples: ['scorecard --system paxos --seeds 20 --catches 3'],

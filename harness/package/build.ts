@@ -15,8 +15,8 @@ import { programs, withBundledPrograms } from './programs.ts';
 
 const directory = join(root, 'dist');
 
-/** Not bundled: these packages start their own processes, or few commands need them. */
-const external = ['dockerode', 'fast-check', 'jiti', 'tinypool', 'vite', 'vitest'];
+/** Not bundled: these packages start their own processes, are optional, or few commands need them. */
+const external = ['bullmq', 'dockerode', 'fast-check', 'ioredis', 'jiti', 'tinypool', 'vite', 'vitest'];
 
 const bundle = await rolldown({
   cwd: root,

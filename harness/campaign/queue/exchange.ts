@@ -1,0 +1,148 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { monotonicMs } from '../../support/host.ts';
+import { type Connection, within } from './connection.ts';
+import { type JobData, type Notice, type Outcome, outcome, parsed } from './protocol.ts';
+import { batches, batchSize, type JobAddress, Submission } from './submission.ts';
+
+export interface PendingJob extends JobAddress {
+  readonly data: JobData;
+}
+
+export interface ExchangeHandlers<Job> {
+  /** Called at most once each time that a job is added. */
+  onOutcome(job: Job, outcome: Outcome): Promise<void>;
+  onNotice(notice: Exclude<Notice, { kind: 'finished' }>): Promise<void>;
+}
+
+const idleMs = 40;
+/** A worker may die between completing a job and sending its notice. */
+const scanEveryMs = 10_000;
+/** By then the result is in the submitter's checkpoint. */
+const removeAfterMs = 1000;
+/** The outcome of a run may take many megabytes. */
+const runsPerRead = 4;
+const closeLimitMs = 20_000;
+
+/**
+ * Keeps the server's jobs equal to the pending ones, and collects their outcomes. One loop sends all commands, so that
+ * adding a job never races with removing it.
+ */
+export class Exchange<Job extends PendingJob> {
+  readonly pending = new Map<string, Job>();
+  readonly #submission: Submission;
+  readonly #connection: Connection;
+  readonly #handlers: ExchangeHandlers<Job>;
+  readonly #unsent = new Set<string>();
+  /** In the order of their deadlines. */
+  readonly #collected = new Map<string, JobAddress & { readonly removeAtMs: number }>();
+  readonly #loop: Promise<void>;
+  #hasUnwantedJobs = false;
+  #isClosed = false;
+  #scanAtMs = monotonicMs() + scanEveryMs;
+
+  constructor(connection: Connection, submission: string, handlers: ExchangeHandlers<Job>) {
+    this.#connection = connection;
+    this.#submission = new Submission(connection, submission);
+    this.#handlers = handlers;
+    this.#loop = this.#run();
+  }
+
+  add(job: Job): void {
+    this.pending.set(job.id, job);
+    this.#collected.delete(job.id);
+    this.#unsent.add(job.id);
+  }
+
+  /** For a server that may have lost data. */
+  resend(): void {
+    this.#unsent.clear();
+    for (const id of this.pending.keys()) this.#unsent.add(id);
+  }
+
+  /** Removes the submission's waiting jobs that are not pending, including those from before a `--resume`. */
+  removeUnwanted(): void {
+    this.#hasUnwantedJobs = true;
+  }
+
+  /** `keep` names what stays on the server for a later `--resume`. */
+  async close(keep: 'everything' | 'results' | 'nothing'): Promise<void> {
+    this.#isClosed = true;
+    const cleanUp = async (): Promise<void> => {
+      await this.#loop;
+      await this.#submission.remove([...this.#collected.values()]);
+      if (keep === 'results') await this.#submission.remove(await this.#submission.waiting());
+      if (keep === 'nothing') await this.#submission.clear();
+    };
+    if (this.#connection.redis.status === 'ready') await within(closeLimitMs, cleanUp().catch(this.#connection.warn));
+  }
+
+  async #run(): Promise<void> {
+    while (!this.#isClosed) {
+      try {
+        if (!(await this.#step())) await sleep(idleMs);
+      } catch (error) {
+        this.#connection.warn(error);
+        this.resend();
+        await sleep(1000);
+      }
+    }
+  }
+
+  /** Resolves to true if more work is ready. */
+  async #step(): Promise<boolean> {
+    const submission = this.#submission;
+    if (this.#hasUnwantedJobs) {
+      this.#hasUnwantedJobs = false;
+      await submission.remove((await submission.waiting()).filter(({ id }) => !this.pending.has(id)));
+    }
+    const notices = await submission.readNotices(async (batch) => {
+      for (const notice of batch) if (notice.kind !== 'finished') await this.#handlers.onNotice(notice);
+      await this.#collect(batch.flatMap((notice) => (notice.kind === 'finished' ? notice.id : [])));
+    });
+    await this.#send();
+    if (monotonicMs() >= this.#scanAtMs) {
+      await this.#collect((await submission.finished()).map(({ id }) => id));
+      this.#scanAtMs = monotonicMs() + scanEveryMs;
+    }
+    await this.#removeCollected();
+    return notices === batchSize || this.#unsent.size > 0;
+  }
+
+  async #send(): Promise<void> {
+    const ids: string[] = [];
+    for (const id of this.#unsent) {
+      this.#unsent.delete(id);
+      if (this.pending.has(id) && ids.push(id) === 2 * batchSize) break;
+    }
+    await this.#submission.add(ids.map((id) => this.pending.get(id)!));
+    // Jobs from before a `--resume` may have finished already.
+    await this.#collect(ids);
+  }
+
+  async #collect(ids: readonly string[]): Promise<void> {
+    const jobs = ids.flatMap((id) => this.pending.get(id) ?? []);
+    const hasRuns = jobs.some(({ data }) => data.unit.kind === 'run');
+    for (const batch of batches(jobs, hasRuns ? runsPerRead : batchSize)) {
+      const texts = await this.#submission.outcomes(batch);
+      for (const [at, job] of batch.entries()) {
+        if (texts[at] === null || this.pending.get(job.id) !== job) continue;
+        this.pending.delete(job.id);
+        await this.#handlers.onOutcome(job, parsed(outcome, texts[at]) ?? invalidOutcome);
+        const { id, code } = job;
+        if (!this.pending.has(id)) this.#collected.set(id, { id, code, removeAtMs: monotonicMs() + removeAfterMs });
+      }
+    }
+  }
+
+  async #removeCollected(): Promise<void> {
+    const due: JobAddress[] = [];
+    for (const job of this.#collected.values()) {
+      if (job.removeAtMs > monotonicMs()) break;
+      this.#collected.delete(job.id);
+      due.push(job);
+    }
+    await this.#submission.remove(due);
+  }
+}
+
+const invalidOutcome: Outcome = { kind: 'failure', worker: 'an unknown worker', why: 'the result is malformed' };

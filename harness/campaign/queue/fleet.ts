@@ -1,0 +1,48 @@
+import { count, counted } from '../../support/format.ts';
+import { monotonicMs } from '../../support/host.ts';
+import { oneLine } from '../../support/terminal.ts';
+import type { WorkerStatus } from '../work/unit.ts';
+import type { Connection } from './connection.ts';
+import { living, refusalOf } from './heartbeats.ts';
+
+const progressEveryMs = process.stderr.isTTY ? 10_000 : 60_000;
+
+/** A submitter's view of the workers. It reports changes, and the progress from time to time. */
+export class Fleet {
+  workers: readonly WorkerStatus[] = [];
+  slots = 1;
+  readonly #connection: Connection;
+  readonly #notify: (line: string) => void;
+  readonly #refusals = new Set<string>();
+  #reported = { state: '', atMs: 0 };
+
+  constructor(connection: Connection, notify: (line: string) => void) {
+    this.#connection = connection;
+    this.#notify = notify;
+  }
+
+  async update(needed: readonly string[], jobs: { finished: number; pending: number }): Promise<void> {
+    const { redis, address } = this.#connection;
+    const all = await living(redis, 'workers');
+    this.workers = all.map(({ codes, ...worker }) => {
+      const refusal = refusalOf(needed, codes);
+      return { ...worker, ...(refusal !== undefined && { refusal }) };
+    });
+    const usable = all.filter(({ codes }) => needed.length === 0 || needed.some((code) => codes.includes(code)));
+    const slots = usable.reduce((sum, worker) => sum + worker.slots, 0);
+    this.slots = Math.max(1, slots);
+    for (const { name, refusal } of this.workers) {
+      if (refusal === undefined || this.#refusals.has(name)) continue;
+      this.#refusals.add(name);
+      this.#notify(oneLine(`worker ${name} refuses the work: ${refusal}`));
+    }
+    if (jobs.pending === 0) return;
+    const state =
+      slots === 0
+        ? `waiting for workers (start one with faultline worker --queue ${address})`
+        : `${counted(usable.length, 'worker')} with ${counted(slots, 'slot')}`;
+    if (state === this.#reported.state && monotonicMs() - this.#reported.atMs < progressEveryMs) return;
+    this.#reported = { state, atMs: monotonicMs() };
+    this.#notify(`${state}: ${counted(jobs.finished, 'job')} finished, ${count(jobs.pending)} in the queue`);
+  }
+}

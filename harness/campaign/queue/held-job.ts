@@ -1,0 +1,102 @@
+import type { Job } from 'bullmq';
+import { z } from 'zod';
+import { oneLine } from '../../support/terminal.ts';
+import { describeUnit, type WorkUnit } from '../work/unit.ts';
+import type { Connection } from './connection.ts';
+import { keepSeconds, maxAttempts, type Notice, noticesKeyOf, type Outcome, prefix, processName } from './protocol.ts';
+
+/** The job's progress. BullMQ counts stalls, but not whose they were, or whether the job had started. */
+const lastStart = z.object({ worker: z.string(), stalls: z.number(), lostAttempts: z.number() });
+
+/** A job whose lock this worker holds, until it calls `finish` or `handBack`. */
+export class HeldJob {
+  readonly #connection: Connection;
+  readonly #job: Job;
+  readonly #renewal: NodeJS.Timeout;
+  readonly #notify: (line: string) => void;
+  /** The worker that stopped responding during the previous attempt. */
+  readonly #lostWorker: string | undefined;
+  readonly #lostAttempts: number;
+
+  constructor(connection: Connection, job: Job, lockMs: number, notify: (line: string) => void) {
+    this.#connection = connection;
+    this.#job = job;
+    this.#notify = notify;
+    const last = lastStart.safeParse(job.progress).data;
+    this.#lostWorker = last !== undefined && job.stalledCounter > last.stalls ? last.worker : undefined;
+    this.#lostAttempts = (last?.lostAttempts ?? 0) + (this.#lostWorker === undefined ? 0 : 1);
+    // An attempt continues without its lock, because a real run may still find a violation that the next one misses.
+    this.#renewal = setInterval(() => {
+      if (connection.redis.status === 'ready') job.extendLock(job.token!, lockMs).catch(connection.warn);
+    }, lockMs / 4);
+  }
+
+  /** Records the start of an attempt. Returns the job's outcome instead if it has no attempts left. */
+  start(unit: WorkUnit): Outcome | undefined {
+    const [job, worker] = [this.#job, this.#lostWorker];
+    if (worker !== undefined) {
+      const why = 'the worker stopped responding';
+      if (this.#failedAttempts >= maxAttempts) return { kind: 'failure', worker, why };
+      void this.#send({ kind: 'retried', unit: describeUnit(unit), worker, why });
+    }
+    const progress = { worker: processName(), stalls: job.stalledCounter, lostAttempts: this.#lostAttempts };
+    job.updateProgress(progress).catch(() => undefined);
+    return undefined;
+  }
+
+  /** Completes the job, or returns it to the front of the queue if it failed and has attempts left. */
+  async finish(outcome: Outcome, unit?: WorkUnit): Promise<void> {
+    const job = this.#job;
+    if (outcome.kind === 'failure' && unit !== undefined) {
+      const { worker, why } = outcome;
+      this.#notify(oneLine(`${describeUnit(unit)} failed on ${worker}: ${why}`));
+      if (this.#failedAttempts + 1 < maxAttempts) {
+        job.opts.lifo = true;
+        await this.#send({ kind: 'retried', unit: describeUnit(unit), worker, why });
+        await this.#release(job.moveToFailed(new Error(why), job.token!, false));
+        return;
+      }
+    }
+    if (await this.#release(job.moveToCompleted(outcome, job.token!, false))) {
+      // BullMQ removes old jobs only when another one completes, which may never happen in the queue of an old version.
+      const keys = [job.id, 'completed', 'events'].map((name) => `${prefix}:${job.queueName}:${name}`);
+      await this.#send({ kind: 'finished', id: job.id! }, keys);
+    } else if (outcome.kind === 'run' && isViolation(outcome))
+      await this.#send({ kind: 'violation', id: job.id!, worker: processName(), run: outcome.run });
+  }
+
+  /** Does not count as an attempt. */
+  async handBack(): Promise<void> {
+    await this.#release(this.#job.moveToWait(this.#job.token));
+  }
+
+  get #failedAttempts(): number {
+    return this.#job.attemptsMade + this.#lostAttempts;
+  }
+
+  /** Resolves to false if the job was not moved. If it still exists, it stalls and goes to another worker. */
+  async #release(move: Promise<unknown>): Promise<boolean> {
+    try {
+      await move;
+      return true;
+    } catch (error) {
+      // BullMQ gives a numeric code to the errors that mean a lost lock or a removed job.
+      if (typeof (error as { code?: unknown }).code !== 'number') this.#connection.warn(error);
+      return false;
+    } finally {
+      clearInterval(this.#renewal);
+    }
+  }
+
+  async #send(notice: Notice, expiring: readonly string[] = []): Promise<void> {
+    const key = noticesKeyOf(this.#job.id!);
+    const commands = [
+      ['rpush', key, JSON.stringify(notice)],
+      ...[key, ...expiring].map((one) => ['expire', one, keepSeconds]),
+    ];
+    await this.#connection.redis.pipeline(commands).exec().catch(this.#connection.warn);
+  }
+}
+
+const isViolation = ({ run: { result } }: Extract<Outcome, { kind: 'run' }>): boolean =>
+  result.result.kind === 'summary' && result.result.summary.verdict === 'violation';

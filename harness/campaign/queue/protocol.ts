@@ -1,0 +1,65 @@
+/**
+ * What submitters and workers exchange. Every job ends as a completed BullMQ job whose value is an `Outcome`. Workers
+ * also append `Notice`s to a list per submission, so that the submitter need not search for its finished jobs.
+ */
+import { createHash } from 'node:crypto';
+import { hostname } from 'node:os';
+import { z } from 'zod';
+import type { SeedResult } from '../simulate/one-run.ts';
+import type { PackedRun } from '../work/evidence.ts';
+import { idOf, type WorkUnit } from '../work/unit.ts';
+
+export const prefix = 'faultline';
+export const maxAttempts = 3;
+/** How long uncollected results are kept. */
+export const keepSeconds = 7 * 24 * 3600;
+
+/** A worker with other code never sees the jobs. */
+export const queueNameOf = (code: string): string => createHash('sha256').update(code).digest('hex').slice(0, 16);
+
+export const jobPrefixOf = (submission: string): string => `${submission.replaceAll(/[^\w-]/g, '-')}.`;
+export const jobIdOf = (submission: string, unit: WorkUnit): string => jobPrefixOf(submission) + idOf(unit);
+/** Accepts a job's id or its prefix. */
+export const noticesKeyOf = (jobId: string): string => `${prefix}:notices:${jobId.split('.')[0]}`;
+
+export const processName = (): string => `${hostname()}:${process.pid}`;
+
+export interface JobData {
+  readonly code: string;
+  readonly unit: WorkUnit;
+  readonly timeoutMs?: number;
+}
+
+const seedResult = z.object({
+  report: z.object({ seed: z.number(), verdict: z.enum(['pass', 'violation', 'undecided']), hash: z.string() }),
+});
+/** `unpackRun` validates the rest. */
+const packedRun = z.custom<PackedRun>((value) => z.object({ result: z.object({}) }).safeParse(value).success);
+const failure = z.object({ unit: z.string(), worker: z.string(), why: z.string() });
+
+export const outcome = z.discriminatedUnion('kind', [
+  z.object({ kind: z.literal('seed'), result: z.custom<SeedResult>((value) => seedResult.safeParse(value).success) }),
+  z.object({ kind: z.literal('run'), run: packedRun }),
+  /** Another attempt would throw the same error. */
+  z.object({ kind: z.literal('error'), error: z.enum(['usage', 'environment', 'other']), message: z.string() }),
+  /** The last attempt failed. Its run, if any, has the logs. */
+  z.object({ kind: z.literal('failure'), worker: z.string(), why: z.string(), run: packedRun.optional() }),
+]);
+export type Outcome = z.infer<typeof outcome>;
+
+export const notice = z.discriminatedUnion('kind', [
+  z.object({ kind: z.literal('finished'), id: z.string() }),
+  failure.extend({ kind: z.literal('retried') }),
+  /** From an attempt that lost its lock, and so could not complete the job. */
+  z.object({ kind: z.literal('violation'), id: z.string(), worker: z.string(), run: packedRun }),
+]);
+export type Notice = z.infer<typeof notice>;
+
+/** Undefined unless the text is JSON of this shape. */
+export function parsed<Value>(schema: z.ZodType<Value>, text: string | null | undefined): Value | undefined {
+  try {
+    return schema.safeParse(JSON.parse(text ?? '')).data;
+  } catch {
+    return undefined;
+  }
+}

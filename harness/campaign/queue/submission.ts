@@ -1,0 +1,116 @@
+import type { Queue } from 'bullmq';
+import type { Connection } from './connection.ts';
+import {
+  type JobData,
+  jobPrefixOf,
+  keepSeconds,
+  maxAttempts,
+  type Notice,
+  notice,
+  noticesKeyOf,
+  parsed,
+  prefix,
+  queueNameOf,
+} from './protocol.ts';
+
+export interface JobAddress {
+  readonly id: string;
+  readonly code: string;
+}
+
+export const batchSize = 500;
+/** Nothing reads the events, and each `completed` event has a copy of the result. */
+const maxEvents = 10;
+
+/** The jobs of one submission on the server. Every method may be repeated after an error. */
+export class Submission {
+  readonly #connection: Connection;
+  readonly #jobPrefix: string;
+  readonly #queues = new Map<string, Queue<JobData>>();
+
+  constructor(connection: Connection, submission: string) {
+    this.#connection = connection;
+    this.#jobPrefix = jobPrefixOf(submission);
+  }
+
+  /** A job that the server already has is left as it is. */
+  async add(jobs: readonly (JobAddress & { readonly data: JobData })[]): Promise<void> {
+    const options = { attempts: maxAttempts, removeOnComplete: { age: keepSeconds }, stackTraceLimit: 0 };
+    for (const [code, group] of Map.groupBy(jobs, (job) => job.code)) {
+      const queue = this.#queueOf(code);
+      // BullMQ sets this only once, and the server may have lost it since.
+      await this.#connection.redis.hset(queue.toKey('meta'), 'opts.maxLenEvents', maxEvents);
+      await queue.addBulk(
+        group.map(({ id, data }) => ({ name: data.unit.kind, data, opts: { ...options, jobId: id } })),
+      );
+    }
+  }
+
+  /** The JSON of each job's outcome, or null if it has none yet. */
+  async outcomes(jobs: readonly JobAddress[]): Promise<(string | null)[]> {
+    const reads = jobs.map(({ id, code }) => ['hget', this.#queueOf(code).toKey(id), 'returnvalue']);
+    const replies = (await this.#connection.redis.pipeline(reads).exec()) ?? [];
+    return replies.map(([error, text]) => {
+      if (error !== null) throw error;
+      return text as string | null;
+    });
+  }
+
+  /** Deletes the notices only after `handle` has resolved. Resolves to their number. */
+  async readNotices(handle: (notices: Notice[]) => Promise<void>): Promise<number> {
+    const [{ redis }, key] = [this.#connection, noticesKeyOf(this.#jobPrefix)];
+    const texts = await redis.lrange(key, 0, batchSize - 1);
+    if (texts.length === 0) return 0;
+    await handle(texts.flatMap((text) => parsed(notice, text) ?? []));
+    await redis.ltrim(key, texts.length, -1);
+    return texts.length;
+  }
+
+  async finished(): Promise<JobAddress[]> {
+    const jobs: JobAddress[] = [];
+    for (const [code, queue] of this.#queues) {
+      const scan = { match: `${this.#jobPrefix}*`, count: 5000 };
+      for await (const idsAndScores of this.#connection.redis.zscanStream(queue.toKey('completed'), scan))
+        for (let at = 0; at < idsAndScores.length; at += 2) jobs.push({ id: idsAndScores[at], code });
+    }
+    return jobs;
+  }
+
+  /** Newest first, which is the order in which the server removes them fastest. */
+  async waiting(): Promise<JobAddress[]> {
+    const jobs: JobAddress[] = [];
+    for (const [code, queue] of this.#queues)
+      for (const id of await this.#connection.redis.lrange(queue.toKey('wait'), 0, -1))
+        if (id.startsWith(this.#jobPrefix)) jobs.push({ id, code });
+    return jobs;
+  }
+
+  /** Skips the jobs that a worker holds. */
+  async remove(jobs: readonly JobAddress[]): Promise<void> {
+    for (const batch of batches(jobs, batchSize))
+      await Promise.all(batch.map(({ id, code }) => this.#queueOf(code).remove(id, { removeChildren: false })));
+  }
+
+  /** Removes everything that no worker holds. */
+  async clear(): Promise<void> {
+    await this.remove(await this.waiting());
+    await this.remove(await this.finished());
+    const events = [...this.#queues.values()].map((queue) => queue.toKey('events'));
+    await this.#connection.redis.del(noticesKeyOf(this.#jobPrefix), ...events);
+  }
+
+  #queueOf(code: string): Queue<JobData> {
+    const { bullmq, redis, warn } = this.#connection;
+    let queue = this.#queues.get(code);
+    if (queue === undefined) {
+      const options = { connection: redis, prefix, skipVersionCheck: true, skipMetasUpdate: true };
+      queue = new bullmq.Queue<JobData>(queueNameOf(code), options);
+      this.#queues.set(code, queue.on('error', warn));
+    }
+    return queue;
+  }
+}
+
+export function* batches<Item>(items: readonly Item[], size: number): Generator<Item[]> {
+  for (let from = 0; from < items.length; from += size) yield items.slice(from, from + size);
+}

@@ -1,0 +1,176 @@
+import { randomUUID } from 'node:crypto';
+import { EventEmitter, once, setMaxListeners } from 'node:events';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Job, Worker } from 'bullmq';
+import { EnvironmentError } from '../../support/errors.ts';
+import { counted } from '../../support/format.ts';
+import { monotonicMs } from '../../support/host.ts';
+import { oneLine } from '../../support/terminal.ts';
+import { admit, offeredCode } from '../work/admission.ts';
+import type { WorkUnit } from '../work/unit.ts';
+import { type Connection, messageOf, within } from './connection.ts';
+import { beat, heartbeatEveryMs, leave, living, refusalOf } from './heartbeats.ts';
+import { HeldJob } from './held-job.ts';
+import type { Perform } from './performer.ts';
+import { type JobData, type Outcome, prefix, processName, queueNameOf } from './protocol.ts';
+import { Slots } from './slots.ts';
+
+export interface WorkerOptions {
+  readonly slots: number;
+  /** The jobs of a silent worker go to another one after at most 1.5 times this. */
+  readonly lockMs: number;
+  readonly perform: Perform;
+  /** Stops the worker. */
+  readonly signal: AbortSignal;
+  notify(line: string): void;
+}
+
+/** A worker whose jobs fail pauses, so that other workers get the next attempts. */
+const [firstPauseMs, maxPauseMs] = [250, 4000];
+const handBackLimitMs = 5000;
+
+/** Executes the jobs of the queues for this process's code. It fetches them itself, because the queues share slots. */
+export class QueueWorker {
+  readonly #connection: Connection;
+  readonly #options: WorkerOptions;
+  readonly #slots: Slots;
+  readonly #id = randomUUID();
+  readonly #codes = offeredCode();
+  readonly #held = new Set<Promise<void>>();
+  readonly #events = new EventEmitter();
+  readonly #logged = new Set<string>();
+  #fetches = 0;
+  #finished = 0;
+  #pause = { lengthMs: 0, untilMs: 0 };
+
+  constructor(connection: Connection, options: WorkerOptions) {
+    this.#connection = connection;
+    this.#options = options;
+    this.#slots = new Slots(options.slots);
+    setMaxListeners(0, options.signal);
+  }
+
+  /** Resolves after the signal, once the jobs are handed back. @throws EnvironmentError if the server refuses it */
+  async serve(): Promise<void> {
+    const [{ redis, address, warn }, { signal, slots, notify }] = [this.#connection, this.#options];
+    await this.#heartbeat().catch((error: unknown) => {
+      throw new EnvironmentError(`--queue: cannot use ${address}: ${messageOf(error)}`);
+    });
+    const timer = setInterval(() => redis.status === 'ready' && this.#heartbeat().catch(warn), heartbeatEveryMs);
+    const queues = this.#codes.map((code) => this.#open(code));
+    const fetching = queues.map((queue) => this.#fetchFrom(queue));
+    notify(`worker ${processName()} is ready: ${counted(slots, 'slot')}, ${this.#codes.at(-1)}, ${address}`);
+    if (!signal.aborted) await once(signal, 'abort');
+    // Runs must clean up even if the server is unreachable.
+    while (this.#slots.busy > 0) await once(this.#events, 'released');
+    clearInterval(timer);
+    const handBack = async (): Promise<void> => {
+      await Promise.all([leave(redis, 'workers', this.#id), ...fetching]);
+      await Promise.all(this.#held);
+    };
+    if (redis.status === 'ready') await within(handBackLimitMs, handBack().catch(warn));
+    await within(1000, Promise.all(queues.map((queue) => queue.close(true))));
+    notify(`worker ${processName()} ${signal.reason} after ${counted(this.#finished, 'job')}`);
+  }
+
+  #open(code: string): Worker {
+    const { bullmq, redis, warn } = this.#connection;
+    const { lockMs } = this.#options;
+    const queue = new bullmq.Worker(queueNameOf(code), null, {
+      connection: redis,
+      prefix,
+      skipVersionCheck: true,
+      drainDelay: 1,
+      lockDuration: lockMs,
+      stalledInterval: Math.ceil(lockMs / 4),
+      // `HeldJob` counts the attempts.
+      maxStalledCount: 1_000_000,
+    });
+    queue.on('error', warn).startStalledCheckTimer().catch(warn);
+    return queue;
+  }
+
+  async #fetchFrom(queue: Worker): Promise<void> {
+    const { signal } = this.#options;
+    let isDrained = true;
+    while (!signal.aborted) {
+      const pauseMs = this.#pause.untilMs - monotonicMs();
+      if (pauseMs > 0) await sleep(pauseMs, undefined, { signal }).catch(() => undefined);
+      else if (this.#slots.room <= 0) await once(this.#events, 'released');
+      else {
+        const fetches: Promise<boolean>[] = Array.from({ length: isDrained ? 1 : this.#slots.room }, () =>
+          this.#fetch(queue, isDrained),
+        );
+        isDrained = (await Promise.all(fetches)).includes(false);
+      }
+    }
+  }
+
+  async #fetch(queue: Worker, block: boolean): Promise<boolean> {
+    try {
+      const job: Job | undefined = await queue.getNextJob(`${this.#id}:${this.#fetches++}`, { block });
+      if (job === undefined) return false;
+      const held: Promise<void> = this.#process(job)
+        .catch(this.#connection.warn)
+        .finally(() => this.#held.delete(held));
+      this.#held.add(held);
+      return true;
+    } catch (error) {
+      this.#connection.warn(error);
+      await sleep(1000);
+      return false;
+    }
+  }
+
+  async #process(job: Job): Promise<void> {
+    const { lockMs, signal, notify } = this.#options;
+    const { code, unit: given, timeoutMs } = (job.data ?? {}) as Partial<JobData>;
+    const admitted = admit({ code, unit: given });
+    const held = new HeldJob(this.#connection, job, lockMs, notify);
+    if ('refusal' in admitted) {
+      this.#logOnce(`refusing a job: ${admitted.refusal}`);
+      // Every worker of this queue has the same code, and would refuse it too.
+      const message = oneLine(`worker ${processName()} refuses the job: ${admitted.refusal}`);
+      return held.finish({ kind: 'error', error: 'usage', message });
+    }
+    const { unit } = admitted;
+    const slot = this.#isAvailable ? this.#slots.acquire(unit) : undefined;
+    if (slot === undefined) return held.handBack();
+    await slot;
+    const limitMs = typeof timeoutMs === 'number' && timeoutMs > 0 ? timeoutMs : undefined;
+    const outcome = signal.aborted ? undefined : (held.start(unit) ?? (await this.#attempt(unit, limitMs)));
+    this.#slots.release(unit);
+    this.#events.emit('released');
+    if (outcome === undefined || (signal.aborted && outcome.kind === 'failure')) return held.handBack();
+    this.#finished++;
+    return held.finish(outcome, unit);
+  }
+
+  get #isAvailable(): boolean {
+    return !this.#options.signal.aborted && monotonicMs() >= this.#pause.untilMs;
+  }
+
+  async #attempt(unit: WorkUnit, limitMs: number | undefined): Promise<Outcome> {
+    const outcome = await this.#options
+      .perform(unit, limitMs, this.#options.signal)
+      .catch((error: unknown): Outcome => ({ kind: 'failure', worker: processName(), why: messageOf(error) }));
+    const lengthMs = outcome.kind === 'failure' ? Math.min(2 * this.#pause.lengthMs || firstPauseMs, maxPauseMs) : 0;
+    this.#pause = { lengthMs, untilMs: monotonicMs() + lengthMs };
+    return outcome;
+  }
+
+  async #heartbeat(): Promise<void> {
+    const [{ redis }, { size, busy }] = [this.#connection, this.#slots];
+    const status = { name: processName(), codes: [...this.#codes], slots: size, busy, finished: this.#finished };
+    await beat(redis, 'workers', this.#id, status);
+    for (const { name, codes } of await living(redis, 'submitters')) {
+      const refusal = refusalOf(codes, this.#codes);
+      if (refusal !== undefined) this.#logOnce(`refusing the work of ${name}: ${refusal}`);
+    }
+  }
+
+  #logOnce(line: string): void {
+    if (!this.#logged.has(line)) this.#options.notify(oneLine(line));
+    this.#logged.add(line);
+  }
+}
