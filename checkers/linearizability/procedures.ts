@@ -1,4 +1,6 @@
+import { counter } from '../models/counter.ts';
 import type { AnyModel } from '../models/model.ts';
+import { counterBeam } from './monitors/counter/beam.ts';
 import { monitorFor } from './monitors/monitors.ts';
 import type { Procedure } from './procedure.ts';
 import { zones } from './zones/zones.ts';
@@ -6,5 +8,9 @@ import { zones } from './zones/zones.ts';
 /** The procedures to try on a part before the search, cheapest first. */
 export function proceduresFor(model: AnyModel): readonly Procedure[] {
   const monitor = monitorFor(model);
-  return [...(model.cell === undefined ? [] : [zones]), ...(monitor === undefined ? [] : [monitor])];
+  return [
+    ...(model.cell === undefined ? [] : [zones]),
+    ...(monitor === undefined ? [] : [monitor]),
+    ...((model as unknown) === counter ? [counterBeam] : []),
+  ];
 }

@@ -62,7 +62,7 @@ export function tallyOf(subproblem: Subproblem, checkpoint: () => void): Tally |
 }
 
 /** The total that each operation returned (NaN if none), and the amount that it adds. */
-function amountsOf(
+export function amountsOf(
   { history, part }: Subproblem,
   checkpoint: () => void,
 ): { totals: Float64Array; delta: Float64Array } | undefined {

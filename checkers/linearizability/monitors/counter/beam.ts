@@ -1,0 +1,145 @@
+import type { Decision, Procedure, Subproblem } from '../../procedure.ts';
+import { type Intervals, intervalsOf } from '../intervals.ts';
+import { SubsetSums } from './subset-sums.ts';
+import { amountsOf } from './tally.ts';
+
+/** With fewer indeterminate adds, the general search tries all their subsets quickly. */
+const minUnknownAdds = 12;
+const widths = [8, 64, 512];
+/** About half a second for all widths together. */
+const maxSteps = 3_000_000;
+
+/**
+ * Looks for a linearization of a counter with many indeterminate adds, of any amounts and signs.
+ *
+ * The general search is depth-first. It can explain almost any wrong order of the definite operations by spending
+ * indeterminate adds, and notices only much later that they have run out. This beam search extends many orders at once,
+ * and keeps those that have spent the fewest. It is incomplete, so it never decides that a history is illegal.
+ */
+export const counterBeam: Procedure = {
+  name: 'counter-beam',
+  decide(subproblem, checkpoint): Decision | undefined {
+    const problem = problemOf(subproblem, checkpoint);
+    if (problem === undefined) return undefined;
+    const sums = new SubsetSums(problem.amounts);
+    for (const width of widths) {
+      let beam = [firstOrder(problem)];
+      for (let depth = 0; depth < problem.definite.length && beam.length > 0; depth++) {
+        checkpoint();
+        if (sums.steps > maxSteps) return undefined;
+        beam = best(
+          beam.flatMap((order) => extensions(order, problem, sums)),
+          width,
+        );
+      }
+      const [found] = beam;
+      if (found !== undefined) return { kind: 'linearizable', order: () => operationsOf(found, problem) };
+    }
+    return undefined;
+  },
+};
+
+interface Problem extends Intervals {
+  readonly initial: number;
+  /** The total after each operation, or NaN if it returned none. */
+  readonly totals: Float64Array;
+  readonly delta: Float64Array;
+  /** The definite operations, in order of invocation. */
+  readonly definite: readonly number[];
+  /** The distinct amounts of the indeterminate adds, descending, and the adds of each amount in order of invocation. */
+  readonly amounts: readonly number[];
+  readonly adds: readonly (readonly number[])[];
+}
+
+/** Undefined unless there are many indeterminate adds, and all sums are exact integers. */
+function problemOf(subproblem: Subproblem, checkpoint: () => void): Problem | undefined {
+  const { part } = subproblem;
+  const unknownCount = 2 * part.ops.length - part.events.length;
+  const columns = unknownCount < minUnknownAdds ? undefined : amountsOf(subproblem, checkpoint);
+  if (columns === undefined) return undefined;
+  const { totals, delta } = columns;
+  const initial = subproblem.initial as number;
+  const reach = delta.reduce((sum, amount) => sum + Math.abs(amount), Math.abs(initial));
+  if (reach > 2 ** 50 || !Number.isInteger(initial) || !delta.every(Number.isInteger)) return undefined;
+  const ops = [...part.ops.keys()];
+  const unknown = ops.filter((op) => part.definite[op] === 0 && delta[op] !== 0);
+  if (unknown.length < minUnknownAdds) return undefined;
+  const byAmount = Map.groupBy(unknown, (op) => delta[op]!);
+  const amounts = [...byAmount.keys()].sort((a, b) => b - a);
+  const definite = ops.filter((op) => part.definite[op] === 1);
+  const adds = amounts.map((amount) => byAmount.get(amount)!);
+  return { ...intervalsOf(part), initial, totals, delta, definite, amounts, adds };
+}
+
+/** A linearization of some operations. */
+interface Order {
+  readonly previous: Order | undefined;
+  /** The definite operation that comes last. */
+  readonly op: number;
+  readonly total: number;
+  /** The remaining operations are `pending`, and those of `definite` from `next` on. */
+  readonly pending: readonly number[];
+  readonly next: number;
+  /** The number of indeterminate adds that it uses, by amount and in all. */
+  readonly used: readonly number[];
+  readonly cost: number;
+}
+
+const firstOrder = ({ initial, amounts }: Problem): Order => ({
+  ...{ previous: undefined, op: -1, total: initial, pending: [], next: 0, cost: 0 },
+  used: amounts.map(() => 0),
+});
+
+/** Each operation takes effect as late as possible, just before the first remaining one returns. */
+function extensions(previous: Order, problem: Problem, sums: SubsetSums): Order[] {
+  const { call, ret, totals, delta, definite, adds } = problem;
+  const { total, used, cost } = previous;
+  const candidates = [...previous.pending];
+  let { next } = previous;
+  let deadline = candidates.reduce((first, op) => Math.min(first, ret[op]!), Number.POSITIVE_INFINITY);
+  for (; next < definite.length && call[definite[next]!]! < deadline; next++) {
+    candidates.push(definite[next]!);
+    deadline = Math.min(deadline, ret[definite[next]!]!);
+  }
+  const available = adds.map((ops, at) => ops.findLastIndex((op) => call[op]! < deadline) + 1 - used[at]!);
+  // A read of the current total loses nothing by coming first.
+  const read = candidates.find((op) => delta[op] === 0 && totals[op] === total);
+  return (read === undefined ? candidates : [read]).flatMap((op) => {
+    const gap = Number.isNaN(totals[op]) ? 0 : totals[op]! - delta[op]! - total;
+    const pending = candidates.filter((other) => other !== op);
+    sums.steps += candidates.length + adds.length;
+    return sums.smallest(gap, available).map((counts) => ({
+      previous,
+      op,
+      pending,
+      next,
+      total: total + gap + delta[op]!,
+      used: counts.map((count, at) => count + used[at]!),
+      cost: counts.reduce((sum, count) => sum + count, cost),
+    }));
+  });
+}
+
+/** The cheapest distinct orders. Those that differ only in their indeterminate adds get a limited share. */
+function best(orders: Order[], width: number): Order[] {
+  const kept: Order[] = [];
+  const variants = new Map<string, Set<string>>();
+  for (const order of orders.sort((a, b) => a.cost - b.cost)) {
+    const key = `${order.total} ${order.next} ${order.pending}`;
+    const known = variants.get(key) ?? new Set();
+    const { size } = known;
+    if (size >= width / 4 || known.add(String(order.used)).size === size) continue;
+    variants.set(key, known);
+    if (kept.push(order) === width) break;
+  }
+  return kept;
+}
+
+function operationsOf(last: Order, { adds }: Problem): Int32Array {
+  const reversed: number[] = [];
+  for (let order = last; order.previous !== undefined; order = order.previous) {
+    const { op, used, previous } = order;
+    reversed.push(op, ...adds.flatMap((ops, at) => ops.slice(previous.used[at], used[at])));
+  }
+  return Int32Array.from(reversed.reverse());
+}
