@@ -1,7 +1,7 @@
 /** Identifies code in words for a message. Results are combined only if their code has the same words. */
-import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { execaSync } from 'execa';
 import { maelstromPrefix } from '../../../system-under-test/contract/maelstrom.ts';
 import { configInUse, configPath } from '../../config/in-use.ts';
 import { commandIn } from '../../config/maelstrom-system.ts';
@@ -81,8 +81,8 @@ function changedFiles(clone: string): string[] | undefined {
   if (!existsSync(join(clone, '.git'))) return undefined;
   try {
     const status = ['--no-optional-locks', 'status', '--porcelain', '-z', '--untracked-files=all', '--no-renames'];
-    return execFileSync('git', [...status, '--', ...sources], { cwd: clone, stdio: 'pipe', encoding: 'utf8' })
-      .split('\0')
+    return execaSync('git', [...status, '--', ...sources], { cwd: clone })
+      .stdout.split('\0')
       .filter((line) => line !== '')
       .map((line) => line.slice('XY '.length));
   } catch {

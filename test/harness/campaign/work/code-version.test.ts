@@ -58,7 +58,7 @@ test('in a clone, only uncommitted changes to the sources count', () => {
   const settings = ['user.name=a', 'user.email=a@example.com', 'commit.gpgsign=false'].flatMap((one) => ['-c', one]);
   for (const args of [['init'], ['add', '.'], ['commit', '-m', 'a']])
     execFileSync('git', [...settings, ...args], { cwd: clone, stdio: 'ignore' });
-  expect(changesInClone(checkout({ 'docs/a.md': '' }, clone))).toBeUndefined();
+  expect(changesInClone(checkout({ 'test/a.ts': '' }, clone))).toBeUndefined();
   const digests = [{ 'harness/a.ts': 'b' }, { 'harness/a.ts': 'c' }, { 'nemesis/new/b.ts': '' }].map((files) =>
     changesInClone(checkout(files, clone)),
   );
