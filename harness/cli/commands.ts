@@ -36,6 +36,7 @@ export const commandGroups: readonly CommandGroup[] = [
         summary: 'run a Node server or a reference system on virtual time, for many seeds, and shrink a failure',
         examples: [
           'simulate --system raft-kv --swarm --seeds 1..100',
+          'simulate --system raft-kv --swarm --for 8h',
           'simulate --system raft-kv --bug stale-follower-read --seeds 1..20',
           'simulate --system my-db.yaml --workload register --nemesis partition,power --seeds 1..100',
         ],

@@ -43,7 +43,8 @@ export function scoreHypotheses(
       share,
       baseRate,
       shifts: shifts.length,
-      chance: rarest.filter((other) => other <= rarity).length / Math.max(1, shifts.length),
+      // Without operations to compare with, nothing stands out.
+      chance: shifts.length === 0 ? 1 : rarest.filter((other) => other <= rarity).length / shifts.length,
     }),
   );
 }

@@ -73,8 +73,6 @@ export async function shrinkFailure(request: RunRequest, limits: ShrinkLimits): 
       } catch (error) {
         // A smaller run may lead a program to something that the runtime refuses.
         if (error instanceof UsageError) return false;
-        // A run that cannot be diagnosed is no example of the kind.
-        if (kind !== undefined) return false;
         throw error;
       }
     },
