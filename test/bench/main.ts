@@ -17,14 +17,15 @@ const benches: ReadonlyMap<string, string> = new Map([
   ['checkers', 'checkers/main.ts'],
   ['transactions', 'checkers/transactions.ts'],
   ['follow', 'checkers/follow.ts'],
+  ['queue', 'queue.ts'],
   ['report', 'report/main.ts'],
 ]);
-/** Skipped by default, because it takes ten minutes. */
-const onlyWhenNamed = 'follow';
+/** Skipped by default, because each takes ten minutes or more. */
+const onlyWhenNamed = ['follow', 'queue'];
 const wanted = process.argv.slice(2).filter((word) => word !== 'small');
 const small = process.argv.includes('small') ? ['small'] : [];
 
-for (const name of wanted.length > 0 ? wanted : [...benches.keys()].filter((name) => name !== onlyWhenNamed)) {
+for (const name of wanted.length > 0 ? wanted : [...benches.keys()].filter((name) => !onlyWhenNamed.includes(name))) {
   const script = benches.get(name);
   if (script === undefined)
     throw new Error(`there is no benchmark '${name}': there are ${[...benches.keys()].join(', ')}`);
