@@ -57,7 +57,9 @@ export const campaign: Command = {
     };
     const seed = freshSeed();
     const fresh = planCampaign({ ...request, freshSeed: seed });
-    const systemsOf = (): string[] => [...new Set(fresh.runs.map(({ plan }) => plan.request.system))];
+    const systemsOf = (): string[] => [
+      ...new Set(fresh.runs.flatMap(({ plan }) => [plan.request.system, plan.request.workload])),
+    ];
     const checkpoint = await openCheckpoint(args, ['campaign', request], systemsOf);
     const { choices, startedAt } = checkpoint;
     choices.seed ??= seed;

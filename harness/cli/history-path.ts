@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { latest } from '../store/names.ts';
+import { files, latest } from '../store/names.ts';
 import { UsageError } from '../support/errors.ts';
 
 /** History file names in order of preference: faultline's, then Jepsen's and Maelstrom's from most to least precise. */
@@ -24,7 +24,8 @@ export function historyPath(argument: string, store: string): string {
     throw new UsageError(
       `'${given}' has a file for each client; concatenate them: cat ${join(given, '*', 'operations.json')} | faultline check - --model kv`,
     );
-  throw new UsageError(`'${given}' has no history: expected one of ${historyFileNames.join(', ')}`);
+  const hint = existsSync(join(given, files.verdict)) ? ' (a worker does not send the history of a pass)' : '';
+  throw new UsageError(`'${given}' has no history: expected one of ${historyFileNames.join(', ')}${hint}`);
 }
 
 function isDirectory(path: string): boolean {

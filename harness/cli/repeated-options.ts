@@ -5,6 +5,9 @@ import type { Args } from './command.ts';
 /** Positionals and options that accumulate when repeated. For all others, the last value wins. */
 const accumulating: readonly string[] = ['_', 'file', 'what', 'name', 'stores', 'bug', 'option'];
 
+/** Its value is optional, and may contain a password. */
+const queue = 'queue';
+
 /**
  * Reduces each repeated option to its last value, and calls `warn` if that discards a different value. `given` is the
  * raw argument list.
@@ -14,7 +17,7 @@ const accumulating: readonly string[] = ['_', 'file', 'what', 'name', 'stores', 
 export function resolveRepeatedOptions(args: Args, given: readonly string[], warn: (line: string) => void): Args {
   for (const name of namesIn(given)) {
     const values = [args[name]].flat();
-    if (Object.hasOwn(args, name) && values.some((value) => value === undefined || value === ''))
+    if (name !== queue && Object.hasOwn(args, name) && values.some((value) => value === undefined || value === ''))
       throw emptyOption(name);
   }
   return Object.fromEntries(
@@ -54,7 +57,7 @@ const emptyOption = (name: string): UsageError =>
 function repeatedOptionWarning(name: string, values: readonly string[]): string {
   const list = name === 'nemesis' ? combinedFaults(values) : undefined;
   const both = list === undefined ? '' : `; to combine them, use --nemesis ${list}`;
-  return `warning: --${name} was given ${values.length} times; using the last value: ${values.at(-1)}${both}`;
+  return `warning: --${name} was given ${values.length} times; using the last value${name === queue ? '' : `: ${values.at(-1)}`}${both}`;
 }
 
 /**

@@ -84,7 +84,10 @@ export const simulate: Command = {
     const store = resolve(text(args, 'store')!);
     const system = text(args, 'system')!;
     // Without the last seed, so that a resumed command may go further.
-    const checkpoint = await openCheckpoint(args, ['simulate', settingsKey(args), from], () => [system]);
+    const checkpoint = await openCheckpoint(args, ['simulate', settingsKey(args), from], () => [
+      system,
+      requestOf(from).workload,
+    ]);
     const { startedAt } = checkpoint;
     const jobs = Math.min(threadsOf(args), to - from + 1);
     const local = { jobs, threadProgram: threadProgramFor(system, threadsOf(args), threadProgram) };

@@ -89,7 +89,12 @@ async function openRecord(args: Args, { title, question }: SoakSettings, store: 
   const given = seeds === undefined ? undefined : seedRange(seeds, '--seeds').from;
   const head = {
     id: `${compactTime(startedAt)}-${randomBytes(4).toString('hex')}`,
-    ...{ system, title, question: JSON.stringify([question, given]), code: codeVersion([system]) },
+    ...{
+      system,
+      title,
+      question: JSON.stringify([question, given]),
+      code: codeVersion([system, text(args, 'workload') ?? '']),
+    },
     submitter: { host: hostname(), pid: process.pid },
     startedAt: startedAt.toISOString(),
     durationMs: durationMs(text(args, 'for')!, '--for'),

@@ -47,3 +47,16 @@ test.each([
 ])('rejects the empty value %o from %j', (args, given) => {
   expect(() => settle(args, ...given)).toThrow(/^--\w+ has no value: .*variable/);
 });
+
+test('--queue needs no value, and its password is not repeated in a warning', () => {
+  const warnings: string[] = [];
+  const warn = (line: string): void => void warnings.push(line);
+  expect(resolveRepeatedOptions({ queue: '' }, ['--queue'], warn)).toEqual({ queue: '' });
+  const urls = ['redis://:one@a', 'redis://:two@b'];
+  resolveRepeatedOptions(
+    { queue: urls },
+    urls.flatMap((url) => ['--queue', url]),
+    warn,
+  );
+  expect(warnings).toEqual(['warning: --queue was given 2 times; using the last value']);
+});
