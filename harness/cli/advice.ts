@@ -41,7 +41,9 @@ export async function explainUsageError(given: readonly string[], message: strin
   if (intended !== undefined) return new UsageError(`did you mean: faultline ${command} ${intended}`);
   if (message.startsWith('Not enough non-option')) return new UsageError(`missing argument: faultline ${entry.usage}`);
   const [, extra] = /^Unknown (?:command|argument)s?: (.*)$/.exec(message) ?? [];
-  if (extra !== undefined) return new UsageError(`unexpected argument '${extra}'; see faultline ${command} --help`);
+  // A URL may contain a password.
+  const shown = extra?.replace(/\/\/.*@/s, '//…@');
+  if (shown !== undefined) return new UsageError(`unexpected argument '${shown}'; see faultline ${command} --help`);
   const [, first] = /^Missing required arguments?: (\w+)/.exec(message) ?? [];
   if (first === undefined) return new UsageError(message);
   return new UsageError(missingOptionHints[first] ?? `missing --${first}; see faultline ${command} --help`);

@@ -13,7 +13,7 @@ export function fitToSystem(
 ): Workload {
   if (workload.maelstrom !== undefined)
     throw new UsageError(`workload '${workload.name}' is for Maelstrom nodes: expected --system maelstrom:PATH`);
-  const supported = withoutUnsupported(system, workload.configured?.(options, system) ?? workload);
+  const supported = withoutUnsupported(system, { ...workload, ...workload.configured?.(options, system) });
   const submitsJobs = supported.operations.includes('job-submit');
   return submitsJobs && system.jobs !== undefined ? withJobGuarantees(supported, system.jobs) : supported;
 }

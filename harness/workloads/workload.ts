@@ -6,6 +6,11 @@ import type { WatchGuarantees } from '../../system-under-test/contract/watch.ts'
 import type { ClientOperation, Completed, Generator } from './generator/generator.ts';
 import type { MaelstromProtocol } from './maelstrom/protocol.ts';
 
+export interface Generators {
+  load?(series?: string, nodes?: readonly string[]): Generator;
+  final?(nodes: readonly string[], keys: readonly Value[]): Generator;
+}
+
 /** What clients do, and how the history is checked. */
 export interface Workload {
   /** The name for `--workload`. */
@@ -18,10 +23,10 @@ export interface Workload {
   readonly optional?: readonly string[];
   /** Further operations of the load, which need not succeed. The load omits those that the system lacks. */
   readonly occasional?: readonly string[];
-  /** Settings that `--option` can change, by name. An option of the system with the same name takes precedence. */
+  /** Settings that `--option` can change, by name. The system's options take precedence. @internal */
   readonly options?: Readonly<Record<string, OptionDeclaration>>;
-  /** Returns the workload for these values of its options, and for what the system guarantees. */
-  configured?(options: Readonly<Record<string, string>>, system: { readonly watch?: WatchGuarantees }): Workload;
+  /** Returns the members that differ for these options, and for what the system guarantees. @internal */
+  configured?(options: Readonly<Record<string, string>>, system: { readonly watch?: WatchGuarantees }): Generators;
   /** Not every system with these operations guarantees the property, so campaigns and swarms run it only on request. */
   readonly onRequest?: true;
   /** The kind of object that the operations act on, if their names are ambiguous. */
@@ -56,7 +61,7 @@ export interface Workload {
   readonly finalIsLoad?: true;
   /** Changes a recorded operation for a replay if it depends on an earlier response, such as the token of a lock. */
   readonly adapt?: Adapt;
-  /** The messages of a workload for Maelstrom nodes. */
+  /** The messages of a workload for Maelstrom nodes. @internal */
   readonly maelstrom?: MaelstromProtocol;
   /** Returns the checkers for the history. */
   checkers(): readonly Checker[];

@@ -1,5 +1,6 @@
 /**
- * `node test/bench/queue.ts [seeds | overhead] [small] [--seeds N] [--jobs N]`. `seeds` compares workers with local
+ * `node test/bench/queue.ts [seeds | overhead] [small] [--seeds N] [--system NAME] [--jobs N]`.
+ * `seeds` compares workers with local
  * threads, also under disruptions. `overhead` sends jobs that do nothing, to find how many cores one queue can feed.
  */
 import { fork } from 'node:child_process';
@@ -17,7 +18,12 @@ import { median, print } from './print.ts';
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
-  options: { seeds: { type: 'string' }, jobs: { type: 'string' }, 'idle-worker': { type: 'string' } },
+  options: {
+    system: { type: 'string', default: 'raft-kv' },
+    seeds: { type: 'string' },
+    jobs: { type: 'string' },
+    'idle-worker': { type: 'string' },
+  },
 });
 const isSmall = positionals.includes('small');
 const parts = positionals.filter((word) => word !== 'small');
@@ -34,7 +40,7 @@ else {
 async function compareSeeds(seeds: number): Promise<void> {
   await using server = await QueueServer.start();
   const store = temporaryStore();
-  const args = ['simulate', '--system', 'raft-kv', '--swarm', '--seeds', `1..${seeds}`, '--json', '--no-shrink'];
+  const args = ['simulate', '--system', values.system, '--swarm', '--seeds', `1..${seeds}`, '--json', '--no-shrink'];
   const submit = (...more: string[]) => start([...args, '--stop-after', `${seeds}`, '--store', store.path, ...more]);
   const queue = ['--queue', server.url];
   const rows: Record<string, string | number>[] = [];
@@ -84,7 +90,7 @@ async function compareSeeds(seeds: number): Promise<void> {
   });
   store.remove();
   print(
-    `${seeds} seeds of raft-kv swarm; disruptions: kill -9 and SIGSTOP of a worker, restarts of server and submitter`,
+    `${seeds} seeds of ${values.system} swarm; disruptions: kill -9 and SIGSTOP of a worker, restarts of server and submitter`,
     rows,
   );
 }

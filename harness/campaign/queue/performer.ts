@@ -1,6 +1,5 @@
 /** Executes a worker's units on its machine, within their time limits. */
-import type { ChildProcess } from 'node:child_process';
-import { subscribe, unsubscribe } from 'node:diagnostics_channel';
+
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -9,6 +8,7 @@ import { engine, ensureImage } from '../../environments/docker/image.ts';
 import { EnvironmentError, UsageError } from '../../support/errors.ts';
 import { durationMs } from '../../support/units.ts';
 import { fetchPackages } from '../simulate/prepare.ts';
+import { runInChildProcess } from '../work/child-run.ts';
 import { packRun } from '../work/evidence.ts';
 import { LocalExecutor } from '../work/local-executor.ts';
 import type { RunResult, RunUnit, SeedUnit, WorkUnit } from '../work/unit.ts';
@@ -96,7 +96,7 @@ async function runAndPack(unit: RunUnit, signal: AbortSignal): Promise<Outcome> 
   const store = await mkdtemp(join(tmpdir(), 'faultline-worker-'));
   try {
     signal.throwIfAborted();
-    const done = await runOrKill(unit, store, signal);
+    const done = await runInChildProcess(unit, store, signal, killAfterMs);
     const why = failureOf(done, signal);
     if (why === undefined) return { kind: 'run', run: await packRun(done, store) };
     // The verdict of a run that was cut short is not that of the unit.
@@ -111,20 +111,4 @@ function failureOf({ result }: RunResult, signal: AbortSignal): string | undefin
   if (signal.aborted) return String(signal.reason);
   if (result.kind === 'summary') return result.summary.infrastructureError;
   return result.kind === 'error' ? result.why : 'the run was interrupted';
-}
-
-/** An abort only asks a run to stop, which a hung process ignores. */
-async function runOrKill(unit: RunUnit, store: string, signal: AbortSignal): Promise<RunResult> {
-  let child: ChildProcess | undefined;
-  let timer: NodeJS.Timeout | undefined;
-  const onSpawn = (message: unknown): void => {
-    child = (message as { process: ChildProcess }).process;
-  };
-  subscribe('child_process', onSpawn);
-  const result = new LocalExecutor({ jobs: 1, store }).run(unit, signal);
-  unsubscribe('child_process', onSpawn);
-  signal.addEventListener('abort', () => {
-    timer = setTimeout(() => child?.kill('SIGKILL'), killAfterMs);
-  });
-  return result.finally(() => clearTimeout(timer));
 }

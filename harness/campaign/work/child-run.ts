@@ -12,12 +12,14 @@ const launcher = join(root, 'harness/cli/faultline.js');
 
 /**
  * Each run is a separate process, so a crash affects no other run and the timestamps in its history depend only on its own
- * event loop. The caller holds the run's stdin open, so the run exits with it even if it is killed.
+ * event loop. The caller holds the run's stdin open, so the run exits with it even if it is killed. An abort only asks
+ * the run to stop, which a hung process ignores; with `killAfterMs`, it is killed that much later.
  */
 export async function runInChildProcess(
   { request, campaign: id }: RunUnit,
   store: string,
   signal: AbortSignal,
+  killAfterMs?: number,
 ): Promise<RunResult> {
   const startedAt = now().toISOString();
   const campaign = id === undefined ? [] : ['--campaign', id];
@@ -33,15 +35,16 @@ export async function runInChildProcess(
       cleanup: true,
     },
   );
-  let sigintTimer: NodeJS.Timeout | undefined;
+  const timers: NodeJS.Timeout[] = [];
   const stop = (): void => {
     child.stdin.end();
     // A run that is checking a long history does not read its input, but reacts to SIGINT.
-    sigintTimer = setTimeout(() => child.kill('SIGINT'), sigintDelayMs);
+    timers.push(setTimeout(() => child.kill('SIGINT'), sigintDelayMs));
+    if (killAfterMs !== undefined) timers.push(setTimeout(() => child.kill('SIGKILL'), killAfterMs));
   };
   signal.addEventListener('abort', stop, { once: true });
   const { stdout, stderr, exitCode, durationMs } = await child;
-  clearTimeout(sigintTimer);
+  for (const timer of timers) clearTimeout(timer);
   signal.removeEventListener('abort', stop);
   const isInterrupted = signal.aborted && exitCode === undefined && stdout === '';
   const result = isInterrupted ? ({ kind: 'interrupted' } as const) : resultOf(stdout, stderr, exitCode);

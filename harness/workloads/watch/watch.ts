@@ -1,6 +1,6 @@
 import { watch } from '../../../checkers/index.ts';
 import { defaultWatchWithinMs, type WatchGuarantees } from '../../../system-under-test/contract/watch.ts';
-import type { Workload } from '../workload.ts';
+import type { Generators, Workload } from '../workload.ts';
 import { finalWrite } from './final-write.ts';
 import { watchLoad } from './load.ts';
 
@@ -13,7 +13,7 @@ const options = {
   'slow-readers': { summary: 'whether watchers sometimes stop reading', ...toggle },
 };
 
-function configured(given: Readonly<Record<string, string>>, guarantees: WatchGuarantees): Workload {
+function generators(given: Readonly<Record<string, string>>, guarantees: WatchGuarantees): Required<Generators> {
   const isOn = (name: keyof typeof options): boolean => given[name] !== 'off';
   const settings = {
     guarantees,
@@ -23,23 +23,29 @@ function configured(given: Readonly<Record<string, string>>, guarantees: WatchGu
     slowReaders: isOn('slow-readers'),
   };
   return {
-    name: 'watch',
-    summary: 'put and delete keys while watchers subscribe and resume; no lost, repeated, reordered or invented events',
-    operations: ['put', 'watch'],
-    occasional: ['delete', 'batch', 'compact'],
-    // Swarms and campaigns choose among the other workloads, and their seeds must keep their meaning.
-    onRequest: true,
-    object: 'feed',
-    clients: 'in-process',
-    sessions: false,
-    attempts: 1,
-    timeoutMs: 1500,
-    options,
-    configured: (values, system) => configured(values, system.watch ?? {}),
     load: (series = '', nodes = []) => watchLoad({ ...settings, series, nodes }),
     final: (nodes) => finalWrite(nodes, guarantees, guarantees.withinMs ?? defaultWatchWithinMs),
-    checkers: () => [watch()],
   };
 }
 
-export const watchWorkload: Workload = configured({}, {});
+export const watchWorkload: Workload = {
+  name: 'watch',
+  summary: 'put and delete keys while watchers subscribe and resume; no lost, repeated, reordered or invented events',
+  operations: ['put', 'watch'],
+  occasional: ['delete', 'batch', 'compact'],
+  // Swarms and campaigns choose among the other workloads, and their seeds must keep their meaning.
+  onRequest: true,
+  object: 'feed',
+  clients: 'in-process',
+  sessions: false,
+  attempts: 1,
+  timeoutMs: 1500,
+  options,
+  ...generators({}, {}),
+  configured(given, system) {
+    const { load, final } = generators(given, system.watch ?? {});
+    // A copy from `builtInWorkload` may have replaced either.
+    return { ...(this.load === watchWorkload.load && { load }), ...(this.final === watchWorkload.final && { final }) };
+  },
+  checkers: () => [watch()],
+};
