@@ -212,7 +212,7 @@ interface SystemParts<Client, Role extends string> {
   /** For the `watch` workload: what the change feed guarantees. */
   readonly watch?: WatchGuarantees;
   /** Returns a client that is connected to one node. `signal` is aborted if the attempt is abandoned. */
-  readonly connect: (address: ClientTarget, attempt: { readonly signal: AbortSignal }) => Awaitable<Client>;
+  readonly connect: (address: ClientTarget, attempt?: { readonly signal: AbortSignal }) => Awaitable<Client>;
   /** Closes a client. */
   readonly close?: (client: Client) => unknown;
   /** Returns a node's status. By default, a node is ready as soon as it accepts a connection. */
