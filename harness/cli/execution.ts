@@ -1,4 +1,4 @@
-/** Where and how `simulate`, `campaign` and `scorecard` execute their units: on this machine or on a queue, anew or resumed. */
+/** Where and how `simulate`, `campaign` and `scorecard` execute their units: on this machine or on a queue, new or resumed. */
 import { resolve } from 'node:path';
 import type { Argv } from 'yargs';
 import { Checkpoint } from '../campaign/work/checkpoint.ts';

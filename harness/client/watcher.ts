@@ -101,7 +101,7 @@ function resume(subscription: Subscription): void {
   for (const resolve of subscription.waiting.splice(0)) resolve();
 }
 
-/** After a cancellation, the same position would be refused again, so the watcher starts anew. */
+/** After a cancellation, the same position would be refused again, so the watcher starts from now. */
 function positionAfter(message: WatcherMessage, last: number | null): number | null {
   if ('cancelled' in message) return null;
   if ('progress' in message) return Math.max(last ?? 0, message.progress);

@@ -5,7 +5,7 @@
  * Its operations, with the object kind `feed`:
  *
  *     f          key     value                     result
- *     put        key     the value                 its position, or true if the system does not tell
+ *     put        key     the value                 its position, or true if the system reports none
  *     delete     key                               like put, or false if the key did not exist
  *     batch              [[key, value or null]]    like put; the keys are distinct, and null deletes
  *     compact            a position                changes before that position may be discarded

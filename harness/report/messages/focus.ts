@@ -65,7 +65,7 @@ export function focusOf(cited: readonly Cited[], list: readonly Message[]): numb
   return [...ranked].slice(0, maxFocus).sort((a, b) => a - b);
 }
 
-/** The history does not name the client, so concurrent requests to the node are told apart by their content. */
+/** The history does not name the client, so concurrent requests to the node are distinguished by their content. */
 function requestOf(operation: Cited, list: readonly Message[]): number {
   const { f, node, invokedNs, completedNs = Number.POSITIVE_INFINITY } = operation;
   const patterns = termsOf(operation).map((term) => patternOf([term]));

@@ -154,7 +154,7 @@ function updated(state: State, completed: Completed): State {
   const messages = messagesOf(completed);
   const isOpen = current.isOpen && !messages.some(isLastMessage);
   const next = { ...state, watchers: state.watchers.with(watcher, { ...current, isOpen, dueNs: current.thenNs }) };
-  // Some systems tell positions only to watchers.
+  // Some systems report positions only to watchers.
   const last = messages.findLast((message) => 'events' in message)?.events.at(-1);
   return last === undefined ? next : withPosition(next, last.position);
 }
