@@ -376,7 +376,10 @@ const faultsOf: Record<string, readonly Fault[]> = {
   'fifo-queue': ['lost update', 'done twice'],
 };
 
-describe.each(workloads.map((workload) => [workload.name, workload] as const))('workload %s', (name, workload) => {
+// A watch needs streams. It is tested with the reference service and its planted bugs.
+const requestBased = workloads.filter(({ object }) => object !== 'feed');
+
+describe.each(requestBased.map((workload) => [workload.name, workload] as const))('workload %s', (name, workload) => {
   test.each([1, 2, 3])('passes on a single-copy object (seed %i)', async (seed) => {
     expect(await verdictOf(workload, 'none', seed)).toEqual(pass);
   });

@@ -34,7 +34,7 @@ const check = (...words: string[]) => host.run({ directory: root.path, words: ['
 
 test.each([kafka, join(kafka, 'history.edn'), join('store', 'latest')])('infers the model of %s', async (path) => {
   const { code, stdout, stderr } = await check(path);
-  expect(stderr).toContain("using --model kafka for Maelstrom's kafka workload");
+  expect(stderr).toContain("using --model maelstrom-kafka for Maelstrom's kafka workload");
   expect(stdout).toContain('offset 0 of key "k" held both 1 and 2');
   expect(code).toBe(1);
 });
