@@ -16,6 +16,7 @@ const benches: ReadonlyMap<string, string> = new Map([
   ['simulation', 'simulation.ts'],
   ['checkers', 'checkers/main.ts'],
   ['transactions', 'checkers/transactions.ts'],
+  ['watch', 'checkers/watch.ts'],
   ['follow', 'checkers/follow.ts'],
   ['queue', 'queue.ts'],
   ['report', 'report/main.ts'],

@@ -94,5 +94,6 @@ function compare(eventCount: number): void {
 
 const [first = '1000000', path] = process.argv.slice(2);
 if (first === '--measure') console.log(JSON.stringify(await measure(path!)));
+else if (first === 'small') compare(100_000);
 else if (Number(first) >= 10) compare(Number(first));
 else throw new Error(`expected a number of events, at least 10, got "${first}"`);
