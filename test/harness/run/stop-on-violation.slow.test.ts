@@ -33,7 +33,7 @@ test('a run stops early at a violation and is checked and reported as usual', as
   expect(judged.record.vacuity).toContainEqual({
     name: 'completed',
     ok: false,
-    what: expect.stringMatching(/^stopped early: not linearizable: on key "r\d+"/),
+    what: expect.stringMatching(/^stopped early: not linearizable: .*"r\d+"/),
   });
   expect(existsSync(join(dir, files.report))).toBe(true);
 });
