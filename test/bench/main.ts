@@ -15,21 +15,25 @@ const benches: ReadonlyMap<string, string> = new Map([
   ['raft', 'raft.ts'],
   ['simulation', 'simulation.ts'],
   ['checkers', 'checkers/main.ts'],
+  ['compare', 'compare/main.ts'],
   ['transactions', 'checkers/transactions.ts'],
   ['watch', 'checkers/watch.ts'],
   ['follow', 'checkers/follow.ts'],
   ['queue', 'queue.ts'],
   ['report', 'report/main.ts'],
 ]);
-/** Skipped by default, because each takes ten minutes or more. */
-const onlyWhenNamed = ['follow', 'queue'];
-const wanted = process.argv.slice(2).filter((word) => word !== 'small');
-const small = process.argv.includes('small') ? ['small'] : [];
+/** Skipped by default, because each takes five minutes or more. */
+const onlyWhenNamed = ['compare', 'follow', 'queue'];
+const words = process.argv.slice(2);
+/** `compare` has arguments of its own. */
+const isCompare = words[0] === 'compare';
+const wanted = isCompare ? ['compare'] : words.filter((word) => word !== 'small');
+const args = isCompare ? words.slice(1) : words.filter((word) => word === 'small');
 
 for (const name of wanted.length > 0 ? wanted : [...benches.keys()].filter((name) => !onlyWhenNamed.includes(name))) {
   const script = benches.get(name);
   if (script === undefined)
     throw new Error(`there is no benchmark '${name}': there are ${[...benches.keys()].join(', ')}`);
-  const { status } = spawnSync(process.execPath, [join(import.meta.dirname, script), ...small], { stdio: 'inherit' });
+  const { status } = spawnSync(process.execPath, [join(import.meta.dirname, script), ...args], { stdio: 'inherit' });
   if (status !== 0) process.exitCode = 1;
 }

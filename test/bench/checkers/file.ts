@@ -6,7 +6,7 @@ import { serializeEvent } from '../../../checkers/history/formats/jsonl.ts';
 import { generate, type Workload } from './generator.ts';
 
 export const faultline = join(import.meta.dirname, '../../../harness/cli/faultline.js');
-const measure = join(import.meta.dirname, 'at-exit.ts');
+const measure = join(import.meta.dirname, 'at-exit.js');
 
 export interface WholeProcess {
   readonly exitCode: number | null;
@@ -26,7 +26,7 @@ export async function withFile<T>(workload: Workload, use: (path: string) => T):
   const folder = mkdtempSync(join(tmpdir(), 'faultline-bench-'));
   try {
     const path = join(folder, 'history.jsonl');
-    write(workload, path);
+    writeHistory(workload, path);
     return await use(path);
   } finally {
     rmSync(folder, { recursive: true });
@@ -48,7 +48,7 @@ export function checkFile(path: string, args: readonly string[]): WholeProcess {
   return { exitCode: status, answer: JSON.parse(last), wallMs, peakMb: Number(readFileSync(usageFile, 'utf8')) / 1024 };
 }
 
-function write(workload: Workload, path: string): void {
+export function writeHistory(workload: Workload, path: string): void {
   const file = openSync(path, 'w');
   let lines: string[] = [];
   const flush = (): void => {

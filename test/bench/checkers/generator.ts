@@ -42,6 +42,8 @@ export interface Workload {
   readonly lieAt?: number;
   /** The number of wrong results. Default: 1. If values repeat, a single one may still be linearizable. */
   readonly lies?: number;
+  /** The share of events whose time is before that of the previous event, as when threads share a log. */
+  readonly earlyTimestamps?: number;
 }
 
 interface Shared {
@@ -71,6 +73,7 @@ export function generate(workload: Workload, seed: number, sink: (event: History
     unknown = 0,
     think = 0,
     lieAt,
+    earlyTimestamps = 0,
   } = workload;
   const random = new Random(seed);
   let keysUsed = 0;
@@ -125,7 +128,8 @@ export function generate(workload: Workload, seed: number, sink: (event: History
     key: number,
     answer: Completion,
   ): void {
-    const common = { index, time: index * 10_000, process: names[worker]!, type, f: invocation.f };
+    const early = earlyTimestamps > 0 && index > 1 && random.chance(earlyTimestamps) ? 15_000 : 0;
+    const common = { index, time: index * 10_000 - early, process: names[worker]!, type, f: invocation.f };
     sink({ ...common, key, ...answer });
     index++;
   }

@@ -1,4 +1,7 @@
-/** Preloaded into a measured process: writes its peak resident set, in KiB, to a file on exit. */
+/**
+ * Preloaded into a measured process: writes its peak resident set, in KiB, to a file on exit. In TypeScript, it would
+ * add the time and memory of Node's type stripper.
+ */
 import { writeFileSync } from 'node:fs';
 
 process.on('exit', () => {

@@ -1,0 +1,50 @@
+/**
+ * `npm run bench -- compare [PART…]`: measures the package built from this checkout beside those of earlier commits,
+ * and beside another checker. See `--help`.
+ */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import yargs from 'yargs';
+import { buildOfCommit, currentBuild } from './builds.ts';
+import { compareDeciding, compareReading } from './histories.ts';
+import { compareCampaign, compareSimulation } from './runs.ts';
+import { compareStartup } from './startup.ts';
+
+const partNames = ['deciding', 'reading', 'startup', 'simulation', 'campaign'] as const;
+
+const options = yargs(process.argv.slice(2))
+  .scriptName('npm run bench -- compare')
+  .command('$0 [parts..]', `the parts are ${partNames.join(', ')}; default: all but campaign. "small" shortens them`)
+  .positional('parts', { type: 'string', array: true, choices: [...partNames, 'small'] })
+  .option('baseline', { type: 'string', array: true, nargs: 1, describe: 'a commit to compare with; may be repeated' })
+  .option('histories', { type: 'string', describe: 'keep the generated histories in this directory' })
+  .option('checker', {
+    type: 'string',
+    describe: 'another checker: a shell command that takes a history file and may print {"verdict":…,"checkMs":…}',
+  })
+  .option('rounds', { type: 'number', default: 5, describe: 'report the median of this many runs' })
+  .version(false)
+  .strict()
+  .parseSync();
+
+const { baseline = [], histories, checker, rounds } = options;
+const small = options.parts?.includes('small') === true;
+const named = partNames.filter((part) => options.parts?.includes(part));
+
+const scratch = mkdtempSync(join(tmpdir(), 'faultline-bench-'));
+process.on('exit', () => rmSync(scratch, { recursive: true, force: true }));
+for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(1));
+
+const builds = [await currentBuild(scratch)];
+for (const revision of baseline) builds.push(await buildOfCommit(revision, scratch));
+const historyOptions = { builds, scratch, rounds, small, histories, checker };
+const parts: Record<(typeof partNames)[number], () => Promise<void>> = {
+  deciding: () => compareDeciding(historyOptions),
+  reading: () => compareReading(historyOptions),
+  // Short runs vary more.
+  startup: () => compareStartup(builds, scratch, 5 * rounds),
+  simulation: () => compareSimulation(builds, scratch, rounds, small),
+  campaign: () => compareCampaign(builds, scratch, small),
+};
+for (const part of named.length > 0 ? named : partNames.filter((name) => name !== 'campaign')) await parts[part]();

@@ -1,0 +1,37 @@
+import { execa } from 'execa';
+import { median } from '../print.ts';
+
+export interface Measurement {
+  readonly wallMs: number;
+  readonly exitCode: number | undefined;
+  /** The last line of output, if it is a JSON object. */
+  readonly answer: Readonly<Record<string, unknown>>;
+}
+
+export async function measure([program, ...args]: readonly string[], env = {}): Promise<Measurement> {
+  const { durationMs, exitCode, stdout } = await execa(program!, args, { env, reject: false, stdin: 'ignore' });
+  return { wallMs: durationMs, exitCode, answer: parseAnswer(stdout) };
+}
+
+function parseAnswer(output: string): Measurement['answer'] {
+  for (const text of [output, output.split('\n').at(-1)!]) {
+    try {
+      return Object(JSON.parse(text));
+    } catch {}
+  }
+  return {};
+}
+
+/** Runs the contenders in turn, so that a change in host load affects them all. Returns the results of each. */
+export async function alternate<Result>(rounds: number, contenders: readonly (() => Promise<Result>)[]) {
+  const results = contenders.map((): Result[] => []);
+  for (let round = 0; round < rounds; round++)
+    for (const [at, contender] of contenders.entries()) results[at]!.push(await contender());
+  return results;
+}
+
+export const medianOf = <Result>(results: readonly Result[], figure: (result: Result) => unknown): number =>
+  median(results.map((result) => Number(figure(result))));
+
+/** Three significant digits, or a dash if there is no figure. */
+export const rounded = (figure: number): number | string => (Number.isNaN(figure) ? '-' : Number(figure.toPrecision(3)));
