@@ -57,7 +57,7 @@ export class Client {
       const refusal = await this.#openSession(first);
       if (refusal !== undefined) return { type: 'fail', error: `no session: ${refusal}`, node: nodes[first]! };
     }
-    const named = { ...operation, ...(object === undefined ? {} : { object }) } as Operation;
+    const named = (object === undefined ? operation : { ...operation, object }) as Operation;
     const session = this.#client === undefined ? undefined : { client: this.#client, sequence: ++this.#sequence };
     let indefinite: { readonly error: string; readonly node: string } | undefined;
     for (let attempt = 0; ; attempt++) {
@@ -66,17 +66,7 @@ export class Client {
       const thinkMs = seeksServer && attempt > 0 ? undefined : operation.thinkMs;
       const outcome = await this.#attempt({ node: target, operation: named, session, thinkMs });
       const node = outcome.servedBy ?? target;
-      if (outcome.kind === 'ok') {
-        const { value, result, look, origin } = outcome;
-        return {
-          type: 'ok',
-          ...(value === undefined ? {} : { value }),
-          ...(result === undefined ? {} : { result }),
-          node,
-          ...(look === undefined ? {} : { look }),
-          ...(origin === undefined ? {} : { rule: origin.rule }),
-        };
-      }
+      if (outcome.kind === 'ok') return okResult(outcome, node);
       // A node that rejects a later attempt is not the one that may have executed the operation.
       if (outcome.kind === 'info') indefinite = { error: indefinite?.error ?? outcome.error, node };
       else if (outcome.sessionOver) this.#client = undefined; // the next operation opens another
@@ -102,13 +92,23 @@ export class Client {
     return this.#client === undefined ? refusal : undefined;
   }
 
-  async #attempt(attempt: Omit<Attempt, 'timeoutMs'>): Promise<Outcome> {
+  async #attempt({ node, operation, session, thinkMs }: Omit<Attempt, 'timeoutMs'>): Promise<Outcome> {
     const { performer, timeoutMs, onMisread } = this.#options;
-    const outcome = await performer.perform({ ...attempt, timeoutMs });
-    const f = attempt.operation === 'open-session' ? 'session' : attempt.operation.f;
+    const outcome = await performer.perform({ node, operation, session, thinkMs, timeoutMs });
+    const f = operation === 'open-session' ? 'session' : operation.f;
     if (outcome.kind === 'info' && outcome.brokenContract) this.protocolErrors.push(`${f}: ${outcome.error}`);
     const { status = 0 } = outcome.origin ?? {};
     if (outcome.kind === 'info' && status >= 200 && status < 300) onMisread?.(f, outcome.error);
     return outcome;
   }
+}
+
+function okResult({ value, result, look, origin }: Extract<Outcome, { kind: 'ok' }>, node: string): ClientResult {
+  type Ok = Extract<ClientResult, { type: 'ok' }>;
+  const ok: { -readonly [Field in keyof Ok]: Ok[Field] } = { type: 'ok', node };
+  if (value !== undefined) ok.value = value;
+  if (result !== undefined) ok.result = result;
+  if (look !== undefined) ok.look = look;
+  if (origin !== undefined) ok.rule = origin.rule;
+  return ok;
 }

@@ -1,5 +1,5 @@
 import { asEvent, type LooseEvent, NotAnOperation, RecordError } from '../event.ts';
-import type { HistoryEvent } from '../operation.ts';
+import type { HistoryEvent, Value } from '../operation.ts';
 import type { Problem } from '../problem.ts';
 import { previewJson } from '../record-error.ts';
 import { isCommentLine, parseLoosely } from './loose-json.ts';
@@ -147,14 +147,26 @@ export class LineSplitter {
  */
 export function serializeEvent(event: HistoryEvent): string {
   const process = typeof event.process === 'number' ? event.process : JSON.stringify(event.process);
-  let line = `{"index":${event.index},"time":${event.time},"process":${process},"type":"${event.type}","f":${quoted(event.f)}`;
-  if (event.key !== undefined) line += `,"key":${JSON.stringify(event.key)}`;
-  if (event.value !== undefined) line += `,"value":${JSON.stringify(event.value)}`;
-  if (event.result !== undefined) line += `,"result":${JSON.stringify(event.result)}`;
+  let line = `{"index":${event.index},"time":${decimal(event.time)},"process":${process},"type":"${event.type}","f":${quoted(event.f)}`;
+  if (event.key !== undefined) line += `,"key":${toJson(event.key)}`;
+  if (event.value !== undefined) line += `,"value":${toJson(event.value)}`;
+  if (event.result !== undefined) line += `,"result":${toJson(event.result)}`;
   if (event.node !== undefined) line += `,"node":${quoted(event.node)}`;
   if (event.error !== undefined) line += `,"error":${JSON.stringify(event.error)}`;
   if (event.phase !== undefined) line += `,"phase":${quoted(event.phase)}`;
   return `${line}}`;
+}
+
+/** V8 formats numbers above 2^31 as floating-point numbers, which is several times slower than two small integers. */
+function decimal(ns: number): string {
+  if (ns < 1e9 || !Number.isSafeInteger(ns)) return `${ns}`;
+  const rest = ns % 1e9;
+  return `${(ns - rest) / 1e9}${`${(rest | 0) + 1e9}`.slice(1)}`;
+}
+
+function toJson(value: Value): string {
+  if (typeof value === 'string' && value.length < 10) return quoted(value);
+  return Number.isInteger(value) || typeof value === 'boolean' ? `${value}` : JSON.stringify(value);
 }
 
 /** Cache for the few names that occur on every line. A lookup is cheaper than quoting. */

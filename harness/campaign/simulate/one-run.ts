@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { plan, type RunRequest } from '../../config/plan.ts';
 import { describeExpected } from '../../diagnosis/expected-violation.ts';
 import { simulatedEnvironment } from '../../environments/simulated/simulated.ts';
+import { HistoryBuffer } from '../../run/history-buffer.ts';
 import { outcomeOf, type RunOutcome, runUnchecked } from '../../run/run.ts';
 import { livenessChecker } from '../../run/verdict/check-run.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
@@ -75,8 +76,7 @@ async function uncheckedRun(
   request: RunRequest,
   { environment = simulatedEnvironment(), schedule, verdictOnly, stopAtCrash, signal }: SimulationOptions,
 ): Promise<Trace & { check(): SimulatedRun }> {
-  let history = '';
-  let events = 0;
+  const sink = new HistoryBuffer();
   let clockReads = 0;
   const work = runUnchecked({
     plan: plan({ ...request, environment: environment.name }),
@@ -86,14 +86,7 @@ async function uncheckedRun(
     environment,
     runDirectory: '',
     storeDirectory: '',
-    history: {
-      append(line) {
-        history += `${line}\n`;
-        events++;
-      },
-      close: () => undefined,
-      readBack: () => Buffer.from(history),
-    },
+    history: sink,
     startedAt: new Date(0),
     faultline: { version: '0' },
     // A signal of its own, or the listeners of many runs would pile up on the caller's.
@@ -108,7 +101,8 @@ async function uncheckedRun(
   const state = await environment.drive(work);
   const virtualSeconds = environment.time.nowNs() / nsPerSecond;
   const reached = Object.fromEntries(environment.reached);
-  const trace = { history, crashes: state.crashes };
+  const { events } = sink;
+  const trace = { history: sink.readBack().toString(), crashes: state.crashes };
   return { ...trace, check: () => ({ ...outcomeOf(state), ...trace, events, virtualSeconds, reached }) };
 }
 

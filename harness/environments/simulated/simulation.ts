@@ -15,7 +15,6 @@ export class Simulation implements Time {
   readonly #queue = new EventQueue();
   #nowNs = 0;
   #order = 0;
-  #turns = 0;
   #driver: Driver | undefined;
   #realWork: Promise<void> | undefined;
 
@@ -77,40 +76,36 @@ export class Simulation implements Time {
     });
     done.catch(() => undefined);
     return new Promise((resolve, reject) => {
-      const turn = (): void => {
-        if (settled) {
-          resolve(done);
-          return;
-        }
-        if (this.#realWork !== undefined) {
-          void this.#realWork.then(whenSettled);
-          return;
-        }
-        if (this.#driver !== undefined) {
-          resolve(this.#driver(() => settled).then(() => done));
-          return;
-        }
+      // `runTicks` has no effect inside a microtask, so every batch starts from the event loop.
+      const scheduleBatch = (): void => void setImmediate(runBatch);
+      const runBatch = (): void => {
         try {
-          this.step();
+          for (let left = eventsPerBatch; left > 0 && !settled && !this.#isHandedOver; left--) {
+            this.step();
+            runTicks();
+          }
         } catch (error) {
           reject(error);
           return;
         }
-        whenSettled();
+        if (settled) resolve(done);
+        else if (this.#realWork !== undefined) void this.#realWork.then(scheduleBatch);
+        else if (this.#driver !== undefined) resolve(this.#driver(() => settled).then(() => done));
+        else scheduleBatch();
       };
-      // Continue once all ready promises have settled: a tick runs only when the microtask queue is empty, and costs a
-      // tenth of an event loop iteration. Yield to the event loop now and then, for signals and other threads.
-      const tick = (): void => {
-        if (++this.#turns % turnsPerLoop === 0) setImmediate(turn);
-        else process.nextTick(turn);
-      };
-      const whenSettled = (): void => void idle.then(tick);
-      whenSettled();
+      scheduleBatch();
     });
+  }
+
+  get #isHandedOver(): boolean {
+    return this.#realWork !== undefined || this.#driver !== undefined;
   }
 }
 
-const turnsPerLoop = 1024;
-const idle = Promise.resolve();
+/** Runs Node's queue of ticks and the microtasks until both are empty, and then reports unhandled rejections. */
+export const { _tickCallback: runTicks } = process as unknown as { _tickCallback(): void };
+
+/** Between batches, the event loop handles signals and messages from other threads. */
+const eventsPerBatch = 1024;
 /** Larger than the floating-point error of a time under a day in milliseconds, and far below a nanosecond. */
 const roundingNs = 1e-2;

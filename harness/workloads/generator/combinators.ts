@@ -5,6 +5,16 @@ import type { ClientOperation, Completed, Context, Generator, Next } from './gen
 
 const done: Next = { kind: 'done' };
 
+/** The same step with another successor. Spreading is slow here, where steps of all shapes pass. */
+function withRest(next: Exclude<Next, { kind: 'done' }>, rest: Generator): Next {
+  if (next.kind === 'wait')
+    return next.untilNs === undefined ? { kind: 'wait', rest } : { kind: 'wait', untilNs: next.untilNs, rest };
+  const { worker, operation, isNewClient } = next;
+  return isNewClient
+    ? { kind: 'operation', worker, operation, isNewClient, rest }
+    : { kind: 'operation', worker, operation, rest };
+}
+
 /** Calls a function for each operation, and never ends. */
 export function each(plan: (worker: number, context: Context) => ClientOperation): Generator {
   const self: Generator = {
@@ -92,7 +102,7 @@ export function mix(parts: readonly { readonly weight: number; readonly generato
       const next = parts[chosen]!.generator.next(context);
       if (next.kind === 'done') return mix(parts.filter((_, i) => i !== chosen)).next(context);
       const rest = mix(parts.map((part, i) => (i === chosen ? { ...part, generator: next.rest } : part)));
-      return { ...next, rest };
+      return withRest(next, rest);
     },
     update(completed) {
       return mix(parts.map((part) => ({ ...part, generator: part.generator.update(completed) })));
@@ -113,9 +123,9 @@ export function stagger(perSecond: number, inner: Generator, dueNs?: number): Ge
       if (due > context.nowNs) return { kind: 'wait', untilNs: due, rest: this };
       const next = inner.next(context);
       if (next.kind === 'done') return done;
-      if (next.kind === 'wait') return { ...next, rest: stagger(perSecond, next.rest, dueNs) };
+      if (next.kind === 'wait') return withRest(next, stagger(perSecond, next.rest, dueNs));
       const gapNs = (exponential(context.random) * nsPerSecond) / perSecond;
-      return { ...next, rest: stagger(perSecond, next.rest, due + gapNs) };
+      return withRest(next, stagger(perSecond, next.rest, due + gapNs));
     },
     update: (completed) => stagger(perSecond, inner.update(completed), dueNs),
   };
@@ -128,7 +138,7 @@ export function limit(operations: number, inner: Generator): Generator {
       if (operations <= 0) return done;
       const next = inner.next(context);
       if (next.kind === 'done') return done;
-      return { ...next, rest: limit(next.kind === 'operation' ? operations - 1 : operations, next.rest) };
+      return withRest(next, limit(next.kind === 'operation' ? operations - 1 : operations, next.rest));
     },
     update: (completed) => limit(operations, inner.update(completed)),
   };
@@ -142,7 +152,7 @@ export function until(endNs: number, inner: Generator): Generator {
       const next = inner.next(context);
       if (next.kind === 'done') return done;
       const rest = until(endNs, next.rest);
-      if (next.kind === 'operation') return { ...next, rest };
+      if (next.kind === 'operation') return withRest(next, rest);
       return { kind: 'wait', untilNs: Math.min(next.untilNs ?? endNs, endNs), rest };
     },
     update: (completed) => until(endNs, inner.update(completed)),
@@ -154,7 +164,7 @@ export function followed(first: Generator, second: Generator): Generator {
   return {
     next(context) {
       const next = first.next(context);
-      return next.kind === 'done' ? second.next(context) : { ...next, rest: followed(next.rest, second) };
+      return next.kind === 'done' ? second.next(context) : withRest(next, followed(next.rest, second));
     },
     update: (completed) => followed(first.update(completed), second),
   };
@@ -164,8 +174,9 @@ export function followed(first: Generator, second: Generator): Generator {
 export function withChance(random: Random, inner: Generator): Generator {
   return {
     next(context) {
-      const next = inner.next({ ...context, random });
-      return next.kind === 'done' ? done : { ...next, rest: withChance(random, next.rest) };
+      const { nowNs, free, workers } = context;
+      const next = inner.next({ nowNs, free, workers, processOf: (worker) => context.processOf(worker), random });
+      return next.kind === 'done' ? done : withRest(next, withChance(random, next.rest));
     },
     update: (completed) => withChance(random, inner.update(completed)),
   };
@@ -187,7 +198,7 @@ export function without(kinds: readonly string[], inner: Generator): Generator {
             ? updated.next(context)
             : { kind: 'wait', untilNs: context.nowNs + nsPerMs, rest: updated };
       }
-      return next.kind === 'done' ? done : { ...next, rest: without(kinds, next.rest) };
+      return next.kind === 'done' ? done : withRest(next, without(kinds, next.rest));
     },
     update: (completed) => without(kinds, inner.update(completed)),
   };
@@ -200,8 +211,8 @@ export function phases(parts: readonly Generator[], open = 0): Generator {
       const [first, ...others] = parts;
       if (first === undefined) return done;
       const next = first.next(context);
-      if (next.kind === 'operation') return { ...next, rest: phases([next.rest, ...others], open + 1) };
-      if (next.kind === 'wait') return { ...next, rest: phases([next.rest, ...others], open) };
+      if (next.kind === 'operation') return withRest(next, phases([next.rest, ...others], open + 1));
+      if (next.kind === 'wait') return withRest(next, phases([next.rest, ...others], open));
       if (open > 0) return { kind: 'wait', rest: this };
       return phases(others).next(context);
     },
@@ -240,12 +251,12 @@ export function perKey(options: {
           total,
         );
       if (next.kind === 'done') return replace(fresh(created), created + 1).next(context);
-      if (next.kind === 'wait') return { ...next, rest: replace({ ...slot, generator: next.rest }, created) };
+      if (next.kind === 'wait') return withRest(next, replace({ ...slot, generator: next.rest }, created));
       const rest =
         slot.left <= 1
           ? replace(fresh(created), created + 1)
           : replace({ ...slot, generator: next.rest, left: slot.left - 1 }, created);
-      return { ...next, rest };
+      return withRest(next, rest);
     },
     update: (completed) =>
       rotate(
@@ -288,7 +299,7 @@ export function eachProcess(start: (process: number, worker: number) => Generato
           continue;
         }
         current = new Map(current).set(worker, { process, generator: next.rest });
-        if (next.kind === 'operation') return { ...next, rest: run(current) };
+        if (next.kind === 'operation') return withRest(next, run(current));
         if (next.untilNs !== undefined) untilNs = Math.min(untilNs ?? next.untilNs, next.untilNs);
       }
       if (ended === context.workers) return done;

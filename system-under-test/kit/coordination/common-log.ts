@@ -70,7 +70,7 @@ export class CommonLog<Item extends DistributedTransaction, Op extends Transacti
 
   apply({ index }: Position, { origin, operation }: Command<Op>): void {
     this.advance(index);
-    this.note(JSON.stringify(operation));
+    this.note(operation);
     const { id } = operation;
     const changed = this.next(operation);
     if (changed !== undefined) this.#store(changed);

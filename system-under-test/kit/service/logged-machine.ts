@@ -33,9 +33,11 @@ export abstract class LoggedMachine {
     this.#applied = index;
   }
 
-  /** Adds the entry and its result to the digest. `text` must be equal on all nodes. */
-  protected note(text: string): void {
-    this.#digest.note(`${this.#applied} ${text}`);
+  /** Adds the entry and its result to the digest. They must be equal on all nodes. */
+  protected note(entry: unknown, result?: unknown): void {
+    this.#digest.note(this.#applied);
+    this.#digest.note(entry);
+    this.#digest.note(result);
   }
 
   protected resume({ applied, digest }: LogState): void {

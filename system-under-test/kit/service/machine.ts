@@ -88,7 +88,7 @@ export class Machine extends LoggedMachine {
     const { index } = at;
     this.advance(index);
     const response = this.#respond(at, command);
-    this.note(`${JSON.stringify(command)} ${JSON.stringify(response ?? null)}`);
+    this.note(command, response);
     if (response !== undefined && command.origin !== undefined) this.#listener.answered(command.origin, response);
   }
 

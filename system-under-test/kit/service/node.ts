@@ -332,11 +332,13 @@ export class ServiceNode<Op extends AnyOperation = Operation, Query = string> {
 
   /** Processes events one at a time, in order. An event caused by an effect is queued. */
   #handle(event: CoreEvent): void {
-    this.#events.push(event);
-    if (this.#stepping) return;
+    if (this.#stepping) {
+      this.#events.push(event);
+      return;
+    }
     this.#stepping = true;
     try {
-      for (let next = this.#events.shift(); next && !this.#stopped; next = this.#events.shift()) {
+      for (let next: CoreEvent | undefined = event; next && !this.#stopped; next = this.#events.shift()) {
         for (const effect of this.#core.step(next, this.#now())) this.#perform(effect);
       }
     } catch (error) {

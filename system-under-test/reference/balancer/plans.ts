@@ -38,7 +38,7 @@ export class PlanMachine extends LoggedMachine implements StateMachine<PlanOpera
 
   apply({ index }: Position, { origin, operation }: Command<PlanOperation>): void {
     this.advance(index);
-    this.note(JSON.stringify(operation));
+    this.note(operation);
     const before = this.#plan;
     this.#plan = applyToPlan(before, operation, this.#parts);
     if (this.#plan !== before) this.#parts.decided();

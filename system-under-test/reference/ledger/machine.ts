@@ -71,7 +71,7 @@ export class LedgerMachine extends LoggedMachine implements StateMachine<LedgerO
     this.advance(index);
     if (operation.op === 'submit') this.#submit(operation.transaction, origin);
     else this.#seal(operation);
-    this.note(`${JSON.stringify(operation)} ${this.#head}`);
+    this.note(operation, this.#head);
   }
 
   snapshot(): LedgerSnapshot {

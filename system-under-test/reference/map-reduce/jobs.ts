@@ -67,7 +67,7 @@ export class Jobs extends LoggedMachine implements StateMachine<JobOperation, st
 
   apply({ index }: Position, { origin, operation }: Command<JobOperation>): void {
     this.advance(index);
-    this.note(JSON.stringify(operation));
+    this.note(operation);
     const response = this.#execute(operation);
     if (origin !== undefined) this.#parts.answered(origin, response);
   }

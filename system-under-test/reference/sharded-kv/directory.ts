@@ -62,7 +62,7 @@ export class Directory extends LoggedMachine implements StateMachine<DirectoryOp
 
   apply({ index }: Position, { operation, origin }: Command<DirectoryOperation>): void {
     this.advance(index);
-    this.note(JSON.stringify(operation));
+    this.note(operation);
     if (operation.op === 'taken') this.#recordStep(operation);
     else {
       const response = this.#setWeight(operation, origin ?? null);

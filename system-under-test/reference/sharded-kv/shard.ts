@@ -79,13 +79,13 @@ export class Shard extends LoggedMachine implements StateMachine<ShardOperation,
   apply({ index }: Position, { operation, origin }: Command<ShardOperation>): void {
     this.advance(index);
     if (operation.op === 'step') {
-      this.note(JSON.stringify(operation));
+      this.note(operation);
       this.#step(operation);
       return;
     }
     const response = this.#refusal(operation.key) ?? this.#keys.apply(operation);
     if (this.#move !== null && response.ok) this.#written.add(operation.key);
-    this.note(`${JSON.stringify(operation)} ${JSON.stringify(response)}`);
+    this.note(operation, response);
     if (origin !== undefined) this.#parts.answered(origin, response);
   }
 

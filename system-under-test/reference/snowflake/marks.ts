@@ -51,7 +51,7 @@ export class MarkMachine extends LoggedMachine implements StateMachine<MarkOpera
   apply({ index }: Position, { operation, origin }: Command<MarkOperation>): void {
     this.advance(index);
     const response = operation.op === 'claim' ? this.#claim(operation) : this.#extend(operation);
-    this.note(JSON.stringify([operation, response]));
+    this.note(operation, response);
     if (origin !== undefined) this.#answered(origin, response);
   }
 

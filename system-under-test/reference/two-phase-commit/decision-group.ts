@@ -41,7 +41,7 @@ export class DecisionGroup implements StateMachine<DecisionOperation, Transactio
 
   apply({ index }: Position, { operation, origin }: Command<DecisionOperation>): void {
     this.#applied = index;
-    this.#digest.note(`${index} ${JSON.stringify(operation)}`);
+    this.#digest.note([index, operation]);
     const decided = this.#decide(operation);
     if (origin !== undefined) this.#answered(origin, ok(decided));
   }
@@ -52,7 +52,7 @@ export class DecisionGroup implements StateMachine<DecisionOperation, Transactio
 
   skip(index: number): void {
     this.#applied = index;
-    this.#digest.note(`${index} -`);
+    this.#digest.note(index);
   }
 
   snapshot(): State {

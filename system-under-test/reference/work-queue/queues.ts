@@ -56,7 +56,7 @@ export class Queues extends LoggedMachine implements StateMachine<QueueOperation
   apply({ index }: Position, { origin, operation }: Command<QueueOperation>): void {
     this.advance(index);
     const result = this.#perform(index, operation);
-    this.note(`${JSON.stringify(operation)} ${JSON.stringify(result)}`);
+    this.note(operation, result);
     if (origin !== undefined) this.#parts.answered(origin, ok(result));
   }
 

@@ -44,7 +44,11 @@ export async function compareDeciding(options: HistoryOptions): Promise<void> {
       ]),
     );
     const verdicts = new Set(results.flat().map(({ answer, exitCode }) => answer.verdict ?? `exit ${exitCode}`));
-    deciding.push({ history, ...columns(names, results, ({ answer }) => answer.checkMs), verdict: [...verdicts].join() });
+    deciding.push({
+      history,
+      ...columns(names, results, ({ answer }) => answer.checkMs),
+      verdict: [...verdicts].join(),
+    });
     whole.push({ history, ...columns(names, results, ({ wallMs }) => wallMs) });
   }
   print('Deciding and explaining in a new process, ms', deciding);
@@ -84,7 +88,11 @@ function columns(names: readonly string[], results: Measurement[][], figure: (re
   ]);
 }
 
-async function withHistory<Result>(workload: Workload, options: HistoryOptions, use: (path: string) => Promise<Result>) {
+async function withHistory<Result>(
+  workload: Workload,
+  options: HistoryOptions,
+  use: (path: string) => Promise<Result>,
+) {
   const directory = options.histories ?? options.scratch;
   mkdirSync(directory, { recursive: true });
   const path = join(directory, `${nameOf(workload)}.jsonl`);

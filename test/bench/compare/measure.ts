@@ -34,4 +34,5 @@ export const medianOf = <Result>(results: readonly Result[], figure: (result: Re
   median(results.map((result) => Number(figure(result))));
 
 /** Three significant digits, or a dash if there is no figure. */
-export const rounded = (figure: number): number | string => (Number.isNaN(figure) ? '-' : Number(figure.toPrecision(3)));
+export const rounded = (figure: number): number | string =>
+  Number.isNaN(figure) ? '-' : Number(figure.toPrecision(3));

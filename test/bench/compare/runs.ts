@@ -15,9 +15,15 @@ export async function compareSimulation(builds: readonly Build[], scratch: strin
     ];
     const results = await alternate(
       rounds,
-      builds.map(({ launcher }) => () => measure([process.execPath, launcher, ...args])),
+      builds.map(
+        ({ launcher }) =>
+          () =>
+            measure([process.execPath, launcher, ...args]),
+      ),
     );
-    const speeds = results.map((ofOne) => medianOf(ofOne, (one) => Number(one.answer.virtualSeconds) / (one.wallMs / 1000)));
+    const speeds = results.map((ofOne) =>
+      medianOf(ofOne, (one) => Number(one.answer.virtualSeconds) / (one.wallMs / 1000)),
+    );
     for (const [at, { name }] of builds.entries()) {
       const digest = [...new Set(results[at]!.map(({ answer }) => answer.digest))].join();
       const speedup = rounded(speeds[0]! / speeds[at]!);

@@ -27,7 +27,10 @@ export async function compareStartup(builds: readonly Build[], scratch: string, 
   for (const [version, node] of Object.entries(nodes)) {
     for (const [verdict, value, exitCode] of [['pass', 2, 0] as const, ['violation', 1, 1] as const]) {
       writeFileSync(path, historyThatReads(value));
-      const commands = [[node, empty], ...builds.map(({ launcher }) => [node, launcher, 'check', path, '--model', 'register'])];
+      const commands = [
+        [node, empty],
+        ...builds.map(({ launcher }) => [node, launcher, 'check', path, '--model', 'register']),
+      ];
       const [alone, ...results] = await alternate(
         rounds,
         commands.map((command) => () => measure(command)),

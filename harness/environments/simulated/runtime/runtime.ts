@@ -2,7 +2,7 @@ import inspector from 'node:inspector';
 import { Script } from 'node:vm';
 import { clientsEnd } from '../../../../nemesis/cluster.ts';
 import { attributeToCall } from '../../../../system-under-test/define/uncaught-errors.ts';
-import type { Simulation } from '../simulation.ts';
+import { runTicks, type Simulation } from '../simulation.ts';
 import { currentProcess, switchTo } from './current.ts';
 import { installPatches } from './patches.ts';
 import { SimulatedProcess } from './simulated-process.ts';
@@ -25,8 +25,6 @@ const maxBatchMs = 100;
 /** The exit status of a node whose callback never returned. */
 export const endlessLoop = 'an endless loop';
 
-/** Runs Node's queue of ticks and the microtasks until both are empty, and then reports unhandled rejections. */
-const { _tickCallback: runTicks } = process as unknown as { _tickCallback(): void };
 const realNowMs = performance.now.bind(performance);
 const batchKey = Symbol.for('faultline.batch');
 const batchScript = new Script(`this[Symbol.for('${batchKey.description}')]()`, { filename: 'node:faultline-batch' });

@@ -92,7 +92,7 @@ export class LeaseMachine extends LoggedMachine implements StateMachine<LeaseOpe
   apply({ index }: Position, { origin, operation }: Command<LeaseOperation>): void {
     this.advance(index);
     const done = this.#execute(index, operation);
-    this.note(`${JSON.stringify(operation)} ${done}`);
+    this.note(operation, done);
     if (done && operation.op !== 'renew') this.#parts.changed();
     if (origin !== undefined) this.#parts.answered(origin, ok(done));
   }

@@ -60,7 +60,7 @@ export class MetadataMachine extends LoggedMachine implements StateMachine<Metad
   apply({ index }: Position, { origin, operation }: Command<MetadataOperation>): void {
     this.advance(index);
     const response = this.#execute(index, operation);
-    this.note(`${JSON.stringify(operation)} ${JSON.stringify(response)}`);
+    this.note(operation, response);
     if (origin !== undefined) this.#answered(origin, response);
   }
 

@@ -1,0 +1,30 @@
+import type { HistorySink } from './recorder.ts';
+
+/** Concatenated strings are trees of many small objects. Encoding them early keeps them out of garbage collections. */
+const maxPendingChars = 16 * 1024;
+
+/** The history of a run that has no files. */
+export class HistoryBuffer implements HistorySink {
+  events = 0;
+  #chunks: Buffer[] = [];
+  #pending = '';
+
+  append(line: string): void {
+    this.events++;
+    this.#pending += `${line}\n`;
+    if (this.#pending.length > maxPendingChars) this.#encode();
+  }
+
+  close(): void {}
+
+  readBack(): Buffer {
+    if (this.#pending !== '') this.#encode();
+    if (this.#chunks.length !== 1) this.#chunks = [Buffer.concat(this.#chunks)];
+    return this.#chunks[0]!;
+  }
+
+  #encode(): void {
+    this.#chunks.push(Buffer.from(this.#pending));
+    this.#pending = '';
+  }
+}
