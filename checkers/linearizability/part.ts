@@ -41,42 +41,15 @@ export function split(
   failedCas: FailedCas,
   hasUnknownResult?: HasUnknownResult,
 ): Part[] {
-  const { keys, partOf } = assign(history, partition, failedCas);
-  const order = eventsInOrder(history, partOf, hasUnknownResult);
-  const isDefinite = (op: number) => (history.outcome[op] === UNKNOWN || hasUnknownResult?.(op) ? 0 : 1);
-  if (keys.length === 1) return [onlyPart(history, keys[0]!, partOf, order, isDefinite)];
-  const opsFrom = new Int32Array(keys.length + 1);
-  const eventsFrom = new Int32Array(keys.length + 1);
-  for (let at = 0; at < order.length; at++) {
-    const event = order[at]!;
-    if (event === NO_EVENT) continue;
-    const part = partOf[event >>> 1]! + 1;
-    eventsFrom[part]!++;
-    if ((event & 1) === 0) opsFrom[part]!++;
-  }
-  for (let part = 0; part < keys.length; part++) {
-    opsFrom[part + 1]! += opsFrom[part]!;
-    eventsFrom[part + 1]! += eventsFrom[part]!;
-  }
+  const assignment = assign(history, partition, failedCas, hasUnknownResult);
+  const { keys, opCounts, eventCounts, order } = assignment;
+  const opsFrom = offsetsOf(opCounts, keys.length);
+  const eventsFrom = offsetsOf(eventCounts, keys.length);
   const ops = new Int32Array(opsFrom[keys.length]!);
   const definite = new Uint8Array(ops.length);
-  const events = new Int32Array(eventsFrom[keys.length]!);
-  const local = new Int32Array(history.length);
-  const opsEnd = opsFrom.slice();
-  const eventsEnd = eventsFrom.slice();
-  for (let at = 0; at < order.length; at++) {
-    const event = order[at]!;
-    if (event === NO_EVENT) continue;
-    const op = event >>> 1;
-    const part = partOf[op]!;
-    if ((event & 1) === 0) {
-      const own = opsEnd[part]!++;
-      local[op] = own - opsFrom[part]!;
-      ops[own] = op;
-      definite[own] = isDefinite(op);
-    }
-    events[eventsEnd[part]!++] = 2 * local[op]! + (event & 1);
-  }
+  // The events of a single part only move towards the front, so they can stay in their array.
+  const events = keys.length === 1 ? order : new Int32Array(eventsFrom[keys.length]!);
+  distribute(assignment, opsFrom, eventsFrom.slice(), { ops, definite, events });
   return keys.map((key, part) => ({
     key,
     ops: ops.subarray(opsFrom[part], opsFrom[part + 1]),
@@ -85,72 +58,73 @@ export function split(
   }));
 }
 
-/** Fast path for a history with a single part, which needs filtering but no sorting. */
-function onlyPart(
-  history: History,
-  key: number,
-  partOf: Int32Array,
-  order: Int32Array,
-  isDefinite: (op: number) => 0 | 1,
-): Part {
-  const local = new Int32Array(history.length);
-  const ops = new Int32Array(history.length);
-  const definite = new Uint8Array(history.length);
-  let length = 0;
-  for (let op = 0; op < history.length; op++) {
-    if (partOf[op] === NO_PART) continue;
-    local[op] = length;
-    definite[length] = isDefinite(op);
-    ops[length++] = op;
-  }
-  let end = 0;
-  for (let at = 0; at < order.length; at++) {
-    const event = order[at]!;
-    if (event !== NO_EVENT) order[end++] = 2 * local[event >>> 1]! + (event & 1);
-  }
-  return { key, ops: ops.subarray(0, length), definite: definite.subarray(0, length), events: order.subarray(0, end) };
-}
-
 const NO_EVENT = -1;
 const NO_PART = -1;
 
-/** Which part each operation belongs to, or `NO_PART`. Parts are numbered in order of their first operation. */
+interface Assignment {
+  /** Per part. Parts are numbered in order of their first operation. */
+  readonly keys: readonly number[];
+  readonly opCounts: Int32Array;
+  readonly eventCounts: Int32Array;
+  /** Per operation: its part, and its number in that part. */
+  readonly partOf: Int32Array;
+  readonly local: Int32Array;
+  /** At each position of the history, `2·op` or `2·op + 1` for the invocation or the return of an operation. */
+  readonly order: Int32Array;
+}
+
 function assign(
   history: History,
   partition: 'key' | 'whole',
   failedCas: FailedCas,
-): { keys: number[]; partOf: Int32Array } {
+  hasUnknownResult: HasUnknownResult | undefined,
+): Assignment {
+  const { length, outcome, f, key: keyOf, invokedAt, completedAt } = history;
+  const maxParts = partition === 'key' ? history.keys.size + 1 : 1;
   const keys: number[] = [];
-  const partOf = new Int32Array(history.length).fill(NO_PART);
-  const partOfKey = new Int32Array(history.keys.size + 1).fill(NO_PART);
+  const [opCounts, eventCounts] = [new Int32Array(maxParts), new Int32Array(maxParts)];
+  const [partOf, local] = [new Int32Array(length), new Int32Array(length)];
+  const order = new Int32Array(history.eventCount).fill(NO_EVENT);
+  const assignment = { keys, opCounts, eventCounts, partOf, local, order };
+  const partOfKey = new Int32Array(maxParts).fill(NO_PART);
   const asserting = failedCas === 'assert' ? history.names.find('cas') : ABSENT;
-  for (let op = 0; op < history.length; op++) {
-    if (history.outcome[op] === FAILED && (asserting === ABSENT || history.f[op] !== asserting)) continue;
-    const key = partition === 'key' ? history.key[op]! : ABSENT;
-    let part = partOfKey[key + 1]!;
-    if (part < 0) {
-      part = keys.push(key) - 1;
-      partOfKey[key + 1] = part;
-    }
+  for (let op = 0; op < length; op++) {
+    if (outcome[op] === FAILED && (asserting === ABSENT || f[op] !== asserting)) continue;
+    const key = partition === 'key' ? keyOf[op]! : ABSENT;
+    if (partOfKey[key + 1] === NO_PART) partOfKey[key + 1] = keys.push(key) - 1;
+    const part = partOfKey[key + 1]!;
+    const returns = completedAt[op] !== NEVER && hasUnknownResult?.(op) !== true;
     partOf[op] = part;
+    local[op] = opCounts[part]!++;
+    eventCounts[part]! += returns ? 2 : 1;
+    order[invokedAt[op]!] = 2 * op;
+    if (returns) order[completedAt[op]!] = 2 * op + 1;
   }
-  return { keys, partOf };
+  return assignment;
 }
 
-/** At each position of the history, `2·op` or `2·op + 1` for the invocation or the return of an operation. */
-function eventsInOrder(
-  history: History,
-  partOf: Int32Array,
-  hasUnknownResult: HasUnknownResult | undefined,
-): Int32Array {
-  const order = new Int32Array(history.eventCount).fill(NO_EVENT);
-  for (let op = 0; op < history.length; op++) {
-    if (partOf[op] === NO_PART) continue;
-    order[history.invokedAt[op]!] = 2 * op;
-    if (history.completedAt[op] === NEVER || hasUnknownResult?.(op)) continue;
-    order[history.completedAt[op]!] = 2 * op + 1;
+function offsetsOf(counts: Int32Array, parts: number): Int32Array {
+  const offsets = new Int32Array(parts + 1);
+  for (let part = 0; part < parts; part++) offsets[part + 1] = offsets[part]! + counts[part]!;
+  return offsets;
+}
+
+function distribute(
+  { partOf, local, order }: Assignment,
+  opsFrom: Int32Array,
+  eventsEnd: Int32Array,
+  { ops, definite, events }: Omit<Part, 'key'>,
+): void {
+  for (let at = 0; at < order.length; at++) {
+    const event = order[at]!;
+    if (event === NO_EVENT) continue;
+    const op = event >>> 1;
+    const part = partOf[op]!;
+    const own = local[op]!;
+    ops[opsFrom[part]! + own] = op;
+    definite[opsFrom[part]! + own] = event & 1;
+    events[eventsEnd[part]!++] = 2 * own + (event & 1);
   }
-  return order;
 }
 
 /** The fate of an operation in `weakened`. */

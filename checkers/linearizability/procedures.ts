@@ -2,6 +2,7 @@ import { counter } from '../models/counter.ts';
 import type { AnyModel } from '../models/model.ts';
 import { counterBeam } from './monitors/counter/beam.ts';
 import { monitorFor } from './monitors/monitors.ts';
+import { registerBeam } from './monitors/register/beam.ts';
 import type { Procedure } from './procedure.ts';
 import { zones } from './zones/zones.ts';
 
@@ -9,7 +10,7 @@ import { zones } from './zones/zones.ts';
 export function proceduresFor(model: AnyModel): readonly Procedure[] {
   const monitor = monitorFor(model);
   return [
-    ...(model.cell === undefined ? [] : [zones]),
+    ...(model.cell === undefined ? [] : [zones, registerBeam]),
     ...(monitor === undefined ? [] : [monitor]),
     ...((model as unknown) === counter ? [counterBeam] : []),
   ];

@@ -2,6 +2,7 @@ import { FAILED } from '../../history/history.ts';
 import type { Part } from '../part.ts';
 import type { Subproblem } from '../procedure.ts';
 import { DROPPED } from '../search/class-table.ts';
+import { indexInPart } from './cuts.ts';
 import { classified } from './laws/laws.ts';
 import { exhaustive } from './states.ts';
 
@@ -22,10 +23,9 @@ export interface WithFailures {
 export function failuresBefore(subproblem: Subproblem, moment: number): number[] {
   const { history, part, model } = subproblem;
   const found: number[] = [];
-  let own = 0;
-  for (let op = 0; op < history.length && history.invokedAt[op]! < moment; op++) {
-    while (own < part.ops.length && part.ops[own]! < op) own++;
-    if (history.outcome[op] !== FAILED || part.ops[own] === op) continue;
+  const { outcome, invokedAt } = history;
+  for (let op = outcome.indexOf(FAILED); op >= 0 && invokedAt[op]! < moment; op = outcome.indexOf(FAILED, op + 1)) {
+    if (indexInPart(part, op) >= 0) continue;
     if (model.partition === 'whole' || history.key[op] === part.key) found.push(op);
   }
   return mutating(subproblem, found);

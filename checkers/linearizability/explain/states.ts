@@ -29,6 +29,9 @@ const maxIndeterminate = 6;
 /** Parts up to this size are searched from the start for their possible final states. */
 const maxSearchedOps = 20_000;
 
+/** Shorter parts are searched faster than they are cut. */
+const minCutOps = 200;
+
 /** Step budget of that search. A larger search finds too many states to read, so one example is reported instead. */
 const baseSteps = 10_000;
 const stepsPerOperation = 32;
@@ -41,14 +44,17 @@ const maxAnchorsTried = 32;
  * explains the rest ends in one of them. Returns `undefined` if the decider's budget runs out.
  *
  * Usually the suffix from the last operation that determined the state suffices. Its reachable states include those of
- * the whole history, so a single resulting state must be the actual one. Otherwise all orders are tried from the start.
+ * the whole history, so a single resulting state must be the actual one. If that operation overlaps no other, they are
+ * exactly those of the whole history. Otherwise all orders are tried from the start.
  */
 export function* statesAtEnd(subproblem: Subproblem, laws: Laws, decider: Decider): InSteps<StatesAtEnd | undefined> {
-  const late = latestSuffix(subproblem, laws);
+  const { length } = subproblem.part.ops;
+  const exact = length > minCutOps ? isolatedSuffix(subproblem, laws) : undefined;
+  const late = latestSuffix(exact ?? subproblem, laws);
   yield;
   const found = late && (yield* blockedIn(late, decider));
   if (found?.states.length === 1) return found;
-  return subproblem.part.ops.length <= maxSearchedOps ? yield* blockedIn(subproblem, decider) : undefined;
+  return exact !== undefined || length <= maxSearchedOps ? yield* blockedIn(exact ?? subproblem, decider) : undefined;
 }
 
 /** The states in which an exhaustive search is blocked at the last event. */
@@ -67,18 +73,40 @@ function* blockedIn(subproblem: Subproblem, decider: Decider): InSteps<StatesAtE
 }
 
 /** The suffix from the latest operation that determines the state and returned before the last operation started. */
-function latestSuffix(subproblem: Subproblem, { startsFrom, startIsState = true }: Laws): Subproblem | undefined {
-  const { part } = subproblem;
-  if (startsFrom === undefined || !startIsState) return undefined;
-  const last = part.events.at(-1)! >>> 1;
+function latestSuffix(subproblem: Subproblem, laws: Laws): Subproblem | undefined {
+  const { events } = subproblem.part;
   let tried = 0;
-  for (let at = part.events.lastIndexOf(2 * last); at >= 0 && tried < maxAnchorsTried; at--) {
-    if ((part.events[at]! & 1) === 0) continue;
+  for (let at = events.lastIndexOf(events.at(-1)! - 1); at >= 0 && tried < maxAnchorsTried; at--) {
+    if ((events[at]! & 1) === 0) continue;
     tried++;
-    const own = part.events[at]! >>> 1;
-    const alone = classified({ ...subproblem, part: singletonPart(part.ops[own]!, part.key) });
-    const start = alone && startsFrom(alone.inputs[alone.classOf[0]!], alone.seen[alone.classOf[0]!], subproblem);
-    if (start !== undefined) return suffixFrom(subproblem, own, start.state);
+    const start = stateBefore(subproblem, events[at]! >>> 1, laws);
+    if (start !== undefined) return suffixFrom(subproblem, events[at]! >>> 1, start.state);
   }
   return undefined;
+}
+
+/** The suffix from the latest operation that determines the state while no other is pending, even indeterminately. */
+function isolatedSuffix(subproblem: Subproblem, laws: Laws): Subproblem | undefined {
+  const { key, ops, definite, events } = subproblem.part;
+  let tried = 0;
+  for (let at = events.length - 2; at > 0 && tried < maxAnchorsTried; at--) {
+    const own = events[at]! >>> 1;
+    // Operations are numbered in order of invocation, so all earlier ones have returned if they have two events each.
+    if (at !== 2 * own + 1 || events[at - 1] !== 2 * own) continue;
+    tried++;
+    const start = stateBefore(subproblem, own, laws);
+    if (start === undefined) continue;
+    const rest = events.subarray(at - 1).map((event) => event - 2 * own);
+    const part = { key, ops: ops.subarray(own), definite: definite.subarray(own), events: rest };
+    return { ...subproblem, initial: start.state, part };
+  }
+  return undefined;
+}
+
+/** The state from which an operation starts, if the operation determines what follows it. */
+function stateBefore(subproblem: Subproblem, own: number, { startsFrom, startIsState = true }: Laws) {
+  if (startsFrom === undefined || !startIsState) return undefined;
+  const { ops, key } = subproblem.part;
+  const alone = classified({ ...subproblem, part: singletonPart(ops[own]!, key) });
+  return alone && startsFrom(alone.inputs[alone.classOf[0]!], alone.seen[alone.classOf[0]!], subproblem);
 }

@@ -39,8 +39,7 @@ export function recorded(history: History, op: number, outcome: number): Recorde
 export function refusalOfFailed(model: AnyModel, history: History): Refusal | undefined {
   /** By name, then by argument; 0 is for none. */
   const checked: Uint8Array[] = [];
-  for (let op = 0; op < history.length; op++) {
-    if (history.outcome[op] !== FAILED) continue;
+  for (let op = history.outcome.indexOf(FAILED); op >= 0; op = history.outcome.indexOf(FAILED, op + 1)) {
     const [name, argument] = [history.f[op]!, history.input[op]! - ABSENT];
     checked[name] ??= new Uint8Array(history.values.size + 1);
     if (checked[name][argument] === 1) continue;

@@ -99,7 +99,7 @@ class CellReader {
 const none = new Int32Array(0);
 
 /** Maps each operation name in the history to its kind, or `NOTHING` if the model's `cell` does not list it. */
-function rolesOf({ cell = {} }: AnyModel, { names }: History): Uint8Array {
+export function rolesOf({ cell = {} }: AnyModel, { names }: History): Uint8Array {
   const roles = new Uint8Array(names.size);
   const codes = { read: READ, write: WRITE, cas: EXCHANGE } as const;
   for (const [name, role] of Object.entries(cell)) {
