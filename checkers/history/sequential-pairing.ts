@@ -76,7 +76,8 @@ export class SequentialPairing {
 
   /** Fast path for a scanned client event. Returns false if the event could cause an error or a warning. */
   takeScanned(scan: EventScan, line: number): boolean {
-    if (scan.time < this.lastTime || scan.index < this.nextIndex || this.withoutTime || !this.indexed) return false;
+    if (scan.index < this.nextIndex || this.withoutTime || !this.indexed) return false;
+    if (scan.time < this.lastTime && this.timeRegression === undefined) return false;
     if (!this.pairs.takeScanned(scan)) return false;
     if (scan.index === this.nextIndex) this.nextIndex++;
     else this.noteIndex(scan.index, line);

@@ -21,6 +21,7 @@ export class Budget {
   readonly limits: FileLimits;
   private readonly deadlineMs: number;
   private readonly resident: () => number;
+  private gaugeAtMs = 0;
 
   constructor(limits: FileLimits) {
     this.limits = limits;
@@ -34,8 +35,11 @@ export class Budget {
 
   /** @throws LimitReached */
   readonly checkpoint = (): void => {
-    if (monotonicMs() >= this.deadlineMs) throw new LimitReached('out of time');
+    const nowMs = monotonicMs();
+    if (nowMs >= this.deadlineMs) throw new LimitReached('out of time');
     if (this.limits.signal.aborted) throw new LimitReached('cancelled');
+    if (nowMs < this.gaugeAtMs) return;
+    this.gaugeAtMs = nowMs + gaugeEveryMs;
     if (this.resident() > this.limits.memoryBytes) throw new LimitReached('out of memory');
     if (heapFull()) throw new LimitReached('out of memory: the JavaScript heap is full');
   };
@@ -82,6 +86,9 @@ function stoppedBy(error: unknown): { readonly done: false; readonly why: string
 export type BudgetResult<Result> =
   | { readonly done: true; readonly result: Result }
   | { readonly done: false; readonly why: string };
+
+/** Measuring the memory after every chunk of a file would take a twentieth of the time. */
+const gaugeEveryMs = 5;
 
 /** Work is expected to observe its limits. If it does not, it is terminated this long after the deadline. */
 const graceMs = 200;

@@ -11,6 +11,7 @@ import {
   writeJsonLines,
 } from '../../../checkers/history/formats/jsonl.ts';
 import type { History } from '../../../checkers/history/history.ts';
+import type { HistoryEvent } from '../../../checkers/history/operation.ts';
 import type { Paired } from '../../../checkers/history/pairing.ts';
 import type { Problem } from '../../../checkers/history/problem.ts';
 import { anyHistory, anyValue, eventsOf } from './events.ts';
@@ -412,4 +413,20 @@ describe('the format is detected from the content, then from the name', () => {
     reader.push('\n0 :ok :write 1\n');
     expect(history(reader.end()).length).toBe(1);
   });
+});
+
+test('a serialized event equals its JSON, whatever its time and values', () => {
+  const time = fc.oneof(
+    fc.maxSafeNat(),
+    fc.double({ noNaN: true }),
+    fc.nat(99).map((seconds) => seconds * 1e9),
+  );
+  fc.assert(
+    fc.property(time, fc.jsonValue(), fc.jsonValue(), (time, key, value) => {
+      fc.pre(Number.isFinite(time));
+      const event = { index: 0, time, process: 0, type: 'ok', f: 'read', key, value, result: value } as HistoryEvent;
+      expect(serializeEvent(event)).toBe(JSON.stringify(event));
+    }),
+    { seed: 1, numRuns: 1000 },
+  );
 });
