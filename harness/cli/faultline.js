@@ -1,16 +1,16 @@
 #!/usr/bin/env node
 // Launches the CLI. An installed package runs its bundle, which needs Node 20.19 or later. A clone runs the TypeScript
 // sources, which need the pinned Node version. This file is plain JavaScript so that an old Node can load it.
-// Not execa: any Node must be able to load this file, and every command would pay 130 ms of CPU time for the import.
-import { spawn } from 'node:child_process';
-import { closeSync, existsSync } from 'node:fs';
 import module from 'node:module';
-import { isatty } from 'node:tty';
-import { fileURLToPath } from 'node:url';
+
+// Unlike `import`, `require` does not load everything that a built-in module exports.
+const require = module.createRequire(import.meta.url);
+const { closeSync, existsSync } = require('node:fs');
+const { isatty } = require('node:tty');
+const { fileURLToPath } = require('node:url');
 
 const at = (path) => fileURLToPath(new URL(path, import.meta.url));
 const sources = at('./main.ts');
-const bundle = at('../../dist/main.js');
 const pinned = at('../../node_modules/.bin/node');
 const [major, minor] = process.versions.node.split('.').map(Number);
 
@@ -22,7 +22,7 @@ process.once('exit', () => {
 });
 
 if (!existsSync(sources)) {
-  if (major > 20 || (major === 20 && minor >= 19)) await load(bundle);
+  if (major > 20 || (major === 20 && minor >= 19)) await loadPackage();
   else fail(`faultline needs Node 20.19 or later (this is ${process.version})`);
 } else if (major >= 24) {
   if (process.channel) {
@@ -33,6 +33,8 @@ if (!existsSync(sources)) {
 } else if (!existsSync(pinned)) {
   fail(`a clone of faultline needs Node 24 (this is ${process.version}): run npm ci in its directory first`);
 } else {
+  // Not execa: any Node must be able to load this file.
+  const { spawn } = require('node:child_process');
   // If this process is killed, the IPC channel closes and the child shuts down cleanly.
   const stdio = ['inherit', 'inherit', 'inherit', 'ipc'];
   const child = spawn(pinned, [fileURLToPath(import.meta.url), ...process.argv.slice(2)], { stdio });
@@ -40,6 +42,12 @@ if (!existsSync(sources)) {
   child.on('exit', (code, signal) => {
     process.exitCode = code ?? (signal === null ? 3 : 128);
   });
+}
+
+async function loadPackage() {
+  const quick = process.argv[2] === 'check' ? require('../../dist/quick-check.cjs') : undefined;
+  if (quick?.canCheckQuickly(process.argv.slice(2), process.cwd())) quick.checkQuickly();
+  else await load(at('../../dist/main.js'));
 }
 
 /** Type stripping and compilation take half the time of a short command. Node 20 has no compile cache. */

@@ -20,18 +20,27 @@ const usagePlaceholder = '<usage>';
 const exit = new Exit(reportError);
 const given = hideBin(process.argv);
 const width = process.stdout.columns || 80;
-try {
-  exit.finish(await (isMaelstromRun() ? runMaelstrom() : runCommand()));
-} catch (error) {
-  const advice =
-    error instanceof ParseError ? (await import('./advice.ts')).explainUsageError(given, error.message) : error;
-  exit.fail(await advice);
+/** Not awaited here, because this module is also built as CommonJS. */
+export const finished = main();
+
+async function main(): Promise<void> {
+  try {
+    exit.finish(await (isMaelstromRun() ? runMaelstrom() : runCommand()));
+  } catch (error) {
+    exit.fail(error instanceof ParseError ? await adviceOn(error) : error);
+  }
+}
+
+/** The advice may come from another bundle, which has its own error classes. */
+async function adviceOn({ message }: ParseError): Promise<UsageError> {
+  const { explainUsageError } = await import('./advice.ts');
+  return new UsageError((await explainUsageError(given, message)).message);
 }
 
 async function runCommand(): Promise<number> {
   // `--help` and `--version` run no command.
   let result: number = exitCodes.pass;
-  let usageText = mainUsage(width);
+  let usageText = (): string => mainUsage(width);
   const parser = yargs()
     .scriptName('faultline')
     .usage(usagePlaceholder)
@@ -50,10 +59,11 @@ async function runCommand(): Promise<number> {
     .fail((message, error) => {
       throw error ?? new ParseError(message.replaceAll(/\s*\n\s*/g, ' '));
     });
+  skipHelpCache(parser);
   for (const entry of commands) {
     const { usage, hasVerdict = false, load } = entry;
     const options = async (argv: Argv) => {
-      usageText = commandUsage(entry, width);
+      usageText = () => commandUsage(entry, width);
       return (await load()).options(argv.usage(usagePlaceholder));
     };
     // `false` hides the command from the flat list of yargs.
@@ -72,9 +82,15 @@ async function runCommand(): Promise<number> {
     });
   }
   await parser.parseAsync(normaliseArguments(given), {}, (_error, _args, output) => {
-    if (output !== '') console.log(output.replace(usagePlaceholder, () => usageText));
+    if (output !== '') console.log(output.replace(usagePlaceholder, usageText));
   });
   return result;
+}
+
+/** Before it runs a command, yargs formats its help, in case the command prints it. Ours never do. */
+function skipHelpCache(parser: Argv): void {
+  const internals = parser as unknown as { getInternalMethods(): { getUsageInstance(): object } };
+  Object.assign(internals.getInternalMethods().getUsageInstance(), { cacheHelpMessage: () => undefined });
 }
 
 /** Maelstrom's command line has its own syntax, so yargs only prints its help. */

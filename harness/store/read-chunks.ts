@@ -16,13 +16,10 @@ export const headerBytes = 6;
 
 const chunkSize = 256 * 1024;
 
-/** Available since Node 22.15. */
-const { createZstdDecompress } = zlib;
-
-/** A truncated file is decompressed as far as possible. */
-const decompressors: Readonly<Record<string, () => Transform>> = {
+/** A truncated file is decompressed as far as possible. Zstandard is available since Node 22.15. */
+const decompressors: Readonly<Record<string, () => Transform | undefined>> = {
   gzip: () => zlib.createGunzip({ chunkSize, finishFlush: zlib.constants.Z_SYNC_FLUSH }),
-  ...(createZstdDecompress === undefined ? {} : { zstd: () => createZstdDecompress({ chunkSize }) }),
+  zstd: () => zlib.createZstdDecompress?.({ chunkSize }),
 };
 
 /** External commands that decompress the other formats to standard output. */
@@ -87,13 +84,13 @@ async function peek(source: AsyncIterable<Uint8Array>): Promise<PeekedStream> {
 }
 
 async function decompress({ chunks }: PeekedStream, compression: string, path: string): Promise<PeekedStream> {
-  const decompressor = decompressors[compression];
+  const decompressor = decompressors[compression]?.();
   if (decompressor === undefined) {
     const command = `${decompressCommands[compression]} FILE | npx faultline check -`;
     throw new UsageError(`'${displayPath(path)}' is compressed with ${compression}; decompress it first: ${command}`);
   }
   try {
-    return await peek(pipeline(Readable.from(chunks), decompressor(), () => undefined));
+    return await peek(pipeline(Readable.from(chunks), decompressor, () => undefined));
   } catch (error) {
     throw new UsageError(
       `'${displayPath(path)}' is compressed with ${compression}, but is corrupt: ${(error as Error).message}`,

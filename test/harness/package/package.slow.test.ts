@@ -1,7 +1,17 @@
 import { execFile, execFileSync } from 'node:child_process';
-import { appendFileSync, cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  appendFileSync,
+  cpSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
+import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { needs } from '../../system-under-test/plug-in/need-program.ts';
 import { pack, userPath } from './tarball.ts';
@@ -70,6 +80,24 @@ describe.concurrent.each(nodes)('a package that was installed in an empty direct
     const summaryOf = async (jobs: string) =>
       JSON.parse(await faultline('simulate', ...runArgs, '--seeds', '1..2', '--jobs', jobs));
     expect(await summaryOf('2')).toMatchObject({ verdict: 'pass', digest: (await summaryOf('1')).digest });
+  });
+
+  test('checks a file from its code cache as the whole CLI does, and recovers from a bad cache', async () => {
+    const file = `stale-${nodes.indexOf(node)}.jsonl.gz`;
+    const call = (f: string, value: number) =>
+      ['invoke', 'ok'].map((type) => `${JSON.stringify({ process: 0, type, f, value })}\n`).join('');
+    writeFileSync(join(directory, file), gzipSync(call('write', 1) + call('write', 2) + call('read', 1)));
+    const check = async (...args: string[]) =>
+      (await stdoutOf(node, [launcher, 'check', '--model', 'register', ...args], 1)).replace(/[\d.]+ m?s\b/, '');
+    const expected = await check('--', file);
+    expect([await check(file), await check(file, '--junit', `${file}.xml`)]).toEqual([expected, expected]);
+    const caches = join(directory, 'node_modules/faultline/node_modules/.cache/faultline/compile');
+    const version = (await run('--version')).trim();
+    const cache = join(caches, readdirSync(caches).find((name) => name.includes(`.cjs-${version}-`))!);
+    writeFileSync(cache, 'not a cache');
+    expect(await check(file)).toBe(expected);
+    expect(statSync(cache).size).toBeGreaterThan(100_000);
+    await stdoutOf(node, [launcher, 'check', file, '--model', 'register', '--jsno'], 64);
   });
 
   test('is a library', async () => {
