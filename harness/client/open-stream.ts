@@ -1,5 +1,4 @@
-import http, { type ClientRequest, type IncomingMessage } from 'node:http';
-import https from 'node:https';
+import type { ClientRequest, IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import type { StreamMessage, StreamRequest, StreamResponse, Tls } from '../../system-under-test/contract/http.ts';
 import { bodyOf, checkSize, jsonLines, serverSentEvents } from './stream-formats.ts';
@@ -37,8 +36,8 @@ export async function openStream(
   };
   const options = { host: host.replace(/^\[(.*)\]$/, '$1'), port, method, path, headers, agent: false };
   const outgoing = tls
-    ? https.request({ ...options, ca: tls.ca, cert: tls.certificate, key: tls.key })
-    : http.request(options);
+    ? process.getBuiltinModule('node:https').request({ ...options, ca: tls.ca, cert: tls.certificate, key: tls.key })
+    : process.getBuiltinModule('node:http').request(options);
   let socket: Duplex | undefined;
   const close = (): void => {
     signal.removeEventListener('abort', close);

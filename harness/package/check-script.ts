@@ -1,7 +1,8 @@
 /** Builds the script behind `harness/cli/quick-check.ts`: the CLI with only the `check` command, as CommonJS. */
 import { relative, sep } from 'node:path';
-import { type InputOptions, type Plugin, rolldown } from 'rolldown';
+import { type Plugin, rolldown } from 'rolldown';
 import { root } from '../support/installation.ts';
+import { bundlerOptions } from './options.ts';
 
 /** By importer: the dynamic imports that `canCheckQuickly` rules out. */
 const unreachable: Readonly<Record<string, RegExp>> = {
@@ -21,11 +22,11 @@ const onlyCheck: Plugin = {
   },
 };
 
-export async function writeCheckScript(options: InputOptions, dir: string): Promise<void> {
-  const plugins = [options.plugins, onlyCheck];
+export async function writeCheckScript(dir: string): Promise<void> {
+  const plugins = [bundlerOptions.plugins, onlyCheck];
   // yargs uses `import.meta.resolve` only for a kind of config file that faultline does not have.
-  const transform = { ...options.transform, define: { 'import.meta.resolve': 'require.resolve' } };
-  const script = await rolldown({ ...options, plugins, transform, input: { check: 'harness/cli/main.ts' } });
+  const transform = { ...bundlerOptions.transform, define: { 'import.meta.resolve': 'require.resolve' } };
+  const script = await rolldown({ ...bundlerOptions, plugins, transform, input: { check: 'harness/cli/main.ts' } });
   const { output } = await script.write({
     dir,
     format: 'cjs',
@@ -38,8 +39,8 @@ export async function writeCheckScript(options: InputOptions, dir: string): Prom
   });
   const define = { CHECK_SCRIPT: JSON.stringify(output[0].fileName) };
   const loader = await rolldown({
-    ...options,
-    transform: { ...options.transform, define },
+    ...bundlerOptions,
+    transform: { ...bundlerOptions.transform, define },
     input: { 'quick-check': 'harness/cli/quick-check.ts' },
   });
   await loader.write({ dir, format: 'cjs', strict: true, entryFileNames: '[name].cjs' });

@@ -4,7 +4,8 @@ import { argumentsOf } from '../../config/plan.ts';
 import { errorFields, type RunSummary } from '../../store/run-summary.ts';
 import { exitCodes } from '../../support/exit-codes.ts';
 import { now } from '../../support/host.ts';
-import { root } from '../../support/installation.ts';
+import { compileCache, root } from '../../support/installation.ts';
+import { bundledCliFor } from './clone-bundle.ts';
 import type { RunResult, RunUnit } from './unit.ts';
 
 const sigintDelayMs = 2000;
@@ -21,12 +22,16 @@ export async function runInChildProcess(
   signal: AbortSignal,
   killAfterMs?: number,
 ): Promise<RunResult> {
+  const bundled = await bundledCliFor(request);
   const startedAt = now().toISOString();
+  if (signal.aborted) return { startedAt, wallMs: 0, result: { kind: 'interrupted' } };
   const campaign = id === undefined ? [] : ['--campaign', id];
   const child = execa(
     process.execPath,
-    [launcher, ...argumentsOf(request), '--store', store, ...campaign, '--json', '--end-with-stdin'],
+    [bundled ?? launcher, ...argumentsOf(request), '--store', store, ...campaign, '--json', '--end-with-stdin'],
     {
+      // The launcher would enable the cache.
+      env: bundled === undefined ? {} : { NODE_COMPILE_CACHE: compileCache },
       stdin: 'pipe',
       stdout: 'pipe',
       stderr: 'pipe',

@@ -1,7 +1,10 @@
-import http from 'node:http';
+import type http from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { type Api, maxBodyBytes, type Reply } from './api.ts';
 import type { Hooks } from './hooks.ts';
+
+// An import would evaluate all exports of the module, and so load Node's WebSocket client: a third of a node's start.
+const { createServer } = process.getBuiltinModule('node:http');
 
 /**
  * A node's HTTP server. It uses keep-alive, limits request size and time, and responds to every request that it has
@@ -16,7 +19,7 @@ export class HttpServer {
   constructor(api: Api, hooks: Hooks | undefined) {
     this.#api = api;
     this.#hooks = hooks;
-    this.#server = http.createServer(
+    this.#server = createServer(
       {
         keepAliveTimeout: 60_000,
         requestTimeout: 30_000,

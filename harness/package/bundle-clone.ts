@@ -1,0 +1,21 @@
+/** `node bundle-clone.ts DIRECTORY`: bundles the CLI of a clone for `harness/campaign/work/clone-bundle.ts`. */
+import { dirname } from 'node:path';
+import { type Plugin, rolldown } from 'rolldown';
+import { bundlerOptions } from './options.ts';
+import { programs } from './programs.ts';
+
+/** Modules keep the paths of their sources, so they find the clone's files and do not act as the package. */
+const sourcePaths: Plugin = {
+  name: 'source-paths',
+  transform: (code, file) =>
+    code
+      .replaceAll('import.meta.dirname', () => JSON.stringify(dirname(file)))
+      .replaceAll('import.meta.filename', () => JSON.stringify(file)),
+};
+
+const bundle = await rolldown({
+  ...bundlerOptions,
+  plugins: [bundlerOptions.plugins, sourcePaths],
+  input: { main: 'harness/cli/main.ts', ...programs() },
+});
+await bundle.write({ dir: process.argv[2]!, format: 'esm', entryFileNames: '[name].js', comments: false });

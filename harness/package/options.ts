@@ -1,0 +1,21 @@
+import { join } from 'node:path';
+import type { InputOptions } from 'rolldown';
+import { root } from '../support/installation.ts';
+import { withBundledPrograms } from './programs.ts';
+
+/** What all bundles of faultline have in common. */
+export const bundlerOptions: InputOptions = {
+  cwd: root,
+  platform: 'node',
+  // These packages start their own processes, are optional, or few commands need them.
+  external: ['bullmq', 'dockerode', 'fast-check', 'ioredis', 'jiti', 'tinypool', 'vite', 'vitest'],
+  transform: {
+    target: 'node20',
+    // Node 20 lacks them.
+    inject: {
+      'Map.groupBy': [join(import.meta.dirname, 'group-by.ts'), 'mapGroupBy'],
+      'Object.groupBy': [join(import.meta.dirname, 'group-by.ts'), 'objectGroupBy'],
+    },
+  },
+  plugins: [{ name: 'programs', transform: (code, file) => withBundledPrograms(code, file) }],
+};

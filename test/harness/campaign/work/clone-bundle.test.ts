@@ -1,0 +1,15 @@
+import { expect, test } from 'vitest';
+import { usesOnlyOwnCode } from '../../../../harness/campaign/work/clone-bundle.ts';
+import { defaults } from '../../../../harness/config/plan.ts';
+
+const request = { ...defaults, system: 'raft-kv', workload: 'register', seed: 1, bugs: [], options: {} };
+
+test.for([
+  [{}, true],
+  [{ environment: 'docker' }, false],
+  [{ system: 'etcd' }, false],
+  [{ system: 'toString' }, false],
+  [{ workload: './mine.ts' }, false],
+] as const)('a run with %j can start from the bundle: %s', ([change, expected]) => {
+  expect(usesOnlyOwnCode({ ...request, ...change })).toBe(expected);
+});
