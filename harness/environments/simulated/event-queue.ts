@@ -20,8 +20,6 @@ export class ScheduledEvent {
 /** A binary min-heap of events, by time and then by order. Push and take are O(log n). */
 export class EventQueue<Event extends ScheduledEvent = ScheduledEvent> {
   readonly #heap: Event[] = [];
-  /** The time of each event in the heap, so that most comparisons need not load the events. */
-  readonly #times: number[] = [];
 
   /** The next event, which may have been cancelled. */
   get first(): Event | undefined {
@@ -34,14 +32,15 @@ export class EventQueue<Event extends ScheduledEvent = ScheduledEvent> {
   }
 
   push(event: Event): void {
-    let at = this.#heap.push(event) - 1;
-    this.#times.push(event.atNs);
+    const heap = this.#heap;
+    let at = heap.push(event) - 1;
     while (at > 0) {
       const parent = (at - 1) >>> 1;
-      if (!this.#isBefore(at, parent)) break;
-      this.#swap(at, parent);
+      if (!before(event, heap[parent]!)) break;
+      heap[at] = heap[parent]!;
       at = parent;
     }
+    heap[at] = event;
   }
 
   /** Removes and returns the next event that has not been cancelled. */
@@ -52,32 +51,21 @@ export class EventQueue<Event extends ScheduledEvent = ScheduledEvent> {
   }
 
   #pop(): Event | undefined {
-    const length = this.#heap.length - 1;
-    if (length < 0) return undefined;
-    this.#swap(0, length);
-    this.#times.pop();
-    const first = this.#heap.pop();
-    for (let at = 0, child = 1; child < length; at = child, child = 2 * at + 1) {
-      if (child + 1 < length && this.#isBefore(child + 1, child)) child++;
-      if (!this.#isBefore(child, at)) break;
-      this.#swap(at, child);
+    const heap = this.#heap;
+    const first = heap[0];
+    const last = heap.pop();
+    if (first === undefined || last === undefined || heap.length === 0) return first;
+    let at = 0;
+    for (let child = 1; child < heap.length; child = 2 * at + 1) {
+      if (child + 1 < heap.length && before(heap[child + 1]!, heap[child]!)) child++;
+      if (!before(heap[child]!, last)) break;
+      heap[at] = heap[child]!;
+      at = child;
     }
+    heap[at] = last;
     return first;
   }
-
-  #isBefore(a: number, b: number): boolean {
-    const times = this.#times;
-    return times[a]! < times[b]! || (times[a] === times[b] && this.#heap[a]!.order < this.#heap[b]!.order);
-  }
-
-  #swap(a: number, b: number): void {
-    const heap = this.#heap;
-    const times = this.#times;
-    const event = heap[a]!;
-    heap[a] = heap[b]!;
-    heap[b] = event;
-    const time = times[a]!;
-    times[a] = times[b]!;
-    times[b] = time;
-  }
 }
+
+const before = (a: ScheduledEvent, b: ScheduledEvent): boolean =>
+  a.atNs < b.atNs || (a.atNs === b.atNs && a.order < b.order);
