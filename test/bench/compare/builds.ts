@@ -6,7 +6,9 @@ import { root } from '../../../harness/support/installation.ts';
 
 export interface Build {
   readonly name: string;
+  /** The CLI of the package, and that of the sources. */
   readonly launcher: string;
+  readonly cloneLauncher: string;
 }
 
 export const currentBuild = (scratch: string): Promise<Build> => packaged('now', root, join(scratch, 'now'));
@@ -27,5 +29,6 @@ async function packaged(name: string, clone: string, directory: string): Promise
   const { stdout } = await execa('npm', ['pack', '--silent', '--pack-destination', directory], { cwd: clone });
   await execa('tar', ['xf', stdout.split('\n').at(-1)!, '--strip-components', '1'], { cwd: directory });
   symlinkSync(join(clone, 'node_modules'), join(directory, 'node_modules'));
-  return { name, launcher: join(directory, 'harness/cli/faultline.js') };
+  const launcher = 'harness/cli/faultline.js';
+  return { name, launcher: join(directory, launcher), cloneLauncher: join(clone, launcher) };
 }

@@ -1,20 +1,26 @@
-import { execa } from 'execa';
+import { spawnSync } from 'node:child_process';
+import { setImmediate } from 'node:timers/promises';
 import { median } from '../print.ts';
 
 export interface Measurement {
   readonly wallMs: number;
-  readonly exitCode: number | undefined;
+  readonly exitCode: number | null;
   /** The last line of output, if it is a JSON object. */
   readonly answer: Readonly<Record<string, unknown>>;
 }
 
-export async function measure([program, ...args]: readonly string[], env = {}): Promise<Measurement> {
-  const { durationMs, exitCode, stdout } = await execa(program!, args, { env, reject: false, stdin: 'ignore' });
-  return { wallMs: durationMs, exitCode, answer: parseAnswer(stdout) };
+export async function measure([program, ...args]: readonly string[], variables = {}): Promise<Measurement> {
+  // Node 20 reads extra certificates as it starts, which triples the time of a process that does nothing.
+  const env = { ...process.env, NODE_EXTRA_CA_CERTS: undefined, ...variables };
+  const startMs = performance.now();
+  const { status, stdout } = spawnSync(program!, args, { env, encoding: 'utf8', maxBuffer: 2 ** 28 });
+  const wallMs = performance.now() - startMs;
+  await setImmediate(); // handles Ctrl-C
+  return { wallMs, exitCode: status, answer: parseAnswer(stdout) };
 }
 
 function parseAnswer(output: string): Measurement['answer'] {
-  for (const text of [output, output.split('\n').at(-1)!]) {
+  for (const text of [output, output.trim().split('\n').at(-1)!]) {
     try {
       return Object(JSON.parse(text));
     } catch {}

@@ -1,5 +1,5 @@
 /** Simulation and the default campaign, beside other builds. */
-import { readdirSync, readFileSync } from 'node:fs';
+import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { RunRecord } from '../../../harness/store/run-record.ts';
 import { print } from '../print.ts';
@@ -34,17 +34,23 @@ export async function compareSimulation(builds: readonly Build[], scratch: strin
 }
 
 export async function compareCampaign(builds: readonly Build[], scratch: string, small: boolean): Promise<void> {
+  const jobs = 3;
   const rows = [];
-  for (const { name, launcher } of builds) {
-    const store = join(scratch, `campaign-${name}`);
-    const args = ['campaign', '--seed', '1', '--store', store, ...(small ? ['--shard', '1/10'] : [])];
-    const { wallMs, exitCode } = await measure([process.execPath, launcher, ...args]);
-    const runs = readdirSync(store, { recursive: true, encoding: 'utf8' })
-      .filter((path) => path.endsWith('/run.json') && !path.includes('latest'))
-      .map((path) => JSON.parse(readFileSync(join(store, path), 'utf8')) as RunRecord);
-    const loadNs = runs.flatMap(({ phases }) => phases.filter((phase) => phase.name === 'load'));
-    const load = loadNs.reduce((sum, { startNs, endNs = startNs }) => sum + (endNs - startNs) / 1e9, 0);
-    rows.push({ build: name, runs: runs.length, exit: exitCode ?? '-', 'wall s': rounded(wallMs / 1000), load });
+  for (const from of ['clone', 'package'] as const) {
+    for (const { name, launcher, cloneLauncher } of builds) {
+      const command = [process.execPath, from === 'clone' ? cloneLauncher : launcher, 'campaign', '--seed', '1'];
+      const store = join(scratch, `campaign-${from}-${name}`);
+      // Fills the caches.
+      await measure([...command, '--shard', '1/30', '--store', `${store}-first`]);
+      const options = ['--jobs', String(jobs), '--store', store, ...(small ? ['--shard', '1/10'] : [])];
+      const { wallMs, exitCode } = await measure([...command, ...options]);
+      const runs = globSync('*/*T*/run.json', { cwd: store }).map(
+        (path) => JSON.parse(readFileSync(join(store, path), 'utf8')) as RunRecord,
+      );
+      const loadMs = runs.reduce((sum, { timeLimitMs }) => sum + timeLimitMs, 0) / jobs;
+      const times = { 'total s': rounded(wallMs / 1000), 'outside the load': rounded((wallMs - loadMs) / 1000) };
+      rows.push({ from, build: name, runs: runs.length, 'exit code': exitCode ?? '-', ...times });
+    }
   }
-  print('The default campaign, once', rows);
+  print(`The default campaign, once. The load is the sum of the time limits, divided by ${jobs} jobs`, rows);
 }
