@@ -1,15 +1,15 @@
-import yargs, { type Argv } from 'yargs';
-import { hideBin } from 'yargs/helpers';
+import type { Argv } from 'yargs';
 import { configIn } from '../config/find.ts';
 import { describeDiskError } from '../support/disk-errors.ts';
 import { EnvironmentError, UsageError } from '../support/errors.ts';
 import { exitCodes } from '../support/exit-codes.ts';
 import { faultlineVersion } from '../support/version.ts';
-import { logToStderr, text } from './command.ts';
-import { commands } from './commands.ts';
+import { type Args, logToStderr, text } from './command.ts';
+import { type CommandEntry, commands } from './commands.ts';
 import { Exit } from './exit.ts';
 import { commandUsage, mainUsage } from './help.ts';
 import { normaliseArguments } from './normalise-arguments.ts';
+import { parsePlainArguments } from './plain-arguments.ts';
 import { resolveRepeatedOptions } from './repeated-options.ts';
 
 class ParseError extends Error {}
@@ -18,7 +18,7 @@ class ParseError extends Error {}
 const usagePlaceholder = '<usage>';
 
 const exit = new Exit(reportError);
-const given = hideBin(process.argv);
+const given = process.argv.slice(2);
 const width = process.stdout.columns || 80;
 /** Not awaited here, because this module is also built as CommonJS. */
 export const finished = main();
@@ -38,6 +38,27 @@ async function adviceOn({ message }: ParseError): Promise<UsageError> {
 }
 
 async function runCommand(): Promise<number> {
+  const check = given[0] === 'check' ? commands.find(({ usage }) => usage.startsWith('check ')) : undefined;
+  const plain = check && parsePlainArguments(await check.load(), 'file', given.slice(1));
+  return check && plain ? execute(check, plain) : parseAndExecute();
+}
+
+async function execute({ hasVerdict, load }: CommandEntry, args: Args): Promise<number> {
+  exit.exitCodeIsVerdict = hasVerdict === true;
+  const { run, simulates } = await load();
+  const settled = resolveRepeatedOptions(args, given, (line) => logToStderr(`faultline: ${line}`));
+  const config = text(settled, 'config');
+  const usesConfig = (config ?? configIn(process.cwd())) !== undefined;
+  const [system, environment] = [text(settled, 'system'), text(settled, 'environment')];
+  if ((environment === undefined ? simulates : environment === 'simulated') && (usesConfig || system !== undefined))
+    await (await import('../campaign/simulate/prepare.ts')).patchNodeFor(system);
+  // Imported only when needed, because it slows down the start.
+  if (usesConfig) await (await import('../api/use-config.ts')).useConfig(config);
+  return run(settled);
+}
+
+async function parseAndExecute(): Promise<number> {
+  const { default: yargs } = await import('yargs');
   // `--help` and `--version` run no command.
   let result: number = exitCodes.pass;
   let usageText = (): string => mainUsage(width);
@@ -61,24 +82,14 @@ async function runCommand(): Promise<number> {
     });
   skipHelpCache(parser);
   for (const entry of commands) {
-    const { usage, hasVerdict = false, load } = entry;
+    const { usage, load } = entry;
     const options = async (argv: Argv) => {
       usageText = () => commandUsage(entry, width);
       return (await load()).options(argv.usage(usagePlaceholder));
     };
     // `false` hides the command from the flat list of yargs.
     parser.command(usage, false, options, async (args) => {
-      exit.exitCodeIsVerdict = hasVerdict;
-      const { run, simulates } = await load();
-      const settled = resolveRepeatedOptions(args, given, (line) => logToStderr(`faultline: ${line}`));
-      const config = text(settled, 'config');
-      const usesConfig = (config ?? configIn(process.cwd())) !== undefined;
-      const [system, environment] = [text(settled, 'system'), text(settled, 'environment')];
-      if ((environment === undefined ? simulates : environment === 'simulated') && (usesConfig || system !== undefined))
-        await (await import('../campaign/simulate/prepare.ts')).patchNodeFor(system);
-      // Imported only when needed, because it slows down the start.
-      if (usesConfig) await (await import('../api/use-config.ts')).useConfig(config);
-      result = await run(settled);
+      result = await execute(entry, args);
     });
   }
   await parser.parseAsync(normaliseArguments(given), {}, (_error, _args, output) => {
