@@ -1,4 +1,5 @@
 import type { History } from './history/history.ts';
+import type { Traits } from './traits.ts';
 import { undecided, type Verdict } from './verdict.ts';
 
 /**
@@ -28,6 +29,8 @@ export interface Checker {
   readonly name: string;
   /** The operation names that the checker supports, if it has a fixed list. */
   readonly operations?: readonly string[];
+  /** @internal */
+  readonly traits?: Traits;
   /** Checks a history within the given limits. */
   check(history: History, limits: Limits): Finding;
 }

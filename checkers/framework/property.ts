@@ -1,5 +1,6 @@
 import type { Checker, Finding, Limits } from '../checker.ts';
 import type { History } from '../history/history.ts';
+import type { Traits } from '../traits.ts';
 import { undecided, type Verdict } from '../verdict.ts';
 import { Budget, CannotCheck } from './budget.ts';
 import { notesOf } from './notes.ts';
@@ -13,8 +14,8 @@ export interface PropertyResult {
   readonly details: Readonly<Record<string, unknown>>;
 }
 
-/** A property's name and the operations that it supports. */
-export interface PropertySpec extends Vocabulary {
+/** Describes a property: its name, the operations that it supports, and its traits. */
+export interface PropertySpec extends Vocabulary, Traits {
   readonly name: string;
   /**
    * `ignored`: operations with other names are left to the other checkers of a workload. They count only when the
@@ -48,6 +49,7 @@ export function property(spec: PropertySpec, check: PropertyCheck): Checker {
   const checker: Checker = {
     name: spec.name,
     operations: [...spec.writes, ...spec.reads],
+    traits: spec,
     check: (history: History, limits: Limits): Finding => ({
       checker: spec.name,
       ...decide(spec, check, history, new Budget(limits)),

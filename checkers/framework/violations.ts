@@ -11,6 +11,8 @@ export interface PropertyViolation {
   readonly why: string;
   /** The operations that show it (rows of the history, not event numbers). */
   readonly operations: readonly number[];
+  /** The values that `why` mentions, for the templates of its `ViolationKind`. */
+  readonly fields?: Readonly<Record<string, string | number>>;
   /**
    * The skipped writes that cannot explain the violation. By default, any write invoked before the last of `operations`
    * completed can. `earlier-writes`: the operations contradict each other from any initial state, so a write that
@@ -66,10 +68,11 @@ export class Violations {
   /** The counts, the examples (with the file's own event indexes) and the packed lists of affected operations. */
   details(history: History): Readonly<Record<string, unknown>> {
     if (!this.any) return {};
-    const examples = this.examples.map(({ kind, why, operations }) => ({
+    const examples = this.examples.map(({ kind, why, operations, fields }) => ({
       kind,
       why,
       operations: indexes(history, operations),
+      ...(fields && { fields }),
     }));
     const affected: Affected = Object.fromEntries(
       Array.from(this.affected, ([kind, operations]) => [kind, packOperations(operations, this.maxAffected)]),

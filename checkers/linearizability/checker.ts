@@ -48,6 +48,7 @@ export function linearizable(
   return {
     name: `linearizable ${model.name}`,
     asks: { model, ...options },
+    traits: { prefixClosed: true, ...(model.partition === 'key' && { perKey: true }) },
     check(history, { timeMs, memoryBytes, now, affectedMax }) {
       const limits = { timeLimitMs: timeMs, memoryLimitBytes: memoryBytes, now, ...(affectedMax && { affectedMax }) };
       const { verdict, perKey, stats, affected } = checkLinearizability(model, history, { ...options, ...limits });

@@ -1,5 +1,5 @@
 import type { Checker } from '../checker.ts';
-import { property } from '../framework/property.ts';
+import { type PropertySpec, property } from '../framework/property.ts';
 import type { History } from '../history/history.ts';
 import type { Value } from '../history/operation.ts';
 import { LimitReached } from '../linearizability/limits.ts';
@@ -41,7 +41,14 @@ export function isolated(
 ): IsolationChecker {
   const isolation = isolationNamed(level);
   // `checkTransactions` skips other operations itself, by the keys inside transactions.
-  const spec = { name: model, writes: ['txn', 'write'], reads: ['read'], others: 'ignored' } as const;
+  const spec: PropertySpec = {
+    name: model,
+    writes: ['txn', 'write'],
+    reads: ['read'],
+    others: 'ignored',
+    prefixClosed: true,
+    keySubsets: true,
+  };
   const checker = property(spec, (history, budget) => {
     const checkpoint = (): void => {
       try {

@@ -1,11 +1,11 @@
 import type { Argv } from 'yargs';
 import { models as modelCatalogue } from '../../checkers/index.ts';
+import { properties } from '../../checkers/properties/catalogue.ts';
 import { faultSummaries, scenarioSummaries } from '../../nemesis/nemeses.ts';
 import type { OptionDeclaration } from '../../system-under-test/contract/options.ts';
 import { exitCodes } from '../support/exit-codes.ts';
 import { printable } from '../support/terminal.ts';
 import { knownWorkloads, requiredOperations } from '../workloads/catalogue.ts';
-import { properties } from './check/properties.ts';
 import { columns } from './columns.ts';
 import { type Args, type Command, flag } from './command.ts';
 

@@ -5,8 +5,8 @@ import { readHistory } from '../../checkers/history/format.ts';
 import { checkLinearizability } from '../../checkers/linearizability/linearizability.ts';
 import { kv } from '../../checkers/models/kv.ts';
 import { models } from '../../checkers/models/models.ts';
+import { properties } from '../../checkers/properties/catalogue.ts';
 import { transactionModels } from '../../checkers/transactions/model.ts';
-import { properties } from '../../harness/cli/check/properties.ts';
 
 const page = readFileSync(join(import.meta.dirname, '../../docs/reference/history-files.md'), 'utf8');
 

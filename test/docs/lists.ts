@@ -8,7 +8,7 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { models } from '../../checkers/index.ts';
-import { properties } from '../../harness/cli/check/properties.ts';
+import { properties } from '../../checkers/properties/catalogue.ts';
 import { systemNamed, systemNames } from '../../harness/config/systems.ts';
 import { operationNames, requiredOperations, workloads } from '../../harness/workloads/catalogue.ts';
 import type { Workload } from '../../harness/workloads/workload.ts';

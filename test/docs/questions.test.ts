@@ -3,8 +3,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { models } from '../../checkers/models/models.ts';
+import { properties } from '../../checkers/properties/catalogue.ts';
 import { transactionModels } from '../../checkers/transactions/model.ts';
-import { properties } from '../../harness/cli/check/properties.ts';
 
 const root = join(import.meta.dirname, '..', '..');
 const page = readFileSync(join(root, 'docs/reference/models-and-properties.md'), 'utf8');

@@ -20,6 +20,56 @@ const spec: PropertySpec = {
   reads: ['served', 'get-plan'],
   others: 'ignored',
   keys: 'shared',
+  summary: 'call, served, get-plan: no call is executed twice, and no node reverts to an old plan',
+  violations: {
+    'cross-talk': {
+      kind: 'answer to another call',
+      headline: 'A client received the response to another call',
+      what: 'responses to other calls',
+    },
+    lost: { kind: 'lost effect of a call', headline: 'The effect of an executed call was lost', what: 'lost calls' },
+    repeated: {
+      kind: 'effect counted twice',
+      headline: 'A call was executed twice',
+      what: 'calls executed more than once',
+    },
+    'not-failed': {
+      kind: 'failed call with an effect',
+      headline: 'A call was reported as failed but was executed',
+      what: 'failed calls that were executed',
+    },
+    phantom: {
+      kind: 'phantom call',
+      headline: 'A call that no client made was executed',
+      what: 'calls that no client made',
+    },
+    'no-backend': {
+      kind: 'no backend in service',
+      headline: 'A load balancer had no backend in service',
+      what: 'plans without a backend',
+    },
+    'older-plan': {
+      kind: 'older plan',
+      headline: 'A node reverted to an older plan',
+      what: 'reversions to older plans',
+    },
+    'out-of-service': {
+      kind: 'call out of service',
+      headline: 'A call was sent to a backend that was out of service',
+      what: 'calls to backends out of service',
+    },
+    starved: {
+      kind: 'unused backend',
+      headline: 'A load balancer never used an available backend',
+      what: 'unused backends',
+    },
+    amplified: {
+      kind: 'too many repetitions',
+      headline: 'Load balancers retried too many calls',
+      many: 'Load balancers retried too many calls',
+      what: 'retries over the limit',
+    },
+  },
 };
 
 const despiteByKind: Readonly<Record<string, Pick<PropertyViolation, 'despite'>>> = {

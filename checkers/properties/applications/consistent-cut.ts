@@ -24,6 +24,54 @@ const spec: PropertySpec = {
   reads: ['get-snapshot'],
   others: 'ignored',
   keys: 'shared',
+  summary: 'transfer, start-snapshot, get-snapshot: every snapshot is a consistent global state',
+  violations: {
+    'received-before-sent': {
+      kind: 'inconsistent snapshot',
+      headline: 'A snapshot contained an effect without its cause',
+      what: 'snapshots with money that had not been sent',
+      moment: 'started',
+    },
+    lost: {
+      kind: 'inconsistent snapshot',
+      headline: 'A snapshot missed a message in transit',
+      what: 'snapshots that miss messages in transit',
+      moment: 'started',
+    },
+    'counted-twice': {
+      kind: 'inconsistent snapshot',
+      headline: 'A snapshot counted a message twice',
+      what: 'snapshots that count a message twice',
+      moment: 'started',
+    },
+    'wrong-total': {
+      kind: 'wrong total',
+      headline: 'Money appeared or vanished between two snapshots',
+      what: 'snapshots with a different total',
+      moment: 'started',
+    },
+    'wrong-balance': {
+      kind: 'wrong balance',
+      headline: 'A snapshot had a balance that no payments explain',
+      what: 'snapshots with unexplained balances',
+      moment: 'started',
+    },
+    'wrong-amount': {
+      kind: 'wrong amount',
+      headline: 'The amount of a payment changed in transit',
+      what: 'payments with two amounts',
+    },
+    changed: {
+      kind: 'snapshot changed',
+      headline: 'A snapshot changed after it was complete',
+      what: 'reads of a changed snapshot',
+    },
+    'wrong-moment': {
+      kind: 'misplaced snapshot',
+      headline: 'A snapshot recorded a node at the wrong time',
+      what: 'snapshots taken at the wrong time',
+    },
+  },
 };
 
 /** A snapshot as first read. */

@@ -1,15 +1,25 @@
 import type { Checker } from '../../checker.ts';
-import { property } from '../../framework/property.ts';
+import { type PropertySpec, property } from '../../framework/property.ts';
 import { ABSENT, OK } from '../../history/history.ts';
 import { canonical } from '../../history/tables/values.ts';
 import { pass, undecided } from '../../verdict.ts';
+
+const spec: PropertySpec = {
+  name: 'echo',
+  writes: [],
+  reads: ['echo'],
+  summary: 'echo returns its request unchanged',
+  violations: {
+    altered: { kind: 'wrong echo', headline: 'An echo differed from its request[ at {node}]', what: 'wrong echoes' },
+  },
+};
 
 /**
  * Checks that the `result` of every successful `echo` equals its value. In a history without faults, an `echo` that did
  * not succeed prevents a pass.
  */
 export const echoes = (): Checker =>
-  property({ name: 'echo', writes: [], reads: ['echo'] }, (history, budget, { violations }) => {
+  property(spec, (history, budget, { violations }) => {
     const { input, result, outcome } = history;
     const show = (id: number): string => (id === ABSENT ? 'nothing' : canonical(history.values.get(id)).slice(0, 120));
     const echo = history.names.find('echo');

@@ -16,7 +16,43 @@ import {
 } from './keyed-operations.ts';
 
 const names = { write: 'idempotent-request', read: 'idempotent-effects' };
-const spec: PropertySpec = { name: 'idempotency', writes: [names.write], reads: [names.read], others: 'ignored' };
+const spec: PropertySpec = {
+  name: 'idempotency',
+  writes: [names.write],
+  reads: [names.read],
+  others: 'ignored',
+  summary: 'idempotent-request and idempotent-effects: each key takes effect once and always gets the same reply',
+  prefixClosed: true,
+  counterexample: 'request',
+  violations: {
+    'duplicate-effect': {
+      kind: 'duplicate effect',
+      headline: 'Request {key} took effect {times}',
+      what: 'requests that took effect more than once',
+    },
+    'missing-effect': {
+      kind: 'lost effect',
+      headline: 'Request {key} was acknowledged but has no effect',
+      what: 'acknowledged requests without an effect',
+      moment: 'acknowledged',
+    },
+    'replaced-effect': {
+      kind: 'replaced effect',
+      headline: 'The effect of request {key} was replaced',
+      what: 'requests whose effect was replaced',
+    },
+    'phantom-effect': {
+      kind: 'failed write took effect',
+      headline: 'Request {key} failed but took effect',
+      what: 'failed requests that took effect',
+    },
+    'different-replies': {
+      kind: 'different replies',
+      headline: 'Request {key} got different replies',
+      what: 'requests with different replies',
+    },
+  },
+};
 
 /** Replies and effects are canonical JSON. */
 interface KeyHistory {

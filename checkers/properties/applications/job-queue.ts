@@ -6,7 +6,45 @@ import { type Execution, type JobStatus, parseJob, type QueuedJob } from './job-
 import { firstCompleted, invokedBefore, operationsByKey, possibleWriteCounter } from './keyed-operations.ts';
 
 const names = { write: 'job-submit', read: 'job-status' };
-const spec: PropertySpec = { name: 'job-queue', writes: [names.write], reads: [names.read], others: 'ignored' };
+const spec: PropertySpec = {
+  name: 'job-queue',
+  writes: [names.write],
+  reads: [names.read],
+  others: 'ignored',
+  summary: 'job-submit and job-status: every accepted job finishes, and takes effect as often as guaranteed',
+  prefixClosed: true,
+  counterexample: 'job',
+  violations: {
+    'lost-job': {
+      kind: 'lost job',
+      headline: 'Job {key} was accepted and then lost',
+      what: 'lost jobs',
+      moment: 'acknowledged',
+    },
+    'missing-effect': {
+      kind: 'lost effect',
+      headline: 'Job {key} finished without its effect',
+      what: 'finished jobs without an effect',
+      moment: 'acknowledged',
+    },
+    'duplicate-effect': {
+      kind: 'duplicate effect',
+      headline: 'Job {key} took effect {times}',
+      what: 'jobs that took effect more than once',
+    },
+    'phantom-job': {
+      kind: 'phantom job',
+      headline: 'Job {key} ran although its submission failed',
+      what: 'jobs that were never accepted',
+    },
+    overlap: {
+      kind: 'overlapping executions',
+      headline: 'Two executions of job {key} overlapped',
+      what: 'jobs with overlapping executions',
+    },
+    rerun: { kind: 'job rerun', headline: 'Job {key} was executed again', what: 'jobs that were rerun' },
+  },
+};
 
 /**
  * Checks that every accepted job finishes, and that its effect is committed as often as the queue guarantees.

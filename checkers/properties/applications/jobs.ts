@@ -5,7 +5,33 @@ import { ABSENT, type History } from '../../history/history.ts';
 import { pass, undecided } from '../../verdict.ts';
 import { type Job, type JobResponse, type JobResult, type JobsHistory, parseJobsHistory } from './jobs-history.ts';
 
-const spec: PropertySpec = { name: 'jobs', writes: ['submit-job'], reads: ['job-result'], others: 'ignored' };
+const spec: PropertySpec = {
+  name: 'jobs',
+  writes: ['submit-job'],
+  reads: ['job-result'],
+  others: 'ignored',
+  summary: 'submit-job and job-result: word counts are correct, and no result changes',
+  violations: {
+    'wrong-result': {
+      kind: 'wrong result of a job',
+      headline: 'A job returned a wrong word count',
+      what: 'wrong job results',
+    },
+    'wrong-payment': {
+      kind: 'effect counted twice',
+      headline: 'A job was not paid for exactly once',
+      what: 'jobs with a wrong payment',
+    },
+    changed: { kind: 'result changed', headline: 'The result of a job changed', what: 'results that changed' },
+    forgotten: { kind: 'forgotten job', headline: 'An accepted job was lost', what: 'lost jobs' },
+    unfinished: { kind: 'job without end', headline: 'A job never finished', what: 'unfinished jobs' },
+    phantom: {
+      kind: 'phantom job',
+      headline: 'A job existed that was never successfully submitted',
+      what: 'jobs that were never submitted',
+    },
+  },
+};
 
 /** Breaches in which two responses contradict each other. */
 const despiteByKind: Readonly<Record<string, Pick<PropertyViolation, 'despite'>>> = {

@@ -17,6 +17,57 @@ const spec: PropertySpec = {
   reads: ['get-blocks', 'get-balance'],
   others: 'ignored',
   keys: 'shared',
+  summary: 'submit, get-blocks, get-balance: all blocks form one chain, and every response agrees with it',
+  violations: {
+    altered: {
+      kind: 'altered block',
+      headline: 'A block had been altered[ at {node}]',
+      what: 'reads of altered blocks',
+    },
+    fork: { kind: 'fork', headline: 'The chain had a fork', what: 'reads of a different chain' },
+    repeated: {
+      kind: 'repeated transaction',
+      headline: 'A transaction was executed twice',
+      what: 'repeated transactions',
+    },
+    overdraft: {
+      kind: 'double spending',
+      headline: 'An account spent money that it did not have',
+      what: 'reads that show an overdraft',
+    },
+    lost: {
+      kind: 'lost transaction',
+      headline: 'An acknowledged transaction was lost',
+      what: 'lost transactions',
+      moment: 'acknowledged',
+    },
+    'two-places': {
+      kind: 'moved transaction',
+      headline: 'A transaction had two positions in the chain',
+      what: 'transactions with two positions',
+      moment: 'acknowledged',
+    },
+    phantom: {
+      kind: 'phantom transaction',
+      headline: 'The chain contained a transaction that was never submitted',
+      what: 'reads of unknown transactions',
+    },
+    'wrong-balance': {
+      kind: 'wrong balance',
+      headline: 'A balance did not follow from the chain[ at {node}]',
+      what: 'wrong balances',
+    },
+    'out-of-order': {
+      kind: 'wrong order',
+      headline: 'The chain contradicts the order of events',
+      what: 'operations out of order',
+    },
+    shorter: {
+      kind: 'shorter chain',
+      headline: 'The chain became shorter[ at {node}]',
+      what: 'reads of a shorter chain',
+    },
+  },
 };
 
 /** For two responses that contradict each other regardless of the chain's earlier state. */

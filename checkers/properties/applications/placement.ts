@@ -8,7 +8,41 @@ import { canonical, isList } from '../../history/tables/values.ts';
 import { pass, undecided } from '../../verdict.ts';
 import { malformed, outputOf } from '../common/operation-fields.ts';
 
-const spec: PropertySpec = { name: 'placement', writes: [], reads: ['lookup'], others: 'ignored', keys: 'shared' };
+const spec: PropertySpec = {
+  name: 'placement',
+  writes: [],
+  reads: ['lookup'],
+  others: 'ignored',
+  keys: 'shared',
+  summary: 'lookup of a key: one placement per epoch, distinct nodes, balance, and no unnecessary moves',
+  violations: {
+    'no-owner': {
+      kind: 'key without an owner',
+      headline: 'A key had no owner',
+      what: 'lookups of keys without an owner',
+    },
+    disagreement: {
+      kind: 'two places for a key',
+      headline: 'A key had two placements in one epoch[ at {node}]',
+      what: 'lookups that contradict earlier ones',
+    },
+    'shared-node': {
+      kind: 'replicas on one node',
+      headline: 'Replicas of a key shared a node',
+      what: 'keys whose replicas share a node',
+    },
+    'needless-move': {
+      kind: 'needless move',
+      headline: 'A key moved between members that had not changed',
+      what: 'keys that moved unnecessarily',
+    },
+    imbalance: {
+      kind: 'imbalance',
+      headline: 'A member had far more keys than its share',
+      what: 'members with too many keys',
+    },
+  },
+};
 
 /** Small counts have a longer tail than a normal distribution. Bernstein's inequality adds 16/3 at four deviations. */
 const SMALL_SAMPLE_ALLOWANCE = 16 / 3;

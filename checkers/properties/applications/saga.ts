@@ -1,6 +1,6 @@
 import type { Checker } from '../../checker.ts';
 import type { Budget } from '../../framework/budget.ts';
-import { type Evidence, property } from '../../framework/property.ts';
+import { type Evidence, type PropertySpec, property } from '../../framework/property.ts';
 import type { PropertyViolation } from '../../framework/violations.ts';
 import { pass, undecided } from '../../verdict.ts';
 import { field } from '../common/operation-fields.ts';
@@ -29,6 +29,52 @@ const format: TransactionFormat<SagaState, Statement> = {
     return isAmount(balance) && entries !== undefined ? { balance, entries } : undefined;
   },
   expectedRead: 'a numeric "balance", and "entries" as a list of [saga, step, amount]',
+};
+
+const spec: PropertySpec = {
+  ...specOf('saga', format),
+  summary: 'start-saga, saga-status and statement: every saga is complete or compensated, and each step counts once',
+  violations: {
+    unfinished: {
+      kind: 'saga by halves',
+      headline: 'A saga was neither completed nor compensated',
+      what: 'partially executed sagas',
+      moment: 'started',
+    },
+    'counted-twice': {
+      kind: 'step counted twice',
+      headline: 'A step of a saga took effect twice',
+      what: 'sagas with a step applied twice',
+      moment: 'started',
+    },
+    refused: {
+      kind: 'failed saga took effect',
+      headline: 'A saga that failed to start took effect',
+      what: 'failed sagas that took effect',
+      moment: 'reported as failed',
+    },
+    'wrong-order': {
+      kind: 'wrong order of compensations',
+      headline: 'A saga was compensated in the wrong order',
+      what: 'sagas in the wrong order',
+      moment: 'started',
+    },
+    contradiction: {
+      kind: 'wrong outcome of a saga',
+      headline: 'A client received the wrong outcome for its saga',
+      what: 'wrong saga outcomes',
+    },
+    'unknown-entry': {
+      kind: 'phantom entry',
+      headline: 'An account had an entry that no saga requested',
+      what: 'statements with unknown entries',
+    },
+    'wrong-balance': {
+      kind: 'wrong balance',
+      headline: 'A balance differed from the sum of its entries',
+      what: 'wrong balances',
+    },
+  },
 };
 
 /**
@@ -67,7 +113,7 @@ const format: TransactionFormat<SagaState, Statement> = {
  * if (read.kind === 'history') console.log(saga().check(read.history, limits).verdict.kind); // violation
  */
 export const saga = (): Checker =>
-  property(specOf('saga', format), (history, budget, evidence) => {
+  property(spec, (history, budget, evidence) => {
     const { violations, skipped } = evidence;
     const parsed = parseTransactionHistory(history, format, budget, skipped);
     const tally = { completed: 0, compensated: 0 };

@@ -1,6 +1,6 @@
 import type { Checker } from '../../checker.ts';
 import type { Budget } from '../../framework/budget.ts';
-import { type Evidence, property } from '../../framework/property.ts';
+import { type Evidence, type PropertySpec, property } from '../../framework/property.ts';
 import type { Skipped } from '../../framework/skipped.ts';
 import type { PropertyViolation, Violations } from '../../framework/violations.ts';
 import type { History } from '../../history/history.ts';
@@ -49,6 +49,62 @@ const format: TransactionFormat<State, Holdings> = {
     'numbers as "available", "frozen" and "spent", and "entries" as a list of [transaction, branch, amount]',
 };
 
+const spec: PropertySpec = {
+  ...specOf('tcc', format),
+  summary: 'tcc, tcc-status and holdings: try-confirm-cancel transactions are atomic',
+  violations: {
+    unfinished: {
+      kind: 'transaction by halves',
+      headline: 'A transaction was only partially applied',
+      what: 'partially applied transactions',
+      moment: 'started',
+    },
+    'counted-twice': {
+      kind: 'branch counted twice',
+      headline: 'A branch of a transaction was applied twice',
+      what: 'transactions with a branch applied twice',
+      moment: 'started',
+    },
+    refused: {
+      kind: 'failed transaction took effect',
+      headline: 'A transaction that failed to start took effect',
+      what: 'failed transactions that took effect',
+      moment: 'reported as failed',
+    },
+    'wrong-total': {
+      kind: 'wrong total',
+      headline: 'Money appeared or vanished: a wrong total[ of {key}][ at {node}]',
+      many: '{count} reads found a wrong total in an account',
+      what: 'wrong totals',
+    },
+    negative: {
+      kind: 'negative balance',
+      headline: 'An account[ of {key}] had a negative amount',
+      what: 'reads of negative amounts',
+    },
+    'left-frozen': {
+      kind: 'leaked reservation',
+      headline: 'Money stayed frozen with no transaction in progress',
+      what: 'accounts with money that stayed frozen',
+    },
+    contradiction: {
+      kind: 'wrong outcome of a transaction',
+      headline: 'A client received the wrong outcome for its transaction',
+      what: 'wrong transaction outcomes',
+    },
+    'unknown-entry': {
+      kind: 'phantom entry',
+      headline: 'An account had a debit that no transaction requested',
+      what: 'reads with unknown entries',
+    },
+    'wrong-balance': {
+      kind: 'wrong balance',
+      headline: 'The amount spent differed from the sum of the entries',
+      what: 'wrong balances',
+    },
+  },
+};
+
 /**
  * Checks try-confirm-cancel (TCC) transactions: branches reserve funds, then either all spend or all release them.
  *
@@ -81,7 +137,7 @@ const format: TransactionFormat<State, Holdings> = {
  * if (read.kind === 'history') console.log(tcc().check(read.history, limits).verdict.kind); // violation
  */
 export const tcc = (): Checker =>
-  property(specOf('tcc', format), (history, budget, evidence) => {
+  property(spec, (history, budget, evidence) => {
     const { violations, skipped } = evidence;
     const parsed = parseTransactionHistory(history, format, budget, skipped);
     for (const [account, reads] of parsed.reads) checkInvariants(account, reads, evidence, budget);

@@ -2,7 +2,7 @@ import type { Checker } from '../../checker.ts';
 import { type Budget, CannotCheck } from '../../framework/budget.ts';
 import { byKey, ofKey } from '../../framework/keyed.ts';
 import { Notes } from '../../framework/notes.ts';
-import { type Evidence, property } from '../../framework/property.ts';
+import { type Evidence, type PropertySpec, property } from '../../framework/property.ts';
 import { ABSENT, type History } from '../../history/history.ts';
 import type { Value } from '../../history/operation.ts';
 import { canonical } from '../../history/tables/values.ts';
@@ -23,6 +23,45 @@ export interface BankOptions {
    */
   readonly negativeBalances?: boolean;
 }
+
+const spec: PropertySpec = {
+  name: 'bank',
+  writes: ['transfer', 'txn'],
+  reads: ['read'],
+  others: 'ignored',
+  summary: 'every read of all accounts finds the same total; --initial TOTAL, --accounts LIST, --no-negative-balances',
+  perKey: true,
+  violations: {
+    'wrong-total': {
+      kind: 'wrong total',
+      headline: 'Money appeared or vanished: a wrong total[ of {key}][ at {node}]',
+      many: '{count} reads found a wrong total balance',
+      what: 'wrong totals',
+      culprit: 'a total of {total} instead of {expected}',
+      cause: 'a total of {expected}',
+    },
+    'negative-balance': {
+      kind: 'negative balance',
+      headline: 'An account[ of {key}] was overdrawn',
+      what: 'reads of negative balances',
+    },
+    'missing-account': {
+      kind: 'missing account',
+      headline: 'An account[ of {key}] was missing',
+      what: 'reads with a missing account',
+    },
+    'no-balance': {
+      kind: 'missing account',
+      headline: 'An account[ of {key}] lost its balance',
+      what: 'reads with a missing balance',
+    },
+    'unexpected-account': {
+      kind: 'unexpected account',
+      headline: 'An unknown account[ of {key}] appeared',
+      what: 'reads of unknown accounts',
+    },
+  },
+};
 
 /**
  * Checks that every read of all accounts finds the same total: transfers neither create nor destroy money.
@@ -53,59 +92,56 @@ export interface BankOptions {
  * if (read.kind === 'history') console.log(bank().check(read.history, limits).verdict.kind); // violation
  */
 export const bank = (options: BankOptions = {}): Checker =>
-  property(
-    { name: 'bank', writes: ['transfer', 'txn'], reads: ['read'], others: 'ignored' },
-    (history, budget, evidence) => {
-      const { violations, skipped, skippedWrites } = evidence;
-      const notes = new Notes(history);
-      const reads = new AccountReads(history);
-      const tally = { reads: 0, partialReads: 0 };
-      let isCompared = options.total !== undefined;
-      for (const { key, operations } of byKey(history)) {
-        const accountCount = options.accounts?.length ?? countAccounts(operations, reads, budget);
-        const totals: Total[] = [];
-        const complete: number[] = [];
-        const note = (op: number): void => {
-          const balances = reads.balances(op);
-          if (balances === undefined) return;
-          if (reads.isTransaction(op) && balances.size < accountCount) {
-            tally.partialReads++;
-            return;
-          }
-          const total = totalOf(history, op, balances);
-          complete.push(op);
-          // No account has a balance before the initial deposit.
-          const hasTotal =
-            totals.length > 0 ||
-            options.total !== undefined ||
-            [...balances.values()].some((balance) => balance !== null);
-          if (hasTotal) totals.push({ op, total });
-        };
-        for (const op of operations) {
-          budget.step();
-          skipped.operation(op, note);
+  property(spec, (history, budget, evidence) => {
+    const { violations, skipped, skippedWrites } = evidence;
+    const notes = new Notes(history);
+    const reads = new AccountReads(history);
+    const tally = { reads: 0, partialReads: 0 };
+    let isCompared = options.total !== undefined;
+    for (const { key, operations } of byKey(history)) {
+      const accountCount = options.accounts?.length ?? countAccounts(operations, reads, budget);
+      const totals: Total[] = [];
+      const complete: number[] = [];
+      const note = (op: number): void => {
+        const balances = reads.balances(op);
+        if (balances === undefined) return;
+        if (reads.isTransaction(op) && balances.size < accountCount) {
+          tally.partialReads++;
+          return;
         }
-        tally.reads += complete.length;
-        isCompared ||= totals.length > 1;
-        const untouched = totals.filter(({ op }) => !skippedWrites.explain({ operations: [op] }));
-        const checker = new BankChecker(history, key, options, { ...evidence, notes }, reference(untouched, options));
-        const withoutTotal = complete.length - totals.length;
-        for (const [at, op] of complete.entries()) {
-          budget.step();
-          checker.checkRead(op, reads.balances(op)!, totals[at - withoutTotal]?.total);
-        }
+        const total = totalOf(history, op, balances);
+        complete.push(op);
+        // No account has a balance before the initial deposit.
+        const hasTotal =
+          totals.length > 0 ||
+          options.total !== undefined ||
+          [...balances.values()].some((balance) => balance !== null);
+        if (hasTotal) totals.push({ op, total });
+      };
+      for (const op of operations) {
+        budget.step();
+        skipped.operation(op, note);
       }
-      const details = { ...tally, ...notes.details(), ...violations.details(history) };
-      if (violations.any) return { verdict: violations.verdict(history), details };
-      if (tally.reads === 0) {
-        const reason =
-          tally.partialReads > 0 ? 'no transaction reads all accounts at once' : 'no client read the accounts';
-        return { verdict: undecided(reason), details };
+      tally.reads += complete.length;
+      isCompared ||= totals.length > 1;
+      const untouched = totals.filter(({ op }) => !skippedWrites.explain({ operations: [op] }));
+      const checker = new BankChecker(history, key, options, { ...evidence, notes }, reference(untouched, options));
+      const withoutTotal = complete.length - totals.length;
+      for (const [at, op] of complete.entries()) {
+        budget.step();
+        checker.checkRead(op, reads.balances(op)!, totals[at - withoutTotal]?.total);
       }
-      const singleReadReason = 'no account with money was read twice, and no expected total was specified';
-      return { verdict: isCompared ? pass : undecided(singleReadReason), details };
-    },
-  );
+    }
+    const details = { ...tally, ...notes.details(), ...violations.details(history) };
+    if (violations.any) return { verdict: violations.verdict(history), details };
+    if (tally.reads === 0) {
+      const reason =
+        tally.partialReads > 0 ? 'no transaction reads all accounts at once' : 'no client read the accounts';
+      return { verdict: undecided(reason), details };
+    }
+    const singleReadReason = 'no account with money was read twice, and no expected total was specified';
+    return { verdict: isCompared ? pass : undecided(singleReadReason), details };
+  });
 
 /** The number of distinct accounts that transactions access. */
 function countAccounts(operations: Int32Array, reads: AccountReads, budget: Budget): number {
@@ -180,7 +216,8 @@ class BankChecker {
       this.checkNegativeBalances(op, balances);
     } else {
       const operations = expected.op === ABSENT ? [op] : [expected.op, op];
-      violations.add('wrong-total', op, () => ({ why, operations, despite: 'earlier-writes' }));
+      const fields = { total: String(total), expected: String(expected.total) };
+      violations.add('wrong-total', op, () => ({ why, operations, fields, despite: 'earlier-writes' }));
     }
   }
 

@@ -1,7 +1,7 @@
 import type { Checker } from '../../checker.ts';
 import type { Budget } from '../../framework/budget.ts';
 import { byKey, ofKey } from '../../framework/keyed.ts';
-import { property } from '../../framework/property.ts';
+import { type PropertySpec, property } from '../../framework/property.ts';
 import type { Skipped } from '../../framework/skipped.ts';
 import { FAILED, type History, NEVER, OK } from '../../history/history.ts';
 import { pass, undecided } from '../../verdict.ts';
@@ -13,6 +13,15 @@ export interface CounterOptions {
   /** The total before the first operation. Default: 0. */
   readonly initial?: number;
 }
+
+const spec: PropertySpec = {
+  name: 'counter-bounds',
+  ...counterOperations,
+  summary: 'add and read: every read is within the bounds set by the adds so far; --initial NUMBER',
+  prefixClosed: true,
+  perKey: true,
+  counterexample: 'counter',
+};
 
 /**
  * Checks that every read of a counter lies within the bounds set by the additions so far.
@@ -43,7 +52,7 @@ export interface CounterOptions {
  * if (read.kind === 'history') console.log(counterBounds().check(read.history, limits).verdict.kind); // violation
  */
 export const counterBounds = ({ initial = 0 }: CounterOptions = {}): Checker =>
-  property({ name: 'counter-bounds', ...counterOperations }, (history, budget, { violations, skipped }) => {
+  property(spec, (history, budget, { violations, skipped }) => {
     budget.claim(96 * history.length);
     let totals = 0;
     let unread: string | undefined;

@@ -2,7 +2,7 @@ import type { Checker } from '../../checker.ts';
 import type { Budget } from '../../framework/budget.ts';
 import { byKey, ofKey } from '../../framework/keyed.ts';
 import { Notes } from '../../framework/notes.ts';
-import { property } from '../../framework/property.ts';
+import { type PropertySpec, property } from '../../framework/property.ts';
 import type { Skipped } from '../../framework/skipped.ts';
 import { FAILED, type History, OK, UNKNOWN } from '../../history/history.ts';
 import { pass, undecided } from '../../verdict.ts';
@@ -11,6 +11,21 @@ import type { CounterOptions } from './counter-bounds.ts';
 import { counterOperations, deltaOf, totalRead } from './counter-operations.ts';
 import { FixedPoint } from './fixed-point.ts';
 import { PossibleSums } from './possible-sums.ts';
+
+const spec: PropertySpec = {
+  name: 'pn-counter',
+  ...counterOperations,
+  summary: 'add and read: the final reads equal the sum of the adds; --initial NUMBER',
+  counterexample: 'final-total',
+  violations: {
+    'wrong-total': {
+      kind: 'wrong counter',
+      headline: 'The counter[ of {key}] settled on a wrong total',
+      many: '{count} final reads[ of {key}] returned a wrong total',
+      what: 'wrong totals',
+    },
+  },
+};
 
 /**
  * Checks that the final reads of a counter return the sum of the additions.
@@ -41,7 +56,7 @@ import { PossibleSums } from './possible-sums.ts';
  * if (read.kind === 'history') console.log(pnCounter().check(read.history, limits).verdict.kind); // violation
  */
 export const pnCounter = ({ initial = 0 }: CounterOptions = {}): Checker =>
-  property({ name: 'pn-counter', ...counterOperations }, (history, budget, { violations, skipped }) => {
+  property(spec, (history, budget, { violations, skipped }) => {
     const notes = new Notes(history);
     let finalReads = 0;
     let undecidedReason: string | undefined;

@@ -1,9 +1,26 @@
 import type { Checker } from '../../checker.ts';
 import { byKey, ofKey } from '../../framework/keyed.ts';
-import { property } from '../../framework/property.ts';
+import { type PropertySpec, property } from '../../framework/property.ts';
 import { ABSENT, OK } from '../../history/history.ts';
 import { canonical } from '../../history/tables/values.ts';
 import { pass, undecided } from '../../verdict.ts';
+
+const spec: PropertySpec = {
+  name: 'unique-ids',
+  writes: ['generate'],
+  reads: [],
+  others: 'ignored',
+  summary: 'generate never returns an id twice',
+  prefixClosed: true,
+  violations: {
+    duplicate: {
+      kind: 'duplicate id',
+      headline: 'An id was issued twice',
+      many: '{count} duplicate ids were issued',
+      what: 'duplicate ids',
+    },
+  },
+};
 
 /**
  * Checks that no id is issued twice.
@@ -28,35 +45,32 @@ import { pass, undecided } from '../../verdict.ts';
  * if (read.kind === 'history') console.log(uniqueIds().check(read.history, limits).verdict.kind); // violation
  */
 export const uniqueIds = (): Checker =>
-  property(
-    { name: 'unique-ids', writes: ['generate'], reads: [], others: 'ignored' },
-    (history, budget, { violations, skipped }) => {
-      budget.claim(4 * history.values.size + 8 * history.length);
-      const generate = history.names.find('generate');
-      const previousOf = new Int32Array(history.values.size).fill(ABSENT);
-      let acknowledged = 0;
-      for (const { key, operations } of byKey(history)) {
-        for (const op of operations) {
-          budget.step();
-          if (history.f[op] !== generate || history.outcome[op] !== OK) continue;
-          const id = history.output[op]!;
-          if (id === ABSENT) {
-            skipped.partly(`generate at index ${history.index(op)} is ok but has no id`);
-            continue;
-          }
-          acknowledged++;
-          const previous = previousOf[id]!;
-          previousOf[id] = op;
-          if (previous === ABSENT || history.key[previous] !== key) continue;
-          violations.add('duplicate', op, () => ({
-            why: `id ${canonical(history.values.get(id))}${ofKey(history, key)} was issued twice`,
-            operations: [previous, op],
-            despite: 'earlier-writes',
-          }));
+  property(spec, (history, budget, { violations, skipped }) => {
+    budget.claim(4 * history.values.size + 8 * history.length);
+    const generate = history.names.find('generate');
+    const previousOf = new Int32Array(history.values.size).fill(ABSENT);
+    let acknowledged = 0;
+    for (const { key, operations } of byKey(history)) {
+      for (const op of operations) {
+        budget.step();
+        if (history.f[op] !== generate || history.outcome[op] !== OK) continue;
+        const id = history.output[op]!;
+        if (id === ABSENT) {
+          skipped.partly(`generate at index ${history.index(op)} is ok but has no id`);
+          continue;
         }
+        acknowledged++;
+        const previous = previousOf[id]!;
+        previousOf[id] = op;
+        if (previous === ABSENT || history.key[previous] !== key) continue;
+        violations.add('duplicate', op, () => ({
+          why: `id ${canonical(history.values.get(id))}${ofKey(history, key)} was issued twice`,
+          operations: [previous, op],
+          despite: 'earlier-writes',
+        }));
       }
-      const details = { acknowledged, ...violations.details(history) };
-      if (violations.any) return { verdict: violations.verdict(history), details };
-      return { verdict: acknowledged === 0 ? undecided('no id was generated') : pass, details };
-    },
-  );
+    }
+    const details = { acknowledged, ...violations.details(history) };
+    if (violations.any) return { verdict: violations.verdict(history), details };
+    return { verdict: acknowledged === 0 ? undecided('no id was generated') : pass, details };
+  });

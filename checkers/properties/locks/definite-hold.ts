@@ -23,6 +23,10 @@ const spec: PropertySpec = {
   writes: [...lockOperations, 'write'],
   reads: ['read'],
   others: 'ignored',
+  summary: 'acquire, renew, release: no two clients certainly hold a lock at the same time',
+  prefixClosed: true,
+  perKey: true,
+  counterexample: 'lock',
 };
 
 /** The tolerance for clock drift. */

@@ -14,6 +14,34 @@ const spec: PropertySpec = {
   writes: ['fenced-write', ...lockOperations],
   reads: ['fenced-read'],
   others: 'ignored',
+  summary: 'fenced-read and fenced-write: a resource never accepts a stale token, and loses no update',
+  prefixClosed: true,
+  violations: {
+    'two-owners': {
+      kind: 'lock held twice',
+      headline: 'Two owners wrote under one fencing token[ of {key}]',
+      what: 'writes by a second owner',
+      moment: 'accepted',
+    },
+    'stale-token-accepted': {
+      kind: 'stale token accepted',
+      headline: 'A stale fencing token was accepted[ by {key}]',
+      what: 'accesses with a stale token',
+      moment: 'accepted',
+    },
+    'lost-update': {
+      kind: 'lost update',
+      headline: 'An update[ of {key}] was lost despite its lock',
+      what: 'lost updates',
+      moment: 'accepted',
+    },
+    'refused-write-seen': {
+      kind: 'failed write took effect',
+      headline: 'A refused write[ of {key}] took effect',
+      what: 'reads of refused writes',
+      moment: 'answered',
+    },
+  },
 };
 
 export const fencingParts = ['order', 'owner', 'updates'] as const;

@@ -11,6 +11,17 @@ const spec: PropertySpec = {
   writes: ['write', ...lockOperations],
   reads: ['read'],
   others: 'ignored',
+  summary: 'read and write of {"n": n}, changed by one client at a time: no two writes produce the same n',
+  prefixClosed: true,
+  perKey: true,
+  violations: {
+    'lost-update': {
+      kind: 'lost update',
+      headline: 'An update[ of {key}] was lost despite its lock',
+      what: 'lost updates',
+      moment: 'accepted',
+    },
+  },
 };
 
 export interface LostUpdatesOptions {

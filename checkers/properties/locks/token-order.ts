@@ -13,6 +13,23 @@ const spec: PropertySpec = {
   writes: [...lockOperations, 'fenced-write'],
   reads: ['fenced-read'],
   others: 'ignored',
+  summary: 'acquire: the fencing tokens of a lock increase with every grant',
+  prefixClosed: true,
+  perKey: true,
+  violations: {
+    'token-twice': {
+      kind: 'fencing token out of order',
+      headline: 'Two grants[ of {key}] carry the same fencing token',
+      what: 'grants with a reused token',
+      moment: 'granted',
+    },
+    'token-back': {
+      kind: 'fencing token out of order',
+      headline: 'Fencing tokens[ of {key}] went backwards',
+      what: 'grants with an older token',
+      moment: 'granted',
+    },
+  },
 };
 
 /**

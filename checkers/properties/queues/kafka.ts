@@ -13,6 +13,43 @@ const spec: PropertySpec = {
   writes: ['send', 'txn'],
   reads: ['poll', 'assign', 'subscribe', 'crash', 'debug-topic-partitions'],
   keys: 'shared',
+  summary: "send, poll, txn, assign, subscribe: the rules of log for Kafka's clients, and no consumer skips or rewinds",
+  violations: {
+    overwritten: {
+      kind: 'overwritten record',
+      headline: 'Two records had the same offset',
+      what: 'records with a reused offset',
+    },
+    lost: {
+      kind: 'lost record',
+      headline: 'A record was lost',
+      many: '{count} records were lost',
+      what: 'lost records',
+      moment: 'sent',
+    },
+    duplicate: { kind: 'repeated element', headline: 'A record had two offsets', what: 'duplicate records' },
+    phantom: {
+      kind: 'phantom value',
+      headline: 'A polled record was never sent successfully',
+      what: 'polls of records that were never sent',
+    },
+    reordered: {
+      kind: 'wrong order',
+      headline: 'A send got a lower offset than an earlier one',
+      what: 'reordered records',
+    },
+    backwards: {
+      kind: 'wrong order',
+      headline: 'The offsets of a poll went backwards',
+      what: 'polls that went backwards',
+    },
+    skipped: { kind: 'skipped record', headline: 'A poll skipped a record', what: 'polls that skipped records' },
+    'committed-ahead': {
+      kind: 'wrong committed offset',
+      headline: 'A committed offset was beyond an unprocessed record',
+      what: 'assignments with a committed offset that is too high',
+    },
+  },
 };
 
 /**
@@ -45,13 +82,17 @@ const spec: PropertySpec = {
  * const limits = { timeMs: 1000, memoryBytes: 2 ** 30, now: () => performance.now() };
  * if (read.kind === 'history') console.log(kafka().check(read.history, limits).verdict.kind); // violation
  */
-export const kafka = (): Checker => kafkaChecker('real-time');
+export const kafka = (): Checker => kafkaChecker('real-time', spec);
 
 /** Maelstrom requires increasing offsets only among the sends of one client. */
-export const maelstromKafka = (): Checker => kafkaChecker('client');
+export const maelstromKafka = (): Checker =>
+  kafkaChecker('client', {
+    ...spec,
+    summary: "kafka with the guarantees of Maelstrom's workload: only the sends of one client are ordered",
+  });
 
-const kafkaChecker = (sendOrder: 'real-time' | 'client'): Checker =>
-  property(spec, (history, budget, { violations, skipped }) => {
+const kafkaChecker = (sendOrder: 'real-time' | 'client', described: PropertySpec): Checker =>
+  property(described, (history, budget, { violations, skipped }) => {
     if (!history.invocationsKnown) throw new CannotCheck('expected invocations, but the history has only completions');
     budget.claim(512 * history.values.size);
     const logs = parseKafkaLogs(history, budget, skipped);

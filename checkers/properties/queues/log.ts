@@ -1,10 +1,48 @@
 import type { Checker } from '../../checker.ts';
 import { byKey, ofKey } from '../../framework/keyed.ts';
-import { property } from '../../framework/property.ts';
+import { type PropertySpec, property } from '../../framework/property.ts';
 import { pass, undecided } from '../../verdict.ts';
 import { isWrittenAndUnread } from '../common/final-reads.ts';
 import { LogCheck } from './log-check.ts';
 import { parseLogRecords } from './log-records.ts';
+
+const spec: PropertySpec = {
+  name: 'log',
+  writes: ['produce'],
+  reads: ['fetch'],
+  summary: 'produce, fetch: one log with offsets, in which nothing is lost, moved, repeated or skipped',
+  violations: {
+    lost: {
+      kind: 'lost record',
+      headline: 'A record[ of {key}] was lost',
+      many: '{count} records were lost',
+      what: 'lost records',
+      moment: 'written',
+    },
+    overwritten: {
+      kind: 'overwritten record',
+      headline: 'Two records had the same offset',
+      what: 'records with a reused offset',
+    },
+    duplicate: { kind: 'repeated element', headline: 'A record was in the log twice', what: 'duplicate records' },
+    phantom: {
+      kind: 'phantom value',
+      headline: 'A fetched record was never produced',
+      what: 'fetches of records that were never produced',
+    },
+    reordered: {
+      kind: 'wrong order',
+      headline: 'A record was ordered before an earlier one',
+      what: 'reordered records',
+    },
+    backwards: {
+      kind: 'wrong order',
+      headline: 'The offsets of a fetch went backwards',
+      what: 'fetches that went backwards',
+    },
+    skipped: { kind: 'skipped record', headline: 'A fetch skipped a record', what: 'fetches that skipped records' },
+  },
+};
 
 /**
  * Checks that all clients see a single append-only log that retains every acknowledged record.
@@ -37,7 +75,7 @@ import { parseLogRecords } from './log-records.ts';
  * if (read.kind === 'history') console.log(log().check(read.history, limits).verdict.kind); // violation
  */
 export const log = (): Checker =>
-  property({ name: 'log', writes: ['produce'], reads: ['fetch'] }, (history, budget, { violations, skipped }) => {
+  property(spec, (history, budget, { violations, skipped }) => {
     budget.claim(512 * history.values.size);
     const tally = { acknowledged: 0, neverFetched: 0 };
     let undecidedReason: string | undefined;

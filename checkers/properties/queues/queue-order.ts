@@ -1,9 +1,22 @@
 import type { Checker } from '../../checker.ts';
 import { byKey } from '../../framework/keyed.ts';
-import { property } from '../../framework/property.ts';
+import { type PropertySpec, property } from '../../framework/property.ts';
 import { ABSENT, type History, OK } from '../../history/history.ts';
 import { pass, undecided } from '../../verdict.ts';
 import { type QueueElement, QueueElements, queueOperations } from './queue-elements.ts';
+
+const spec: PropertySpec = {
+  name: 'queue-order',
+  ...queueOperations,
+  summary: 'enqueue, dequeue, acknowledge: elements are delivered in FIFO order',
+  violations: {
+    overtaken: {
+      kind: 'wrong order',
+      headline: 'An element was dequeued before an earlier one',
+      what: 'elements that overtook earlier ones',
+    },
+  },
+};
 
 /**
  * Checks that a queue delivers its elements in FIFO order.
@@ -31,7 +44,7 @@ import { type QueueElement, QueueElements, queueOperations } from './queue-eleme
  * if (read.kind === 'history') console.log(queueOrder().check(read.history, limits).verdict.kind); // violation
  */
 export const queueOrder = (): Checker =>
-  property({ name: 'queue-order', ...queueOperations }, (history, budget, { violations, skipped }) => {
+  property(spec, (history, budget, { violations, skipped }) => {
     budget.claim(256 * history.values.size);
     let compared = 0;
     for (const { key, operations } of byKey(history)) {

@@ -1,12 +1,37 @@
 import type { Checker } from '../../checker.ts';
 import { byKey, ofKey } from '../../framework/keyed.ts';
 import { Notes } from '../../framework/notes.ts';
-import { property } from '../../framework/property.ts';
+import { type PropertySpec, property } from '../../framework/property.ts';
 import type { Violations } from '../../framework/violations.ts';
 import { ABSENT, FAILED, type History, OK } from '../../history/history.ts';
 import { pass, undecided } from '../../verdict.ts';
 import { isWrittenAndUnread, readStartOf } from '../common/final-reads.ts';
 import { type QueueElement, QueueElements, queueOperations } from './queue-elements.ts';
+
+const spec: PropertySpec = {
+  name: 'queue',
+  ...queueOperations,
+  summary: 'enqueue, dequeue, acknowledge: every element is delivered, and never again once acknowledged',
+  violations: {
+    lost: {
+      kind: 'lost element',
+      headline: 'An element[ of {key}] was lost',
+      many: '{count} queue elements were lost',
+      what: 'lost elements',
+      moment: 'acknowledged',
+    },
+    repeated: {
+      kind: 'repeated element',
+      headline: 'An element was redelivered after its acknowledgement',
+      what: 'dequeues of acknowledged elements',
+    },
+    phantom: {
+      kind: 'phantom value',
+      headline: 'A dequeued element was never in the queue',
+      what: 'dequeues of elements that were never enqueued',
+    },
+  },
+};
 
 /**
  * Checks that every enqueued element is delivered, and is not redelivered once it has been consumed.
@@ -42,7 +67,7 @@ import { type QueueElement, QueueElements, queueOperations } from './queue-eleme
  * if (read.kind === 'history') console.log(queue().check(read.history, limits).verdict.kind); // violation
  */
 export const queue = (): Checker =>
-  property({ name: 'queue', ...queueOperations }, (history, budget, { violations, skipped }) => {
+  property(spec, (history, budget, { violations, skipped }) => {
     budget.claim(256 * history.values.size);
     const notes = new Notes(history);
     const finalNs = finalPhaseStartNs(history);

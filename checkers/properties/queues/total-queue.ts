@@ -1,7 +1,7 @@
 import type { Checker } from '../../checker.ts';
 import { byKey } from '../../framework/keyed.ts';
 import { Notes } from '../../framework/notes.ts';
-import { property } from '../../framework/property.ts';
+import { type PropertySpec, property } from '../../framework/property.ts';
 import type { Value } from '../../history/operation.ts';
 import { pass, undecided } from '../../verdict.ts';
 import { QueueHistory } from './queue-history.ts';
@@ -11,6 +11,32 @@ export interface QueueOptions {
   /** The elements in the queue before the first operation. Default: none. */
   readonly initial?: readonly Value[];
 }
+
+const spec: PropertySpec = {
+  name: 'total-queue',
+  writes: ['enqueue', 'dequeue', 'drain'],
+  reads: [],
+  summary: 'enqueue, dequeue, drain: every enqueued element is dequeued; --initial LIST',
+  violations: {
+    lost: {
+      kind: 'lost element',
+      headline: 'An element[ of {key}] was lost',
+      many: '{count} queue elements were lost',
+      what: 'lost elements',
+      moment: 'acknowledged',
+    },
+    phantom: {
+      kind: 'failed write took effect',
+      headline: 'An element was dequeued although its enqueue failed',
+      what: 'dequeues of failed elements',
+    },
+    unexpected: {
+      kind: 'phantom value',
+      headline: 'A dequeued element was never enqueued',
+      what: 'dequeues of unknown elements',
+    },
+  },
+};
 
 /**
  * Checks that every enqueued element is dequeued, in any order.
@@ -45,21 +71,18 @@ export interface QueueOptions {
  * if (read.kind === 'history') console.log(totalQueue().check(read.history, limits).verdict.kind); // violation
  */
 export const totalQueue = ({ initial = [] }: QueueOptions = {}): Checker =>
-  property(
-    { name: 'total-queue', writes: ['enqueue', 'dequeue', 'drain'], reads: [] },
-    (history, budget, { violations, skipped }) => {
-      budget.claim(128 * history.values.size);
-      const notes = new Notes(history);
-      const tally = { attempted: 0, acknowledged: 0, out: 0, lost: 0, duplicated: 0, recovered: 0 };
-      let undecidedReason: string | undefined;
-      for (const { key, operations } of byKey(history)) {
-        const queue = new QueueHistory(history, key, operations, { budget, skipped }, initial);
-        const reason = queue.check({ breaches: violations, notes, tally });
-        undecidedReason ??= reason ?? queue.unread(operations);
-      }
-      const details = { ...tally, ...notes.details(), ...violations.details(history) };
-      if (violations.any) return { verdict: violations.verdict(history), details };
-      if (tally.acknowledged === 0) return { verdict: undecided('no enqueue is known to have succeeded'), details };
-      return { verdict: undecidedReason === undefined ? pass : undecided(undecidedReason), details };
-    },
-  );
+  property(spec, (history, budget, { violations, skipped }) => {
+    budget.claim(128 * history.values.size);
+    const notes = new Notes(history);
+    const tally = { attempted: 0, acknowledged: 0, out: 0, lost: 0, duplicated: 0, recovered: 0 };
+    let undecidedReason: string | undefined;
+    for (const { key, operations } of byKey(history)) {
+      const queue = new QueueHistory(history, key, operations, { budget, skipped }, initial);
+      const reason = queue.check({ breaches: violations, notes, tally });
+      undecidedReason ??= reason ?? queue.unread(operations);
+    }
+    const details = { ...tally, ...notes.details(), ...violations.details(history) };
+    if (violations.any) return { verdict: violations.verdict(history), details };
+    if (tally.acknowledged === 0) return { verdict: undecided('no enqueue is known to have succeeded'), details };
+    return { verdict: undecidedReason === undefined ? pass : undecided(undecidedReason), details };
+  });

@@ -1,7 +1,21 @@
 import type { Checker } from '../../checker.ts';
 import { prerequisiteCheck } from './prerequisites.ts';
-import { sessionProperty } from './session-property.ts';
+import { type SessionSpec, sessionProperty } from './session-property.ts';
 import { RealTimeOrder } from './write-order.ts';
+
+const spec: SessionSpec = {
+  name: 'causal-reverse',
+  summary: 'sets and lists: a write appears only with all writes that completed before it was invoked',
+  prefixClosed: true,
+  keySubsets: true,
+  violations: {
+    missing: {
+      kind: 'causal reverse',
+      headline: 'A read saw a write but missed an earlier one',
+      what: 'reads that miss an earlier write',
+    },
+  },
+};
 
 /**
  * Checks that a read that observes a write also observes all writes that completed before that one started.
@@ -26,9 +40,9 @@ import { RealTimeOrder } from './write-order.ts';
  * if (read.kind === 'history') console.log(causalReverse().check(read.history, limits).verdict.kind); // violation
  */
 export const causalReverse = (): Checker =>
-  sessionProperty('causal-reverse', {
+  sessionProperty(spec, {
     collections: prerequisiteCheck({
-      name: 'causal-reverse',
+      name: spec.name,
       order: (writes) => new RealTimeOrder(writes),
       hasAtomicReads: true,
       checksSessions: false,

@@ -1,7 +1,30 @@
 import type { Checker } from '../../checker.ts';
 import { causalPast } from './required-writes.ts';
-import { type SessionOptions, sessionProperty } from './session-property.ts';
+import { inconsistentOrder, type SessionOptions, type SessionSpec, sessionProperty } from './session-property.ts';
 import { staleReads } from './stale-reads.ts';
+
+const spec: SessionSpec = {
+  name: 'causal',
+  summary: 'registers: no read is older than a write that causally precedes it; --initial VALUE',
+  violations: {
+    unwritten: {
+      kind: 'phantom value',
+      headline: 'A read returned a value that was never written',
+      what: 'reads of unwritten values',
+    },
+    cyclic: {
+      kind: 'causal cycle',
+      headline: 'A read returned a value that depends on that read',
+      what: 'reads in a causal cycle',
+    },
+    missing: {
+      kind: 'causality broken',
+      headline: 'A read missed a write that causally precedes it',
+      what: 'reads that miss a preceding write',
+    },
+    'inconsistent-order': inconsistentOrder,
+  },
+};
 
 /**
  * Causal consistency of registers with unique values: a read returns nothing older than a write that causally precedes it.
@@ -22,4 +45,4 @@ import { staleReads } from './stale-reads.ts';
  * if (read.kind === 'history') console.log(causal().check(read.history, limits).verdict.kind); // violation
  */
 export const causal = (options: SessionOptions = {}): Checker =>
-  sessionProperty('causal', { registers: staleReads(causalPast, 'violation') }, options);
+  sessionProperty(spec, { registers: staleReads(causalPast, 'violation') }, options);

@@ -4,7 +4,7 @@ import { checkAppendOrder } from './append-order.ts';
 import { prerequisiteCheck } from './prerequisites.ts';
 import { ReadsFromOrder } from './reads-from-order.ts';
 import { earlierWritesOfWriters, ownWrites, writesAlreadyRead, writesReadByWriters } from './required-writes.ts';
-import { type SessionOptions, sessionProperty } from './session-property.ts';
+import { inconsistentOrder, type SessionOptions, type SessionSpec, sessionProperty } from './session-property.ts';
 import { staleReads } from './stale-reads.ts';
 import { type Obligation, visibilityCheck } from './visibility.ts';
 import { ProgramOrder } from './write-order.ts';
@@ -37,6 +37,21 @@ const lastOwnRead: Obligation = (collection, read, element) =>
     (step) => step.process === read.process && step.row < read.row && collection.inOrder(step).has(element),
   );
 
+const readYourWritesSpec: SessionSpec = {
+  name: 'read-your-writes',
+  summary: 'sets, lists and registers: a process reads its own writes',
+  prefixClosed: true,
+  keySubsets: true,
+  violations: {
+    missing: {
+      kind: 'read-your-writes broken',
+      headline: 'A client did not see its own write[ at {node}]',
+      what: 'reads that miss a required write',
+    },
+    'inconsistent-order': inconsistentOrder,
+  },
+};
+
 /**
  * A client must see its own earlier writes.
  *
@@ -54,10 +69,25 @@ const lastOwnRead: Obligation = (collection, read, element) =>
  */
 export const readYourWrites = (options: SessionOptions = {}): Checker =>
   sessionProperty(
-    'read-your-writes',
+    readYourWritesSpec,
     { collections: visibilityCheck(ownWrite), registers: staleReads(ownWrites) },
     options,
   );
+
+const monotonicReadsSpec: SessionSpec = {
+  name: 'monotonic-reads',
+  summary: 'sets, lists and registers: a process never reads an older state than it has already read',
+  prefixClosed: true,
+  keySubsets: true,
+  violations: {
+    missing: {
+      kind: 'monotonic-reads broken',
+      headline: 'A client no longer saw a write it had read[ at {node}]',
+      what: 'reads that miss a required write',
+    },
+    'inconsistent-order': inconsistentOrder,
+  },
+};
 
 /**
  * A write that a client has observed must be visible to all of its later reads.
@@ -78,8 +108,28 @@ export const readYourWrites = (options: SessionOptions = {}): Checker =>
  */
 export function monotonicReads(options: SessionOptions = {}): Checker {
   const collections = visibilityCheck(firstOwnRead, lastOwnRead);
-  return sessionProperty('monotonic-reads', { collections, registers: staleReads(writesAlreadyRead) }, options);
+  return sessionProperty(monotonicReadsSpec, { collections, registers: staleReads(writesAlreadyRead) }, options);
 }
+
+const monotonicWritesSpec: SessionSpec = {
+  name: 'monotonic-writes',
+  summary: 'sets, lists and registers: the writes of a process appear in order',
+  prefixClosed: true,
+  keySubsets: true,
+  violations: {
+    missing: {
+      kind: 'monotonic-writes broken',
+      headline: "A read saw a client's write but missed its earlier one",
+      what: 'reads that miss a required write',
+    },
+    reordered: {
+      kind: 'monotonic-writes broken',
+      headline: "A read returned a client's appends out of order",
+      what: 'reads with reordered appends',
+    },
+    'inconsistent-order': inconsistentOrder,
+  },
+};
 
 /**
  * A read that shows a write must also show the earlier writes of the same client; in a list, before it.
@@ -99,16 +149,30 @@ export function monotonicReads(options: SessionOptions = {}): Checker {
  * if (read.kind === 'history') console.log(monotonicWrites().check(read.history, limits).verdict.kind); // violation
  */
 export function monotonicWrites(options: SessionOptions = {}): Checker {
-  const name = 'monotonic-writes';
   const collections = prerequisiteCheck({
-    name,
+    name: monotonicWritesSpec.name,
     order: (writes) => new ProgramOrder(writes),
     hasAtomicReads: false,
     checksSessions: true,
     checkOrder: checkAppendOrder,
   });
-  return sessionProperty(name, { collections, registers: staleReads(earlierWritesOfWriters) }, options);
+  return sessionProperty(monotonicWritesSpec, { collections, registers: staleReads(earlierWritesOfWriters) }, options);
 }
+
+const writesFollowReadsSpec: SessionSpec = {
+  name: 'writes-follow-reads',
+  summary: 'sets, lists and registers: a write appears only together with the writes that its process had read',
+  prefixClosed: true,
+  keySubsets: true,
+  violations: {
+    missing: {
+      kind: 'writes-follow-reads broken',
+      headline: 'A read saw a write but missed one it depends on',
+      what: 'reads that miss a required write',
+    },
+    'inconsistent-order': inconsistentOrder,
+  },
+};
 
 /**
  * A read that shows a write must also show everything that the writer had read before writing.
@@ -130,12 +194,11 @@ export function monotonicWrites(options: SessionOptions = {}): Checker {
  * if (read.kind === 'history') console.log(writesFollowReads().check(read.history, limits).verdict.kind); // violation
  */
 export function writesFollowReads(options: SessionOptions = {}): Checker {
-  const name = 'writes-follow-reads';
   const collections = prerequisiteCheck({
-    name,
+    name: writesFollowReadsSpec.name,
     order: (writes, budget) => new ReadsFromOrder(writes, budget),
     hasAtomicReads: false,
     checksSessions: true,
   });
-  return sessionProperty(name, { collections, registers: staleReads(writesReadByWriters) }, options);
+  return sessionProperty(writesFollowReadsSpec, { collections, registers: staleReads(writesReadByWriters) }, options);
 }

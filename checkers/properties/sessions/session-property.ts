@@ -2,6 +2,7 @@ import type { Checker } from '../../checker.ts';
 import type { Budget } from '../../framework/budget.ts';
 import { type Evidence, property } from '../../framework/property.ts';
 import type { Value } from '../../history/operation.ts';
+import type { Traits, ViolationKind } from '../../traits.ts';
 import { pass, undecided } from '../../verdict.ts';
 import { preventPass, type Steps, sessionSteps, sessionVocabulary } from './session-steps.ts';
 
@@ -29,11 +30,22 @@ interface Checks {
   readonly registers?: StepsCheck;
 }
 
+export interface SessionSpec extends Traits {
+  readonly name: string;
+}
+
+export const inconsistentOrder: ViolationKind = {
+  kind: 'session guarantee broken',
+  headline: 'A client saw two writes in both orders',
+  what: 'reads that contradict earlier reads of their session',
+};
+
 const typeNames = { collections: 'sets or lists', registers: 'registers' } as const;
 
 /** A property of sets, lists or registers, in plain operations or in transactions. */
-export const sessionProperty = (name: string, checks: Checks, { initial = null }: SessionOptions = {}): Checker =>
-  property({ name, ...sessionVocabulary }, (history, budget, evidence) => {
+export const sessionProperty = (spec: SessionSpec, checks: Checks, { initial = null }: SessionOptions = {}): Checker =>
+  property({ ...spec, ...sessionVocabulary }, (history, budget, evidence) => {
+    const { name } = spec;
     budget.claim(32 * history.length);
     const { violations, skipped } = evidence;
     const all = sessionSteps(history, evidence, initial);

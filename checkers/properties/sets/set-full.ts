@@ -2,6 +2,7 @@ import type { Checker } from '../../checker.ts';
 import { byKey, ofKey } from '../../framework/keyed.ts';
 import { Notes } from '../../framework/notes.ts';
 import { property } from '../../framework/property.ts';
+import type { Traits } from '../../traits.ts';
 import { pass, undecided } from '../../verdict.ts';
 import { isWrittenAndUnread } from '../common/final-reads.ts';
 import { addOperationNames, SetHistory, type SetRules, type SetTally } from './set-history.ts';
@@ -52,7 +53,15 @@ export interface SetOptions {
  * if (read.kind === 'history') console.log(setFull().check(read.history, limits).verdict.kind); // violation
  */
 export const setFull = ({ linearizable = true, unread = 'undecided' }: SetOptions = {}): Checker =>
-  setChecker('set-full', { linearizable, unread, duplicates: 'forbidden' });
+  setChecker(
+    {
+      name: 'set-full',
+      summary: 'add and read of a set: no element is lost; stale reads are reported, or violations with --linearizable',
+      perKey: true,
+      keySubsets: true,
+    },
+    { linearizable, unread, duplicates: 'forbidden' },
+  );
 
 /**
  * Every message must reach every node: `broadcast` sends one, `read` returns all that a node has.
@@ -73,32 +82,41 @@ export const setFull = ({ linearizable = true, unread = 'undecided' }: SetOption
  * if (read.kind === 'history') console.log(broadcast().check(read.history, limits).verdict.kind); // violation
  */
 export const broadcast = (): Checker =>
-  setChecker('broadcast', { linearizable: false, unread: 'noted', duplicates: 'noted' });
+  setChecker(
+    {
+      name: 'broadcast',
+      summary: 'broadcast a message, read all messages of a node: every message reaches every node',
+    },
+    { linearizable: false, unread: 'noted', duplicates: 'noted' },
+  );
 
 const withoutInvocations =
   'the history does not record when reads started, so a missing element may have been added afterwards';
 
-const setChecker = (name: string, rules: SetRules): Checker =>
-  property({ name, writes: addOperationNames, reads: ['read'] }, (history, budget, evidence) => {
-    budget.claim(8 * history.length + 128 * history.values.size);
-    const { violations } = evidence;
-    const notes = new Notes(history);
-    const tally: SetTally = { reads: 0, acknowledged: 0, seen: 0, neverRead: 0, stale: 0 };
-    let undecidedReason: string | undefined;
-    for (const { key, operations } of byKey(history)) {
-      const set = new SetHistory(history, key, operations, budget, evidence);
-      const reason = set.check(rules, { breaches: violations, notes, tally });
-      undecidedReason ??= reason;
-      if (!history.invocationsKnown && !set.hasFinalRead) undecidedReason ??= withoutInvocations;
-      if (set.isUnread || isWrittenAndUnread(history, operations, addOperationNames, ['read']))
-        undecidedReason ??= `the set${ofKey(history, key)} was written and never read afterwards`;
-    }
-    const details = { ...tally, ...notes.details(), ...violations.details(history) };
-    if (violations.any) return { verdict: violations.verdict(history), details };
-    const isTested = rules.unread === 'noted' ? tally.seen > 0 : tally.reads > 0 && tally.acknowledged > 0;
-    if (!isTested && history.invocationsKnown) undecidedReason = 'no element was acknowledged and then read';
-    else if (!isTested) undecidedReason = withoutInvocations;
-    else if (rules.unread === 'undecided' && tally.neverRead > 0)
-      undecidedReason ??= `${tally.neverRead} acknowledged element(s) that no read could have seen`;
-    return { verdict: undecidedReason === undefined ? pass : undecided(undecidedReason), details };
-  });
+const setChecker = (spec: Traits & { readonly name: string }, rules: SetRules): Checker =>
+  property(
+    { ...spec, counterexample: 'set', writes: addOperationNames, reads: ['read'] },
+    (history, budget, evidence) => {
+      budget.claim(8 * history.length + 128 * history.values.size);
+      const { violations } = evidence;
+      const notes = new Notes(history);
+      const tally: SetTally = { reads: 0, acknowledged: 0, seen: 0, neverRead: 0, stale: 0 };
+      let undecidedReason: string | undefined;
+      for (const { key, operations } of byKey(history)) {
+        const set = new SetHistory(history, key, operations, budget, evidence);
+        const reason = set.check(rules, { breaches: violations, notes, tally });
+        undecidedReason ??= reason;
+        if (!history.invocationsKnown && !set.hasFinalRead) undecidedReason ??= withoutInvocations;
+        if (set.isUnread || isWrittenAndUnread(history, operations, addOperationNames, ['read']))
+          undecidedReason ??= `the set${ofKey(history, key)} was written and never read afterwards`;
+      }
+      const details = { ...tally, ...notes.details(), ...violations.details(history) };
+      if (violations.any) return { verdict: violations.verdict(history), details };
+      const isTested = rules.unread === 'noted' ? tally.seen > 0 : tally.reads > 0 && tally.acknowledged > 0;
+      if (!isTested && history.invocationsKnown) undecidedReason = 'no element was acknowledged and then read';
+      else if (!isTested) undecidedReason = withoutInvocations;
+      else if (rules.unread === 'undecided' && tally.neverRead > 0)
+        undecidedReason ??= `${tally.neverRead} acknowledged element(s) that no read could have seen`;
+      return { verdict: undecidedReason === undefined ? pass : undecided(undecidedReason), details };
+    },
+  );

@@ -3,6 +3,7 @@ import { CannotCheck } from '../../framework/budget.ts';
 import { type PropertySpec, property } from '../../framework/property.ts';
 import type { Violations } from '../../framework/violations.ts';
 import { type History, NEVER, OK } from '../../history/history.ts';
+import type { ViolationKind } from '../../traits.ts';
 import { pass, undecided } from '../../verdict.ts';
 import { isFinal } from '../common/final-reads.ts';
 import type { WatchAnomaly } from './anomaly.ts';
@@ -11,11 +12,41 @@ import { parseSubscriptions, type Subscription } from './feed-history.ts';
 import { KnownLog } from './known-log.ts';
 import { checkMissing } from './missing-events.ts';
 
+/** `culprit` is what is wrong with the event. */
+const anomalyKind = (kind: string, headline: string, culprit: string): ViolationKind => ({
+  kind,
+  headline,
+  what: 'messages that show it',
+  moment: 'sent',
+  culprit,
+});
+
 const spec: PropertySpec = {
   name: 'watch',
   writes: ['put', 'delete', 'batch'],
   reads: ['compact', 'subscribe', 'watch'],
   keys: 'shared',
+  summary: 'put, delete, batch, subscribe, watch: a change feed loses, repeats, reorders and invents no event',
+  prefixClosed: true,
+  counterexample: 'watch',
+  violations: {
+    'invented-event': anomalyKind(
+      'invented event',
+      'A watcher received an event that matches no write',
+      'matches no write',
+    ),
+    'lost-event': anomalyKind('lost event', 'A watcher missed an event', 'is missing'),
+    'early-progress': anomalyKind('wrong progress', 'A progress notification overtook an event', 'comes too late'),
+    'reordered-event': anomalyKind('reordered event', 'A watcher received events out of order', 'comes too late'),
+    'duplicate-event': anomalyKind('duplicate event', 'A watcher received an event again', 'is a repeat'),
+    'split-batch': anomalyKind('split batch', 'A batch did not arrive in one message', 'is apart from its batch'),
+    'before-start': anomalyKind(
+      'message before start',
+      'A watcher received a message from before its start',
+      'is before the start',
+    ),
+    'stalled-watch': anomalyKind('stalled watch', 'A write after healing did not reach a watcher', 'is overdue'),
+  } satisfies Record<WatchAnomaly['kind'], ViolationKind>,
 };
 
 const maxAnomaliesPerKind = 10;

@@ -3,7 +3,9 @@ import type { History } from '../../../checkers/history/history.ts';
 import { isList } from '../../../checkers/history/tables/values.ts';
 import { type LinearizabilityChecker, linearizable } from '../../../checkers/linearizability/checker.ts';
 import { drainsAsDequeues } from '../../../checkers/models/drains.ts';
+import { models } from '../../../checkers/models/models.ts';
 import { unorderedQueue } from '../../../checkers/models/unordered-queue.ts';
+import type { PropertyOptions } from '../../../checkers/properties/catalogue.ts';
 import type { SequentialOptions } from '../../../checkers/sequential/sequential.ts';
 import type { IsolationChecker } from '../../../checkers/transactions/checker.ts';
 import type { IsolationName } from '../../../checkers/transactions/isolation.ts';
@@ -12,8 +14,7 @@ import { UsageError } from '../../support/errors.ts';
 import { type Args, text } from '../command.ts';
 import { responseSemanticsOf } from './linearizability-options.ts';
 import { type ResolvedModel, resolveModel } from './model-option.ts';
-import { properties, propertyNamed } from './properties.ts';
-import { type PropertyOptions, propertyOptionsOf, rejectOtherOptions, reportInapplicable } from './property-options.ts';
+import { propertyOptionsOf, rejectOtherOptions, reportInapplicable } from './property-options.ts';
 
 /** A model or property to check against a history. */
 export type PropertyCheck =
@@ -60,10 +61,18 @@ export async function propertyCheckOf(args: Args): Promise<PropertyCheck | undef
     throw new UsageError(
       `--isolation applies to transactions (--model ${transactionModels.join(' or ')}), not to ${given}`,
     );
-  const property = await propertyNamed(name, options);
-  if (property === undefined) return await modelCheck(name, args, options);
+  if (models.has(name)) return await modelCheck(name, args, options, []);
+  const { properties, InvalidInitial } = await import('../../../checkers/properties/catalogue.ts');
+  const property = properties.get(name);
+  if (property === undefined) return await modelCheck(name, args, options, [...properties.keys()]);
+  rejectOtherOptions(options, property.takes, name);
   rejectModelOptions(args, name);
-  return { kind: 'other', checker: property };
+  const { standalone } = await import('../../../checkers/framework/property.ts');
+  try {
+    return { kind: 'other', checker: standalone(property.create(property.takes.length === 0 ? {} : options)) };
+  } catch (error) {
+    throw error instanceof InvalidInitial ? new UsageError(`--initial: ${error.message}`, { cause: error }) : error;
+  }
 }
 
 async function isolationCheck(
@@ -77,9 +86,14 @@ async function isolationCheck(
   return { kind: 'isolated', checker: isolated(model, isolation, initially) };
 }
 
-/** Builds a check against a sequential specification. */
-async function modelCheck(name: string, args: Args, given: PropertyOptions): Promise<PropertyCheck> {
-  const { model, url } = await resolveModel(name, [...transactionModels, ...properties.keys()]);
+/** Builds a check against a sequential specification. `properties` are suggested for an unknown name. */
+async function modelCheck(
+  name: string,
+  args: Args,
+  given: PropertyOptions,
+  properties: readonly string[],
+): Promise<PropertyCheck> {
+  const { model, url } = await resolveModel(name, [...transactionModels, ...properties]);
   rejectOtherOptions(given, ['initial'], name);
   const { initial } = given;
   // A user-defined model validates the initial value later, under the time limit.

@@ -1,15 +1,8 @@
 import type { Argv } from 'yargs';
 import type { Value } from '../../../checkers/history/operation.ts';
+import type { PropertyOptions } from '../../../checkers/properties/catalogue.ts';
 import { UsageError } from '../../support/errors.ts';
 import { type Args, logToStderr, text } from '../command.ts';
-
-/** The parameters of a property. */
-export interface PropertyOptions {
-  readonly initial?: Value;
-  readonly accounts?: readonly Value[];
-  readonly negativeBalances?: boolean;
-  readonly linearizable?: boolean;
-}
 
 /** The command-line flag for each option. */
 const flags = {

@@ -5,94 +5,18 @@ import { momentOf } from '../operation-index.ts';
 import { buildFailure, formatValue, inFigures } from './build-failure.ts';
 import type { Evidence } from './evidence.ts';
 import { fieldsOf, recordsIn } from './fields.ts';
-
-interface KeyFailure {
-  readonly kind: string;
-  /** `effects` is the number of effects in the read that exposes the failure. */
-  readonly headline: (key: string, effects: number) => string;
-  readonly what: string;
-  readonly moment?: string;
-}
+import { fill } from './properties.ts';
 
 interface Subject {
   readonly request: string;
   readonly noun: string;
   readonly moment: string;
-  /** Keyed by kind of violation, most severe first. */
-  readonly kinds: Readonly<Record<string, KeyFailure>>;
 }
 
 const times = (count: number): string => (count === 2 ? 'twice' : `${inFigures(count)} times`);
 
-const requests: Subject = {
-  request: 'idempotent-request',
-  noun: 'request',
-  moment: 'first sent',
-  kinds: {
-    'duplicate-effect': {
-      kind: 'duplicate effect',
-      headline: (key, effects) => `Request ${key} took effect ${times(effects)}`,
-      what: 'requests that took effect more than once',
-    },
-    'missing-effect': {
-      kind: 'lost effect',
-      headline: (key) => `Request ${key} was acknowledged but has no effect`,
-      what: 'acknowledged requests without an effect',
-      moment: 'acknowledged',
-    },
-    'replaced-effect': {
-      kind: 'replaced effect',
-      headline: (key) => `The effect of request ${key} was replaced`,
-      what: 'requests whose effect was replaced',
-    },
-    'phantom-effect': {
-      kind: 'failed write took effect',
-      headline: (key) => `Request ${key} failed but took effect`,
-      what: 'failed requests that took effect',
-    },
-    'different-replies': {
-      kind: 'different replies',
-      headline: (key) => `Request ${key} got different replies`,
-      what: 'requests with different replies',
-    },
-  },
-};
-
-const jobs: Subject = {
-  request: 'job-submit',
-  noun: 'job',
-  moment: 'submitted',
-  kinds: {
-    'lost-job': {
-      kind: 'lost job',
-      headline: (key) => `Job ${key} was accepted and then lost`,
-      what: 'lost jobs',
-      moment: 'acknowledged',
-    },
-    'missing-effect': {
-      kind: 'lost effect',
-      headline: (key) => `Job ${key} finished without its effect`,
-      what: 'finished jobs without an effect',
-      moment: 'acknowledged',
-    },
-    'duplicate-effect': {
-      kind: 'duplicate effect',
-      headline: (key, effects) => `Job ${key} took effect ${times(effects)}`,
-      what: 'jobs that took effect more than once',
-    },
-    'phantom-job': {
-      kind: 'phantom job',
-      headline: (key) => `Job ${key} ran although its submission failed`,
-      what: 'jobs that were never accepted',
-    },
-    overlap: {
-      kind: 'overlapping executions',
-      headline: (key) => `Two executions of job ${key} overlapped`,
-      what: 'jobs with overlapping executions',
-    },
-    rerun: { kind: 'job rerun', headline: (key) => `Job ${key} was executed again`, what: 'jobs that were rerun' },
-  },
-};
+const requests: Subject = { request: 'idempotent-request', noun: 'request', moment: 'first sent' };
+const jobs: Subject = { request: 'job-submit', noun: 'job', moment: 'submitted' };
 
 export const idempotencyFailure = (evidence: Evidence): Failure | undefined => keyFailure(requests, evidence);
 
@@ -111,9 +35,10 @@ interface Case {
 /** The headline names a key, so the counterexample does not follow `evidence.focus`. */
 function keyFailure(subject: Subject, evidence: Evidence): Failure | undefined {
   const { history } = evidence;
-  const found = Object.entries(subject.kinds).find(([name]) => evidence.affected(name).length > 0);
+  const found = evidence.mostSevere();
   if (found === undefined) return undefined;
-  const [name, { kind, headline, what, moment = subject.moment }] = found;
+  const { name, declared } = found;
+  const { kind, what, moment = subject.moment } = declared;
   const cases = casesOf(evidence, name, subject.request);
   const lost = new LostReplies(history);
   const examples = cases.filter(({ cited }) => cited !== undefined);
@@ -128,10 +53,11 @@ function keyFailure(subject: Subject, evidence: Evidence): Failure | undefined {
     .slice(0, maxRequestsShown);
   const { key = null, output } = history.operation(exposing);
   const effects = Array.isArray(output) ? output.length : Number(fieldsOf(output).effects);
+  const headline = fill(declared.headline, { key: formatValue(key), times: times(effects) });
   const others = cases.length - 1;
   const failure = buildFailure(history, {
     kind,
-    headline: `${headline(formatValue(key), effects)}${others === 0 ? '' : ` (and ${inFigures(others)} more)`}`,
+    headline: `${headline}${others === 0 ? '' : ` (and ${inFigures(others)} more)`}`,
     what,
     noun: `${subject.noun}s`,
     moment,

@@ -48,19 +48,29 @@ export function buildFailure(history: History, draft: FailureDraft): Failure {
   };
 }
 
-/** ` at n5` if one node served all the operations; otherwise empty. */
-export function atNode(history: History, operations: readonly number[]): string {
+/** The node that served all the operations, if there is one. */
+export function commonNode(history: History, operations: readonly number[]): string | undefined {
   const nodes = new Set(operations.map((op) => history.node(op)));
   const [node] = nodes;
-  return nodes.size === 1 && node !== undefined ? ` at ${shortened(node)}` : '';
+  return nodes.size === 1 && node !== undefined ? shortened(node) : undefined;
 }
 
-/** ` of r5` if all the operations are on one key; otherwise empty. */
-export function ofObject(history: History, operations: readonly number[]): string {
+/** The key of all the operations, if they have the same one. */
+export function commonKey(history: History, operations: readonly number[]): string | undefined {
   const key = history.key[operations[0] ?? 0];
   const isOne = key !== undefined && key !== ABSENT && operations.every((op) => history.key[op] === key);
-  return isOne ? ` of ${quoted(formatValue(history.keys.get(key)))}` : '';
+  return isOne ? quoted(formatValue(history.keys.get(key))) : undefined;
 }
+
+const prefixed = (prefix: string, text: string | undefined): string => (text === undefined ? '' : prefix + text);
+
+/** ` at n5` if one node served all the operations; otherwise empty. */
+export const atNode = (history: History, operations: readonly number[]): string =>
+  prefixed(' at ', commonNode(history, operations));
+
+/** ` of r5` if all the operations are on one key; otherwise empty. */
+export const ofObject = (history: History, operations: readonly number[]): string =>
+  prefixed(' of ', commonKey(history, operations));
 
 /**
  * The first operation to complete on each object. A corrupted object stays corrupted, so only its first wrong response

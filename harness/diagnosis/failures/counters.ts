@@ -3,6 +3,7 @@ import type { AnyModel } from '../../../checkers/models/model.ts';
 import type { Failure } from '../failure.ts';
 import { buildFailure, firstOfEach, inFigures, ofObject } from './build-failure.ts';
 import { Evidence } from './evidence.ts';
+import { propertyFailure } from './properties.ts';
 import { retriedFailure } from './retries.ts';
 import { wrongTotal } from './totals.ts';
 
@@ -38,5 +39,12 @@ export function counterFailure(evidence: Evidence): Failure | undefined {
     witnesses: [total?.baseline],
   });
 }
+
+/** Explains a wrong final read of an eventually consistent counter. */
+export const finalTotalFailure = (evidence: Evidence): Failure | undefined =>
+  propertyFailure(evidence, (op) => {
+    const total = wrongTotal(evidence.history, op, { eventual: true });
+    return total && { culprit: { op, answer: total.answer }, causes: total.additions };
+  });
 
 const isBounds = ({ finding }: Evidence): boolean => finding.checker === 'counter-bounds';

@@ -19,7 +19,7 @@ function unsent(evidence: Evidence): Failure | undefined {
   const { history } = evidence;
   const [example] = evidence.examples('unexpected');
   const [read = affected[0], add] = example?.operations ?? [];
-  const [, value] = / returned \w+ (.*?)(?:, which no| before any) client sent/s.exec(example?.why ?? '') ?? [];
+  const value = example?.fields.element;
   const one = `A read returned ${nounOf(history)} ${value}, which no client had sent`;
   return buildFailure(history, {
     kind: 'phantom value',

@@ -1,5 +1,7 @@
 import { unpackOperations } from '../../../checkers/affected.ts';
 import type { History } from '../../../checkers/history/history.ts';
+import { properties } from '../../../checkers/properties/catalogue.ts';
+import type { Traits, ViolationKind } from '../../../checkers/traits.ts';
 import type { Finding } from '../../store/run-record.ts';
 import { opAt } from '../operation-index.ts';
 import { type Fields, fieldsOf, recordsIn } from './fields.ts';
@@ -14,6 +16,8 @@ export class Evidence {
   readonly history: History;
   /** The affected operation to build the counterexample around, if the caller chose one. */
   readonly focus: number | undefined;
+  /** Empty unless the checker is a built-in property. */
+  readonly traits: Traits;
   private readonly details: Fields;
   private rechecked: Fields | undefined;
 
@@ -22,6 +26,16 @@ export class Evidence {
     this.history = history;
     this.focus = focus === undefined ? undefined : opAt(history, focus);
     this.details = fieldsOf(finding.details);
+    this.traits = properties.get(finding.checker)?.checker.traits ?? {};
+  }
+
+  /** The first of the checker's declared kinds of violation that it found. */
+  mostSevere(): FoundKind | undefined {
+    for (const [name, declared] of Object.entries(this.traits.violations ?? {})) {
+      const affected = this.affected(name);
+      if (affected.length > 0) return { name, declared, affected };
+    }
+    return undefined;
   }
 
   /** All operations with one kind of violation, ascending. Reruns the checker if the finding does not list them all. */
@@ -34,10 +48,10 @@ export class Evidence {
   }
 
   /** The checker's examples of one kind of violation. */
-  examples(kind: string): readonly { readonly operations: readonly number[]; readonly why: string }[] {
+  examples(kind: string): readonly { readonly operations: readonly number[]; readonly fields: Fields }[] {
     return recordsIn(this.details.examples)
       .filter((example) => example.kind === kind)
-      .map(({ operations, why }) => ({ operations: this.rows(operations), why: typeof why === 'string' ? why : '' }));
+      .map(({ operations, fields }) => ({ operations: this.rows(operations), fields: fieldsOf(fields) }));
   }
 
   /** The checker's explanations of the keys that are not linearizable. */
@@ -63,6 +77,12 @@ export class Evidence {
       .map((index) => opAt(this.history, index))
       .filter((row) => row >= 0);
   }
+}
+
+interface FoundKind {
+  readonly name: string;
+  readonly declared: ViolationKind;
+  readonly affected: readonly number[];
 }
 
 interface KeyExplanation {

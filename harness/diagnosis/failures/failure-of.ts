@@ -1,19 +1,19 @@
 import type { History } from '../../../checkers/history/history.ts';
+import type { CounterexampleStyle } from '../../../checkers/traits.ts';
+import { transactionModels } from '../../../checkers/transactions/model.ts';
 import type { Finding } from '../../store/run-record.ts';
 import type { Failure } from '../failure.ts';
 import { idempotencyFailure, jobQueueFailure } from './applications.ts';
-import { counterFailure } from './counters.ts';
-import { echoFailure } from './echo.ts';
+import { counterFailure, finalTotalFailure } from './counters.ts';
 import { eventualSetFailure } from './eventual-set.ts';
 import { Evidence } from './evidence.ts';
 import { genericFailure } from './generic.ts';
-import { kafkaFailure } from './kafka.ts';
 import { lockFailure } from './locks.ts';
 import { objectFailure } from './objects.ts';
 import { propertyFailure } from './properties.ts';
+import { linearizablePrefix } from './recheck.ts';
 import { runCheckExplainers } from './run-checks.ts';
 import { setFailure } from './sets.ts';
-import { tokenFailure } from './tokens.ts';
 import { transactionFailure } from './transactions.ts';
 import { watchFailure } from './watches.ts';
 
@@ -30,8 +30,7 @@ export function failureOf(finding: Finding, history: History): Failure | undefin
   if (witness !== undefined) return witness(finding, history);
   const explain = (about?: number): Failure => {
     const evidence = new Evidence(finding, history, about);
-    const explainer = explainers[finding.checker.replace(/ .*/, '')] ?? propertyFailure;
-    return explainer(evidence) ?? genericFailure(evidence);
+    return explainerOf(evidence)(evidence) ?? genericFailure(evidence);
   };
   const counterexampleFor = (about: number): Failure['operations'] | undefined => {
     const { operations } = explain(about);
@@ -42,22 +41,19 @@ export function failureOf(finding: Finding, history: History): Failure | undefin
 
 type Explainer = (evidence: Evidence) => Failure | undefined;
 
-/** Keyed by the first word of the checker's name. */
-const explainers: Readonly<Record<string, Explainer>> = {
-  'set-full': setFailure,
-  broadcast: setFailure,
-  'eventual-set': eventualSetFailure,
-  echo: echoFailure,
-  linearizable: objectFailure,
-  'counter-bounds': counterFailure,
-  'definite-hold': lockFailure,
-  'token-order': tokenFailure,
-  fencing: tokenFailure,
-  'lost-updates': tokenFailure,
-  idempotency: idempotencyFailure,
-  'job-queue': jobQueueFailure,
-  kafka: kafkaFailure,
+function explainerOf({ finding: { checker }, traits }: Evidence): Explainer {
+  if (checker === 'eventual-set') return eventualSetFailure;
+  if (checker.startsWith(linearizablePrefix)) return objectFailure;
+  if (transactionModels.some((model) => model === checker)) return transactionFailure;
+  return traits.counterexample === undefined ? propertyFailure : explainers[traits.counterexample];
+}
+
+const explainers: Readonly<Record<CounterexampleStyle, Explainer>> = {
+  counter: counterFailure,
+  'final-total': finalTotalFailure,
+  job: jobQueueFailure,
+  lock: lockFailure,
+  request: idempotencyFailure,
+  set: setFailure,
   watch: watchFailure,
-  'list-append': transactionFailure,
-  'rw-register': transactionFailure,
 };

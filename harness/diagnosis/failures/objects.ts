@@ -1,17 +1,17 @@
 import { ABSENT, OK } from '../../../checkers/history/history.ts';
-import { models } from '../../../checkers/models/models.ts';
 import type { Failure } from '../failure.ts';
 import { buildFailure, ofObject, withCount } from './build-failure.ts';
 import { choiceFailure } from './choices.ts';
 import { counterFailure } from './counters.ts';
 import type { Evidence } from './evidence.ts';
+import { modelOf } from './recheck.ts';
 import { registerFailure } from './registers.ts';
 import { retriedFailure } from './retries.ts';
 import { isolationFailure } from './transactions.ts';
 
 /** Explains a linearizability violation of any model. */
 export function objectFailure(evidence: Evidence): Failure | undefined {
-  const model = models.get(evidence.finding.checker.replace(/^linearizable /, ''));
+  const model = modelOf(evidence.finding.checker);
   if (model?.cell !== undefined) return registerFailure(evidence) ?? unexplained(evidence);
   if (model?.name === 'counter') return counterFailure(evidence);
   if (model?.name === 'write-once') return choiceFailure(evidence) ?? unexplained(evidence);
@@ -62,7 +62,7 @@ function unexplained(evidence: Evidence): Failure | undefined {
     ? describeLockFailure(evidence, culprit, f)
     : describeGenericFailure(evidence, culprit, f);
   // For a user-defined model, only the model's own reason can explain the violation.
-  const isCustomModel = !models.has(finding.checker.replace(/^linearizable /, ''));
+  const isCustomModel = modelOf(finding.checker) === undefined;
   const answer = isCustomModel && culprit === explanation?.operation ? explanation.refusal : undefined;
   const all = new Set([culprit, ...evidence.affected('unexplained')]);
   const affected = [...all].filter((op) => history.f[op] === history.f[culprit]).sort((a, b) => a - b);

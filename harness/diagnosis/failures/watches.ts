@@ -1,24 +1,11 @@
 import { FAILED, type History } from '../../../checkers/history/history.ts';
 import { isList } from '../../../checkers/history/tables/values.ts';
-import type { WatchAnomaly } from '../../../checkers/properties/watches/anomaly.ts';
 import { describeMessage } from '../describe-feed.ts';
 import type { Failure } from '../failure.ts';
 import { opAt } from '../operation-index.ts';
 import { buildFailure, type CitedOperation, withCount } from './build-failure.ts';
 import type { Evidence } from './evidence.ts';
 import { type Fields, fieldsOf, recordsIn } from './fields.ts';
-
-/** Most severe first: the kind of failure, its headline, and what is wrong with the event. */
-const kinds: Readonly<Record<WatchAnomaly['kind'], readonly [kind: string, headline: string, flaw: string]>> = {
-  'invented-event': ['invented event', 'A watcher received an event that matches no write', 'matches no write'],
-  'lost-event': ['lost event', 'A watcher missed an event', 'is missing'],
-  'early-progress': ['wrong progress', 'A progress notification overtook an event', 'comes too late'],
-  'reordered-event': ['reordered event', 'A watcher received events out of order', 'comes too late'],
-  'duplicate-event': ['duplicate event', 'A watcher received an event again', 'is a repeat'],
-  'split-batch': ['split batch', 'A batch did not arrive in one message', 'is apart from its batch'],
-  'before-start': ['message before start', 'A watcher received a message from before its start', 'is before the start'],
-  'stalled-watch': ['stalled watch', 'A write after healing did not reach a watcher', 'is overdue'],
-};
 
 /** A compaction this many positions from the event belongs in the story. */
 const maxCompactionDistance = 2;
@@ -27,7 +14,8 @@ export function watchFailure(evidence: Evidence): Failure | undefined {
   const { history, finding, focus } = evidence;
   const { anomalies, violations } = fieldsOf(finding.details);
   const row = (index: unknown): number => (typeof index === 'number' ? opAt(history, index) : -1);
-  for (const [name, [kind, usual, flaw]] of Object.entries(kinds)) {
+  for (const [name, declared] of Object.entries(evidence.traits.violations ?? {})) {
+    const { kind, headline: usual, what, moment = 'sent', culprit: flaw } = declared;
     const listed = recordsIn(anomalies).filter((it) => it.kind === name && row(it.watch) >= 0);
     const anomaly = listed.find(({ watch }) => row(watch) === focus) ?? listed[0];
     if (anomaly === undefined) continue;
@@ -49,9 +37,9 @@ export function watchFailure(evidence: Evidence): Failure | undefined {
         isBackwards ? 'A progress notification went backwards' : usual,
         typeof count === 'number' ? count : 1,
       ),
-      what: 'messages that show it',
+      what,
       noun: 'messages',
-      moment: 'sent',
+      moment,
       affected: evidence.affected(name),
       culprit: { op: watch, answer: `${shown}${subjectOf(anomaly)} ${problem}` },
       causes: [

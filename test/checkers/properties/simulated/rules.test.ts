@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { HistoryEvent } from '../../../../checkers/history/operation.ts';
-import { properties } from '../../../../harness/cli/check/properties.ts';
+import { properties } from '../../../../checkers/properties/catalogue.ts';
 import type { Random } from '../../linearizability/random.ts';
 import { sweep } from '../../sweep.ts';
 import { applicationSimulators } from './applications.ts';

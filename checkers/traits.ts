@@ -1,0 +1,42 @@
+/** What a built-in checker declares about itself. Commands, live checks and diagnosis use nothing else. */
+export interface Traits {
+  /** One line for `faultline models`. */
+  readonly summary?: string;
+  /** No later event can undo a violation, whatever the checker's options, so a run may stop at the first one. */
+  readonly prefixClosed?: true;
+  /** The property holds for a history if and only if it holds for each of its keys. */
+  readonly perKey?: true;
+  /**
+   * A property of sets or transactional lists that, if it holds for all keys, holds for any subset. A live check misses a
+   * violation that spans several keys once one of them is evicted.
+   */
+  readonly keySubsets?: true;
+  /** The kinds of violation that the checker reports, most severe first. */
+  readonly violations?: Readonly<Record<string, ViolationKind>>;
+  /** How diagnosis builds the counterexample. By default, it shows the operations of the checker's first example. */
+  readonly counterexample?: CounterexampleStyle;
+}
+
+export type CounterexampleStyle = 'counter' | 'final-total' | 'job' | 'lock' | 'request' | 'set' | 'watch';
+
+/**
+ * How reports present one kind of violation. The texts are templates: `{key}` and `{node}` are those of the affected
+ * operations if they all have the same, and other names are `fields` of the violation. Text in square brackets is omitted
+ * if one of its names has no value.
+ */
+export interface ViolationKind {
+  /** The category by which campaigns group failures: `lost write`. */
+  readonly kind: string;
+  /** At most 12 words: `An element[ of {key}] was lost`. */
+  readonly headline: string;
+  /** The headline for several violations, with `{count}`. By default, the count is appended to `headline`. */
+  readonly many?: string;
+  /** A plural label for the affected operations: `lost writes`. */
+  readonly what: string;
+  /** The participle for what happened to them. Default: `answered`. */
+  readonly moment?: string;
+  /** Replaces the raw response of the offending operation in the story. */
+  readonly culprit?: string;
+  /** Replaces the raw responses of the other operations. */
+  readonly cause?: string;
+}
