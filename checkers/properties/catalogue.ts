@@ -27,7 +27,7 @@ import { totalQueue } from './queues/total-queue.ts';
 import { causal } from './sessions/causal.ts';
 import { causalReverse } from './sessions/causal-reverse.ts';
 import { monotonicReads, monotonicWrites, readYourWrites, writesFollowReads } from './sessions/session-guarantees.ts';
-import { broadcast, setFull } from './sets/set-full.ts';
+import { broadcast, gSet, setFull } from './sets/set-full.ts';
 import { watch } from './watches/watch.ts';
 
 /** The parameters of properties, as the command line has them. */
@@ -52,6 +52,7 @@ interface Entry {
 const entries: readonly Entry[] = [
   { create: ({ linearizable = false }) => setFull({ linearizable, unread: 'noted' }), takes: ['linearizable'] },
   { create: broadcast },
+  { create: gSet, takes: ['linearizable'] },
   { create: ({ initial = [] }) => totalQueue({ initial: elementsOf(initial) }), takes: ['initial'] },
   { create: queue },
   { create: queueOrder },

@@ -1,11 +1,38 @@
 import type { Checker } from '../../checker.ts';
 import { byKey, ofKey } from '../../framework/keyed.ts';
 import { Notes } from '../../framework/notes.ts';
-import { property } from '../../framework/property.ts';
-import type { Traits } from '../../traits.ts';
+import { type PropertySpec, property } from '../../framework/property.ts';
+import { type History, OK } from '../../history/history.ts';
 import { pass, undecided } from '../../verdict.ts';
-import { isWrittenAndUnread } from '../common/final-reads.ts';
-import { addOperationNames, SetHistory, type SetRules, type SetTally } from './set-history.ts';
+import { isFinal, isWrittenAndUnread } from '../common/final-reads.ts';
+import { addOperationNames, nounOf, SetHistory, type SetRules, type SetTally } from './set-history.ts';
+import { StabilityTally } from './stability.ts';
+
+const vocabulary = { writes: addOperationNames, reads: ['read'] };
+
+const setFullSpec: PropertySpec = {
+  name: 'set-full',
+  summary: 'add and read of a set: no element is lost; stale reads are reported, or violations with --linearizable',
+  ...vocabulary,
+  perKey: true,
+  keySubsets: true,
+  counterexample: 'set',
+};
+
+const broadcastSpec: PropertySpec = {
+  name: 'broadcast',
+  summary: 'broadcast a message, read all messages of a node: every message reaches every node',
+  ...vocabulary,
+  counterexample: 'gossip',
+};
+
+const gSetSpec: PropertySpec = {
+  ...broadcastSpec,
+  name: 'g-set',
+  summary: "add and read of Maelstrom's grow-only set: every element reaches every node",
+  perKey: true,
+  keySubsets: true,
+};
 
 /** Options of the `set-full` checker. */
 export interface SetOptions {
@@ -32,7 +59,7 @@ export interface SetOptions {
  * - `phantom`: read although every add of it failed.
  *
  * Unless the set must be linearizable, a last read proves a loss only if the history has no phases or final marks. A key
- * that was written and never read afterwards prevents a pass.
+ * that was written and never read afterwards prevents a pass, and so does a node whose final reads all failed.
  *
  * An indeterminate add may become visible at any time, but once seen its element must stay. Does not detect an add that was
  * applied twice, or reads that disagree about the order of two unacknowledged adds (linearizability with the `set` model
@@ -53,21 +80,13 @@ export interface SetOptions {
  * if (read.kind === 'history') console.log(setFull().check(read.history, limits).verdict.kind); // violation
  */
 export const setFull = ({ linearizable = true, unread = 'undecided' }: SetOptions = {}): Checker =>
-  setChecker(
-    {
-      name: 'set-full',
-      summary: 'add and read of a set: no element is lost; stale reads are reported, or violations with --linearizable',
-      perKey: true,
-      keySubsets: true,
-    },
-    { linearizable, unread, duplicates: 'forbidden' },
-  );
+  setChecker(setFullSpec, { linearizable, unread, isGossip: false });
 
 /**
  * Every message must reach every node: `broadcast` sends one, `read` returns all that a node has.
  *
  * This is Maelstrom's `broadcast`: `set-full` for an eventually consistent set, except that a message may appear twice in
- * a read.
+ * a read, and that the final reads must also agree on unacknowledged messages. The details include Jepsen's statistics.
  *
  * @example
  * import { broadcast, readHistory } from 'faultline/checkers';
@@ -81,42 +100,69 @@ export const setFull = ({ linearizable = true, unread = 'undecided' }: SetOption
  * const limits = { timeMs: 1000, memoryBytes: 2 ** 30, now: () => performance.now() };
  * if (read.kind === 'history') console.log(broadcast().check(read.history, limits).verdict.kind); // violation
  */
-export const broadcast = (): Checker =>
-  setChecker(
-    {
-      name: 'broadcast',
-      summary: 'broadcast a message, read all messages of a node: every message reaches every node',
-    },
-    { linearizable: false, unread: 'noted', duplicates: 'noted' },
-  );
+export const broadcast = (): Checker => setChecker(broadcastSpec, gossipRules);
+
+/** Maelstrom's `g-set`: the rules of `broadcast`, for `add`. */
+export const gSet = ({ linearizable = false }: Pick<SetOptions, 'linearizable'> = {}): Checker =>
+  setChecker(gSetSpec, { ...gossipRules, linearizable });
+
+const gossipRules: SetRules = { linearizable: false, unread: 'noted', isGossip: true };
 
 const withoutInvocations =
   'the history does not record when reads started, so a missing element may have been added afterwards';
 
-const setChecker = (spec: Traits & { readonly name: string }, rules: SetRules): Checker =>
-  property(
-    { ...spec, counterexample: 'set', writes: addOperationNames, reads: ['read'] },
-    (history, budget, evidence) => {
-      budget.claim(8 * history.length + 128 * history.values.size);
-      const { violations } = evidence;
-      const notes = new Notes(history);
-      const tally: SetTally = { reads: 0, acknowledged: 0, seen: 0, neverRead: 0, stale: 0 };
-      let undecidedReason: string | undefined;
-      for (const { key, operations } of byKey(history)) {
-        const set = new SetHistory(history, key, operations, budget, evidence);
-        const reason = set.check(rules, { breaches: violations, notes, tally });
-        undecidedReason ??= reason;
-        if (!history.invocationsKnown && !set.hasFinalRead) undecidedReason ??= withoutInvocations;
-        if (set.isUnread || isWrittenAndUnread(history, operations, addOperationNames, ['read']))
-          undecidedReason ??= `the set${ofKey(history, key)} was written and never read afterwards`;
-      }
-      const details = { ...tally, ...notes.details(), ...violations.details(history) };
-      if (violations.any) return { verdict: violations.verdict(history), details };
-      const isTested = rules.unread === 'noted' ? tally.seen > 0 : tally.reads > 0 && tally.acknowledged > 0;
-      if (!isTested && history.invocationsKnown) undecidedReason = 'no element was acknowledged and then read';
-      else if (!isTested) undecidedReason = withoutInvocations;
-      else if (rules.unread === 'undecided' && tally.neverRead > 0)
-        undecidedReason ??= `${tally.neverRead} acknowledged element(s) that no read could have seen`;
-      return { verdict: undecidedReason === undefined ? pass : undecided(undecidedReason), details };
-    },
-  );
+const setChecker = (spec: PropertySpec, rules: SetRules): Checker =>
+  property(spec, (history, budget, evidence) => {
+    budget.claim(8 * history.length + 128 * (history.values.size + history.values.parts.size));
+    const { violations } = evidence;
+    const notes = new Notes(history);
+    const tally: SetTally = { reads: 0, acknowledged: 0, seen: 0, neverRead: 0, stale: 0 };
+    const stability = rules.isGossip ? new StabilityTally(history) : undefined;
+    let undecidedReason: string | undefined;
+    for (const { key, operations } of byKey(history)) {
+      const set = new SetHistory(history, key, operations, budget, evidence, notes);
+      const reason = set.check(rules, { breaches: violations, notes, tally, stability });
+      const unconverged = checkFinalReads(history, key, operations, set, rules, notes);
+      undecidedReason ??= reason ?? unconverged;
+      if (!history.invocationsKnown && !set.hasFinalRead) undecidedReason ??= withoutInvocations;
+      if (set.isUnread || isWrittenAndUnread(history, operations, addOperationNames, ['read']))
+        undecidedReason ??= `the set${ofKey(history, key)} was written and never read afterwards`;
+    }
+    const details = { ...tally, ...stability?.result(), ...notes.details(), ...violations.details(history) };
+    if (violations.any) return { verdict: violations.verdict(history), details };
+    const isTested = rules.unread === 'noted' ? tally.seen > 0 : tally.reads > 0 && tally.acknowledged > 0;
+    if (!isTested && history.invocationsKnown) undecidedReason = `no ${nounOf(history)} was acknowledged and then read`;
+    else if (!isTested) undecidedReason = withoutInvocations;
+    else if (rules.unread === 'undecided' && tally.neverRead > 0)
+      undecidedReason ??= `${tally.neverRead} acknowledged element(s) that no read could have seen`;
+    return { verdict: undecidedReason === undefined ? pass : undecided(undecidedReason), details };
+  });
+
+/**
+ * Returns why the final reads do not show that every node has every element. One read covers a linearizable set, so a
+ * failed one is only noted.
+ */
+function checkFinalReads(
+  history: History,
+  key: number,
+  operations: Int32Array,
+  set: SetHistory,
+  { linearizable, isGossip }: SetRules,
+  notes: Notes,
+): string | undefined {
+  const read = history.names.find('read');
+  const reads = [...operations].filter((op) => history.f[op] === read);
+  const finals = reads.filter((op) => isFinal(history, op));
+  const byNode = Map.groupBy(finals, (op) => history.node(op) ?? `process ${history.processName(op)}`);
+  const silent = [...byNode].filter(([, ops]) => ops.every((op) => history.outcome[op] !== OK));
+  if (silent.length > 0) {
+    const why = `no final read${ofKey(history, key)} succeeded at ${silent.map(([node]) => node).join(', ')}`;
+    if (!linearizable) return why;
+    notes.add('failed final read', () => [why, silent[0]![1][0]!]);
+  }
+  if (linearizable || finals.length > 0 || reads.length === 0) return undefined;
+  if (isGossip && !set.hasSettled) return `there is no final read, so a missing ${nounOf(history)} may only be late`;
+  const unmarked = 'no read is marked as final (phase, or :final?), so only the last read had to be complete';
+  notes.add('no final read', () => [unmarked, reads.at(-1)!]);
+  return undefined;
+}

@@ -6,15 +6,22 @@ import type { SkippedWrites } from '../../framework/skipped-writes.ts';
 import type { PropertyViolation, Violations } from '../../framework/violations.ts';
 import { ABSENT, FAILED, type History, NEVER, OK } from '../../history/history.ts';
 import type { Value } from '../../history/operation.ts';
-import { canonical, isList, ValueTable } from '../../history/tables/values.ts';
+import { EMPTY } from '../../history/tables/list-index.ts';
+import { canonical, ValueTable } from '../../history/tables/values.ts';
 import { inputOf } from '../../linearizability/search/recorded.ts';
 import { isFinal, readStartOf } from '../common/final-reads.ts';
+import { type SetElement, unseenElement } from './set-element.ts';
+import type { StabilityTally } from './stability.ts';
 
 /** The guarantees to check; see `set-full.ts`. */
 export interface SetRules {
   readonly linearizable: boolean;
   readonly unread: 'undecided' | 'noted';
-  readonly duplicates: 'forbidden' | 'noted';
+  /**
+   * Maelstrom's rules: a read may repeat an element, and the final reads must also agree on the elements whose add was not
+   * acknowledged.
+   */
+  readonly isGossip: boolean;
 }
 
 export type SetTally = Record<'reads' | 'acknowledged' | 'seen' | 'neverRead' | 'stale', number>;
@@ -23,34 +30,13 @@ export interface SetFindings {
   readonly breaches: Violations;
   readonly notes: Notes;
   readonly tally: SetTally;
+  readonly stability: StabilityTally | undefined;
 }
 
 /** The operations that add an element. Jepsen's tests also use `write`, and Maelstrom uses `broadcast`. */
 export const addOperationNames = ['add', 'write', 'broadcast'];
 
-/** The history of one element. `…At` fields are event positions; `…By` fields are operation rows. */
-interface SetElement {
-  /** When the first add that may take effect was invoked. */
-  startedAt: number;
-  /** When the first add was acknowledged. */
-  acknowledgedAt: number;
-  acknowledgedBy: number;
-  /** The position after which every read must contain the element. */
-  knownAt: number;
-  /** When the first read that saw it completed, and that read. */
-  seenAt: number;
-  seenBy: number;
-  /** An add of the element, regardless of its outcome. */
-  addedBy: number;
-  /** The number of reads that started after `knownAt` and contain the element. */
-  presentAfter: number;
-  /** How many of those are final reads. */
-  presentFinally: number;
-  /** The index in `reads` of the last read that contains the element. */
-  lastPresent: number;
-  /** The last read in which the element was encountered, for detecting duplicates. */
-  stamp: number;
-}
+export const nounOf = ({ names }: History): string => (names.find('broadcast') === ABSENT ? 'element' : 'message');
 
 type Pair = readonly [witness: number, read: number];
 
@@ -61,6 +47,8 @@ export class SetHistory {
   private readonly budget: Budget;
   private readonly table = new ValueTable();
   private readonly elements: SetElement[] = [];
+  /** By the element's number in the history's table of list items. */
+  private readonly byPart = new Map<number, SetElement>();
   /** The reads that are ok, in order of invocation. */
   private readonly reads: number[] = [];
   /** The reads marked as final, which ran after the system had time to converge. */
@@ -69,13 +57,13 @@ export class SetHistory {
 
   private readonly skippedWrites: SkippedWrites;
   /** Whether the system had time to converge before the last read, as far as the history shows. */
-  private readonly hasSettled: boolean;
+  readonly hasSettled: boolean;
   /** The final reads and the last one. */
   private readonly settledReads: readonly number[];
   /** The reason for an undecided verdict. */
   private undecidedReason: string | undefined;
 
-  constructor(history: History, key: number, operations: Int32Array, budget: Budget, evidence: Evidence) {
+  constructor(history: History, key: number, operations: Int32Array, budget: Budget, evidence: Evidence, notes: Notes) {
     this.history = history;
     this.key = key;
     this.budget = budget;
@@ -83,7 +71,7 @@ export class SetHistory {
     const adds = addOperationNames.map((name) => history.names.find(name));
     const read = history.names.find('read');
     const recordRead = (op: number): void => this.recordRead(op);
-    const recordAdd = (op: number): void => this.recordAdd(op);
+    const recordAdd = (op: number): void => this.recordAdd(op, notes);
     let isMarked = false;
     for (const op of operations) {
       budget.step();
@@ -115,26 +103,28 @@ export class SetHistory {
     const { tally, breaches, notes } = findings;
     const staleBefore = tally.stale;
     tally.reads += this.reads.length;
-    for (let id = 0; id < this.elements.length; id++) {
+    // An altered element is also missing, so it comes first.
+    for (const element of this.elements) this.checkOrigin(element, breaches);
+    for (const element of this.elements) {
       this.budget.step();
-      const element = this.elements[id]!;
       if (element.acknowledgedAt !== NEVER) tally.acknowledged++;
       if (element.seenBy !== ABSENT) tally.seen++;
-      this.checkPresence(id, element, rules, findings);
-      this.checkOrigin(id, element, breaches);
+      this.checkPresence(element, rules, findings);
+      if (rules.isGossip) this.checkAgreement(element, breaches);
+      findings.stability?.add(element, this.table.get(element.id), this.reads);
     }
     if (rules.linearizable && tally.stale > staleBefore) {
       for (const read of this.staleReads()) breaches.affect('stale', read);
     }
     for (const [id, op] of this.duplicates) {
       const why = () => `${this.show(id)} appears twice in one read`;
-      if (rules.duplicates === 'noted') notes.add('duplicated', () => [why(), op]);
+      if (rules.isGossip) notes.add('duplicated', () => [why(), op]);
       else breaches.add('duplicated', op, () => ({ why: why(), operations: [op], despite: 'all-writes' }));
     }
     return this.undecidedReason;
   }
 
-  private recordAdd(op: number): void {
+  private recordAdd(op: number, notes: Notes): void {
     const { history } = this;
     const input = inputOf(history, op);
     if (input === ABSENT) throw new CannotCheck(`add at index ${history.index(op)} has no element`);
@@ -146,6 +136,12 @@ export class SetHistory {
       element.addedBy = op;
     }
     if (history.outcome[op] !== OK || history.completedAt[op]! >= element.acknowledgedAt) return;
+    const result = history.result[op] === ABSENT ? undefined : history.values.get(history.result[op]!);
+    if (result === false) {
+      // The add was refused, or the element was already there.
+      notes.add('not applied', () => ['an add returned false, so its element is not required to be present', op]);
+      return;
+    }
     element.acknowledgedAt = history.completedAt[op]!;
     element.acknowledgedBy = op;
     element.knownAt = Math.min(element.knownAt, element.acknowledgedAt);
@@ -157,10 +153,9 @@ export class SetHistory {
     const index = this.reads.push(op) - 1;
     if (isFinal(this.history, op)) this.finals.push(op);
     const completedAt = this.history.completedAt[op]!;
-    for (const value of contents) {
+    for (const element of contents) {
       this.budget.step();
-      const element = this.element(value);
-      if (element.stamp === index) this.duplicates.set(this.table.find(value), op);
+      if (element.stamp === index) this.duplicates.set(element.id, op);
       element.stamp = index;
       element.knownAt = Math.min(element.knownAt, completedAt);
       if (completedAt >= element.seenAt) continue;
@@ -172,10 +167,10 @@ export class SetHistory {
   private countPresent(op: number, index: number): void {
     const invokedAt = readStartOf(this.history, op);
     const final = isFinal(this.history, op);
-    for (const value of this.contents(op)) {
+    for (const element of this.contents(op)) {
       this.budget.step();
-      const element = this.element(value);
       if (element.lastPresent === index) continue;
+      if (element.lastPresent < index - 1) element.lastGap = index - 1;
       element.lastPresent = index;
       if (invokedAt <= element.knownAt) continue;
       element.presentAfter++;
@@ -183,13 +178,8 @@ export class SetHistory {
     }
   }
 
-  private checkPresence(
-    id: number,
-    element: SetElement,
-    rules: SetRules,
-    { breaches, notes, tally }: SetFindings,
-  ): void {
-    const { knownAt } = element;
+  private checkPresence(element: SetElement, rules: SetRules, { breaches, notes, tally }: SetFindings): void {
+    const { id, knownAt } = element;
     if (knownAt === NEVER) return;
     const later = this.reads.length - this.firstAfter(knownAt, this.reads);
     if (later === 0 && this.wasNeverRead(element)) {
@@ -203,13 +193,13 @@ export class SetHistory {
     if (isLast) tally.stale++;
     const candidates = rules.linearizable ? this.reads : this.settledReads;
     if (!isLast && (rules.linearizable || this.hasSettled)) {
-      breaches.add('lost', originOf(element), () => this.missing(id, element, 'the last read misses it', candidates));
+      this.reportLost(element, breaches, () => this.missing(element, 'the last read misses it', candidates));
     } else if (!isLast) {
       this.undecidedReason ??= `${this.show(id)} is missing from the last read, but no final read succeeded, so it may only be late`;
     } else if (rules.linearizable) {
       const end = 'a later read misses it, though the last one has it';
-      breaches.add('stale', ABSENT, () => this.missing(id, element, end, candidates));
-    } else this.checkLate(id, element, breaches, notes);
+      breaches.add('stale', ABSENT, () => this.missing(element, end, candidates));
+    } else this.checkLate(element, breaches, notes);
   }
 
   private wasNeverRead({ seenBy, knownAt }: SetElement): boolean {
@@ -227,8 +217,7 @@ export class SetHistory {
     for (const [index, op] of this.reads.entries()) {
       while (known < knownAt.length && knownAt[known]! < readStartOf(this.history, op)) known++;
       let present = 0;
-      for (const value of this.contents(op)) {
-        const element = this.element(value);
+      for (const element of this.contents(op)) {
         if (element.stamp === ~index || !isKept(element) || element.knownAt > readStartOf(this.history, op)) continue;
         element.stamp = ~index;
         present++;
@@ -241,23 +230,47 @@ export class SetHistory {
    * Handles an element that a later read misses but the last read contains. It is late, or lost if a final read misses
    * it.
    */
-  private checkLate(id: number, element: SetElement, breaches: Violations, notes: Notes): void {
+  private checkLate(element: SetElement, breaches: Violations, notes: Notes): void {
     const finals = this.finals.length - this.firstAfter(element.knownAt, this.finals);
     if (element.presentFinally < finals) {
-      breaches.add('lost', originOf(element), () => this.missing(id, element, 'a final read misses it', this.finals));
+      this.reportLost(element, breaches, () => this.missing(element, 'a final read misses it', this.finals));
     } else {
-      const what = `${this.show(id)} became visible late: it was known to be present, but a later read misses it`;
-      notes.add('late', () => [what, this.lastWithout(id, element)]);
+      const what = `${this.show(element.id)} became visible late: it was known to be present, but a later read misses it`;
+      notes.add('late', () => [what, this.lastWithout(element)]);
     }
   }
 
-  private checkOrigin(id: number, element: SetElement, breaches: Violations): void {
-    const { seenBy, addedBy, startedAt, seenAt } = element;
+  /** An element that only final reads revealed must be in all of them, because the nodes had time to converge. */
+  private checkAgreement(element: SetElement, breaches: Violations): void {
+    const { id, addedBy, seenBy, startedAt } = element;
+    if (element.isLost || element.acknowledgedBy !== ABSENT || seenBy === ABSENT || startedAt === NEVER) return;
+    const read = this.finals.find((op) => startedAt < readStartOf(this.history, op) && !this.contains(op, element));
+    if (read === undefined) return;
+    this.reportLost(element, breaches, () => ({
+      why: `${this.show(id)} was seen by a read, and ${this.finalReadMisses(read) ?? 'a final read misses it'}`,
+      operations: [addedBy, seenBy, read],
+    }));
+  }
+
+  private reportLost(element: SetElement, breaches: Violations, explain: () => PropertyViolation): void {
+    element.isLost = true;
+    breaches.add('lost', originOf(element), explain);
+  }
+
+  private finalReadMisses(read: number): string | undefined {
+    const node = isFinal(this.history, read) ? this.history.node(read) : undefined;
+    return node && `the final read of ${node} misses it`;
+  }
+
+  private checkOrigin(element: SetElement, breaches: Violations): void {
+    const { id, seenBy, addedBy, startedAt, seenAt } = element;
     if (seenBy === ABSENT || seenAt > startedAt) return;
+    const fields = { element: canonical(this.table.get(id)) };
     if (addedBy === ABSENT) {
       breaches.add('unexpected', seenBy, () => ({
         why: `${this.show(id)} was read and never added`,
         operations: [seenBy],
+        fields,
       }));
       return;
     }
@@ -266,25 +279,27 @@ export class SetHistory {
     breaches.add(failed ? 'phantom' : 'unexpected', failed ? addedBy : seenBy, () => ({
       why,
       operations: [addedBy, seenBy],
+      fields,
     }));
   }
 
   /** The add or read that made the element known, and one of `candidates` that misses it. */
-  private missing(id: number, element: SetElement, end: string, candidates: readonly number[]): PropertyViolation {
+  private missing(element: SetElement, end: string, candidates: readonly number[]): PropertyViolation {
     const first = element.seenAt === element.knownAt ? element.seenBy : element.acknowledgedBy;
-    const last = this.lastWithout(id, element, candidates);
-    const [witness, read] = this.unexplainedPair(id, element, [first, last], candidates);
+    const last = this.lastWithout(element, candidates);
+    const [witness, read] = this.unexplainedPair(element, [first, last], candidates);
     const how = witness === element.acknowledgedBy ? 'acknowledged' : 'seen by a read';
-    const why = `${this.show(id)} was ${how}, and ${read === last ? end : 'a later read misses it'}`;
+    const ending = this.finalReadMisses(read) ?? (read === last ? end : 'a later read misses it');
+    const why = `${this.show(element.id)} was ${how}, and ${ending}`;
     return { why, operations: [witness, read], despite: 'earlier-writes' };
   }
 
   /** `pair`, or else a witness and a read without the element between which no skipped write can have removed it. */
-  private unexplainedPair(id: number, element: SetElement, pair: Pair, candidates: readonly number[]): Pair {
+  private unexplainedPair(element: SetElement, pair: Pair, candidates: readonly number[]): Pair {
     const isExplained = (operations: Pair): boolean =>
       this.skippedWrites.explain({ operations, despite: 'earlier-writes' });
     if (!isExplained(pair)) return pair;
-    const containing = new Set(this.reads.filter((op) => this.contains(op, id)));
+    const containing = new Set(this.reads.filter((op) => this.contains(op, element)));
     const witnesses = [...containing, element.acknowledgedBy].filter((op) => op !== ABSENT).sort((a, b) => a - b);
     for (const read of candidates) {
       if (containing.has(read)) continue;
@@ -296,13 +311,13 @@ export class SetHistory {
   }
 
   /** The last read that should have contained the element but did not. */
-  private lastWithout(id: number, element: SetElement, reads: readonly number[] = this.reads): number {
+  private lastWithout(element: SetElement, reads: readonly number[] = this.reads): number {
     const from = this.firstAfter(element.knownAt, reads);
-    return reads.findLast((op, index) => index >= from && !this.contains(op, id))!;
+    return reads.findLast((op, index) => index >= from && !this.contains(op, element))!;
   }
 
-  private contains(op: number, id: number): boolean {
-    return this.contents(op).some((value) => this.table.find(value) === id);
+  private contains(op: number, element: SetElement): boolean {
+    return this.contents(op).includes(element);
   }
 
   /** The index of the first of these reads that was invoked after the position. */
@@ -317,38 +332,37 @@ export class SetHistory {
     return low;
   }
 
-  /** The elements that a read returned. A set that was never written may read as null. */
-  private contents(op: number): readonly Value[] {
-    const output = this.history.output[op]!;
-    const value = output === ABSENT ? undefined : this.history.values.get(output);
-    if (value === null) return [];
-    if (isList(value)) return value;
-    throw new CannotCheck(`read at index ${this.history.index(op)} did not return a list of elements`);
+  /**
+   * The elements that a read returned. A set that was never written may read as null. Lists are walked in their stored
+   * form, because decoding every read takes several times as long.
+   */
+  private contents(op: number): readonly SetElement[] {
+    const { values, output } = this.history;
+    const id = output[op]!;
+    let list = id === ABSENT ? ABSENT : values.list(id);
+    if (list === ABSENT) {
+      if (id !== ABSENT && values.get(id) === null) return [];
+      throw new CannotCheck(`read at index ${this.history.index(op)} did not return a list of elements`);
+    }
+    const parts: number[] = [];
+    for (; list !== EMPTY; list = values.lists.beginning(list)) parts.push(values.lists.last(list));
+    return parts.reverse().map((part) => this.byPart.get(part) ?? this.elementOfPart(part));
+  }
+
+  private elementOfPart(part: number): SetElement {
+    const element = this.element(this.history.values.parts.get(part));
+    this.byPart.set(part, element);
+    return element;
   }
 
   private element(value: Value): SetElement {
     const id = this.table.intern(value);
-    const known = this.elements[id];
-    if (known !== undefined) return known;
-    const element: SetElement = {
-      startedAt: NEVER,
-      acknowledgedAt: NEVER,
-      acknowledgedBy: ABSENT,
-      knownAt: NEVER,
-      seenAt: NEVER,
-      seenBy: ABSENT,
-      addedBy: ABSENT,
-      presentAfter: 0,
-      presentFinally: 0,
-      lastPresent: ABSENT,
-      stamp: ABSENT,
-    };
-    this.elements.push(element);
-    return element;
+    this.elements[id] ??= unseenElement(id);
+    return this.elements[id];
   }
 
   private show(id: number): string {
-    return `element ${canonical(this.table.get(id))}${ofKey(this.history, this.key)}`;
+    return `${nounOf(this.history)} ${canonical(this.table.get(id))}${ofKey(this.history, this.key)}`;
   }
 }
 

@@ -9,7 +9,7 @@ import { maelstromAliases } from './property-check.ts';
 /** The model for each Maelstrom workload that has one. */
 const models: ReadonlyMap<string, string> = new Map([
   ...Object.entries(maelstromAliases),
-  ...['broadcast', 'pn-counter', 'unique-ids'].map((name) => [name, name] as const),
+  ...['broadcast', 'echo', 'g-set', 'pn-counter', 'unique-ids'].map((name) => [name, name] as const),
   ['kafka', 'maelstrom-kafka'],
 ]);
 

@@ -30,7 +30,6 @@ interface Prepared {
 
 /** Maelstrom's names for the same models. */
 export const maelstromAliases: Readonly<Record<string, string>> = {
-  'g-set': 'set-full',
   'g-counter': 'pn-counter',
   'lin-kv': 'kv',
   'txn-list-append': 'list-append',

@@ -5,7 +5,6 @@ import type { Finding } from '../../store/run-record.ts';
 import type { Failure } from '../failure.ts';
 import { idempotencyFailure, jobQueueFailure } from './applications.ts';
 import { counterFailure, finalTotalFailure } from './counters.ts';
-import { eventualSetFailure } from './eventual-set.ts';
 import { Evidence } from './evidence.ts';
 import { genericFailure } from './generic.ts';
 import { lockFailure } from './locks.ts';
@@ -13,7 +12,7 @@ import { objectFailure } from './objects.ts';
 import { propertyFailure } from './properties.ts';
 import { linearizablePrefix } from './recheck.ts';
 import { runCheckExplainers } from './run-checks.ts';
-import { setFailure } from './sets.ts';
+import { gossipFailure, setFailure } from './sets.ts';
 import { transactionFailure } from './transactions.ts';
 import { watchFailure } from './watches.ts';
 
@@ -26,6 +25,8 @@ import { watchFailure } from './watches.ts';
  */
 export function failureOf(finding: Finding, history: History): Failure | undefined {
   if (finding.verdict !== 'violation') return undefined;
+  // Older runs of Maelstrom nodes name this checker, whose details have other kinds of violation.
+  if (finding.checker === 'eventual-set') return failureOf({ ...finding, checker: 'broadcast', details: {} }, history);
   const witness = runCheckExplainers[finding.checker];
   if (witness !== undefined) return witness(finding, history);
   const explain = (about?: number): Failure => {
@@ -42,7 +43,6 @@ export function failureOf(finding: Finding, history: History): Failure | undefin
 type Explainer = (evidence: Evidence) => Failure | undefined;
 
 function explainerOf({ finding: { checker }, traits }: Evidence): Explainer {
-  if (checker === 'eventual-set') return eventualSetFailure;
   if (checker.startsWith(linearizablePrefix)) return objectFailure;
   if (transactionModels.some((model) => model === checker)) return transactionFailure;
   return traits.counterexample === undefined ? propertyFailure : explainers[traits.counterexample];
@@ -51,6 +51,7 @@ function explainerOf({ finding: { checker }, traits }: Evidence): Explainer {
 const explainers: Readonly<Record<CounterexampleStyle, Explainer>> = {
   counter: counterFailure,
   'final-total': finalTotalFailure,
+  gossip: gossipFailure,
   job: jobQueueFailure,
   lock: lockFailure,
   request: idempotencyFailure,

@@ -15,32 +15,27 @@ import {
 } from './build-failure.ts';
 import type { Evidence } from './evidence.ts';
 import { elementsOf, LastReads } from './last-reads.ts';
+import { undelivered } from './undelivered.ts';
 
-/** Explains a finding of `set-full` or `broadcast`. */
+/** Explains a finding of `set-full`. */
 export const setFailure = (evidence: Evidence): Failure | undefined =>
   lost(evidence) ?? phantom(evidence) ?? duplicated(evidence) ?? stale(evidence);
 
+/** Explains a finding of `broadcast` or `g-set`. A wrong value comes first, because an altered element is also missing. */
+export const gossipFailure = (evidence: Evidence): Failure | undefined =>
+  phantom(evidence) ?? undelivered(evidence) ?? setFailure(evidence);
+
 function lost(evidence: Evidence): Failure | undefined {
-  const { history, finding } = evidence;
+  const { history } = evidence;
   const missed = evidence.affected('lost');
   if (missed.length === 0) return undefined;
   const last = new LastReads(history, missed);
   const lostAdds = missed.filter((add) => last.isLost(add));
-  if (lostAdds.length === 0 && finding.checker !== 'broadcast')
-    return laggingReads(evidence, last.readsMissing(missed));
-  const loss = lostAdds.length === 0 ? undelivered(missed) : lostWrites(history, lostAdds);
+  if (lostAdds.length === 0) return laggingReads(evidence, last.readsMissing(missed));
+  const loss = lostWrites(history, lostAdds);
   const add = exampleIn(evidence, 'lost', loss.affected);
   return buildFailure(history, { ...loss, culprit: readWithout(history, add), causes: [add] });
 }
-
-/** Messages that must reach every node but reached only some. */
-const undelivered = (affected: readonly number[]) => ({
-  kind: 'undelivered message',
-  headline: `${affected.length === 1 ? 'A message' : `${inFigures(affected.length)} messages`} did not reach every node`,
-  what: 'messages that did not reach every node',
-  moment: 'sent',
-  affected,
-});
 
 /** Reports reads as stale if the element that they miss survived on other nodes. */
 function laggingReads({ history, focus }: Evidence, reads: readonly number[]): Failure | undefined {
@@ -151,8 +146,9 @@ function phantom(evidence: Evidence): Failure | undefined {
   const failed = evidence.affected('phantom');
   const affected = failed.length > 0 ? failed : evidence.affected('unexpected');
   if (affected.length === 0) return undefined;
-  const [first, read = first] =
-    evidence.examples(failed.length > 0 ? 'phantom' : 'unexpected')[0]?.operations ?? affected;
+  const [example] = evidence.examples(failed.length > 0 ? 'phantom' : 'unexpected');
+  const [first, read = first] = example?.operations ?? affected;
+  const element = example?.fields.element;
   if (failed.length === 0 || first === undefined || read === undefined) {
     return buildFailure(history, {
       kind: 'phantom value',
@@ -160,7 +156,8 @@ function phantom(evidence: Evidence): Failure | undefined {
       what: 'reads of unwritten values',
       moment: 'answered',
       affected,
-      culprit: read,
+      culprit: read === undefined || element === undefined ? read : { op: read, answer: `contains ${element}` },
+      witnesses: [first],
     });
   }
   const answer = `contains ${formatValue(history.values.get(history.input[first]!))}`;

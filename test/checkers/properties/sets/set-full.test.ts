@@ -134,7 +134,7 @@ describe('elements', () => {
       [0, 'ok', 'broadcast', { value }],
     ];
     const finding = checkShorts(broadcast(), [...send(1), ...read(1, []), ...read(1, [1, 1])]);
-    expect([finding.verdict.kind, notesOf(finding.details).length]).toEqual(['pass', 2]);
+    expect([finding.verdict.kind, notesOf(finding.details).length]).toEqual(['pass', 3]);
     expect(kindsOf(checkShorts(broadcast(), [...send(1), ...send(2), ...read(1, [1])]))).toEqual(['lost']);
   });
 

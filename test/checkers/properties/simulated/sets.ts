@@ -1,5 +1,5 @@
 import type { Checker } from '../../../../checkers/checker.ts';
-import { broadcast, setFull } from '../../../../checkers/properties/sets/set-full.ts';
+import { broadcast, gSet, setFull } from '../../../../checkers/properties/sets/set-full.ts';
 import { Execution } from './execution.ts';
 import { endingOf, finish, keysOf, ReplicatedList, succeeded } from './replicas.ts';
 import type { Simulator } from './simulator.ts';
@@ -76,4 +76,5 @@ export const setSimulators: Simulator[] = [
   }),
   replicatedSet('set-full linearizable', () => setFull(), { add: 'add', lags: false, redelivers: false }),
   replicatedSet('broadcast', broadcast, { add: 'broadcast', lags: true, redelivers: true }),
+  replicatedSet('g-set', gSet, { add: 'add', lags: true, redelivers: true }),
 ];

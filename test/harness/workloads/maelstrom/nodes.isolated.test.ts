@@ -25,9 +25,9 @@ test.each(['echo', 'unique-ids', 'broadcast', 'g-set', 'g-counter', 'pn-counter'
 test.each([
   ['echo', 'upper-case', /^expected the echo "Please echo \d+", found "PLEASE/, /^An echo differed from its request/],
   ['unique-ids', 'counter-only', /^id 0 was issued twice/, /duplicate ids were issued$/],
-  ['broadcast', 'no-retries', /^the final read of n\d misses \d+ messages?: \d/, /^\d+ messages are missing from n/],
-  ['g-set', 'deaf-n2', /^the final read of n2 misses \d+ elements: \d/, /^\d+ elements are missing from n2$/],
-  ['g-set', 'strings', /^n\d returned element "\d+", which no client sent/, /elements that no client had sent$/],
+  ['broadcast', 'no-retries', /^message \d+ .* the final read of n\d misses it/, /^\d+ messages are missing from n/],
+  ['g-set', 'deaf-n2', /^element \d+ .* the final read of n2 misses it/, /^\d+ elements are missing from n2$/],
+  ['g-set', 'strings', /^element "\d+" was read and never added/, /values that were never written$/],
   ['g-counter', 'no-cas', /^a final read shows \d+, but only \d+ is possible/, /wrong total$/],
   ['pn-counter', 'max', /^a final read shows -?\d+, but only -?\d+ is possible/, /wrong total$/],
   ['lin-kv', 'seq-kv', /linearizable/, /^\d+ stale reads/],

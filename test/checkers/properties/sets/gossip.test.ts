@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Value } from '../../../../checkers/history/operation.ts';
-import { eventualSet } from '../../../../checkers/properties/sets/eventual-set.ts';
+import { broadcast, gSet, setFull } from '../../../../checkers/properties/sets/set-full.ts';
 import type { Short } from '../../history/events.ts';
 import { sweep } from '../../sweep.ts';
 import { checkEvents, checkShorts, kindsOf } from '../check-helpers.ts';
@@ -23,24 +23,19 @@ test.each<[name: string, steps: Short[][], kind: string, why?: string]>([
     'a gap that a later read of another node hides',
     [send(1), send(2), send(3), read('n0', [2]), read('n1', [3, 2, 1])],
     'violation',
-    'the final read of n0 misses 2 messages: 1, 3',
+    'message 1 was acknowledged, and the final read of n0 misses it (and 1 more)',
   ],
   [
     'an indeterminate message on one node only',
     [send(1, 'info'), read('n0', []), read('n1', [1])],
     'violation',
-    'the final read of n0 misses 1 message: 1',
+    'message 1 was seen by a read, and the final read of n0 misses it',
   ],
-  ['an altered value', [send(1), read('n0', [1, '1'])], 'violation', 'n0 returned message "1", which no client sent'],
-  [
-    'a guessed value',
-    [read('n0', [1], 'load'), send(1)],
-    'violation',
-    'n0 returned message 1 before any client sent it',
-  ],
+  ['an altered value', [send(1), read('n0', [1, '1'])], 'violation', 'message "1" was read and never added'],
+  ['a guessed value', [read('n0', [1], 'load'), send(1)], 'violation', 'message 1 was read before its add started'],
   [
     'no final read',
-    [send(1), read('n0', [], 'load')],
+    [send(1), read('n0', [1], 'load')],
     'undecided',
     'there is no final read, so a missing message may only be late',
   ],
@@ -48,12 +43,38 @@ test.each<[name: string, steps: Short[][], kind: string, why?: string]>([
     'a node that refuses its final read',
     [send(1), read('n0', [1]), read('n1', null, 'final', 'fail')],
     'undecided',
-    'no final read of n1 succeeded',
+    'no final read succeeded at n1',
   ],
   ['a retried final read', [send(1), read('n0', null, 'final', 'fail'), read('n0', [1])], 'pass'],
-  ['no message', [send(1, 'fail'), read('n0', [])], 'undecided', 'no message was sent and then read'],
+  ['no message', [send(1, 'fail'), read('n0', [])], 'undecided', 'no message was acknowledged and then read'],
 ])('%s', (_, steps, kind, why) => {
-  expect(checkShorts(eventualSet(), steps.flat()).verdict).toMatchObject({ kind, ...(why && { why }) });
+  expect(checkShorts(broadcast(), steps.flat()).verdict).toMatchObject({ kind, ...(why && { why }) });
+});
+
+test('an eventually consistent set-full also needs a final read from every node, and a linearizable one notes it', () => {
+  const steps = [send(1), read('n0', [1]), read('n1', null, 'final', 'fail')].flat();
+  const why = 'no final read succeeded at n1';
+  expect(checkShorts(setFull({ linearizable: false }), steps).verdict).toEqual({ kind: 'undecided', why });
+  expect(checkShorts(setFull(), steps)).toMatchObject({
+    verdict: { kind: 'pass' },
+    details: { notes: [`${why} (index 4)`] },
+  });
+});
+
+test('an add that returned false need not be visible', () => {
+  const refused: Short[] = [
+    [0, 'invoke', 'add', { value: 2 }],
+    [0, 'ok', 'add', { value: 2, result: false }],
+  ];
+  expect(checkShorts(gSet(), [send(1), refused, read('n0', [1])].flat())).toMatchObject({
+    verdict: { kind: 'pass' },
+    details: { notes: [expect.stringContaining('an add returned false')] },
+  });
+});
+
+test('lists the elements that a node lacks as lost', () => {
+  const { details } = checkShorts(broadcast(), [send(1), send(2), read('n0', [2]), read('n1', [1, 2])].flat());
+  expect(details).toMatchObject({ stable: 1, lost: 1, elements: { lost: [1] } });
 });
 
 const outcome = fc.constantFrom('ok', 'ok', 'ok', 'fail', 'info');
@@ -81,13 +102,17 @@ test('finds the kinds of violation that the definitions give', () => {
         if (has(call, element)) {
           if (all.length > 0 && possible.length === 0) expected.add('phantom');
           else if (possible.every((add) => before(call, add))) expected.add('unexpected');
-        } else if (call.phase === 'final') {
+        } else {
+          const witnesses = [...acknowledged, ...okReads(calls).filter((other) => has(other, element))];
+          const isKnown = witnesses.some((witness) => before(witness, call));
           const isShown = acknowledged.length === 0 && isSeen && possible.some((add) => add.invoked < call.invoked);
-          if (isShown || acknowledged.some((add) => before(add, call))) expected.add('missing');
+          const isLast = okReads(calls).every((other) => other.invoked <= call.invoked);
+          const hasSettled = okReads(calls).some(({ phase }) => phase === 'final');
+          if (call.phase === 'final' ? isKnown || isShown : isKnown && isLast && hasSettled) expected.add('lost');
         }
       }
     }
-    expect(kindsOf(checkEvents(eventualSet(), eventsOfCalls(calls)))).toEqual([...expected].sort());
+    expect(kindsOf(checkEvents(gSet(), eventsOfCalls(calls)))).toEqual([...expected].sort());
     for (const kind of expected) found.add(kind);
   };
   fc.assert(fc.property(layOut(fc.oneof(adds, reads(3, ['load', 'final'])), 9), agrees), {
@@ -118,13 +143,18 @@ function stability(calls: readonly Call[]) {
   return { ...result, stableLatenciesMs };
 }
 
+const isGuessed = (add: Call, calls: readonly Call[]) =>
+  add.f === 'add' && okReads(calls).some((call) => has(call, add.value) && before(call, add));
+
 test("counts elements and measures stable latencies as Jepsen's set-full does", () => {
   let stale = 0;
   const agrees = (drawn: Call[]): void => {
     let next = 0;
     const calls = drawn.map((call) => (call.f === 'add' ? { ...call, value: next++ } : call));
-    const { stable, lost, neverRead, stableLatenciesMs, ...rest } = checkEvents(eventualSet(), eventsOfCalls(calls))
-      .details!;
+    const finding = checkEvents(gSet(), eventsOfCalls(calls));
+    const { stable, lost, neverRead, stableLatenciesMs, ...rest } = finding.details!;
+    // The latency of an element that was read before its add has no meaning.
+    if (finding.verdict.kind === 'violation' && calls.some((add) => isGuessed(add, calls))) return;
     expect({ stable, lost, neverRead, stale: rest.stale, stableLatenciesMs }).toEqual(stability(calls));
     stale += rest.stale as number;
   };

@@ -1,45 +1,22 @@
 import { type History, OK } from '../../../checkers/history/history.ts';
+import type { Value } from '../../../checkers/history/operation.ts';
 import { canonical } from '../../../checkers/history/tables/values.ts';
 import { isFinal } from '../../../checkers/properties/common/final-reads.ts';
-import { listElements, nounOf } from '../../../checkers/properties/sets/eventual-set.ts';
+import { nounOf } from '../../../checkers/properties/sets/set-history.ts';
 import type { Failure } from '../failure.ts';
 import { formatList } from '../grammar.ts';
 import { buildFailure, counted } from './build-failure.ts';
 import type { Evidence } from './evidence.ts';
 import { elementsOf } from './last-reads.ts';
-import { failedWritesTookEffect } from './sets.ts';
-
-/** Explains a finding of `eventual-set`. A wrong value comes first, because an altered element is also missing. */
-export const eventualSetFailure = (evidence: Evidence): Failure | undefined =>
-  unsent(evidence) ?? missing(evidence) ?? failedAdds(evidence);
-
-function unsent(evidence: Evidence): Failure | undefined {
-  const affected = evidence.affected('unexpected');
-  if (affected.length === 0) return undefined;
-  const { history } = evidence;
-  const [example] = evidence.examples('unexpected');
-  const [read = affected[0], add] = example?.operations ?? [];
-  const value = example?.fields.element;
-  const one = `A read returned ${nounOf(history)} ${value}, which no client had sent`;
-  return buildFailure(history, {
-    kind: 'phantom value',
-    headline:
-      affected.length === 1 && value !== undefined
-        ? one
-        : `${counted(affected.length, 'read')} returned ${nounOf(history)}s that no client had sent`,
-    what: 'first reads of values that no client had sent',
-    moment: 'answered',
-    affected,
-    culprit: value === undefined ? read : { op: read!, answer: `contains ${value}` },
-    witnesses: [add],
-  });
-}
 
 const maxNamedNodes = 3;
+const maxListedElements = 5;
 
-function missing(evidence: Evidence): Failure | undefined {
+/** Explains elements that did not reach every node, by the nodes whose last reads miss them. */
+export function undelivered(evidence: Evidence): Failure | undefined {
   const { history, focus, cited } = evidence;
-  const adds = evidence.affected('missing');
+  const adds = evidence.affected('lost').filter((op) => history.names.get(history.f[op]!) !== 'read');
+  if (adds.length === 0) return undefined;
   const gaps = gapsOf(history, adds);
   const add = adds.find((op) => op === focus) ?? cited.find((op) => adds.includes(op)) ?? adds[0]!;
   const gap = gaps.find((one) => one.adds.includes(add));
@@ -66,15 +43,19 @@ const addedBy = (history: History, add: number): string => canonical(history.val
 const readsOf = (history: History): number[] =>
   [...history.f.keys()].filter((op) => history.names.get(history.f[op]!) === 'read' && history.outcome[op] === OK);
 
-/** The final reads that miss the elements of some of these adds. */
-const gapsOf = (history: History, adds: readonly number[]): { read: number; adds: number[] }[] =>
-  readsOf(history)
-    .filter((read) => isFinal(history, read))
+/** The final reads, or else the last read, that miss the elements of some of these adds. */
+function gapsOf(history: History, adds: readonly number[]): { read: number; adds: number[] }[] {
+  const reads = readsOf(history);
+  const finals = reads.filter((read) => isFinal(history, read));
+  return (finals.length > 0 ? finals : reads.slice(-1))
     .map((read) => {
       const present = new Set(elementsOf(history, read).map(canonical));
-      return { read, adds: adds.filter((add) => !present.has(addedBy(history, add))) };
+      const lacks = (add: number): boolean =>
+        history.key[add] === history.key[read] && !present.has(addedBy(history, add));
+      return { read, adds: adds.filter(lacks) };
     })
     .filter((gap) => gap.adds.length > 0);
+}
 
 function firstReadOf(history: History, add: number) {
   const element = addedBy(history, add);
@@ -84,11 +65,8 @@ function firstReadOf(history: History, add: number) {
   return op === undefined ? undefined : { op, answer: `contains ${element}` };
 }
 
-function failedAdds(evidence: Evidence): Failure | undefined {
-  const { history } = evidence;
-  const affected = evidence.affected('phantom');
-  const [add] = affected;
-  if (add === undefined) return undefined;
-  const culprit = firstReadOf(history, add);
-  return buildFailure(history, { ...failedWritesTookEffect(affected.length), affected, culprit, causes: [add] });
+/** `4, 7, 9, 11, 12, …` */
+function listElements(values: readonly Value[]): string {
+  const listed = values.slice(0, maxListedElements).map((value) => canonical(value).replace(/^(.{40}).+/s, '$1…'));
+  return `${listed.join(', ')}${values.length > maxListedElements ? ', …' : ''}`;
 }
