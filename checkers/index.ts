@@ -73,7 +73,7 @@ export {
   writesFollowReads,
 } from './properties/sessions/session-guarantees.ts';
 export type { SessionOptions } from './properties/sessions/session-property.ts';
-export { broadcast, type SetOptions, setFull } from './properties/sets/set-full.ts';
+export { broadcast, gSet, type SetOptions, setFull } from './properties/sets/set-full.ts';
 export { watch } from './properties/watches/watch.ts';
 export { checkSequential, type SequentialOptions, type SequentialResult } from './sequential/sequential.ts';
 export { staleButOrdered } from './sequential/stale-but-ordered.ts';

@@ -11,6 +11,8 @@ export interface Traits {
    * violation that spans several keys once one of them is evicted.
    */
   readonly keySubsets?: true;
+  /** The verdict depends on where a session ends, which is unclear if a process continues after an unknown outcome. */
+  readonly perSession?: true;
   /** The kinds of violation that the checker reports, most severe first. */
   readonly violations?: Readonly<Record<string, ViolationKind>>;
   /** How diagnosis builds the counterexample. By default, it shows the operations of the checker's first example. */

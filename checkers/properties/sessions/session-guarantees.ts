@@ -42,6 +42,7 @@ const readYourWritesSpec: SessionSpec = {
   summary: 'sets, lists and registers: a process reads its own writes',
   prefixClosed: true,
   keySubsets: true,
+  perSession: true,
   violations: {
     missing: {
       kind: 'read-your-writes broken',
@@ -79,6 +80,7 @@ const monotonicReadsSpec: SessionSpec = {
   summary: 'sets, lists and registers: a process never reads an older state than it has already read',
   prefixClosed: true,
   keySubsets: true,
+  perSession: true,
   violations: {
     missing: {
       kind: 'monotonic-reads broken',
@@ -116,6 +118,7 @@ const monotonicWritesSpec: SessionSpec = {
   summary: 'sets, lists and registers: the writes of a process appear in order',
   prefixClosed: true,
   keySubsets: true,
+  perSession: true,
   violations: {
     missing: {
       kind: 'monotonic-writes broken',
@@ -164,6 +167,7 @@ const writesFollowReadsSpec: SessionSpec = {
   summary: 'sets, lists and registers: a write appears only together with the writes that its process had read',
   prefixClosed: true,
   keySubsets: true,
+  perSession: true,
   violations: {
     missing: {
       kind: 'writes-follow-reads broken',

@@ -102,7 +102,14 @@ export const setFull = ({ linearizable = true, unread = 'undecided' }: SetOption
  */
 export const broadcast = (): Checker => setChecker(broadcastSpec, gossipRules);
 
-/** Maelstrom's `g-set`: the rules of `broadcast`, for `add`. */
+/**
+ * Maelstrom's `g-set`: the rules of `broadcast`, for `add`.
+ *
+ * @example
+ * import { gSet } from 'faultline/checkers';
+ *
+ * console.log(gSet().name); // g-set
+ */
 export const gSet = ({ linearizable = false }: Pick<SetOptions, 'linearizable'> = {}): Checker =>
   setChecker(gSetSpec, { ...gossipRules, linearizable });
 

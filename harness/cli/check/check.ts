@@ -27,7 +27,7 @@ import { formatCheckedFile } from './print.ts';
 import { type PropertyCheck, propertyCheckOf } from './property-check.ts';
 import type { ReadSettings } from './read.ts';
 import { readingOf, readingOptions } from './reading-options.ts';
-import { checksOfRun } from './run-checks.ts';
+import { checksWithoutModel } from './run-checks.ts';
 
 /** `faultline check FILE…`: checks histories recorded by faultline or another tool, sequentially in one process. */
 export const check: Command = {
@@ -146,8 +146,7 @@ async function follow(given: Args): Promise<number> {
   const request: FollowRequest = {
     file,
     reading,
-    propertiesAt: async (path: string) =>
-      property === undefined ? await checksOfRun(path, text(args, 'isolation')) : [property],
+    propertiesAt: async (path: string) => (property === undefined ? await checksWithoutModel(path, args) : [property]),
     async check() {
       const checked = await withLimits(args, async (limits) =>
         checkFile(await requestOf(file, property, args), limits),
@@ -196,8 +195,8 @@ async function withLimits<Result>(args: Args, work: (limits: FileLimits) => Prom
 
 async function requestOf(file: string, property: PropertyCheck | undefined, args: Args): Promise<FileRequest> {
   const path = historyPath(file, text(args, 'store')!);
-  if (path === standardInput && property === undefined)
+  if (path === standardInput && property === undefined && text(args, 'workload') === undefined)
     throw new UsageError('standard input requires --model; see faultline models');
-  const properties = property === undefined ? await checksOfRun(path, text(args, 'isolation')) : [property];
+  const properties = property === undefined ? await checksWithoutModel(path, args) : [property];
   return { file: displayPath(file), path, reading: readingOf(args, property), properties };
 }

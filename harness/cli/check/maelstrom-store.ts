@@ -15,7 +15,7 @@ const models: ReadonlyMap<string, string> = new Map([
 
 /** Adds `--model` if it is missing and the file is in a Maelstrom store, and logs the choice. */
 export function withInferredModel(args: Args, file: string): Args {
-  if (text(args, 'model') !== undefined) return args;
+  if ((text(args, 'model') ?? text(args, 'workload')) !== undefined) return args;
   const workload = workloadOf(file, text(args, 'store')!) ?? '';
   const model = models.get(workload);
   if (model === undefined) return args;

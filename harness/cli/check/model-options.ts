@@ -13,6 +13,10 @@ export const modelOptions = (argv: Argv): Argv =>
           describe:
             "a name from faultline models, or a file such as ./my-model.ts; default: the model of the run's workload",
         })
+        .option('workload', {
+          type: 'string',
+          describe: 'instead of --model: all checkers of this workload, for a history that was exported from its run',
+        })
         .option('isolation', {
           choices: isolationNames,
           describe: 'isolation level for list-append and rw-register; default: as in the run, or strict-serializable',

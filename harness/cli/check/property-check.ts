@@ -44,6 +44,8 @@ export const maelstromAliases: Readonly<Record<string, string>> = {
 export async function propertyCheckOf(args: Args): Promise<PropertyCheck | undefined> {
   const given = text(args, 'model');
   const options = propertyOptionsOf(args);
+  if (given !== undefined && text(args, 'workload') !== undefined)
+    throw new UsageError('expected either --model or --workload, got both');
   if (given === undefined) {
     for (const { option, value } of givenModelOptions(args))
       reportInapplicable(option, 'the workload of a run', `--${option} ${value} requires --model`);

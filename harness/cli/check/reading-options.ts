@@ -40,6 +40,7 @@ export function readingOf(args: Args, property: PropertyCheck | undefined): Read
     ...(typeof keyed === 'boolean' ? { keyed } : {}),
     ...renamingOf(args),
   };
+  if (text(args, 'workload') !== undefined) return { ...given, plainNames: false };
   // A stored run is read exactly as the run itself read it.
   if (property === undefined) return given;
   // A user-defined model (a file) may have its own get and put operations.
@@ -84,11 +85,9 @@ function operationsOf(property: PropertyCheck): readonly string[] | undefined {
   return Array.isArray(operations) ? operations.map(String) : undefined;
 }
 
-const sessionProperties = ['read-your-writes', 'monotonic-reads', 'monotonic-writes', 'writes-follow-reads', 'causal'];
-
 /**
  * Whether the verdict depends on where a session ends, which is unclear if a process continues after an unknown outcome.
  * Isolation levels are safe: their process order starts only from committed transactions.
  */
 const dependsOnSessions = (property: PropertyCheck): boolean =>
-  property.kind === 'sequential' || (property.kind === 'other' && sessionProperties.includes(property.checker.name));
+  property.kind === 'sequential' || (property.kind === 'other' && property.checker.traits?.perSession === true);

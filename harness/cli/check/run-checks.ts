@@ -8,10 +8,27 @@ import { files } from '../../store/names.ts';
 import type { RunRecord, VerdictRecord } from '../../store/run-record.ts';
 import { UsageError } from '../../support/errors.ts';
 import type { Workload } from '../../workloads/workload.ts';
+import { type Args, text } from '../command.ts';
 import type { PropertyCheck } from './property-check.ts';
 
 /** How long a run that has just stopped may take to write its verdict. */
 const verdictWaitMs = 1000;
+
+/** The checks of `--workload`, or else those of the run that the history belongs to. @throws UsageError */
+export async function checksWithoutModel(path: string, args: Args): Promise<readonly PropertyCheck[]> {
+  const [name, isolation] = [text(args, 'workload'), text(args, 'isolation')];
+  return name === undefined ? await checksOfRun(path, isolation) : await checksOfWorkload(name, isolation);
+}
+
+async function checksOfWorkload(name: string, isolation: string | undefined): Promise<readonly PropertyCheck[]> {
+  const [{ workloadNamed }, { atIsolation }, { workloadEvidence }] = await Promise.all([
+    import('../../workloads/catalogue.ts'),
+    import('../../workloads/isolation.ts'),
+    import('../../run/verdict/workload-evidence.ts'),
+  ]);
+  const workload = atIsolation(workloadNamed(name), isolation);
+  return [...workload.checkers(), workloadEvidence(workload)].map(toPropertyCheck);
+}
 
 /**
  * A history in a run directory is checked as the run itself was: by its workload's checkers and its coverage
@@ -28,7 +45,7 @@ export async function checksOfRun(path: string, isolation?: string): Promise<rea
   const run = await readRunRecord(directory);
   if (!run.ok)
     throw new UsageError(
-      `${path}: requires --model, since there is no readable ${files.run} next to it; see faultline models`,
+      `${path}: requires --model or --workload, since there is no readable ${files.run} next to it; see faultline models`,
     );
   const { atIsolation } = await import('../../workloads/isolation.ts');
   const workload = atIsolation(await workloadOf(run.record, directory), isolation ?? run.record.isolation);

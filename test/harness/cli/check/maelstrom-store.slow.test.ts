@@ -58,8 +58,8 @@ test('--model has priority, and a wrong one gets a hint', async () => {
   expect(code).toBe(2);
 });
 
-test('a workload without a model still requires --model', async () => {
-  const { code, stderr } = await check(stored('echo', 'echo', ['1', '1']));
+test('an unknown workload requires --model', async () => {
+  const { code, stderr } = await check(stored('lin-tso', 'echo', ['1', '1']));
   expect(stderr).toContain('requires --model');
   expect(code).toBe(64);
 });

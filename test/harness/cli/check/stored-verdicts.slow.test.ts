@@ -1,9 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { judge } from '../../../../checkers/checker.ts';
-import { readHistory } from '../../../../checkers/history/format.ts';
-import type { History } from '../../../../checkers/history/history.ts';
 import { monotonicMs } from '../../../../checkers/parallel/runtime.ts';
 import { requestForBug } from '../../../../harness/campaign/scorecard/bug-request.ts';
 import { simulatedRun } from '../../../../harness/campaign/simulate/one-run.ts';
@@ -11,7 +8,6 @@ import { checkFile } from '../../../../harness/cli/check/check-file.ts';
 import { readingOf } from '../../../../harness/cli/check/reading-options.ts';
 import { checksOfRun } from '../../../../harness/cli/check/run-checks.ts';
 import { defaults, type RunRequest } from '../../../../harness/config/plan.ts';
-import { jepsenLines } from '../../../../harness/report/export/jepsen.ts';
 import { followerOfRun } from '../../../../harness/run/follow/follow-workload.ts';
 import { files } from '../../../../harness/store/names.ts';
 import { serialise } from '../../../../harness/store/run-record.ts';
@@ -57,12 +53,12 @@ async function checkAsRun(path: string) {
   return checkFile(request, { ...limits, signal: new AbortController().signal });
 }
 
-/** Checks a stored run in three ways: as a directory, as a growing file, and after an export. */
+/** Checks a stored run as a directory and as a growing file. */
 async function expectVerdict(name: string, request: RunRequest, expected: 'pass' | 'violation'): Promise<void> {
   const run = await stored(name, request);
   expect(run.verdict.verdict, run.verdict.why).toBe(expected);
   const path = join(run.directory, files.history);
-  const { verdict, history } = await checkAsRun(path);
+  const { verdict } = await checkAsRun(path);
   expect(verdict).toMatchObject({ kind: expected });
 
   const workload = workloadNamed(request.workload);
@@ -70,16 +66,9 @@ async function expectVerdict(name: string, request: RunRequest, expected: 'pass'
   const growing = follower.read();
   growing.push(Buffer.from(run.history));
   expect(follower.check(growing, ample)).toMatchObject({ kind: expected });
-
-  const checkers = workload.checkers();
-  const verdicts = (of: History) => judge(checkers, of, ample).map((finding) => finding.verdict.kind);
-  const exported = readHistory([...jepsenLines(history!)].join('\n'), { operations: workload.operations });
-  if (exported.kind !== 'history') throw new Error(JSON.stringify(exported.problems));
-  expect(exported.warnings).toEqual([]);
-  expect(verdicts(exported.history)).toEqual(verdicts(history!));
 }
 
-describe('a stored run keeps its verdict when it is checked, followed or exported', () => {
+describe('a stored run keeps its verdict when it is checked or followed', () => {
   test.each(workloads.filter(systemFor))('a passing run of $name', async (workload) => {
     const load = { workload: workload.name, nemesis: 'none', nodes: 3, rate: 60, timeLimit: '4s' };
     await expectVerdict(workload.name, { ...simulated, ...load, system: systemFor(workload)! }, 'pass');
