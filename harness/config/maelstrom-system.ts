@@ -143,12 +143,9 @@ function checkExecutable(given: string, path: string): void {
   if (problem !== undefined) throw new UsageError(`${given}:1: ${problem}`);
 }
 
-/** Why the operating system cannot start a script with this first line. */
+/** Why the operating system cannot start a script with this first line. One without an interpreter runs with /bin/sh. */
 function firstLineProblem(line: string | undefined): string | undefined {
-  if (line === undefined) return undefined;
-  if (line.startsWith('\uFEFF#!')) return "a byte order mark precedes '#!'; save the file as UTF-8 without one";
-  if (!line.startsWith('#!'))
-    return `expected a first line that names the interpreter, such as #!/usr/bin/env python3, found ${brief(line)}`;
+  if (line === undefined || !/^#!\s*\S/.test(line)) return undefined;
   if (line.endsWith('\r')) return `${brief(line)} has a Windows line ending; save the file with LF line endings`;
   const [interpreter = ''] = line.slice(2).trim().split(/\s/);
   return existsSync(interpreter) ? undefined : `the interpreter of ${brief(line)} does not exist`;

@@ -8,13 +8,14 @@ import { outcomeOf, type Performer } from '../../client/performer.ts';
 import { failedReply, type Transport } from '../../client/transport.ts';
 import type { MessageCounts } from '../../store/run-record.ts';
 import { EnvironmentError } from '../../support/errors.ts';
+import { nsPerMs } from '../../support/time.ts';
 import { emptyReply, errorCodes, RpcError, replyWithAnyFields } from '../../workloads/maelstrom/protocol.ts';
 import type { ClusterPlan, Crash, RunningCluster } from '../environment.ts';
 import { exitMessage } from '../node-log.ts';
 import { linkCapabilities } from '../simulated/link-capabilities.ts';
 import { HeldInput } from './held-input.ts';
 import type { SentMessage } from './journal.ts';
-import { excerpt, type Message, messageOf } from './message.ts';
+import { excerpt, type Message, messageOf, textWithId } from './message.ts';
 import type { NodeEvents, NodeHost } from './node-host.ts';
 import { NodeOutput } from './node-output.ts';
 import { Router } from './router.ts';
@@ -26,6 +27,8 @@ const initTimeoutMs = 10_000;
 const restartTimeoutMs = 60_000;
 /** The client of process 3 in the history is `c3`, so the senders of `init` have numbers far from those. */
 const firstSetUpClient = 100_000;
+/** Shorter than the time allowed for recovery, because nodes that never catch up may still be correct. */
+const maxBacklogWaitMs = 10_000;
 const maxProtocolErrors = 1000;
 
 export class MaelstromCluster implements RunningCluster {
@@ -43,6 +46,8 @@ export class MaelstromCluster implements RunningCluster {
   readonly #crashes: Crash[] = [];
   readonly #protocolErrors: string[] = [];
   #hasStarted = false;
+  #hasLoad = false;
+  #recoveryStartNs: number | undefined;
   #stopped: Promise<void> | undefined;
 
   constructor(plan: ClusterPlan, createHost: (events: NodeEvents) => NodeHost) {
@@ -81,6 +86,7 @@ export class MaelstromCluster implements RunningCluster {
   }
 
   client(worker: number, process = worker): Performer {
+    this.#hasLoad = true;
     const client = this.#newClient(process);
     const perform = this.#plan.protocol!.client();
     return {
@@ -104,7 +110,16 @@ export class MaelstromCluster implements RunningCluster {
   }
 
   async status(node: NodeName): Promise<NodeStatus | undefined> {
+    if (this.#isCatchingUp()) return undefined;
     return this.#ready.has(node) && this.#host.state(node) === 'running' ? { id: node } : undefined;
+  }
+
+  /** The rest before the final reads starts after recovery. Nodes should not spend it on a backlog from the load. */
+  #isCatchingUp(): boolean {
+    if (!this.#hasLoad) return false;
+    const nowNs = this.#host.time.nowNs();
+    this.#recoveryStartNs ??= nowNs;
+    return nowNs - this.#recoveryStartNs < maxBacklogWaitMs * nsPerMs && this.#host.hasBacklog?.() === true;
   }
 
   crashes(): readonly Crash[] {
@@ -165,7 +180,8 @@ export class MaelstromCluster implements RunningCluster {
       const why = isTimeout
         ? `no reply to ${request.type} within ${timeoutMs / 1000} s; ${await this.#explainSilence(node)}`
         : `${cause instanceof RpcError ? `it answered ${request.type} with ` : ''}${(cause as Error).message}`;
-      throw new EnvironmentError(`node ${node} did not start: ${why}`, { cause });
+      const hint = this.#host.startHint === undefined ? '' : `; ${this.#host.startHint}`;
+      throw new EnvironmentError(`node ${node} did not start: ${why}${hint}`, { cause });
     } finally {
       if (this.#starting.get(node) === client) this.#starting.delete(node);
     }
@@ -224,9 +240,9 @@ export class MaelstromCluster implements RunningCluster {
   }
 
   #deliver(message: SentMessage): void {
-    const { id, src, dest, body, text, hasId } = message;
+    const { id, src, dest, body } = message;
     const input = this.#outputs.has(src) ? this.#fromPeers : this.#host;
-    if (this.#outputs.has(dest)) input.write(dest, hasId ? `${text}\n` : `{"id":${id},${text.slice(1)}\n`);
+    if (this.#outputs.has(dest)) input.write(dest, `${textWithId(message, id)}\n`);
     else if (!isServiceName(dest)) this.#clients.get(dest)?.receive(message);
     else if (!isServiceName(src))
       this.#router.send(

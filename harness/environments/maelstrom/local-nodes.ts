@@ -3,10 +3,12 @@ import type { ChildProcess } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { mkdirSync, mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { createInterface } from 'node:readline';
+import type { Readable } from 'node:stream';
 import type { NodeName } from '../../../nemesis/cluster.ts';
 import { files } from '../../store/names.ts';
+import { firstLineOf } from '../../support/first-line.ts';
 import { environmentMarkerOf, ProcessScanner } from '../../support/process-scan.ts';
 import { printable } from '../../support/terminal.ts';
 import { sleep, type Time } from '../../support/time.ts';
@@ -14,7 +16,6 @@ import type { ClusterPlan, RunningCluster } from '../environment.ts';
 import { hasExited } from '../local/child.ts';
 import { liveDirectoryOf, livePath, markData, removeData } from '../local/live-registry.ts';
 import { NodeProcess } from '../local/node-process.ts';
-import { startPipedNode } from '../local/start-child.ts';
 import { SupervisorHandle } from '../local/supervisor-handle.ts';
 import { limitedLogStream } from '../log-limit.ts';
 import { logTail } from '../node-log.ts';
@@ -22,15 +23,23 @@ import { startOrStop } from '../start-or-stop.ts';
 import { MaelstromCluster } from './cluster.ts';
 import { DeliveryQueue } from './delivery-queue.ts';
 import type { NodeEvents, NodeHost } from './node-host.ts';
+import { needsShell, type PipedProcess, startPiped } from './piped-process.ts';
 
 /** A node that is paused, or does not read, loses further messages. */
 const maxUnreadBytes = 64 * 2 ** 20;
+/** A pipe holds 64 KiB, and short writes do not quite fill it. */
+const fullPipeLength = 60 * 1024;
 /** The end of a process's output can arrive after its exit. */
 const drainMs = 50;
 const flushWaitMs = 1000;
 
 export const startLocalNodes = (plan: ClusterPlan, time: Time, signal: AbortSignal): Promise<RunningCluster> =>
   startOrStop(new MaelstromCluster(plan, (events) => localHost(plan, time, events)), signal);
+
+const shellHint = (path: string): string =>
+  firstLineOf(path)?.startsWith('\uFEFF#!')
+    ? `${basename(path)} was run with /bin/sh, because a byte order mark precedes '#!': save it as UTF-8 without one`
+    : `${basename(path)} was run with /bin/sh, because it has no first line such as #!/usr/bin/env python3`;
 
 function localHost(plan: ClusterPlan, time: Time, events: NodeEvents): NodeHost {
   const { path, arguments: args, settings } = plan.system.maelstrom!;
@@ -49,22 +58,31 @@ function localHost(plan: ClusterPlan, time: Time, events: NodeEvents): NodeHost 
   );
   let supervisor: SupervisorHandle | undefined;
   supervising.catch(() => undefined); // reported by the first start
-  const children = new Map<NodeName, ChildProcess>();
+  const processes = new Map<NodeName, PipedProcess>();
+  /** A descendant that has escaped every kill would keep these open, and with them the harness. */
+  const openOutputs = new Set<Readable>();
   const spawnListeners = new Map<NodeName, () => void>();
   const unwritten = new Map<NodeName, string>();
+  /** The nodes whose output filled its pipe before the last read. */
+  const ahead = new Set<NodeName>();
+  const overflowed = new Set<NodeName>();
   const print = (line: string): void => void process.stderr.write(`${printable(line)}\n`);
 
   function spawn(name: NodeName, logPath: string): ChildProcess {
-    const environment = environmentMarkerOf(cluster, name);
-    const child = startPipedNode({ program: path, arguments: args, environment }, dataDirectory);
-    children.set(name, child);
-    child.stdin?.on('error', () => undefined); // the node may exit first
-    child.stdout?.setEncoding('utf8').on('data', (text: string) => {
-      if (children.get(name) === child) events.onOutput(name, text);
+    const started = startPiped({ path, arguments: args }, dataDirectory, environmentMarkerOf(cluster, name));
+    const { child, stdin, stdout, stderr } = started;
+    processes.set(name, started);
+    stdin.on('error', () => undefined); // the node may exit first
+    for (const output of [stdout, stderr]) openOutputs.add(output.once('close', () => openOutputs.delete(output)));
+    stdout.setEncoding('utf8').on('data', (text: string) => {
+      if (processes.get(name) !== started) return;
+      if (text.length >= fullPipeLength) ahead.add(name);
+      else ahead.delete(name);
+      events.onOutput(name, text);
     });
-    child.stderr?.pipe(limitedLogStream(logPath).on('error', () => child.stderr?.resume()));
-    if (settings.logs.stderr && child.stderr)
-      createInterface({ input: child.stderr }).on('line', (line) => print(`${name}: ${line}`));
+    const log = limitedLogStream(logPath);
+    stderr.once('close', () => log.end()).pipe(log.on('error', () => stderr.resume()));
+    if (settings.logs.stderr) createInterface({ input: stderr }).on('line', (line) => print(`${name}: ${line}`));
     spawnListeners.get(name)?.();
     flush();
     return child;
@@ -72,10 +90,16 @@ function localHost(plan: ClusterPlan, time: Time, events: NodeEvents): NodeHost 
 
   function createNode(name: NodeName): NodeProcess {
     const logPath = join(plan.runDirectory, files.nodeLog(name));
+    let wasSpawned = false;
     return new NodeProcess({
       ...{ name, logPath, host: '', usesStdio: true },
       command: async () => ({ program: path, arguments: args }),
-      spawn: () => spawn(name, logPath),
+      spawn() {
+        wasSpawned = false;
+        const child = spawn(name, logPath);
+        wasSpawned = true;
+        return child;
+      },
       descendants: (pid) => scanner.processesOf({ name, pid }),
       wipe: () => undefined,
       onAddressChange: async () => undefined,
@@ -83,6 +107,8 @@ function localHost(plan: ClusterPlan, time: Time, events: NodeEvents): NodeHost 
         supervisor = await supervising;
       },
       async onSpawn(pid) {
+        // The error of `spawn` is on its way to the caller.
+        if (!wasSpawned) return;
         if (pid === undefined) throw new Error(`node ${name} did not start: the system could not execute ${path}`);
         // This fails if the process has exited already, which is reported as a crash.
         await supervisor!.register(name, pid).catch(() => undefined);
@@ -99,13 +125,14 @@ function localHost(plan: ClusterPlan, time: Time, events: NodeEvents): NodeHost 
 
   /** One system call for all messages that became due together. */
   function flush(): void {
-    for (const [node, text] of unwritten) children.get(node)?.stdin?.write(text);
+    for (const [node, text] of unwritten) processes.get(node)?.stdin.write(text);
     unwritten.clear();
   }
 
   return {
     time,
     print,
+    startHint: needsShell(path) ? shellHint(path) : undefined,
     schedule: queue.schedule,
     overheadMs: () => 0,
     atOnce: async (act) => act(),
@@ -118,16 +145,23 @@ function localHost(plan: ClusterPlan, time: Time, events: NodeEvents): NodeHost 
     resume: (node) => nodes.get(node)!.resume(),
     state: (node) => nodes.get(node)!.state,
     canWrite(node) {
-      const child = children.get(node);
-      return child?.stdin?.writable === true && !hasExited(child) && child.stdin.writableLength < maxUnreadBytes;
+      const { child, stdin } = processes.get(node) ?? {};
+      if (stdin?.writable !== true || hasExited(child!)) return false;
+      if (stdin.writableLength < maxUnreadBytes) return true;
+      if (!overflowed.has(node))
+        print(`faultline: warning: ${node} has 64 MiB of unread input (the limit), so messages to it are dropped`);
+      overflowed.add(node);
+      return false;
     },
+    hasBacklog: () =>
+      ahead.size > 0 || [...processes.values()].some(({ stdin }) => stdin.writable && stdin.writableLength > 0),
     write(node, text) {
       if (unwritten.size === 0) queueMicrotask(flush);
       unwritten.set(node, (unwritten.get(node) ?? '') + text);
     },
     async endInput(node) {
       nodes.get(node)!.allowExit();
-      children.get(node)?.stdin?.end();
+      processes.get(node)?.stdin.end();
       await sleep(time, flushWaitMs);
     },
     infrastructureError: () => supervisor?.exitStatus && `the run's supervisor has exited: ${supervisor.exitStatus}`,
@@ -136,6 +170,7 @@ function localHost(plan: ClusterPlan, time: Time, events: NodeEvents): NodeHost 
       // A node that sees the end of its input may fill its log with errors, so it is killed first.
       await Promise.allSettled([...nodes.values()].map((node) => node.kill().finally(() => node.halt())));
       await supervising.then((started) => started.shutDown()).catch(() => undefined);
+      for (const output of openOutputs) output.destroy();
       removeData(dataDirectory, cluster);
     },
   };

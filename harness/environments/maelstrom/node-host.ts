@@ -13,11 +13,15 @@ export interface NodeHost extends Timing, Omit<Processes, 'state' | 'start'> {
   start(node: NodeName, onSpawn: () => void): Promise<void>;
   /** Faults that this host supports besides those of processes and links. */
   readonly capabilities?: Pick<Cluster, 'clocks'>;
+  /** A likely cause if a node does not start. */
+  readonly startHint?: string | undefined;
   /** See `Simulation.atOnce`. */
   atOnce<T>(act: () => T | Promise<T>): Promise<T>;
   state(node: NodeName): ProcessState;
   /** False if the process has exited, or has too much unread input. */
   canWrite(node: NodeName): boolean;
+  /** True while messages wait in a full pipe, because a node or the harness cannot keep up. */
+  hasBacklog?(): boolean;
   write(node: NodeName, text: string): void;
   /** Closes the node's standard input and waits briefly. A program flushes its output when it exits. */
   endInput?(node: NodeName): Promise<void>;

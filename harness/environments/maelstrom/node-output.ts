@@ -9,7 +9,7 @@ export interface OutputContext {
   onProblem(what: string): void;
 }
 
-/** Splits the standard output of one node process into messages. Empty lines are ignored. */
+/** Splits the standard output of one node process into messages. */
 export class NodeOutput {
   readonly #context: OutputContext;
   /** Text without a final newline. */
@@ -24,10 +24,11 @@ export class NodeOutput {
   write(text: string): void {
     let from = 0;
     for (let end = text.indexOf('\n'); end >= 0; end = text.indexOf('\n', from)) {
-      const line = (this.unfinished + text.slice(from, end)).trim();
+      const line = this.unfinished + text.slice(from, end);
       from = end + 1;
       this.unfinished = '';
-      if (line !== '' && !this.#isTooLong) this.#onLine(line);
+      // `trim` would also remove a byte order mark, which is not JSON.
+      if (!this.#isTooLong) this.#onLine(line.startsWith('\uFEFF') ? line : line.trim());
       this.#isTooLong = false;
     }
     if (!this.#isTooLong) this.unfinished += text.slice(from);

@@ -3,7 +3,7 @@ import type { MessageBody } from '../../../system-under-test/contract/maelstrom.
 import { OperationError } from '../../../system-under-test/contract/operation.ts';
 import type { Time } from '../../support/time.ts';
 import { errorCodes, RpcError } from '../../workloads/maelstrom/protocol.ts';
-import { excerpt, type Message, messageOf, withPlainIntegers } from './message.ts';
+import { excerpt, type Message, messageOf, replyBodyOf } from './message.ts';
 
 interface PendingRequest {
   readonly id: number;
@@ -30,21 +30,25 @@ export class RpcClient {
   /** See `Rpc`. */
   async call<Reply>(node: string, request: MessageBody, schema: z.ZodType<Reply>, timeoutMs: number): Promise<Reply> {
     const reply = await this.#exchange(node, request, timeoutMs);
-    const body = withPlainIntegers(reply);
+    const { body } = reply;
     const { type, code, text } = body;
-    if (type === 'error' && Number.isInteger(code))
-      throw new RpcError(code as number, typeof text === 'string' ? excerpt(text) : undefined);
-    if (type === 'error') throw malformed(reply, 'an error without an integer code');
+    // Maelstrom does not validate errors. One with an unknown code is indefinite.
+    if (type === 'error' && !Number.isInteger(code)) throw new RpcError(undefined, excerpt(reply.text));
+    if (type === 'error') throw new RpcError(code as number, typeof text === 'string' ? excerpt(text) : undefined);
     if (type !== `${request.type}_ok`) throw malformed(reply, `a type other than ${request.type}_ok`);
     const parsed = schema.safeParse(body);
     if (parsed.success) return parsed.data;
-    const { path, message } = parsed.error.issues[0]!;
-    throw malformed(reply, `an invalid ${['body', ...path].join('.')} (${message})`);
+    const issue = parsed.error.issues[0]!;
+    // The schema has seen a string where the node wrote a float or a large integer.
+    const isNumber = issue.code === 'invalid_type' && issue.expected === 'number';
+    const problem = isNumber ? 'expected an integer below 2^53, without a decimal point' : issue.message;
+    throw malformed(reply, `an invalid ${['body', ...issue.path].join('.')} (${problem})`);
   }
 
-  receive(message: Message): void {
+  receive(received: Message): void {
     const pending = this.#pending;
     if (pending === undefined) return;
+    const message = { ...received, body: replyBodyOf(received) };
     const { type, in_reply_to: id } = message.body;
     if (id === pending.id) pending.settle(message);
     const wasSent = typeof id === 'number' && id >= 1 && id <= pending.id;

@@ -33,7 +33,8 @@ function apply(request: Body, current: Json | undefined): { readonly reply: Body
   const { type, value = null, from = null, to = null } = request;
   if (type === 'write') return { reply: { type: 'write_ok' }, written: value };
   if (type !== 'read' && type !== 'cas') return { reply: unsupported(request, 'read, write or cas') };
-  const creates = type === 'cas' && current === undefined && Boolean(request.create_if_not_exists);
+  // Only null and false are false in Clojure.
+  const creates = type === 'cas' && current === undefined && (request.create_if_not_exists ?? false) !== false;
   if (current === undefined && !creates) return { reply: error('key-does-not-exist', 'key does not exist') };
   if (type === 'read') return { reply: { type: 'read_ok', value: current } };
   if (creates || equalJson(from, current!)) return { reply: { type: 'cas_ok' }, written: to };

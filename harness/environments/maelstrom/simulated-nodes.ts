@@ -21,6 +21,7 @@ import type { Simulation } from '../simulated/simulation.ts';
 import { startOrStop } from '../start-or-stop.ts';
 import { MaelstromCluster } from './cluster.ts';
 import type { NodeEvents, NodeHost } from './node-host.ts';
+import { needsShell } from './piped-process.ts';
 
 /**
  * Each link takes a constant time in this range besides its latency, so that it keeps messages in order, and nodes that
@@ -44,7 +45,8 @@ export async function startSimulatedNodes(
 /** The command that the script's `#!` line stands for. `--bin` may also be Node itself, with the script as an argument. */
 function commandOf({ path, arguments: args }: MaelstromProgram): NodeCommand {
   const line = firstLineOf(path);
-  const words = line === undefined ? [path] : [...line.slice(2).trim().split(/\s+/), path];
+  const words =
+    line === undefined ? [path] : [...(needsShell(path) ? ['sh'] : line.slice(2).trim().split(/\s+/)), path];
   if (basename(words[0]!) === 'env') words.splice(0, words[1] === '-S' ? 2 : 1);
   const [program, ...flags] = words as [string, ...string[]];
   if (!['node', 'nodejs', 'tsx'].includes(basename(program)))

@@ -6,7 +6,7 @@ import { RpcError } from './protocol.ts';
 
 export const anyValue = z.custom<Json>((value) => value !== undefined, 'expected a value');
 
-/** Go encodes an empty slice as null. The items are not validated, because a read may have thousands. */
+/** As in Maelstrom, null is an empty list, which is how Go encodes one. The items may be any values. */
 export const anyList = z.custom<Json[] | null>((value) => value === null || Array.isArray(value), 'expected an array');
 
 /** For updates that Maelstrom treats as indeterminate after any error reply. */

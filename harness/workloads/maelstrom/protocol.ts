@@ -16,14 +16,19 @@ export interface MaelstromProtocol {
 }
 
 /**
- * Sends a request to the operation's node, and resolves to the body of its `_ok` reply. Integers beyond 2^53 arrive as
- * strings of their digits.
+ * Sends a request to the operation's node, and resolves to the body of its `_ok` reply. Integers beyond 2^53, and
+ * floats such as `1.0`, arrive as strings.
  *
  * @throws RpcError for an `error` reply or a timeout; OperationError with `brokenContract` if the reply does not fit
  */
 export type Rpc = <Reply>(request: MessageBody, reply: z.ZodType<Reply>) => Promise<Reply>;
 
-const envelope = { type: z.string(), in_reply_to: z.int(), msg_id: z.number().optional() };
+const messageId = z.custom(
+  (id) => Number.isInteger(id) || (typeof id === 'string' && /^-?\d{16,}$/.test(id)),
+  'expected an integer; it may be left out',
+);
+
+const envelope = { type: z.string(), in_reply_to: z.int(), msg_id: messageId.optional() };
 
 /** The schema of a reply with these fields. Other fields are not allowed. */
 export const replyWith = <Fields extends z.ZodRawShape>(fields: Fields): z.ZodType<z.infer<z.ZodObject<Fields>>> =>
@@ -51,12 +56,15 @@ const errorNames = new Map(Object.entries(errorCodes).map(([name, code]): [numbe
 
 /** All named codes are definite, except `timeout` and `crash`. */
 export class RpcError extends OperationError {
-  readonly code: number;
+  /** Undefined if the reply has no integer code. */
+  readonly code: number | undefined;
 
-  constructor(code: number, text?: string) {
-    const name = errorNames.get(code);
+  constructor(code: number | undefined, text?: string) {
+    const name = code === undefined ? undefined : errorNames.get(code);
     const isDefinite = name !== undefined && code !== errorCodes.timeout && code !== errorCodes.crash;
-    super(`${name ?? `error ${code}`}${text ? `: ${text}` : ''}`, { didNotHappen: isDefinite });
+    super(`${name ?? `error ${code ?? 'without an integer code'}`}${text ? `: ${text}` : ''}`, {
+      didNotHappen: isDefinite,
+    });
     this.code = code;
   }
 }

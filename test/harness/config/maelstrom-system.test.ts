@@ -29,9 +29,7 @@ describe('a Maelstrom system', () => {
 
   it.each([
     [{ mode: 0o644 }, /is not executable; run: chmod \+x '.*my node \d+'/],
-    [{ text: 'import sys\n' }, /:1: expected a first line that names the interpreter.*found "import sys"/],
     [{ text: '#!/bin/sh\r\n' }, /:1: .* has a Windows line ending/],
-    [{ text: '\uFEFF#!/bin/sh\n' }, /:1: a byte order mark precedes/],
     [{ text: '#!/no/such/node\n' }, /:1: the interpreter of "#!\/no\/such\/node" does not exist/],
     [{ system: 'maelstrom:node a.js' }, /does not exist; arguments for the node go after the path/],
     [{ system: 'maelstrom:[1]' }, /expected maelstrom:PATH or/],

@@ -25,7 +25,8 @@ function reply({ src, dest, body }) {
   if (mistake === 'init-without-reply-to' || (mistake === 'no-reply-to' && !isInit)) answer.in_reply_to = undefined;
   if (mistake === 'extra-field' && !isInit) answer.note = 1;
   if (body.type === 'generate') answer.id = 'ID';
-  const line = JSON.stringify({ src: dest, dest: mistake === 'unknown-dest' ? 'client' : src, body: answer });
+  const ttl = mistake === 'envelope-at-start' || (mistake === 'envelope' && !isInit) ? 3 : undefined;
+  const line = JSON.stringify({ src: dest, dest: mistake === 'unknown-dest' ? 'client' : src, ttl, body: answer });
   if (mistake === 'slow-init' && isInit) answerLate(body, line);
   else if (mistake === 'unflushed') buffered += `${line}\n`;
   else if (mistake === 'no-newline') process.stdout.write(line);

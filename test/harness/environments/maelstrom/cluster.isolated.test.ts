@@ -57,6 +57,7 @@ describe('Maelstrom nodes on virtual time', () => {
     ['debug-at-start', /n0 did not start: it printed a line .* \(write debug output to stderr\): got init/],
     ['init-without-reply-to', /no in_reply_to in the body \(expected 1, .*"type":"init_ok"/],
     ['unknown-dest', /dest "client" is no node, client or service: \{"src":"n0"/],
+    ['envelope-at-start', /n0 did not start: it sent a message with the field "ttl" outside its body/],
     ['no-newline', /no reply to init within 10 s; its output lacks a final newline: \{"src":"n0"/],
     ['unflushed', /it printed nothing to stdout; .* and flush it/],
   ])('do not start after the mistake %s', async (mistake, message) => {
@@ -65,6 +66,7 @@ describe('Maelstrom nodes on virtual time', () => {
 
   it.each([
     ['debug', /n0 printed a line to stdout that is not a JSON message .*: got echo/],
+    ['envelope', /n0 sent a message with the field "ttl" outside its body/],
     ['no-reply-to', /n0 replied with no in_reply_to in the body .*"type":"echo_ok"/],
     ['extra-field', /n0 replied with an invalid body .*note.*"type":"echo_ok"/],
   ])('violate the protocol with the mistake %s', async (mistake, message) => {
