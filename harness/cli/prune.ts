@@ -1,4 +1,5 @@
 import { createInterface } from 'node:readline/promises';
+import { removeBrokenMaelstromLinks } from '../store/maelstrom-links.ts';
 import { finishRemoving, type OldPass, oldPasses, removeRuns } from '../store/old-passes.ts';
 import { UsageError } from '../support/errors.ts';
 import { exitCodes } from '../support/exit-codes.ts';
@@ -32,7 +33,10 @@ export const prune: Command = {
     const runs = oldPasses(store, { olderThanMs, nowMs: now().getTime() });
     const isDryRun = flag(args, 'dry-run');
     // Finish any confirmed deletion that was interrupted earlier.
-    if (!isDryRun) finishRemoving(store);
+    if (!isDryRun) {
+      finishRemoving(store);
+      removeBrokenMaelstromLinks(store);
+    }
     process.stdout.write(formatRuns(runs, olderThan));
     if (isDryRun || runs.length === 0) return exitCodes.pass;
     if (!flag(args, 'yes') && !(await confirmDeletion(runs))) {
@@ -40,6 +44,7 @@ export const prune: Command = {
       return exitCodes.pass;
     }
     removeRuns(store, runs);
+    removeBrokenMaelstromLinks(store);
     process.stdout.write(`deleted ${counted(runs.length, 'run')}\n`);
     return exitCodes.pass;
   },

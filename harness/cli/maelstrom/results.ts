@@ -1,14 +1,23 @@
 /** The contents of `results.edn`, with Maelstrom's keys. Keys for which a run has no measurement are left out. */
+import type { History } from '../../../checkers/history/history.ts';
 import type { HistoryEvent } from '../../../checkers/history/operation.ts';
-import type { Stability } from '../../../checkers/properties/sets/stability.ts';
+import { defaultMaelstromSettings, type MaelstromSettings } from '../../../system-under-test/contract/maelstrom.ts';
 import type { StoredRun } from '../../run/stored-run.ts';
 import { isWitness } from '../../run/verdict/check-run.ts';
-import { limitsChecker } from '../../run/verdict/figures.ts';
-import type { Figures, Finding, MessageCounts, VerdictRecord } from '../../store/run-record.ts';
+import { limitsChecker, withinLimits } from '../../run/verdict/figures.ts';
+import {
+  type Figures,
+  type Finding,
+  findingRecord,
+  type MessageCounts,
+  type VerdictRecord,
+} from '../../store/run-record.ts';
 import { type ExitOutcome, mostSevere } from '../../support/exit-codes.ts';
 import { type Edn, type EdnMap, float, keyword } from './edn.ts';
+import { workloadFields } from './workload-results.ts';
 
 type Counts = Record<'ok' | 'fail' | 'info', number>;
+type Limits = MaelstromSettings['limits'];
 type CheckedRun = Pick<StoredRun, 'record' | 'verdict' | 'infrastructureError'>;
 
 /** Counts the completions of client operations, by `f`. */
@@ -22,22 +31,31 @@ export class Stats {
   }
 }
 
+interface Evidence {
+  readonly history: History;
+  readonly stats: Stats;
+  readonly limits: Limits;
+}
+
 interface Results {
   readonly map: EdnMap;
   readonly outcome: ExitOutcome;
-  /** The kinds of operation without any success, which make a run invalid in Maelstrom. */
-  readonly neverOk: readonly string[];
+  /** Sentences that belong next to the verdict. */
+  readonly remarks: readonly string[];
 }
 
-export function resultsOf(run: CheckedRun, { byF }: Stats): Results {
-  const { findings, figures } = run.verdict;
+export function resultsOf(run: CheckedRun, evidence: Evidence): Results {
+  const { figures, vacuity } = run.verdict;
+  const { byF } = evidence.stats;
   // A `crash` of a Kafka client never succeeds, and an interrupted run may end before the first success.
   const neverOk = lacks(run.verdict, 'completed')
     ? []
     : [...byF].flatMap(([f, { ok }]) => (ok === 0 && f !== 'crash' ? [f] : []));
   const outcome = mostSevere([outcomeOf(run), neverOk.length > 0 ? 'violation' : 'pass']);
-  const parts = partsOf(findings);
-  const part = (name: string): EdnMap => judged(parts[name] ?? []);
+  const parts = partsOf(run.verdict, evidence);
+  const part = (name: keyof typeof parts): EdnMap => judged(parts[name]);
+  const missing = vacuity.flatMap(({ ok, what }) => (ok ? [] : [what]));
+  const rate = vacuity.find(({ name, weak }) => name === 'rate' && weak);
   const total = (type: keyof Counts): number => [...byF.values()].reduce((sum, counts) => sum + counts[type], 0);
   const map = {
     ':perf': { ':valid?': true },
@@ -49,13 +67,19 @@ export function resultsOf(run: CheckedRun, { byF }: Stats): Results {
     },
     ':availability': { ...part('availability'), ...(figures && { ':ok-fraction': float(figures.availability) }) },
     ':net': { ...(run.record.messages && netOf(run.record.messages, figures)), ...part('net') },
-    ':workload': { ...part('workload'), ...stabilityOf(run.verdict) },
+    ':workload': Object.assign(part('workload'), ...parts.workload.map(workloadFields)),
+    ...(missing.length > 0 && { ':coverage': { ':valid?': validity('undecided'), ':errors': missing } }),
+    ...(rate && { ':rate': { ':valid?': true, ':warning': rate.what } }),
     ':valid?': validity(outcome),
   };
-  return { map, outcome, neverOk };
+  const remarks = [
+    ...neverOk.map((f) => `No ${f} operation succeeded, which makes a Maelstrom test invalid.`),
+    ...(rate ? [`Warning: ${rate.what}.`] : []),
+  ];
+  return { map, outcome, remarks };
 }
 
-const lacks = ({ vacuity }: VerdictRecord, check: string): boolean =>
+const lacks = ({ vacuity }: Pick<VerdictRecord, 'vacuity'>, check: string): boolean =>
   vacuity.some(({ name, ok }) => name === check && !ok);
 
 /** Maelstrom crashes if a node does not reply to `init`. */
@@ -64,16 +88,22 @@ function outcomeOf({ verdict, infrastructureError }: CheckedRun): ExitOutcome {
   return mostSevere([verdict.verdict, infrastructureError !== undefined || neverStarted ? 'error' : 'pass']);
 }
 
-/** The findings by the part of the results that reports them. The limits have one finding, with a reason for each. */
-function partsOf(findings: readonly Finding[]): Partial<Record<string, Finding[]>> {
-  const single = findings.flatMap((finding) =>
-    finding.checker === limitsChecker ? finding.why.split('; ').map((why) => ({ ...finding, why })) : [finding],
-  );
-  return Object.groupBy(single, ({ checker, why }) => {
-    if (checker !== limitsChecker) return isWitness(checker) ? 'exceptions' : 'workload';
-    return why.startsWith('availability') ? 'availability' : why.includes('per operation') ? 'net' : 'workload';
-  });
+/** The findings by the part of the results that reports them. The verdict has one finding for all limits. */
+function partsOf({ findings, figures, ...verdict }: VerdictRecord, { history, limits }: Evidence) {
+  const { availability, messagesPerOp, ...latencies } = limits;
+  const compare = (some: Partial<Limits>): Finding[] =>
+    withinLimits({ ...defaultMaelstromSettings.limits, ...some }, figures!, !lacks(verdict, 'completed')).map(
+      (checker) => findingRecord(checker.check(history, noLimits)),
+    );
+  return {
+    exceptions: findings.filter(({ checker }) => isWitness(checker) && checker !== limitsChecker),
+    availability: compare({ availability }),
+    net: compare({ messagesPerOp }),
+    workload: [...findings.filter(({ checker }) => !isWitness(checker)), ...compare(latencies)],
+  };
 }
+
+const noLimits = { timeMs: Infinity, memoryBytes: Infinity, now: () => 0 };
 
 const validity = (outcome: ExitOutcome): Edn =>
   outcome === 'pass' || outcome === 'violation' ? outcome === 'pass' : keyword('unknown');
@@ -106,23 +136,5 @@ function netOf({ clients, servers }: MessageCounts, figures: Figures | undefined
     ':all': counts(all, figures?.messagesPerOp?.all),
     ':clients': counts(clients),
     ':servers': counts(servers, figures?.messagesPerOp?.servers),
-  };
-}
-
-/** Only for sets. The counts pool the reads of all nodes, so an invalid run may have no lost element. */
-function stabilityOf({ findings, figures }: VerdictRecord): EdnMap {
-  const counts = findings
-    .map(({ details }) => details as Stability | undefined)
-    .find((each) => each?.stable !== undefined);
-  const quantiles = Object.entries(figures?.stableLatenciesMs ?? {}).sort(([a], [b]) => Number(a) - Number(b));
-  return {
-    ...(counts && {
-      ':attempt-count': counts.stable + counts.lost + counts.neverRead,
-      ':stable-count': counts.stable,
-      ':lost-count': counts.lost,
-      ':stale-count': counts.stale,
-      ':never-read-count': counts.neverRead,
-    }),
-    ...(quantiles.length > 0 && { ':stable-latencies': new Map(quantiles) }),
   };
 }

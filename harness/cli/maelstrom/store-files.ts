@@ -1,11 +1,11 @@
-/** Adds the files and links of Maelstrom's store to a finished run. */
+/** Adds the files of Maelstrom's store to a finished run. */
 import { closeSync, copyFileSync, existsSync, linkSync, mkdirSync, openSync, writeFileSync } from 'node:fs';
-import { join, relative } from 'node:path';
+import { join } from 'node:path';
 import { serializeEdnEvent } from '../../../checkers/history/formats/edn.ts';
+import type { History } from '../../../checkers/history/history.ts';
 import { jepsenEvents, jepsenTextLine } from '../../report/export/jepsen.ts';
 import type { StoredRun } from '../../run/stored-run.ts';
-import { replaceLink } from '../../store/layout.ts';
-import { fileName, files, latest, maelstromFiles } from '../../store/names.ts';
+import { files, maelstromFiles } from '../../store/names.ts';
 import { readHistoryFile } from '../../store/read-history-file.ts';
 import { requireHistory } from '../check/read.ts';
 import { Stats } from './results.ts';
@@ -18,10 +18,13 @@ export function logEntry(asJson: boolean, at: Date, thread: string, logger: stri
   return `${time.slice(0, -1).replace('T', ' ').replace('.', ',')}{GMT}\tINFO\t[${thread}] ${logger}: ${message}`;
 }
 
-/** Writes `history.edn`, `history.txt` and the operations in `jepsen.log`, and counts the operations as written. */
-export function writeHistories({ directory, record }: StoredRun, logsJson: boolean): Stats {
+export function historyOf({ directory }: StoredRun): History {
   const path = join(directory, files.history);
-  const history = requireHistory(readHistoryFile(path, { plainNames: false, reuse: 'accept' }), path);
+  return requireHistory(readHistoryFile(path, { plainNames: false, reuse: 'accept' }), path);
+}
+
+/** Writes `history.edn`, `history.txt` and the operations in `jepsen.log`, and counts the operations as written. */
+export function writeHistories({ directory, record }: StoredRun, history: History, logsJson: boolean): Stats {
   const fileNamed = (name: string): LineFile => new LineFile(join(directory, name));
   const [edn, text, log] = [
     fileNamed(maelstromFiles.history),
@@ -78,12 +81,4 @@ export function linkNodeLogs({ directory, record }: StoredRun): void {
       copyFileSync(from, to);
     }
   }
-}
-
-/** The run itself has set `store/latest`. */
-export async function linkRun(store: string, { directory, record }: StoredRun): Promise<void> {
-  const group = join(store, fileName(record.workload));
-  mkdirSync(group, { recursive: true });
-  await replaceLink(join(group, latest), relative(group, directory));
-  await replaceLink(join(store, 'current'), relative(store, directory));
 }

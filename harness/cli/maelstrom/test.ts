@@ -4,6 +4,7 @@ import { patchNodeFor } from '../../campaign/simulate/prepare.ts';
 import { plan as planOf, type RunPlan, type RunRequest } from '../../config/plan.ts';
 import { runSummary } from '../../report/run-text.ts';
 import { runAndStore, type StoredRun } from '../../run/stored-run.ts';
+import { linkAsMaelstrom } from '../../store/maelstrom-links.ts';
 import { maelstromFiles } from '../../store/names.ts';
 import { UsageError } from '../../support/errors.ts';
 import { type ExitOutcome, exitCodes } from '../../support/exit-codes.ts';
@@ -15,7 +16,7 @@ import { prettyEdn } from './edn.ts';
 import type { TestArguments } from './flags.ts';
 import { requestOf, wholeNumber } from './request.ts';
 import { resultsOf } from './results.ts';
-import { linkNodeLogs, linkRun, logEntry, writeHistories } from './store-files.ts';
+import { historyOf, linkNodeLogs, logEntry, writeHistories } from './store-files.ts';
 
 /** Scripts search for these lines. */
 const lastLines: Readonly<Record<ExitOutcome, string>> = {
@@ -37,7 +38,7 @@ export async function runTests(given: TestArguments): Promise<number> {
       const plan = planWithFlagNames({ ...request, seed: request.seed + done });
       requireWritable(store);
       const run = await runAndStore({ plan, store, signal: interrupt.signal, quiet: false });
-      const outcome = await publish(store, run, given.last('logging-json') !== undefined);
+      const outcome = await publish(store, plan, run, given.last('logging-json') !== undefined);
       if (outcome !== 'pass') return exitCodes[outcome];
     }
     return exitCodes.pass;
@@ -62,19 +63,21 @@ function planWithFlagNames(request: RunRequest): RunPlan {
 }
 
 /** Writes Maelstrom's files and prints the results. */
-async function publish(store: string, run: StoredRun, logsJson: boolean): Promise<ExitOutcome> {
+async function publish(store: string, plan: RunPlan, run: StoredRun, logsJson: boolean): Promise<ExitOutcome> {
   const { directory, record, verdict, reportPath, infrastructureError } = run;
   if (infrastructureError !== undefined) logToStderr(`faultline: ${infrastructureError}`);
-  const { map, outcome, neverOk } = resultsOf(run, writeHistories(run, logsJson));
+  const history = historyOf(run);
+  const stats = writeHistories(run, history, logsJson);
+  const { map, outcome, remarks } = resultsOf(run, { history, stats, limits: plan.system.maelstrom!.settings.limits });
   const results = prettyEdn(map);
-  const notes = neverOk.map((f) => `No ${f} operation succeeded, which makes a Maelstrom test invalid.\n`).join('');
+  const ending = printable([...remarks, lastLines[outcome]].join('\n'));
   const output = (colour: boolean): string =>
-    `${printable(results)}\n\n${runSummary({ run: record, verdict, reportPath }, { colour })}\n${notes}${lastLines[outcome]}`;
+    `${printable(results)}\n\n${runSummary({ run: record, verdict, reportPath }, { colour })}\n${ending}`;
   writeFileSync(join(directory, maelstromFiles.results), `${results}\n`);
   const entry = logEntry(logsJson, now(), 'jepsen test runner', 'jepsen.core', output(false));
   appendFileSync(join(directory, maelstromFiles.log), `${entry}\n`);
   linkNodeLogs(run);
-  await linkRun(store, run);
+  await linkAsMaelstrom(store, directory, record);
   process.stdout.write(`\n${output(wantsColour(process.stdout))}\n`);
   return outcome;
 }
