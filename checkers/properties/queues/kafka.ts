@@ -1,12 +1,15 @@
 import type { Checker } from '../../checker.ts';
 import { CannotCheck } from '../../framework/budget.ts';
+import { Notes } from '../../framework/notes.ts';
 import { type PropertySpec, property } from '../../framework/property.ts';
-import type { Violations } from '../../framework/violations.ts';
-import type { History } from '../../history/history.ts';
+import { type History, OK } from '../../history/history.ts';
 import { pass, undecided } from '../../verdict.ts';
-import { checkCommittedOffsets, checkDelivery, checkSendOrder } from './kafka-guarantees.ts';
-import { type KafkaLog, parseKafkaLogs } from './kafka-logs.ts';
+import { checkCommittedOffsets, checkSendOrder } from './kafka-guarantees.ts';
+import { KafkaLogs } from './kafka-logs.ts';
+import { checkAtomicity, checkDelivery, checkStarts, checkUnplaced } from './kafka-losses.ts';
+import { checkReadCycles, checkWithinTransactions, findCommitProofs, placeSends } from './kafka-transactions.ts';
 import { LogCheck } from './log-check.ts';
+import { noteUnconfirmed } from './log-coverage.ts';
 
 const spec: PropertySpec = {
   name: 'kafka',
@@ -27,11 +30,27 @@ const spec: PropertySpec = {
       what: 'lost records',
       moment: 'sent',
     },
+    'torn-transaction': {
+      kind: 'torn transaction',
+      headline: 'Only a part of a transaction is in the log',
+      what: 'partly visible transactions',
+      moment: 'sent',
+    },
     duplicate: { kind: 'repeated element', headline: 'A record had two offsets', what: 'duplicate records' },
     phantom: {
       kind: 'phantom value',
       headline: 'A polled record was never sent successfully',
       what: 'polls of records that were never sent',
+    },
+    'precommitted-read': {
+      kind: 'uncommitted read',
+      headline: 'A transaction polled its own record before it committed',
+      what: 'transactions that polled their own records',
+    },
+    'read-cycle': {
+      kind: 'uncommitted read',
+      headline: 'A record was polled before its transaction committed',
+      what: 'transactions in a cycle of polls',
     },
     reordered: {
       kind: 'wrong order',
@@ -52,6 +71,18 @@ const spec: PropertySpec = {
   },
 };
 
+interface Rules {
+  /** False if only the sends of one client are ordered. */
+  readonly isOrderedInRealTime: boolean;
+  /** Whether a consumer without a position resumes at a committed offset. Maelstrom's starts at the beginning. */
+  readonly resumes: boolean;
+  /** The offset by which a reply states that it has none. */
+  readonly noOffset?: number;
+}
+
+const kafkaRules: Rules = { isOrderedInRealTime: true, resumes: true, noOffset: -1 };
+const maelstromRules: Rules = { isOrderedInRealTime: false, resumes: false };
+
 /**
  * Checks the Kafka histories of Jepsen and Maelstrom: each key is a log, and consumers read it in order.
  *
@@ -59,16 +90,19 @@ const spec: PropertySpec = {
  * `["send", key, [offset, element]]`, and `["poll"]` returns `["poll", {key: [[offset, element], ...]}]`. `assign` and
  * `subscribe` take a list of keys, and `crash` replaces the client.
  *
- * The violations are those of `log`; `phantom` includes reads of aborted transactions. A consumer with assigned keys must
- * also continue where its last poll ended, unless an `assign`, `subscribe`, `crash`, rebalance, or failed or indeterminate
- * operation came between. An acknowledged record that was neither polled nor passed over is lost if final polls on every
- * node found nothing for 5 s; otherwise it makes the verdict undecided.
+ * The violations are those of `log`; `phantom` includes reads of aborted transactions. A consumer must continue where its
+ * last successful poll ended, unless it seeks, crashes, is rebalanced or loses the key; a subscribed consumer must do so only
+ * within a transaction. An acknowledged record that was never polled is lost if a consumer passed it or started beyond it,
+ * or if final polls found nothing for 5 s; otherwise it makes the verdict undecided.
+ *
+ * Each operation is a transaction. It must be visible completely or not at all (`torn-transaction`), and only after it
+ * has committed (`precommitted-read`, `read-cycle`). The sends of different transactions may interleave.
  *
  * An `assign` may also take a map from keys to start offsets, or have the result `{positions, committed}`, two such maps.
  * A committed offset must not lie beyond a record that no poll has reached (`committed-ahead`).
  *
- * Assumes idempotent producers, `read_committed` consumers, and no retention or compaction. Runs in O(n log n) time in the
- * number of polled records.
+ * Assumes idempotent producers, `read_committed` consumers with `auto.offset.reset=earliest`, and no retention or
+ * compaction. Runs in O(n log n) time in the number of polled records.
  *
  * @example
  * import { kafka, readHistory } from 'faultline/checkers';
@@ -82,64 +116,60 @@ const spec: PropertySpec = {
  * const limits = { timeMs: 1000, memoryBytes: 2 ** 30, now: () => performance.now() };
  * if (read.kind === 'history') console.log(kafka().check(read.history, limits).verdict.kind); // violation
  */
-export const kafka = (): Checker => kafkaChecker('real-time', spec);
+export const kafka = (): Checker => kafkaChecker(kafkaRules, spec);
 
 /** Maelstrom requires increasing offsets only among the sends of one client. */
 export const maelstromKafka = (): Checker =>
-  kafkaChecker('client', {
+  kafkaChecker(maelstromRules, {
     ...spec,
     summary: "kafka with the guarantees of Maelstrom's workload: only the sends of one client are ordered",
   });
 
-const kafkaChecker = (sendOrder: 'real-time' | 'client', described: PropertySpec): Checker =>
+const kafkaChecker = (rules: Rules, described: PropertySpec): Checker =>
   property(described, (history, budget, { violations, skipped }) => {
     if (!history.invocationsKnown) throw new CannotCheck('expected invocations, but the history has only completions');
     budget.claim(512 * history.values.size);
-    const logs = parseKafkaLogs(history, budget, skipped);
+    const notes = new Notes(history);
+    const logs = new KafkaLogs(history, budget, skipped, notes);
+    const proofs = findCommitProofs(history, logs);
     const nodes = [...new Set(Array.from({ length: history.length }, (_, op) => history.node(op)))];
-    const tally = { keys: logs.size, acknowledged: 0, neverPolled: 0 };
-    let undecidedReason: string | undefined;
-    for (const [key, log] of logs) {
+    const tally = { keys: logs.byKey.size, acknowledged: 0, neverPolled: 0 };
+    for (const [key, log] of logs.byKey) {
       const ofKey = ` of key ${JSON.stringify(key)}`;
-      log.isOrderedInRealTime = sendOrder === 'real-time';
-      const check = new LogCheck(history, ofKey, log, violations, budget);
-      const context = { history, log, ofKey, violations };
-      checkDelivery(context, check.fetched, nodes);
-      checkCommittedOffsets(context, budget);
-      if (sendOrder === 'client') checkSendOrder(context);
-      checkTransactions(log, ofKey, violations);
-      tally.acknowledged += log.acknowledged.length + log.unplaced.length;
-      tally.neverPolled += check.neverFetched + log.unplaced.filter((element) => !check.fetched.has(element)).length;
-      undecidedReason ??= describeOwnRead(history, log, ofKey);
+      const context = { history, logs, log, ofKey, violations, budget };
+      log.isOrderedInRealTime = rules.isOrderedInRealTime;
+      placeSends(history, log, proofs, rules.noOffset);
+      checkAtomicity(context, proofs);
+      new LogCheck(history, ofKey, log, violations, budget);
+      checkCommittedOffsets(context);
+      checkStarts(context, rules.resumes);
+      checkUnplaced(context);
+      checkDelivery(context, nodes);
+      if (!rules.isOrderedInRealTime) checkSendOrder(context);
+      checkWithinTransactions(context);
+      for (const { op, element } of [...log.acknowledged, ...log.unplaced]) {
+        const isPolled = log.polled.has(element);
+        if (history.outcome[op] === OK) {
+          tally.acknowledged++;
+          if (!isPolled) tally.neverPolled++;
+        } else if (!isPolled && !log.reportedLost.has(element))
+          notes.add('atomicity', () => [
+            `not checked: whether a partly polled, indeterminate transaction is atomic; no poll returned its element ${element}${ofKey}`,
+            op,
+          ]);
+      }
+      if (!violations.any && tally.neverPolled === 0) noteUnconfirmed(history, ofKey, log, notes);
     }
-    const details = { ...tally, ...violations.details(history) };
+    checkReadCycles(history, logs, violations, budget);
+    const details = { ...tally, ...violations.details(history), ...notes.details() };
     if (violations.any) return { verdict: violations.verdict(history), details };
-    if (tally.acknowledged === 0) undecidedReason ??= 'no send is known to have succeeded';
-    if (tally.neverPolled > 0)
-      undecidedReason ??= `${tally.neverPolled} of ${tally.acknowledged} acknowledged records were never polled: they are lost or delayed; poll every key from its beginning to its end`;
-    return { verdict: undecidedReason === undefined ? pass : undecided(undecidedReason), details };
+    if (tally.acknowledged === 0) return { verdict: undecided('no send is known to have succeeded'), details };
+    if (tally.neverPolled === 0) return { verdict: pass, details };
+    const unseen = `${tally.neverPolled} of ${tally.acknowledged} acknowledged records were never polled`;
+    return { verdict: undecided(`${unseen}: ${adviceFor(history, logs)}`), details };
   });
 
-/** Checks the order of micro-operations, which `LogCheck` treats as concurrent. */
-function checkTransactions(log: KafkaLog, ofKey: string, violations: Violations): void {
-  for (const [at, { op, offset, element }] of log.acknowledged.entries()) {
-    const before = log.acknowledged[at - 1];
-    if (before?.op !== op || before.offset <= offset) continue;
-    const why = `element ${element}${ofKey} got offset ${offset} after its transaction had sent ${before.element} to ${before.offset}`;
-    violations.add('reordered', op, () => ({ why, operations: [op] }));
-  }
-  for (const { op, records } of log.fetches) {
-    for (const record of records) {
-      const { element } = record;
-      if (log.producers.get(element) !== op || log.ownReads.has(record) || log.repeated.has(element)) continue;
-      const why = `element ${element}${ofKey} was polled before the same transaction sent it`;
-      violations.add('phantom', op, () => ({ why, operations: [op] }));
-    }
-  }
-}
-
-/** Reading one's own send is illegal in a Kafka transaction, but a history does not show whether the client used one. */
-function describeOwnRead(history: History, { ownReads: [first] }: KafkaLog, ofKey: string): string | undefined {
-  if (first === undefined) return undefined;
-  return `the operation at index ${history.index(first.op)} polled element ${first.element}${ofKey}, which it had just sent: a violation if it was a read_committed transaction, and legal otherwise`;
-}
+const adviceFor = (history: History, { firstUnrecordedPoll }: KafkaLogs): string =>
+  firstUnrecordedPoll === undefined
+    ? 'they are lost or delayed; poll every key from its beginning to its end'
+    : `the records of the poll at index ${history.index(firstUnrecordedPoll)} are missing from the history; Maelstrom writes those of final polls only to history.txt`;

@@ -6,8 +6,6 @@ import { type Fetch, type LogRecords, lowerBound, type RecordObservation } from 
 
 /** Checks one log against each rule, most severe first. */
 export class LogCheck {
-  /** The elements that any fetch returned. */
-  readonly fetched: ReadonlySet<string>;
   readonly neverFetched: number;
   /** Describes a record missing from the tail, when the reader may merely have lagged. */
   unproven: string | undefined;
@@ -18,7 +16,6 @@ export class LogCheck {
   private readonly budget: Budget;
   /** The earliest response for each (offset, element) pair, sorted by offset. */
   private readonly observations: readonly RecordObservation[];
-  private readonly lost = new Set<string>();
 
   constructor(history: History, ofKey: string, records: LogRecords, breaches: Violations, budget: Budget) {
     this.history = history;
@@ -31,8 +28,8 @@ export class LogCheck {
     for (const one of [...records.acknowledged, ...fetched].sort((a, b) => this.endOf(a) - this.endOf(b)))
       if (!first.has(nameOf(one))) first.set(nameOf(one), one);
     this.observations = [...first.values()].sort((a, b) => a.offset - b.offset);
-    this.fetched = new Set(fetched.map(({ element }) => element));
-    this.neverFetched = records.acknowledged.filter(({ element }) => !this.fetched.has(element)).length;
+    const elements = new Set(fetched.map(({ element }) => element));
+    this.neverFetched = records.acknowledged.filter(({ element }) => !elements.has(element)).length;
     this.checkLosses();
     this.checkOffsets();
     this.checkOrigins();
@@ -58,7 +55,7 @@ export class LogCheck {
         this.unproven ??= `${known}, and a later fetch found nothing there; but no fetch is marked as final (phase, or :final?), and it may have lagged`;
         continue;
       }
-      this.lost.add(record.element);
+      records.reportedLost.add(record.element);
       const why = `${known}, but is missing from the final log`;
       const producer = records.producers.get(record.element) ?? op;
       this.breaches.add('lost', producer, () => ({ why, operations: [op, fetch.op], despite: 'earlier-writes' }));
@@ -113,9 +110,13 @@ export class LogCheck {
     }
   }
 
-  private checkFetch({ op, from, records, positionedBy }: Fetch): void {
-    const fetch = `a ${this.records.terms.fetch}${this.ofKey} from offset ${from}`;
-    const operations = positionedBy === undefined ? [op] : [positionedBy, op];
+  private checkFetch({ op, from, records, positionedBy, afterAbort }: Fetch): void {
+    const abort =
+      afterAbort === undefined
+        ? ''
+        : `the failed operation at index ${this.history.index(afterAbort)} must not move the consumer, but `;
+    const fetch = `${abort}a ${this.records.terms.fetch}${this.ofKey} from offset ${from}`;
+    const operations = [positionedBy, afterAbort, op].filter((one) => one !== undefined);
     let next = from;
     for (const { offset } of records) {
       this.budget.step();
@@ -134,7 +135,7 @@ export class LogCheck {
     ) {
       this.budget.step();
       const known = this.observations[at]!;
-      if (returned.has(known.offset) || this.lost.has(known.element)) continue;
+      if (returned.has(known.offset) || this.records.reportedLost.has(known.element)) continue;
       const why = `${fetch} to ${next - 1} omitted ${known.element} at ${known.offset}`;
       this.breaches.add('skipped', op, () => ({
         why,

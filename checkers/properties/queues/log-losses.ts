@@ -11,6 +11,12 @@ export interface MissingRecord {
   readonly isProven: boolean;
 }
 
+/** The fetches that are marked as final or, if none has a phase, those after the last produce. */
+export function finalFetchesOf(history: History, fetches: readonly Fetch[], lastProduce: number) {
+  const isMarked = fetches.some(({ op }) => history.phase(op) !== undefined);
+  return { isMarked, final: fetches.filter(({ op }) => (isMarked ? isFinal(history, op) : op > lastProduce)) };
+}
+
 /**
  * Finds the records that are missing from the final state of a log. `observations` has the first response for each
  * record, sorted by offset.
@@ -26,8 +32,7 @@ export function* findMissingRecords(
   lastProduce: number,
   budget: Budget,
 ): Generator<MissingRecord> {
-  const isMarked = fetches.some(({ op }) => history.phase(op) !== undefined);
-  const final = fetches.filter(({ op }) => (isMarked ? isFinal(history, op) : op > lastProduce));
+  const { isMarked, final } = finalFetchesOf(history, fetches, lastProduce);
   const kept = new Set(final.flatMap(({ records }) => records.map(({ element }) => element)));
   const readers = [...Map.groupBy(final, ({ op }) => history.node(op) ?? history.process[op]!).values()];
   const ends = readers.flatMap((readerFetches) => endsOf(history, readerFetches));

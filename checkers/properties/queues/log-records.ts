@@ -1,4 +1,5 @@
 import { type Budget, CannotCheck } from '../../framework/budget.ts';
+import type { Notes } from '../../framework/notes.ts';
 import type { Skipped } from '../../framework/skipped.ts';
 import { ABSENT, FAILED, type History, OK } from '../../history/history.ts';
 import type { Value } from '../../history/operation.ts';
@@ -18,6 +19,8 @@ export interface Fetch {
   readonly records: readonly RecordObservation[];
   /** The earlier operation that determined `from`, if the fetch has no offset argument. */
   readonly positionedBy?: number;
+  /** A failed operation since `positionedBy`, which must not have moved the reader. */
+  readonly afterAbort?: number;
 }
 
 /** The parsed operations on one log. */
@@ -33,8 +36,10 @@ export interface LogRecords {
   readonly acknowledged: readonly RecordObservation[];
   /** False if a produce may get a lower offset than one that another client completed before it. Default: true. */
   readonly isOrderedInRealTime?: boolean;
-  /** Successful fetches only. */
+  /** The fetches whose records are known. */
   readonly fetches: readonly Fetch[];
+  /** The elements whose loss was reported. `LogCheck` adds to it, and does not also report them as skipped. */
+  readonly reportedLost: Set<string>;
 }
 
 const terms = { produce: 'produce', produced: 'produced', fetch: 'fetch', fetched: 'fetched' };
@@ -63,6 +68,7 @@ export function parseLogRecords(
   operations: Int32Array,
   budget: Budget,
   skipped: Skipped,
+  notes: Notes,
 ): LogRecords {
   const [produce, fetch] = ['produce', 'fetch'].map((name) => history.names.find(name));
   const valueIn = (column: ArrayLike<number>, op: number): Value | undefined =>
@@ -74,7 +80,14 @@ export function parseLogRecords(
   const fetches: Fetch[] = [];
   const repeated = new Set<string>();
   let lastProduce = -1;
+  const checkResult = (op: number): void => {
+    const result = valueIn(history.result, op) ?? true;
+    if (result === false)
+      throw malformedError(op, 'has the result false: record an operation that did not apply with the type fail');
+    if (result !== true) notes.add('result', () => [`ignored the result ${canonical(result).slice(0, 80)}`, op]);
+  };
   const recordProduce = (op: number): void => {
+    checkResult(op);
     const [input, output] = [valueIn(history.input, op), valueIn(history.output, op)];
     if (input === undefined) throw malformedError(op, 'has no element');
     const element = canonical(input);
@@ -88,6 +101,7 @@ export function parseLogRecords(
     else skipped.partly(malformedError(op, 'must return an integer offset').message);
   };
   const recordFetch = (op: number): void => {
+    checkResult(op);
     const [input, output] = [valueIn(history.input, op), valueIn(history.output, op)];
     if (!isOffset(input)) throw malformedError(op, 'must specify an integer start offset');
     if (!isList(output) || !output.every(isRecord)) throw malformedError(op, 'must return a list of [offset, element]');
@@ -99,7 +113,7 @@ export function parseLogRecords(
     if (history.f[op] === produce) skipped.operation(op, recordProduce);
     else if (history.f[op] === fetch && history.outcome[op] === OK) skipped.operation(op, recordFetch);
   }
-  return { terms, producers, repeated, lastProduce, acknowledged, fetches };
+  return { terms, producers, repeated, lastProduce, acknowledged, fetches, reportedLost: new Set() };
 }
 
 export const isOffset = (value: Value | undefined): value is number => Number.isSafeInteger(value);

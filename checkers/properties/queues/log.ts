@@ -1,9 +1,11 @@
 import type { Checker } from '../../checker.ts';
 import { byKey, ofKey } from '../../framework/keyed.ts';
+import { Notes } from '../../framework/notes.ts';
 import { type PropertySpec, property } from '../../framework/property.ts';
 import { pass, undecided } from '../../verdict.ts';
 import { isWrittenAndUnread } from '../common/final-reads.ts';
 import { LogCheck } from './log-check.ts';
+import { checkFinalReaders, noteUnconfirmed } from './log-coverage.ts';
 import { parseLogRecords } from './log-records.ts';
 
 const spec: PropertySpec = {
@@ -59,7 +61,8 @@ const spec: PropertySpec = {
  * - `backwards`: the offsets in a fetch do not increase, or start before the requested offset;
  * - `skipped`: a fetch omits a record but includes a later one.
  *
- * Only fetches marked as final (`phase`) can prove that the tail of a log is missing. Logs that delete or compact records
+ * Only fetches marked as final (`phase`) can prove that the tail of a log is missing. If a node's last final fetch
+ * fails before the node has returned every record, the verdict is undecided. Logs that delete or compact records
  * are reported as violations. Runs in O(n log n) time in the number of fetched records.
  *
  * @example
@@ -78,17 +81,22 @@ export const log = (): Checker =>
   property(spec, (history, budget, { violations, skipped }) => {
     budget.claim(512 * history.values.size);
     const tally = { acknowledged: 0, neverFetched: 0 };
+    const notes = new Notes(history);
+    const fetch = history.names.find('fetch');
     let undecidedReason: string | undefined;
     for (const { key, operations } of byKey(history)) {
-      const records = parseLogRecords(history, operations, budget, skipped);
+      const records = parseLogRecords(history, operations, budget, skipped, notes);
       const check = new LogCheck(history, ofKey(history, key), records, violations, budget);
       tally.acknowledged += records.acknowledged.length;
       tally.neverFetched += check.neverFetched;
-      undecidedReason ??= check.unproven;
+      const attempts = Array.from(operations).filter((op) => history.f[op] === fetch);
+      const failedReader = checkFinalReaders(history, ofKey(history, key), records, attempts, notes);
+      undecidedReason ??= check.unproven ?? failedReader;
+      if (!violations.any && check.neverFetched === 0) noteUnconfirmed(history, ofKey(history, key), records, notes);
       if (records.acknowledged.length === 0 && isWrittenAndUnread(history, operations, ['produce'], ['fetch']))
         undecidedReason ??= `the log${ofKey(history, key)} was written and never read`;
     }
-    const details = { ...tally, ...violations.details(history) };
+    const details = { ...tally, ...violations.details(history), ...notes.details() };
     if (violations.any) return { verdict: violations.verdict(history), details };
     if (tally.acknowledged === 0) return { verdict: undecided('no produce is known to have succeeded'), details };
     if (undecidedReason !== undefined) return { verdict: undecided(undecidedReason), details };

@@ -70,3 +70,15 @@ test("Maelstrom orders only each client's own sends", () => {
   expect(kindsOf(check(byTwoClients, kafka()))).toEqual(['reordered']);
   expect(kindsOf(check([send(1), send(0)]))).toEqual(['reordered']);
 });
+
+test("Jepsen's final polls have no mark and no node, and follow a seek after the last send", () => {
+  const verdictAfter = (...calls: Call[]) =>
+    check(calls.map((call) => ({ ...call, node: undefined }) as unknown as Call)).verdict.kind;
+  const waiting = [poll(), poll(), poll(), poll()];
+  const withoutOffset = { ...send(0), value: [['send', 'k', [null, 0]]] };
+  expect(verdictAfter(send(0), seek(0), ...waiting)).toBe('violation');
+  expect(verdictAfter(withoutOffset, seek(0), ...waiting)).toBe('violation');
+  expect(verdictAfter(send(0), seek(0), ...waiting.slice(1))).toBe('undecided');
+  expect(verdictAfter(seek(0), send(0), ...waiting)).toBe('undecided');
+  expect(verdictAfter(send(0), seek(0), ...waiting.map((call) => ({ ...call, value: [['poll']] })))).toBe('undecided');
+});

@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { notesOf } from '../../../../checkers/framework/notes.ts';
 import type { Value } from '../../../../checkers/history/operation.ts';
 import { log } from '../../../../checkers/properties/queues/log.ts';
 import type { Short } from '../../history/events.ts';
@@ -212,4 +213,32 @@ test('reports a violation if and only if no log explains the responses', () => {
     { seed: 1, numRuns: runs },
   );
   expect(Math.min(seen.possible, seen.impossible)).toBeGreaterThan(runs / 10);
+});
+
+const failedFetch = call('fetch', 0, null, 'info', 'final');
+const complete = [add('a', 1), at('n1', get(0, '1a', 'final'))];
+const withResult = (result: Value) =>
+  add('b', 2).map(([who, type, f, more]): Short => [who, type, f, type === 'ok' ? { ...more, result } : { ...more }]);
+
+test.each<[string, Short[][], string]>([
+  ['so n2 may lack element "a"', [...complete, at('n2', failedFetch)], 'undecided'],
+  ['has the result false', [...complete, withResult(false)], 'undecided'],
+  ['last fetch did not succeed', [...complete, at('n1', failedFetch)], 'pass'],
+  ['last fetch did not succeed', [add('a', 1), failedFetch, get(0, '1a', 'final')], 'pass'],
+  [
+    'whether n2 has element "b"',
+    [add('a', 1), add('b', 2), at('n1', get(0, '1a 2b', 'final')), at('n2', get(0, '1a', 'final'))],
+    'pass',
+  ],
+  ['whether element "a" was still in the log', [add('a', 1), get(0, '1a', 'finall')], 'pass'],
+  ['ignored the result "no"', [withResult('no'), get(0, '2b', 'final')], 'pass'],
+])('states what it could not check: %s (case %#)', (text, calls, kind) => {
+  const { verdict, details } = checkShorts(log(), calls.flat());
+  expect(verdict.kind).toBe(kind);
+  expect(verdict.kind === 'undecided' ? Object.values(verdict).join() : notesOf(details).join()).toContain(text);
+});
+
+test('a node that succeeds after a failed final fetch needs no note', () => {
+  const { verdict, details } = checkShorts(log(), [...complete, at('n2', failedFetch, get(0, '1a', 'final'))].flat());
+  expect([verdict.kind, notesOf(details)]).toEqual(['pass', []]);
 });

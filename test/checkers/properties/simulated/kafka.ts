@@ -1,205 +1,206 @@
-import type { HistoryEvent, Value } from '../../../../checkers/history/operation.ts';
+import { withPartialResults } from '../../../../checkers/history/kafka-fields.ts';
 import { kafka, maelstromKafka } from '../../../../checkers/properties/queues/kafka.ts';
 import type { Random } from '../../linearizability/random.ts';
+import { Broker, type Client, isVisible, keys, type Step } from './kafka-broker.ts';
 import type { Simulator } from './simulator.ts';
 
-type Step = ['send', number, number] | ['poll'];
+const poll: Step = ['poll'];
 
-/** A slot of a log. Markers have no element, and the records of a transaction share its state. */
-interface Slot {
-  element?: number;
-  readonly transaction: { state: 'open' | 'committed' | 'aborted' };
-}
-
-interface Client {
-  process: number;
-  isSubscribed: boolean;
-  positions: Map<number, number>;
-}
-
-const keys = [0, 1];
-
-/** A transactional broker with read_committed consumers. Each `yield` lets the other clients run. */
-class Broker {
-  readonly events: HistoryEvent[] = [];
-  readonly acknowledged: { readonly key: number; readonly slot: Slot }[] = [];
-  readonly logs: Slot[][] = keys.map(() => []);
-  /** A defect of polling, until it has occurred. */
-  defect: 'skips' | 'rewinds' | undefined;
-  private readonly random: Random;
-  private elements = 0;
-
-  constructor(random: Random) {
-    this.random = random;
-  }
-
-  *work(client: Client): Generator<void> {
-    const { random } = this;
-    for (let count = 4 + random.below(8); count > 0; count--) {
-      if (random.chance(0.05)) this.crash(client);
-      if (client.positions.size === 0 || random.chance(0.1))
-        this.assign(client, random.pick(['assign', 'assign', 'subscribe']), random.chance(0.3));
-      const steps = Array.from(
-        { length: 1 + random.below(3) },
-        (): Step => (random.chance(0.5) ? ['poll'] : ['send', random.pick(keys), this.elements++]),
-      );
-      yield* this.transact(client, steps, random.pick(['ok', 'ok', 'ok', 'ok', 'ok', 'fail', 'info']));
-    }
-  }
-
-  /** Jepsen's final polls. */
-  readAll(client: Client): void {
-    this.crash(client);
-    this.assign(client, 'assign', true);
-    while (keys.some((key) => client.positions.get(key)! < this.logs[key]!.length))
-      Array.from(this.transact(client, [['poll']], 'ok'));
-  }
-
-  private crash(client: Client): void {
-    this.record(client, 'invoke', 'crash', null);
-    this.record(client, 'info', 'crash', null);
-  }
-
-  private assign(client: Client, f: string, seek: boolean): void {
-    this.record(client, 'invoke', f, keys);
-    client.isSubscribed = f === 'subscribe';
-    const seeks = seek && !client.isSubscribed;
-    client.positions = new Map(keys.map((key) => [key, 0]));
-    if (!seeks) this.move(client);
-    this.record(client, 'ok', f, keys, seeks ? 'seek-to-beginning' : undefined);
-  }
-
-  private move({ positions }: Client): void {
-    for (const key of positions.keys()) positions.set(key, this.random.below(this.logs[key]!.length + 1));
-  }
-
-  private *transact(client: Client, steps: Step[], type: 'ok' | 'fail' | 'info'): Generator<void> {
-    const f = steps.every(([kind]) => kind === steps[0]![0]) ? steps[0]![0] : 'txn';
-    const transaction: Slot['transaction'] = { state: 'open' };
-    const results: Value[] = [];
-    this.record(client, 'invoke', f, steps);
-    if (type === 'info') this.record(client, type, f, steps);
-    for (const step of steps) {
-      yield;
-      if (step[0] === 'poll') results.push(['poll', this.poll(client)]);
-      else {
-        const [, key, element] = step;
-        const slot = { element, transaction };
-        const offset = this.logs[key]!.push(slot) - 1;
-        results.push(['send', key, [this.random.chance(0.05) ? null : offset, element]]);
-        if (type === 'ok') this.acknowledged.push({ key, slot });
-      }
-    }
-    transaction.state = type === 'ok' || (type === 'info' && this.random.chance(0.5)) ? 'committed' : 'aborted';
-    if (f !== 'poll') this.logs[this.random.pick(keys)]!.push({ transaction });
-    yield;
-    if (type === 'fail') this.move(client);
-    if (type !== 'info') this.record(client, type, f, type === 'ok' ? results : steps);
-  }
-
-  private poll(client: Client): Value {
-    if (client.isSubscribed && this.random.chance(0.3)) this.move(client);
-    const result: Record<string, Value> = {};
-    for (const [key, from] of client.positions) {
-      const log = this.logs[key]!;
-      const end = Math.min(log.length, from + this.random.below(8));
-      const records: [number, number][] = [];
-      let at = from;
-      for (; at < end && log[at]!.transaction.state !== 'open'; at++) {
-        const { element, transaction } = log[at]!;
-        if (element !== undefined && transaction.state === 'committed') records.push([at, element]);
-      }
-      if (this.defect !== undefined && records.length > 1) {
-        // Either this poll omits its first record, or the next one repeats the last.
-        if (this.defect === 'skips') records.shift();
-        else at = records.at(-1)![0];
-        this.defect = undefined;
-      }
-      client.positions.set(key, at);
-      if (records.length > 0) result[key] = records;
-    }
-    return result;
-  }
-
-  private record(client: Client, type: HistoryEvent['type'], f: string, value: Value, result?: Value): void {
-    const index = this.events.length;
-    const { process } = client;
-    this.events.push({ index, time: index, process, type, f, value, ...(result === undefined ? {} : { result }) });
-    if (type !== 'info') return;
-    client.process += 10;
-    client.positions = new Map();
-  }
-}
-
-/** Damages the broker once the clients are idle. Returns whether the final polls must show it. */
-function damage(broker: Broker, defect: string, random: Random, reader: Client): boolean {
-  if (broker.acknowledged.length === 0) return false;
-  const { key, slot } = random.pick(broker.acknowledged);
-  const log = broker.logs[key]!;
-  const at = log.indexOf(slot);
-  const isVisible = ({ element, transaction }: Slot) => element !== undefined && transaction.state === 'committed';
-  const later = log.findLastIndex(isVisible);
-  // After this, clients have seen the offset of every committed record.
-  broker.readAll(reader);
-  switch (defect) {
-    case 'loses a record':
-      log[at] = { transaction: slot.transaction };
-      return later > at;
-    case 'swaps two records':
-      [log[at], log[later]] = [log[later]!, slot];
-      return later > at;
-    case 'appends a record twice':
-      log.push(slot);
-      return true;
-    case 'invents a record':
-      log.push({ ...slot, element: -1 });
-      return true;
-    case 'exposes aborted records': {
-      const failed = broker.events.filter(({ type }) => type === 'fail').flatMap(({ value }) => value as Step[]);
-      for (const { transaction } of broker.logs.flat()) transaction.state = 'committed';
-      return failed.some(([kind]) => kind === 'send');
-    }
-    default:
-      broker.defect = defect === 'skips a record' ? 'skips' : 'rewinds';
-      return true;
-  }
-}
-
-export const kafkaSimulator: Simulator = {
-  name: 'kafka',
-  checker: kafka,
-  keys: 'in-values',
-  defects: [
-    'loses a record',
-    'swaps two records',
-    'appends a record twice',
-    'invents a record',
-    'exposes aborted records',
-    'skips a record',
-    'rewinds a consumer',
-  ],
-  run(random, { defect, complete }) {
-    const broker = new Broker(random);
-    const clients = Array.from(
-      { length: 1 + random.below(3) },
-      (_, process): Client => ({ process, isSubscribed: false, positions: new Map() }),
-    );
-    const running = clients.map((client) => broker.work(client));
-    while (running.length > 0) {
-      const at = random.below(running.length);
-      if (running[at]!.next().done) running.splice(at, 1);
-    }
-    const isShown = defect === undefined || damage(broker, defect, random, clients[0]!);
-    if (complete) broker.readAll(clients[0]!);
-    return {
-      events: broker.events,
-      conclusive: isShown && broker.acknowledged.length > 0 && broker.defect === undefined,
-    };
+/** Each damages the log or the polls of an idle broker. It returns whether the final polls must show that. */
+const damages: Record<string, (broker: Broker, key: number, at: number) => boolean> = {
+  'loses a record'({ logs }, key, at) {
+    logs[key]![at] = { transaction: logs[key]![at]!.transaction };
+    return logs[key]!.findLastIndex(isVisible) > at;
+  },
+  'swaps two records'({ logs }, key, at) {
+    const log = logs[key]!;
+    const later = log.findLastIndex(isVisible);
+    [log[at], log[later]] = [log[later]!, log[at]!];
+    return later > at;
+  },
+  'appends a record twice': ({ logs }, key, at) => logs[key]!.push(logs[key]![at]!) > 0,
+  'invents a record': ({ logs }, key, at) => logs[key]!.push({ ...logs[key]![at]!, element: -1 }) > 0,
+  'exposes aborted records'({ logs, events }) {
+    const failed = events.filter(({ type, f }) => type === 'fail' && (f === 'send' || f === 'txn'));
+    const sent = failed.flatMap(({ value }) => (value as unknown[][]).map(([, , result]) => [result].flat().at(-1)));
+    for (const { transaction } of logs.flat()) transaction.state = 'committed';
+    return logs.flat().some(({ element }) => element !== undefined && sent.includes(element));
+  },
+  'skips a record'(broker) {
+    broker.defect = 'skips';
+    return true;
+  },
+  'rewinds a consumer'(broker) {
+    broker.defect = 'rewinds';
+    return true;
   },
 };
 
-export const maelstromKafkaSimulator: Simulator = {
-  ...kafkaSimulator,
-  name: 'maelstrom-kafka',
-  checker: maelstromKafka,
+interface Script {
+  /** The only kind of violation that it causes. */
+  readonly kind: string;
+  /** `client` has polled every record, and the group has committed that. */
+  play(broker: Broker, client: Client): void;
+  /** Final polls would show the defect to another rule. */
+  readonly isLast?: true;
+}
+
+/** Sends each of three records in its own transaction, and returns their offsets in log 0. */
+const sendThree = (broker: Broker, client: Client): number[] =>
+  [0, 1, 2].map(() => {
+    const offset = broker.logs[0]!.length;
+    broker.run(client, [broker.send(0)]);
+    return offset;
+  });
+
+const erase = ({ logs }: Broker, key: number, at: number): void => {
+  logs[key]![at] = { transaction: logs[key]![at]!.transaction };
 };
+
+/** Defects that need a particular sequence of operations. */
+export const scripts: Record<string, Script> = {
+  'commits half of an indeterminate transaction': {
+    kind: 'torn-transaction',
+    play(broker, client) {
+      const at = broker.logs[0]!.length;
+      broker.run(client, [broker.send(0), broker.send(1)], 'info');
+      erase(broker, 0, at);
+      sendThree(broker, client);
+    },
+  },
+  'reorders sends without offsets': {
+    kind: 'reordered',
+    play(broker, client) {
+      broker.withoutOffset = 1;
+      const [first, second] = sendThree(broker, client);
+      const log = broker.logs[0]!;
+      [log[first!], log[second!]] = [log[second!]!, log[first!]!];
+    },
+  },
+  'loses a send without an offset': {
+    kind: 'lost',
+    play(broker, client) {
+      broker.withoutOffset = 1;
+      erase(broker, 0, sendThree(broker, client)[0]!);
+    },
+  },
+  'starts a consumer beyond a record': {
+    kind: 'lost',
+    isLast: true,
+    play(broker, client) {
+      broker.committed[0] = sendThree(broker, client)[1]!;
+      const other = broker.connect();
+      broker.assign(other, 'assign', [0]);
+      broker.run(other, [poll]);
+    },
+  },
+  'shows a transaction its own record': {
+    kind: 'precommitted-read',
+    play(broker, client) {
+      broker.showsOpenTransactions = true;
+      broker.run(client, [broker.send(0), poll]);
+    },
+  },
+  'shows two transactions the records of each other': {
+    kind: 'read-cycle',
+    play(broker) {
+      broker.showsOpenTransactions = true;
+      const running = keys.map((key) => {
+        const client = broker.connect();
+        broker.assign(client, 'assign', [1 - key]);
+        return broker.transact(client, [broker.send(key), poll], 'ok');
+      });
+      while (!running.map((one) => one.next().done).every(Boolean));
+    },
+  },
+  'skips a record within a transaction': {
+    kind: 'skipped',
+    play(broker, client) {
+      const [, , third] = sendThree(broker, client);
+      broker.assign(client, 'subscribe', [0]);
+      const running = broker.transact(client, [poll, poll], 'ok');
+      running.next();
+      running.next();
+      client.positions.set(0, third!);
+      Array.from(running);
+    },
+  },
+  'does not rewind after an abort': {
+    kind: 'skipped',
+    play(broker, client) {
+      const [, second] = sendThree(broker, client);
+      broker.run(client, [poll], 'fail');
+      client.positions.set(0, second!);
+      broker.run(client, [poll]);
+    },
+  },
+  'skips a record in an aborted transaction': {
+    kind: 'skipped',
+    play(broker, client) {
+      client.positions.set(0, sendThree(broker, client)[1]!);
+      broker.run(client, [poll], 'fail');
+    },
+  },
+  'resets a key that stays assigned': {
+    kind: 'backwards',
+    play(broker, client) {
+      const [first] = sendThree(broker, client);
+      broker.run(client, [poll]);
+      broker.assign(client, 'assign', [0]);
+      client.positions.set(0, first!);
+      broker.run(client, [poll]);
+    },
+  },
+};
+
+/** Returns whether the history must show the defect. */
+function plant(broker: Broker, defect: string, random: Random, client: Client): boolean {
+  // After this, clients have seen the offset of every committed record.
+  broker.readAll(client);
+  const script = scripts[defect];
+  if (script === undefined) {
+    if (broker.acknowledged.length === 0) return false;
+    const { key, slot } = random.pick(broker.acknowledged);
+    return damages[defect]!(broker, key, broker.logs[key]!.indexOf(slot));
+  }
+  for (const key of keys) broker.committed[key] = broker.logs[key]!.length;
+  [broker.isScripted, broker.withoutOffset] = [true, 0];
+  script.play(broker, client);
+  return true;
+}
+
+function simulator(name: string, checker: Simulator['checker'], isKafka: boolean): Simulator {
+  // Maelstrom's replies always have an offset, and without one it has no order in which a record could be missed.
+  const defects = [...Object.keys(damages), ...Object.keys(scripts)].filter(
+    (defect) => isKafka || defect !== 'loses a send without an offset',
+  );
+  return {
+    name,
+    checker,
+    keys: 'in-values',
+    defects,
+    run(random, { defect, complete }) {
+      const broker = new Broker(random, isKafka);
+      const clients = Array.from({ length: 1 + random.below(3) }, broker.connect);
+      const maySubscribe = random.chance(0.5);
+      const running = clients.map((client) => broker.work(client, maySubscribe));
+      while (running.length > 0) {
+        const at = random.below(running.length);
+        if (running[at]!.next().done) running.splice(at, 1);
+      }
+      // An indeterminate poll may have committed any offset.
+      const isExcused =
+        isKafka && broker.events.some(({ type, f }) => type === 'info' && (f === 'poll' || f === 'txn'));
+      const isLast = defect !== undefined && scripts[defect]?.isLast === true;
+      const isShown = defect === undefined || (plant(broker, defect, random, clients[0]!) && !(isLast && isExcused));
+      if (complete && !isLast) broker.readAll(clients[0]!);
+      return {
+        events: broker.events.map(withPartialResults),
+        conclusive: isShown && broker.acknowledged.length > 0 && broker.defect === undefined,
+      };
+    },
+  };
+}
+
+export const kafkaSimulator = simulator('kafka', kafka, true);
+export const maelstromKafkaSimulator = simulator('maelstrom-kafka', maelstromKafka, false);
