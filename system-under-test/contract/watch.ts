@@ -99,8 +99,10 @@ export function parseWatchMessage(given: Json): WatchMessage {
   return created === true ? { created } : invalid();
 }
 
+/** Without a value, an event is a delete. Its other fields are then kept, because one may be the misspelled value. */
 function eventOf(given: Json): WatchEvent | undefined {
-  const { key, value = null } = fieldsIn(given);
-  const position = positionOf(fieldsIn(given).position);
-  return position === undefined || typeof key !== 'string' ? undefined : { position, key, value };
+  const { key, value, position: digits } = fieldsIn(given);
+  const position = positionOf(digits);
+  if (position === undefined || typeof key !== 'string') return undefined;
+  return value === undefined ? { ...fieldsIn(given), position, key, value: null } : { position, key, value };
 }

@@ -11,15 +11,21 @@ export const inputOf = (history: History, op: number): Value | undefined =>
 export const outputOf = (history: History, op: number): Value | undefined =>
   history.output[op] === ABSENT ? undefined : history.values.get(history.output[op]!);
 
+/** `put at index 7` */
+export const placeOf = (history: History, op: number): string =>
+  `${history.names.get(history.f[op]!)} at index ${history.index(op)}`;
+
+export const isRecord = (value: Value | undefined): value is { readonly [name: string]: Value } =>
+  typeof value === 'object' && value !== null && !isList(value);
+
 /** The error for an operation that a checker cannot parse. */
 export function malformed(history: History, op: number, expected: string, found: Value | undefined): CannotCheck {
   const text = found === undefined ? 'nothing' : canonical(found);
   const quoted = text.length > MAX_QUOTED_LENGTH ? `${text.slice(0, MAX_QUOTED_LENGTH)}…` : text;
-  const where = `${history.names.get(history.f[op]!)} at index ${history.index(op)}`;
-  return new CannotCheck(`${where}: expected ${expected}, found ${quoted}`);
+  return new CannotCheck(`${placeOf(history, op)}: expected ${expected}, found ${quoted}`);
 }
 
-/** The key as text, for comparison with names that occur in values. @throws CannotJudge if there is none */
+/** The key as text, for comparison with names that occur in values. @throws CannotCheck if there is none */
 export function keyNameOf(history: History, op: number): string {
   const key = history.key[op]!;
   if (key === ABSENT) throw malformed(history, op, 'a key', undefined);
@@ -28,8 +34,7 @@ export function keyNameOf(history: History, op: number): string {
 
 /** The field of a value, if that is an object which has it. */
 export function field(value: Value, name: string): Value | undefined {
-  if (typeof value !== 'object' || value === null || isList(value)) return undefined;
-  return Object.hasOwn(value, name) ? value[name] : undefined;
+  return isRecord(value) && Object.hasOwn(value, name) ? value[name] : undefined;
 }
 
 /** Converts an account to its name. As with object keys, 1 and "1" are the same. */

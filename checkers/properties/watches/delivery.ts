@@ -59,6 +59,8 @@ export class Delivery {
   readonly subscription: Subscription;
   /** The first message with each change. */
   readonly delivered = new Map<Change, Place>();
+  /** The first message with each change from before the requested start. */
+  readonly replayed = new Map<Change, Place>();
   /** The first message with a part of each batch that must arrive as a whole. */
   readonly batches = new Map<readonly Change[], Place>();
   readonly notifications: Mark[] = [];
@@ -85,6 +87,11 @@ export class Delivery {
         this.establishedAt = Math.min(this.establishedAt, history.completedAt[watch]!);
       }
     }
+  }
+
+  /** The highest position of its events. */
+  get lastPosition(): number | undefined {
+    return this.marks.at(-1)?.position;
   }
 
   marksOfKey(key: string): readonly Mark[] {
@@ -116,12 +123,6 @@ export class Delivery {
     this.context.found.push({ kind, subscription, place, what, position, key: about.key, write, earlier });
   }
 
-  /** Whether it is an error to send something from before the requested start. */
-  private get isStartBinding(): boolean {
-    const { op, after, guarantees } = this.subscription;
-    return !guarantees.duplicates && after! <= this.context.log.reachedBefore(op);
-  }
-
   private addEvent(event: FeedEvent, place: Place): void {
     const { log, budget, found } = this.context;
     const { subscription } = this;
@@ -142,12 +143,13 @@ export class Delivery {
     const report = (kind: Found['kind'], how: string, earlier?: Place): void =>
       this.report(kind, place, `received ${describeEvent(event, position)}${how}`, change, earlier);
     if (after !== null && position <= after) {
-      if (this.isStartBinding) report('before-start', ', which is not after the requested start');
+      if (!guarantees.duplicates) report('before-start', ', which is not after the requested start');
+      getOrAdd(this.replayed, change, () => place);
       return;
     }
     const first = this.delivered.get(change);
     if (first !== undefined) {
-      if (!guarantees.duplicates) report('duplicate-event', ' again', first);
+      if (!guarantees.duplicates && !change.isAmbiguous) report('duplicate-event', ' again', first);
       return;
     }
     // A change that was skipped in favour of a later one may come back as a repeat.
@@ -187,7 +189,7 @@ export class Delivery {
     const report = (kind: Found['kind'], how: string, earlier?: Place): void =>
       this.report(kind, place, `received a progress notification for ${position}${how}`, { position }, earlier);
     if (after !== null && position < after) {
-      if (this.isStartBinding) report('before-start', ', which is before the requested start');
+      if (!guarantees.duplicates) report('before-start', ', which is before the requested start');
       return;
     }
     const [notification, event] = [this.notifications.at(-1), this.marks.at(-1)];

@@ -16,6 +16,8 @@ export interface Change {
   readonly write: LogWrite | undefined;
   /** Without a write: the deletes at the same position, if a batch can explain that. */
   readonly siblings?: readonly Change[];
+  /** Whether several deletes of its key have its position, so that their events are indistinguishable. */
+  isAmbiguous?: true;
   /** Whether it definitely took effect. */
   isKnown: boolean;
   /** The bounds of its position. They are equal if the position is known, and lie between integers otherwise. */
@@ -23,7 +25,7 @@ export interface Change {
   high: number;
 }
 
-interface LogWrite {
+export interface LogWrite {
   readonly op: number;
   readonly isVoid: boolean;
   /** False for a batch of deletes: if it had no effect, it may have returned the position of another write. */
@@ -73,7 +75,7 @@ export class KnownLog {
       if (names.includes(history.f[op]!)) skipped.operation(op, () => this.addWrite(op));
     }
     for (const op of Int32Array.from(subscriptions.flatMap(({ watches }) => watches)).sort()) this.addSightings(op);
-    const known = this.identifyDeletes();
+    const known = this.identifyDeletes(skipped);
     for (const write of this.writes) {
       if (write.position !== undefined) this.reach(write.op, write.position);
       for (const change of write.changes) {
@@ -166,7 +168,7 @@ export class KnownLog {
   }
 
   /** Finds a write for each delete event. Returns the changes of the events whose write has no known position. */
-  private identifyDeletes(): Change[] {
+  private identifyDeletes(skipped: Skipped): Change[] {
     const { history } = this;
     for (const { op, isVoid, position, changes } of this.writes) {
       for (const change of changes) {
@@ -183,7 +185,15 @@ export class KnownLog {
       const inTimeOrder = [...seen].sort(([, a], [, b]) => history.completedAt[a.by]! - history.completedAt[b.by]!);
       for (const [position, event] of inTimeOrder) {
         const candidates = placed.get(position) ?? [];
-        const owner = candidates.find(({ write }) => write!.ownsPosition);
+        const [owner, ...rivals] = candidates.filter(({ write }) => write!.ownsPosition);
+        for (const rival of rivals) {
+          rival.isKnown = false;
+          owner!.isAmbiguous = true;
+          const [first, second] = [owner!, rival].map(({ write }) => history.index(write!.op));
+          skipped.partly(
+            `expected a new position for each delete of ${key}, but those at index ${first} and ${second} both have ${position}`,
+          );
+        }
         const change = owner ?? candidates.find(({ write }) => !history.precedes(event.by, write!.op));
         if (change !== undefined) {
           change.isKnown = true;

@@ -1,16 +1,18 @@
 import type { Checker } from '../../checker.ts';
 import { CannotCheck } from '../../framework/budget.ts';
+import { Notes } from '../../framework/notes.ts';
 import { type PropertySpec, property } from '../../framework/property.ts';
 import type { Violations } from '../../framework/violations.ts';
-import { type History, NEVER, OK } from '../../history/history.ts';
+import { ABSENT, type History, NEVER, OK } from '../../history/history.ts';
 import type { ViolationKind } from '../../traits.ts';
 import { pass, undecided } from '../../verdict.ts';
-import { isFinal } from '../common/final-reads.ts';
 import type { WatchAnomaly } from './anomaly.ts';
+import { Coverage } from './coverage.ts';
 import { Delivery, type FeedContext, type Found } from './delivery.ts';
-import { parseSubscriptions, type Subscription } from './feed-history.ts';
+import { parseSubscriptions } from './feed-history.ts';
 import { KnownLog } from './known-log.ts';
 import { checkMissing } from './missing-events.ts';
+import { SharedPositions } from './shared-positions.ts';
 
 /** `culprit` is what is wrong with the event. */
 const anomalyKind = (kind: string, headline: string, culprit: string): ViolationKind => ({
@@ -61,7 +63,8 @@ const maxAnomaliesPerKind = 10;
  *
  * Reports lost, duplicate, reordered and invented events, split batches, early progress notifications, messages from
  * before the requested start, and writes of the final phase that an open subscription does not deliver in time. The
- * guarantees `order`, `duplicates`, `latestOnly`, `atomic` and `withinMs` relax these rules.
+ * guarantees `order`, `duplicates`, `latestOnly`, `atomic` and `withinMs` relax these rules. A watcher that resumes at a
+ * position of several writes must receive them all.
  *
  * Runs in O(n log n) time in the number of events, plus a binary search per subscription and key of its prefix.
  *
@@ -85,44 +88,31 @@ export const watch = (): Checker =>
   property(spec, (history, budget, { violations, skipped }) => {
     if (!history.invocationsKnown) throw new CannotCheck('expected invocations, but the history has only completions');
     budget.claim(400 * history.length);
-    const subscriptions = parseSubscriptions(history, budget, skipped);
+    const notes = new Notes(history);
+    const { subscriptions, finalWatchers } = parseSubscriptions(history, budget, skipped, notes);
     const log = new KnownLog(history, subscriptions, budget, skipped);
     const context: FeedContext = { history, log, budget, found: [] };
-    const finalWrites = log.writes.filter(({ op }) => isFinal(history, op));
-    const finalChanges = finalWrites
-      .filter(({ op }) => history.outcome[op] === OK)
-      .flatMap(({ changes }) => changes.filter(({ isKnown }) => isKnown));
+    const [shared, coverage] = [new SharedPositions(context, skipped, notes), new Coverage(context)];
+    const { finalChanges } = coverage;
     if (finalChanges.length > 0 && !history.timed) skipped.partly('expected times, to check the final writes');
-    const served = new Set<number>();
-    /** The subscriptions of the final phase that ended, or that may never have been established. */
-    const inconclusive: Subscription[] = [];
+    for (const { op } of log.writes)
+      if (history.outcome[op] === OK && history.result[op] === ABSENT)
+        notes.add('no result', () => ['a write has no "result", so only its events show its position', op]);
     let events = 0;
     for (const subscription of subscriptions) {
       const delivery = new Delivery(context, subscription);
       checkMissing(context, delivery, history.timed ? finalChanges : []);
+      shared.check(delivery);
+      coverage.add(delivery);
       events += delivery.eventCount;
-      const { op, watcher, watches, after, end } = subscription;
-      if (!isFinal(history, watches.at(-1) ?? op)) continue;
-      if (finalWrites.some(({ changes }) => changes.some((it) => delivery.delivered.has(it)))) served.add(watcher);
-      if (end !== undefined || (after === null && delivery.establishedAt === NEVER)) inconclusive.push(subscription);
     }
     const anomalies = record(history, context.found, violations);
+    const doubt = violations.any ? undefined : coverage.doubt(finalWatchers, notes);
     const cancellations = subscriptions.filter(({ end }) => end?.isCancelled).length;
     const counts = { subscriptions: subscriptions.length, events, cancellations };
-    const details = { ...counts, ...violations.details(history), anomalies };
+    const details = { ...counts, ...notes.details(), ...violations.details(history), anomalies };
     if (violations.any) return { verdict: violations.verdict(history), details };
-    if (events === 0) return { verdict: undecided(`no events were delivered${commonEnd(subscriptions)}`), details };
-    if (finalWrites.length === 0) return { verdict: pass, details };
-    if (finalChanges.length === 0) return { verdict: undecided('no final write was acknowledged'), details };
-    const latest = new Map(subscriptions.map((subscription) => [subscription.watcher, subscription]));
-    const unserved = inconclusive.filter(({ watcher }) => !served.has(watcher));
-    const starved = unserved.find((subscription) => latest.get(subscription.watcher) === subscription);
-    if (starved === undefined) return { verdict: pass, details };
-    const why =
-      starved.end === undefined
-        ? ', and no message shows that its subscription was established'
-        : commonEnd(unserved.filter(({ watcher }) => watcher === starved.watcher));
-    return { verdict: undecided(`watcher ${starved.watcher} received no final write${why}`), details };
+    return { verdict: doubt === undefined ? pass : undecided(doubt), details };
   });
 
 /** Adds the anomalies to the violations, earliest first, and returns the first ones of each kind. */
@@ -136,7 +126,7 @@ function record(history: History, found: Found[], violations: Violations): Watch
   );
   for (const { kind, subscription, place, what, position, key, write, earlier } of found) {
     const { op, watcher, prefix, after } = subscription;
-    const why = `watcher ${watcher}, subscribed to ${prefix}${after === null ? '' : ` after ${after}`}, ${what}`;
+    const why = `watcher ${watcher}, subscribed to ${prefix || 'all keys'}${after === null ? '' : ` after ${after}`}, ${what}`;
     const operations = [write, op, earlier?.watch, place.watch].filter((it) => it !== undefined);
     const before = violations.counts[kind] ?? 0;
     violations.add(kind, place.watch, () => ({ why, operations }));
@@ -156,13 +146,4 @@ function record(history: History, found: Found[], violations: Violations): Watch
     });
   }
   return anomalies;
-}
-
-/** `; 7 of 9 subscriptions ended with "connection refused"` */
-function commonEnd(subscriptions: readonly Subscription[]): string {
-  const ends = subscriptions.flatMap(({ end }) =>
-    end === undefined ? [] : [`${end.isCancelled ? 'were cancelled' : 'ended'} with ${JSON.stringify(end.reason)}`],
-  );
-  const [common] = [...Map.groupBy(ends, (end) => end).values()].sort((a, b) => b.length - a.length);
-  return common === undefined ? '' : `; ${common.length} of ${subscriptions.length} subscriptions ${common[0]}`;
 }

@@ -1,4 +1,5 @@
 import { FAILED, type History } from '../../../checkers/history/history.ts';
+import type { Value } from '../../../checkers/history/operation.ts';
 import { isList } from '../../../checkers/history/tables/values.ts';
 import { describeMessage } from '../describe-feed.ts';
 import type { Failure } from '../failure.ts';
@@ -22,9 +23,9 @@ export function watchFailure(evidence: Evidence): Failure | undefined {
     const [watch, write, subscribe] = [row(anomaly.watch), row(anomaly.write), row(anomaly.subscribe)];
     const earlier = fieldsOf(anomaly.earlier);
     const earlierWatch = row(earlier.watch);
-    const revealing = messageAt(history, watch, anomaly.message);
-    const contradicted = messageAt(history, earlierWatch, earlier.message);
-    const isNotification = revealing?.startsWith('progress') === true;
+    const revealing = describedAt(history, watch, anomaly.message);
+    const contradicted = describedAt(history, earlierWatch, earlier.message);
+    const isNotification = fieldsOf(messageAt(history, watch, anomaly.message)).progress !== undefined;
     const isBackwards = name === 'early-progress' && anomaly.key === undefined;
     const isSkipped = name === 'early-progress' && isNotification;
     const problem = isBackwards ? 'goes backwards' : isSkipped ? 'is missing' : flaw;
@@ -59,9 +60,13 @@ function subjectOf({ key, position }: Fields): string {
   return typeof position === 'number' ? `${key} at ${position}` : `the change of ${key}`;
 }
 
-function messageAt(history: History, op: number, index: unknown): string | undefined {
+function messageAt(history: History, op: number, index: unknown): Value | undefined {
   const messages = op < 0 ? undefined : history.operation(op).result;
-  const message = isList(messages) && typeof index === 'number' ? messages[index] : undefined;
+  return isList(messages) && typeof index === 'number' ? messages[index] : undefined;
+}
+
+function describedAt(history: History, op: number, index: unknown): string | undefined {
+  const message = messageAt(history, op, index);
   return message === undefined ? undefined : describeMessage(message);
 }
 

@@ -1,0 +1,50 @@
+import { CannotCheck } from '../../framework/budget.ts';
+import type { Notes } from '../../framework/notes.ts';
+import type { History } from '../../history/history.ts';
+import type { Value } from '../../history/operation.ts';
+import { isRecord, placeOf } from './operation-fields.ts';
+
+/** Shorter names are too often one edit away from an unrelated word, as `paid` is from `pid`. */
+const minLengthForTypos = 5;
+
+/** The fields of a value that are not in `known`. */
+export const unknownFields = (value: Value | undefined, known: readonly string[]): readonly string[] =>
+  isRecord(value) ? Object.keys(value).filter((name) => !known.includes(name)) : [];
+
+/**
+ * Notes the fields of a value that the checker does not read.
+ * @throws CannotCheck if one resembles a known field that is absent, whose default would then decide the verdict
+ */
+export function checkFieldNames(
+  history: History,
+  op: number,
+  value: Value | undefined,
+  known: readonly string[],
+  notes: Notes,
+): void {
+  if (!isRecord(value)) return;
+  for (const name in value) {
+    if (known.includes(name)) continue;
+    const meant = known.find((other) => !Object.hasOwn(value, other) && resembles(name, other));
+    if (meant !== undefined)
+      throw new CannotCheck(`${placeOf(history, op)}: expected the field "${meant}", found ${JSON.stringify(name)}`);
+    const f = history.names.get(history.f[op]!);
+    // One kind for all names, because a value may have any number of them.
+    notes.add(`unknown field of ${f} beside ${known[0]}`, () => [
+      `${f} has the unknown field ${JSON.stringify(name)}, which was ignored`,
+      op,
+    ]);
+  }
+}
+
+/** Whether two names differ only in case and separators, and by at most one edit or transposition. */
+function resembles(given: string, known: string): boolean {
+  const [a, b] = [given.toLowerCase().replace(/[-_ ]/g, ''), known.toLowerCase()];
+  if (a === b) return true;
+  if (b.length < minLengthForTypos || a[0] !== b[0]) return false;
+  let at = 0;
+  while (a[at] === b[at]) at++;
+  const restMatches = (inA: number, inB: number): boolean => a.slice(at + inA) === b.slice(at + inB);
+  const isSwapped = a[at] === b[at + 1] && a[at + 1] === b[at] && restMatches(2, 2);
+  return isSwapped || restMatches(1, 1) || restMatches(1, 0) || restMatches(0, 1);
+}
