@@ -1,7 +1,8 @@
 import type { Value } from '../../checkers/history/operation.ts';
 import { jobQueue } from '../../checkers/index.ts';
-import type { JobGuarantees } from '../../system-under-test/contract/jobs.ts';
+import { type JobGuarantees, jobGuaranteesError } from '../../system-under-test/contract/jobs.ts';
 import { fieldsIn, type Json } from '../../system-under-test/contract/json.ts';
+import { UsageError } from '../support/errors.ts';
 import { nsPerMs } from '../support/time.ts';
 import { insist } from './generator/combinators.ts';
 import { conversations, type Round } from './generator/conversations.ts';
@@ -93,8 +94,10 @@ function withStatus(pending: Pending, completed: Completed): Pending {
   return { again: [...pending.again, statusOf(key)], withoutEffect };
 }
 
-/** Records the guarantees in every submission, so that the history alone determines the verdict. */
+/** Records the guarantees in every submission, so that the history alone determines the verdict. @throws UsageError */
 export function withJobGuarantees(workload: Workload, guarantees: JobGuarantees): Workload {
+  const error = jobGuaranteesError(guarantees);
+  if (error !== undefined) throw new UsageError(`in the definition of the system: ${error}`);
   const { effects = 'at-least-once', mayRerun = true, mayOverlap = true } = guarantees;
   const originals = new WeakMap<ClientOperation, ClientOperation>();
   const declared = (operation: ClientOperation): ClientOperation => {

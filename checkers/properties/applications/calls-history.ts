@@ -1,8 +1,10 @@
 import type { Budget } from '../../framework/budget.ts';
+import type { Notes } from '../../framework/notes.ts';
 import type { Skipped } from '../../framework/skipped.ts';
 import { type History, OK } from '../../history/history.ts';
 import type { Value } from '../../history/operation.ts';
 import { isList } from '../../history/tables/values.ts';
+import { checkFieldNames } from '../common/field-names.ts';
 import { keyNameOf, malformed, nameOf, outputOf } from '../common/operation-fields.ts';
 import { responseField } from '../locks/lock-operations.ts';
 
@@ -51,8 +53,9 @@ export interface CallsHistory {
 /** Records a violation. The last operation is the one that exposes it. */
 export type AddViolation = (kind: string, why: string, ...operations: readonly number[]) => void;
 
-export function parseCallsHistory(history: History, budget: Budget, skipped: Skipped): CallsHistory {
+export function parseCallsHistory(history: History, budget: Budget, skipped: Skipped, notes: Notes): CallsHistory {
   const [call, served, plan] = ['call', 'served', 'get-plan'].map((f) => history.names.find(f));
+  const context = { history, skipped, notes };
   const found = {
     calls: new Map<string, number>(),
     ambiguous: new Set<string>(),
@@ -73,7 +76,7 @@ export function parseCallsHistory(history: History, budget: Budget, skipped: Ski
       }
       found.calls.set(name, op);
       if (history.outcome[op] !== OK) return;
-      const response = parseResponse(history, op);
+      const response = parseResponse(context, op);
       found.responses.push(response);
       if (response.route !== undefined) found.plans.push({ op, ...response.route });
     });
@@ -83,13 +86,43 @@ export function parseCallsHistory(history: History, budget: Budget, skipped: Ski
     const f = history.f[op];
     if (f === call) recordCall(op);
     if (history.outcome[op] !== OK) continue;
-    if (f === served) skipped.operation(op, () => found.served.push(parseServed(history, op, budget)));
-    if (f === plan) skipped.operation(op, () => found.plans.push(parsePlan(history, op)));
+    if (f === served) skipped.operation(op, () => found.served.push(parseServed(context, op, budget)));
+    if (f === plan) skipped.operation(op, () => found.plans.push(parsePlan(context, op)));
   }
   return found;
 }
 
-function parseServed(history: History, op: number, budget: Budget): ServedReport {
+interface ParseContext {
+  readonly history: History;
+  readonly skipped: Skipped;
+  readonly notes: Notes;
+}
+
+/** For each optional field, its type and the rule that needs it. */
+const optionalFields = {
+  refused: { expected: 'a list', isValid: isList, rule: 'retries were' },
+  backends: { expected: 'a list', isValid: isList, rule: 'the backends in service were' },
+  node: { expected: 'text', isValid: (value: Value) => typeof value === 'string', rule: 'its route was' },
+  epoch: { expected: 'an integer', isValid: Number.isSafeInteger, rule: 'its route was' },
+  turn: { expected: 'an integer', isValid: Number.isSafeInteger, rule: 'unused backends were' },
+};
+
+/** An ill-typed field prevents a pass. The rest of the response is still checked. */
+function optionalField({ history, skipped, notes }: ParseContext, op: number, name: keyof typeof optionalFields) {
+  const { expected, isValid, rule } = optionalFields[name];
+  const value = responseField(history, op, name) ?? null;
+  if (value !== null && isValid(value)) return value;
+  if (value !== null) skipped.partly(malformed(history, op, `${expected} as "${name}"`, value).message);
+  else notes.add(rule, () => [`${history.names.get(history.f[op]!)} has no "${name}", so ${rule} not checked`, op]);
+  return undefined;
+}
+
+function checkNames({ history, skipped, notes }: ParseContext, op: number, known: readonly string[]): void {
+  skipped.key(() => checkFieldNames(history, op, outputOf(history, op), known, notes));
+}
+
+function parseServed(context: ParseContext, op: number, budget: Budget): ServedReport {
+  const { history } = context;
   const [node, listed] = [responseField(history, op, 'node'), responseField(history, op, 'calls')];
   if (typeof node !== 'string' || !isList(listed))
     throw malformed(history, op, 'a "node" and a list of "calls"', outputOf(history, op));
@@ -99,23 +132,29 @@ function parseServed(history: History, op: number, budget: Budget): ServedReport
     const name = nameOf(call);
     calls.set(name, (calls.get(name) ?? 0) + 1);
   }
-  const refused = responseField(history, op, 'refused');
+  checkNames(context, op, ['calls', 'node', 'refused']);
+  const refused = optionalField(context, op, 'refused');
   return { op, node, calls, refused: isList(refused) ? refused.map(nameOf) : [] };
 }
 
-function parsePlan(history: History, op: number): PlanReport {
+function parsePlan(context: ParseContext, op: number): PlanReport {
+  const { history } = context;
   const [node, epoch] = [responseField(history, op, 'node'), responseField(history, op, 'epoch')];
   if (typeof node !== 'string' || !Number.isSafeInteger(epoch))
     throw malformed(history, op, 'a "node" and an integer "epoch"', outputOf(history, op));
-  const backends = responseField(history, op, 'backends');
+  // `backends` already excludes the `drained` ones.
+  checkNames(context, op, ['epoch', 'node', 'backends', 'drained']);
+  const backends = optionalField(context, op, 'backends');
   return { op, node, epoch: epoch as number, ...(isList(backends) && { backends: backends.map(nameOf) }) };
 }
 
-function parseResponse(history: History, op: number): CallResponse {
+function parseResponse(context: ParseContext, op: number): CallResponse {
+  const { history } = context;
   const [call, backend] = [responseField(history, op, 'call'), responseField(history, op, 'backend')];
   if (call === undefined || typeof backend !== 'string')
     throw malformed(history, op, 'a "call" and a "backend"', outputOf(history, op));
-  const [node, epoch, turn] = ['node', 'epoch', 'turn'].map((field) => responseField(history, op, field));
+  checkNames(context, op, ['call', 'backend', 'node', 'epoch', 'turn']);
+  const [node, epoch, turn] = (['node', 'epoch', 'turn'] as const).map((name) => optionalField(context, op, name));
   const isRouted = typeof node === 'string' && typeof epoch === 'number';
   return {
     ...{ op, call: nameOf(call as Value), backend },

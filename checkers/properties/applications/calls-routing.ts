@@ -1,4 +1,5 @@
 import type { Budget } from '../../framework/budget.ts';
+import type { Notes } from '../../framework/notes.ts';
 import type { AddViolation, CallResponse, CallsHistory, PlanReport } from './calls-history.ts';
 
 /**
@@ -10,9 +11,9 @@ const starvationFactor = 9;
 const callsPerRetry = 10;
 
 /** Checks that balancers follow their plan, use all of its backends, and retry sparingly. */
-export function checkRouting(parsed: CallsHistory, budget: Budget, add: AddViolation): void {
+export function checkRouting(parsed: CallsHistory, budget: Budget, add: AddViolation, notes: Notes): void {
   const plans = planLookupOf(parsed.plans);
-  checkBackendChoices(parsed.responses, plans, add);
+  checkBackendChoices(parsed.responses, plans, add, notes);
   checkStarvation(parsed.responses, plans, budget, add);
   checkRetryAmplification(parsed, budget, add);
 }
@@ -33,9 +34,19 @@ function planLookupOf(reports: readonly PlanReport[]): PlanLookup {
   return ({ node, epoch }) => own.get(`${epoch} ${node}`) ?? agreed.get(epoch);
 }
 
-function checkBackendChoices(responses: readonly CallResponse[], plans: PlanLookup, add: AddViolation): void {
+function checkBackendChoices(
+  responses: readonly CallResponse[],
+  plans: PlanLookup,
+  add: AddViolation,
+  notes: Notes,
+): void {
   for (const { op, call, backend, route } of responses) {
     const plan = route && plans(route);
+    if (route !== undefined && plan === undefined)
+      notes.add('plan', () => [
+        `the backends of plan ${route.epoch} are unknown, so the route of call ${call} was not checked`,
+        op,
+      ]);
     if (plan?.backends?.includes(backend) !== false) continue;
     const why = `${route!.node} sent call ${call} to ${backend}, which is out of service in its plan ${plan.epoch}`;
     add('out-of-service', why, plan.op, op);

@@ -1,10 +1,12 @@
 import type { Checker } from '../../checker.ts';
 import type { Budget } from '../../framework/budget.ts';
+import type { Notes } from '../../framework/notes.ts';
 import { type PropertySpec, property } from '../../framework/property.ts';
 import type { PropertyViolation } from '../../framework/violations.ts';
 import { FAILED, type History } from '../../history/history.ts';
 import { pass, undecided } from '../../verdict.ts';
-import { nameOf } from '../common/operation-fields.ts';
+import { isReadAfter, lastPossibleWrite } from '../common/final-reads.ts';
+import { keyNameOf, nameOf } from '../common/operation-fields.ts';
 import {
   type AddViolation,
   type CallsHistory,
@@ -13,6 +15,7 @@ import {
   type ServedReport,
 } from './calls-history.ts';
 import { checkRouting } from './calls-routing.ts';
+import { reviewOperations } from './unread-input.ts';
 
 const spec: PropertySpec = {
   name: 'calls',
@@ -89,7 +92,8 @@ const despiteByKind: Readonly<Record<string, Pick<PropertyViolation, 'despite'>>
  *
  * Violations: a response to a different call; an acknowledged or observed call that its backend later omits; a call that
  * executed more than once, despite failing, or without being made; a node whose epoch decreases; a plan with no backend.
- * An acknowledged call that its backend never listed prevents a pass.
+ * An acknowledged call that its backend never listed prevents a pass, and so does a backend whose reports all precede
+ * the last call.
  *
  * Optional fields enable further checks. If a response has its balancer's `node` and the `epoch` used for routing, the
  * backend must be in service in that plan. If it also has a `turn` (the balancer's sequence number, which starts from a
@@ -116,21 +120,47 @@ const despiteByKind: Readonly<Record<string, Pick<PropertyViolation, 'despite'>>
  */
 export const calls = (): Checker =>
   property(spec, (history, budget, { violations, skipped }) => {
-    const parsed = parseCallsHistory(history, budget, skipped);
+    const notes = reviewOperations(history, spec, skipped);
+    const parsed = parseCallsHistory(history, budget, skipped, notes);
     const add: AddViolation = (kind, why, ...operations) =>
       violations.add(kind, operations.at(-1)!, () => ({ why, operations, ...despiteByKind[kind] }));
     const acknowledged = checkResponses(history, parsed, add);
     checkEffects(history, { ...parsed, acknowledged }, budget, add);
-    checkRouting(parsed, budget, add);
+    checkRouting(parsed, budget, add, notes);
     for (const planned of Map.groupBy(parsed.plans, ({ node }) => node).values()) checkPlans(history, planned, add);
-    const details = { calls: parsed.calls.size, acknowledged: acknowledged.size, ...violations.details(history) };
+    noteUnreadBackends(parsed, notes);
+    const details = {
+      calls: parsed.calls.size,
+      acknowledged: acknowledged.size,
+      ...notes.details(),
+      ...violations.details(history),
+    };
     if (violations.any) return { verdict: violations.verdict(history), details };
     if (acknowledged.size === 0) return { verdict: undecided('no call was acknowledged'), details };
     if (parsed.served.length === 0)
       return { verdict: undecided('no backend reported which calls it executed'), details };
-    const unlisted = unlistedCall(parsed.served, acknowledged, budget);
+    const unlisted = unlistedCall(parsed.served, acknowledged, budget) ?? outdatedReport(parsed, history);
     return { verdict: unlisted === undefined ? pass : undecided(unlisted), details };
   });
+
+/** Any backend may have executed the last call, also one that did not respond to it. */
+function outdatedReport({ calls, served }: CallsHistory, history: History): string | undefined {
+  const last = lastPossibleWrite(history, calls.values())!;
+  for (const [node, reports] of Map.groupBy(served, (report) => report.node))
+    if (!reports.some(({ op }) => isReadAfter(history, last, op)))
+      return `the calls served by ${node} were not read after call ${keyNameOf(history, last)}`;
+  return undefined;
+}
+
+function noteUnreadBackends({ plans, served }: CallsHistory, notes: Notes): void {
+  const seen = new Set(served.map(({ node }) => node));
+  for (const { op, backends = [] } of plans) {
+    for (const backend of backends) {
+      if (!seen.has(backend)) notes.add('backend', () => [`the calls served by ${backend} were never read`, op]);
+      seen.add(backend);
+    }
+  }
+}
 
 function unlistedCall(
   served: readonly ServedReport[],

@@ -1,15 +1,25 @@
 import type { Checker } from '../../checker.ts';
 import { type Budget, CannotCheck } from '../../framework/budget.ts';
+import type { Notes } from '../../framework/notes.ts';
 import { type Evidence, type PropertySpec, property } from '../../framework/property.ts';
 import type { Skipped } from '../../framework/skipped.ts';
 import type { Violations } from '../../framework/violations.ts';
 import { ABSENT, FAILED, type History, OK } from '../../history/history.ts';
 import { canonical } from '../../history/tables/values.ts';
 import { pass, undecided } from '../../verdict.ts';
+import { checkFieldNames } from '../common/field-names.ts';
 import { field, malformed, outputOf } from '../common/operation-fields.ts';
 import { expectedBalance, PaymentAmounts, totalOf } from './cuts/amounts.ts';
 import { type CutInconsistency, channelInconsistencies, clockInconsistencies } from './cuts/channels.ts';
-import { type Cut, channelsIn, findCutFormatError, inTransitIn } from './cuts/cut.ts';
+import {
+  type Cut,
+  channelsIn,
+  findCutFormatError,
+  findUnlistedChannel,
+  inTransitIn,
+  localFields,
+  sentIn,
+} from './cuts/cut.ts';
 import {
   dominates,
   findOrderConflicts,
@@ -17,6 +27,7 @@ import {
   type RecordedState,
   sortByProgress,
 } from './cuts/event-order.ts';
+import { nullableOutputOf, reviewOperations } from './unread-input.ts';
 
 const spec: PropertySpec = {
   name: 'consistent-cut',
@@ -116,8 +127,10 @@ interface Snapshot {
 export const consistentCut = (): Checker =>
   property(spec, (history, budget, evidence) => {
     const { violations, skipped } = evidence;
-    const snapshots = snapshotsIn(history, budget, evidence);
-    const payments = paymentsIn(history, budget, skipped);
+    const notes = reviewOperations(history, spec, skipped);
+    const snapshots = snapshotsIn(history, budget, evidence, notes);
+    const payments = paymentsIn(history, budget, skipped, notes);
+    checkCompleteness(snapshots, payments, skipped, notes);
     const amounts = new PaymentAmounts();
     for (const { op, from, to, number, amount } of payments) {
       if (amounts.record(from, to, number, amount) === undefined) continue;
@@ -130,22 +143,33 @@ export const consistentCut = (): Checker =>
     });
     for (const snapshot of consistent) compareBalances(snapshot, consistent[0]!, amounts, violations);
     checkEventOrder(snapshots, payments, violations);
-    const details = { snapshots: snapshots.length, ...violations.details(history) };
+    const details = { snapshots: snapshots.length, ...notes.details(), ...violations.details(history) };
     if (violations.any) return { verdict: violations.verdict(history), details };
     return { verdict: snapshots.length === 0 ? undecided('no snapshot was complete') : pass, details };
   });
 
-function snapshotsIn(history: History, budget: Budget, { violations, skipped }: Evidence): readonly Snapshot[] {
+function snapshotsIn(
+  history: History,
+  budget: Budget,
+  { violations, skipped }: Evidence,
+  notes: Notes,
+): readonly Snapshot[] {
   const get = history.names.find('get-snapshot');
   const started = startsIn(history);
   const snapshots = new Map<number, Snapshot>();
+  const pending = new Map([...started].reverse());
+  const nameOf = (key: number): string =>
+    key === ABSENT ? 'the snapshot' : `snapshot ${canonical(history.keys.get(key))}`;
   for (let op = 0; op < history.length; op++) {
     budget.step();
     const key = history.key[op]!;
     if (history.f[op] !== get || history.outcome[op] !== OK) continue;
-    const cut = skipped.operation(op, () => parseCut(op, history));
-    if (cut === undefined) continue;
-    const name = key === ABSENT ? 'the snapshot' : `snapshot ${canonical(history.keys.get(key))}`;
+    const cut = skipped.operation(op, () => parseCut(op, history, notes));
+    if (cut === undefined) {
+      if (!snapshots.has(key) && !started.has(key) && outputOf(history, op) !== null) pending.set(key, op);
+      continue;
+    }
+    const name = nameOf(key);
     const first = snapshots.get(key);
     const before = history.completedAt[op]!;
     const start = started.get(key);
@@ -159,7 +183,33 @@ function snapshotsIn(history: History, budget: Budget, { violations, skipped }: 
       }));
     } else if (before < first.before) snapshots.set(key, { ...first, before });
   }
+  for (const [key, op] of pending)
+    if (!snapshots.has(key)) notes.add('pending', () => [`${nameOf(key)} was never read complete`, op]);
   return [...snapshots.values()];
+}
+
+/** A snapshot without some node may be consistent although the global state is not. */
+function checkCompleteness(
+  snapshots: readonly Snapshot[],
+  payments: readonly Payment[],
+  skipped: Skipped,
+  notes: Notes,
+): void {
+  const nodes = new Set(snapshots.flatMap(({ cut }) => Object.keys(cut)));
+  for (const { from, to } of payments) nodes.add(from).add(to);
+  for (const { op, start, name, cut } of snapshots) {
+    const missing = [...nodes].find((node) => !Object.hasOwn(cut, node));
+    const flaw = findUnlistedChannel(cut) ?? (missing === undefined ? undefined : `has no state of ${missing}`);
+    if (flaw !== undefined) skipped.partly(`${name} ${flaw}`);
+    if (start === op)
+      notes.add('start', () => [`${name} has no start-snapshot, so it was not checked for old state`, op]);
+  }
+  const [first, second] = snapshots;
+  if (first === undefined) return;
+  if (second === undefined)
+    notes.add('one', () => ['only one snapshot was complete, so totals and balances were not checked', first.op]);
+  if (!snapshots.some(({ cut }) => [...channelsIn(cut)].some(([from, to]) => sentIn(cut, from, to) > 0)))
+    notes.add('idle', () => ['no snapshot contains a payment', first.op]);
 }
 
 /** Maps each key id to the operation that started that snapshot. */
@@ -173,12 +223,14 @@ function startsIn(history: History): ReadonlyMap<number, number> {
 }
 
 /** Returns `undefined` for an incomplete or aborted snapshot. */
-function parseCut(op: number, history: History): Cut | undefined {
-  const value = outputOf(history, op) ?? null;
+function parseCut(op: number, history: History, notes: Notes): Cut | undefined {
+  const value = nullableOutputOf(history, op);
   if (value === null || typeof value === 'string') return undefined;
   const formatError = findCutFormatError(value);
-  if (formatError === undefined) return value as unknown as Cut;
-  throw new CannotCheck(`the snapshot read by get-snapshot at index ${history.index(op)} ${formatError}`);
+  if (formatError !== undefined)
+    throw new CannotCheck(`the snapshot read by get-snapshot at index ${history.index(op)} ${formatError}`);
+  for (const part of Object.values(value)) checkFieldNames(history, op, part, localFields, notes);
+  return value as unknown as Cut;
 }
 
 interface Payment extends NumberedPayment {
@@ -187,22 +239,26 @@ interface Payment extends NumberedPayment {
 }
 
 /** The payments whose response included their number. */
-function paymentsIn(history: History, budget: Budget, skipped: Skipped): readonly Payment[] {
+function paymentsIn(history: History, budget: Budget, skipped: Skipped, notes: Notes): readonly Payment[] {
   const transfer = history.names.find('transfer');
   const payments: Payment[] = [];
   for (let op = 0; op < history.length; op++) {
     budget.step();
     if (history.f[op] !== transfer || history.outcome[op] !== OK) continue;
     // Snapshots may contain payments that no client reported, so a malformed one explains no breach.
-    const payment = skipped.key(() => parsePayment(history, op));
+    const payment = skipped.key(() => parsePayment(history, op, notes));
     if (payment !== undefined) payments.push(payment);
   }
   return payments;
 }
 
-function parsePayment(history: History, op: number): Payment | undefined {
+function parsePayment(history: History, op: number, notes: Notes): Payment | undefined {
   const value = outputOf(history, op) ?? null;
-  if ((field(value, 'number') ?? null) === null) return undefined;
+  checkFieldNames(history, op, value, ['from', 'to', 'number', 'amount'], notes);
+  if ((field(value, 'number') ?? null) === null) {
+    notes.add('number', () => ['transfer has no "number", so it was not compared with the snapshots', op]);
+    return undefined;
+  }
   const { from, to, number, amount } = value as Partial<Payment>;
   if (typeof from !== 'string' || typeof to !== 'string' || ![number, amount].every(Number.isSafeInteger))
     throw malformed(history, op, '"from", "to", and integers as "number" and "amount"', value);

@@ -1,4 +1,5 @@
 import { type Budget, CannotCheck } from '../../framework/budget.ts';
+import type { Notes } from '../../framework/notes.ts';
 import type { PropertySpec } from '../../framework/property.ts';
 import type { Skipped } from '../../framework/skipped.ts';
 import type { PropertyViolation } from '../../framework/violations.ts';
@@ -6,9 +7,11 @@ import { ABSENT, type History, OK } from '../../history/history.ts';
 import type { Value } from '../../history/operation.ts';
 import { isList } from '../../history/tables/values.ts';
 import { type Amount, mayDifferByRounding, sumOf } from '../../models/decimal.ts';
-import { keyNameOf, malformed, nameOf, outputOf } from '../common/operation-fields.ts';
+import { checkFieldNames } from '../common/field-names.ts';
+import { inputOf, keyNameOf, malformed, nameOf, outputOf } from '../common/operation-fields.ts';
 import { requestField } from '../locks/lock-operations.ts';
 import { type Submission, submissionsIn } from './submissions.ts';
+import { nullableOutputOf } from './unread-input.ts';
 
 export interface AccountChange {
   readonly account: string;
@@ -44,6 +47,10 @@ export interface TransactionFormat<State extends string, Account> {
   readonly operations: readonly [begin: string, status: string, read: string];
   /** The field of the start operation's value that lists the changes. */
   readonly changes: string;
+  /** Whether that value may have a `pivot`. */
+  readonly hasPivot: boolean;
+  /** The fields of an account. */
+  readonly accountFields: readonly string[];
   /** The term for a transaction in messages. */
   readonly noun: string;
   /** Whether the start operation returns the outcome. */
@@ -90,6 +97,7 @@ export function parseTransactionHistory<State extends string, Account>(
   format: TransactionFormat<State, Account>,
   budget: Budget,
   skipped: Skipped,
+  notes: Notes,
 ): TransactionHistory<State, Account> {
   const [begin, status, read] = format.operations.map((f) => history.names.find(f));
   const starts: number[] = [];
@@ -104,11 +112,13 @@ export function parseTransactionHistory<State extends string, Account>(
     if (history.outcome[op] !== OK) continue;
     if (f === status) statuses.push(op);
     else if (f === read) {
-      const taken = skipped.operation(op, () => recordRead(history, op, format, reads));
+      const taken = skipped.operation(op, () => recordRead(history, op, format, reads, notes));
       if (taken === undefined && history.phase(op) === 'final') skippedFinalReads.set(history.key[op]!, op);
     } else if (f === begin && format.startReturnsOutcome && (outputOf(history, op) ?? null) !== null) statuses.push(op);
   }
-  const { byId, unreadable } = submissionsIn(history, starts, skipped, (op) => parseRequest(history, op, format));
+  const { byId, unreadable } = submissionsIn(history, starts, skipped, (op) =>
+    parseRequest(history, op, format, notes),
+  );
   const transactions = new Map<string, DistributedTransaction<State>>();
   const hasSkippedStatus = statuses.some((op) => history.key[op] === ABSENT);
   for (const [id, submission] of byId) transactions.set(id, { ...submission, statuses: [], hasSkippedStatus });
@@ -116,7 +126,14 @@ export function parseTransactionHistory<State extends string, Account>(
     const transaction = skipped.operation(op, () => transactions.get(keyNameOf(history, op)));
     // Only the response is skipped: the request of a `tcc` is known, so it cannot have changed anything else.
     const state = skipped.key(() => parseState(history, op, format));
-    if (transaction === undefined) continue;
+    if (transaction === undefined) {
+      if (state && history.key[op] !== ABSENT && !unreadable.has(keyNameOf(history, op)))
+        notes.add('not started', () => [
+          `${format.noun} ${keyNameOf(history, op)} was reported as ${state}, but no client started it`,
+          op,
+        ]);
+      continue;
+    }
     if (state === undefined) transaction.hasSkippedStatus = true;
     else transaction.statuses.push({ state, op });
   }
@@ -126,6 +143,16 @@ export function parseTransactionHistory<State extends string, Account>(
     const isSuperseded = [history.key[latest.op]!, ABSENT].some(
       (key) => (skippedFinalReads.get(key) ?? -1) > latest.op,
     );
+    if (!latest.isFinal)
+      notes.add('not final', () => [
+        `account ${name} has no read that is marked as final, so its last read was used`,
+        latest.op,
+      ]);
+    else if (latest !== all.at(-1))
+      notes.add('after final', () => [
+        `account ${name} was read again after its final read, which was used`,
+        all.at(-1)!.op,
+      ]);
     last.set(name, isSuperseded ? { ...latest, isFinal: false } : latest);
   }
   return { transactions, reads, last, unreadable, hasFinalReads: [...last.values()].some(({ isFinal }) => isFinal) };
@@ -135,11 +162,11 @@ export function parseTransactionHistory<State extends string, Account>(
 export const isSettled = (read: AccountRead<unknown> | undefined, { submittedAt }: Submission): boolean =>
   read?.isFinal === true && read.invokedAt > submittedAt;
 
-/** Explains why the reads do not suffice for a pass, if an account of the transaction has no final read. */
-export function unreadAccount<State>(
+/** Explains why the reads do not suffice for a pass, if they may show the transaction in progress. */
+export function unreadAccount<State extends string>(
   transaction: DistributedTransaction<State>,
   { last, hasFinalReads }: TransactionHistory<State, unknown>,
-  noun: string,
+  { noun, states: [open] }: TransactionFormat<State, unknown>,
 ): string | undefined {
   if (transaction.isRefused) return undefined;
   for (const { account } of transaction.changes) {
@@ -148,6 +175,9 @@ export function unreadAccount<State>(
       return `account ${account} was not read after ${noun} ${transaction.id} started`;
     if (hasFinalReads && !read.isFinal) return `account ${account} of ${noun} ${transaction.id} has no final read`;
   }
+  const states = transaction.statuses.map(({ state }) => state);
+  if (!hasFinalReads && states.includes(open) && states.every((state) => state === open || state === null))
+    return `${noun} ${transaction.id} was last reported as ${open}, and no read of its accounts is marked as final`;
   return undefined;
 }
 
@@ -156,22 +186,32 @@ function recordRead<Account>(
   op: number,
   format: TransactionFormat<string, Account>,
   reads: Map<string, AccountRead<Account>[]>,
+  notes: Notes,
 ): AccountRead<Account> {
   const name = keyNameOf(history, op);
   const value = outputOf(history, op);
   const account = format.parseAccount(value ?? null);
   if (account === undefined) throw malformed(history, op, format.expectedRead, value);
+  checkFieldNames(history, op, value, format.accountFields, notes);
   const all = reads.get(name) ?? [];
   all.push({ ...account, op, isFinal: history.phase(op) === 'final', invokedAt: history.invokedAt[op]! });
   reads.set(name, all);
   return all.at(-1)!;
 }
 
-function parseRequest(history: History, op: number, { changes: field }: TransactionFormat<string, unknown>) {
-  const [changes, pivot] = [requestField(history, op, field), requestField(history, op, 'pivot')];
+function parseRequest(history: History, op: number, format: TransactionFormat<string, unknown>, notes: Notes) {
+  const { changes: field, hasPivot } = format;
+  checkFieldNames(history, op, inputOf(history, op), hasPivot ? [field, 'pivot'] : [field], notes);
+  const [changes, pivot] = [
+    requestField(history, op, field),
+    hasPivot ? requestField(history, op, 'pivot') : undefined,
+  ];
   if (!isList(changes) || !changes.every(isChange))
     throw malformed(history, op, `"${field}" as a list of [account, amount]`, changes);
-  if (pivot !== undefined && !(Number.isInteger(pivot) && (pivot as number) >= 0))
+  if (
+    pivot !== undefined &&
+    !(Number.isInteger(pivot) && (pivot as number) >= 0 && (pivot as number) <= changes.length)
+  )
     throw malformed(history, op, 'the position of a step as "pivot"', pivot);
   return {
     changes: changes.map(([account, amount]) => ({ account: nameOf(account), amount })),
@@ -210,7 +250,7 @@ function parseState<State extends string>(
   op: number,
   { states }: TransactionFormat<State, unknown>,
 ): State | null {
-  const value = outputOf(history, op) ?? null;
+  const value = nullableOutputOf(history, op);
   const state = states.find((known) => known === value);
   if (state !== undefined || value === null) return state ?? null;
   throw malformed(history, op, `${states.join(', ')} or null`, value);

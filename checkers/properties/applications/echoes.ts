@@ -1,8 +1,10 @@
 import type { Checker } from '../../checker.ts';
+import { Notes } from '../../framework/notes.ts';
 import { type PropertySpec, property } from '../../framework/property.ts';
 import { ABSENT, OK } from '../../history/history.ts';
 import { canonical } from '../../history/tables/values.ts';
 import { pass, undecided } from '../../verdict.ts';
+import { malformed } from '../common/operation-fields.ts';
 
 const spec: PropertySpec = {
   name: 'echo',
@@ -19,15 +21,24 @@ const spec: PropertySpec = {
  * not succeed prevents a pass.
  */
 export const echoes = (): Checker =>
-  property(spec, (history, budget, { violations }) => {
+  property(spec, (history, budget, { violations, skipped }) => {
+    const notes = new Notes(history);
     const { input, result, outcome } = history;
-    const show = (id: number): string => (id === ABSENT ? 'nothing' : canonical(history.values.get(id)).slice(0, 120));
+    const show = (id: number): string => canonical(history.values.get(id)).slice(0, 120);
     const echo = history.names.find('echo');
     let [echoed, unanswered] = [0, 0];
     for (let op = 0; op < history.length; op++) {
       budget.step();
       if (history.f[op] !== echo) continue;
-      if (outcome[op] !== OK) unanswered++;
+      if (outcome[op] !== OK) {
+        unanswered++;
+        if (history.named.length > 0)
+          notes.add('unanswered', () => ['a request got no echo, which a fault may explain', op]);
+      } else if (input[op] === ABSENT || result[op] === ABSENT)
+        skipped.add(
+          op,
+          malformed(history, op, input[op] === ABSENT ? 'a "value"' : 'the echo as "result"', undefined).message,
+        );
       else if (result[op] === input[op]) echoed++;
       else
         violations.add('altered', op, () => ({
@@ -36,7 +47,7 @@ export const echoes = (): Checker =>
           despite: 'all-writes',
         }));
     }
-    const details = { echoed, unanswered, ...violations.details(history) };
+    const details = { echoed, unanswered, ...notes.details(), ...violations.details(history) };
     if (violations.any) return { verdict: violations.verdict(history), details };
     if (echoed === 0) return { verdict: undecided('no request was echoed'), details };
     if (unanswered === 0 || history.named.length > 0) return { verdict: pass, details };

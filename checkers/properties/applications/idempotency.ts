@@ -1,10 +1,13 @@
 import type { Checker } from '../../checker.ts';
+import type { Notes } from '../../framework/notes.ts';
 import { type PropertySpec, property } from '../../framework/property.ts';
 import type { Skipped } from '../../framework/skipped.ts';
 import type { Violations } from '../../framework/violations.ts';
-import { type History, OK } from '../../history/history.ts';
+import { FAILED, type History, OK } from '../../history/history.ts';
 import { canonical, isList } from '../../history/tables/values.ts';
 import { pass, undecided } from '../../verdict.ts';
+import { checkFieldNames } from '../common/field-names.ts';
+import { isReadAfter, lastPossibleWrite } from '../common/final-reads.ts';
 import { field, malformed, outputOf } from '../common/operation-fields.ts';
 import { resultOf } from '../locks/lock-operations.ts';
 import {
@@ -14,6 +17,7 @@ import {
   operationsByKey,
   possibleWriteCounter,
 } from './keyed-operations.ts';
+import { reviewOperations } from './unread-input.ts';
 
 const names = { write: 'idempotent-request', read: 'idempotent-effects' };
 const spec: PropertySpec = {
@@ -71,7 +75,7 @@ interface KeyHistory {
  *
  * Violations: a key with several effects; an effect that is replaced by another; no effect after a successful reply;
  * different successful replies to equal requests; an effect although every request definitely failed. A pass requires a
- * key that was sent more than once, and a read of every acknowledged key.
+ * key that was sent more than once, and a read of every acknowledged key after its last request.
  *
  * Does not detect: a key that stays in progress indefinitely.
  *
@@ -93,7 +97,8 @@ interface KeyHistory {
  */
 export const idempotency = (): Checker =>
   property(spec, (history, budget, { violations, skipped }) => {
-    const keys = operationsByKey(history, names, budget, skipped).map((key) => parseKey(history, key, skipped));
+    const notes = reviewOperations(history, spec, skipped, names.write);
+    const keys = operationsByKey(history, names, budget, skipped).map((key) => parseKey(history, key, skipped, notes));
     // Each key is reported once, and the most serious kind comes first: duplicate effects also cause different replies.
     let remaining = keys;
     for (const rule of [unrequestedEffect, duplicateEffect, missingEffect, replacedEffect, differentReplies])
@@ -103,21 +108,63 @@ export const idempotency = (): Checker =>
       });
     const acknowledged = keys.filter(({ replies }) => replies.length > 0);
     const repeated = acknowledged.filter(({ requests }) => requests.length > 1).length;
-    const details = { keys: keys.length, acknowledged: acknowledged.length, repeated, ...violations.details(history) };
+    noteUnchecked(keys, history, notes);
+    const details = {
+      keys: keys.length,
+      acknowledged: acknowledged.length,
+      repeated,
+      ...notes.details(),
+      ...violations.details(history),
+    };
     if (violations.any) return { verdict: violations.verdict(history), details };
     if (acknowledged.length === 0) return { verdict: undecided('no request got a successful reply'), details };
     const unread = acknowledged.find((key) => readsAfterReply(key, history).length === 0);
     if (unread !== undefined)
       return { verdict: undecided(`the effects of key ${unread.key} were not read after its reply`), details };
+    for (const key of acknowledged) {
+      const retry = unreadRequest(key, history);
+      if (retry === undefined) continue;
+      const why = `the effects of key ${key.key} were not read after its request at index ${history.index(retry)}`;
+      return { verdict: undecided(why), details };
+    }
     return { verdict: repeated > 0 ? pass : undecided('no acknowledged key was sent more than once'), details };
   });
 
-function parseKey(history: History, { key, writes, reads }: KeyOperations, skipped: Skipped): KeyHistory {
+/** The last request that may have had an effect, if no read follows it. */
+function unreadRequest({ requests, reads }: KeyHistory, history: History): number | undefined {
+  const last = lastPossibleWrite(history, requests);
+  return last === undefined || reads.some(({ op }) => isReadAfter(history, last, op)) ? undefined : last;
+}
+
+function noteUnchecked(keys: readonly KeyHistory[], history: History, notes: Notes): void {
+  for (const parsed of keys) {
+    const { key, requests, replies, reads } = parsed;
+    const last = requests.at(-1);
+    const isFailedAndUnread =
+      last !== undefined && history.outcome[last] === FAILED && !reads.some(({ op }) => isReadAfter(history, last, op));
+    const unread = isFailedAndUnread ? last : replies.length === 0 ? unreadRequest(parsed, history) : undefined;
+    if (unread !== undefined)
+      notes.add('unread', () => [`the effects of key ${key} were not read after a request without a reply`, unread]);
+    const other = replies.find(({ op }) => history.input[op] !== history.input[replies[0]!.op]);
+    if (other !== undefined)
+      notes.add('payload', () => [
+        `requests with key ${key} have different values, so their replies were not compared`,
+        other.op,
+      ]);
+  }
+  const first = keys.find(({ replies }) => replies.length > 0)?.replies[0];
+  if (first !== undefined && keys.every(({ replies }) => replies.length < 2))
+    notes.add('one reply', () => ['no key got a second reply, so no replies were compared', first.op]);
+}
+
+function parseKey(history: History, { key, writes, reads }: KeyOperations, skipped: Skipped, notes: Notes): KeyHistory {
   const parseReply = (op: number): KeyHistory['replies'] => {
     const result = resultOf(history, op);
-    const reply = field(result ?? null, 'reply');
-    if (reply !== undefined) return [{ op, reply: canonical(reply) }];
-    if (field(result ?? null, 'inProgress') === true) return [];
+    const [reply, inProgress = false] = [field(result ?? null, 'reply'), field(result ?? null, 'inProgress')];
+    if (inProgress === (reply === undefined)) {
+      checkFieldNames(history, op, result, ['reply', 'inProgress'], notes);
+      return reply === undefined ? [] : [{ op, reply: canonical(reply) }];
+    }
     throw malformed(history, op, 'the result {"reply": …} or {"inProgress": true}', result);
   };
   const parseRead = (op: number): KeyHistory['reads'] => {
@@ -142,8 +189,7 @@ interface Found {
 }
 
 function report(found: Found | undefined, violations: Violations): boolean {
-  if (found !== undefined)
-    violations.add(found.kind, found.operations.at(-1)!, () => ({ why: found.why, operations: found.operations }));
+  if (found !== undefined) violations.add(found.kind, found.operations.at(-1)!, () => found);
   return found !== undefined;
 }
 

@@ -1,17 +1,24 @@
+import type { Notes } from '../../framework/notes.ts';
 import type { Skipped } from '../../framework/skipped.ts';
-import { type History, OK } from '../../history/history.ts';
+import { FAILED, type History, OK } from '../../history/history.ts';
 import type { Value } from '../../history/operation.ts';
 import { isList } from '../../history/tables/values.ts';
-import { field, inputOf, malformed, outputOf } from '../common/operation-fields.ts';
+import { checkFieldNames, unknownFields } from '../common/field-names.ts';
+import { field, inputOf, isRecord, malformed, outputOf } from '../common/operation-fields.ts';
 import { firstCompleted, type KeyOperations } from './keyed-operations.ts';
 
 const deliveries = ['at-least-once', 'at-most-once', 'exactly-once'] as const;
 
 interface Guarantees {
-  readonly effects: (typeof deliveries)[number];
+  /** Undefined if the declaration was not understood. */
+  readonly effects: (typeof deliveries)[number] | undefined;
   readonly mayRerun: boolean;
   readonly mayOverlap: boolean;
 }
+
+const guaranteeNames = ['effects', 'mayRerun', 'mayOverlap'];
+const statusFields = ['finished', 'effects', 'executions'];
+const executionFields = ['worker', 'startedMs', 'endedMs'];
 
 export interface Execution {
   readonly worker: string;
@@ -37,43 +44,69 @@ export interface QueuedJob {
   readonly statuses: readonly JobStatus[];
 }
 
-/** Undefined if the job's guarantees are malformed. */
-export function parseJob(history: History, operations: KeyOperations, skipped: Skipped): QueuedJob | undefined {
+export function parseJob(history: History, operations: KeyOperations, skipped: Skipped, notes: Notes): QueuedJob {
   const { key, writes, reads } = operations;
-  const guarantees = skipped.key(() => parseGuarantees(history, writes[0]));
+  const guarantees = guaranteesOf(history, writes, skipped, notes);
   const succeeded = writes.filter((op) => history.outcome[op] === OK).map((op) => ({ op }));
-  const statuses = reads.flatMap((op) => skipped.operation(op, () => parseStatus(history, op)) ?? []);
-  return (
-    guarantees && { key, guarantees, submissions: writes, accepted: firstCompleted(history, succeeded)?.op, statuses }
-  );
+  const statuses = reads.flatMap((op) => skipped.operation(op, () => parseStatus(history, op, notes)) ?? []);
+  return { key, guarantees, submissions: writes, accepted: firstCompleted(history, succeeded)?.op, statuses };
 }
 
-function parseGuarantees(history: History, submission: number | undefined): Guarantees {
-  const value = (submission === undefined ? undefined : inputOf(history, submission)) ?? null;
-  const effects = deliveries.find((delivery) => delivery === (field(value, 'effects') ?? 'at-least-once'));
-  const [mayRerun, mayOverlap] = [field(value, 'mayRerun') ?? true, field(value, 'mayOverlap') ?? true];
-  if (effects !== undefined && typeof mayRerun === 'boolean' && typeof mayOverlap === 'boolean')
-    return { effects, mayRerun, mayOverlap };
-  const expected = `"effects" as one of ${deliveries.join(', ')}, and "mayRerun" and "mayOverlap" as booleans`;
-  throw malformed(history, submission!, expected, value);
+/** No history violates these, except by a phantom job. */
+const noGuarantees: Guarantees = { effects: undefined, mayRerun: true, mayOverlap: true };
+
+/** The submissions that did not fail must agree. */
+function guaranteesOf(history: History, submissions: readonly number[], skipped: Skipped, notes: Notes): Guarantees {
+  const possible = submissions.filter((op) => history.outcome[op] !== FAILED);
+  const [first, ...others] = possible.map((op) => parseGuarantees(history, op, skipped, notes));
+  const at = others.findIndex((other) => JSON.stringify(other) !== JSON.stringify(first));
+  if (at < 0) return first ?? noGuarantees;
+  const [op, expected] = [possible[at + 1]!, `the same guarantees as at index ${history.index(possible[0]!)}`];
+  skipped.partly(malformed(history, op, expected, inputOf(history, op)).message);
+  return noGuarantees;
 }
 
-function parseStatus(history: History, op: number): JobStatus {
+/** A guarantee that is not understood prevents a pass. The others are still checked. */
+function parseGuarantees(history: History, op: number, skipped: Skipped, notes: Notes): Guarantees {
+  const value = inputOf(history, op) ?? {};
+  const refuse = (expected: string, found: Value): undefined =>
+    void skipped.partly(malformed(history, op, expected, found).message);
+  if (!isRecord(value)) return refuse('guarantees such as {"effects": "exactly-once"}', value) ?? noGuarantees;
+  const [unknown] = unknownFields(value, guaranteeNames);
+  if (unknown !== undefined) refuse(`one of the guarantees ${guaranteeNames.join(', ')}`, unknown);
+  const flag = (name: string): boolean => {
+    const { [name]: given = true } = value;
+    return typeof given === 'boolean' ? given : (refuse(`true or false as "${name}"`, given) ?? true);
+  };
+  const flags = { mayRerun: flag('mayRerun'), mayOverlap: flag('mayOverlap') };
+  if (value.effects !== undefined) {
+    const effects = deliveries.find((delivery) => delivery === value.effects);
+    return { effects: effects ?? refuse(`one of ${deliveries.join(', ')} as "effects"`, value.effects), ...flags };
+  }
+  if (unknown !== undefined) return { effects: undefined, ...flags };
+  notes.add('default', () => [
+    'job-submit declares no "effects", so at-least-once was checked, which allows duplicates',
+    op,
+  ]);
+  return { effects: 'at-least-once', ...flags };
+}
+
+function parseStatus(history: History, op: number, notes: Notes): JobStatus {
   const value = outputOf(history, op) ?? null;
-  const [finished, effects, listed] = ['finished', 'effects', 'executions'].map((name) => field(value, name));
+  const [finished, effects, listed] = statusFields.map((name) => field(value, name));
   if (typeof finished !== 'boolean' || typeof effects !== 'number' || !Number.isSafeInteger(effects) || effects < 0)
     throw malformed(history, op, '"finished" as a boolean and "effects" as a count', value);
+  checkFieldNames(history, op, value, statusFields, notes);
   if (listed === undefined) return { op, finished, effects, executions: undefined };
   const executions = isList(listed) ? listed.map(parseExecution) : undefined;
   if (!executions?.every((execution) => execution !== undefined))
     throw malformed(history, op, '"executions" as a list, each with "worker" and "startedMs"', listed);
+  for (const execution of listed as readonly Value[]) checkFieldNames(history, op, execution, executionFields, notes);
   return { op, finished, effects, executions };
 }
 
 function parseExecution(value: Value): Execution | undefined {
-  const [worker, startedMs, endedMs] = ['worker', 'startedMs', 'endedMs'].map(
-    (name) => field(value, name) ?? undefined,
-  );
+  const [worker, startedMs, endedMs] = executionFields.map((name) => field(value, name) ?? undefined);
   if (typeof worker !== 'string' || typeof startedMs !== 'number') return undefined;
   return endedMs === undefined || typeof endedMs === 'number' ? { worker, startedMs, endedMs } : undefined;
 }

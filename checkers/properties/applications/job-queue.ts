@@ -1,9 +1,12 @@
 import type { Checker } from '../../checker.ts';
+import type { Notes } from '../../framework/notes.ts';
 import { type PropertySpec, property } from '../../framework/property.ts';
 import type { History } from '../../history/history.ts';
 import { pass, undecided } from '../../verdict.ts';
+import { isReadAfter, lastPossibleWrite } from '../common/final-reads.ts';
 import { type Execution, type JobStatus, parseJob, type QueuedJob } from './job-queue-history.ts';
 import { firstCompleted, invokedBefore, operationsByKey, possibleWriteCounter } from './keyed-operations.ts';
+import { reviewOperations } from './unread-input.ts';
 
 const names = { write: 'job-submit', read: 'job-status' };
 const spec: PropertySpec = {
@@ -78,13 +81,15 @@ const spec: PropertySpec = {
  */
 export const jobQueue = (): Checker =>
   property(spec, (history, budget, { violations, skipped }) => {
-    const jobs = operationsByKey(history, names, budget, skipped).flatMap(
-      (key) => parseJob(history, key, skipped) ?? [],
-    );
+    const notes = reviewOperations(history, spec, skipped);
+    const jobs = operationsByKey(history, names, budget, skipped).map((key) => parseJob(history, key, skipped, notes));
     for (const job of jobs) {
       budget.step();
       const found = excess(job, history) ?? missingEffect(job, history);
-      if (found === undefined) continue;
+      if (found === undefined) {
+        noteUnchecked(job, history, notes);
+        continue;
+      }
       const { kind, why, reads } = found;
       const exposing = reads.at(-1)!;
       const operations = [...invokedBefore(history, job.submissions, exposing), ...reads];
@@ -95,6 +100,7 @@ export const jobQueue = (): Checker =>
       jobs: jobs.length,
       accepted: accepted.length,
       rerun: jobs.filter(({ statuses }) => statuses.some(({ executions = [] }) => executions.length > 1)).length,
+      ...notes.details(),
       ...violations.details(history),
     };
     if (violations.any) return { verdict: violations.verdict(history), details };
@@ -129,7 +135,7 @@ function excess({ key, guarantees, submissions, statuses }: QueuedJob, history: 
         `was executed, but ${isSent ? 'its submission had failed' : 'had not been submitted'}`,
       );
     }
-    if (guarantees.effects !== 'at-least-once' && effects > submitted)
+    if (guarantees.effects !== undefined && guarantees.effects !== 'at-least-once' && effects > submitted)
       return found('duplicate-effect', `took effect ${times(effects)}, but the queue guarantees ${guarantees.effects}`);
     if (!guarantees.mayRerun && executions.length > submitted)
       return found('rerun', `was executed ${times(executions.length)}, but the queue guarantees no reruns`);
@@ -156,7 +162,7 @@ const statusesAfterAcceptance = ({ accepted, statuses }: QueuedJob, history: His
   accepted === undefined ? [] : statuses.filter(({ op }) => history.precedes(accepted, op));
 
 function missingEffect(job: QueuedJob, history: History): Found | undefined {
-  if (job.guarantees.effects === 'at-most-once') return undefined;
+  if (job.guarantees.effects === undefined || job.guarantees.effects === 'at-most-once') return undefined;
   const finished = statusesAfterAcceptance(job, history).filter((status) => status.finished);
   const first = firstCompleted(history, finished);
   const later = finished.find(({ op, effects }) => effects === 0 && history.precedes(first!.op, op));
@@ -172,6 +178,9 @@ function doubtAbout(job: QueuedJob, history: History): string | undefined {
   const { key, guarantees } = job;
   const last = statusesAfterAcceptance(job, history).at(-1);
   if (last === undefined) return `job ${key} was accepted, but its status was not read afterwards`;
+  const submission = lastPossibleWrite(history, job.submissions)!;
+  if (!isReadAfter(history, submission, last.op))
+    return `the status of job ${key} was not read after its submission at index ${history.index(submission)}`;
   const where = `(index ${history.index(last.op)})`;
   if (!last.finished) return `job ${key} was accepted, but had not finished when it was last read ${where}`;
   if (last.effects === 0 && guarantees.effects !== 'at-most-once')
@@ -179,4 +188,26 @@ function doubtAbout(job: QueuedJob, history: History): string | undefined {
   if (last.executions === undefined && !(guarantees.mayRerun && guarantees.mayOverlap))
     return `cannot check job ${key} for reruns or overlaps: its status has no "executions" ${where}`;
   return undefined;
+}
+
+function noteUnchecked(job: QueuedJob, history: History, notes: Notes): void {
+  const { key, guarantees, submissions, accepted, statuses } = job;
+  const [submission, last] = [lastPossibleWrite(history, submissions), statuses.at(-1)];
+  if (submission === undefined) return;
+  const note = (kind: string, what: string): void =>
+    notes.add(kind, () => [`job ${key} ${what}`, last?.op ?? submission]);
+  if (accepted === undefined && !(last?.finished && isReadAfter(history, submission, last.op)))
+    note('unread', 'may have been accepted, but was not seen to finish');
+  if (last === undefined) return;
+  const { effects, executions } = last;
+  const submitted = possibleWriteCounter(history, submissions)(last.op);
+  if (guarantees.effects === 'at-least-once' && effects > submitted)
+    note('duplicate', `took effect ${times(effects)}, which at-least-once allows`);
+  if (executions === undefined || (guarantees.mayRerun && guarantees.mayOverlap)) return;
+  if (effects > 0 && executions.length === 0)
+    note('no execution', 'has an effect but lists no execution, so reruns and overlaps were not checked');
+  if (guarantees.mayOverlap || executions.length < 2) return;
+  if (submitted > 1) note('resubmitted', 'was submitted again, so overlaps were not checked');
+  else if (executions.some(({ startedMs, endedMs }) => endedMs === undefined || endedMs < startedMs))
+    note('no end', 'has an execution without a valid "endedMs", whose overlaps were not checked');
 }

@@ -1,11 +1,14 @@
 import type { Budget } from '../../framework/budget.ts';
+import type { Notes } from '../../framework/notes.ts';
 import type { Skipped } from '../../framework/skipped.ts';
 import { type History, OK } from '../../history/history.ts';
 import type { Value } from '../../history/operation.ts';
 import { isList } from '../../history/tables/values.ts';
-import { field, keyNameOf, malformed, outputOf } from '../common/operation-fields.ts';
+import { checkFieldNames } from '../common/field-names.ts';
+import { field, inputOf, keyNameOf, malformed } from '../common/operation-fields.ts';
 import { requestField } from '../locks/lock-operations.ts';
 import { type Submission, submissionsIn } from './submissions.ts';
+import { nullableOutputOf } from './unread-input.ts';
 
 export interface Job extends Submission {
   /** The expected count of each word; `undefined` if the texts could not be parsed. */
@@ -34,7 +37,7 @@ export interface JobsHistory {
   readonly partlyRead: ReadonlySet<string>;
 }
 
-export function parseJobsHistory(history: History, budget: Budget, skipped: Skipped): JobsHistory {
+export function parseJobsHistory(history: History, budget: Budget, skipped: Skipped, notes: Notes): JobsHistory {
   const [submit, result] = ['submit-job', 'job-result'].map((f) => history.names.find(f));
   const submissions: number[] = [];
   const responseOps: number[] = [];
@@ -43,7 +46,7 @@ export function parseJobsHistory(history: History, budget: Budget, skipped: Skip
     if (history.f[op] === submit) submissions.push(op);
     else if (history.f[op] === result && history.outcome[op] === OK) responseOps.push(op);
   }
-  const { byId, unreadable } = submissionsIn(history, submissions, skipped, (op) => parseTexts(history, op));
+  const { byId, unreadable } = submissionsIn(history, submissions, skipped, (op) => parseTexts(history, op, notes));
   const jobs = new Map<string, Job>();
   for (const [id, job] of byId) jobs.set(id, { ...job, words: countsOf(job.texts) });
   for (const [id, job] of unreadable) jobs.set(id, { ...job, words: undefined });
@@ -56,7 +59,7 @@ export function parseJobsHistory(history: History, budget: Budget, skipped: Skip
       hasKeylessResponse = true;
       continue;
     }
-    const result = skipped.operation(op, () => parseResult(history, op));
+    const result = skipped.operation(op, () => parseResult(history, op, notes));
     if (result === undefined) partlyRead.add(id);
     else if (responses.has(id)) responses.get(id)!.push({ op, result });
     else responses.set(id, [{ op, result }]);
@@ -64,7 +67,8 @@ export function parseJobsHistory(history: History, budget: Budget, skipped: Skip
   return { jobs, responses, partlyRead: hasKeylessResponse ? new Set(jobs.keys()) : partlyRead };
 }
 
-function parseTexts(history: History, op: number): { readonly texts: readonly string[] } {
+function parseTexts(history: History, op: number, notes: Notes): { readonly texts: readonly string[] } {
+  checkFieldNames(history, op, inputOf(history, op), ['texts'], notes);
   const texts = requestField(history, op, 'texts');
   if (isList(texts) && texts.every((text) => typeof text === 'string')) return { texts };
   throw malformed(history, op, '"texts" as a list of strings', texts);
@@ -78,13 +82,15 @@ function countsOf(texts: readonly string[]): ReadonlyMap<string, number> {
   return counts;
 }
 
-function parseResult(history: History, op: number): JobResponse['result'] {
-  const value = outputOf(history, op) ?? null;
+function parseResult(history: History, op: number, notes: Notes): JobResponse['result'] {
+  const value = nullableOutputOf(history, op);
   if (value === null || value === 'running') return value;
   const [words, paid] = [field(value, 'words'), field(value, 'paid')];
   const counts = typeof words === 'object' && words !== null && !isList(words) ? Object.entries(words) : undefined;
-  if (!counts?.every(isCount) || (paid !== undefined && !Number.isSafeInteger(paid)))
+  if (!counts?.every(isCount))
     throw malformed(history, op, 'null, "running", or "words" with an integer count for each', value);
+  if (paid !== undefined && !Number.isSafeInteger(paid)) throw malformed(history, op, 'an integer as "paid"', paid);
+  if (paid === undefined) notes.add('paid', () => ['job-result has no "paid", so side effects were not checked', op]);
   return { words: new Map(counts), paid: paid as number | undefined, value: history.output[op]! };
 }
 

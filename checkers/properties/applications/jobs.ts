@@ -3,7 +3,9 @@ import { type PropertySpec, property } from '../../framework/property.ts';
 import type { PropertyViolation } from '../../framework/violations.ts';
 import { ABSENT, type History } from '../../history/history.ts';
 import { pass, undecided } from '../../verdict.ts';
+import { isReadAfter } from '../common/final-reads.ts';
 import { type Job, type JobResponse, type JobResult, type JobsHistory, parseJobsHistory } from './jobs-history.ts';
+import { reviewOperations } from './unread-input.ts';
 
 const spec: PropertySpec = {
   name: 'jobs',
@@ -49,7 +51,7 @@ const despiteByKind: Readonly<Record<string, Pick<PropertyViolation, 'despite'>>
  *
  * A job may be re-executed as long as that is unobservable. Violations: a result with wrong counts; a result that changes
  * after a client saw it; an accepted job that is later unknown; a job whose last response, in an operation marked as final
- * (`phase`), is `running`. A job whose result was never read prevents a pass.
+ * (`phase`), is `running`. A job whose result was not read after its last submission prevents a pass.
  *
  * Does not detect: payments that the system does not report.
  *
@@ -69,7 +71,8 @@ const despiteByKind: Readonly<Record<string, Pick<PropertyViolation, 'despite'>>
  */
 export const jobs = (): Checker =>
   property(spec, (history, budget, { violations, skipped }) => {
-    const parsed = parseJobsHistory(history, budget, skipped);
+    const notes = reviewOperations(history, spec, skipped);
+    const parsed = parseJobsHistory(history, budget, skipped, notes);
     const add = (kind: string, why: string, ...operations: readonly number[]): void =>
       violations.add(kind, operations.at(-1)!, () => ({ why, operations, ...despiteByKind[kind] }));
     let finished = 0;
@@ -91,14 +94,19 @@ export const jobs = (): Checker =>
       if (!mayHaveFinished && last.result === 'running' && history.phase(last.op) === 'final')
         add('unfinished', `job ${id} never finished`, job.op, last.op);
     }
-    const details = { jobs: parsed.jobs.size, finished, ...violations.details(history) };
+    const details = { jobs: parsed.jobs.size, finished, ...notes.details(), ...violations.details(history) };
     if (violations.any) return { verdict: violations.verdict(history), details };
     if (finished === 0) return { verdict: undecided('no client read the result of a job'), details };
     const unread = [...parsed.jobs.values()].find((job) => isUnread(job, parsed));
-    return {
-      verdict: unread === undefined ? pass : undecided(`the result of job ${unread.id} was never read`),
-      details,
-    };
+    if (unread !== undefined) return { verdict: undecided(`the result of job ${unread.id} was never read`), details };
+    for (const { id, lastRetry } of parsed.jobs.values()) {
+      const results = parsed.responses.get(id)?.filter(hasResult) ?? [];
+      if (lastRetry === undefined || results.length === 0) continue;
+      if (results.some(({ op }) => isReadAfter(history, lastRetry, op))) continue;
+      const why = `the result of job ${id} was not read after its submission at index ${history.index(lastRetry)}`;
+      return { verdict: undecided(why), details };
+    }
+    return { verdict: pass, details };
   });
 
 /** A submission that timed out needs no result if the job turned out not to exist. */

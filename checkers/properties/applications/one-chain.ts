@@ -1,5 +1,6 @@
 import type { Checker } from '../../checker.ts';
 import type { Budget } from '../../framework/budget.ts';
+import type { Notes } from '../../framework/notes.ts';
 import { type Evidence, type PropertySpec, property } from '../../framework/property.ts';
 import type { Skipped } from '../../framework/skipped.ts';
 import type { Violations } from '../../framework/violations.ts';
@@ -7,9 +8,12 @@ import { FAILED, type History, OK } from '../../history/history.ts';
 import type { Value } from '../../history/operation.ts';
 import { canonical, isList } from '../../history/tables/values.ts';
 import { pass, undecided } from '../../verdict.ts';
+import { checkFieldNames } from '../common/field-names.ts';
+import { isReadAfter, lastPossibleWrite } from '../common/final-reads.ts';
 import { inputOf, keyNameOf, malformed, outputOf } from '../common/operation-fields.ts';
 import { type Block, fieldsIn, isBlock, isTransaction, type Transaction } from './chain/block.ts';
 import { findHashMismatch } from './chain/hashes.ts';
+import { reviewOperations } from './unread-input.ts';
 
 const spec: PropertySpec = {
   name: 'one-chain',
@@ -85,6 +89,8 @@ interface BlockRead {
 /** A transaction that may have taken effect, as observed by clients. */
 interface SubmittedTransaction {
   readonly op: number;
+  /** Its attempts that did not fail. */
+  readonly operations: number[];
   /** The request of each attempt; `undefined` if malformed. */
   readonly attempts: (Transaction | undefined)[];
   /** The history positions after which it can have taken effect, and by which it had. */
@@ -138,26 +144,73 @@ interface Balance extends Pick<ChainPosition, 'height'> {
 export const oneChain = (): Checker =>
   property(spec, (history, budget, evidence) => {
     const { violations, skipped } = evidence;
+    const notes = reviewOperations(history, spec, skipped);
     const submitted = submittedIn(history, budget, evidence);
-    const { reads, lastSkippedAt } = blockReadsIn(history, budget, skipped);
+    const { reads, lastSkippedAt } = blockReadsIn(history, budget, skipped, notes);
     const blocks = blocksIn(reads, history, budget, violations);
     const balances = balancesIn(history, budget, skipped);
     checkLinks(blocks, violations);
-    checkTransactions(blocks, submitted, failedIn(history), violations);
-    checkBalances(blocks, balances, violations);
+    checkTransactions(blocks, submitted, failedIn(history), violations, notes);
+    checkBalances(blocks, balances, violations, notes);
     checkRealTimeOrder(blocks, submitted, balances, history, violations);
     checkHeights(reads, history, violations);
     // A read that was skipped may have had the block of any transaction that was submitted before.
     const unseen = [...submitted].filter(([, { after }]) => after > lastSkippedAt);
     checkFinalReads(blocks, unseen, reads, history, violations);
-    const details = { blocks: blocks.size, ...violations.details(history) };
+    noteUnreadBlocks(blocks, reads, history, notes);
+    const details = { blocks: blocks.size, ...notes.details(), ...violations.details(history) };
     if (violations.any) return { verdict: violations.verdict(history), details };
     if (blocks.size === 0) return { verdict: undecided('no client read a block'), details };
     const unread = [...submitted].find(([, { place }]) => place !== undefined && !blocks.has(place.height));
-    if (unread === undefined) return { verdict: pass, details };
+    if (unread === undefined) {
+      const doubt = unreadRetry(submitted, reads, history);
+      return { verdict: doubt === undefined ? pass : undecided(doubt), details };
+    }
     const why = `no client read block ${unread[1].place!.height}, which contains transaction ${unread[0]}`;
     return { verdict: undecided(why), details };
   });
+
+/** A repeated submission may have put its transaction into a later block as well. */
+function unreadRetry(
+  submitted: ReadonlyMap<string, SubmittedTransaction>,
+  reads: readonly number[],
+  history: History,
+): string | undefined {
+  for (const [id, { operations }] of submitted) {
+    const last = lastPossibleWrite(history, operations)!;
+    if (operations.length > 1 && !isReadAfter(history, last, reads.at(-1)!))
+      return `no client read blocks after transaction ${id} was submitted again at index ${history.index(last)}`;
+  }
+  return undefined;
+}
+
+function noteUnreadBlocks(
+  blocks: ReadonlyMap<number, BlockRead>,
+  reads: readonly number[],
+  history: History,
+  notes: Notes,
+): void {
+  let last: BlockRead | undefined;
+  for (const [height, read] of blocks) {
+    if (height > 0 && !blocks.has(height - 1))
+      notes.add('gap', () => [
+        `block ${height - 1} was never read, so later balances and overdrafts were not checked`,
+        read.op,
+      ]);
+    if (read.block.root === undefined)
+      notes.add('root', () => [`block ${height} has no "root", so its hashes were not recomputed`, read.op]);
+    last = read;
+  }
+  const [op, height] = reads.reduce(
+    (highest, op) => ((heightAt(op, history) ?? -1) > highest[1] ? [op, heightAt(op, history)!] : highest),
+    [-1, -1],
+  );
+  if (last !== undefined && height > last.block.height)
+    notes.add('end', () => [
+      `the chain reached height ${height}, but no block after ${last.block.height} was read`,
+      op,
+    ]);
+}
 
 function* successful(f: string, history: History, budget: Budget): Generator<number> {
   const name = history.names.find(f);
@@ -183,8 +236,15 @@ function submittedIn(
       skipped.operation(op, () => parseTransaction(history, op));
       continue;
     }
-    const known = submitted.get(id) ?? { op, attempts: [], after: history.invokedAt[op]!, before: Infinity };
+    const known = submitted.get(id) ?? {
+      op,
+      operations: [],
+      attempts: [],
+      after: history.invokedAt[op]!,
+      before: Infinity,
+    };
     submitted.set(id, known);
+    known.operations.push(op);
     // With its id known, a malformed request or response affects no other transaction.
     known.attempts.push(skipped.key(() => parseTransaction(history, op)));
     const acknowledged = history.outcome[op] === OK ? skipped.key(() => parsePosition(history, op)) : undefined;
@@ -226,14 +286,31 @@ function failedIn(history: History): ReadonlySet<string> {
 }
 
 /** The well-formed `get-blocks` operations, and the position by which all malformed ones had completed. */
-function blockReadsIn(history: History, budget: Budget, skipped: Skipped) {
+function blockReadsIn(history: History, budget: Budget, skipped: Skipped, notes: Notes) {
   const reads: number[] = [];
   let lastSkippedAt = -1;
   for (const op of successful('get-blocks', history, budget)) {
-    if (skipped.operation(op, () => parseBlocks(history, op)) !== undefined) reads.push(op);
-    else lastSkippedAt = Math.max(lastSkippedAt, history.completedAt[op]!);
+    if (skipped.operation(op, () => parseBlocks(history, op)) === undefined) {
+      lastSkippedAt = Math.max(lastSkippedAt, history.completedAt[op]!);
+      continue;
+    }
+    reads.push(op);
+    skipped.key(() => checkOptionalFields(history, op, notes));
   }
   return { reads, lastSkippedAt };
+}
+
+function checkOptionalFields(history: History, op: number, notes: Notes): void {
+  const value = outputOf(history, op);
+  const { height = null } = fieldsIn(value);
+  checkFieldNames(history, op, value, ['blocks', 'height'], notes);
+  if (height !== null && !Number.isSafeInteger(height)) throw malformed(history, op, 'an integer as "height"', height);
+  const lacking = height === null ? '"height"' : history.node(op) === undefined ? 'node' : undefined;
+  if (lacking !== undefined)
+    notes.add('height', () => [
+      `get-blocks has no ${lacking}, so it was not checked for a chain that became shorter`,
+      op,
+    ]);
 }
 
 function parseBlocks(history: History, op: number): readonly (Value & Block)[] {
@@ -244,7 +321,7 @@ function parseBlocks(history: History, op: number): readonly (Value & Block)[] {
   throw malformed(
     history,
     op,
-    'blocks with "height", "hash", "previous" and "transactions" with integer amounts',
+    'blocks with "height", "hash", "previous" and "transactions" with integer amounts, and any "root" as text',
     wrong,
   );
 }
@@ -309,6 +386,7 @@ function checkTransactions(
   submitted: ReadonlyMap<string, SubmittedTransaction>,
   failed: ReadonlySet<string>,
   breaches: Violations,
+  notes: Notes,
 ): void {
   const places = new Map<string, ChainPosition & { readonly op: number }>();
   const wasSubmitted = ({ id }: Transaction): boolean => submitted.has(id) || failed.has(id);
@@ -324,7 +402,14 @@ function checkTransactions(
       }
       places.set(id, { height, index, op });
       // Earlier blocks predate this history.
-      if (height < firstHeight) continue;
+      if (height < firstHeight) {
+        if (height > 0)
+          notes.add('trusted', () => [
+            `transaction ${id} precedes all submitted ones, so it was assumed to predate the history`,
+            op,
+          ]);
+        continue;
+      }
       const matches = (request: Transaction | undefined): boolean =>
         request === undefined || (request.from === from && request.to === to && request.amount === amount);
       if (submitted.get(id)?.attempts.some(matches)) continue;
@@ -345,6 +430,7 @@ function checkBalances(
   blocks: ReadonlyMap<number, BlockRead>,
   balances: readonly Balance[],
   breaches: Violations,
+  notes: Notes,
 ): void {
   const readsByHeight = Map.groupBy(balances, ({ height }) => height);
   const accounts = new Map<string, bigint>();
@@ -363,7 +449,13 @@ function checkBalances(
       const why = `${account} had ${balance} after block ${height}, but the chain implies ${expected}`;
       breaches.add('wrong-balance', read, () => ({ why, operations: [op, read] }));
     }
+    readsByHeight.delete(height);
   }
+  for (const { op, account, height } of [...readsByHeight.values()].flat())
+    notes.add('balance', () => [
+      `the balance of ${account} was not checked, because not all blocks up to ${height} were read`,
+      op,
+    ]);
 }
 
 /** An event that took effect atomically between two history positions. */
@@ -468,5 +560,5 @@ function checkHeights(reads: readonly number[], history: History, breaches: Viol
 
 function heightAt(op: number, history: History): number | undefined {
   const { height } = fieldsIn(outputOf(history, op));
-  return typeof height === 'number' ? height : undefined;
+  return Number.isSafeInteger(height) ? (height as number) : undefined;
 }

@@ -1,12 +1,15 @@
 import type { Checker } from '../../checker.ts';
 import type { Budget } from '../../framework/budget.ts';
+import type { Notes } from '../../framework/notes.ts';
 import { type Evidence, type PropertySpec, property } from '../../framework/property.ts';
 import type { Violations } from '../../framework/violations.ts';
 import { ABSENT, type History, OK } from '../../history/history.ts';
 import type { Value } from '../../history/operation.ts';
 import { canonical, isList } from '../../history/tables/values.ts';
 import { pass, undecided } from '../../verdict.ts';
+import { checkFieldNames } from '../common/field-names.ts';
 import { malformed, outputOf } from '../common/operation-fields.ts';
+import { reviewOperations } from './unread-input.ts';
 
 const spec: PropertySpec = {
   name: 'placement',
@@ -59,6 +62,8 @@ interface Placement {
   readonly tokens?: number;
 }
 
+const placementFields = ['epoch', 'owner', 'nodes', 'weights', 'tokens'];
+
 /** For each key, its first lookup in one epoch. */
 type Epoch = Map<number, number>;
 
@@ -88,21 +93,34 @@ type Epoch = Map<number, number>;
  */
 export const placement = (): Checker =>
   property(spec, (history, budget, evidence) => {
-    const { violations } = evidence;
-    const { epochs, unplaced } = readEpochs(history, budget, evidence);
+    const { violations, skipped } = evidence;
+    const notes = reviewOperations(history, spec, skipped);
+    const { epochs, unplaced } = readEpochs(history, budget, evidence, notes);
+    const firstEpoch = [...epochs.keys()].reduce((a, b) => Math.min(a, b), Infinity);
+    const firstOf = (epoch: Epoch): number => epoch.values().next().value!;
+    if (epochs.size === 1)
+      notes.add('moves', () => [
+        'all lookups are of one epoch, so moves were not checked',
+        firstOf(epochs.get(firstEpoch)!),
+      ]);
     for (const [number, epoch] of epochs) {
       const before = epochs.get(number - 1);
       if (before !== undefined) checkMoves(before, epoch, history, violations);
+      if (number !== firstEpoch && ![...epoch.keys()].some((key) => before?.has(key)))
+        notes.add('moves', () => [
+          `no key of epoch ${number} was looked up in the previous one, so moves were not checked`,
+          firstOf(epoch),
+        ]);
       const unknown = [...unplaced].filter((key) => !epoch.has(key)).length;
       for (const lookups of byMembership(epoch, history)) checkBalance(lookups, unknown, history, violations);
     }
-    const details = { epochs: epochs.size, ...violations.details(history) };
+    const details = { epochs: epochs.size, ...notes.details(), ...violations.details(history) };
     if (violations.any) return { verdict: violations.verdict(history), details };
     return { verdict: epochs.size === 0 ? undecided('no key was looked up') : pass, details };
   });
 
 /** `unplaced`: keys with a lookup that was skipped, or with none that succeeded. */
-function readEpochs(history: History, budget: Budget, { violations, skipped }: Evidence) {
+function readEpochs(history: History, budget: Budget, { violations, skipped }: Evidence, notes: Notes) {
   const lookup = history.names.find('lookup');
   const epochs = new Map<number, Epoch>();
   const [unplaced, unsuccessful, succeeded] = [new Set<number>(), new Set<number>(), new Set<number>()];
@@ -112,7 +130,12 @@ function readEpochs(history: History, budget: Budget, { violations, skipped }: E
     const key = history.key[op]!;
     (history.outcome[op] === OK ? succeeded : unsuccessful).add(key);
     if (history.outcome[op] !== OK) continue;
-    const placed = skipped.operation(op, () => parsePlacement(op, history));
+    const placed = skipped.operation(op, () => {
+      // Lookups without keys are all of one key.
+      if (key === ABSENT && history.keys.size > 0) throw malformed(history, op, 'a key', undefined);
+      checkFieldNames(history, op, outputOf(history, op), placementFields, notes);
+      return parsePlacement(op, history);
+    });
     if (placed === undefined) {
       unplaced.add(key);
       continue;
@@ -123,7 +146,17 @@ function readEpochs(history: History, budget: Budget, { violations, skipped }: E
     if (first === undefined) {
       epoch.set(key, op);
       checkPlacement(op, placed, history, violations);
-    } else if (history.output[first] !== history.output[op]) {
+      const { owner, nodes, weights, tokens } = placed;
+      if (owner !== null && !Object.hasOwn(weights, owner))
+        skipped.partly(malformed(history, op, 'a member with "weights" as the "owner"', owner).message);
+      if (canonical(weights) !== canonical(parsePlacement(epoch.values().next().value!, history).weights))
+        notes.add('weights', () => [`lookups report different "weights" in epoch ${placed.epoch}`, op]);
+      if (nodes.length === 0) notes.add('nodes', () => ['lookup lists no "nodes", so replicas were not checked', op]);
+      if (tokens === undefined) notes.add('tokens', () => ['lookup has no "tokens", so balance was not checked', op]);
+    } else if (
+      history.output[first] !== history.output[op] &&
+      textOf(placed) !== textOf(parsePlacement(first, history))
+    ) {
       const why = () => `${nameOf(op, history)} had two placements in epoch ${placed.epoch}`;
       violations.add('disagreement', op, () => ({ why: why(), operations: [first, op], despite: 'earlier-writes' }));
     }
@@ -131,6 +164,10 @@ function readEpochs(history: History, budget: Budget, { violations, skipped }: E
   for (const key of unsuccessful) if (!succeeded.has(key)) unplaced.add(key);
   return { epochs, unplaced };
 }
+
+/** Other fields, such as the node that responded, may differ between lookups. */
+const textOf = ({ owner, nodes, weights, tokens }: Placement): string =>
+  canonical([owner, nodes, weights, tokens ?? null]);
 
 function checkPlacement(op: number, { owner, nodes }: Placement, history: History, breaches: Violations): void {
   const key = nameOf(op, history);
@@ -193,13 +230,19 @@ const nameOf = (op: number, { key, keys }: History): string =>
 
 function parsePlacement(op: number, history: History): Placement {
   const value = outputOf(history, op);
-  if (isPlacement(value)) return value;
-  throw malformed(history, op, 'an "epoch", "weights" by member, an "owner" and a list of "nodes"', value);
+  if (!isPlacement(value))
+    throw malformed(history, op, 'an "epoch", "weights" by member, an "owner" and a list of "nodes"', value);
+  const { nodes, tokens } = value;
+  if (!['string', 'number'].some((type) => nodes.every((node) => typeof node === type)))
+    throw malformed(history, op, 'a list of names as "nodes"', nodes);
+  if (tokens !== undefined && !(typeof tokens === 'number' && tokens > 0))
+    throw malformed(history, op, 'a positive number as "tokens"', tokens);
+  return value;
 }
 
 function isPlacement(value: Value | undefined): value is Value & Placement {
   if (typeof value !== 'object' || value === null) return false;
-  const { epoch, owner, nodes, weights, tokens } = value as Partial<Placement>;
+  const { epoch, owner, nodes, weights } = value as Partial<Placement>;
   return (
     Number.isSafeInteger(epoch) &&
     (owner === null || typeof owner === 'string') &&
@@ -207,7 +250,6 @@ function isPlacement(value: Value | undefined): value is Value & Placement {
     typeof weights === 'object' &&
     weights !== null &&
     !isList(weights) &&
-    Object.values(weights).every((weight) => typeof weight === 'number' && weight >= 0) &&
-    (tokens === undefined || (typeof tokens === 'number' && tokens > 0))
+    Object.values(weights).every((weight) => typeof weight === 'number' && weight >= 0)
   );
 }

@@ -17,10 +17,13 @@ import {
   unreadAccount,
 } from './distributed-transactions.ts';
 import { legalOutcomesOf, type Saga, SagaEffects, type SagaState, type Statement } from './saga-outcomes.ts';
+import { reviewOperations } from './unread-input.ts';
 
 const format: TransactionFormat<SagaState, Statement> = {
   operations: ['start-saga', 'saga-status', 'statement'],
   changes: 'steps',
+  hasPivot: true,
+  accountFields: ['balance', 'entries'],
   noun: 'saga',
   startReturnsOutcome: false,
   states: ['running', 'completed', 'compensated'],
@@ -115,7 +118,8 @@ const spec: PropertySpec = {
 export const saga = (): Checker =>
   property(spec, (history, budget, evidence) => {
     const { violations, skipped } = evidence;
-    const parsed = parseTransactionHistory(history, format, budget, skipped);
+    const notes = reviewOperations(history, spec, skipped);
+    const parsed = parseTransactionHistory(history, format, budget, skipped, notes);
     const tally = { completed: 0, compensated: 0 };
     let undecidedReason: string | undefined;
     for (const [started, effects] of collectEffects(parsed, evidence, budget)) {
@@ -130,7 +134,7 @@ export const saga = (): Checker =>
       const outcome = possible.find((one) => effects.matches(one));
       if (outcome !== undefined) {
         if (!effects.isEmpty) tally[outcome.state]++;
-        undecidedReason ??= unreadAccount(started, parsed, format.noun);
+        undecidedReason ??= unreadAccount(started, parsed, format);
       } else if (possible.some((one) => effects.matches(one, true)))
         undecidedReason ??= `saga ${started.id} may have been in progress when its accounts were read: no later statement is marked as final`;
       else if (outcomes.some((one) => effects.matches(one, true)))
@@ -140,7 +144,7 @@ export const saga = (): Checker =>
         violations.add(kind, started.op, () => ({ why, operations: effects.operations }));
       }
     }
-    const details = { sagas: parsed.transactions.size, ...tally, ...violations.details(history) };
+    const details = { sagas: parsed.transactions.size, ...tally, ...notes.details(), ...violations.details(history) };
     if (violations.any) return { verdict: violations.verdict(history), details };
     if (tally.completed + tally.compensated === 0)
       return { verdict: undecided(undecidedReason ?? 'no statement shows a step of a saga'), details };

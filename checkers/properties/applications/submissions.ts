@@ -1,5 +1,6 @@
 import type { Skipped } from '../../framework/skipped.ts';
 import { ABSENT, FAILED, type History, OK, UNKNOWN } from '../../history/history.ts';
+import { lastPossibleWrite } from '../common/final-reads.ts';
 import { inputOf, keyNameOf, malformed } from '../common/operation-fields.ts';
 
 /** All attempts to submit one named request, such as a saga or a job. */
@@ -9,6 +10,8 @@ export interface Submission {
   readonly op: number;
   /** The attempt that succeeded first, or `ABSENT`. */
   readonly accepted: number;
+  /** If several attempts did not fail, the one that ended last. */
+  readonly lastRetry: number | undefined;
   /** Every attempt failed. */
   readonly isRefused: boolean;
   /**
@@ -25,7 +28,7 @@ export interface Submissions<Request> {
 
 /**
  * Groups attempts by their key. A malformed attempt affects only the request that its key names. `parse` returns plain data,
- * which a retry must repeat, or throws `CannotJudge`.
+ * which a retry must repeat, or throws `CannotCheck`.
  */
 export function submissionsIn<Request extends object>(
   history: History,
@@ -67,5 +70,6 @@ function outcomeOf(history: History, attempts: readonly number[]): Omit<Submissi
     submittedAt = Math.max(submittedAt, outcome[op] === UNKNOWN ? invokedAt[op]! : completedAt[op]!);
     if (outcome[op] === OK && (accepted === ABSENT || completedAt[op]! < completedAt[accepted]!)) accepted = op;
   }
-  return { accepted, submittedAt, isRefused: attempts.length === 0 };
+  const lastRetry = attempts.length > 1 ? lastPossibleWrite(history, attempts) : undefined;
+  return { accepted, lastRetry, submittedAt, isRefused: attempts.length === 0 };
 }

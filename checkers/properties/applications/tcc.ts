@@ -22,6 +22,7 @@ import {
   unreadAccount,
 } from './distributed-transactions.ts';
 import type { Submission } from './submissions.ts';
+import { reviewOperations } from './unread-input.ts';
 
 type State = 'trying' | 'confirmed' | 'cancelled';
 
@@ -36,6 +37,8 @@ interface Holdings {
 const format: TransactionFormat<State, Holdings> = {
   operations: ['tcc', 'tcc-status', 'holdings'],
   changes: 'branches',
+  hasPivot: false,
+  accountFields: ['available', 'frozen', 'spent', 'entries'],
   noun: 'transaction',
   startReturnsOutcome: true,
   states: ['trying', 'confirmed', 'cancelled'],
@@ -139,7 +142,8 @@ const spec: PropertySpec = {
 export const tcc = (): Checker =>
   property(spec, (history, budget, evidence) => {
     const { violations, skipped } = evidence;
-    const parsed = parseTransactionHistory(history, format, budget, skipped);
+    const notes = reviewOperations(history, spec, skipped);
+    const parsed = parseTransactionHistory(history, format, budget, skipped, notes);
     for (const [account, reads] of parsed.reads) checkInvariants(account, reads, evidence, budget);
     const spent = spentIn(parsed, violations, budget);
     const tally = { confirmed: 0, cancelled: 0 };
@@ -151,7 +155,18 @@ export const tcc = (): Checker =>
       else tally[result.state]++;
     }
     checkFrozen(parsed, history, evidence);
-    const details = { transactions: parsed.transactions.size, ...tally, ...violations.details(history) };
+    for (const [account, { frozen, isFinal, op }] of parsed.last) {
+      if (frozen > 0 && !isFinal)
+        undecidedReason ??= `account ${account} had ${frozen} frozen in its last read, which is not marked as final`;
+      if (parsed.reads.get(account)!.length === 1)
+        notes.add('one read', () => [`account ${account} was read only once, so its total was not checked`, op]);
+    }
+    const details = {
+      transactions: parsed.transactions.size,
+      ...tally,
+      ...notes.details(),
+      ...violations.details(history),
+    };
     if (violations.any) return { verdict: violations.verdict(history), details };
     if (tally.confirmed === 0)
       return { verdict: undecided(undecidedReason ?? 'no transaction was confirmed'), details };
@@ -276,7 +291,7 @@ function checkTransaction(
     return {
       undecidedReason: `transaction ${id} may have been in progress when its accounts were read: no later read is marked as final`,
     };
-  const undecidedReason = unreadAccount(transaction, parsed, format.noun);
+  const undecidedReason = unreadAccount(transaction, parsed, format);
   return undecidedReason === undefined
     ? { state: done === undefined ? 'cancelled' : 'confirmed' }
     : { undecidedReason };

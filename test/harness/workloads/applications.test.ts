@@ -56,6 +56,15 @@ const jobQueueWith = (jobs: JobGuarantees): Workload =>
     workloadNamed('job-queue'),
   );
 
+test.each<[jobs: unknown, message: string]>([
+  ['exactly-once', 'jobs: expected an object'],
+  [{ effect: 'exactly-once' }, "jobs: expected one of effects, mayRerun, mayOverlap, got 'effect'"],
+  [{ effects: 'once' }, 'jobs.effects: expected one of at-least-once, at-most-once, exactly-once, got "once"'],
+  [{ mayRerun: 'false' }, 'jobs.mayRerun: expected one of true, false, got "false"'],
+])('rejects the job guarantees %j', (jobs, message) => {
+  expect(() => jobQueueWith(jobs as JobGuarantees)).toThrow(message);
+});
+
 /** Every job finishes at once with one effect, except j3. */
 const queueWith =
   (status: (nowMs: number) => Value): Respond =>

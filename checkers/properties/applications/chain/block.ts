@@ -28,6 +28,8 @@ export const fieldsIn = (value: Value | undefined): Fields =>
 
 const isCount = (value: Value | undefined): value is number => Number.isSafeInteger(value) && (value as number) >= 0;
 
+const isScalar = (value: Value): boolean => value === null || typeof value === 'string' || typeof value === 'number';
+
 export function isTransaction(value: Value | undefined): value is Value & Transaction {
   const { id, from, to, amount } = fieldsIn(value);
   return (
@@ -36,8 +38,9 @@ export function isTransaction(value: Value | undefined): value is Value & Transa
 }
 
 export function isBlock(value: Value | undefined): value is Value & Block {
-  const { height, hash, previous, transactions } = fieldsIn(value);
+  const { height, hash, previous, transactions, root, proposer = '', timestampMs = 0 } = fieldsIn(value);
   return (
+    (root === undefined || (typeof root === 'string' && isScalar(proposer) && isScalar(timestampMs))) &&
     isCount(height) &&
     typeof hash === 'string' &&
     typeof previous === 'string' &&

@@ -1,4 +1,5 @@
 import type { Value } from '../../../history/operation.ts';
+import { isRecord } from '../../common/operation-fields.ts';
 
 /** One node's recorded state in a snapshot. */
 export interface LocalSnapshot {
@@ -12,6 +13,8 @@ export interface LocalSnapshot {
   /** The node's vector clock. */
   readonly clock?: Counts;
 }
+
+export const localFields = ['balance', 'sent', 'received', 'inTransit', 'clock'];
 
 type Counts = Readonly<Record<string, number>>;
 
@@ -48,10 +51,18 @@ export function findCutFormatError(value: Value | undefined): string | undefined
   return undefined;
 }
 
-type Fields = { readonly [name: string]: Value };
-
-const isRecord = (value: Value | undefined): value is Fields =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
+/** Describes a channel with payments that `channelsIn` does not list, because one of its ends has no state. */
+export function findUnlistedChannel(cut: Cut): string | undefined {
+  for (const [node, { sent, received, inTransit = {} }] of Object.entries(cut)) {
+    const carried = Object.entries(inTransit).map(([peer, { length }]) => [peer, length] as const);
+    for (const [peer, count] of [...Object.entries(sent), ...Object.entries(received), ...carried]) {
+      if (count > 0 && peer === node) return `has payments from ${node} to itself, which cannot be checked`;
+      if (count > 0 && !Object.hasOwn(cut, peer))
+        return `has payments between ${node} and ${peer}, but no state of ${peer}`;
+    }
+  }
+  return undefined;
+}
 
 const isCount = (value: Value | undefined): boolean => Number.isSafeInteger(value) && (value as number) >= 0;
 

@@ -16,25 +16,7 @@ import { lostUpdates } from '../../../../checkers/properties/locks/lost-updates.
 import { tokenOrder } from '../../../../checkers/properties/locks/token-order.ts';
 import type { Short } from '../../history/events.ts';
 import { checkShorts, kindsOf, unlimited } from '../check-helpers.ts';
-
-interface Fields {
-  readonly input?: Value;
-  readonly output?: Value;
-  readonly result?: Value;
-  readonly phase?: string | undefined;
-  readonly type?: 'ok' | 'fail';
-  readonly process?: number;
-}
-
-const defined = (fields: object) => Object.fromEntries(Object.entries(fields).filter(([, is]) => is !== undefined));
-
-const op = (f: string, key: string | undefined, fields: Fields = {}): Short[] => {
-  const { input, output = input, result, phase, type = 'ok', process = 0 } = fields;
-  return [
-    [process, 'invoke', f, defined({ key, phase, value: input })],
-    [process, type, f, defined({ key, phase, value: output, result })],
-  ];
-};
+import { op } from './operations.ts';
 
 /** The second operation runs within the first. */
 const around = ([invoke, complete]: readonly Short[], inner: readonly Short[]): Short[] => [

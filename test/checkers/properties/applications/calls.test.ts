@@ -133,7 +133,9 @@ test('agrees with a brute-force search over backends and execution points', () =
     ),
     { seed: 5, numRuns: sweep(2000) },
   );
-  expect(Math.min(...Object.values(seen))).toBeGreaterThan(100);
+  expect(Math.min(seen.violation, seen.undecided)).toBeGreaterThan(100);
+  // A pass needs a report of every backend after the call, which few of these interleavings have.
+  expect(seen.pass).toBeGreaterThan(15);
 });
 
 /** Whether some order that respects real time makes the epochs non-decreasing. */

@@ -1,5 +1,6 @@
 import { callsSimulator } from './applications/calls.ts';
 import { consistentCutSimulator } from './applications/consistent-cut.ts';
+import { echoSimulator } from './applications/echo.ts';
 import { idempotencySimulator } from './applications/idempotency.ts';
 import { jobQueueSimulator } from './applications/job-queue.ts';
 import { jobsSimulator } from './applications/jobs.ts';
@@ -21,6 +22,7 @@ export const applicationSimulators: Simulator[] = [
   placementSimulator,
   consistentCutSimulator,
   oneChainSimulator,
+  echoSimulator,
   lostUpdatesSimulator,
   fencingSimulator,
   tokenOrderSimulator,
