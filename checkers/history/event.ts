@@ -44,15 +44,18 @@ export function asEvent(record: unknown, onUnknownField: (field: string) => void
       normalized = withKafkaField(normalized ?? fields, field);
       continue;
     }
-    const read = readField(field, content, onUnknownField);
+    const read = readField(field, content, fields.process === 'nemesis' ? ignoreField : onUnknownField);
     if (read === content) continue;
     if (read instanceof RecordError) return read;
     normalized ??= { ...fields };
     normalized[field] = read;
   }
-  const isFinal = (fields['final?'] === true || fields.final === true) && isNullish(fields.phase);
+  const isFinal = fields['final?'] === true || fields.final === true;
   return complete(isFinal ? { ...(normalized ?? fields), phase: 'final' } : (normalized ?? fields));
 }
+
+/** Faults have fields of their own, such as Jepsen's `clock-offsets`, and no verdict depends on them. */
+const ignoreField = (): void => undefined;
 
 const requiredFieldsHint = 'every event has process, type and f';
 
@@ -101,9 +104,11 @@ function readField(field: string, content: unknown, onUnknownField: (field: stri
     case 'error':
       return contentOf(field, content as Value);
     case 'final?':
-      return content;
     case 'final':
       if (typeof content !== 'boolean' && content !== null) onUnknownField(field);
+      return content;
+    // Jepsen adds this to the `error` of a client that threw.
+    case 'exception':
       return content;
     default:
       onUnknownField(field);

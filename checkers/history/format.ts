@@ -6,6 +6,7 @@ import { readerOf } from './formats/readers.ts';
 import { normalize } from './normalize.ts';
 import { type Paired, Pairing, type PairingOptions } from './pairing.ts';
 import { notUtf8 } from './problem.ts';
+import { suspiciousFields } from './suspicious.ts';
 
 export { detectFormat, type Format, formats } from './formats/detect-format.ts';
 
@@ -98,7 +99,13 @@ export class HistoryReader {
     const paired = this.pairing.finish();
     if (paired.kind === 'malformed') return paired;
     const warning = normalize(paired.history, { ...this.options, plainNames: this.usePlainNames });
-    return warning === undefined ? paired : { ...paired, warnings: [...paired.warnings, warning] };
+    const warnings = [
+      ...paired.warnings,
+      ...(warning === undefined ? [] : [warning]),
+      ...suspiciousFields(paired.history),
+    ];
+    if (warnings.length > 0) Object.assign(paired.history, { warnings });
+    return { ...paired, warnings };
   }
 
   private pushText(chunk: string): void {

@@ -1,4 +1,5 @@
 import type { HistoryEvent, Outcome, ProcessId, Value } from './operation.ts';
+import type { Problem } from './problem.ts';
 import type { Names } from './tables/names.ts';
 import type { ValueTable } from './tables/values.ts';
 
@@ -79,6 +80,8 @@ export interface History {
   readonly named: readonly NamedEvent[];
   /** The `info` events of clients, in order. Checkers do not need them. */
   readonly givenUp: GivenUp;
+  /** What the reader ignored or guessed, if the history was read from a file. */
+  readonly warnings?: readonly Problem[];
 
   /** The client of an operation, as named in the file. */
   processName(op: number): ProcessId | string;

@@ -30,7 +30,8 @@ export class Pairing {
   private readonly renaming: Renaming;
   private readonly timeOrigin = new TimeOrigin();
   private readonly problems = new Problems();
-  private readonly warnings = new Problems();
+  /** Readers warn once per field or kind, and a dropped warning could be the one that explains the verdict. */
+  private readonly warnings = new Problems(200);
   private readonly skipped = new Problems(1);
   /** True while events are in file order and times are unmodified, so that the fast path applies. */
   private canUseFastPath = true;

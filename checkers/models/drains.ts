@@ -50,7 +50,8 @@ export function drainsAsDequeues(history: History, initially = 0): History {
       replacements.delete(op);
     }
   }
-  return builder.build(history.timed, history.invocationsKnown);
+  const { timed, invocationsKnown, warnings } = history;
+  return Object.assign(builder.build(timed, invocationsKnown), warnings && { warnings });
 }
 
 /** The invocations that replace a drain's invocation, each with the element it removed. */
@@ -62,7 +63,7 @@ function dequeues(history: History, op: number, event: HistoryEvent, initially: 
     const maxElements = initially + maxEnqueued(history, history.key[op]!);
     return Array.from({ length: maxElements }, () => ({ event: dequeue, took: undefined }));
   }
-  const taken = history.output[op] === ABSENT ? null : history.values.get(history.output[op]!);
+  const taken = history.output[op] === ABSENT ? undefined : history.values.get(history.output[op]!);
   if (taken !== null && !isList(taken)) return [{ event, took: taken }]; // malformed: every model rejects it
   return [...(taken ?? []), null].map((took) => ({ event: dequeue, took }));
 }

@@ -35,7 +35,10 @@ export class CellParser {
   /** The first number that certainly has this decimal mark, and the first that may have it. */
   private readonly certain = new Map<string, Pick<Problem, 'line' | 'what'>>();
   private readonly ambiguous = new Map<string, Pick<Problem, 'line' | 'what'>>();
-  private firstTime: { readonly form: string; readonly line: number; readonly time: Time } | undefined;
+  private firstTime:
+    | { readonly form: string; readonly line: number; readonly time: Time; readonly heading: Heading }
+    | undefined;
+  private mixedUnits: Problem | undefined;
   /** The power of ten that converts numeric times in columns without a unit to nanoseconds. */
   private exponent: number | undefined;
   /** The first time with a fraction but no unit, which is probably not in nanoseconds. */
@@ -67,15 +70,17 @@ export class CellParser {
   }
 
   time(cell: string, heading: Heading, line: number): Time | undefined {
-    if (isNull(cell) || cell === '-1') return undefined;
+    if (cell === '-1') return undefined;
     const [form, time] = this.parseTime(cell, heading, line);
-    this.firstTime ??= { form, line, time };
+    this.firstTime ??= { form, line, time, heading };
     const first = this.firstTime;
     if (form !== first.form)
       throw new RecordError(
         `${heading.name} is ${previewJson(cell)}, ${form}, but line ${first.line} has ${first.form}`,
         'use one format for all times',
       );
+    if (form === 'a number' && heading.exponent !== first.heading.exponent)
+      this.compareUnits(first.heading, heading, line);
     if (form === 'a time of day' && (time > BigInt(first.time) + halfDay || time < BigInt(first.time) - halfDay)) {
       const what = `${heading.name} is ${previewJson(cell)}, more than 12 hours from the time in line ${first.line}`;
       throw new RecordError(what, 'the history may span midnight, so add the date');
@@ -94,7 +99,7 @@ export class CellParser {
       const what = `${unresolved.what}, where "${mark}" may be a decimal mark or a thousands separator`;
       sink.refuse({ line: unresolved.line, what, right: 'remove thousands separators, or add a zero to the fraction' });
     }
-    if (this.unitless !== undefined) sink.warn(this.unitless);
+    for (const warning of [this.unitless, this.mixedUnits]) if (warning !== undefined) sink.warn(warning);
     const comma = certain.get(',');
     if (comma !== undefined && this.separator !== ';')
       sink.warn({
@@ -102,6 +107,21 @@ export class CellParser {
         what: `${comma.what}, which is read as a decimal number`,
         right: 'write a list as [1,2]',
       });
+  }
+
+  /** A column without a unit may have that of the other column, or nanoseconds, and the verdict depends on which. */
+  private compareUnits(one: Heading, other: Heading, line: number): void {
+    const [bare, named] = one.exponent === undefined ? [one, other] : [other, one];
+    if (bare.exponent === undefined)
+      throw new RecordError(
+        `the column ${previewJson(named.name)} has a unit, but ${previewJson(bare.name)} has none`,
+        'name the unit in both columns, as in start_ms and end_ms',
+      );
+    this.mixedUnits ??= {
+      line,
+      what: `the columns ${previewJson(one.name)} and ${previewJson(other.name)} have different units`,
+      right: 'both are converted, but a time that was rounded to the coarser unit can change the verdict',
+    };
   }
 
   /** The number in a cell, written with a decimal point; `undefined` if it has none. */

@@ -23,6 +23,8 @@ const columnNames = {
 
 export type Column = keyof typeof columnNames;
 
+export const columns = Object.keys(columnNames) as readonly Column[];
+
 const meanings = synonyms(columnNames);
 
 /** The power of ten that turns each unit into nanoseconds. */

@@ -1,8 +1,11 @@
 import { asEvent, type LooseEvent } from '../event.ts';
+import { misspelledName } from '../misspelling.ts';
 import type { EventType, HistoryEvent, Value } from '../operation.ts';
+import { describesError, isNoError, isPlaceholder, saysApplied } from '../placeholders.ts';
 import { previewJson, RecordError } from '../record-error.ts';
 import { CellParser, isNull } from './csv-cells.ts';
-import type { Column, Heading } from './csv-header.ts';
+import { type Column, columns as columnNames, type Heading } from './csv-header.ts';
+import { NullSpellings } from './csv-nulls.ts';
 import {
   clientOf,
   emitIntervals,
@@ -10,6 +13,7 @@ import {
   sequentialClients,
   type Time,
   warnOfOverlaps,
+  warnOfUnits,
 } from './interval-events.ts';
 import { type EventSink, reportRecordError } from './jsonl.ts';
 import { eventTypeOf, isQuery, isUpdate, operationName, responseOf, resultOf } from './operation-names.ts';
@@ -34,14 +38,23 @@ export function validateHeader(headings: readonly Heading[]): RecordError | unde
 
 type Response = Pick<HistoryEvent, 'value' | 'result'>;
 
-/** Turns the rows of a table into events. Rows of events are passed on at once; rows of operations are sorted at the end. */
+/**
+ * Turns the rows of a table into events. Rows of events are passed on at once, until one has a doubtful response;
+ * rows of operations are sorted at the end.
+ */
 export class CsvTable {
   private readonly sink: EventSink;
   private readonly headings: readonly Heading[];
   private readonly positions = new Map<Column, number>();
   private readonly cells: CellParser;
   private readonly intervals: Interval[] = [];
-  private hasWarnedOfOutcomes = false;
+  private readonly nulls: NullSpellings;
+  private readonly held: (readonly [event: LooseEvent, line: number])[] = [];
+  /** The columns that have caused a warning. */
+  private readonly warned = new Set<Column>();
+  private hasTrueResult = false;
+  /** The line of the first successful `cas` with an empty result. */
+  private casWithoutResult: number | undefined;
   private row: readonly string[] = [];
   private line = 0;
 
@@ -50,14 +63,18 @@ export class CsvTable {
     this.headings = headings;
     this.cells = new CellParser(sink, separator);
     for (const [at, { column }] of headings.entries()) if (column !== undefined) this.positions.set(column, at);
-    const unread = headings
-      .filter(({ name, column }) => column === undefined && name !== '')
-      .map(({ name }) => previewJson(name));
+    this.nulls = new NullSpellings(sink);
+    const names = headings.filter(({ name, column }) => column === undefined && name !== '').map(({ name }) => name);
+    const unread = names.map(previewJson);
     if (unread.length === 0) return;
     const what =
       unread.length === 1 ? `the column ${unread[0]} is not read` : `the columns ${unread.join(', ')} are not read`;
+    const absent = columnNames.filter((column) => !this.positions.has(column));
+    const meant = names.flatMap((name) => misspelledName(name, absent) ?? []);
     const right =
-      'columns are process, type, f, key, value, input, output, result, time, start, end, index, node, error, phase';
+      meant.length === 0
+        ? `columns are ${columnNames.join(', ')}`
+        : `if that means ${meant.join(' and ')}, the verdict may be wrong`;
     sink.warn({ line, what, right });
   }
 
@@ -71,7 +88,11 @@ export class CsvTable {
     try {
       this.checkLength();
       if (this.hasOperationRows) this.intervals.push(this.interval());
-      else this.sink.take(this.event(), line);
+      else {
+        const event = this.event();
+        if (this.nulls.hasDoubts) this.held.push([event, line]);
+        else this.sink.take(event, line);
+      }
     } catch (error) {
       if (!(error instanceof RecordError)) throw error;
       reportRecordError(this.sink, error, line);
@@ -79,8 +100,23 @@ export class CsvTable {
   }
 
   end(): void {
-    const { intervals, sink } = this;
+    const { sink, nulls } = this;
     this.cells.end();
+    nulls.end();
+    if (this.hasTrueResult && this.casWithoutResult !== undefined)
+      sink.warn({
+        line: this.casWithoutResult,
+        what: 'the cas has no result, although other operations have the result true',
+        right: 'it counts as matched',
+      });
+    for (const [event, line] of this.held)
+      sink.take(event.type === 'ok' && isQuery(event.f) ? nulls.resolve(event) : event, line);
+    const intervals = this.intervals.map((interval) =>
+      nulls.hasDoubts && isQuery(interval.call.f)
+        ? { ...interval, completion: nulls.resolve(interval.completion) }
+        : interval,
+    );
+    warnOfUnits(intervals, sink);
     warnOfOverlaps(emitIntervals(intervals, sink, sequentialClients(intervals)), sink);
   }
 
@@ -106,8 +142,8 @@ export class CsvTable {
     if (type === undefined)
       throw new RecordError(`${this.heading('type').name} is empty`, 'expected invoke, ok, fail or info');
     const call = this.call();
-    const content = type === 'ok' ? this.response(call.f, this.value('result')) : this.argument();
-    const process = this.name('process');
+    const content = type === 'ok' ? this.response(call.f, true) : this.argument(call.f);
+    const process = this.identifier('process');
     return checked({
       process,
       type,
@@ -115,14 +151,14 @@ export class CsvTable {
       ...content,
       ...this.error(),
       time: this.time('time') ?? null,
-      index: this.name('index'),
+      index: this.text('index') === '' ? null : this.name('index'),
     });
   }
 
   private interval(): Interval {
     const common = this.call();
     const { f } = common;
-    const call = isQuery(f) && this.text('input') === '' ? common : { ...common, ...this.argument() };
+    const call = isQuery(f) && this.text('input') === '' ? common : { ...common, ...this.argument(f) };
     const [from, to] = [this.time('start'), this.time('end')];
     if (from === undefined)
       throw new RecordError(`${this.heading('start').name} is empty`, 'every operation has a start time');
@@ -140,16 +176,22 @@ export class CsvTable {
         'expected the outcome: ok, fail or info',
       );
     const type = stated ?? (isOpen ? 'info' : 'ok');
+    if (stated === undefined && to !== undefined && 'error' in error && !describesError(this.text('error')))
+      this.warnOnce(
+        'error',
+        `${this.heading('error').name} is ${previewJson(error.error)}, so the outcome of the operation counts as unknown`,
+        'leave the cell empty if there was no error, or add a status column',
+      );
     if (type !== 'info' && to === undefined)
       throw new RecordError(
         `the outcome is ${type}, but ${this.heading('end').name} is empty`,
         'an operation that returned has an end time',
       );
-    const response = type === 'ok' ? this.response(f, inResult === undefined ? this.value('result') : null) : {};
+    const response = type === 'ok' ? this.response(f, inResult === undefined) : {};
     const completion = { type, ...response, ...error };
     checked({ ...call, type: 'invoke' });
     checked({ f, ...completion });
-    return { client: clientOf(this.name('process')), from, to, line: this.line, call, completion };
+    return { client: clientOf(this.identifier('process')), from, to, line: this.line, call, completion };
   }
 
   /** In a table without an outcome column, `result` often holds the outcome. */
@@ -158,16 +200,18 @@ export class CsvTable {
     if (/^err(?:or)?$/i.test(word)) throw unclearOutcome(this.heading('result'), word);
     const outcome = eventTypeOf(word);
     if (outcome === undefined || outcome === 'invoke') return undefined;
-    if (!this.hasWarnedOfOutcomes) {
-      const what = `${this.heading('result').name} is ${previewJson(word)}, which is read as the outcome of the operation`;
-      this.sink.warn({
-        line: this.line,
-        what,
-        right: 'name the column status if it has outcomes, or output if it has values',
-      });
-    }
-    this.hasWarnedOfOutcomes = true;
+    this.warnOnce(
+      'result',
+      `${this.heading('result').name} is ${previewJson(word)}, which is read as the outcome of the operation`,
+      'name the column status if it has outcomes, or output if it has values',
+    );
     return outcome;
+  }
+
+  private warnOnce(column: Column, what: string, right: string): void {
+    if (this.warned.has(column)) return;
+    this.warned.add(column);
+    this.sink.warn({ line: this.line, what, right });
   }
 
   private type(): EventType | undefined {
@@ -178,11 +222,11 @@ export class CsvTable {
   }
 
   private call(): Omit<Interval['call'], 'value'> {
-    const f = operationName(this.text('f').replace(/^:/, ''));
-    if (f === '') throw new RecordError(`${this.heading('f').name} is empty`, 'expected the operation, such as read');
-    const key = this.name('key');
+    const f = operationName(this.cell('f').trim().replace(/^:/, ''));
+    if (isNull(f)) throw new RecordError(`${this.heading('f').name} is empty`, 'expected the operation, such as read');
+    const key = this.identifier('key');
     const node = this.text('node');
-    const phase = this.text('phase') || (/^(?:true|t|1|yes)$/i.test(this.text('final')) ? 'final' : '');
+    const phase = this.isFinal() ? 'final' : this.text('phase');
     return {
       f,
       ...(key === null ? {} : { key }),
@@ -191,25 +235,78 @@ export class CsvTable {
     };
   }
 
-  /** Without an input or value column the event has no value, which differs from null. */
-  private argument(): Response {
-    return this.hasAny('input', 'value') ? { value: this.value('input') ?? this.value('value') } : {};
+  private isFinal(): boolean {
+    const word = this.text('final');
+    const isFinal = /^(?:1|final)$/i.test(word) || (word === '' || word === '0' ? false : saysApplied(word));
+    if (isFinal !== undefined) return isFinal;
+    throw new RecordError(`${this.heading('final').name} is ${previewJson(word)}`, 'expected true or false');
   }
 
-  private response(f: string, result: Value): Response {
+  /** Without an input or value column the event has no value, which differs from null. */
+  private argument(f: string): Response {
+    if (!this.hasAny('input', 'value')) return {};
+    const column = this.firstFilled('input', 'value');
+    const value = this.value(column);
+    if (!isQuery(f) && !takesNoValue(f)) {
+      this.nulls.noteWritten(value);
+      if (value === null) this.nulls.noteNull('written', this.cell(column), this.line);
+    } else if (value !== null && this.text(column) === '') {
+      this.nulls.noteFiller(this.cell(column), this.line);
+      return { value: null };
+    }
+    return { value };
+  }
+
+  private response(f: string, hasResult: boolean): Response {
     if (!this.hasAny('value', 'output', 'result')) return {};
-    const [value, output] = [this.value('value'), this.value('output')];
-    const input = this.value('input') ?? value ?? undefined;
-    if (isUpdate(f)) return responseOf(f, input, result ?? output);
+    const result = hasResult ? this.filled('result') : null;
+    if (isUpdate(f)) {
+      const input = this.value(this.firstFilled('input', 'value')) ?? undefined;
+      const column = hasResult ? this.firstFilled('result', 'output') : 'output';
+      // Only a proposal returns a value of the object, which may resemble null.
+      const response = responseOf(f, input, f === 'propose' ? this.value(column) : this.filled(column));
+      this.hasTrueResult ||= response.result === true;
+      if (f === 'cas' && response.result === undefined && this.text(column) === '') this.casWithoutResult ??= this.line;
+      return response;
+    }
     const isValueInput = this.positions.has('output') && !this.positions.has('input') && !isQuery(f);
-    const seen = isValueInput ? output : (output ?? value);
-    if (seen === null && isQuery(f)) return { value: result };
-    return { value: seen, ...(result === null ? {} : { result: resultOf(f, result) }) };
+    const column = isValueInput ? 'output' : this.firstFilled('output', 'value');
+    // The result of a query is the value read, unless another column has one.
+    const isInResult =
+      isQuery(f) &&
+      hasResult &&
+      (this.value(column) === null
+        ? this.value('result') !== null
+        : this.text(column) === '' && result !== null && saysApplied(result) === undefined);
+    if (isInResult) return { value: this.observed('result') };
+    const value = isQuery(f) ? this.observed(column) : this.value(column);
+    return { value, ...(result === null ? {} : { result: resultOf(f, result) }) };
+  }
+
+  /** The value that a query returned. */
+  private observed(column: Column): Value {
+    const value = this.value(column);
+    const mayBeOutcome = column === 'result' && saysApplied(value) !== undefined;
+    if (value === null) this.nulls.noteNull('read', this.cell(column), this.line);
+    else if (mayBeOutcome || this.text(column) === '') this.nulls.noteDoubtful(value, this.line);
+    return value;
+  }
+
+  /** Of two columns with the same meaning, the one that has a value, or else a placeholder, or else null. */
+  private firstFilled(first: Column, second: Column): Column {
+    if (this.text(first) !== '') return first;
+    if (this.text(second) !== '' || !this.positions.has(first)) return second;
+    return isNull(this.cell(first)) && !isNull(this.cell(second)) ? second : first;
+  }
+
+  /** The value in a column, or null for a placeholder. */
+  private filled(column: Column): Value {
+    return this.text(column) === '' ? null : this.value(column);
   }
 
   private error(): Pick<HistoryEvent, 'error'> {
-    const error = this.text('error');
-    return /^(?:|0|f|false)$/i.test(error) ? {} : { error };
+    const error = this.cell('error').trim();
+    return isNoError(error) ? {} : { error };
   }
 
   private hasAny(...columns: Column[]): boolean {
@@ -225,9 +322,22 @@ export class CsvTable {
     return at === undefined ? '' : (this.row[at] ?? '');
   }
 
+  /** For columns in which a placeholder cannot be a real value. */
   private text(column: Column): string {
     const text = this.cell(column).trim();
-    return isNull(text) ? '' : text;
+    return isPlaceholder(text) ? '' : text;
+  }
+
+  /** A key or client that resembles null stays a name, since `NA` and `none` are plausible ones. */
+  private identifier(column: 'key' | 'process'): Value {
+    const name = this.name(column);
+    if (name !== null && this.text(column) === '')
+      this.warnOnce(
+        column,
+        `${this.heading(column).name} is ${previewJson(name)}, which is read as a name`,
+        `leave the cell empty if the operation has no ${column}`,
+      );
+    return name;
   }
 
   private name(column: Column): Value {
@@ -245,6 +355,8 @@ export class CsvTable {
     return text === '' ? undefined : this.cells.time(text, this.heading(column), this.line);
   }
 }
+
+const takesNoValue = (f: string): boolean => f === 'delete' || f === 'acquire' || f === 'release' || f === 'renew';
 
 const unclearOutcome = ({ name }: Heading, word: string): RecordError =>
   new RecordError(

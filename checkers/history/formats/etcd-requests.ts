@@ -1,3 +1,4 @@
+import { isNoError } from '../placeholders.ts';
 import type { Time } from './interval-events.ts';
 
 /** Requests and responses as etcd's robustness tests write them (`tests/robustness/model/types.go`). */
@@ -79,8 +80,8 @@ export function isEtcdRequest(input: unknown): input is Request {
   return typeof argument === 'object' && !Array.isArray(argument);
 }
 
-export const isSuccessResponse = ({ Error: error, ClientError, Persisted }: Response): boolean =>
-  !error && !ClientError && Persisted !== true;
+export const isSuccessResponse = ({ Error: error = '', ClientError = '', Persisted }: Response): boolean =>
+  isNoError(error) && isNoError(ClientError) && Persisted !== true;
 
 /** The steps that were executed, with their results; without a response, all that may have been. */
 export function stepsOf({ request, response }: Exchange): readonly { step: Step; result: Result | undefined }[] {
@@ -93,6 +94,12 @@ export function stepsOf({ request, response }: Exchange): readonly { step: Step;
   const steps = response.Txn?.Failure === true ? onFailure : onSuccess;
   return steps.map((step, at) => ({ step, result: response.Txn?.Results?.[at] ?? {} }));
 }
+
+/** Whether a response lacks the result of a range or a delete, which would otherwise count as finding no key. */
+export const lacksResults = (exchange: Exchange): boolean =>
+  exchange.response !== undefined &&
+  exchange.request.Type === 'txn' &&
+  stepsOf(exchange).some(({ step }, at) => step.Type !== 'put-operation' && !exchange.response?.Txn?.Results?.[at]);
 
 /** The first option that is set and not among the known ones. Ignoring it could misread the response. */
 export const unknownOption = (options: object | undefined, known: readonly string[]): string | undefined =>

@@ -88,6 +88,25 @@ export function warnOfOverlaps([first, ...others]: readonly Interval[], sink: Ev
   });
 }
 
+/** The smallest step between two units of time is a factor of 1000. */
+const minUnitRatio = 500;
+
+/**
+ * Warns if the ends seem to have a finer unit than the starts, which makes all operations overlap and so hides
+ * violations. The opposite mistake puts ends before their starts, which is an error.
+ */
+export function warnOfUnits(intervals: readonly Interval[], sink: EventSink): void {
+  const ended = intervals.filter(({ from, to }) => to !== undefined && from > 0);
+  const stretched = ended.filter(({ from, to }) => Number(to) >= minUnitRatio * Number(from));
+  if (stretched.length < 2 || 2 * stretched.length <= ended.length) return;
+  const { line, from, to } = stretched[0]!;
+  sink.warn({
+    line,
+    what: `most end times are hundreds of times their start times (here ${from} and ${to}), so the operations overlap`,
+    right: 'starts and ends must have the same unit and origin',
+  });
+}
+
 function endpointsOf(intervals: readonly Interval[]): Endpoint[] {
   const first = intervals.reduce<Time>((min, { from }) => (from < min ? from : min), intervals[0]?.from ?? 0);
   const isExact = intervals.every(({ from, to = 0 }) => typeof from === 'number' && typeof to === 'number');

@@ -1,5 +1,6 @@
 import { asEvent, RecordError } from '../event.ts';
 import type { EventType, Value } from '../operation.ts';
+import { previewJson } from '../record-error.ts';
 import { EdnParser } from './edn-reader.ts';
 import { EdnError } from './edn-text.ts';
 import { type EventReader, type EventSink, LineSplitter, reportRecordError } from './jsonl.ts';
@@ -12,6 +13,10 @@ import { namedTransaction } from './transaction-event.ts';
  */
 const operation =
   /^(?:.*?\bjepsen\.(?:util|print)(?: -|:)?\s+|\s*)(\d+|:[\w-]+)\s+:(invoke|ok|fail|info)\s+(:\S+|"[^"]*"|nil)(?:\s+(.*?))?\s*$/;
+
+/** Matches a line that is an operation except for one of its first three words. */
+const damagedOperation =
+  /^(?:.*?\bjepsen\.(?:util|print)(?: -|:)?\s+|\s*)(?:\d+\s+:?(?:invoke|ok|fail|info)(?:\s|$)|\d+\s+\S+\s+:[a-z]|[\w"-]+\s+:(?:invoke|ok|fail|info)\s+:[a-z])/;
 
 /**
  * Reads Jepsen's text output: `history.txt`, `jepsen.log` and the console. Values are EDN. Other lines are skipped,
@@ -43,7 +48,12 @@ export class JepsenLogReader implements EventReader {
 
   private read(text: string, line: number): void {
     const parts = operation.exec(text);
-    if (parts === null) return;
+    if (parts === null) {
+      const right = 'expected a process, a type and an operation, as in 0 :ok :read 3';
+      if (damagedOperation.test(text))
+        this.sink.skip?.({ line, what: `${previewJson(text)} is not an operation`, right });
+      return;
+    }
     this.found++;
     try {
       const event = asEvent(namedTransaction(record(parts, line)), () => {});

@@ -1,4 +1,5 @@
 import { asEvent, type LooseEvent, NotAnOperation, RecordError } from '../event.ts';
+import { misspelledName } from '../misspelling.ts';
 import type { HistoryEvent, Value } from '../operation.ts';
 import type { Problem } from '../problem.ts';
 import { previewJson } from '../record-error.ts';
@@ -107,9 +108,16 @@ export class UnknownFields {
   private readonly note = (field: string): void => {
     if (this.seen.has(field)) return;
     this.seen.add(field);
-    const right = 'fields are index, time, process, type, f, key, value, result, node, error, phase';
-    this.sink.warn({ line: this.line, what: `the field ${JSON.stringify(field)} is not read`, right });
+    this.sink.warn({ line: this.line, what: `the field ${JSON.stringify(field)} is not read`, right: adviceOn(field) });
   };
+}
+
+const fieldNames = 'index time process type f key value result node error phase final'.split(' ');
+
+function adviceOn(field: string): string {
+  if (field === 'final' || field === 'final?') return 'expected true or false';
+  const meant = misspelledName(field, fieldNames);
+  return meant === undefined ? `fields are ${fieldNames.join(', ')}` : `if it means ${meant}, the verdict may be wrong`;
 }
 
 /** Splits chunked text into lines. `ended` is false for a last line without a newline. */

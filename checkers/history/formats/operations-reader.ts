@@ -2,7 +2,7 @@ import { timeOf } from '../event-time.ts';
 import type { Value } from '../operation.ts';
 import { previewJson, RecordError } from '../record-error.ts';
 import { emitEtcdHistory } from './etcd-history.ts';
-import { type Exchange, isEtcdRequest, isSuccessResponse, type Response } from './etcd-requests.ts';
+import { type Exchange, isEtcdRequest, isSuccessResponse, lacksResults, type Response } from './etcd-requests.ts';
 import { clientOf } from './interval-events.ts';
 import { type EventSink, reportRecordError } from './jsonl.ts';
 import { parseLoosely } from './loose-json.ts';
@@ -24,15 +24,24 @@ export function isRecordedOperation(text: string): boolean {
 export class OperationsReader {
   private readonly sink: EventSink;
   private readonly operations: RecordedOperation[] = [];
+  /** Also those that have caused a warning. Porcupine uses `Metadata` only for its visualization. */
+  private readonly knownFields = new Set(['clientid', 'client', 'input', 'call', 'output', 'return', 'metadata']);
 
   constructor(sink: EventSink) {
     this.sink = sink;
   }
 
   read(text: string, line: number): void {
-    const operation = operationOf(text, line);
+    const fields = fieldsOf(text);
+    const operation = fields instanceof RecordError ? fields : operationOf(fields, line);
     if (operation instanceof RecordError) reportRecordError(this.sink, operation, line);
     else this.operations.push(operation);
+    if (fields instanceof RecordError) return;
+    for (const name of fields.keys()) {
+      if (this.knownFields.has(name)) continue;
+      this.knownFields.add(name);
+      this.sink.warn({ line, what: `the field ${JSON.stringify(name)} is not read`, right: shape });
+    }
   }
 
   end(): void {
@@ -49,7 +58,8 @@ export class OperationsReader {
     const response = (output ?? undefined) as Response | undefined;
     if (isEtcdRequest(input) && isWellFormed(input) && isWellFormed(response)) {
       const hasResponse = span.to !== undefined && response !== undefined && isSuccessResponse(response);
-      return { client, ...span, request: input, response: hasResponse ? response : undefined };
+      const exchange = { client, ...span, request: input, response: hasResponse ? response : undefined };
+      if (!lacksResults(exchange)) return exchange;
     }
     const what = `the operation with the Input ${previewJson(input)} is not a request to etcd with its response`;
     this.sink.refuse({
@@ -67,6 +77,8 @@ function isWellFormed(part: unknown, depth = 0): boolean {
   if (depth > 16) return false;
   return Object.entries(part).every(([name, content]) => {
     if (name === 'Key' || name === 'Start' || name === 'End') return typeof content === 'string';
+    if (/^(?:Deleted|Count|Limit|Revision)$/.test(name)) return typeof content === 'number';
+    if (/^(?:Failure|Persisted|KeysOnly)$/.test(name)) return typeof content === 'boolean';
     const isList = name === 'KVs' || name === 'Results' || name.startsWith('OperationsOn');
     if (isList && content !== null && !(Array.isArray(content) && !content.includes(null))) return false;
     return isWellFormed(content, depth + 1);
@@ -87,9 +99,7 @@ function fieldsOf(text: string): Map<string, Value> | RecordError {
   }
 }
 
-function operationOf(text: string, line: number): RecordedOperation | RecordError {
-  const fields = fieldsOf(text);
-  if (fields instanceof RecordError) return fields;
+function operationOf(fields: ReadonlyMap<string, Value>, line: number): RecordedOperation | RecordError {
   const input = fields.get('input');
   const from = timeOf(fields.get('call') ?? null);
   const end = timeOf(fields.get('return') ?? null);

@@ -1,7 +1,9 @@
 import { asEvent } from '../event.ts';
+import { misspelledName } from '../misspelling.ts';
 import type { Value } from '../operation.ts';
+import { describesError, isNoError, isPlaceholder, saysApplied } from '../placeholders.ts';
 import { previewJson, RecordError } from '../record-error.ts';
-import { type Completion, emitIntervals, type Interval, warnOfOverlaps } from './interval-events.ts';
+import { type Completion, emitIntervals, type Interval, warnOfOverlaps, warnOfUnits } from './interval-events.ts';
 import type { EventSink } from './jsonl.ts';
 import {
   eventTypeOf,
@@ -60,6 +62,7 @@ function fieldsOf<Name extends string>(object: Readonly<Record<string, Value>>, 
 export function emitPorcupineHistory(operations: readonly RecordedOperation[], sink: EventSink): void {
   const translation = new Translation(operations, sink);
   const intervals = operations.flatMap((operation) => translation.intervalOf(operation) ?? []);
+  warnOfUnits(intervals, sink);
   warnOfOverlaps(emitIntervals(intervals, sink), sink);
 }
 
@@ -71,20 +74,25 @@ function nameOf(input: Value): string | undefined {
 class Translation {
   private readonly sink: EventSink;
   private readonly warned = new Set<string>();
+  private readonly spellChecked = new Set<string>();
   /** Go writes every field of a struct, so an `Ok` that only `cas` sets is false in all other operations. */
   private readonly isOkOfCas: boolean;
+  /** The operations that returned true at least once. For the others, false may be Go's zero value. */
+  private readonly returningTrue: ReadonlySet<string | undefined>;
 
   constructor(operations: readonly RecordedOperation[], sink: EventSink) {
     this.sink = sink;
     const isCas = ({ input }: RecordedOperation) => nameOf(input) === 'cas';
     const isOk = ({ output }: RecordedOperation) => isObject(output) && fieldsOf(output, outputFields).ok === true;
     this.isOkOfCas = operations.some(isCas) && operations.filter(isOk).every(isCas);
+    const isTrue = ({ output }: RecordedOperation) =>
+      (isObject(output) ? fieldsOf(output, outputFields).result : output) === true;
+    this.returningTrue = new Set(operations.filter(isTrue).map(({ input }) => nameOf(input)));
   }
 
   intervalOf({ input, output, ...span }: RecordedOperation): Interval | undefined {
     const call = this.callOf(input, span.line);
-    const completion =
-      span.to === undefined ? ({ type: 'info' } as const) : this.completionOf(call, output ?? null, span.line);
+    const completion = span.to === undefined ? ({ type: 'info' } as const) : this.completionOf(call, output, span.line);
     const invalid = [
       { ...call, type: 'invoke' },
       { f: call.f, ...completion },
@@ -106,6 +114,7 @@ class Translation {
     if (!isObject(input)) return { f };
     const fields = fieldsOf(input, inputFields);
     const { key = null, from, to = fields.value, value, rest } = fields;
+    this.warnOfMisspelled('Input', rest, inputFields, line);
     const call = { f, ...(key === null ? {} : { key }) };
     const argument =
       f === 'cas' && from !== undefined && to !== undefined && !Array.isArray(value) ? [from, to] : value;
@@ -119,15 +128,32 @@ class Translation {
     return others.length === 0 ? call : { ...call, value: Object.fromEntries(others) };
   }
 
-  private completionOf({ f, value: input }: Interval['call'], output: Value, line: number): Completion {
-    if (!isObject(output)) return { type: 'ok', ...responseOf(f, input, output) };
-    const { value, result, ok, exists, unknown, error, status, rest } = fieldsOf(output, outputFields);
+  private completionOf({ f, value: input }: Interval['call'], output: Value | undefined, line: number): Completion {
+    // A missing Output differs from null, which is a value that a read can return.
+    if (output === undefined && isQuery(f)) return { type: 'ok' };
+    if (!isObject(output)) return this.responded(f, input, output ?? null, line);
+    const fields = fieldsOf(output, outputFields);
+    const { value, result, ok, exists, unknown, error = null, rest } = fields;
+    this.warnOfMisspelled('Output', rest, outputFields, line);
+    const flag = [ok, exists, unknown].find((content) => typeof (content ?? false) !== 'boolean');
+    if (flag !== undefined) {
+      const what = `the Output ${previewJson(output)} has ${previewJson(flag)} as a flag`;
+      this.sink.refuse({ line, what, right: 'expected true or false for Ok, Exists and Unknown' });
+    }
+    const status = typeof fields.status === 'string' && isPlaceholder(fields.status) ? null : fields.status;
     const stated = typeof status === 'string' ? eventTypeOf(status) : undefined;
-    const hasError = Boolean(error) && !(typeof error === 'string' && eventTypeOf(error) === 'ok');
-    const reason = hasError ? { error: error! } : {};
+    const hasError = !isNoError(error);
+    if (hasError && !isObject(error) && stated !== 'fail' && stated !== 'info' && !describesError(String(error)))
+      this.warn(
+        line,
+        `the Error ${previewJson(error)} makes the outcome unknown`,
+        'use null if there was no error',
+        'error',
+      );
+    const reason = hasError ? { error } : {};
     if (stated === 'fail') return { type: 'fail', ...reason };
     if (stated === 'info' || unknown === true || hasError) return { type: 'info', ...reason };
-    const unclear = status && stated !== 'ok' ? `the status ${previewJson(status)}` : undefined;
+    const unclear = (status || status === false) && stated !== 'ok' ? `the status ${previewJson(status)}` : undefined;
     if (unclear !== undefined || (ok === false && f !== 'cas' && !this.isOkOfCas)) {
       const right = 'the outcome counts as unknown; set Status to ok, fail or info to state it';
       this.warn(line, `${unclear ?? 'Ok: false'} in the Output of ${f} does not say whether it took effect`, right);
@@ -135,17 +161,45 @@ class Translation {
     }
     const applied = f === 'cas' ? (ok ?? result ?? value) : f === 'delete' ? (result ?? exists) : result;
     if (value === undefined && applied === undefined && exists !== false) {
-      if (Object.keys(rest).length > 0) return { type: 'ok', value: rest };
+      if (isUpdate(f)) this.warnOfUnread('Output', rest, line);
+      else if (Object.keys(rest).length > 0) return { type: 'ok', value: rest };
       // Go's omitempty leaves out 0, "" and nil alike, so a read without a Value has no known value.
       return isUpdate(f) ? { type: 'ok', ...responseOf(f, input, null) } : { type: 'ok' };
     }
     this.warnOfUnread('Output', rest, line);
-    if (isQuery(f)) return { type: 'ok', value: exists === false ? null : (value ?? result ?? null) };
+    if (isQuery(f)) {
+      // Next to a Value, the Result is a status, which the checker interprets.
+      if (value === undefined || saysApplied(result ?? null) === undefined)
+        return { type: 'ok', value: exists === false ? null : (value ?? result ?? null) };
+      const isZeroValue = result === false && !this.returningTrue.has(f);
+      return { type: 'ok', value: exists === false ? null : value, ...(isZeroValue ? {} : { result: result! }) };
+    }
     // The Value of an update is usually Go's zero value, not a response.
-    if (isUpdate(f))
-      return { type: 'ok', ...responseOf(f, input, applied ?? (f === 'propose' ? value : null) ?? null) };
+    if (isUpdate(f)) return this.responded(f, input, applied ?? (f === 'propose' ? value : null) ?? null, line);
     if (value === undefined) return { type: 'ok', ...responseOf(f, input, result ?? null) };
     return { type: 'ok', value: exists === false ? null : value, ...(result === undefined ? {} : { result }) };
+  }
+
+  /** A Go test must return some Output even for a write, and usually returns the zero value of its type. */
+  private responded(f: string, input: Value | undefined, output: Value, line: number): Completion {
+    const returnsNothing = /^(?:write|put|append|enqueue|broadcast)$/.test(f);
+    if (returnsNothing && output === false && !this.returningTrue.has(f)) {
+      const right = 'the outcome counts as unknown; use null as the Output, or set Status to ok, fail or info';
+      this.warn(line, `no ${f} returns true, so false does not say whether it took effect`, right);
+      return { type: 'info' };
+    }
+    return { type: 'ok', ...responseOf(f, input, returnsNothing && (output === 0 || output === '') ? null : output) };
+  }
+
+  /** A misspelled field matters even if it holds a zero value, or becomes part of the argument. */
+  private warnOfMisspelled(part: string, rest: object, known: ReadonlyMap<string, string>, line: number): void {
+    for (const name of Object.keys(rest)) {
+      const what = `the field ${JSON.stringify(name)} of ${part} is not read`;
+      if (this.spellChecked.has(what)) continue;
+      this.spellChecked.add(what);
+      const meant = misspelledName(normalizedName(name), known.keys());
+      if (meant !== undefined) this.warn(line, what, `if it means ${meant}, the verdict may be wrong`);
+    }
   }
 
   private warnOfUnread(part: string, rest: Record<string, Value>, line: number): void {
@@ -158,9 +212,9 @@ class Translation {
         );
   }
 
-  private warn(line: number, what: string, right: string): void {
-    if (this.warned.has(what)) return;
-    this.warned.add(what);
+  private warn(line: number, what: string, right: string, kind = what): void {
+    if (this.warned.has(kind)) return;
+    this.warned.add(kind);
     this.sink.warn({ line, what, right });
   }
 }

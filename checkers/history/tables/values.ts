@@ -44,6 +44,18 @@ export class ValueTable {
     return this.listParts;
   }
 
+  /** @internal Whether the table has a number or a boolean. */
+  get hasScalars(): boolean {
+    return (
+      this.literals.has(true) || this.literals.has(false) || this.numbers.subarray(0, this.count).some(Number.isFinite)
+    );
+  }
+
+  /** @internal All values that are strings. */
+  texts(): string[] {
+    return this.objects.filter((value) => typeof value === 'string');
+  }
+
   /** The value with this id. */
   get(id: number): Value {
     if (!(id >= 0 && id < this.count)) throw new RangeError(`no value has the id ${id}; the table has ${this.count}`);

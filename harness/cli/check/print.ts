@@ -1,5 +1,6 @@
 import { notesOf } from '../../../checkers/framework/notes.ts';
 import { type History, NEVER, UNKNOWN } from '../../../checkers/history/history.ts';
+import { formatProblem } from '../../../checkers/history/problem.ts';
 import { capitalised } from '../../../checkers/linearizability/explain/describe.ts';
 import type { Explanation } from '../../../checkers/linearizability/explain/explanation.ts';
 import { headline, othersViolated } from '../../../checkers/linearizability/explain/headline.ts';
@@ -48,6 +49,7 @@ function jsonOf({ file, verdict, results, history, parseMs, checkMs }: CheckedFi
     ...(verdict.kind === 'violation' ? { indexes: verdict.operations, ...jsonOfOperation(results, history) } : {}),
     ...(weaker === undefined ? {} : { weaker }),
     ...(notes.length === 0 ? {} : { notes }),
+    ...(history?.warnings === undefined ? {} : { warnings: history.warnings.map(formatProblem) }),
     ...results.map(({ isolation }) => (isolation === undefined ? {} : jsonOfIsolation(isolation, history!)))[0],
     ...(perKey && history !== undefined
       ? { perKey: results.flatMap((answer) => answer.perKey.map((key) => jsonOfKey(key, history))) }

@@ -182,9 +182,10 @@ describe('operations as the robustness tests of etcd record them', () => {
   test.each([
     ['another request', { Type: 'pop' }, /not a request to etcd/],
     ['steps that are not a list', { Type: 'txn', Txn: { OperationsOnSuccess: 5 } }, /not a request to etcd/],
+    ['a delete without a result', txn(remove('a'), remove('b')), /not a request to etcd with its response/],
     ['a delete of a range', txn({ ...remove('a'), Delete: { Key: 'a', End: 'z' } }), /the option End/],
   ])('%s among them is rejected', (_, request, what) => {
-    const paired = readHistory(abc + written(2, [3, 4], request, {}));
+    const paired = readHistory(abc + written(2, [3, 4], request, { Txn: { Results: [{}] } }));
     expect(paired.kind === 'malformed' && paired.problems[0]?.what).toMatch(what);
   });
 });
