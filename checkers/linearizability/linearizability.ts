@@ -10,6 +10,7 @@ import { Attempt, type CheckContext } from './attempt.ts';
 import type { Explanation } from './explain/explanation.ts';
 import { headline, othersViolated, provenFirst } from './explain/headline.ts';
 import { Explainer } from './explainer.ts';
+import { interpret, refusalOfOptions } from './interpret.ts';
 import { type LimitOptions, LimitReached, Limits } from './limits.ts';
 import { type NilReads, nilReadNote, nilReadsIn, restsOnNilReads } from './nil-reads.ts';
 import { type FailedCas, split } from './part.ts';
@@ -158,10 +159,11 @@ export function* decideParts(running: RunningCheck): InSteps<void> {
 const partBytesPerOperation = 32;
 
 /** Starts a check, or returns why the model cannot check the history. O(events). */
-export function startCheck(model: AnyModel, history: History, options: LinearizabilityOptions): RunningCheck | Refusal {
+export function startCheck(model: AnyModel, given: History, options: LinearizabilityOptions): RunningCheck | Refusal {
   const startedMs = options.now?.();
-  const initial = initialState(model, options.initial);
+  const initial = refusalOfOptions(options) ?? initialState(model, options.initial);
   if (initial.kind === 'refused') return initial;
+  const { history, doubt } = interpret(model, given);
   const unknownName = refusalOfFailed(model, history);
   if (!history.invocationsKnown) return unknownName ?? refused(withoutInvocations);
   const shared: CheckContext = {
@@ -179,7 +181,7 @@ export function startCheck(model: AnyModel, history: History, options: Lineariza
   const parts = split(history, model.partition, options.failedCas ?? 'ignore', hasUnknownResult);
   const attempts = parts.map((part) => new Attempt({ history, part, model, initial: initial.state }, shared));
   // Before anything is decided: an operation without a key may have changed every key.
-  const refusal = unknownName ?? refusalOfKeyless(model, history, parts);
+  const refusal = unknownName ?? doubt ?? refusalOfKeyless(model, history, parts);
   return { history, model, options, startedMs, attempts, shared, refusal, unrecognized: new Map() };
 }
 

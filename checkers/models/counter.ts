@@ -22,9 +22,12 @@ export const counter: Model<number, CounterInput, Value> = {
       ? { kind: 'state', state: value }
       : refused('the initial value of a counter must be a number'),
   understand(recorded) {
-    const { f, outcome, input, result } = recorded;
+    const { f, outcome, input, output, result } = recorded;
     switch (f) {
       case 'read':
+        // Null stays a violation, since it means that the counter itself was lost.
+        if (outcome === 'ok' && typeof (output ?? 0) !== 'number')
+          return refused(`the value of an ok read of a counter must be a number, got ${show(output)}`);
         return parseRead(recorded);
       case 'add':
         if (typeof input !== 'number') return refused('the value of an add must be a number');

@@ -1,3 +1,4 @@
+import { misspelledName } from '../history/misspelling.ts';
 import type { Value } from '../history/operation.ts';
 import { operation, type Recorded, refused, type Understanding } from './model.ts';
 import { field, show } from './value.ts';
@@ -54,6 +55,16 @@ export const earliestExpiry = (invokedNs: number, ttlNs: number): number =>
 export const mayFollowExpiry = (input: LockInput, expiresNs: number): boolean =>
   expiresNs !== Number.POSITIVE_INFINITY && expiresNs <= input.until;
 
+/** A field that probably holds the length of a lease. Ignoring it would make each expiry a violation. */
+export function misnamedTtl(input: Value | undefined): string | undefined {
+  if (field(input, 'ttlMs') !== undefined) return undefined;
+  return Object.keys(input ?? {}).find(
+    (name) =>
+      typeof field(input, name) === 'number' &&
+      (/^(?:ttl|lease(?!_?id)|expir)/i.test(name) || misspelledName(name, ['ttlms'])),
+  );
+}
+
 export function parseLockOperation(recorded: Recorded, model: string): Understanding<LockInput, LockResponse> {
   const { f, input, invokedNs: from, returnedNs: until } = recorded;
   const owner = field(input, 'owner');
@@ -62,7 +73,10 @@ export function parseLockOperation(recorded: Recorded, model: string): Understan
       if (owner === undefined)
         return refused(`the model ${model} requires an acquire to specify its owner: {"owner": ...}`);
       const ttlMs = field(input, 'ttlMs') ?? Number.POSITIVE_INFINITY;
-      if (typeof ttlMs !== 'number') return refused(`ttlMs must be a number of milliseconds, got ${show(ttlMs)}`);
+      if (typeof ttlMs !== 'number' || ttlMs <= 0)
+        return refused(`ttlMs must be a number of milliseconds above 0, got ${show(ttlMs)}`);
+      const misnamed = misnamedTtl(input);
+      if (misnamed !== undefined) return refused(`the length of a lease must be named ttlMs, got ${show(misnamed)}`);
       return withResponse(recorded, { kind: 'acquire', owner, ttlNs: ttlMs * 1e6, from, until });
     }
     case 'renew':

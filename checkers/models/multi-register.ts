@@ -81,6 +81,8 @@ function parseTransaction({
     return refused(
       `the ok of a txn must repeat the invocation's list; invoked with ${show(input)}, got ${show(output)}`,
     );
+  if ((output as readonly Value[][]).some((step) => step.length < 3))
+    return refused(`the ok of a txn must have the value of each read (null when there was none), got ${show(output)}`);
   if (request.micros.every((micro) => micro.kind === 'write')) return operation(request.micros, undefined);
   return operation(request.micros, response.values);
 }

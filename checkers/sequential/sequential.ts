@@ -1,6 +1,7 @@
 import type { History } from '../history/history.ts';
 import type { Value } from '../history/operation.ts';
 import { describe } from '../linearizability/explain/explanation.ts';
+import { interpret, refusalOfOptions } from '../linearizability/interpret.ts';
 import { type LimitOptions, Limits } from '../linearizability/limits.ts';
 import { type NilReads, nilReadsIn } from '../linearizability/nil-reads.ts';
 import { type FailedCas, keyOfPart, type Part, split } from '../linearizability/part.ts';
@@ -123,9 +124,10 @@ export function checkSequential(model: AnyModel, history: History, options: Sequ
 
 const waitingIn = ({ search, programs }: ProgramSearch): number[] => search.waiting.map((row) => programs.ops[row]!);
 
-function begin(model: AnyModel, history: History, options: SequentialOptions) {
-  const start = startOf(model, options.initial);
+function begin(model: AnyModel, given: History, options: SequentialOptions) {
+  const start = refusalOfOptions(options) ?? startOf(model, options.initial);
   if ('why' in start) return start;
+  const { history, doubt } = interpret(model, given);
   if (model.timed) return refused(`the model ${model.name} depends on real time, which sequential consistency ignores`);
   const limits = new Limits(options);
   const hasUnknownResult = options.nilReads === 'unknown' ? nilReadsIn(model, history) : undefined;
@@ -149,7 +151,7 @@ function begin(model: AnyModel, history: History, options: SequentialOptions) {
   };
 
   const plain = refusalOfKeyless(model, history, all) ?? prepare(model, start.state, selected);
-  const refusal = refusalOfFailed(model, history) ?? ('why' in plain ? plain : undefined);
+  const refusal = refusalOfFailed(model, history) ?? doubt ?? ('why' in plain ? plain : undefined);
   const prepared =
     'why' in plain
       ? prepare(withHavoc(model), exactly(start.state), aroundUnrecognized(model, history, all, selected))

@@ -1,6 +1,7 @@
 import { type Affected, packOperations } from '../../affected.ts';
 import type { History } from '../../history/history.ts';
 import type { AnyModel } from '../../models/model.ts';
+import { interpret } from '../interpret.ts';
 import { split } from '../part.ts';
 import type { Subproblem } from '../procedure.ts';
 import { cellAnomalies } from './cells.ts';
@@ -39,10 +40,11 @@ export class AnomalyCollector {
  * Finds the register anomalies that show as a contradiction between two operations, in linear time and without deciding
  * linearizability. Empty for other models. The limits of a check do not apply.
  */
-export function registerAnomalies(model: AnyModel, history: History): Affected {
+export function registerAnomalies(model: AnyModel, given: History): Affected {
   const anomalies = new AnomalyCollector();
   if (model.cell !== undefined) {
     const { initial } = model;
+    const { history } = interpret(model, given);
     for (const part of split(history, model.partition, 'ignore')) anomalies.add({ history, part, model, initial });
   }
   return anomalies.affected(Number.POSITIVE_INFINITY);

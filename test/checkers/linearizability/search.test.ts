@@ -387,11 +387,11 @@ describe('leases in a history without times', () => {
     returnedAt: owner === 'a' ? 1 : 3,
   });
 
-  test('may have expired at any moment; with times they may not', () => {
+  test('cannot be checked; with times they can', () => {
     const calls = [acquire('a'), acquire('b')];
     const kind = (timed: boolean) =>
       checkLinearizability(models.get('owner-mutex')!, record(calls, timed)).verdict.kind;
-    expect(kind(false)).toBe('pass');
+    expect(kind(false)).toBe('undecided');
     expect(kind(true)).toBe('violation');
   });
 

@@ -1,5 +1,6 @@
 import { ABSENT, type History } from '../../../history/history.ts';
 import type { Value } from '../../../history/operation.ts';
+import { misnamedTtl } from '../../../models/lease.ts';
 import { field, keyOf } from '../../../models/value.ts';
 import type { Subproblem } from '../../procedure.ts';
 import { checkpointMask } from '../evidence.ts';
@@ -67,7 +68,8 @@ export function ownedOperations(
 /** The owner in an input; `undefined` if the input has a lease or a non-numeric token. */
 function plainOwner(input: Value): Value | undefined {
   const token = field(input, 'token') ?? 0;
-  return (field(input, 'ttlMs') ?? null) === null && typeof token === 'number' ? field(input, 'owner') : undefined;
+  const hasLease = (field(input, 'ttlMs') ?? misnamedTtl(input)) !== undefined;
+  return !hasLease && typeof token === 'number' ? field(input, 'owner') : undefined;
 }
 
 function granted(history: History, result: number, acquires: boolean): boolean {
