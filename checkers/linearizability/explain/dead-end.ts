@@ -1,6 +1,8 @@
+import { FAILED, OK } from '../../history/history.ts';
 import { GONE, KEPT, weakened } from '../part.ts';
 import type { Subproblem } from '../procedure.ts';
 import { DROPPED } from '../search/class-table.ts';
+import { recorded } from '../search/recorded.ts';
 import type { InSteps } from '../turns.ts';
 import type { Decider } from './decider.ts';
 import { type Classified, classified, type Laws } from './laws/laws.ts';
@@ -48,7 +50,8 @@ const maxOpsForPrefix = 200_000;
  * Finds the dead end of a subproblem that its final return makes illegal. Returns `undefined` if the decider's budget
  * runs out before any state is known.
  */
-export function* deadEndOf(subproblem: Subproblem, laws: Laws, decider: Decider): InSteps<DeadEnd | undefined> {
+export function* deadEndOf(cut: Subproblem, laws: Laws, decider: Decider): InSteps<DeadEnd | undefined> {
+  const subproblem = withoutIneffective(cut);
   const { part } = subproblem;
   const last = part.events.at(-1)! >>> 1;
   const ordered = part.ops.length <= maxOpsForPrefix;
@@ -82,6 +85,21 @@ export function* deadEndOf(subproblem: Subproblem, laws: Laws, decider: Decider)
     known: found === undefined ? 'some' : found.orUnnoticed ? 'unnoticed' : 'all',
     attempts,
   };
+}
+
+/**
+ * Removes the operations that are pending at the cut, but later fail or report that they changed nothing. The object
+ * never had the states that they would have produced.
+ */
+function withoutIneffective(subproblem: Subproblem): Subproblem {
+  const { part, history, model } = subproblem;
+  const isIneffective = (op: number): boolean => {
+    if (history.outcome[op] !== OK) return history.outcome[op] === FAILED;
+    const understood = model.understand(recorded(history, op, OK));
+    return understood.kind === 'operation' && model.observes(understood.input, understood.seen);
+  };
+  const fate = Uint8Array.from(part.ops, (op, own) => (part.definite[own] === 0 && isIneffective(op) ? GONE : KEPT));
+  return fate.includes(GONE) ? { ...subproblem, part: weakened(part, fate) } : subproblem;
 }
 
 function without(subproblem: Subproblem, own: number): Subproblem {

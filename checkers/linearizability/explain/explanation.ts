@@ -5,14 +5,14 @@ import type { Subproblem } from '../procedure.ts';
 import type { InSteps } from '../turns.ts';
 import { type Attempt, type DeadEnd, deadEndOf } from './dead-end.ts';
 import { Decider } from './decider.ts';
-import { capitalised, describe, describeInvocation } from './describe.ts';
+import { capitalised, describe } from './describe.ts';
 import { lawsOf } from './laws/registry.ts';
 import { likeliestWriters } from './likeliest-writers.ts';
 import { locateViolation } from './locate.ts';
 import { misreported } from './misreported.ts';
-import { paragraph } from './paragraph.ts';
+import { misreportedClause, paragraph, placeholderClause } from './paragraph.ts';
 import { type Shrunk, shrink } from './shrink.ts';
-import { operationsCitedBy, returnedBefore, valueReason } from './value-reason.ts';
+import { operationsCitedBy, returnedBefore, type ValueReason, valueReason } from './value-reason.ts';
 
 export type { Attempt } from './dead-end.ts';
 export { describe } from './describe.ts';
@@ -44,7 +44,7 @@ export interface Explanation {
    * The definite operations of the shrunk history, `operation` and `misreported`.
    */
   readonly involved: readonly number[];
-  /** Operations that were reported as failed, but would explain everything if they had happened. */
+  /** Operations that were reported as failed, but plausibly took effect, which would explain the violation. */
   readonly misreported: readonly number[];
   /** A linearization of the history up to that point; missing if the limits left no time to find one. */
   readonly prefix: readonly number[] | undefined;
@@ -195,7 +195,7 @@ function* explainFully(attempt: PartAttempt, illegal: Illegal, shared: CheckCont
   const hasReason = ruledOutByResult === undefined && isSmall && guess?.kind !== 'unwritten';
   const reason = hasReason ? valueReason(illegalPrefix, new Set(left), subproblem) : guess;
   yield;
-  const why = sentence(history, { unexplained, ruledOutByResult, misreported: failures }, whole);
+  const why = sentence(history, { unexplained, ruledOutByResult, misreported: failures, reason }, whole);
   const end = reachableDeadEnd(shrunk, small, whole);
   const findings = { history, ruledOutByResult, end, endIsOfWhole: end === whole, reason, misreported: failures };
   return {
@@ -259,11 +259,12 @@ interface SentenceParts {
   readonly unexplained: number;
   readonly ruledOutByResult: number | undefined;
   readonly misreported: readonly number[];
+  readonly reason: ValueReason | undefined;
 }
 
 function sentence(
   history: History,
-  { unexplained, ruledOutByResult, misreported }: SentenceParts,
+  { unexplained, ruledOutByResult, misreported, reason }: SentenceParts,
   end: DeadEnd | undefined,
 ): string {
   const own = end?.attempts.filter(({ operation, refusal }) => operation === unexplained && refusal !== undefined);
@@ -276,9 +277,7 @@ function sentence(
     ...(ruledOutByResult === undefined
       ? []
       : [`${describe(history, ruledOutByResult)} would explain it with a different result`]),
-    ...misreported.map(
-      (op) => `${describeInvocation(history, op)} was reported as failed; if it took effect anyway, that explains it`,
-    ),
+    ...(misreported.length > 0 ? [misreportedClause(history, misreported)] : placeholderClause(reason)),
   ];
   const known = `no order explains ${describe(history, unexplained)}`;
   return clauses.length === 0 ? known : `${known}: ${clauses.join('; ')}`;

@@ -1,5 +1,12 @@
+import { ABSENT, OK } from '../../history/history.ts';
+import type { AnyModel, Recorded } from '../../models/model.ts';
+import { models } from '../../models/models.ts';
+import { withOwnOutcomes } from '../interpret.ts';
 import type { Subproblem } from '../procedure.ts';
+import { recorded } from '../search/recorded.ts';
 import type { InSteps } from '../turns.ts';
+import { CellView, NO_VALUE } from './cell-view.ts';
+import { indexInPart } from './cuts.ts';
 import type { Decider } from './decider.ts';
 import { failuresBefore, withFailures } from './failures.ts';
 
@@ -18,7 +25,7 @@ const maxTried = 16;
 /**
  * Finds operations that were reported as failed, but would make an illegal subproblem legal if they had taken effect.
  * Reporting an indeterminate outcome as a failure is a common client bug. Returns numbers in the history; empty if
- * there are none or the decider's budget runs out.
+ * there are none, if that explanation is not plausible, or if the decider's budget runs out.
  *
  * `small` is a smaller subproblem that is illegal for the same reason. For a long subproblem, candidates that do not
  * explain `small` are skipped.
@@ -34,10 +41,35 @@ export function* misreported(subproblem: Subproblem, small: Subproblem, decider:
   if (failures.length === 0 || (yield* decider.illegal(withIndeterminate(tried, failures)))) return [];
   for (const one of failures.slice(-maxTried).reverse()) {
     if (yield* decider.illegal(withIndeterminate(tried, [one]))) continue;
-    if ((yield* decider.order(withIndeterminate(subproblem, [one]))) !== undefined) return [one];
+    if ((yield* decider.order(withIndeterminate(subproblem, [one]))) === undefined) continue;
+    if (yield* isPlausible(subproblem, [one], decider)) return [one];
   }
   const order = yield* decider.order(withIndeterminate(subproblem, failures));
-  return failures.filter((op) => order?.includes(op));
+  const used = failures.filter((op) => order?.includes(op));
+  return used.length > 0 && used.length <= maxTried && (yield* isPlausible(subproblem, used, decider)) ? used : [];
+}
+
+/**
+ * Where values recur, almost any old failure explains a stale read, if it may take effect arbitrarily late. So failures
+ * count only if nothing else has their effect, or if they explain the history within their own intervals.
+ */
+function* isPlausible(subproblem: Subproblem, failures: readonly number[], decider: Decider): InSteps<boolean> {
+  const wide = withIndeterminate(subproblem, failures);
+  if (failures.every((op) => isOnlySource(wide, op))) return true;
+  const succeeded = withSuccesses(subproblem, failures);
+  return succeeded !== undefined && (yield* decider.order(succeeded)) !== undefined;
+}
+
+/** Whether no other operation writes the same value or, for other objects, is the same call with an argument. */
+function isOnlySource(subproblem: Subproblem, op: number): boolean {
+  const { part, history } = subproblem;
+  const { f, input } = history;
+  const view = CellView.of(subproblem);
+  const made = view?.makes(indexInPart(part, op)) ?? NO_VALUE;
+  if (view !== undefined && made !== NO_VALUE)
+    return made !== view.initial && part.ops.every((other, own) => other === op || view.makes(own) !== made);
+  if ((history.operation(op).input ?? null) === null) return false;
+  return part.ops.every((other) => other === op || f[other] !== f[op] || input[other] !== input[op]);
 }
 
 /** The subproblem with the given failed operations added as indeterminate. */
@@ -48,3 +80,25 @@ function withIndeterminate(subproblem: Subproblem, failures: readonly number[]):
   const events = part.events.filter((event) => (event & 1) === 0 || wide.failed[event >>> 1] === 0);
   return { ...wide.subproblem, part: { ...part, definite, events } };
 }
+
+/** The subproblem with the given failed operations added as successful; `undefined` if the model cannot express that. */
+function withSuccesses(subproblem: Subproblem, failures: readonly number[]): Subproblem | undefined {
+  const history = withOwnOutcomes(subproblem.history);
+  for (const op of failures) {
+    history.outcome[op] = OK;
+    history.result[op] = ABSENT;
+  }
+  const wide = { ...withFailures(subproblem, failures).subproblem, history };
+  const { model } = subproblem;
+  if (failures.every((op) => model.understand(recorded(history, op, OK)).kind === 'operation')) return wide;
+  return models.get(model.name) === model ? { ...wide, model: withOptionalResponses(model) } : undefined;
+}
+
+/** A failed dequeue or transaction has no recorded response, which its model requires of a successful one. */
+const withOptionalResponses = (model: AnyModel): AnyModel => ({
+  ...model,
+  understand(operation: Recorded) {
+    const understood = model.understand(operation);
+    return understood.kind === 'refused' ? model.understand({ ...operation, outcome: 'unknown' }) : understood;
+  },
+});

@@ -1,4 +1,5 @@
 import type { History } from '../../history/history.ts';
+import { isPlaceholder } from '../../history/placeholders.ts';
 import { show } from '../../models/value.ts';
 import type { Subproblem } from '../procedure.ts';
 import { eventPositions } from './cuts.ts';
@@ -30,7 +31,9 @@ export function paragraph(findings: Findings): string {
     reason === undefined
       ? [...start(shrunk), ...story(shrunk), ...ending(findings), ...others(shrunk)]
       : byValue(history, reason);
-  return [...main, ...describeOtherResult(findings), ...describeMisreported(findings)].join(' ');
+  const placeholder =
+    findings.misreported.length > 0 ? [] : placeholderClause(reason).map((text) => `${capitalised(text)}.`);
+  return [...main, ...describeOtherResult(findings), ...describeMisreported(findings), ...placeholder].join(' ');
 }
 
 function describeOtherResult({ history, ruledOutByResult }: Findings): string[] {
@@ -40,9 +43,22 @@ function describeOtherResult({ history, ruledOutByResult }: Findings): string[] 
 
 function describeMisreported({ history, misreported }: Findings): string[] {
   if (misreported.length === 0) return [];
-  const names = capitalised(listed(misreported.map((op) => describeInvocation(history, op))));
-  const [were, they] = misreported.length > 1 ? ['were', 'they'] : ['was', 'it'];
-  return [`${names} ${were} reported as failed; if ${they} took effect anyway, that explains everything.`];
+  return [`${capitalised(misreportedClause(history, misreported))}.`];
+}
+
+/** The history cannot show whether the object or the report of a failure is wrong, so this is only an alternative. */
+export function misreportedClause(history: History, misreported: readonly number[]): string {
+  const names = listed(misreported.map((op) => describeInvocation(history, op)));
+  return `alternatively, ${names} ${misreported.length > 1 ? 'were' : 'was'} reported as failed but took effect`;
+}
+
+/** For a value that nothing wrote and that is a common way to record "no value". */
+export function placeholderClause(reason: ValueReason | undefined): string[] {
+  if (reason?.kind !== 'unwritten' || reason.later !== undefined) return [];
+  const { value } = reason;
+  if (!(value === 0 || value === false || value === '' || (typeof value === 'string' && isPlaceholder(value))))
+    return [];
+  return [`if ${show(value)} means "no value", record null instead, or make it the initial value (--initial)`];
 }
 
 /** Why a register cannot have held the value that was found. */

@@ -1,7 +1,7 @@
 import type { Subproblem } from '../procedure.ts';
 import { allReductions, type Reductions } from '../search/reductions.ts';
 import type { InSteps } from '../turns.ts';
-import { singletonPart, suffixFrom } from './cuts.ts';
+import { indexInPart, singletonPart, suffixFrom } from './cuts.ts';
 import { type Decider, prepareSearch } from './decider.ts';
 import { classified, type Laws } from './laws/laws.ts';
 
@@ -53,9 +53,14 @@ export function* statesAtEnd(subproblem: Subproblem, laws: Laws, decider: Decide
   const late = latestSuffix(exact ?? subproblem, laws);
   yield;
   const found = late && (yield* blockedIn(late, decider));
-  if (found?.states.length === 1) return found;
+  // The suffix makes completed operations indeterminate, so it must not omit the states of unobserved ones.
+  if (found?.states.length === 1 && !(found.orUnnoticed && weakensAny(late!, subproblem))) return found;
   return exact !== undefined || length <= maxSearchedOps ? yield* blockedIn(exact ?? subproblem, decider) : undefined;
 }
+
+/** Whether a cut has an indeterminate operation that is definite in the whole. */
+const weakensAny = ({ part }: Subproblem, whole: Subproblem): boolean =>
+  part.ops.some((op, own) => part.definite[own] === 0 && whole.part.definite[indexInPart(whole.part, op)] === 1);
 
 /** The states in which an exhaustive search is blocked at the last event. */
 function* blockedIn(subproblem: Subproblem, decider: Decider): InSteps<StatesAtEnd | undefined> {

@@ -35,6 +35,10 @@ const found = ({ f, input, output }: Call) => JSON.stringify(f === 'cas' ? (inpu
 const others = (calls: readonly Call[], ...except: readonly Call[]) =>
   calls.filter(({ invokedAt }) => except.every((call) => call.invokedAt !== invokedAt));
 
+/** The record shows that the call changed nothing, although it might have while it was pending. */
+const isIneffective = ({ f, outcome, result, output }: Call): boolean =>
+  outcome === 'failed' || (outcome === 'ok' && (result === false || (f === 'dequeue' && output === null)));
+
 const op = String.raw`(?:(?!\(index)[^.])+ \(index (\d+)\)`;
 const sentence = (text: string) => new RegExp(`^${text.replaceAll('OP', op).replaceAll('VALUE', '(\\S+)')}\\.$`);
 
@@ -92,7 +96,7 @@ const claims: readonly [RegExp, (example: Case, ...text: string[]) => boolean][]
       at(a!).outcome === 'ok' && explanation.involved.some((own) => inOrder(all)[own] === at(a!)),
   ],
   [
-    sentence('(.+) (?:was|were) reported as failed; if (?:it|they) took effect anyway, that explains everything'),
+    sentence('Alternatively, (.+) (?:was|were) reported as failed but took effect'),
     ({ known, at, ends }, text) => {
       const failed = [...text!.matchAll(/\(index (\d+)\)/g)].map(([, index]) => at(index!).invokedAt);
       const happened = known.map((call): Call => {
@@ -101,6 +105,10 @@ const claims: readonly [RegExp, (example: Case, ...text: string[]) => boolean][]
       });
       return failed.length > 0 && ends(happened).size > 0;
     },
+  ],
+  [
+    sentence('If VALUE means "no value", record null instead, or make it the initial value \\(--initial\\)'),
+    ({ known }, value) => value === '0' && !known.some(writes(value)),
   ],
   [
     sentence('It begins with OP, which left the state VALUE'),
@@ -142,7 +150,8 @@ const claims: readonly [RegExp, (example: Case, ...text: string[]) => boolean][]
     ({ at, explanation, all, ends }, allowed, alone, text) => {
       const a = allowed ?? alone;
       const { core, maybe, begins } = explanation.shrunk!;
-      const weaker = maybe.map((own): Call => {
+      const effective = maybe.filter((own) => !isIneffective(inOrder(all)[own]!));
+      const weaker = effective.map((own): Call => {
         return { ...inOrder(all)[own]!, outcome: 'unknown', returnedAt: Number.POSITIVE_INFINITY };
       });
       const shown = [...core.map((own) => inOrder(all)[own]!), ...weaker].filter((call) => call !== at(a!));
@@ -229,7 +238,8 @@ test.each(['register', 'cas-register', 'counter', 'fifo-queue'])('every sentence
       const known = knownBy(own, moment, true).filter(({ invokedAt }) => invokedAt < last.returnedAt);
       const ends = (some: readonly Call[], from = object.fresh) => endsOf(object, some, from);
       const at = (index: string) => all[all.findIndex((_, i) => history.index(i) === Number(index))]!;
-      const before = knownBy(own, last.returnedAt, false).filter(({ invokedAt }) => invokedAt !== last.invokedAt);
+      const effective = own.filter((call) => call.returnedAt <= last.returnedAt || !isIneffective(call));
+      const before = knownBy(effective, last.returnedAt, false).filter(({ invokedAt }) => invokedAt !== last.invokedAt);
       const orders: Case['orders'] = (visit) => everyOrder(object, before, object.fresh, visit);
       const context = `seed ${seed}: ${JSON.stringify(all)}\n${JSON.stringify(explanation)}`;
       if (explanation.operation === explanation.unexplained && explanation.states.length > 0) {

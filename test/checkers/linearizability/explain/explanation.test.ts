@@ -180,10 +180,10 @@ describe('the contradiction in prose', () => {
     const { why, paragraph, misreported, involved } = explained('register', [write(1, 0, 1), failed, read(5, 4, 5)]);
     expect(why).toBe(
       'no order explains read -> 5 by process 2 (index 4): it read 5 while the value was 1; ' +
-        'write 5 by process 1 (index 2) was reported as failed; if it took effect anyway, that explains it',
+        'alternatively, write 5 by process 1 (index 2) was reported as failed but took effect',
     );
     expect(paragraph).toContain(
-      'Write 5 by process 1 (index 2) was reported as failed; if it took effect anyway, that explains everything.',
+      'Alternatively, write 5 by process 1 (index 2) was reported as failed but took effect.',
     );
     expect({ misreported, involved }).toEqual({ misreported: [1], involved: [1, 2] });
   });
