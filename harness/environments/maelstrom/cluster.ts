@@ -47,6 +47,7 @@ export class MaelstromCluster implements RunningCluster {
   readonly #protocolErrors: string[] = [];
   #hasStarted = false;
   #hasLoad = false;
+  #isBacklogIgnored = false;
   #recoveryStartNs: number | undefined;
   #stopped: Promise<void> | undefined;
 
@@ -116,10 +117,16 @@ export class MaelstromCluster implements RunningCluster {
 
   /** The rest before the final reads starts after recovery. Nodes should not spend it on a backlog from the load. */
   #isCatchingUp(): boolean {
-    if (!this.#hasLoad) return false;
+    if (!this.#hasLoad || this.#isBacklogIgnored) return false;
     const nowNs = this.#host.time.nowNs();
     this.#recoveryStartNs ??= nowNs;
-    return nowNs - this.#recoveryStartNs < maxBacklogWaitMs * nsPerMs && this.#host.hasBacklog?.() === true;
+    if (this.#host.hasBacklog?.() !== true) return false;
+    if (nowNs - this.#recoveryStartNs < maxBacklogWaitMs * nsPerMs) return true;
+    this.#isBacklogIgnored = true;
+    this.#host.print(
+      `faultline: warning: messages are still queued ${maxBacklogWaitMs / 1000} s after the load, so the final reads may miss them; lower the rate`,
+    );
+    return false;
   }
 
   crashes(): readonly Crash[] {

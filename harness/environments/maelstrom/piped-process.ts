@@ -1,9 +1,10 @@
 /** Starts a node as Java's `ProcessBuilder` does for Maelstrom. */
-import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
+import type { ChildProcess } from 'node:child_process';
 import { closeSync, constants, mkdtempSync, openSync, realpathSync, rmSync } from 'node:fs';
 import { Socket } from 'node:net';
 import { delimiter, join } from 'node:path';
 import type { Readable, Writable } from 'node:stream';
+import { execa, execaSync } from 'execa';
 import type { MaelstromProgram } from '../../../system-under-test/contract/maelstrom.ts';
 import { EnvironmentError } from '../../support/errors.ts';
 import { firstLineOf } from '../../support/first-line.ts';
@@ -34,10 +35,17 @@ export function startPiped(
   // A script finds its files through `$0`. A binary keeps its link, by which Python finds its virtual environment.
   const file = firstLineOf(path) === undefined ? path : realpathSync(path);
   const [program, words] = needsShell(file) ? ['/bin/sh', [file, ...args]] : [file, args];
-  const options = { cwd: directory, detached: true, env: { ...process.env, ...environment } };
+  const options = {
+    cwd: directory,
+    env: environment,
+    detached: true,
+    cleanup: false,
+    reject: false,
+    buffer: false,
+  } as const;
   // Node's own pipes are sockets. Only Linux refuses to open those as /dev/stdin: elsewhere, that duplicates a descriptor.
   if (process.platform !== 'linux') {
-    const child = spawn(program, words, options);
+    const child = execa(program, words, options);
     return { child, stdin: child.stdin, stdout: child.stdout, stderr: child.stderr };
   }
   const [input, output, errors] = openPipes(directory);
@@ -46,7 +54,8 @@ export function startPiped(
     [input.read, output.write, errors.write],
   ];
   try {
-    const child = spawn(program, words, { ...options, stdio: inherited });
+    // execa's types allow only a few descriptors, but it accepts any.
+    const child: ChildProcess = execa(program, words, { ...options, stdio: inherited as [0, 1, 2] });
     const [stdin, stdout, stderr] = own.map((fd, at) => new Socket({ fd, readable: at > 0, writable: at === 0 }));
     child.once('exit', () => stdin!.destroy()).once('error', () => stdin!.destroy());
     return { child, stdin: stdin!, stdout: stdout!, stderr: stderr! };
@@ -69,7 +78,7 @@ function openPipes(directory: string): [Pipe, Pipe, Pipe] {
   try {
     const paths = ['stdin', 'stdout', 'stderr'].map((name) => join(parent, name));
     const PATH = ['/usr/bin', '/bin', process.env.PATH].filter(Boolean).join(delimiter);
-    execFileSync('mkfifo', paths, { env: { PATH }, stdio: ['ignore', 'ignore', 'pipe'] });
+    execaSync('mkfifo', paths, { env: { PATH } });
     return paths.map(openBothEnds) as [Pipe, Pipe, Pipe];
   } catch (cause) {
     throw new EnvironmentError(

@@ -7,7 +7,7 @@ import { defaultMaelstromSettings } from '../../../../system-under-test/contract
 /** One node that answers `init`, on a host whose backlog the test controls. */
 async function started() {
   const time = new Simulation();
-  const host = { isBehind: true };
+  const host = { isBehind: true, printed: [] as string[] };
   const system = { maelstrom: { settings: defaultMaelstromSettings } };
   const plan = { system, nodes: ['n0'], seed: 1, runDirectory: '', protocol: { client: () => undefined } };
   const cluster = new MaelstromCluster(
@@ -19,6 +19,7 @@ async function started() {
         overheadMs: () => 0,
         start: async (_: string, onSpawn: () => void) => onSpawn(),
         state: () => 'running',
+        print: (line: string) => host.printed.push(line),
         canWrite: () => true,
         hasBacklog: () => host.isBehind,
         write(src: string, text: string) {
@@ -41,11 +42,12 @@ test('a backlog delays the recovery after the load, but not the start', async ()
   expect(await isReady()).toBe(true);
 });
 
-test('nodes that never catch up still recover', async () => {
-  const { cluster, isReady, wait } = await started();
+test('nodes that never catch up still recover, with a warning', async () => {
+  const { cluster, host, isReady, wait } = await started();
   cluster.client(0);
   await wait(60_000);
   expect(await isReady()).toBe(false);
   await wait(10_000);
-  expect(await isReady()).toBe(true);
+  expect([await isReady(), await isReady()]).toEqual([true, true]);
+  expect(host.printed).toEqual([expect.stringContaining('messages are still queued')]);
 });
