@@ -1,3 +1,4 @@
+import { whyUnclearWrite } from '../framework/results.ts';
 import { ABSENT, FAILED, type History, OK } from '../history/history.ts';
 import type { Value } from '../history/operation.ts';
 import { EMPTY, ListIndex } from '../history/tables/list-index.ts';
@@ -92,6 +93,16 @@ export class MicroOperations {
     return isUsed.reduce((sum, used) => sum + used, 0);
   }
 
+  /** The names of all keys, as ids in `atoms`. */
+  keyAtoms(): ReadonlySet<number> {
+    const isUsed = new Uint8Array(this.keys);
+    for (const key of this.key) isUsed[key] = 1;
+    const atoms = new Set<number>();
+    for (let key = 0; key < isUsed.length; key++)
+      if (isUsed[key] === 1 && key !== NO_KEY) atoms.add(this.names.last(key));
+    return atoms;
+  }
+
   /** The name of the key in the history. */
   keyName(key: number): string {
     if (key === NO_KEY) return 'no key';
@@ -172,6 +183,16 @@ export class MicroOperations {
       }
       if (list === ABSENT) this.mayWrite(op, ABSENT);
       else this.fillRows(op, list, history.outcome[op] === OK && list === this.listIn(id), known);
+      const unclear = list === ABSENT ? undefined : whyUnclearWrite(history, op);
+      if (unclear !== undefined) this.omitTransaction(op, unclear);
+    }
+  }
+
+  private omitTransaction(op: number, why: string): void {
+    this.skip(why);
+    for (let row = this.first[op]!; row < this.first[op + 1]!; row++) {
+      if (this.isWrite(row)) this.mayWrite(op, this.key[row]!);
+      this.omit(row);
     }
   }
 
@@ -189,6 +210,8 @@ export class MicroOperations {
       if (isUnderstood) {
         this.kind[row] = known.kind[step]!;
         this.value[row] = hasResponse || known.kind[step] === WRITE ? known.value[step]! : ABSENT;
+        if (hasResponse && known.value[step] === ABSENT)
+          this.skipMalformed(op, `its ok has no response in ${show(history.values.parts.get(step))}`);
       } else {
         this.skipMalformed(op, `it has ${show(history.values.parts.get(step))}`);
         this.omit(row);

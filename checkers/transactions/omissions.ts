@@ -102,3 +102,14 @@ export function omitAmbiguousKeys(micro: MicroOperations, initial: Value = null)
   if (ambiguous.size === 0) return;
   for (const [row, key] of micro.key.entries()) if (ambiguous.has(key)) micro.omit(row);
 }
+
+/** Prevents a pass if keys such as 1 and "1" both occur: writes to one would seem to be unread rather than lost. */
+export function skipLookalikeKeys(micro: MicroOperations): void {
+  const names = micro.keyAtoms();
+  for (const id of names) {
+    const name = micro.atoms.get(id);
+    if (typeof name !== 'number' || !names.has(micro.atoms.find(String(name)))) continue;
+    micro.skip(`the keys ${name} and "${name}" differ only in their type; expected one type for each key`);
+    return;
+  }
+}

@@ -1,3 +1,5 @@
+import { checkOptions, jsonValue, oneOf } from '../framework/options.ts';
+import { withRefusalsFailed } from '../framework/results.ts';
 import { ABSENT, type History, OK } from '../history/history.ts';
 import type { Value } from '../history/operation.ts';
 import { LimitReached } from '../linearizability/limits.ts';
@@ -21,10 +23,10 @@ import { findConflicts } from './lists/conflicts.ts';
 import { listDependencyExplainer } from './lists/explain-dependency.ts';
 import { findFracturedReads } from './lists/fractured-reads.ts';
 import { ListAnalysis, listAppend } from './lists/lists.ts';
-import { MicroOperations, WRITE } from './micro-operations.ts';
+import { MicroOperations, transactionNames, WRITE } from './micro-operations.ts';
 import { findMissedWrite } from './missed-writes.ts';
-import type { TransactionModel } from './model.ts';
-import { omitAmbiguousKeys, omitReadsAfterUnknownWrites } from './omissions.ts';
+import { type TransactionModel, transactionModels } from './model.ts';
+import { omitAmbiguousKeys, omitReadsAfterUnknownWrites, skipLookalikeKeys } from './omissions.ts';
 import { INITIAL } from './registers/accesses.ts';
 import { rwRegister } from './registers/registers.ts';
 import { searchRegisters } from './registers/search.ts';
@@ -75,7 +77,9 @@ export interface TransactionResult {
  * unknown.
  *
  * An operation that is not understood, or a value that is written twice, prevents a pass. The reads that it cannot have
- * affected are still checked.
+ * affected are still checked. A transaction whose `result` is false has failed.
+ *
+ * @throws TypeError if the model or an option is unknown or ill-typed.
  *
  * @example
  * import { checkTransactions, readHistory } from 'faultline/checkers';
@@ -96,7 +100,22 @@ export function checkTransactions(
   history: History,
   options: TransactionOptions = {},
 ): TransactionResult {
+  checkArguments(model, options);
   return searchAnomalies(model, history, options);
+}
+
+/** @throws TypeError */
+function checkArguments(model: TransactionModel, options: TransactionOptions): void {
+  checkOptions('transactions', { model: model ?? null }, { model: oneOf(transactionModels) });
+  const emptyList = {
+    expected: 'null or [], because lists start empty,',
+    accepts: (value: unknown) => value === null || (Array.isArray(value) && value.length === 0),
+  };
+  checkOptions(model, options, {
+    isolation: { expected: 'the name of a level', accepts: (value) => typeof value === 'string' },
+    initial: model === 'list-append' ? emptyList : jsonValue,
+    checkpoint: { expected: 'a function', accepts: (value) => typeof value === 'function' },
+  });
 }
 
 interface SearchOptions extends TransactionOptions {
@@ -104,7 +123,8 @@ interface SearchOptions extends TransactionOptions {
   readonly areCyclesKnown?: boolean;
 }
 
-export function searchAnomalies(model: TransactionModel, history: History, options: SearchOptions): TransactionResult {
+export function searchAnomalies(model: TransactionModel, recorded: History, options: SearchOptions): TransactionResult {
+  const history = withRefusalsFailed(recorded, transactionNames);
   const { checkpoint = () => {} } = options;
   const isolation = isolationNamed(options.isolation ?? 'strict-serializable');
   const findings = new AnomalyCollector();
@@ -114,6 +134,7 @@ export function searchAnomalies(model: TransactionModel, history: History, optio
     checkpoint();
     omitReadsAfterUnknownWrites(micro, findings);
     omitAmbiguousKeys(micro, options.initial);
+    skipLookalikeKeys(micro);
     const search = { ...options, micro, findings, isolation, checkpoint, dependencies: new Dependencies(history) };
     if (model === 'list-append') searchLists(search);
     else searchRegisters(search, (because) => searchCycles(search, because));

@@ -1,4 +1,6 @@
 import { CannotCheck } from '../../framework/budget.ts';
+import type { Notes } from '../../framework/notes.ts';
+import { checkReadResult } from '../../framework/results.ts';
 import { ABSENT, type History, OK } from '../../history/history.ts';
 import type { Value } from '../../history/operation.ts';
 import { EMPTY } from '../../history/tables/list-index.ts';
@@ -9,6 +11,16 @@ const UNKNOWN_KIND = 0;
 const READ = 1;
 const WRITE = 2;
 const NO_STEP = 3;
+/** A step with an unknown name, which may be a misspelled read. */
+const OTHER = 4;
+
+const stepKinds = new Map<Value, number>([
+  ['r', READ],
+  ['read', READ],
+  ['w', WRITE],
+  ['write', WRITE],
+  ['add', WRITE],
+]);
 
 /** The balances returned by one read, keyed by account name. */
 export type Balances = ReadonlyMap<string, Value>;
@@ -19,6 +31,7 @@ export type Balances = ReadonlyMap<string, Value>;
  */
 export class AccountReads {
   private readonly history: History;
+  private readonly notes: Notes;
   private readonly read: number;
   private readonly txn: number;
   /** The first `add` operation, if any. It indicates that lists are set elements rather than balances. */
@@ -28,8 +41,9 @@ export class AccountReads {
   private readonly accounts: Int32Array;
   private readonly numbers = new Map<string, number>();
 
-  constructor(history: History) {
+  constructor(history: History, notes: Notes) {
     this.history = history;
+    this.notes = notes;
     this.read = history.names.find('read');
     this.txn = history.names.find('txn');
     this.add = history.f.indexOf(history.names.find('add'));
@@ -50,25 +64,33 @@ export class AccountReads {
     }
   }
 
-  /** Returns `undefined` if the operation is not a read of balances. @throws CannotJudge if the value is malformed */
+  /** Returns `undefined` if the operation is not a read of balances. @throws CannotCheck if the value is malformed */
   balances(op: number): Balances | undefined {
     const { f, outcome, output, values } = this.history;
-    if (outcome[op] !== OK || output[op] === ABSENT) return undefined;
-    if (f[op] === this.txn) return this.parseTransaction(op, values.get(output[op]!));
-    return f[op] === this.read ? this.parseRead(op, values.get(output[op]!)) : undefined;
+    if (outcome[op] !== OK || (f[op] !== this.txn && f[op] !== this.read)) return undefined;
+    if (output[op] === ABSENT) {
+      // The total does not depend on the response of a transfer.
+      if (f[op] === this.txn && !this.isReadOnly(this.listOf(this.history.input[op]!))) return undefined;
+      throw this.malformedError(op, undefined);
+    }
+    checkReadResult(this.history, op);
+    const value = values.get(output[op]!);
+    return f[op] === this.txn ? this.parseTransaction(op, value) : this.parseRead(op, value);
   }
 
   /** The list id of a transaction's steps, from the response if it is ok and from the invocation otherwise. */
   private stepsOf(op: number): number {
-    const { outcome, input, output, values } = this.history;
-    const id = outcome[op] === OK ? output[op]! : input[op]!;
-    return !this.isTransaction(op) || id === ABSENT ? EMPTY : Math.max(EMPTY, values.list(id));
+    const { outcome, input, output } = this.history;
+    return this.isTransaction(op) ? this.listOf(outcome[op] === OK ? output[op]! : input[op]!) : EMPTY;
+  }
+
+  private listOf(id: number): number {
+    return id === ABSENT ? EMPTY : Math.max(EMPTY, this.history.values.list(id));
   }
 
   /** Whether the transaction is non-empty and read-only. */
-  private isReadOnly(op: number): boolean {
+  private isReadOnly(steps: number): boolean {
     const { lists } = this.history.values;
-    const steps = this.stepsOf(op);
     for (let list = steps; list !== EMPTY; list = lists.beginning(list)) {
       if (this.kindOf(lists.last(list)) !== READ) return false;
     }
@@ -79,7 +101,7 @@ export class AccountReads {
     if (this.kinds[step] === UNKNOWN_KIND) {
       const content = this.history.values.parts.get(step);
       const isStep = isList(content) && content.length > 1;
-      this.kinds[step] = !isStep ? NO_STEP : content[0] === 'r' || content[0] === 'read' ? READ : WRITE;
+      this.kinds[step] = !isStep ? NO_STEP : (stepKinds.get(content[0]!) ?? OTHER);
       if (isStep) this.accounts[step] = this.numberOf(nameOf(content[1]!));
     }
     return this.kinds[step]!;
@@ -104,14 +126,25 @@ export class AccountReads {
 
   private parseTransaction(op: number, value: Value): Balances | undefined {
     if (!isList(value) || !value.every(isList)) throw this.malformedError(op, value);
-    if (!this.isReadOnly(op)) return undefined;
+    if (!this.isReadOnly(this.stepsOf(op))) {
+      const unknown = value.find((step) => step.length < 2 || !stepKinds.has(step[0]!));
+      if (unknown !== undefined)
+        this.notes.add('step', () => [`the unknown step ${canonical(unknown)} was taken for a write`, op]);
+      return undefined;
+    }
     const balances = new Map<string, Value>();
-    for (const [, account, balance] of value) balances.set(nameOf(account ?? null), balance ?? null);
+    for (const step of value) {
+      if (step.length !== 3) throw this.malformedError(op, step);
+      const [name, balance] = [nameOf(step[1]!), step[2]!];
+      if (balances.has(name) && canonical(balances.get(name)!) !== canonical(balance))
+        throw new CannotCheck(`the txn at index ${this.history.index(op)} read two balances of account ${name}`);
+      balances.set(name, balance);
+    }
     return balances;
   }
 
-  private malformedError(op: number, value: Value): CannotCheck {
-    const found = canonical(value).slice(0, 60);
+  private malformedError(op: number, value: Value | undefined): CannotCheck {
+    const found = value === undefined ? 'nothing' : canonical(value).slice(0, 60);
     return new CannotCheck(`expected account balances in the read at index ${this.history.index(op)}, found ${found}`);
   }
 }

@@ -2,7 +2,10 @@ import type { Checker } from '../../checker.ts';
 import { type Budget, CannotCheck } from '../../framework/budget.ts';
 import { byKey, ofKey } from '../../framework/keyed.ts';
 import { Notes } from '../../framework/notes.ts';
+import { checkOptions, finiteNumber, flag, jsonList } from '../../framework/options.ts';
 import { type Evidence, type PropertySpec, property } from '../../framework/property.ts';
+import { withRefusalsFailed } from '../../framework/results.ts';
+import { noteUnansweredFinalReads } from '../../framework/unanswered-reads.ts';
 import { ABSENT, type History } from '../../history/history.ts';
 import type { Value } from '../../history/operation.ts';
 import { canonical } from '../../history/tables/values.ts';
@@ -63,6 +66,8 @@ const spec: PropertySpec = {
   },
 };
 
+const checkedNames = [...spec.writes, ...spec.reads];
+
 /**
  * Checks that every read of all accounts finds the same total: transfers neither create nor destroy money.
  *
@@ -71,8 +76,8 @@ const spec: PropertySpec = {
  *
  * Anomalies that the options do not forbid produce notes: totals that differ only by floating-point rounding, and accounts
  * that appear, vanish, go negative or lose their balance (null counts as zero, and is not noted for an account that was
- * never used). A transaction that reads only some of the accounts used by transactions has no total and is ignored, as are
- * initial reads in which no account has a balance yet.
+ * never used). A transaction that reads only some of the accounts used by transactions has no total and is noted.
+ * Initial reads in which no account has a balance yet are ignored.
  *
  * Detects: transfers that are partially visible or partially applied. Does not detect: transfers that are lost or
  * duplicated as a whole.
@@ -91,11 +96,14 @@ const spec: PropertySpec = {
  * const limits = { timeMs: 1000, memoryBytes: 2 ** 30, now: () => performance.now() };
  * if (read.kind === 'history') console.log(bank().check(read.history, limits).verdict.kind); // violation
  */
-export const bank = (options: BankOptions = {}): Checker =>
-  property(spec, (history, budget, evidence) => {
+export function bank(options: BankOptions = {}): Checker {
+  checkOptions('bank', options, { total: finiteNumber, accounts: jsonList, negativeBalances: flag });
+  return property(spec, (recorded, budget, evidence) => {
+    const history = withRefusalsFailed(recorded, ['txn']);
     const { violations, skipped, skippedWrites } = evidence;
     const notes = new Notes(history);
-    const reads = new AccountReads(history);
+    const reads = new AccountReads(history, notes);
+    noteUnansweredFinalReads(history, ['read', 'txn'], notes);
     const tally = { reads: 0, partialReads: 0 };
     let isCompared = options.total !== undefined;
     for (const { key, operations } of byKey(history)) {
@@ -107,6 +115,7 @@ export const bank = (options: BankOptions = {}): Checker =>
         if (balances === undefined) return;
         if (reads.isTransaction(op) && balances.size < accountCount) {
           tally.partialReads++;
+          notes.add('partial', () => ['a transaction read only some of the accounts, so it has no total to check', op]);
           return;
         }
         const total = totalOf(history, op, balances);
@@ -124,6 +133,12 @@ export const bank = (options: BankOptions = {}): Checker =>
       }
       tally.reads += complete.length;
       isCompared ||= totals.length > 1;
+      const first = operations.find((op) => checkedNames.includes(history.names.get(history.f[op]!)));
+      if (key !== ABSENT && first !== undefined && totals.length < (options.total === undefined ? 2 : 1))
+        notes.add('uncompared', () => [
+          `the total${ofKey(history, key)} was not read often enough to be checked`,
+          first,
+        ]);
       const untouched = totals.filter(({ op }) => !skippedWrites.explain({ operations: [op] }));
       const checker = new BankChecker(history, key, options, { ...evidence, notes }, reference(untouched, options));
       const withoutTotal = complete.length - totals.length;
@@ -142,6 +157,7 @@ export const bank = (options: BankOptions = {}): Checker =>
     const singleReadReason = 'no account with money was read twice, and no expected total was specified';
     return { verdict: isCompared ? pass : undecided(singleReadReason), details };
   });
+}
 
 /** The number of distinct accounts that transactions access. */
 function countAccounts(operations: Int32Array, reads: AccountReads, budget: Budget): number {
@@ -159,7 +175,7 @@ interface Total {
   readonly total: Amount;
 }
 
-/** @throws CannotJudge */
+/** @throws CannotCheck */
 function totalOf(history: History, op: number, balances: Balances): Amount {
   const amounts = [...balances.values()];
   const total = sumOf(amounts);

@@ -1,8 +1,12 @@
 import type { Checker } from '../../checker.ts';
 import type { Budget } from '../../framework/budget.ts';
 import { byKey, ofKey } from '../../framework/keyed.ts';
+import { Notes } from '../../framework/notes.ts';
+import { checkOptions, finiteNumber } from '../../framework/options.ts';
 import { type PropertySpec, property } from '../../framework/property.ts';
+import { withRefusalsFailed } from '../../framework/results.ts';
 import type { Skipped } from '../../framework/skipped.ts';
+import { noteUnansweredFinalReads } from '../../framework/unanswered-reads.ts';
 import { FAILED, type History, NEVER, OK } from '../../history/history.ts';
 import { pass, undecided } from '../../verdict.ts';
 import { counterOperations, deltaOf, totalAdded, totalRead } from './counter-operations.ts';
@@ -51,14 +55,19 @@ const spec: PropertySpec = {
  * const limits = { timeMs: 1000, memoryBytes: 2 ** 30, now: () => performance.now() };
  * if (read.kind === 'history') console.log(counterBounds().check(read.history, limits).verdict.kind); // violation
  */
-export const counterBounds = ({ initial = 0 }: CounterOptions = {}): Checker =>
-  property(spec, (history, budget, { violations, skipped }) => {
+export function counterBounds(options: CounterOptions = {}): Checker {
+  checkOptions('counterBounds', options, { initial: finiteNumber });
+  const { initial = 0 } = options;
+  return property(spec, (recorded, budget, { violations, skipped }) => {
+    const history = withRefusalsFailed(recorded, spec.writes);
+    const notes = new Notes(history);
+    noteUnansweredFinalReads(history, spec.reads, notes);
     budget.claim(96 * history.length);
     let totals = 0;
     let unread: string | undefined;
     const outOfBounds: (Bounds & { readonly key: number })[] = [];
     for (const { key, operations } of byKey(history)) {
-      const steps = stepsOf(history, operations, initial, { budget, skipped });
+      const steps = stepsOf(history, operations, initial, { budget, skipped, notes });
       const observed = steps.filter(({ total }) => total !== undefined).length;
       totals += observed;
       if (observed === 0 && steps.length > 0) unread ??= `the counter${ofKey(history, key)} was written and never read`;
@@ -71,11 +80,12 @@ export const counterBounds = ({ initial = 0 }: CounterOptions = {}): Checker =>
       const why = `${subject} shows ${total}, but only ${low} to ${high} is possible`;
       violations.add(total < low ? 'too-low' : 'too-high', op, () => ({ why, operations: [op] }));
     }
-    const details = { totals, ...violations.details(history) };
+    const details = { totals, ...notes.details(), ...violations.details(history) };
     if (violations.any) return { verdict: violations.verdict(history), details };
     const undecidedReason = totals === 0 ? 'no operation returned a total' : unread;
     return { verdict: undecidedReason === undefined ? pass : undecided(undecidedReason), details };
   });
+}
 
 /** An add that may have taken effect, or a successful read, whose `delta` is 0. */
 interface Step {
@@ -96,7 +106,7 @@ function stepsOf(
   history: History,
   operations: Int32Array,
   initial: number,
-  { budget, skipped }: { readonly budget: Budget; readonly skipped: Skipped },
+  { budget, skipped, notes }: { readonly budget: Budget; readonly skipped: Skipped; readonly notes: Notes },
 ): Step[] {
   const [add, read] = [history.names.find('add'), history.names.find('read')];
   const steps: Step[] = [];
@@ -104,7 +114,7 @@ function stepsOf(
     const outcome = history.outcome[op];
     if (history.f[op] === read && outcome === OK) steps.push({ op, delta: 0, total: totalRead(history, op, initial) });
     if (history.f[op] !== add) return;
-    const delta = deltaOf(history, op);
+    const delta = deltaOf(history, op, notes);
     if (outcome !== FAILED) steps.push({ op, delta, total: outcome === OK ? totalAdded(history, op) : undefined });
   };
   for (const op of operations) {
@@ -114,7 +124,7 @@ function stepsOf(
   return steps;
 }
 
-/** Replays one counter's invocations and completions in order. @throws CannotJudge if the sums cannot be exact */
+/** Replays one counter's invocations and completions in order. @throws CannotCheck if the sums cannot be exact */
 function exceededBounds({ invokedAt, completedAt }: History, steps: readonly Step[], initial: number): Bounds[] {
   const fixedPoint = new FixedPoint([initial, ...steps.map(({ delta }) => delta)]);
   const completions = [...steps.keys()]

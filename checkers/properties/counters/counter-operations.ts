@@ -1,26 +1,33 @@
 import { CannotCheck } from '../../framework/budget.ts';
-import { ABSENT, type History } from '../../history/history.ts';
+import type { Notes } from '../../framework/notes.ts';
+import { checkReadResult } from '../../framework/results.ts';
+import { ABSENT, type History, OK } from '../../history/history.ts';
 import type { Value } from '../../history/operation.ts';
 import { canonical } from '../../history/tables/values.ts';
 import { inputOf } from '../../linearizability/search/recorded.ts';
 
 export const counterOperations = { writes: ['add'], reads: ['read'] } as const;
 
-/** The amount of an `add`, of either sign. @throws CannotJudge */
-export function deltaOf(history: History, op: number): number {
-  return numberOf(history, op, valueAt(history, inputOf(history, op)), 'the amount of the add');
+/** The amount of an `add`, of either sign. @throws CannotCheck */
+export function deltaOf(history: History, op: number, notes: Notes): number {
+  const [input, output] = [inputOf(history, op), history.output[op]!];
+  const delta = numberOf(history, op, valueAt(history, input), 'the amount of the add');
+  if (history.outcome[op] === OK && output !== input && (valueAt(history, output) ?? null) !== null)
+    notes.add('response', () => ['an add returned a "value" other than its amount, which was ignored', op]);
+  return delta;
 }
 
-/** The total that a read returned; a counter that was never written to may read null. @throws CannotJudge */
+/** The total that a read returned; a counter that was never written to may read null. @throws CannotCheck */
 export function totalRead(history: History, op: number, initial: number): number {
+  checkReadResult(history, op);
   const total = valueAt(history, history.output[op]!);
   return total === null ? initial : numberOf(history, op, total, 'the value of the read');
 }
 
-/** The total that an `add` returned, if any. @throws CannotJudge */
+/** The total that an `add` returned, if any. @throws CannotCheck */
 export function totalAdded(history: History, op: number): number | undefined {
   const total = valueAt(history, history.result[op]!) ?? null;
-  return total === null ? undefined : numberOf(history, op, total, 'the result of the add');
+  return total === null || total === true ? undefined : numberOf(history, op, total, 'the result of the add');
 }
 
 const valueAt = (history: History, id: number): Value | undefined =>

@@ -1,6 +1,8 @@
 import type { Checker } from '../../checker.ts';
 import { CannotCheck } from '../../framework/budget.ts';
 import { byKey, ofKey } from '../../framework/keyed.ts';
+import { Notes } from '../../framework/notes.ts';
+import { checkOptions, type OptionType } from '../../framework/options.ts';
 import { type PropertySpec, property } from '../../framework/property.ts';
 import type { Skipped } from '../../framework/skipped.ts';
 import type { Violations } from '../../framework/violations.ts';
@@ -9,6 +11,7 @@ import type { Value } from '../../history/operation.ts';
 import { pass, undecided } from '../../verdict.ts';
 import { malformed } from '../common/operation-fields.ts';
 import {
+  checkLockOperation,
   lockOperations,
   ownerOf,
   requestField,
@@ -34,6 +37,11 @@ export interface HoldOptions {
   /** The fraction of a lease that is discounted because clocks run at different rates. Default: 0.1. */
   readonly margin?: number;
 }
+
+const fraction: OptionType = {
+  expected: 'a number from 0 up to, but not including, 1',
+  accepts: (value) => typeof value === 'number' && value >= 0 && value < 1,
+};
 
 /**
  * Checks that no two clients definitely hold the same lock at the same time.
@@ -66,21 +74,44 @@ export interface HoldOptions {
  * const limits = { timeMs: 1000, memoryBytes: 2 ** 30, now: () => performance.now() };
  * if (read.kind === 'history') console.log(definiteHoldOverlap().check(read.history, limits).verdict.kind); // violation
  */
-export const definiteHoldOverlap = (options: HoldOptions = {}): Checker =>
-  property(spec, (history, budget, { violations, skipped }) => {
+export function definiteHoldOverlap(options: HoldOptions = {}): Checker {
+  checkOptions('definiteHoldOverlap', options, { margin: fraction });
+  return property(spec, (history, budget, { violations, skipped }) => {
     budget.claim(8 * history.length);
     const margin = options.margin ?? 0.1;
     const leaseOf = leases(history, margin, skipped);
+    const notes = new Notes(history);
+    const isWellFormed = (op: number): boolean => {
+      budget.step();
+      return (
+        skipped.operation(op, () => {
+          checkLockOperation(history, op, notes);
+          return true;
+        }) ?? false
+      );
+    };
     let grants = 0;
+    let last: Hold | undefined;
+    let isContended = false;
     for (const { key, operations } of byKey(history)) {
-      const holds = holdsOf(history, operations, leaseOf, () => budget.step());
+      const holds = holdsOf(history, operations, leaseOf, isWellFormed);
+      last = holds.at(-1) ?? last;
+      isContended ||= new Set(holds.filter(isDefinite).map(({ owner }) => owner)).size > 1;
       grants += holds.length;
       reportOverlaps(history, key, holds, violations);
     }
-    const details = { grants, margin, ...violations.details(history) };
+    if (last !== undefined && !isContended) {
+      const { acquire } = last;
+      notes.add('uncontended', () => [
+        'no lock was definitely held by two owners in turn, so no holds were compared',
+        acquire,
+      ]);
+    }
+    const details = { grants, margin, ...notes.details(), ...violations.details(history) };
     if (violations.any) return { verdict: violations.verdict(history), details };
     return { verdict: grants === 0 ? undecided('the lock was never granted') : pass, details };
   });
+}
 
 /** One grant. Times are nanoseconds, or positions if the history has no times (and therefore no expiring leases). */
 interface Hold {
@@ -95,17 +126,24 @@ interface Hold {
 
 const endOf = (hold: Hold): number => Math.min(hold.leaseEnd, hold.released);
 
+const isDefinite = (hold: Hold): boolean => hold.from < endOf(hold);
+
 /** The grants of one lock, in order of the acquires' invocations. */
-function holdsOf(history: History, operations: Int32Array, leaseOf: LeaseOf, step: () => void): Hold[] {
+function holdsOf(
+  history: History,
+  operations: Int32Array,
+  leaseOf: LeaseOf,
+  isWellFormed: (op: number) => boolean,
+): Hold[] {
   const acquire = history.names.find('acquire');
   const renew = history.names.find('renew');
   const release = history.names.find('release');
   const owners = new Map<string, Owner>();
   const holds: Hold[] = [];
   for (const op of operations) {
-    step();
     const f = history.f[op];
     if ((f !== acquire && f !== renew && f !== release) || history.outcome[op] === FAILED) continue;
+    if (!isWellFormed(op)) continue;
     const name = ownerOf(history, op);
     const owner = owners.get(name) ?? new Owner(history, leaseOf, name);
     owners.set(name, owner);
@@ -257,7 +295,7 @@ function leaseNs(history: History, op: number, margin: number): number {
   const validMs = responseField(history, op, 'validMs') ?? undefined;
   const ms = validMs ?? requestField(history, op, 'ttlMs');
   if (ms === undefined) return Number.POSITIVE_INFINITY;
-  if (typeof ms !== 'number')
+  if (typeof ms !== 'number' || (ms < 0 && validMs === undefined))
     throw malformed(history, op, `a number as "${validMs === undefined ? 'ttlMs' : 'validMs'}"`, ms);
   if (!history.timed) throw new CannotCheck('checking leases requires reliable timestamps, and the history has none');
   return ms * 1e6 * (validMs === undefined ? 1 - margin : 1);
@@ -268,7 +306,7 @@ const invocation = (history: History, op: number): number =>
 
 /** Sweeps over the holds by start time, tracking the two latest-ending holds with different owners. */
 function reportOverlaps(history: History, key: number, holds: readonly Hold[], breaches: Violations): void {
-  const certain = holds.filter((hold) => hold.from < endOf(hold)).sort((a, b) => a.from - b.from);
+  const certain = holds.filter(isDefinite).sort((a, b) => a.from - b.from);
   let longest: Hold | undefined;
   let longestOfOtherOwner: Hold | undefined;
   for (const hold of certain) {

@@ -1,9 +1,14 @@
+import type { Notes } from '../../framework/notes.ts';
+import { checkWriteResult } from '../../framework/results.ts';
 import type { Skipped } from '../../framework/skipped.ts';
 import { SkippedWrites } from '../../framework/skipped-writes.ts';
 import { ABSENT, FAILED, type History, OK, UNKNOWN } from '../../history/history.ts';
 import { ValueTable } from '../../history/tables/values.ts';
-import { malformed } from '../common/operation-fields.ts';
+import { checkFieldNames } from '../common/field-names.ts';
+import { inputOf, malformed, outputOf } from '../common/operation-fields.ts';
 import { lockOperations, requestField, responseField, resultOf, type Token, tokenOf } from './lock-operations.ts';
+
+const accessFields = ['token', 'value', 'owner'];
 
 /** One `fenced-read` or `fenced-write` that may have reached its resource. */
 export interface FencedAccess {
@@ -34,6 +39,7 @@ export function resourceOf(
   key: number,
   operations: Int32Array,
   skipped: Skipped,
+  notes: Notes,
 ): FencedResource | undefined {
   const read = history.names.find('fenced-read');
   const write = history.names.find('fenced-write');
@@ -48,7 +54,7 @@ export function resourceOf(
         others.push(op);
       continue;
     }
-    const access = skipped.operation(op, () => accessOf(history, op, isWrite, values));
+    const access = skipped.operation(op, () => accessOf(history, op, isWrite, values, notes));
     if (access === undefined) continue;
     if (history.outcome[op] !== FAILED) accesses.push(access);
     else if (isWrite) failedWrites.push(access);
@@ -57,15 +63,24 @@ export function resourceOf(
   return { key, accesses, failedWrites, values, unfenced: new SkippedWrites(history, others, false) };
 }
 
-function accessOf(history: History, op: number, isWrite: boolean, values: ValueTable): FencedAccess {
+function accessOf(history: History, op: number, isWrite: boolean, values: ValueTable, notes: Notes): FencedAccess {
   const token = tokenOf(requestField(history, op, 'token'));
   if (token === undefined) throw malformed(history, op, 'an integer as "token"', requestField(history, op, 'token'));
+  checkFieldNames(history, op, inputOf(history, op), accessFields, notes);
   const status = statusOf(history, op);
+  if (status === 'accepted') checkWriteResult(history, op);
+  if (status === 'accepted' && outputOf(history, op) === false)
+    throw malformed(history, op, 'a refusal in "result"', { value: false });
   const seen = isWrite
     ? requestField(history, op, 'value')
     : status === 'accepted'
       ? responseField(history, op, 'value')
       : undefined;
+  if (seen === undefined && (isWrite || status === 'accepted'))
+    notes.add('no value', () => [
+      `${history.names.get(history.f[op]!)} has no field "value", so only its token was checked`,
+      op,
+    ]);
   return { op, isWrite, token, status, value: seen === undefined ? ABSENT : values.intern(seen) };
 }
 

@@ -1,6 +1,9 @@
 import type { Checker } from '../../checker.ts';
 import { byKey, ofKey } from '../../framework/keyed.ts';
+import { Notes } from '../../framework/notes.ts';
+import { checkOptions, type OptionType } from '../../framework/options.ts';
 import { type PropertySpec, property } from '../../framework/property.ts';
+import { noteUnansweredFinalReads } from '../../framework/unanswered-reads.ts';
 import type { Violations } from '../../framework/violations.ts';
 import { ABSENT, type History, OK } from '../../history/history.ts';
 import { canonical } from '../../history/tables/values.ts';
@@ -47,6 +50,11 @@ const spec: PropertySpec = {
 export const fencingParts = ['order', 'owner', 'updates'] as const;
 export type FencingPart = (typeof fencingParts)[number];
 
+const someParts: OptionType = {
+  expected: `a list of one or more of ${fencingParts.join(', ')}`,
+  accepts: (value) => Array.isArray(value) && value.length > 0 && value.every((part) => fencingParts.includes(part)),
+};
+
 /** Options of the `fencing` checker. */
 export interface FencingOptions {
   /**
@@ -86,32 +94,36 @@ export interface FencingOptions {
  * const limits = { timeMs: 1000, memoryBytes: 2 ** 30, now: () => performance.now() };
  * if (read.kind === 'history') console.log(fencing().check(read.history, limits).verdict.kind); // violation
  */
-export const fencing = (options: FencingOptions = {}): Checker =>
-  property(spec, (history, budget, evidence) => {
+export function fencing(options: FencingOptions = {}): Checker {
+  checkOptions('fencing', options, { parts: someParts });
+  return property(spec, (history, budget, evidence) => {
     const { violations, skipped } = evidence;
     budget.claim(8 * history.length);
     const parts = new Set(options.parts ?? fencingParts);
+    const notes = new Notes(history);
     const owners = grantedOwners(history);
     const tally = { resources: 0, acceptedReads: 0, acceptedWrites: 0, refused: 0, unknown: 0, chainedTokens: 0 };
     for (const { key, operations } of byKey(history)) {
       budget.step();
-      const resource = resourceOf(history, key, operations, skipped);
+      const resource = resourceOf(history, key, operations, skipped, notes);
       if (resource === undefined) continue;
       tally.resources++;
       for (const { status, isWrite } of resource.accesses) {
         if (status === 'accepted') tally[isWrite ? 'acceptedWrites' : 'acceptedReads']++;
         else tally[status]++;
       }
-      if (parts.has('order')) reportTokenRegressions(history, resource, violations);
-      if (parts.has('owner')) reportSharedTokens(history, resource, owners, violations);
-      if (parts.has('updates')) tally.chainedTokens += reportLostUpdates(history, resource, evidence);
+      if (parts.has('order')) reportTokenRegressions(history, resource, violations, notes);
+      if (parts.has('owner')) reportSharedTokens(history, resource, owners, violations, notes);
+      if (parts.has('updates')) tally.chainedTokens += reportLostUpdates(history, resource, evidence, notes);
     }
-    const details = { parts: [...parts], ...tally, ...violations.details(history) };
+    noteUnansweredFinalReads(history, spec.reads, notes);
+    const details = { parts: [...parts], ...tally, ...notes.details(), ...violations.details(history) };
     if (violations.any) return { verdict: violations.verdict(history), details };
     return { verdict: tally.acceptedWrites === 0 ? undecided('no fenced write was accepted') : pass, details };
   });
+}
 
-function reportTokenRegressions(history: History, resource: FencedResource, breaches: Violations): void {
+function reportTokenRegressions(history: History, resource: FencedResource, breaches: Violations, notes: Notes): void {
   const where = `the resource${ofKey(history, resource.key)}`;
   for (const { earlier, later } of withHighestPredecessor(
     history,
@@ -126,7 +138,7 @@ function reportTokenRegressions(history: History, resource: FencedResource, brea
       despite: 'earlier-writes',
     }));
   }
-  reportImpossibleSources(resource, where, breaches);
+  reportImpossibleSources(resource, where, breaches, notes);
 }
 
 const isAccepted = (access: FencedAccess): boolean => access.status === 'accepted';
@@ -139,7 +151,7 @@ interface Sources {
   rejected: FencedAccess | undefined;
 }
 
-function reportImpossibleSources(resource: FencedResource, where: string, breaches: Violations): void {
+function reportImpossibleSources(resource: FencedResource, where: string, breaches: Violations, notes: Notes): void {
   const sources = new Map<number, Sources>();
   for (const write of [...resource.accesses, ...resource.failedWrites]) {
     if (!write.isWrite || write.value === ABSENT) continue;
@@ -160,7 +172,8 @@ function reportImpossibleSources(resource: FencedResource, where: string, breach
     } else if (lowest === undefined && rejected !== undefined) {
       const why = `${where} returned ${value}, whose write was refused or failed`;
       breaches.add('refused-write-seen', read.op, () => ({ why, operations: [rejected.op, read.op] }));
-    }
+    } else if (lowest === undefined)
+      notes.add('unwritten', () => [`${where} returned ${value}, which no fenced write wrote`, read.op]);
   }
 }
 
@@ -187,13 +200,17 @@ function reportSharedTokens(
   resource: FencedResource,
   owners: ReadonlyMap<string, string>,
   breaches: Violations,
+  notes: Notes,
 ): void {
   const writers = new Map<Token, { readonly owner: string; readonly op: number }>();
   for (const { op, isWrite, token, status } of resource.accesses) {
     if (!isWrite || status !== 'accepted') continue;
-    const hasOwner = requestField(history, op, 'owner') !== undefined;
+    const hasOwner = (requestField(history, op, 'owner') ?? null) !== null;
     const owner = hasOwner ? ownerOf(history, op) : owners.get(`${history.process[op]}/${token}`);
-    if (owner === undefined || owner === AMBIGUOUS) continue;
+    if (owner === undefined || owner === AMBIGUOUS) {
+      notes.add('no owner', () => ['the owner of a write is unknown, so the sharing of its token was not checked', op]);
+      continue;
+    }
     const first = writers.get(token);
     if (first === undefined) writers.set(token, { owner, op });
     else if (first.owner !== owner) {

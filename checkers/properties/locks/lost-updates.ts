@@ -1,9 +1,13 @@
 import type { Checker } from '../../checker.ts';
 import { byKey, ofKey } from '../../framework/keyed.ts';
+import { Notes } from '../../framework/notes.ts';
+import { checkOptions, oneOf } from '../../framework/options.ts';
 import { type PropertySpec, property } from '../../framework/property.ts';
+import { checkWriteResult, withRefusalsFailed } from '../../framework/results.ts';
+import { noteUnansweredFinalReads } from '../../framework/unanswered-reads.ts';
 import { type History, OK } from '../../history/history.ts';
 import { pass, undecided } from '../../verdict.ts';
-import { inputOf, malformed } from '../common/operation-fields.ts';
+import { field, inputOf, malformed, outputOf } from '../common/operation-fields.ts';
 import { lockOperations, requestField } from './lock-operations.ts';
 
 const spec: PropertySpec = {
@@ -53,8 +57,12 @@ export interface LostUpdatesOptions {
  * const limits = { timeMs: 1000, memoryBytes: 2 ** 30, now: () => performance.now() };
  * if (read.kind === 'history') console.log(lostUpdates().check(read.history, limits).verdict.kind); // violation
  */
-export const lostUpdates = ({ vacuous = 'undecided' }: LostUpdatesOptions = {}): Checker =>
-  property(spec, (history, budget, { violations, skipped }) => {
+export function lostUpdates(options: LostUpdatesOptions = {}): Checker {
+  checkOptions('lostUpdates', options, { vacuous: oneOf(['undecided', 'pass']) });
+  const { vacuous = 'undecided' } = options;
+  return property(spec, (recorded, budget, { violations, skipped }) => {
+    const history = withRefusalsFailed(recorded, ['write']);
+    const notes = new Notes(history);
     budget.claim(50 * history.length);
     const write = history.names.find('write');
     let updates = 0;
@@ -76,14 +84,39 @@ export const lostUpdates = ({ vacuous = 'undecided' }: LostUpdatesOptions = {}):
           despite: 'earlier-writes',
         }));
       }
+      noteStaleEnd(history, operations, writers, notes);
     }
-    const details = { updates, ...violations.details(history) };
+    noteUnansweredFinalReads(history, spec.reads, notes);
+    if (updates === 0 && vacuous === 'pass' && history.length > 0)
+      notes.add('vacuous', () => ['nothing was updated, so lost updates were not checked', history.length - 1]);
+    const details = { updates, ...notes.details(), ...violations.details(history) };
     if (violations.any) return { verdict: violations.verdict(history), details };
     return { verdict: updates === 0 && vacuous === 'undecided' ? undecided('nothing was updated') : pass, details };
   });
+}
 
 function countOf(history: History, op: number): number {
+  checkWriteResult(history, op);
   const n = requestField(history, op, 'n');
   if (typeof n === 'number' && Math.abs(n) <= Number.MAX_SAFE_INTEGER) return n;
   throw malformed(history, op, 'a number below 2^53 as "n"', inputOf(history, op));
+}
+
+/** No later write exposes the loss of the last update, and a read that misses it may merely be stale. */
+function noteStaleEnd(
+  history: History,
+  operations: Int32Array,
+  writers: ReadonlyMap<number, number>,
+  notes: Notes,
+): void {
+  const read = history.names.find('read');
+  const last = operations.findLast((op) => history.f[op] === read && history.outcome[op] === OK);
+  if (last === undefined) return;
+  const value = outputOf(history, last) ?? null;
+  const seen = value === null ? 0 : field(value, 'n');
+  if (typeof seen !== 'number') return;
+  const missed = [...writers].findLast(([n, write]) => n > seen && history.precedes(write, last));
+  if (missed === undefined) return;
+  const what = `the last read${ofKey(history, history.key[last]!)} returned n = ${seen} after n = ${missed[0]} was written`;
+  notes.add('stale end', () => [`${what}: the read is stale, or the update was lost`, last]);
 }

@@ -1,12 +1,22 @@
 import type { Checker } from '../../checker.ts';
 import type { Budget } from '../../framework/budget.ts';
 import { ofKey } from '../../framework/keyed.ts';
+import { Notes } from '../../framework/notes.ts';
+import { checkNoOptions } from '../../framework/options.ts';
 import { type Evidence, type PropertySpec, property } from '../../framework/property.ts';
 import { ABSENT, type History, OK } from '../../history/history.ts';
 import { NO_OPERATION, timeline } from '../../history/timeline.ts';
 import { pass, undecided } from '../../verdict.ts';
 import { malformed } from '../common/operation-fields.ts';
-import { lockOperations, ownerOf, requestField, resultOf, type Token, tokenOf } from './lock-operations.ts';
+import {
+  checkLockOperation,
+  lockOperations,
+  ownerOf,
+  requestField,
+  resultOf,
+  type Token,
+  tokenOf,
+} from './lock-operations.ts';
 
 const spec: PropertySpec = {
   name: 'token-order',
@@ -41,8 +51,8 @@ const spec: PropertySpec = {
  * acquiring again. An owner that receives the token it still holds has a single grant, as after a retry. If the value has no
  * owner, the process is the owner.
  *
- * Does not detect wrong tokens of unacknowledged grants, or the order among concurrent acquires. Grants without a token are
- * ignored.
+ * Does not detect wrong tokens of unacknowledged grants, or the order among concurrent acquires. Grants without a token
+ * produce a note.
  *
  * Runs in linear time, with about 100 bytes per grant.
  *
@@ -58,15 +68,23 @@ const spec: PropertySpec = {
  * const limits = { timeMs: 1000, memoryBytes: 2 ** 30, now: () => performance.now() };
  * if (read.kind === 'history') console.log(tokenOrder().check(read.history, limits).verdict.kind); // violation
  */
-export const tokenOrder = (): Checker =>
-  property(spec, (history, budget, evidence) => {
+export function tokenOrder(...none: []): Checker {
+  checkNoOptions('tokenOrder', none);
+  return property(spec, (history, budget, evidence) => {
     const { violations } = evidence;
     const locks = new Map<number, Tokens>();
-    const grants = sweep(history, budget, locks, evidence);
-    const details = { grants, locks: locks.size, ...violations.details(history) };
+    const notes = new Notes(history);
+    const grants = sweep(history, budget, locks, { ...evidence, notes });
+    const [first] = locks.values();
+    if (first !== undefined && grants === locks.size)
+      notes.add('single', () => ['no lock was granted twice, so no tokens were compared', first.highest]);
+    const details = { grants, locks: locks.size, ...notes.details(), ...violations.details(history) };
     if (violations.any) return { verdict: violations.verdict(history), details };
     return { verdict: grants === 0 ? undecided('no grant carried a token') : pass, details };
   });
+}
+
+type Findings = Evidence & { readonly notes: Notes };
 
 /** The tokens of one lock, so far. */
 interface Tokens {
@@ -83,7 +101,7 @@ interface Grants {
   releasedBy: number;
 }
 
-function sweep(history: History, budget: Budget, locks: Map<number, Tokens>, evidence: Evidence): number {
+function sweep(history: History, budget: Budget, locks: Map<number, Tokens>, evidence: Findings): number {
   budget.claim(4 * history.eventCount + 12 * history.length);
   const acquire = history.names.find('acquire');
   const release = history.names.find('release');
@@ -98,7 +116,7 @@ function sweep(history: History, budget: Budget, locks: Map<number, Tokens>, evi
     const f = history.f[op];
     if (f === acquire && event >= 0) before[op] = locks.get(history.key[op]!)?.highest ?? ABSENT;
     else if (f === acquire) grants += recordGrant(history, op, before[op]!, locks, evidence);
-    else if (f === release && event < 0) recordRelease(history, op, locks);
+    else if (f === release && event < 0) evidence.skipped.key(() => recordRelease(history, op, locks, evidence.notes));
   }
   return grants;
 }
@@ -109,10 +127,10 @@ function recordGrant(
   op: number,
   before: number,
   locks: Map<number, Tokens>,
-  { violations, skipped }: Evidence,
+  { violations, skipped, notes }: Findings,
 ): number {
   // No grant can put two others in order, so a malformed token explains no breach.
-  const token = skipped.key(() => grantedToken(history, op));
+  const token = skipped.key(() => grantedToken(history, op, notes));
   if (token === undefined) return 0;
   const key = history.key[op]!;
   let tokens = locks.get(key);
@@ -140,9 +158,12 @@ function recordGrant(
 }
 
 /** A non-numeric string may be a grant's name, but a number is always meant as a token. */
-function grantedToken(history: History, op: number): Token | undefined {
+function grantedToken(history: History, op: number, notes: Notes): Token | undefined {
+  checkLockOperation(history, op, notes);
   const result = resultOf(history, op);
   const token = tokenOf(result);
+  if (token === undefined && result !== false && result !== null && typeof result !== 'number')
+    notes.add('no token', () => ['a grant has no integer token as its "result", so its order was not checked', op]);
   if (token !== undefined || typeof result !== 'number') return token;
   throw malformed(history, op, 'an integer token (as a string if 2^53 or larger)', result);
 }
@@ -154,7 +175,8 @@ function isOtherGrant(history: History, previous: Grants, op: number): boolean {
 }
 
 /** Records an acknowledged release. */
-function recordRelease(history: History, op: number, locks: Map<number, Tokens>): void {
+function recordRelease(history: History, op: number, locks: Map<number, Tokens>, notes: Notes): void {
+  checkLockOperation(history, op, notes);
   if (resultOf(history, op) === false) return;
   const token = tokenOf(requestField(history, op, 'token'));
   if (token === undefined) return;

@@ -1,4 +1,5 @@
 import { ofKey } from '../../framework/keyed.ts';
+import type { Notes } from '../../framework/notes.ts';
 import type { Evidence } from '../../framework/property.ts';
 import type { PropertyViolation } from '../../framework/violations.ts';
 import { ABSENT, type History } from '../../history/history.ts';
@@ -26,6 +27,7 @@ export function reportLostUpdates(
   history: History,
   resource: FencedResource,
   { violations, skippedWrites }: Evidence,
+  notes: Notes,
 ): number {
   const report = (why: string, first: FencedAccess, second: FencedAccess): void => {
     const breach: PropertyViolation = { why, operations: [first.op, second.op], despite: 'earlier-writes' };
@@ -53,6 +55,11 @@ export function reportLostUpdates(
     if (later.isWrite || count(earlier) <= count(later) || !chains.areChained(earlier.token, later.token)) continue;
     const why = `${where} lost an update: n was ${count(earlier)}, but a later accepted read returned ${count(later)}`;
     report(why, earlier, later);
+  }
+  const unchained = resource.accesses.find(({ token }) => !chains.areChained(token, token));
+  if (unchained !== undefined) {
+    const what = `the accesses under token ${unchained.token} are not one client's read of {"n": n} and write of n + 1`;
+    notes.add('unchained', () => [`${what}, so lost updates were not checked there`, unchained.op]);
   }
   return chains.count;
 }

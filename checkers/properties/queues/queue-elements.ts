@@ -1,14 +1,19 @@
 import { type Budget, CannotCheck } from '../../framework/budget.ts';
 import { ofKey } from '../../framework/keyed.ts';
+import type { Notes } from '../../framework/notes.ts';
 import type { Skipped } from '../../framework/skipped.ts';
 import { ABSENT, FAILED, type History, OK, UNKNOWN } from '../../history/history.ts';
 import type { Value } from '../../history/operation.ts';
-import { canonical, isList, ValueTable } from '../../history/tables/values.ts';
+import { canonical, ValueTable } from '../../history/tables/values.ts';
 import { inputOf } from '../../linearizability/search/recorded.ts';
-import { field } from '../common/operation-fields.ts';
+import { checkFieldNames } from '../common/field-names.ts';
+import { field, isRecord, malformed, outputOf } from '../common/operation-fields.ts';
 import { QueueEnd } from './queue-end.ts';
+import { dequeuedBy, drainedBy, enqueuedBy } from './queue-operations.ts';
 
 export const queueOperations = { writes: ['enqueue', 'dequeue', 'acknowledge', 'drain'], reads: [] } as const;
+
+const deliveryFields = ['element', 'receipt', 'returnsWithinMs'];
 
 /** One delivery of an element to a client. */
 export interface Delivery {
@@ -46,15 +51,29 @@ export class QueueElements {
   readonly emptiedBy: number;
   private readonly end: QueueEnd;
   private readonly skipped: Skipped;
+  private readonly notes: Notes;
   private readonly history: History;
   private readonly key: number;
   private readonly table = new ValueTable();
+  /** The value ids of the elements that are records, to tell them from deliveries. */
+  private readonly enqueued = new Set<number>();
 
-  constructor(history: History, key: number, operations: Int32Array, budget: Budget, skipped: Skipped) {
+  constructor(
+    history: History,
+    key: number,
+    operations: Int32Array,
+    { budget, skipped, notes }: { readonly budget: Budget; readonly skipped: Skipped; readonly notes: Notes },
+  ) {
     this.history = history;
     this.key = key;
     this.skipped = skipped;
+    this.notes = notes;
     this.end = new QueueEnd(history);
+    const enqueue = history.names.find('enqueue');
+    for (const op of operations) {
+      const input = history.f[op] === enqueue ? inputOf(history, op) : ABSENT;
+      if (input !== ABSENT && isRecord(history.values.get(input))) this.enqueued.add(input);
+    }
     const handlers = new Map(
       Object.entries({
         enqueue: (op: number) => this.enqueue(op),
@@ -76,9 +95,7 @@ export class QueueElements {
   }
 
   private enqueue(op: number): void {
-    const input = inputOf(this.history, op);
-    if (input === ABSENT) throw this.malformedError(op, 'has no element');
-    const element = this.element(this.history.values.get(input));
+    const element = this.element(enqueuedBy(this.history, op));
     const { outcome } = this.history;
     if (element.enqueue === ABSENT || outcome[element.enqueue] === FAILED) element.enqueue = op;
     else if (outcome[op] !== FAILED) {
@@ -92,45 +109,70 @@ export class QueueElements {
     const { outcome } = this.history;
     if (outcome[op] === UNKNOWN) this.unknown.push(op);
     if (outcome[op] !== OK) return;
-    const payload = this.output(op);
-    const unacknowledged = field(payload, 'element');
-    const returnsWithinMs = field(payload, 'returnsWithinMs');
+    const payload = dequeuedBy(this.history, op);
     if (payload === null) {
       this.end.recordEmpty(op);
       return;
     }
+    const unacknowledged = this.elementToAcknowledge(op, this.history.output[op]!);
+    const returnsWithinMs = unacknowledged === undefined ? undefined : (field(payload, 'returnsWithinMs') ?? undefined);
+    if (returnsWithinMs !== undefined && (typeof returnsWithinMs !== 'number' || returnsWithinMs < 0))
+      throw malformed(this.history, op, 'a duration as "returnsWithinMs"', returnsWithinMs);
     this.end.recordTake(op);
     this.element(unacknowledged ?? payload).deliveries.push({
-      ...{ op, needsAck: unacknowledged !== undefined },
-      returnsWithinMs: typeof returnsWithinMs === 'number' ? returnsWithinMs : undefined,
+      op,
+      needsAck: unacknowledged !== undefined,
+      returnsWithinMs,
     });
+  }
+
+  /** The `element` of the value with this id, if that is a delivery that must be acknowledged. @throws CannotCheck */
+  private elementToAcknowledge(op: number, id: number): Value | undefined {
+    const payload = this.history.values.get(id);
+    if (this.enqueued.has(id) || deliveryFields.every((name) => field(payload, name) === undefined)) return undefined;
+    checkFieldNames(this.history, op, payload, deliveryFields, this.notes);
+    const element = field(payload, 'element') ?? null;
+    if (element === null) throw malformed(this.history, op, 'a delivery with an "element"', payload);
+    return element;
   }
 
   private acknowledge(op: number): void {
     const { outcome, input, values, completedAt } = this.history;
-    const payload = input[op] === ABSENT ? null : values.get(input[op]!);
-    const element = this.element(field(payload, 'element') ?? payload);
-    const response = this.output(op);
-    if (outcome[op] === FAILED || (outcome[op] === OK && response === false)) return;
+    if (outcome[op] === FAILED) return;
+    const isRemoved = outcome[op] === OK ? this.isRemoved(op) : undefined;
+    if (isRemoved === false) return;
+    const id = input[op]!;
+    const element = id === ABSENT ? undefined : this.element(this.elementToAcknowledge(op, id) ?? values.get(id));
+    if (element === undefined || element.deliveries.length === 0)
+      throw malformed(this.history, op, 'the value of an earlier dequeue', id === ABSENT ? undefined : values.get(id));
     element.acknowledgements.push(op);
-    if (outcome[op] !== OK || response !== true) return;
+    if (isRemoved === undefined) return;
     if (element.confirmed === ABSENT || completedAt[op]! < completedAt[element.confirmed]!) element.confirmed = op;
+  }
+
+  /** The response of an acknowledgement; undefined if the system does not confirm them. */
+  private isRemoved(op: number): boolean | undefined {
+    const { history } = this;
+    const result = history.result[op] === ABSENT ? null : history.values.get(history.result[op]!);
+    const response = history.output[op] === history.input[op] ? null : (outputOf(history, op) ?? null);
+    if (result === false || response === false) return false;
+    if (response === true) return true;
+    if (response !== null || (result !== null && result !== true))
+      this.notes.add('response', () => [
+        `the response ${canonical(response ?? result)} of acknowledge is not true or false, so it confirms nothing`,
+        op,
+      ]);
+    return undefined;
   }
 
   private drain(op: number): void {
     const { outcome } = this.history;
     if (outcome[op] === UNKNOWN) this.hasUnknownDrain = true;
     if (outcome[op] !== OK) return;
-    const taken = this.output(op) ?? [];
-    if (!isList(taken)) throw this.malformedError(op, 'did not return a list of elements');
+    const taken = drainedBy(this.history, op);
     for (const value of taken) this.element(value).deliveries.push({ op, needsAck: false, returnsWithinMs: undefined });
     if (taken.length > 0) this.end.recordTake(op);
     this.end.recordDrain(op);
-  }
-
-  private output(op: number): Value {
-    const { output, values } = this.history;
-    return output[op] === ABSENT ? null : values.get(output[op]!);
   }
 
   private element(value: Value): QueueElement {

@@ -1,14 +1,14 @@
-import { type Budget, CannotCheck } from '../../framework/budget.ts';
+import type { Budget } from '../../framework/budget.ts';
 import { ofKey } from '../../framework/keyed.ts';
 import type { Notes } from '../../framework/notes.ts';
 import type { Skipped } from '../../framework/skipped.ts';
 import type { Violations } from '../../framework/violations.ts';
 import { ABSENT, FAILED, type History, OK, UNKNOWN } from '../../history/history.ts';
 import type { Value } from '../../history/operation.ts';
-import { canonical, isList, ValueTable } from '../../history/tables/values.ts';
-import { inputOf } from '../../linearizability/search/recorded.ts';
+import { canonical, ValueTable } from '../../history/tables/values.ts';
 import { isWrittenAndUnread, readStartOf } from '../common/final-reads.ts';
 import { QueueEnd } from './queue-end.ts';
+import { dequeuedBy, drainedBy, enqueuedBy, indicatesEmptyQueue } from './queue-operations.ts';
 
 /** Collects the results. `recovered` counts dequeued elements whose enqueue was indeterminate. */
 export interface QueueFindings {
@@ -42,7 +42,7 @@ export class QueueHistory {
   /** The number of indeterminate dequeues; infinite after an indeterminate drain. */
   private mayHaveTaken = 0;
   /** The operation that proves the queue empty. */
-  private readonly emptiedBy: number;
+  readonly emptiedBy: number;
 
   constructor(
     history: History,
@@ -149,9 +149,7 @@ export class QueueHistory {
 
   private recordEnqueue(op: number): void {
     const { history } = this;
-    const input = inputOf(history, op);
-    if (input === ABSENT) throw new CannotCheck(`enqueue at index ${history.index(op)} has no element`);
-    const item = this.item(history.values.get(input));
+    const item = this.item(enqueuedBy(history, op));
     if (history.outcome[op] === FAILED) item.failed = op;
     else if (history.outcome[op] === OK) this.enter(item, op, history.invokedAt[op]!, history.completedAt[op]!);
     else {
@@ -166,12 +164,12 @@ export class QueueHistory {
   }
 
   private recordDequeue(op: number): void {
-    const { outcome, output, values } = this.history;
+    const { outcome } = this.history;
     if (outcome[op] === UNKNOWN) this.mayHaveTaken++;
     else if (outcome[op] === FAILED) {
       if (indicatesEmptyQueue(this.history.error(op))) this.end.recordEmpty(op);
     } else {
-      const value = output[op] === ABSENT ? null : values.get(output[op]!);
+      const value = dequeuedBy(this.history, op);
       if (value === null) this.end.recordEmpty(op);
       else this.take(value, op);
     }
@@ -181,11 +179,7 @@ export class QueueHistory {
     const { history } = this;
     if (history.outcome[op] === UNKNOWN) this.mayHaveTaken = Number.POSITIVE_INFINITY;
     if (history.outcome[op] !== OK) return;
-    const elements = history.output[op] === ABSENT ? null : history.values.get(history.output[op]!);
-    if (elements !== null && !isList(elements)) {
-      throw new CannotCheck(`drain at index ${history.index(op)} did not return a list of elements`);
-    }
-    for (const element of elements ?? []) {
+    for (const element of drainedBy(history, op)) {
       budget.step();
       this.take(element, op);
     }
@@ -215,18 +209,6 @@ export class QueueHistory {
   private show(id: number): string {
     return `element ${canonical(this.table.get(id))}${ofKey(this.history, this.key)}`;
   }
-}
-
-const emptyQueuePattern =
-  /^\W*(empty|exhausted|drained|nothing)\W*$|queue\W*(is|was)?\W*empty|empty\W*queue|\bno (more )?(message|element|item|job|task)s?\b/i;
-
-/** Whether a failed dequeue's error indicates an empty queue. A refused connection, for example, does not. */
-function indicatesEmptyQueue(error: Value | undefined): boolean {
-  return (
-    error === undefined ||
-    error === null ||
-    emptyQueuePattern.test(typeof error === 'string' ? error : canonical(error))
-  );
 }
 
 const describeLeftover = (element: string): string =>

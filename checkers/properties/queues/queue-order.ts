@@ -1,9 +1,13 @@
 import type { Checker } from '../../checker.ts';
-import { byKey } from '../../framework/keyed.ts';
+import { byKey, ofKey } from '../../framework/keyed.ts';
+import { Notes } from '../../framework/notes.ts';
+import { checkNoOptions } from '../../framework/options.ts';
 import { type PropertySpec, property } from '../../framework/property.ts';
+import { withRefusalsFailed } from '../../framework/results.ts';
 import { ABSENT, type History, OK } from '../../history/history.ts';
 import { pass, undecided } from '../../verdict.ts';
 import { type QueueElement, QueueElements, queueOperations } from './queue-elements.ts';
+import { noteUnansweredFinalDequeues, refusable } from './queue-operations.ts';
 
 const spec: PropertySpec = {
   name: 'queue-order',
@@ -43,13 +47,28 @@ const spec: PropertySpec = {
  * const limits = { timeMs: 1000, memoryBytes: 2 ** 30, now: () => performance.now() };
  * if (read.kind === 'history') console.log(queueOrder().check(read.history, limits).verdict.kind); // violation
  */
-export const queueOrder = (): Checker =>
-  property(spec, (history, budget, { violations, skipped }) => {
+export function queueOrder(...none: []): Checker {
+  checkNoOptions('queueOrder', none);
+  return property(spec, (recorded, budget, { violations, skipped }) => {
+    const history = withRefusalsFailed(recorded, refusable);
+    const notes = new Notes(history);
     budget.claim(256 * history.values.size);
     let compared = 0;
     for (const { key, operations } of byKey(history)) {
-      const queue = new QueueElements(history, key, operations, budget, skipped);
-      if (queue.hasUnknownDrain) continue;
+      const queue = new QueueElements(history, key, operations, { budget, skipped, notes });
+      if (queue.hasUnknownDrain) {
+        skipped.partly(
+          `the order of the queue${ofKey(history, key)} cannot be checked, because a drain has an unknown outcome`,
+        );
+        continue;
+      }
+      for (const { name, enqueue, deliveries } of queue.elements) {
+        if (enqueue === ABSENT && deliveries.length > 0)
+          notes.add('phantom', () => [
+            `${name} was dequeued and never enqueued, so its order was not checked`,
+            deliveries[0]!.op,
+          ]);
+      }
       const { overtaken, pairs } = overtakenIn(
         queue.elements.filter(({ hasCopies }) => !hasCopies),
         history,
@@ -61,6 +80,10 @@ export const queueOrder = (): Checker =>
         while (unknown < queue.unknown.length && !history.precedes(out, queue.unknown[unknown]!)) unknown++;
         if (explained < unknown) {
           explained++;
+          notes.add('explained', () => [
+            `${by.name} overtook ${element.name}, but an indeterminate dequeue may have removed the latter`,
+            out,
+          ]);
           continue;
         }
         const beyond = unknown === 0 ? '' : ', more often than indeterminate dequeues can explain';
@@ -70,10 +93,12 @@ export const queueOrder = (): Checker =>
         }));
       }
     }
-    const details = { compared, ...violations.details(history) };
+    noteUnansweredFinalDequeues(history, notes);
+    const details = { compared, ...notes.details(), ...violations.details(history) };
     if (violations.any) return { verdict: violations.verdict(history), details };
     return { verdict: compared > 0 ? pass : undecided('no two elements were enqueued one after the other'), details };
   });
+}
 
 interface Overtaken {
   readonly element: QueueElement;

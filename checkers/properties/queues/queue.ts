@@ -1,12 +1,15 @@
 import type { Checker } from '../../checker.ts';
 import { byKey, ofKey } from '../../framework/keyed.ts';
 import { Notes } from '../../framework/notes.ts';
+import { checkNoOptions } from '../../framework/options.ts';
 import { type PropertySpec, property } from '../../framework/property.ts';
+import { withRefusalsFailed } from '../../framework/results.ts';
 import type { Violations } from '../../framework/violations.ts';
 import { ABSENT, FAILED, type History, OK } from '../../history/history.ts';
 import { pass, undecided } from '../../verdict.ts';
 import { isWrittenAndUnread, readStartOf } from '../common/final-reads.ts';
 import { type QueueElement, QueueElements, queueOperations } from './queue-elements.ts';
+import { noteUnansweredFinalDequeues, noteUnemptied, refusable } from './queue-operations.ts';
 
 const spec: PropertySpec = {
   name: 'queue',
@@ -66,8 +69,10 @@ const spec: PropertySpec = {
  * const limits = { timeMs: 1000, memoryBytes: 2 ** 30, now: () => performance.now() };
  * if (read.kind === 'history') console.log(queue().check(read.history, limits).verdict.kind); // violation
  */
-export const queue = (): Checker =>
-  property(spec, (history, budget, { violations, skipped }) => {
+export function queue(...none: []): Checker {
+  checkNoOptions('queue', none);
+  return property(spec, (recorded, budget, { violations, skipped }) => {
+    const history = withRefusalsFailed(recorded, refusable);
     budget.claim(256 * history.values.size);
     const notes = new Notes(history);
     const finalNs = finalPhaseStartNs(history);
@@ -75,7 +80,8 @@ export const queue = (): Checker =>
     let waiting: string | undefined;
     let unread: string | undefined;
     for (const { key, operations } of byKey(history)) {
-      const parsed = new QueueElements(history, key, operations, budget, skipped);
+      const parsed = new QueueElements(history, key, operations, { budget, skipped, notes });
+      noteUnemptied(history, operations, parsed.emptiedBy, notes);
       if (isWrittenAndUnread(history, operations, ['enqueue'], ['dequeue', 'drain']))
         unread ??= `the queue${ofKey(history, key)} was written and never read`;
       const missing: QueueElement[] = [];
@@ -88,7 +94,13 @@ export const queue = (): Checker =>
         const status = statusOf(element, { history, emptiedBy: parsed.emptiedBy, finalNs });
         if (status === 'missing') missing.push(element);
         else if (status === 'waiting') waiting ??= element.name;
-        else if (status === 'in doubt') tally.inDoubt++;
+        else if (status === 'in doubt') {
+          tally.inDoubt++;
+          notes.add('unconfirmed', () => [
+            `${element.name} was delivered, but nothing confirms its removal, so its loss or redelivery was not checked`,
+            element.enqueue,
+          ]);
+        }
       }
       const explained = parsed.hasUnknownDrain ? Number.POSITIVE_INFINITY : mayHaveTaken(parsed, history);
       if (missing.length > explained) reportLost(missing, { parsed, explained, breaches: violations });
@@ -101,6 +113,7 @@ export const queue = (): Checker =>
           ]);
       }
     }
+    noteUnansweredFinalDequeues(history, notes);
     const details = { ...tally, ...notes.details(), ...violations.details(history) };
     if (violations.any) return { verdict: violations.verdict(history), details };
     if (tally.enqueued === 0) return { verdict: undecided('no enqueue is known to have succeeded'), details };
@@ -108,6 +121,7 @@ export const queue = (): Checker =>
     if (unread !== undefined) return { verdict: undecided(unread), details };
     return { verdict: tally.dequeued > 0 ? pass : undecided('no element is known to have been dequeued'), details };
   });
+}
 
 const mayStillBeQueued =
   'may still be in the queue: it was never dequeued, and no client found the queue empty after it was enqueued';

@@ -1,10 +1,13 @@
 import type { Checker } from '../../checker.ts';
 import { byKey } from '../../framework/keyed.ts';
 import { Notes } from '../../framework/notes.ts';
+import { checkOptions, jsonList } from '../../framework/options.ts';
 import { type PropertySpec, property } from '../../framework/property.ts';
+import { withRefusalsFailed } from '../../framework/results.ts';
 import type { Value } from '../../history/operation.ts';
 import { pass, undecided } from '../../verdict.ts';
 import { QueueHistory } from './queue-history.ts';
+import { noteUnansweredFinalDequeues, noteUnemptied, refusable } from './queue-operations.ts';
 
 /** Options of the `total-queue` checker. */
 export interface QueueOptions {
@@ -70,8 +73,11 @@ const spec: PropertySpec = {
  * const limits = { timeMs: 1000, memoryBytes: 2 ** 30, now: () => performance.now() };
  * if (read.kind === 'history') console.log(totalQueue().check(read.history, limits).verdict.kind); // violation
  */
-export const totalQueue = ({ initial = [] }: QueueOptions = {}): Checker =>
-  property(spec, (history, budget, { violations, skipped }) => {
+export function totalQueue(options: QueueOptions = {}): Checker {
+  checkOptions('totalQueue', options, { initial: jsonList });
+  const { initial = [] } = options;
+  return property(spec, (recorded, budget, { violations, skipped }) => {
+    const history = withRefusalsFailed(recorded, refusable);
     budget.claim(128 * history.values.size);
     const notes = new Notes(history);
     const tally = { attempted: 0, acknowledged: 0, out: 0, lost: 0, duplicated: 0, recovered: 0 };
@@ -80,9 +86,12 @@ export const totalQueue = ({ initial = [] }: QueueOptions = {}): Checker =>
       const queue = new QueueHistory(history, key, operations, { budget, skipped }, initial);
       const reason = queue.check({ breaches: violations, notes, tally });
       undecidedReason ??= reason ?? queue.unread(operations);
+      noteUnemptied(history, operations, queue.emptiedBy, notes);
     }
+    noteUnansweredFinalDequeues(history, notes);
     const details = { ...tally, ...notes.details(), ...violations.details(history) };
     if (violations.any) return { verdict: violations.verdict(history), details };
     if (tally.acknowledged === 0) return { verdict: undecided('no enqueue is known to have succeeded'), details };
     return { verdict: undecidedReason === undefined ? pass : undecided(undecidedReason), details };
   });
+}

@@ -1,4 +1,5 @@
 import type { Checker } from '../../checker.ts';
+import { checkNoOptions } from '../../framework/options.ts';
 import { prerequisiteCheck } from './prerequisites.ts';
 import { type SessionSpec, sessionProperty } from './session-property.ts';
 import { RealTimeOrder } from './write-order.ts';
@@ -39,8 +40,9 @@ const spec: SessionSpec = {
  * const limits = { timeMs: 1000, memoryBytes: 2 ** 30, now: () => performance.now() };
  * if (read.kind === 'history') console.log(causalReverse().check(read.history, limits).verdict.kind); // violation
  */
-export const causalReverse = (): Checker =>
-  sessionProperty(spec, {
+export function causalReverse(...none: []): Checker {
+  checkNoOptions(spec.name, none);
+  return sessionProperty(spec, {
     collections: prerequisiteCheck({
       name: spec.name,
       order: (writes) => new RealTimeOrder(writes),
@@ -48,3 +50,4 @@ export const causalReverse = (): Checker =>
       checksSessions: false,
     }),
   });
+}

@@ -1,4 +1,5 @@
 import type { Budget } from '../../framework/budget.ts';
+import type { Notes } from '../../framework/notes.ts';
 import { ABSENT, FAILED, type History } from '../../history/history.ts';
 import { EMPTY } from '../../history/tables/list-index.ts';
 import { canonical } from '../../history/tables/values.ts';
@@ -36,14 +37,17 @@ export class Collection {
   private loadCount = 0;
   private last: Step | undefined;
   private readonly budget: Budget;
+  private readonly notes: Notes;
+  private hasUnwritten = false;
   private cachedObservations: readonly Step[][] | undefined;
 
-  /** @throws CannotJudge if an element was written twice */
-  constructor(steps: Steps, { key, rows }: KeyRows, budget: Budget) {
+  /** @throws CannotCheck if an element was written twice */
+  constructor(steps: Steps, { key, rows }: KeyRows, budget: Budget, notes: Notes) {
     this.history = steps.history;
     this.name = steps.keyName(key);
     this.steps = steps;
     this.budget = budget;
+    this.notes = notes;
     const writes: Step[] = [];
     const reads: Step[] = [];
     for (const row of rows) {
@@ -82,6 +86,7 @@ export class Collection {
     this.last = read;
     for (let list = value[read.row]!; list !== EMPTY; list = atoms.lists.beginning(list)) {
       const element = this.elements.get(atoms.lists.last(list));
+      if (element === ABSENT && !this.hasUnwritten) this.noteUnwritten(atoms.lists.last(list), read);
       if (element === ABSENT || foundBy[element] === this.loadCount) continue;
       foundBy[element] = this.loadCount;
       found.push(element);
@@ -114,6 +119,15 @@ export class Collection {
   /** The element's value as canonical JSON. */
   nameOf(element: number): string {
     return canonical(this.steps.atoms.get(this.steps.value[this.writes[element]!.row]!));
+  }
+
+  private noteUnwritten(item: number, read: Step): void {
+    this.hasUnwritten = true;
+    const element = canonical(this.steps.atoms.parts.get(item));
+    this.notes.add('unwritten', () => [
+      `${element} was read from ${this.name} and never written, so it was ignored`,
+      read.op,
+    ]);
   }
 
   /** Assigns the next element number to a row's value. A failed write yields to another write of the same value. */

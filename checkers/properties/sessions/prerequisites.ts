@@ -35,8 +35,9 @@ interface Guarantee {
  */
 export const prerequisiteCheck =
   (guarantee: Guarantee): StepsCheck =>
-  (steps, budget, { violations, skipped }) => {
-    const writes = new WriteTable(steps.history, [...collections(withoutDisturbedReads(steps), budget, skipped)]);
+  (steps, budget, evidence) => {
+    const { violations } = evidence;
+    const writes = new WriteTable(steps.history, [...collections(withoutDisturbedReads(steps), budget, evidence)]);
     const checker = new PrerequisiteChecker(guarantee, writes, budget, violations);
     let reads = 0;
     for (const readings of writes.readings()) {

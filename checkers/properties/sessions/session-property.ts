@@ -1,6 +1,10 @@
 import type { Checker } from '../../checker.ts';
 import type { Budget } from '../../framework/budget.ts';
+import { Notes } from '../../framework/notes.ts';
+import { checkOptions, jsonValue } from '../../framework/options.ts';
 import { type Evidence, property } from '../../framework/property.ts';
+import { withRefusalsFailed } from '../../framework/results.ts';
+import { noteUnansweredFinalReads } from '../../framework/unanswered-reads.ts';
 import type { Value } from '../../history/operation.ts';
 import type { Traits, ViolationKind } from '../../traits.ts';
 import { pass, undecided } from '../../verdict.ts';
@@ -22,7 +26,9 @@ export interface Coverage {
   readonly ambiguity?: string | undefined;
 }
 
-export type StepsCheck = (steps: Steps, budget: Budget, evidence: Evidence, initial: Value) => Coverage;
+export type SessionEvidence = Evidence & { readonly notes: Notes };
+
+export type StepsCheck = (steps: Steps, budget: Budget, evidence: SessionEvidence, initial: Value) => Coverage;
 
 /** How a property is checked on each data type that it applies to. */
 interface Checks {
@@ -43,8 +49,13 @@ export const inconsistentOrder: ViolationKind = {
 const typeNames = { collections: 'sets or lists', registers: 'registers' } as const;
 
 /** A property of sets, lists or registers, in plain operations or in transactions. */
-export const sessionProperty = (spec: SessionSpec, checks: Checks, { initial = null }: SessionOptions = {}): Checker =>
-  property({ ...spec, ...sessionVocabulary }, (history, budget, evidence) => {
+export function sessionProperty(spec: SessionSpec, checks: Checks, options: SessionOptions = {}): Checker {
+  checkOptions(spec.name, options, { initial: jsonValue });
+  const { initial = null } = options;
+  return property({ ...spec, ...sessionVocabulary }, (recorded, budget, found) => {
+    const history = withRefusalsFailed(recorded, sessionVocabulary.writes);
+    const notes = new Notes(history);
+    const evidence = { ...found, notes };
     const { name } = spec;
     budget.claim(32 * history.length);
     const { violations, skipped } = evidence;
@@ -57,11 +68,15 @@ export const sessionProperty = (spec: SessionSpec, checks: Checks, { initial = n
       preventPass(skipped, `${name} expects ${expected}, found ${typeNames[type]}`);
       return [];
     });
+    noteUnansweredFinalReads(history, ['read', 'txn'], notes);
+    if (initial !== null && all.collections !== undefined && all.registers === undefined)
+      notes.add('initial', () => ['the initial value was ignored, because sets and lists start empty', 0]);
     const sum = (field: 'keys' | 'reads'): number => results.reduce((total, result) => total + result[field], 0);
-    const details = { keys: sum('keys'), reads: sum('reads'), ...violations.details(history) };
+    const details = { keys: sum('keys'), reads: sum('reads'), ...notes.details(), ...violations.details(history) };
     if (violations.any) return { verdict: violations.verdict(history), details };
     const ambiguity = results.find((result) => result.ambiguity !== undefined)?.ambiguity;
     if (ambiguity !== undefined) return { verdict: undecided(ambiguity), details };
     const isTested = results.some((result) => result.isTested);
     return { verdict: isTested ? pass : undecided(`no read could have violated ${name}`), details };
   });
+}

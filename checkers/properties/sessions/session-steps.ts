@@ -1,5 +1,6 @@
 import { CannotCheck } from '../../framework/budget.ts';
 import type { Evidence } from '../../framework/property.ts';
+import { checkReadResult, checkWriteResult } from '../../framework/results.ts';
 import type { Skipped, Vocabulary } from '../../framework/skipped.ts';
 import { ABSENT, type History, OK } from '../../history/history.ts';
 import type { Value } from '../../history/operation.ts';
@@ -120,6 +121,7 @@ function plainSteps(history: History, { skipped, skippedWrites }: Evidence, init
     const unexpected = (expected: string, found: string): CannotCheck =>
       new CannotCheck(`expected ${expected}, found ${found} at index ${history.index(op)}`);
     if (f[op] === txn) throw unexpected('plain reads and writes', 'a txn');
+    (f[op] === read ? checkReadResult : checkWriteResult)(history, op);
     const id = f[op] === read ? output[op]! : inputOf(history, op);
     if (id === ABSENT) throw unexpected(`a value in ${names.get(f[op]!)}`, 'none');
     if (f[op] !== read || isRegister[key[op]!]) return id;

@@ -16,11 +16,12 @@ export type Obligation = (collection: Collection, read: Step, element: number) =
  */
 export const visibilityCheck =
   (obligation: Obligation, latest: Obligation = obligation): StepsCheck =>
-  (steps, budget, { violations, skipped }) => {
+  (steps, budget, evidence) => {
+    const { violations } = evidence;
     let keys = 0;
     let reads = 0;
     let isTested = false;
-    for (const collection of collections(steps, budget, skipped)) {
+    for (const collection of collections(steps, budget, evidence)) {
       keys++;
       for (const read of collection.reads) {
         reads++;

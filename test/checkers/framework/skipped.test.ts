@@ -68,9 +68,9 @@ test.each<[name: string, checker: Checker, operations: Short[][], verdict: strin
 test('a skipped operation is the reason for an undecided verdict, and a note on a violation', () => {
   const why = 'expected add, write, broadcast or read, found "init" at index 0';
   expect(checkShorts(eventual, [init, op('add', 1), read([1])].flat()).verdict).toEqual({ kind: 'undecided', why });
-  expect(notesOf(checkShorts(eventual, [init, op('add', 1), read([])].flat()).details)).toEqual([
+  expect(notesOf(checkShorts(eventual, [init, op('add', 1), read([])].flat()).details)).toContain(
     `not checked: ${why}`,
-  ]);
+  );
 });
 
 test('in a workload, a checker may leave other operations to other checkers', () => {

@@ -44,7 +44,7 @@ const opaque: Readonly<Record<string, RegExp>> = {
 
 function outcomeOf({ checker }: Subject, events: readonly HistoryEvent[]) {
   const read = readHistory(lines(events));
-  if (read.kind === 'malformed') return { verdict: { kind: 'rejected' } as const, warnings: [] };
+  if (read.kind === 'malformed') return { verdict: { kind: 'rejected' } as const, warnings: [] as string[] };
   const { verdict, details } = checker().check(read.history, unlimited);
   return { verdict, warnings: [...notesOf(details), ...read.warnings.map(({ what }) => what)] };
 }
