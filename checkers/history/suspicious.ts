@@ -13,7 +13,7 @@ import { isList } from './tables/values.ts';
  * violation or cause one. Works on the columns, so it covers every format and costs the readers' hot paths nothing.
  */
 export const suspiciousFields = (history: History): Problem[] =>
-  [successWithError, missingKey, keyOfOtherType, valueOfOtherType, changedArgument].flatMap((find) => {
+  [successWithError, missingKey, keyOfOtherType, valueOfOtherType, changedArgument, textForNull].flatMap((find) => {
     const found = find(history);
     if (found === undefined) return [];
     const [op, what, right] = found;
@@ -82,6 +82,22 @@ function keyOfOtherType(history: History): Finding {
   const op = key.findIndex((id) => id !== ABSENT && !(updated.has(typeOf(all[id]!)) && read.has(typeOf(all[id]!))));
   if (op === -1) return undefined;
   return [op, `has the key ${previewJson(all[key[op]!])}, but no key of that type is both updated and read`, right];
+}
+
+/** A fixed list, because testing every string of a long history would slow reading down. */
+const nullTexts = '<nil> (nil) nil null NULL None none undefined NA N/A NaN -'.split(' ');
+
+/** A response such as "<nil>" that nothing writes. A format that has null should use it, so the text stays a value. */
+function textForNull(history: History): Finding {
+  const { values, f, input, output } = history;
+  for (const text of nullTexts) {
+    const id = values.find(text);
+    if (id === ABSENT || input.includes(id) || values.parts.find(text) !== ABSENT) continue;
+    const queries = namesThat(history, isQuery);
+    const op = output.findIndex((other, at) => other === id && queries[f[at]!] === 1);
+    if (op !== -1) return [op, `returns the text "${text}", which nothing writes`, 'if it means "no value", use null'];
+  }
+  return undefined;
 }
 
 /** A write whose `ok` repeats its value with another type. Acknowledgements and response objects are ordinary. */

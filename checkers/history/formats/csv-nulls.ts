@@ -73,9 +73,11 @@ export class NullSpellings {
     }
     for (const [cell, line] of nulls.written) {
       const other = Array.from(nulls.read.keys()).find((spelling) => spelling !== cell);
-      if (cell === '' || other === undefined) continue;
-      const what = `the written ${previewJson(cell)} is read as null, and so equals the response ${previewJson(other)}`;
-      sink.warn({ line, what, right: nullOrText });
+      if (cell === '') sink.warn({ line, what: 'the update has an empty value', right: 'it counts as writing null' });
+      else if (other !== undefined) {
+        const what = `the written ${previewJson(cell)} is read as null, and so equals the response ${previewJson(other)}`;
+        sink.warn({ line, what, right: nullOrText });
+      }
     }
   }
 

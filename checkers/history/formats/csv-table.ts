@@ -142,7 +142,7 @@ export class CsvTable {
     if (type === undefined)
       throw new RecordError(`${this.heading('type').name} is empty`, 'expected invoke, ok, fail or info');
     const call = this.call();
-    const content = type === 'ok' ? this.response(call.f, true) : this.argument(call.f);
+    const content = type === 'ok' ? this.response(call.f, true) : this.argument(call.f, type === 'invoke');
     const process = this.identifier('process');
     return checked({
       process,
@@ -158,7 +158,7 @@ export class CsvTable {
   private interval(): Interval {
     const common = this.call();
     const { f } = common;
-    const call = isQuery(f) && this.text('input') === '' ? common : { ...common, ...this.argument(f) };
+    const call = isQuery(f) && this.text('input') === '' ? common : { ...common, ...this.argument(f, true) };
     const [from, to] = [this.time('start'), this.time('end')];
     if (from === undefined)
       throw new RecordError(`${this.heading('start').name} is empty`, 'every operation has a start time');
@@ -243,13 +243,13 @@ export class CsvTable {
   }
 
   /** Without an input or value column the event has no value, which differs from null. */
-  private argument(f: string): Response {
+  private argument(f: string, isInvocation: boolean): Response {
     if (!this.hasAny('input', 'value')) return {};
     const column = this.firstFilled('input', 'value');
     const value = this.value(column);
     if (!isQuery(f) && !takesNoValue(f)) {
       this.nulls.noteWritten(value);
-      if (value === null) this.nulls.noteNull('written', this.cell(column), this.line);
+      if (value === null && isInvocation && isUpdate(f)) this.nulls.noteNull('written', this.cell(column), this.line);
     } else if (value !== null && this.text(column) === '') {
       this.nulls.noteFiller(this.cell(column), this.line);
       return { value: null };

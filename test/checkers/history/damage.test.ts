@@ -136,6 +136,7 @@ describe('a placeholder in a table', () => {
     [table('0,write,k,5,,,1,2', '1,read,-,,,,3,4'), 'pass', 'key is "-"'],
     [table('1,read,k,,true,,1,2', '0,write,k,5,true,,3,4'), 'pass', 'true is read as null'],
     [table('0,write,k,5,true,,1,2', '0,cas,k,"[5,6]",NA,,3,4'), 'pass', 'the cas has no result'],
+    [table('0,write,k,,,,1,2', '1,read,k,,,,3,4'), 'pass', 'the update has an empty value'],
     ['f,value,final,start,end\nread,,maybe,1,2\n', 'error', 'final is "maybe"'],
     ['f,kye,value,start,end\nread,k,,1,2\n', 'pass', 'if that means key'],
   ])('in %j is reported', (text, verdict, message) => {
@@ -183,6 +184,10 @@ describe("Jepsen's files", () => {
   });
 
   const completed = (fields: string) => `{:process 0 :type :invoke :f :read}\n{:process 0 :f :read ${fields}}\n`;
+
+  test('a text for null stays a value, and is reported', () => {
+    expect(outcomeOf(completed(':type :ok :value "<nil>"'))).toEqual(naming('violation', 'which nothing writes'));
+  });
 
   test('ordinary extra fields are quiet', () => {
     const fault = '{:process :nemesis :type :info :f :bump :clock-offsets {"n1" 0.5}}\n';
