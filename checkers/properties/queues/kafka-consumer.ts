@@ -20,7 +20,9 @@ export interface KafkaFetch extends Fetch {
  */
 export class Consumer {
   /** The keys of the last successful `assign`, even if they may have changed since. */
-  lastAssigned: readonly string[] = [];
+  lastAssigned: ReadonlySet<string> = new Set();
+  /** False if a poll may return keys other than `lastAssigned`. */
+  isAssigned = false;
   /** The last `assign`, if it moved every key to its beginning. */
   rewoundBy: number | undefined;
   /** The keys that keep their position between transactions. */
@@ -43,7 +45,8 @@ export class Consumer {
     for (const [key, from] of positions) this.positions.set(key, { from, positionedBy: op, origin: from });
     // A client that states its positions has none for other keys. Jepsen's clients continue any key that they received.
     this.stable = positions.size > 0 ? assigned : 'all';
-    this.lastAssigned = keys;
+    this.lastAssigned = assigned;
+    this.isAssigned = true;
     this.rewoundBy = keys.every((key) => positions.get(key) === 0) ? op : undefined;
   }
 
@@ -52,12 +55,8 @@ export class Consumer {
     return this.positions;
   }
 
-  /** False if a poll may return keys other than `lastAssigned`. */
-  get isAssigned(): boolean {
-    return this.lastAssigned.length > 0 && (this.stable === 'all' || this.stable.size > 0);
-  }
-
   unassign(): void {
+    this.isAssigned = false;
     this.stable = new Set();
     this.rewoundBy = undefined;
     this.forget('all');

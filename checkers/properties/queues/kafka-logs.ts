@@ -157,6 +157,8 @@ export class KafkaLogs {
   private recordPoll(op: number, poll: Poll, consumer: Consumer, { rebalanced }: Transaction): void {
     const { key, records } = poll;
     const log = this.logOf(key);
+    if (consumer.isAssigned && !consumer.lastAssigned.has(key))
+      this.notes.add('unassigned', () => [`a poll returned key ${JSON.stringify(key)}, which was not assigned`, op]);
     if (rebalanced === 'all' || rebalanced?.has(key)) {
       // A rebalance may move the consumer between any two records.
       for (const record of records)

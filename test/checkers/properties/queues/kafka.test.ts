@@ -131,6 +131,7 @@ test("no indeterminate poll explains why Maelstrom's consumer started beyond a r
 test.each([
   ['between the transactions of a subscribed consumer', [sends, subscribe, poll([0, 2, 4])]],
   ['whose records are not in the history', [sends, readByOther, unrecordedPoll]],
+  ['key "7", which was not assigned', [sends, call(1, 'assign', '[8]'), poll([0, 2, 4])]],
   ['a final poll failed', [sends, readByOther, call(1, 'poll', '[[:poll]]', undefined, 'fail')]],
   ['whether element 0 of key "7" was still in the log', [send(0), poll([0]), send(2), poll([2])]],
   [

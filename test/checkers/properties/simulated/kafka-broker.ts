@@ -39,6 +39,8 @@ export class Broker {
   private readonly random: Random;
   /** False for Maelstrom, whose consumers never depend on the offsets that an indeterminate poll committed. */
   private readonly resumes: boolean;
+  /** The phase of all further events. */
+  phase: string | undefined;
   private elements = 0;
   private clients = 0;
 
@@ -168,9 +170,11 @@ export class Broker {
   }
 
   private record(client: Client, type: HistoryEvent['type'], f: string, value: Value, result?: Value): void {
+    const { phase } = this;
     const index = this.events.length;
     const { process } = client;
-    this.events.push({ index, time: index, process, type, f, value, ...(result === undefined ? {} : { result }) });
+    const optional = { ...(result === undefined ? {} : { result }), ...(phase === undefined ? {} : { phase }) };
+    this.events.push({ index, time: index, process, type, f, value, ...optional });
     if (type === 'info') Object.assign(client, this.connect());
   }
 }

@@ -188,11 +188,13 @@ function simulator(name: string, checker: Simulator['checker'], isKafka: boolean
         const at = random.below(running.length);
         if (running[at]!.next().done) running.splice(at, 1);
       }
+      const finalPhase = random.pick(['final', undefined]);
       // An indeterminate poll may have committed any offset.
       const isExcused =
         isKafka && broker.events.some(({ type, f }) => type === 'info' && (f === 'poll' || f === 'txn'));
       const isLast = defect !== undefined && scripts[defect]?.isLast === true;
       const isShown = defect === undefined || (plant(broker, defect, random, clients[0]!) && !(isLast && isExcused));
+      broker.phase = finalPhase;
       if (complete && !isLast) broker.readAll(clients[0]!);
       return {
         events: broker.events.map(withPartialResults),
