@@ -27,12 +27,14 @@ interface Subscription {
  */
 export class Watcher {
   readonly #stream: Perform;
+  readonly #keepsAllFields: boolean;
   #current: Subscription | undefined;
   /** Where a subscription that resumes would start. */
   #last: number | null = null;
 
   /** `stream` is the system's `feed-watch`. */
-  constructor(stream: Perform) {
+  constructor(stream: Perform, keepsAllFields = false) {
+    this.#keepsAllFields = keepsAllFields;
     this.#stream = stream;
   }
 
@@ -48,7 +50,8 @@ export class Watcher {
     this.#last = after;
     const emit = async (message: Json): Promise<void> => {
       if (subscription.isOver) return;
-      this.#add(subscription, parseWatchMessage(message));
+      const parsed = parseWatchMessage(message);
+      this.#add(subscription, this.#keepsAllFields ? withOtherFields(parsed, message) : parsed);
       const isFull = subscription.isPaused || subscription.messages.length >= maxUntakenMessages;
       if (isFull && !subscription.isOver) await new Promise<void>((resolve) => subscription.waiting.push(resolve));
     };
@@ -89,6 +92,17 @@ export class Watcher {
     subscription.messages.push(message);
     if ('ended' in message || 'cancelled' in message) end(subscription);
   }
+}
+
+/** The fields that tell the kinds of message apart. */
+const kinds = ['created', 'events', 'progress', 'cancelled', 'ended'];
+
+function withOtherFields(parsed: WatcherMessage, given: Json): WatcherMessage {
+  const fields = fieldsIn(given);
+  const others = Object.fromEntries(Object.entries(fields).filter(([name]) => !kinds.includes(name)));
+  if (!('events' in parsed)) return { ...others, ...parsed };
+  const events = fields.events as readonly Json[];
+  return { ...others, events: parsed.events.map((event, at) => ({ ...fieldsIn(events[at]), ...event })) };
 }
 
 function end(subscription: Subscription): void {

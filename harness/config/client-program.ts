@@ -12,6 +12,8 @@ export interface ClientProgramOptions {
   readonly command: readonly [string, ...string[]];
   /** The operations that the program supports. */
   readonly operations: readonly (keyof DefinedOperations<never>)[];
+  /** The operations of your own workloads that it supports. Their arguments are `key` and `value`. */
+  readonly ownOperations?: readonly string[];
 }
 
 /**
@@ -27,10 +29,19 @@ export interface ClientProgramOptions {
  *   ...clientProgram({ command: ['python3', 'client.py'], operations: ['read', 'write', 'cas'] }),
  * });
  */
-export const clientProgram = ({ command, operations }: ClientProgramOptions): ClientsByProgram =>
-  clientsByProgram({ command: async () => command, operations });
+export const clientProgram = ({ command, operations, ownOperations = [] }: ClientProgramOptions): ClientsByProgram => ({
+  ...clientsByProgram({ command: async () => command, operations }),
+  ...(ownOperations.length > 0 && {
+    ownOperations: Object.fromEntries(
+      ownOperations.map((operation) => [
+        operation,
+        (program: ClientProgram, args: object) => program.ask({ operation, ...args }),
+      ]),
+    ),
+  }),
+});
 
-type ClientsByProgram = Pick<SystemDefinition<ClientProgram>, 'close' | 'operations'> & {
+type ClientsByProgram = Pick<SystemDefinition<ClientProgram>, 'close' | 'operations' | 'ownOperations'> & {
   readonly connect: (address: ClientAddress, attempt?: { readonly signal: AbortSignal }) => Awaitable<ClientProgram>;
 };
 
@@ -122,7 +133,11 @@ class ClientProgram {
   async ask(payload: object): Promise<never> {
     const response = this.#next();
     this.#send(payload);
-    const { type, value = null, error = 'no reason given' } = await response;
+    const { type, value = null, error = 'no reason given', id: _, ...others } = await response;
+    // A program may echo the request. Any other field was meant as a result, which would be lost.
+    const stray = Object.keys(others).find((field) => !Object.hasOwn(payload, field));
+    if (type === 'ok' && stray !== undefined)
+      throw new Error(`invalid response from the client: expected the result in 'value', found the field '${stray}'`);
     if (type === 'ok') return value as never;
     throw type === 'fail' ? didNotHappen(error) : new Error(error);
   }

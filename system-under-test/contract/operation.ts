@@ -70,6 +70,10 @@ export interface Seen {
   readonly value?: Json;
   /** Any additional result: for example, whether a compare-and-set succeeded. */
   readonly result?: Json;
+  /** What an operation without a result returned. Recorded as its `result` only for a workload with its own checkers. */
+  readonly returned?: Json;
+  /** Instead of `returned`, if that is not JSON: the error for such a workload. */
+  readonly unrecordable?: string;
   /** The plug-in file rule that produced this observation. */
   readonly origin?: Origin;
 }

@@ -1,4 +1,5 @@
 import { EventEmitter } from 'node:events';
+import { inspect } from 'node:util';
 import { didNotHappen } from '../contract/operation.ts';
 import { hostClock } from '../kit/world/clock.ts';
 import type { ClientTarget, SystemDefinition } from './definition.ts';
@@ -103,4 +104,14 @@ export function withTimeout<T>(limitMs: number, work: Promise<T>): Promise<T> {
 
 export const noop = (): void => undefined;
 
-export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
+/** Includes the cause, without which the errors of `fetch` all read "fetch failed". */
+export function messageOf(error: unknown): string {
+  const message = ownMessageOf(error);
+  const cause = error instanceof Error && error.cause instanceof Error ? ownMessageOf(error.cause) : '';
+  return message.includes(cause) ? message : `${message}: ${cause}`;
+}
+
+function ownMessageOf(error: unknown): string {
+  if (error instanceof Error) return error.message || String((error as { code?: unknown }).code ?? error.name);
+  return typeof error === 'string' ? error : inspect(error, { depth: 2, breakLength: Number.POSITIVE_INFINITY });
+}

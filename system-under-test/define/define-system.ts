@@ -85,7 +85,7 @@ function systemOf<Client>(definition: SystemDefinition<Client>, setting: Setting
  * function.
  */
 const definitionFieldOf = ([part, operation]: readonly string[]): readonly string[] => {
-  if (part === 'operations' && operation !== undefined) return [part, operation];
+  if ((part === 'operations' || part === 'ownOperations') && operation !== undefined) return [part, operation];
   return part === undefined ? [] : [part === 'setup' ? 'setUp' : part];
 };
 

@@ -1,5 +1,6 @@
 import { inspect } from 'node:util';
 import type { Json } from '../contract/json.ts';
+import { maxNesting } from '../contract/nesting.ts';
 import { type ErrorDetails, type OperationContext, OperationError, type Perform } from '../contract/operation.ts';
 import { type ClientSlot, messageOf } from './client-slot.ts';
 import { argumentsOf, formOf, type OperationName, parseResult } from './operation-forms.ts';
@@ -23,7 +24,12 @@ export const adaptOperation = <Client>(
   async function perform(operation, context) {
     const given = await invoke(call, argumentsOf(scoped(operation, scope)), context, options);
     const { gives } = formOf(name);
-    const seen = gives === undefined || isJson(given) ? parseResult(name, operation, given as Json) : undefined;
+    if (gives === undefined && !isJson(given)) {
+      // An instance of a class is a library's acknowledgement, and holds nothing that a checker was meant to read.
+      const unrecordable = isPlainObject(given) && { unrecordable: notJson(name, given) };
+      return { ...parseResult(name, operation, null), ...unrecordable };
+    }
+    const seen = isJson(given) ? parseResult(name, operation, given) : undefined;
     if (seen !== undefined) return seen;
     throw new OperationError(`operation '${name}' returned ${formatValue(given)}; it must return ${gives}`);
   };
@@ -39,8 +45,11 @@ export const adaptCustomOperation = <Client>(
     const given = await invoke(call, { key, value }, context, options);
     if (given === undefined) return {};
     if (isJson(given)) return unscoped({ value: given }, operation, scope);
-    throw new OperationError(`operation '${name}' returned ${formatValue(given)}; it must return JSON, or nothing`);
+    throw new OperationError(notJson(name, given));
   };
+
+const notJson = (name: string, given: unknown): string =>
+  `operation '${name}' returned ${formatValue(given)}; it must return JSON, or nothing`;
 
 async function invoke<Client>(
   call: AnyCall<Client>,
@@ -50,10 +59,20 @@ async function invoke<Client>(
 ): Promise<unknown> {
   const slot = await context.connection();
   const client = await slot.client();
-  return slot
+  const given = await slot
     .call(() => call(client, args as never, { ...callContext(context), options }))
     .catch(rethrowAsOperationError);
+  // Neither shows a success, and an operation without a result would be recorded as one.
+  if (given instanceof Error)
+    throw new OperationError(`the operation returned an error instead of throwing it: ${messageOf(given)}`);
+  if (isFailedResponse(given))
+    throw new OperationError(`the operation returned a response with status ${given.status}`);
+  return given;
 }
+
+/** Recognizes a response of `fetch` by its tag, because the global `Response` is slow to load. */
+const isFailedResponse = (given: unknown): given is Response =>
+  Object.prototype.toString.call(given) === '[object Response]' && (given as Response).status >= 400;
 
 export const callContext = <Client>({
   node,
@@ -74,13 +93,19 @@ function rethrowAsOperationError(error: unknown): never {
 }
 
 /** Non-JSON values would be altered in the history: a Date becomes a string, and a Map an empty object. */
-export function isJson(value: unknown): value is Json {
+export function isJson(value: unknown, depth = 0): value is Json {
   if (value === null || typeof value === 'string' || typeof value === 'boolean') return true;
   if (typeof value === 'number') return Number.isFinite(value);
-  if (typeof value !== 'object') return false;
-  if (Array.isArray(value)) return value.every(isJson);
-  const kind = Object.getPrototypeOf(value);
-  return (kind === Object.prototype || kind === null) && Object.values(value).every(isJson);
+  // The limit also ends a cycle.
+  if (typeof value !== 'object' || depth > maxNesting) return false;
+  const isValid = (part: unknown): boolean => isJson(part, depth + 1);
+  if (Array.isArray(value)) return value.every(isValid);
+  return isPlainObject(value) && Object.values(value).every(isValid);
+}
+
+function isPlainObject(value: unknown): boolean {
+  const kind = typeof value === 'object' && value !== null && Object.getPrototypeOf(value);
+  return kind === Object.prototype || kind === null;
 }
 
 export function formatValue(value: unknown): string {

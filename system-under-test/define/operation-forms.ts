@@ -1,4 +1,4 @@
-import type { Json } from '../contract/json.ts';
+import { equalJson, fieldsIn, type Json } from '../contract/json.ts';
 import type { Operation, Seen } from '../contract/operation.ts';
 import { watchMessageForms } from '../contract/watch.ts';
 import { decodeResponse as read, requestOf } from '../kit/client/operations.ts';
@@ -140,6 +140,47 @@ export const argumentsOf = (operation: Operation): { readonly [name: string]: Js
 /** The arguments of an operation of a user-defined workload. */
 export const ownArguments = ['key', 'value'] as const;
 
-/** Converts a result to its form in the history. Returns undefined if it is not a valid result of the operation. */
-export const parseResult = (name: OperationName, operation: Operation, given: Json): Seen | undefined =>
-  read(operation, formOf(name).gives === undefined ? null : given);
+/**
+ * Converts a result to its form in the history, which keeps every field. Returns undefined if it is not a valid result of
+ * the operation.
+ */
+export function parseResult(name: OperationName, operation: Operation, given: Json): Seen | undefined {
+  const fields = fieldsIn(given) as Fields;
+  const hasFields = Object.keys(fields).length > 0;
+  if (formOf(name).gives === undefined) {
+    const seen = read(operation, null);
+    const isJobId = name === 'job-submit' && (typeof given === 'string' || typeof given === 'number');
+    return seen && (hasFields || isJobId) ? { ...seen, returned: given } : seen;
+  }
+  const seen = read(operation, given);
+  if (seen === undefined || !hasFields) return seen;
+  if (name === 'job-status') return { value: { ...fieldsIn(seen.value), ...fields } as Json };
+  if (name === 'idempotent-request') return { result: { ...fieldsIn(seen.result), ...fields } as Json };
+  const interpreted = lockResults[name];
+  return interpreted === undefined ? seen : withLockFields(seen, operation, fields, interpreted);
+}
+
+type Fields = { readonly [name: string]: Json };
+
+/** The fields that the decoded results of lock operations already convey. */
+const lockResults: Partial<Record<OperationName, readonly string[]>> = {
+  acquire: ['token', 'held'],
+  'fenced-read': ['value', 'stale'],
+  'lease-acquire': ['token', 'held', 'validMs'],
+  'lease-renew': ['validMs'],
+};
+
+/** Checkers take these from the `value` of a lock operation, so a response must not replace them. */
+const lockArguments = ['owner', 'token', 'ttlMs', 'waitMs', 'validMs', 'value'];
+
+/** Adds the other fields to the `value`. If one has the name of an argument, the whole result goes under `returned`. */
+function withLockFields(seen: Seen, operation: Operation, fields: Fields, interpreted: readonly string[]): Seen {
+  const others = Object.entries(fields).filter(([name]) => !interpreted.includes(name));
+  if (others.length === 0) return seen;
+  const value = fieldsIn(seen.value ?? operation.value) as Fields;
+  const { clashing, free = [] } = Object.groupBy(others, ([name, given]) => {
+    const isSame = value[name] !== undefined && equalJson(value[name], given);
+    return lockArguments.includes(name) && !isSame ? 'clashing' : 'free';
+  });
+  return { ...seen, value: { ...value, ...Object.fromEntries(free), ...(clashing && { returned: fields }) } };
+}

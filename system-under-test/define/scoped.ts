@@ -46,6 +46,7 @@ export function unscopedMessage(message: Json, scope: string): Json {
   const { events } = fieldsIn(message);
   if (scope === '' || !isList(events)) return message;
   return {
+    ...(message as object),
     events: events.map((event) => {
       const { key } = fieldsIn(event);
       const isScoped = typeof key === 'string' && key.startsWith(scope);

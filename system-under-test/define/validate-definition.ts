@@ -12,6 +12,13 @@ const fields = {
 
 const kinds = { name: 'string', start: 'function', connect: 'function', operations: 'object' } as const;
 
+const optionalFields = {
+  ...{ summary: true, roles: true, clientsUse: true, bootstrap: true, directory: true, install: true },
+  ...{ onlyLeaderServes: true, compose: true, ssh: true, external: true, nodes: true, ports: true },
+  ...{ readyWithinMs: true, isolation: true, jobs: true, watch: true, close: true, status: true, setUp: true },
+  ...{ ownOperations: true, options: true, probe: true },
+} satisfies Record<Exclude<keyof SystemDefinition<unknown>, keyof typeof fields>, boolean>;
+
 const withoutStart = ['roles', 'compose', 'ssh', 'external'];
 
 /** Validates at run time, for callers without type checking. @throws TypeError */
@@ -24,6 +31,9 @@ export function requireDefinition<Client>(definition: SystemDefinition<Client>):
     if (typeof given?.[field] !== kinds[field] || given[field] === null)
       throw new TypeError(`${system}: '${field}' must be ${fields[field]}`);
   }
+  const known = Object.keys({ ...fields, ...optionalFields });
+  const unknown = Object.keys(given).find((field) => !known.includes(field));
+  if (unknown !== undefined) throw new TypeError(`${system}: unknown field '${unknown}'; known: ${known.join(', ')}`);
   if (!/^[a-z0-9][a-z0-9-]*$/.test(definition.name))
     throw new TypeError(`${system}: 'name' must contain only lower-case letters, digits and hyphens`);
   if (definition.nodes !== undefined && !(Number.isInteger(definition.nodes) && definition.nodes >= 1))
@@ -38,6 +48,11 @@ export function requireDefinition<Client>(definition: SystemDefinition<Client>):
     if (!Object.hasOwn(operationForms, name))
       throw new TypeError(`${system}: unknown operation '${name}'; known: ${Object.keys(operationForms).join(', ')}`);
     if (typeof call !== 'function') throw new TypeError(`${system}: operation '${name}' must be a function`);
+  }
+  for (const [name, call] of Object.entries(definition.ownOperations ?? {})) {
+    if (typeof call !== 'function') throw new TypeError(`${system}: own operation '${name}' must be a function`);
+    if (Object.hasOwn(definition.operations, name))
+      throw new TypeError(`${system}: '${name}' is in both 'operations' and 'ownOperations'; remove one of the two`);
   }
 }
 

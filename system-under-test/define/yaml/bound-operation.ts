@@ -23,6 +23,8 @@ export interface OperationSignature {
   readonly gives?: string | undefined;
   /** The result holds identifiers that the server chose, so a string such as "39" is not a misread number. */
   readonly givesIdentifiers?: boolean;
+  /** Any value is accepted, but checkers read it. */
+  readonly recordsAnyValue?: boolean;
   /** Returns undefined if the value is not a valid result of the operation. */
   readonly parseResult: (operation: Operation, given: Json) => Seen | undefined;
 }
@@ -37,6 +39,7 @@ export const signatureOf = (name: OperationName): OperationSignature => ({
 /** For an operation of a user-defined workload: the result is recorded unchanged. */
 export const customSignature: OperationSignature = {
   argumentsOf: ({ key = null, value = null }) => ({ key, value }),
+  recordsAnyValue: true,
   parseResult: (_, given) => (given === null ? {} : { value: given }),
 };
 
@@ -151,11 +154,11 @@ export class BoundOperation {
     { value, place, needsFields }: Extract<NonNullable<Reading>, { outcome: 'ok' | 'failed' | 'unknown' | 'again' }>,
     origin: Origin,
   ): Seen {
-    const { gives, givesIdentifiers, parseResult } = this.#signature;
+    const { gives, givesIdentifiers, recordsAnyValue, parseResult } = this.#signature;
     // A missing field in a non-JSON body is not an observation: the body may be an error page, or truncated by a kill.
     // Only the status (404) can show that a value is absent.
     const isGuess = value === undefined || (needsFields && response.status !== 404);
-    if (response.body === undefined && gives !== undefined && isGuess)
+    if (response.body === undefined && (gives !== undefined || (recordsAnyValue && needsFields)) && isGuess)
       throw unknown(`${place}: ok needs a field of ${describeContent(response)}`, origin);
     const understood = parseResult(operation, value ?? null);
     const text =

@@ -3,7 +3,7 @@ import type { External, HookName } from '../../contract/external.ts';
 import type { Health } from '../../contract/health.ts';
 import type { HttpRequest, Tls } from '../../contract/http.ts';
 import type { JobGuarantees } from '../../contract/jobs.ts';
-import type { Json } from '../../contract/json.ts';
+import { fieldsIn, type Json } from '../../contract/json.ts';
 import type { Candidate, Members } from '../../contract/members.ts';
 import type { Command, NodeLaunch, NodeProcesses } from '../../contract/nodes.ts';
 import {
@@ -21,7 +21,7 @@ import { leaderRole, withoutLeader } from '../../kit/client/consensus-health.ts'
 import { httpProbe } from '../../kit/client/http-probe.ts';
 import { type ClientDefinition, clientSide } from '../client-side.ts';
 import type { Setting } from '../defined-operation.ts';
-import type { OperationName } from '../operation-forms.ts';
+import { type OperationName, parseResult } from '../operation-forms.ts';
 import { echoProbe, healthWithRoles, launchInRole } from '../roles.ts';
 import { scoped, unscoped } from '../scoped.ts';
 import { BoundOperation, customSignature, excerpt, responseVariables, signatureOf } from './bound-operation.ts';
@@ -204,8 +204,18 @@ function operationsOf({ binding, compiled, secrets }: BoundFile, { scope }: Sett
     return [name, perform] as const;
   }) satisfies readonly (readonly [string, Perform])[];
   const served = binding.serves.map((name) => {
-    const perform: Perform = async (operation, context) =>
-      performOverApi(scoped(operation, scope), context, await compiled.headers(surroundings));
+    const perform: Perform = async (operation, context) => {
+      const headers = await compiled.headers(surroundings);
+      // The shared client decodes only the fields that the reference systems return.
+      let returned: Json | undefined;
+      const http: OperationContext['http'] = async (request) => {
+        const response = await context.http(request);
+        returned = fieldsIn(response.body).value;
+        return response;
+      };
+      const seen = await performOverApi(scoped(operation, scope), { ...context, http }, headers);
+      return parseResult(name, operation, returned ?? null) ?? seen;
+    };
     return [name, perform] as const;
   });
   const watch = compiled.watch && { 'feed-watch': boundWatch(compiled.watch, surroundings, scope) };

@@ -32,3 +32,26 @@ test('only the end of standard error is kept', async () => {
   const script = `${flood('stderr', 4)} process.stderr.write('the end\\n\\n', () => process.exit(7));`;
   await expect(readFrom(script)).rejects.toThrow(/exit code 7: x{1,2000}the end$/);
 });
+
+test('a result outside `value` is an error, but an echo of the request is not', async () => {
+  const reply = (fields: string) => readFrom(`console.log(JSON.stringify({ id: 1, type: 'ok', ${fields} }));`);
+  const [echoed] = await Promise.all([
+    reply("operation: 'read', key: 'x', value: 5"),
+    expect(reply('result: 5')).rejects.toThrow("expected the result in 'value', found the field 'result'"),
+  ]);
+  expect(echoed).toBe(5);
+});
+
+test("a program can implement a workload's own operations", async () => {
+  const source = `console.log('{"type":"ready"}');
+    process.stdin.once('data', (line) => console.log(JSON.stringify({ id: 1, type: 'ok', value: JSON.parse(line) })));`;
+  const { connect, close, ownOperations } = clientProgram({
+    command: [process.execPath, '-e', source],
+    operations: [],
+    ownOperations: ['book'],
+  });
+  const program = await connect({ host: '127.0.0.1', port: 1, options: {} });
+  const given = await ownOperations!.book!(program, { key: 7, value: undefined }, {} as never);
+  await close!(program);
+  expect(given).toEqual({ id: 1, operation: 'book', key: 7 });
+});
