@@ -12,9 +12,13 @@ import { exitCodes } from '../support/exit-codes.ts';
 import { onInterrupt } from '../support/interrupt.ts';
 import { printable } from '../support/terminal.ts';
 import { checkSystem, type SystemCheck } from '../system-check/check-system.ts';
+import { workloadNamed } from '../workloads/catalogue.ts';
+import { fitToSystem } from '../workloads/fit-to-system.ts';
 import { type Command, text } from './command.ts';
 import { existingClusters, requireField } from './existing-clusters.ts';
 import { defaultCommand, defaultComposeStarter, initSystem } from './system-init.ts';
+
+const initialWorkload = 'register';
 
 /** `faultline system check FILE | init FILE`: validates or creates a system definition file. */
 export const system: Command = {
@@ -33,8 +37,7 @@ export const system: Command = {
       })
       .option('workload', {
         type: 'string',
-        default: 'register',
-        describe: 'init: the workload to test the system with',
+        describe: `init: the workload to test the system with (default: ${initialWorkload}); check: also try the operations of this workload`,
       })
       .option('command', {
         type: 'string',
@@ -51,7 +54,9 @@ export const system: Command = {
       throw new UsageError('--compose applies only to init; to check a Compose project, use --environment compose');
     const file = text(args, 'file') ?? (fromCompose ? defaultComposeStarter : undefined);
     if (file === undefined) throw new UsageError('missing argument: faultline system <action> <file>');
-    return args.action === 'init' ? initSystem(args, file) : check(systemNamed(file), text(args, 'environment')!);
+    const workload = text(args, 'workload');
+    if (args.action === 'init') return initSystem({ ...args, workload: workload ?? initialWorkload }, file);
+    return check(systemNamed(file), text(args, 'environment')!, workload);
   },
 };
 
@@ -70,12 +75,13 @@ function inEnvironment(system: System, environment: string): Pick<SystemCheck, '
   return { system: withComposeRoles(scoped, compose), compose };
 }
 
-async function check(system: System, environment: string): Promise<number> {
+async function check(system: System, environment: string, workloadName: string | undefined): Promise<number> {
   if (system.maelstrom !== undefined)
     throw new UsageError(`check takes a system file; to try ${system.name}, use faultline maelstrom test`);
   if (system.placeOf === undefined)
     throw new UsageError(`system '${system.name}' is built in; check takes a system of your own`);
   const checked = inEnvironment(system, environment);
+  const workload = workloadName === undefined ? undefined : fitToSystem(checked.system, workloadNamed(workloadName));
   const directory = mkdtempSync(join(tmpdir(), 'faultline-system-'));
   const interrupt = onInterrupt();
   let mistakes = 0;
@@ -83,6 +89,7 @@ async function check(system: System, environment: string): Promise<number> {
   try {
     await checkSystem({
       ...checked,
+      workload,
       environment: createEnvironment(environment),
       where: { runDirectory: join(directory, 'run'), storeDirectory: directory },
       signal: interrupt.signal,

@@ -18,6 +18,12 @@ export type ClientResult =
   | { readonly type: 'fail'; readonly error: string; readonly node: string }
   | { readonly type: 'info'; readonly error: string; readonly node: string };
 
+/** A response that violates the system's own contract. `f` is absent for a message that answers no operation. */
+export interface ProtocolError {
+  readonly f?: string;
+  readonly error: string;
+}
+
 export interface ClientOptions {
   readonly performer: Performer;
   /** The nodes in retry order, starting with the first one to contact. */
@@ -34,6 +40,8 @@ export interface ClientOptions {
   readonly sessions: boolean;
   /** See `Workload.object`. */
   readonly object?: ObjectKind | undefined;
+  /** Also records what only a user's checker can use: the results of writes, and other fields of watch messages. */
+  readonly keepsAllFields?: boolean;
   /** Called for a 2xx response that the system file cannot interpret. */
   readonly onMisread?: (f: string, error: string) => void;
 }
@@ -44,7 +52,7 @@ export class Client {
   #client: string | undefined;
   #sequence = 0;
   /** Responses that violate the system's own contract. They are reported and never interpreted. */
-  readonly protocolErrors: string[] = [];
+  readonly protocolErrors: ProtocolError[] = [];
 
   constructor(options: ClientOptions) {
     this.#options = options;
@@ -93,10 +101,10 @@ export class Client {
   }
 
   async #attempt({ node, operation, session, thinkMs }: Omit<Attempt, 'timeoutMs'>): Promise<Outcome> {
-    const { performer, timeoutMs, onMisread } = this.#options;
-    const outcome = await performer.perform({ node, operation, session, thinkMs, timeoutMs });
+    const { performer, timeoutMs, onMisread, keepsAllFields } = this.#options;
+    const outcome = await performer.perform({ node, operation, session, thinkMs, timeoutMs, keepsAllFields });
     const f = operation === 'open-session' ? 'session' : operation.f;
-    if (outcome.kind === 'info' && outcome.brokenContract) this.protocolErrors.push(`${f}: ${outcome.error}`);
+    if (outcome.kind === 'info' && outcome.brokenContract) this.protocolErrors.push({ f, error: outcome.error });
     const { status = 0 } = outcome.origin ?? {};
     if (outcome.kind === 'info' && status >= 200 && status < 300) onMisread?.(f, outcome.error);
     return outcome;

@@ -24,6 +24,8 @@ export interface Attempt {
   readonly timeoutMs: number;
   /** Delay between deciding to act and acting. A client process that is paused here becomes a zombie. */
   readonly thinkMs?: number | undefined;
+  /** See `ClientOptions`. */
+  readonly keepsAllFields?: boolean | undefined;
 }
 
 /** The outcome of one attempt. When in doubt it is indeterminate (`info`), which is always sound. */
@@ -70,11 +72,11 @@ export class DirectPerformer implements Performer {
     if (options.system.processes?.main === undefined) this.#forms = new ResponseShapes(options.system.redact);
   }
 
-  async perform({ node, operation, session, timeoutMs, thinkMs }: Attempt): Promise<Outcome> {
+  async perform({ node, operation, session, timeoutMs, thinkMs, keepsAllFields }: Attempt): Promise<Outcome> {
     const { system, nodes, transport, time, pause, limit } = this.#options;
     if (thinkMs !== undefined) await pause(thinkMs);
     if (operation !== 'open-session' && watcherOf(operation) !== undefined) {
-      this.#watcher ??= new Watcher(system.operations['feed-watch']!);
+      this.#watcher ??= new Watcher(system.operations['feed-watch']!, keepsAllFields);
       const seen =
         operation.f === 'subscribe'
           ? this.#watcher.subscribe(operation, { node, nodes, transport, time, timeoutMs })
@@ -87,10 +89,20 @@ export class DirectPerformer implements Performer {
         operation === 'open-session'
           ? performOpenSession(system, context)
           : performOperation(system, operation, context);
-      const { value, result, origin } = await (limit === undefined ? work : limit.within(timeoutMs + graceMs, work));
+      const { value, result, returned, unrecordable, origin } = await (limit === undefined
+        ? work
+        : limit.within(timeoutMs + graceMs, work));
+      if (keepsAllFields && unrecordable !== undefined) throw new OperationError(unrecordable);
       const name = operation === 'open-session' ? operation : operation.f;
       const look = context.lastResponse && this.#forms?.of(name, context.lastResponse);
-      return { kind: 'ok', value, result, origin, look, ...redirected(context) } as Outcome;
+      return {
+        kind: 'ok',
+        value,
+        result: keepsAllFields && returned !== undefined ? returned : result,
+        origin,
+        look,
+        ...redirected(context),
+      } as Outcome;
     } catch (error) {
       context.end();
       const outcome = outcomeOf(error as Error);

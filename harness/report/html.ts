@@ -7,7 +7,7 @@ import { packOperations, packReport, type Report } from './data/report.ts';
 /** Renders the report page of one run. */
 export function html(report: Report, bundle: Bundle, messages?: Messages): string {
   const headline = verdictLine(report.verdict);
-  const title = `${headline.split(':', 1)[0]} · ${report.title}`;
+  const title = `${report.verdict?.verdict ?? 'interrupted'} · ${report.title}`;
   const noscript = 'The rest of this report needs JavaScript; verdict.json and history.jsonl beside it do not.';
   const parts = { title, headline, noscript, data: packReport(report), later: packOperations(report.operations) };
   return pageDocument({ ...parts, journal: messages && packMessages(messages) }, bundle);

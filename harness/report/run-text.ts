@@ -1,6 +1,14 @@
 import { describeExpected } from '../diagnosis/expected-violation.ts';
 import type { Diagnosis } from '../store/diagnosis.ts';
-import type { FaultRecord, Figures, Finding, RunRecord, UnusualResponse, VerdictRecord } from '../store/run-record.ts';
+import type {
+  FaultRecord,
+  Figures,
+  Finding,
+  FrequentError,
+  RunRecord,
+  UnusualResponse,
+  VerdictRecord,
+} from '../store/run-record.ts';
 import { responseSizeCheck } from '../store/run-record.ts';
 import { verdictLine } from '../store/run-summary.ts';
 import { totalOf } from '../store/stored-runs.ts';
@@ -8,7 +16,9 @@ import { count, counted, seconds, shellCommand } from '../support/format.ts';
 import { oneLine, type Paint, painter, type TextOptions, verdictStyle } from '../support/terminal.ts';
 import { paragraphsOf } from './data/explanation.ts';
 import { checkersOf, describeSuccesses, formatOptions } from './data/header.ts';
+import { undecidedReasonsOf } from './data/undecided.ts';
 import { describeUnusualResponse, unusualResponseQuestion } from './data/unusual-responses.ts';
+import { checkerNotesOf, overloadOf } from './data/warnings.ts';
 import { describeIsolationLevels } from './levels.ts';
 import { latencyTable, operationsTable } from './run-tables.ts';
 import { wrapText, wrapWithPrefix } from './wrap.ts';
@@ -29,9 +39,13 @@ export function runSummary({ run, verdict, reportPath }: SummaryParts, { colour 
   const parts = [
     outcomeLines(run, verdict, paint),
     otherFindingLines(verdict),
+    verdict?.verdict === 'undecided'
+      ? undecidedReasonsOf({ verdict }).advice.flatMap((line) => wrapText(line, width))
+      : [],
     (verdict?.unusualAnswers ?? []).flatMap(unusualResponseLines),
     wrapText(oneLine(describeSetup(run)), width),
     operationsTable(run, paint),
+    errorLines(verdict?.errors ?? [], paint),
     latencyTable(verdict?.latencies ?? {}, paint),
     verdict?.figures === undefined ? [] : figureLines(verdict.figures),
     run.faults.length === 0 ? ['no faults were injected'] : faultLines(run.faults, paint),
@@ -65,6 +79,32 @@ function headlines(verdict: VerdictRecord | undefined, paint: Paint): string[] {
     ...(diagnosis === undefined ? [] : wrapText(oneLine(diagnosis.sentence), width)),
     ...(diagnosis?.expected === undefined ? [] : wrapText(oneLine(describeExpected(diagnosis.expected)), width)),
     ...describeIsolationLevels(verdict?.findings ?? []).flatMap((levels) => wrapText(oneLine(levels), width)),
+    ...(verdict === undefined ? [] : overloadLines(verdict).map((line) => paint('yellow', line))),
+  ];
+}
+
+/** The reason of a pass already has the measurement. */
+function overloadLines(verdict: VerdictRecord): string[] {
+  const overload = overloadOf(verdict);
+  if (overload === undefined) return [];
+  const { what, advice } = overload;
+  return wrapText(verdict.verdict === 'pass' ? advice : `Warning: ${oneLine(what)}. ${advice}`, width);
+}
+
+function errorLines(errors: readonly FrequentError[], paint: Paint): string[] {
+  if (errors.length === 0) return [];
+  const labels = errors.map(({ f, outcome }) => `${oneLine(f)} ${outcome}`);
+  const longest = Math.max(...labels.map(({ length }) => length));
+  const digits = count(errors[0]!.count).length;
+  return [
+    paint('bold', 'most frequent errors'),
+    ...errors.flatMap((error, at) =>
+      wrapWithPrefix(
+        `${count(error.count).padStart(digits)}  ${labels[at]!.padEnd(longest)}  `,
+        oneLine(error.example),
+        width,
+      ),
+    ),
   ];
 }
 
@@ -109,7 +149,9 @@ function otherFindingLines(verdict: VerdictRecord | undefined): string[] {
     ...violations.flatMap(({ checker, why }) => wrapWithPrefix('also       ', oneLine(`${checker}: ${why}`), width)),
     ...undecided.flatMap(({ checker, why }) => wrapWithPrefix('undecided  ', oneLine(`${checker}: ${why}`), width)),
     ...missing.flatMap(({ what }) => wrapWithPrefix('not shown  ', oneLine(what), width)),
-    ...oversized.flatMap(({ what }) => wrapWithPrefix('note       ', oneLine(what), width)),
+    ...[...oversized.map(({ what }) => what), ...checkerNotesOf(verdict)].flatMap((note) =>
+      wrapWithPrefix('note       ', oneLine(note), width),
+    ),
   ];
 }
 
@@ -122,11 +164,15 @@ function unusualResponseLines(unusual: UnusualResponse): string[] {
   ];
 }
 
-/** Whether the headline is about this finding, by shared operations or, if there are none, by its message. */
-function isHeadlineFinding(finding: Finding, { diagnosis, why }: VerdictRecord): boolean {
+/**
+ * Whether the headline covers this finding. Built-in checkers often report one anomaly in different words, which shows in
+ * shared operations. Other checkers may find different faults in the same response.
+ */
+function isHeadlineFinding(finding: Finding, { diagnosis, why, findings }: VerdictRecord): boolean {
+  if (findings.some((other) => other.why === diagnosis?.headline)) return finding.why === diagnosis?.headline;
   const cited = diagnosis?.operations ?? [];
   if (cited.length === 0) return finding.why === why;
-  return cited.some(({ operation }) => finding.operations.includes(operation));
+  return finding.own !== true && cited.some(({ operation }) => finding.operations.includes(operation));
 }
 
 function describeSetup(run: RunRecord): string {

@@ -1,6 +1,6 @@
 import type { Operation } from '../../system-under-test/contract/operation.ts';
 import { clientNodes } from '../../system-under-test/contract/topology.ts';
-import { Client, type ClientResult } from '../client/client.ts';
+import { Client, type ClientResult, type ProtocolError } from '../client/client.ts';
 import { watcherOf } from '../client/watcher.ts';
 import type { RunPlan } from '../config/plan.ts';
 import type { RunningCluster } from '../environments/environment.ts';
@@ -8,6 +8,7 @@ import type { OutcomeCounts } from '../store/run-record.ts';
 import { randomFrom } from '../support/random.ts';
 import { aborted, sleep, type Time } from '../support/time.ts';
 import type { ClientOperation, Generator } from '../workloads/generator/generator.ts';
+import { isOwnChecker } from '../workloads/own-checkers.ts';
 import { drive } from './load.ts';
 import type { Recorder } from './recorder.ts';
 import type { NodeAttempts } from './stayed-down.ts';
@@ -50,14 +51,17 @@ export interface ClientsOptions {
  */
 export class Clients {
   readonly #options: ClientsOptions;
+  readonly #hasOwnCheckers: boolean;
   /** The nodes that serve clients. */
   readonly nodes: readonly string[];
   /** The final operations, by node. */
   readonly finalAttempts = new Map<string, NodeAttempts>();
+  /** The node that the workload chose for a final operation, by the index of its invocation. */
+  readonly finalTargets = new Map<number, string>();
   /** The process number of each worker's current client. Numbers are never reused. */
   readonly #processes: number[];
   readonly #slots = new Map<number, ClientSlot>();
-  readonly #protocolErrors: string[] = [];
+  readonly #protocolErrors: ProtocolError[] = [];
   /** Responses that the system definition cannot interpret, by operation name. */
   readonly #unrecognised = new Map<string, { readonly count: number; readonly first: string }>();
   readonly understood = new ResponseShapes();
@@ -81,12 +85,13 @@ export class Clients {
 
   constructor(options: ClientsOptions) {
     this.#options = options;
+    this.#hasOwnCheckers = options.plan.workload.checkers().some(isOwnChecker);
     this.nodes = clientNodes(options.plan.system.topology, options.plan.nodes);
     this.#processes = Array.from({ length: options.plan.concurrency }, (_, worker) => worker);
   }
 
   /** Responses that violate the system's own protocol. */
-  get protocolErrors(): readonly string[] {
+  get protocolErrors(): readonly ProtocolError[] {
     return [...this.#protocolErrors, ...[...this.#slots.values()].flatMap((slot) => slot.client.protocolErrors)];
   }
 
@@ -131,6 +136,7 @@ export class Clients {
     const directed = this.#withTargetNode(worker, operation);
     onInvoke(worker, directed);
     const index = recorder.invoke(process, operation);
+    if (phase === 'final' && operation.node !== undefined) this.finalTargets.set(index, operation.node);
     increment(watched.active, operation.f);
     const startNs = time.nowNs();
     const result = await client.perform(directed);
@@ -223,6 +229,7 @@ export class Clients {
       seeksServer: system.health.servedBy !== undefined,
       sessions: workload.sessions && system.openSession !== undefined,
       object: workload.object,
+      keepsAllFields: this.#hasOwnCheckers,
       onMisread: (f, error) => {
         const { count, first } = this.#unrecognised.get(f) ?? { count: 0, first: error };
         this.#unrecognised.set(f, { count: count + 1, first });

@@ -169,24 +169,32 @@ function describeMinority({ outage, nodes }: Minority): string {
     : `${nodes.join(', ')} ${outageDescriptions[outage]}`;
 }
 
-/** Explains why the cluster made no progress. Undefined if it did, or if clients stopped attempting the operations. */
-export function stalled({ minority, afterMs, refused, withinMs, responses }: LivenessResult): string | undefined {
-  const without = minority === undefined ? 'all nodes healthy' : `only ${describeMinority(minority)}`;
-  if (lacksResponses(responses))
-    return `no progress: with ${without}, ${responses.missing} of ${responses.completed} operations got no response`;
-  if (afterMs !== undefined || !refused) return undefined;
-  return `no progress: with ${without}, not every kind of operation succeeded within ${withinMs / 1000} s`;
+/** How a cluster missed its progress bound. */
+export interface LivenessFailure {
+  readonly problem: 'no progress' | 'needless election' | 'no recovery';
+  /** For `no progress`, the state of the nodes: `only n3 dead`. */
+  readonly outage?: string;
+  readonly why: string;
 }
 
-/**
- * Explains how the minority's return disrupted the other nodes, according to the system's own check. Undefined if it
- * did not.
- */
+/** Undefined if the cluster made progress, or if clients stopped attempting the operations. */
+export function stalled(result: LivenessResult): LivenessFailure | undefined {
+  const { minority, afterMs, refused, withinMs, responses } = result;
+  const outage = minority === undefined ? 'all nodes healthy' : `only ${describeMinority(minority)}`;
+  const failure = (what: string) =>
+    ({ problem: 'no progress', outage, why: `no progress: with ${outage}, ${what}` }) as const;
+  if (lacksResponses(responses))
+    return failure(`${responses.missing} of ${responses.completed} operations got no response`);
+  if (afterMs !== undefined || !refused) return undefined;
+  return failure(`not every kind of operation succeeded within ${withinMs / 1000} s`);
+}
+
+/** Undefined unless the minority's return disrupted the other nodes, according to the system's own check. */
 export function disrupted(
   { minority, before }: LivenessResult,
   now: Statuses,
   { progress }: Health,
-): string | undefined {
+): LivenessFailure | undefined {
   const why = minority && progress?.disruption?.(before, now);
-  return why && `${why} (before, ${describeMinority(minority)})`;
+  return why ? { problem: 'needless election', why: `${why} (before, ${describeMinority(minority)})` } : undefined;
 }

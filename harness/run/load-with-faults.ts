@@ -10,6 +10,7 @@ import { followed, stagger, until, withChance } from '../workloads/generator/com
 import type { Generator } from '../workloads/generator/generator.ts';
 import { withNewClients } from '../workloads/generator/new-clients.ts';
 import type { Workload } from '../workloads/workload.ts';
+import { HostLoadMonitor } from './host-load.ts';
 import { injectFaults, type Overtime } from './inject-faults.ts';
 import { testLiveness } from './liveness.ts';
 import { queryStatuses, untilReady } from './readiness.ts';
@@ -33,7 +34,7 @@ export async function loadWithFaults(
   running: RunningCluster,
   faults: readonly Fault[],
 ): Promise<void> {
-  const { plan, schedule, environment, signal, stopEarly: onViolation } = state.options;
+  const { plan, schedule, environment, signal, hostUsage, stopEarly: onViolation } = state.options;
   const { time } = environment;
   const clients = state.clients!;
   const recording = state.recording!;
@@ -63,7 +64,10 @@ export async function loadWithFaults(
   const checkMs = limits === undefined ? 0 : limits.healthyMs + preparationMs + limits.servedMs;
 
   state.phase('load');
-  const load = clients.work('load', generatorOf(state, longestNs, longestNs + checkMs * nsPerMs), stopLoad);
+  const monitor = hostUsage && new HostLoadMonitor(time, hostUsage);
+  const generator = generatorOf(state, longestNs, longestNs + checkMs * nsPerMs, monitor);
+  const stopMeasuring = monitor?.start();
+  const load = clients.work('load', generator, stopLoad);
   load.catch(() => clientsFailed.abort()); // heal the faults even if the harness fails
   const injectAndCheck = async (): Promise<void> => {
     state.nemesis = await injectFaults(state, faults, {
@@ -83,6 +87,7 @@ export async function loadWithFaults(
   if (stopEarly !== undefined) void abortAtCrash(running, time, crash, over.signal);
   await Promise.allSettled(all);
   over.abort();
+  state.hostLoad = stopMeasuring?.();
   recording.end();
   await Promise.all(all);
   if (stopEarly?.aborted) {
@@ -114,13 +119,19 @@ export const forLaterPhase = ({ leaseMs }: Workload, generator: Generator): Gene
 const idle: Generator = { next: () => ({ kind: 'wait', rest: idle }), update: () => idle };
 
 /** Generates the load until `endNs`, and continues until `lastNs` if progress is checked under load. */
-function generatorOf({ options, recording }: RunState, endNs: number, lastNs: number): Generator {
+function generatorOf(
+  { options, recording }: RunState,
+  endNs: number,
+  lastNs: number,
+  monitor: HostLoadMonitor | undefined,
+): Generator {
   const { plan, schedule, environment } = options;
   const { rate, seed, workload } = plan;
   const nodes = clientNodes(plan.system.topology, plan.nodes);
+  const observed = (generator: Generator): Generator => monitor?.observe(generator) ?? generator;
   const load =
     schedule === undefined
-      ? until(endNs, rate === 0 ? idle : stagger(rate, workload.load(undefined, nodes)))
+      ? until(endNs, rate === 0 ? idle : stagger(rate, observed(workload.load(undefined, nodes))))
       : playbackGenerator({
           operations: withLeader(schedule, recording!.leader).operations,
           adapt: workload.adapt ?? asRecorded,

@@ -8,7 +8,8 @@ import type { ScheduleRecording } from '../schedule/recording.ts';
 import type { Schedule } from '../schedule/schedule.ts';
 import type { ClockSample, MessageCounts, RunRecord, ScheduleStep } from '../store/run-record.ts';
 import type { Clients } from './clients.ts';
-import { disrupted, type LivenessResult, stalled } from './liveness.ts';
+import type { HostLoad, HostUsage } from './host-load.ts';
+import { disrupted, type LivenessFailure, type LivenessResult, stalled } from './liveness.ts';
 import { type HistorySink, Recorder } from './recorder.ts';
 
 /** The inputs and host services that a run needs. */
@@ -41,6 +42,8 @@ export interface RunOptions {
   /** The monotonic clock for the checkers' budget, milliseconds. */
   readonly nowMs: () => number;
   readonly loopLag: () => RunRecord['loopLag'];
+  /** Absent if the host cannot affect the run, as on virtual time. */
+  readonly hostUsage?: () => HostUsage;
   /** Called when a phase starts. */
   readonly onPhase: (name: string) => void;
   /** Called for each history event as it is recorded. */
@@ -76,10 +79,14 @@ export class RunState {
   notConverged: string | undefined;
   /** The result of the liveness test with a minority down. Virtual time only. */
   progress: LivenessResult | undefined;
+  /** Real time only. */
+  hostLoad: HostLoad | undefined;
   /** The reason that the load and faults stopped early, if they did. */
   stoppedEarly: string | undefined;
 
   notRecovered: string | undefined;
+  /** Describes the limit at which the final operations were abandoned. */
+  finalTimeout: string | undefined;
   /** The time of the last successful client operation. */
   succeededNs = 0;
   /** The statuses that the nodes reported after the faults. */
@@ -123,12 +130,21 @@ export class RunState {
    * Explains how the cluster missed its progress bound. Undefined if it met the bound, has none, or the run was
    * interrupted.
    */
-  get notLive(): string | undefined {
+  get notLive(): LivenessFailure | undefined {
     const { progress, progressWithinMs, notReady, notRecovered, notConverged, interrupted, statuses } = this;
     if (progressWithinMs === undefined || interrupted !== undefined) return undefined;
-    if (notConverged !== undefined) return `the nodes did not reach the same state after healing: ${notConverged}`;
-    const { health } = this.options.plan.system;
-    return notReady ?? (progress && (stalled(progress) ?? disrupted(progress, statuses, health))) ?? notRecovered;
+    const noRecovery = (why: string | undefined) =>
+      why === undefined ? undefined : ({ problem: 'no recovery', why } as const);
+    if (notConverged !== undefined)
+      return noRecovery(`the nodes did not reach the same state after healing: ${notConverged}`);
+    const { system, workload } = this.options.plan;
+    // A user's operation that never succeeded, or final operations that never end, prove nothing about the system.
+    const counts = Object.values(this.clients?.counts ?? {});
+    const isSuspect = workload.isOwn && workload.operations.some((f) => !counts.some((kinds) => kinds[f]?.ok));
+    const underLoad =
+      progress && ((isSuspect ? undefined : stalled(progress)) ?? disrupted(progress, statuses, system.health));
+    const isUnfinished = workload.isOwn && notRecovered === this.finalTimeout;
+    return noRecovery(notReady) ?? underLoad ?? noRecovery(isUnfinished ? undefined : notRecovered);
   }
 
   get interrupted(): string | undefined {

@@ -230,9 +230,10 @@ async function finalOperations(state: RunState, clients: Clients): Promise<void>
   timer.cancel();
   if (!late.signal.aborted) return;
   const isOver = (state.nowNs - startNs) / nsPerMs >= finalLimitMs;
-  state.notRecovered ??= isOver
+  state.finalTimeout = isOver
     ? `the final operations did not finish within ${finalLimitMs / 1000} s`
     : `no final operation succeeded for ${finalIdleTimeoutMs / 1000} s`;
+  state.notRecovered ??= state.finalTimeout;
 }
 
 /** A node that exited because the host's disk is full is not evidence against the system. */

@@ -1,5 +1,7 @@
 import { rm, stat } from 'node:fs/promises';
+import { cpus } from 'node:os';
 import { join, relative, resolve } from 'node:path';
+import { performance } from 'node:perf_hooks';
 import { configPath } from '../config/in-use.ts';
 import type { RunPlan } from '../config/plan.ts';
 import { createEnvironment } from '../environments/by-name.ts';
@@ -15,6 +17,7 @@ import { monotonicMs, now, watchLoopLag } from '../support/host.ts';
 import { faultlineVersion } from '../support/version.ts';
 import { watchForViolation } from './follow/violation-watch.ts';
 import { HistoryFile } from './history-file.ts';
+import type { HostUsage } from './host-load.ts';
 import { checkInterruptibly } from './interruptible-check.ts';
 import { outcomeOf, type RunOutcome, runUnchecked } from './run.ts';
 import { RunProgress } from './run-progress.ts';
@@ -132,6 +135,7 @@ async function execute(
     ...(stopEarly === undefined ? {} : { stopEarly }),
     nowMs: monotonicMs,
     loopLag: watchLoopLag(),
+    ...(environment.drive === undefined && { hostUsage }),
     onPhase: (name) => progress?.phase(name, environment.time),
     ...(progress === undefined ? {} : { onEvent: (event) => progress.event(event) }),
     persist: (record) => {
@@ -146,6 +150,17 @@ async function execute(
     return Promise.allSettled([pendingWrite]);
   });
   return checkInterruptibly(() => outcomeOf(state), signal);
+}
+
+function hostUsage(): HostUsage {
+  const { user, system } = process.cpuUsage();
+  const cores = cpus().map(({ times }) => times);
+  return {
+    loopBusyMs: performance.eventLoopUtilization().active,
+    harnessCpuMs: (user + system) / 1000,
+    hostBusyMs: cores.reduce((sum, times) => sum + times.user + times.nice + times.sys + times.irq, 0),
+    hostIdleMs: cores.reduce((sum, { idle }) => sum + idle, 0),
+  };
 }
 
 function journalOf({ request, system, options, nodes }: RunPlan, store: string, runDirectory: string): FaultJournal {

@@ -129,6 +129,8 @@ const finding = z.object({
   why: z.string(),
   /** Event indexes of the invocations involved, in history order. */
   operations: z.array(z.number()),
+  /** The checker is the user's, whatever its name. */
+  own: z.literal(true).exactOptional(),
   /** Checker-specific data. For linearizability see `explanation` in harness/report, for isolation `anomaly`. */
   details: value.exactOptional(),
 });
@@ -141,6 +143,17 @@ const coverageCheck = z.object({
   weak: z.literal(true).exactOptional(),
   /** A description of the count: "412 operations succeeded while a fault was active". */
   what: z.string(),
+  /** Why it is unmet or weak, where `name` does not say so: `errors`, `never invoked`, `fault unproven` or `overload`. */
+  cause: z.string().exactOptional(),
+});
+
+/** Errors of one kind of operation that differ only in keys, ids and counts. */
+const frequentError = z.object({
+  f: z.string(),
+  outcome: z.enum(['failed', 'unknown']),
+  count: z.number(),
+  /** The first of them. */
+  example: z.string(),
 });
 
 /** A response that was interpreted as a success but differs in shape from the other successes. */
@@ -184,6 +197,8 @@ export const verdictRecordSchema = z.object({
   figures: figures.exactOptional(),
   /** Unusual responses among those that a violation depends on. */
   unusualAnswers: z.array(unusualResponse).exactOptional(),
+  /** Most frequent first. Absent if every operation succeeded. */
+  errors: z.array(frequentError).exactOptional(),
   findings: z.array(finding),
   vacuity: z.array(coverageCheck),
   checkMs: z.number(),
@@ -204,6 +219,7 @@ export type MinCounts = z.infer<typeof minCounts>;
 export type Figures = z.infer<typeof figures>;
 export type Latencies = z.infer<typeof latencies>;
 export type Latency = z.infer<typeof latency>;
+export type FrequentError = z.infer<typeof frequentError>;
 export type CoverageCheck = z.infer<typeof coverageCheck>;
 
 /** Converts a checker's finding to its stored form. */
@@ -240,3 +256,6 @@ function parse<T>(schema: z.ZodType<T>, text: string): ReadResult<T> {
 
 /** The name of the check that counts responses that were `too-large`. */
 export const responseSizeCheck = 'response size';
+
+/** The name of the check that reports a load far below the requested rate, or an overloaded machine. */
+export const rateCheck = 'rate';

@@ -15,12 +15,14 @@ import { setUp } from '../run/set-up.ts';
 import { files } from '../store/names.ts';
 import { EnvironmentError } from '../support/errors.ts';
 import type { Time } from '../support/time.ts';
-import { operationNames, requiredOperations, workloads } from '../workloads/catalogue.ts';
+import { knownWorkloads, operationNames, requiredOperations, workloads } from '../workloads/catalogue.ts';
+import type { Workload } from '../workloads/workload.ts';
 import { deadAndPausedNodes, experiments, lostMajorityIsUnknown, timeoutsAreUnknown } from './experiments.ts';
 import { describeReply, InterceptingTransport } from './intercepting-transport.ts';
 import { linkProbeCheck } from './link-probe.ts';
 import { checkLostResponses } from './lost-responses.ts';
 import { checkClock, checkMembership } from './members-and-clock.ts';
+import { isOwnOperation, tryWorkload } from './own-operations.ts';
 import { placeIn, SystemFileError, Trial, type TrialOptions } from './trial.ts';
 
 /** The result of one check. `mistake` is undefined if the check passed. */
@@ -32,12 +34,15 @@ export interface Finding {
 }
 
 export interface ClusterCheckOptions extends TrialOptions {
+  readonly workload?: Workload | undefined;
   /** Called with each finding as soon as it is known. */
   readonly onFinding: (finding: Finding) => void;
 }
 
 export interface SystemCheck {
   readonly system: System;
+  /** A workload whose operations are tried too. The system must support it. */
+  readonly workload?: Workload | undefined;
   readonly environment: Environment;
   readonly compose?: ClusterPlan['compose'];
   readonly where: Pick<ClusterPlan, 'runDirectory' | 'storeDirectory'>;
@@ -52,6 +57,7 @@ export interface SystemCheck {
  */
 export async function checkSystem({
   system,
+  workload,
   environment,
   compose,
   where,
@@ -60,7 +66,7 @@ export async function checkSystem({
   onFinding,
 }: SystemCheck): Promise<void> {
   const check = reportingCheck(onFinding);
-  await check('every operation is used by a workload', async () => serveWorkloads(system));
+  await check('every operation is used by a workload', async () => serveWorkloads(system, workload));
   const { topology } = system;
   const hosts = environment.name === 'ssh' ? system.ssh!.hosts.map((_, at) => `n${at + 1}`) : undefined;
   const nodes = hosts ?? (topology ? managedNodes(topology) : ['n1', 'n2', 'n3'].slice(0, system.processes?.maxNodes));
@@ -103,7 +109,8 @@ export async function checkSystem({
       await check('a node reports its clock', () => checkClock(system, started, environment.time));
     if (isSetUp && started.cluster.membership !== undefined)
       await check('a member can be removed and added', () => checkMembership(system, started));
-    if (isSetUp) await checkRunningCluster({ system, running: started, series, time: environment.time, onFinding });
+    if (isSetUp)
+      await checkRunningCluster({ system, workload, running: started, series, time: environment.time, onFinding });
   } finally {
     await running?.stop();
   }
@@ -120,7 +127,7 @@ function placeOfStartError(system: System, { message }: Error): string {
 }
 
 /** Runs the operation checks on a cluster that is already running and ready. */
-export async function checkRunningCluster({ onFinding, ...options }: ClusterCheckOptions): Promise<void> {
+export async function checkRunningCluster({ onFinding, workload, ...options }: ClusterCheckOptions): Promise<void> {
   const { system, running } = options;
   const check = reportingCheck(onFinding);
   const offers = (names: readonly string[]): boolean => names.every((name) => Object.hasOwn(system.operations, name));
@@ -132,6 +139,11 @@ export async function checkRunningCluster({ onFinding, ...options }: ClusterChec
     );
   for (const { needs, shows, perform } of experiments) if (offers(needs)) await check(shows, () => perform(trial));
   if (trial.stale !== undefined) onFinding({ shows: 'replicas catch up', mistake: undefined, note: trial.stale });
+  // The experiments cover change feeds, whose watchers need lasting connections.
+  if (workload !== undefined && workload.object !== 'feed')
+    await check(`the operations of workload ${workload.name} succeed`, () =>
+      tryWorkload(trial, workload, options.time),
+    );
   // The harness sends HTTP requests itself and never repeats them, so only custom connections need this check.
   if (system.connections !== undefined)
     await check('if a response is lost, the outcome is unknown and the request is not repeated', () =>
@@ -162,26 +174,32 @@ function asMistake(error: unknown): SystemFileError {
   throw error;
 }
 
-/** An operation is useless if every workload that uses it also needs an operation that the system lacks. */
-function serveWorkloads(system: System): void {
-  const needs = workloads.map((workload) => ({
+/**
+ * An operation is useless if every workload that uses it also needs an operation that the system lacks. Returns a note on
+ * the own operations that no workload lists: a workload in another file may use them, or final operations may.
+ */
+function serveWorkloads(system: System, chosen: Workload | undefined): string | undefined {
+  const needs = [...knownWorkloads(), ...(chosen === undefined ? [] : [chosen])].map((workload) => ({
     name: workload.name,
     operations: operationNames({ ...workload, operations: [...workload.operations, ...(workload.occasional ?? [])] }),
     needed: requiredOperations(workload),
   }));
-  for (const offered of Object.keys(system.operations)) {
+  const offers = Object.keys(system.operations);
+  for (const offered of offers) {
     const users = needs.filter(({ operations }) => operations.includes(offered));
-    const lacks = users.map(({ name, needed }) => ({
-      name,
-      missing: needed.filter((one) => !Object.hasOwn(system.operations, one)),
-    }));
+    const lacks = users.map(({ name, needed }) => ({ name, missing: needed.filter((one) => !offers.includes(one)) }));
     if (lacks.some(({ missing }) => missing.length === 0)) continue;
+    if (isOwnOperation(offered) && (users.length === 0 || chosen !== undefined)) continue;
     const why = lacks.map(({ name, missing }) => `workload ${name} also needs ${missing.join(', ')}`).join('; ');
     throw new SystemFileError(
       placeIn(system, 'operations'),
       `${offered} cannot be used by any workload: ${why || 'no workload has this operation'}`,
     );
   }
+  const builtIn = new Set(workloads.flatMap(({ operations, occasional = [] }) => [...operations, ...occasional]));
+  const unchecked = offers.filter((name) => isOwnOperation(name) && !builtIn.has(name));
+  if (chosen !== undefined || unchecked.length === 0) return undefined;
+  return `not checked without --workload: ${unchecked.join(', ')}`;
 }
 
 async function becomesReady(

@@ -129,6 +129,11 @@ export class Trial {
     return this.client(new HttpTransport(addressOf, {}, this.#system.connections));
   }
 
+  /** Returns a performer with its own connections, which the caller closes. */
+  performer(): DirectPerformer {
+    return this.#client(this.#running.transport());
+  }
+
   /** Returns a client for several operations. */
   client(transport = this.#running.transport()) {
     const client = this.#client(transport);

@@ -1,6 +1,7 @@
 import type { Value } from '../../checkers/history/operation.ts';
 import { insist } from './generator/combinators.ts';
 import type { ClientOperation, Generator } from './generator/generator.ts';
+import type { Workload } from './workload.ts';
 
 /** Beyond this many keys, each node reads its share of them instead of all. */
 const keysOnEveryNode = 20;
@@ -36,4 +37,19 @@ export function finalReads(
     ...newest.flatMap((key) => nodes.map((node) => ({ ...read(key), node }))),
   ];
   return insist(reads, { attempts: 20, restMs: 100 });
+}
+
+/**
+ * Which final operations with the name `f` must succeed, at least on a retry: `each` of them, one `per key` with any value
+ * and on any node, or `none`.
+ */
+export function finalRequirement(workload: Workload, f: string): 'each' | 'per key' | 'none' {
+  const has = (name: string): boolean => workload.operations.includes(name);
+  if (workload.finalMayFail?.includes(f) || (workload.finalIsLoad && has(f))) return 'none';
+  // Only Maelstrom's convergent workloads depend on final reads. Elsewhere, a missing key or a conflict is an error.
+  if (workload.maelstrom !== undefined) return f === 'read' && !has('cas') ? 'each' : 'none';
+  // The queue delivers the element again.
+  if (f === 'acknowledge' && has('dequeue')) return 'none';
+  // One node that returns the whole log is enough, and every attempt to write to a feed has a new value.
+  return (f === 'fetch' && has('produce')) || (f === 'put' && workload.object === 'feed') ? 'per key' : 'each';
 }

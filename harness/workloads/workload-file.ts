@@ -1,7 +1,11 @@
-import { UsageError } from '../support/errors.ts';
+import { UsageError, unknownName } from '../support/errors.ts';
 import { defaultExportOf } from '../support/module-file.ts';
 import { list } from './generator/combinators.ts';
-import type { Workload } from './workload.ts';
+import { validated } from './generator/validated.ts';
+import { multiRegister } from './multi-register.ts';
+import { describe, guardedCheckers } from './own-checkers.ts';
+import { watchWorkload } from './watch/watch.ts';
+import type { Generators, Workload } from './workload.ts';
 
 /** A workload: what clients do, and how the history is checked. */
 export type WorkloadDefinition = Pick<Workload, 'name' | 'operations' | 'load' | 'checkers'> & Partial<Workload>;
@@ -19,28 +23,66 @@ const defaults = {
 export const loadWorkloadFile = (path: string): Workload =>
   parseWorkload(defaultExportOf(path, 'workload file'), `workload file ${path}: its default export`);
 
-/** `subject` starts the error message. @throws UsageError that names the missing field */
+/** `subject` starts the error message. @throws UsageError that names the missing or invalid field */
 export function parseWorkload(definition: unknown, subject: string): Workload {
   const problem = findProblem((definition ?? {}) as Partial<Workload>);
-  if (problem === undefined) return { ...defaults, ...(definition as WorkloadDefinition) };
-  throw new UsageError(`${subject} ${problem}`);
+  if (problem !== undefined) throw new UsageError(`${subject} ${problem}`);
+  const given = Object.entries(definition as object).filter(([, value]) => value !== undefined);
+  const workload: Workload = { ...defaults, ...(Object.fromEntries(given) as WorkloadDefinition) };
+  const { name, checkers } = workload;
+  return {
+    ...workload,
+    isOwn: true,
+    ...(workload.configured === watchWorkload.configured && { configured: keepingReplacements(workload) }),
+    load: (series, nodes) => validated(workload.load(series, nodes), `workload '${name}': load`, nodes),
+    final: (nodes, keys) => validated(workload.final(nodes, keys), `workload '${name}': final`, nodes),
+    // `atIsolation` recognizes this built-in function by its identity.
+    checkers: checkers === multiRegister.checkers ? checkers : () => guardedCheckers(() => workload.checkers(), name),
+  };
 }
 
-function findProblem({
-  name,
-  operations,
-  load,
-  checkers,
-  optional = [],
-  clients,
-}: Partial<Workload>): string | undefined {
+/** The options of `watch` select its generators, which must not override those that a copy of it has replaced. */
+const keepingReplacements =
+  (copy: Workload): NonNullable<Workload['configured']> =>
+  (options, system) =>
+    Object.fromEntries(
+      Object.entries(watchWorkload.configured!(options, system)).filter(
+        ([field]) => copy[field as keyof Generators] === watchWorkload[field as keyof Generators],
+      ),
+    );
+
+type Field = Exclude<keyof Workload, 'isOwn'>;
+type Rule = readonly [expected: string, isValid: (value: unknown) => boolean];
+
+const text: Rule = ['a string', (value) => typeof value === 'string'];
+const flag: Rule = ['true or false', (value) => typeof value === 'boolean'];
+const callable: Rule = ['a function', (value) => typeof value === 'function'];
+const record: Rule = ['an object', (value) => typeof value === 'object'];
+const names: Rule = ['a list of names', (value) => Array.isArray(value) && value.every((f) => typeof f === 'string')];
+const positive: Rule = ['a number above 0', (value) => typeof value === 'number' && value > 0];
+const delay: Rule = ['a number of milliseconds', (value) => typeof value === 'number' && value >= 0];
+
+const rules: Readonly<Record<Field, Rule>> = {
+  ...{ name: text, summary: text, object: text },
+  ...{ operations: names, optional: names, occasional: names, finalMayFail: names },
+  ...{ load: callable, final: callable, checkers: callable, adapt: callable, configured: callable },
+  ...{ onRequest: flag, roaming: flag, sessions: flag, finalIsLoad: flag },
+  ...{ concurrencyMax: positive, attempts: positive, timeoutMs: positive, leaseMs: positive, settleMs: delay },
+  ...{ options: record, maelstrom: record },
+  clients: ["'in-process' or 'processes'", (value) => value === 'in-process' || value === 'processes'],
+};
+
+function findProblem(workload: Partial<Workload>): string | undefined {
+  const { name, operations, load, checkers, optional = [] } = workload;
   if (typeof name !== 'string' || name === '') return "needs a 'name'";
   if (!Array.isArray(operations) || operations.length === 0 || operations.some((f) => typeof f !== 'string'))
     return "needs 'operations': the names of the operations that it performs, as in ['read', 'write']";
   if (typeof load !== 'function') return "needs a function 'load', which returns a generator of operations";
   if (typeof checkers !== 'function') return "needs a function 'checkers', which returns the checkers of its histories";
-  if (operations.every((f) => optional.includes(f))) return "needs an operation that is not 'optional'";
-  if (clients !== undefined && clients !== 'in-process' && clients !== 'processes')
-    return "must have 'in-process' or 'processes' as 'clients'";
-  return undefined;
+  for (const [field, value] of Object.entries(workload)) {
+    if (!Object.hasOwn(rules, field)) return `has an ${unknownName('field', field, Object.keys(rules)).message}`;
+    const [expected, isValid] = rules[field as Field];
+    if (value !== undefined && !isValid(value)) return `must have ${expected} as '${field}', found ${describe(value)}`;
+  }
+  return operations.every((f) => optional.includes(f)) ? "needs an operation that is not 'optional'" : undefined;
 }

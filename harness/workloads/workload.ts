@@ -50,8 +50,13 @@ export interface Workload {
    * run share none. `nodes` lists all nodes, for operations that target one.
    */
   load(series?: string, nodes?: readonly string[]): Generator;
-  /** Returns the operations after recovery, usually reads on every node. `keys` are those used so far, oldest first. */
+  /**
+   * Returns the operations after recovery, usually reads on every node. `keys` are those used so far, oldest first. If one
+   * fails and does not succeed on a retry, the run is undecided.
+   */
   final(nodes: readonly string[], keys: readonly Value[]): Generator;
+  /** The names of final operations that need not succeed, such as a `cas` that may be rejected. */
+  readonly finalMayFail?: readonly string[];
   /**
    * For eventual consistency: how long the nodes get to converge before the final operations, in milliseconds. It does not
    * apply to the reference systems, which report when they have converged.
@@ -61,6 +66,8 @@ export interface Workload {
   readonly finalIsLoad?: true;
   /** Changes a recorded operation for a replay if it depends on an earlier response, such as the token of a lock. */
   readonly adapt?: Adapt;
+  /** The user defined it, so a failure of its operations may be its own mistake. @internal */
+  readonly isOwn?: true;
   /** The messages of a workload for Maelstrom nodes. @internal */
   readonly maelstrom?: MaelstromProtocol;
   /** Returns the checkers for the history. */

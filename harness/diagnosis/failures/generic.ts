@@ -2,12 +2,12 @@ import type { Failure } from '../failure.ts';
 import { buildFailure } from './build-failure.ts';
 import type { Evidence } from './evidence.ts';
 
-/** The fallback for checkers without a specific explanation. */
+/** The fallback for checkers without a specific explanation, such as a user's. */
 export function genericFailure({ finding, history, cited }: Evidence): Failure {
   const culprit = cited.at(-1);
   return buildFailure(history, {
-    kind: `not ${finding.checker}`,
-    headline: `The history is not ${finding.checker}`,
+    kind: `violation of '${finding.checker}'`,
+    headline: finding.why,
     what: 'operations involved',
     moment: 'answered',
     affected: culprit === undefined ? [] : [culprit],

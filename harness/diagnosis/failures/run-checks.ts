@@ -1,26 +1,20 @@
 import type { History } from '../../../checkers/history/history.ts';
 import type { Finding } from '../../store/run-record.ts';
 import type { Affected, Failure } from '../failure.ts';
-import { buildFailure, truncateHeadline } from './build-failure.ts';
+import { formatList } from '../grammar.ts';
+import { buildFailure, counted, truncateHeadline } from './build-failure.ts';
 import { Evidence } from './evidence.ts';
-import { fieldsOf } from './fields.ts';
+import { fieldsOf, recordsIn } from './fields.ts';
 import { limitFailure } from './limits.ts';
 import { rankOf } from './rank.ts';
 
 /**
- * Explains the findings of checks that observe the run rather than the history. These parse the messages of those
- * checks (see `harness/run/verdict`), including the wording in runs stored by older versions.
+ * Explains the findings of checks that observe the run rather than the history, from the details that
+ * `harness/run/verdict` records. A finding of an older version may lack them; its message is then the headline.
  */
 export const runCheckExplainers: Readonly<Record<string, (finding: Finding, history: History) => Failure>> = {
   'nodes stayed up': crashed,
-  'replicas agree': ({ why }) => {
-    const [, nodes = 'Replicas'] = /^(\S+ and \S+) have/.exec(why) ?? [];
-    return runFailure(
-      'replicas differ',
-      `${nodes} hold different states after the same entries`,
-      'replicas that differ',
-    );
-  },
+  'replicas agree': diverged,
   'makes progress': stalled,
   'answers are well-formed': malformed,
   'within limits': limitFailure,
@@ -28,45 +22,50 @@ export const runCheckExplainers: Readonly<Record<string, (finding: Finding, hist
 
 /** Times and nodes are reported only if the finding cites an operation for every malformed response. */
 function malformed(finding: Finding, history: History): Failure {
-  const [, count = 'Some'] = /^(\d+) (?:answer|response)/.exec(finding.why) ?? [];
+  const { count, mistake } = fieldsOf(finding.details);
   const { cited } = new Evidence(finding, history);
-  const affected = cited.length === Number(count) ? cited : [];
-  // The mistakes of Maelstrom nodes come with the offending line.
-  const [, mistake] =
-    /; the first: (?:\w+: )?(\S+ (?:printed a line|sent a message|replied with) .*)$/s.exec(finding.why) ?? [];
+  const affected = cited.length === count ? cited : [];
   const failure = buildFailure(history, {
     kind: 'malformed answer',
-    headline: `${count} response${count === '1' ? '' : 's'} violated the protocol`,
+    headline: typeof count === 'number' ? `${counted(count, 'response')} violated the protocol` : finding.why,
     what: 'malformed responses',
     moment: 'returned',
     affected,
     culprit: affected[0],
   });
-  return mistake === undefined ? failure : { ...failure, sentence: mistake };
+  return typeof mistake === 'string' ? { ...failure, sentence: mistake } : failure;
 }
 
 function crashed({ why, details }: Finding): Failure {
-  const [, first = 'A node', seconds = '', message = ''] =
-    /^(\S+) (?:crashed|ended by itself) at (\S+) s with .*?: (.*)$/s.exec(why) ?? [];
-  const { crashes } = fieldsOf(details);
-  const known = (Array.isArray(crashes) ? crashes : []).flatMap((crash): Affected[] => {
-    const { node, atNs } = fieldsOf(crash);
-    return typeof node === 'string' && typeof atNs === 'number' ? [{ node, atNs }] : [];
-  });
-  const parsed = seconds === '' ? [] : [{ node: first, atNs: Number(seconds) * 1e9 }];
-  const detail = message.replace(/ \(and \d+ more\)$/, '').trim();
-  const headline = `${first} crashed${detail === '' ? '' : `: ${detail}`}`;
-  return runFailure('node crashed', truncateHeadline(headline), 'crashes', known.length > 0 ? known : parsed);
+  const crashes = recordsIn(fieldsOf(details).crashes);
+  const affected = crashes.flatMap(({ node, atNs }): Affected[] =>
+    typeof node === 'string' && typeof atNs === 'number' ? [{ node, atNs }] : [],
+  );
+  const { node, lastWords } = crashes[0] ?? {};
+  const detail = typeof lastWords === 'string' && lastWords.trim() !== '' ? `: ${lastWords}` : '';
+  const headline = typeof node === 'string' ? truncateHeadline(`${node} crashed${detail}`) : why;
+  return runFailure('node crashed', headline, 'crashes', affected);
 }
 
-function stalled({ why }: Finding): Failure {
-  const [, missing] = /^no progress: with (.*?), (?:not every|\d+ of)/.exec(why) ?? [];
-  if (missing !== undefined)
-    return runFailure('no progress', truncateHeadline(`No progress with ${missing}`), 'stalls');
-  if (why.startsWith('a needless election')) {
-    return runFailure('needless election', 'A rejoining node deposed a healthy leader', 'unnecessary elections');
+function diverged({ why, details }: Finding): Failure {
+  const { nodes } = fieldsOf(details);
+  const subject = Array.isArray(nodes) && (nodes.length === 0 ? 'Replicas' : formatList(nodes.map(String)));
+  const headline = subject ? `${subject} hold different states after the same entries` : why;
+  return runFailure('replicas differ', headline, 'replicas that differ');
+}
+
+function stalled({ why, details }: Finding): Failure {
+  const { problem, outage } = fieldsOf(details);
+  switch (problem) {
+    case 'no progress':
+      return runFailure(problem, truncateHeadline(`No progress with ${outage}`), 'stalls');
+    case 'needless election':
+      return runFailure(problem, 'A rejoining node deposed a healthy leader', 'unnecessary elections');
+    case 'no recovery':
+      return runFailure(problem, 'The cluster did not recover after all faults were healed', 'stalls');
+    default:
+      return { ...runFailure('no progress', why, 'stalls'), sentence: 'It was detected at the end of the run.' };
   }
-  return runFailure('no recovery', 'The cluster did not recover after all faults were healed', 'stalls');
 }
 
 const runFailure = (kind: string, headline: string, what: string, affected: readonly Affected[] = []): Failure => ({

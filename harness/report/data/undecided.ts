@@ -1,3 +1,6 @@
+import { fieldsOf } from '../../diagnosis/failures/fields.ts';
+import type { CoverageCheck, Finding } from '../../store/run-record.ts';
+import { keysNotPassed } from './explanation.ts';
 import type { Report } from './report.ts';
 
 /** The evidence that a run lacks, and how to get it. */
@@ -10,25 +13,40 @@ export interface UndecidedReasons {
 export function undecidedReasonsOf({ verdict }: Pick<Report, 'verdict'>): UndecidedReasons {
   const unmet = (verdict?.vacuity ?? []).filter(({ ok }) => !ok);
   const undecided = (verdict?.findings ?? []).filter((finding) => finding.verdict === 'undecided');
+  const advice = new Set([...unmet.map(adviceFor), ...undecided.flatMap(adviceForChecker)]);
+  // More load helps neither a run that did not get that far, nor operations that keep failing.
+  if (unmet.some(({ name, cause }) => cause === 'errors' || blocking.includes(name))) advice.delete(longer);
   return {
     missing: [...unmet.map(({ what }) => what), ...undecided.map(({ checker, why }) => `${checker}: ${why}`)],
-    advice: [
-      ...new Set([...unmet.map(({ name }) => adviceFor(name)), ...undecided.map(({ why }) => adviceForChecker(why))]),
-    ],
+    advice: [...advice],
   };
 }
 
+const blocking = ['completed', 'ready', 'understood'];
+
 const longer = 'Run longer, or with more load: --time-limit, --rate, --concurrency.';
 
-function adviceFor(name: string): string {
-  if (name === 'completed') return 'Repeat the run and let it finish.';
-  if (name === 'ready' || name === 'recovered') return 'See the node logs below for the cause.';
-  if (name.endsWith(' took hold'))
+function adviceFor({ name, cause }: CoverageCheck): string {
+  if (cause === 'errors')
+    return 'Most of these operations ended with an error. Fix its cause in the workload, the client or the system; the node logs may show more.';
+  if (cause === 'never invoked')
+    return "Check that the workload's load generates each of its 'operations'. A rare one needs a longer run.";
+  if (cause === 'fault unproven')
     return 'Run longer (--time-limit); faultline doctor shows which faults work on this host.';
+  if (name === 'completed') return 'Repeat the run and let it finish.';
+  if (name === 'ready' || name === 'recovered') return 'See the node logs for the cause.';
+  if (name === 'understood') return 'Correct the system definition; faultline system check finds such mistakes.';
   return longer;
 }
 
-const adviceForChecker = (why: string): string =>
-  /time|memory/.test(why)
-    ? 'Check the history again with more time or memory: faultline check has --time-limit and --memory-limit.'
-    : longer;
+function adviceForChecker({ details }: Finding): string[] {
+  const { cause, isolation } = fieldsOf(details);
+  if (cause === 'final operation')
+    return ['Fix the cause of that error. If it is temporary, retry the operation with generators.insist.'];
+  if (cause === 'invalid checker')
+    return ['Fix the checker; faultline check RUN then checks the stored history again.'];
+  const searches = keysNotPassed(details) > 0 || isolation !== undefined;
+  return searches
+    ? ['If the checker ran out of time or memory, faultline check has --time-limit and --memory-limit.']
+    : [];
+}

@@ -1,3 +1,4 @@
+import type { FrequentError } from '../../store/run-record.ts';
 import { count, counted, seconds } from '../../support/format.ts';
 import { outcomes } from '../data/operations.ts';
 import type { Report } from '../data/report.ts';
@@ -49,6 +50,35 @@ export function Counts({ report }: { readonly report: Report }) {
           </tbody>
         </table>
       </Scroll>
+      <Errors errors={report.verdict?.errors ?? []} />
     </details>
+  );
+}
+
+function Errors({ errors }: { readonly errors: readonly FrequentError[] }) {
+  if (errors.length === 0) return null;
+  return (
+    <Scroll label="Most frequent errors">
+      <table>
+        <thead>
+          <tr>
+            <th>operation</th>
+            <th>outcome</th>
+            <th class="number">count</th>
+            <th>most frequent errors</th>
+          </tr>
+        </thead>
+        <tbody>
+          {errors.map((error, i) => (
+            <tr key={i}>
+              <td>{error.f}</td>
+              <td>{error.outcome}</td>
+              <td class="number">{count(error.count)}</td>
+              <td class="prose">{error.example}</td>
+            </tr>
+          ))}
+        </tbody>
+      </table>
+    </Scroll>
   );
 }

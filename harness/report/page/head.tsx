@@ -7,6 +7,7 @@ import { checkersOf, describeSuccesses } from '../data/header.ts';
 import type { Report } from '../data/report.ts';
 import { undecidedReasonsOf } from '../data/undecided.ts';
 import { describeUnusualResponse, unusualResponseQuestion } from '../data/unusual-responses.ts';
+import { checkerNotesOf, overloadOf } from '../data/warnings.ts';
 import { Buttons } from './first-screen/buttons.tsx';
 import { subjectLine } from './first-screen/subject.ts';
 import { Violation } from './first-screen/violation.tsx';
@@ -16,6 +17,8 @@ export function Head({ report }: { readonly report: Report }) {
   const { verdict, problems } = report;
   const kind = verdict?.verdict ?? 'interrupted';
   const diagnosis = verdict?.diagnosis;
+  const overload = verdict && overloadOf(verdict);
+  const remarks = [...problems, ...(verdict === undefined ? [] : checkerNotesOf(verdict))];
   return (
     <>
       <header class={`banner ${kind}`}>
@@ -31,11 +34,12 @@ export function Head({ report }: { readonly report: Report }) {
             {levels}
           </p>
         ))}
+        {overload !== undefined && <p class="sentence problems">{`Warning: ${overload.what}. ${overload.advice}`}</p>}
         {diagnosis !== undefined && <Buttons report={report} diagnosis={diagnosis} />}
         {kind === 'undecided' && <UndecidedDetails report={report} />}
-        {problems.length > 0 && (
+        {remarks.length > 0 && (
           <ul class="problems">
-            {problems.map((problem) => (
+            {remarks.map((problem) => (
               <li key={problem}>{problem}</li>
             ))}
           </ul>

@@ -1,36 +1,46 @@
 import { type Checker, type Finding, judge, type Limits } from '../../../checkers/checker.ts';
 import { readHistory } from '../../../checkers/history/format.ts';
 import type { History } from '../../../checkers/history/history.ts';
-import { graver, pass, undecided, type Verdict, violation } from '../../../checkers/verdict.ts';
+import { graver, pass, undecided, type Verdict } from '../../../checkers/verdict.ts';
 import { servingRole, unmanagedNodes } from '../../../system-under-test/contract/topology.ts';
 import { defaults } from '../../config/plan.ts';
 import { diagnose } from '../../diagnosis/diagnose.ts';
 import { factsOf } from '../../diagnosis/run-facts.ts';
-import type { Crash } from '../../environments/environment.ts';
-import { exitMessage } from '../../environments/node-log.ts';
 import { hasComparableReplicas } from '../../report/data/header.ts';
 import { injectionsOf } from '../../schedule/notes.ts';
 import type { Diagnosis } from '../../store/diagnosis.ts';
 import { type CoverageCheck, findingRecord, type VerdictRecord } from '../../store/run-record.ts';
 import { exceededLimit } from '../../workloads/known-limits.ts';
+import { isOwnChecker } from '../../workloads/own-checkers.ts';
 import { faultsIn, opsPerSecond, recordOf } from '../record-run.ts';
 import type { RunState } from '../run-state.ts';
 import { claimsOf } from './claimed-faults.ts';
-import { coverageChecks } from './coverage.ts';
+import { coverageChecks, mayFailIn } from './coverage.ts';
 import { figuresOf, limitsChecker, withinLimits } from './figures.ts';
+import { failedFinalOperations, finalChecker, finalCheckers } from './final-operations.ts';
+import { frequentErrors, listedErrors } from './frequent-errors.ts';
 import { latenciesOf } from './latencies.ts';
 import { minCountsOf } from './min-counts.ts';
+import { overloadCheck } from './overload.ts';
 import { type LoadStats, weaknesses } from './weak-evidence.ts';
+import {
+  crashChecker,
+  livenessChecker,
+  makesProgress,
+  replicasAgree,
+  replicasChecker,
+  stayedUp,
+  wellFormed,
+  wellFormedChecker,
+} from './witnesses.ts';
 
-/** The checker of liveness; all others check safety. */
-export const livenessChecker = 'makes progress';
-export const crashChecker = 'nodes stayed up';
-const stateCheckers = ['replicas agree', crashChecker];
-const wellFormedChecker = 'answers are well-formed';
+export { crashChecker, livenessChecker };
+
+const stateCheckers = [replicasChecker, crashChecker];
 
 /** True if the checker's finding comes from the harness's own observations instead of the history. */
 export const isWitness = (checker: string): boolean =>
-  [livenessChecker, ...stateCheckers, wellFormedChecker, limitsChecker].includes(checker);
+  [livenessChecker, ...stateCheckers, wellFormedChecker, limitsChecker, finalChecker].includes(checker);
 
 /** The kind of evidence behind a checker's finding: the client history, node state (white-box), or lack of progress. */
 export function evidenceOf(checker: string): 'history' | 'state' | 'liveness' {
@@ -55,45 +65,63 @@ export function checkRun(state: RunState): VerdictRecord {
     nodes: [...plan.nodes, ...unmanagedNodes(plan.system.topology)],
     faults: faultsIn(state),
   };
+  const { notLive, notRecovered } = state;
+  const errors = frequentErrors(history);
+  const failedFinal =
+    endedEarly === undefined ? failedFinalOperations(history, plan.workload, state.clients?.finalTargets) : undefined;
   const coverage = [
     ...coverageChecks({
       ...claimsOf(requested, history.named, options.environment.time.nowNs()),
       history,
+      errors,
       operations: plan.workload.operations,
+      mayFail: mayFailIn(plan.workload),
       servedBy: plan.system.health.servedBy ?? servingRole(plan.system.topology),
       minCounts: minCountsOf(plan),
       notReady: state.notReady,
-      notRecovered: state.notRecovered,
+      notRecovered: notRecovered && failedFinal ? `${notRecovered}; ${failedFinal}` : notRecovered,
       unrecognisedResponses: state.clients?.unrecognisedResponses,
       interrupted: endedEarly,
     }),
     ...weaknesses(loadOf(state)),
   ];
+  const protocolErrors = [
+    ...state.protocolErrors.map((error) => ({ error })),
+    ...(state.clients?.protocolErrors ?? []),
+  ];
+  const ofWorkload = plan.workload.checkers();
   const checkers = [
-    ...plan.workload.checkers(),
+    // This comes first, because it usually explains why a checker could not decide.
+    ...finalCheckers(notRecovered === undefined && notLive === undefined ? failedFinal : undefined),
+    ...ofWorkload,
     ...(state.divergence !== undefined || hasComparableReplicas([...state.statuses.values()])
-      ? [witness(stateCheckers[0]!, state.divergence)]
+      ? [replicasAgree(state.divergence, state.statuses)]
       : []),
-    ...(state.progressWithinMs === undefined ? [] : [witness(livenessChecker, state.notLive)]),
-    witness(crashChecker, crashed(state.crashes), crashDetails(state.crashes)),
-    wellFormed([...state.protocolErrors, ...(state.clients?.protocolErrors ?? [])]),
+    ...(state.progressWithinMs === undefined ? [] : [makesProgress(notLive)]),
+    stayedUp(state.crashes),
+    wellFormed(protocolErrors, { quotesNode: plan.system.maelstrom !== undefined }),
   ];
   const timeMs = interrupted === undefined ? checkLimits.timeMs : interruptedCheckMs;
   const limits = plan.system.maelstrom?.settings.limits;
   const verdict = conclude(history, checkers, coverage, { ...checkLimits, timeMs, now: options.nowMs }, (findings) =>
     limits ? withinLimits(limits, figuresOf(history, state.messages, findings), endedEarly === undefined) : [],
   );
+  for (const checker of ofWorkload.filter(isOwnChecker)) verdict.findings[checkers.indexOf(checker)]!.own = true;
   const figures = limits && { figures: figuresOf(history, state.messages, verdict.findings) };
   if (options.verdictOnly) return { ...verdict, ...figures };
   // Put the fields that listings need before the findings, which may be long, so that a listing can stop reading there.
   const { version, verdict: kind, why, ...rest } = verdict;
-  return { version, verdict: kind, why, ...analysisOf(state, history, verdict), ...figures, ...rest };
+  const listed = errors.length > 0 && { errors: listedErrors(errors) };
+  return { version, verdict: kind, why, ...analysisOf(state, history, verdict), ...figures, ...listed, ...rest };
 }
 
 function loadOf(state: RunState): LoadStats {
   const { clients, phases, options } = state;
   const { startNs = 0, endNs = 0 } = phases.find(({ name }) => name === 'load') ?? {};
+  const { rate, concurrency } = options.plan;
   return {
+    overload:
+      state.hostLoad && overloadCheck({ host: state.hostLoad, rate, concurrency, opsPerSecond: opsPerSecond(state) }),
     counts: clients?.counts.load ?? {},
     requestedRate: options.plan.rate === defaults.rate ? undefined : options.plan.rate,
     opsPerSecond: opsPerSecond(state),
@@ -190,51 +218,3 @@ function reasons(missing: readonly CoverageCheck[]): string {
     .join('; ');
   return missing.length > 2 ? `${text}; and ${missing.length - 2} more reason${missing.length === 3 ? '' : 's'}` : text;
 }
-
-/** A checker for the harness's observations outside the history: crashes, diverged replicas, malformed responses. */
-export const witness = (name: string, seen: string | undefined, details?: Finding['details']): Checker => ({
-  name,
-  check: (): Finding => ({
-    checker: name,
-    verdict: seen === undefined ? pass : violation(seen, []),
-    ...(seen === undefined || details === undefined ? {} : { details }),
-  }),
-});
-
-/** Describes nodes that exited without being killed, because of a failed assertion or another bug. */
-const crashed = ([first, ...more]: readonly Crash[]): string | undefined =>
-  first &&
-  `${first.node} crashed at ${(first.atNs / 1e9).toFixed(3)} s with ${first.how}: ${exitMessage(first.logTail)}${more.length === 0 ? '' : ` (and ${more.length} more)`}`;
-
-const maxCrashDetails = 20;
-
-const crashDetails = (crashes: readonly Crash[]): Finding['details'] => ({
-  crashes: crashes
-    .slice(0, maxCrashDetails)
-    .map(({ node, atNs, how, logTail }) => ({ node, atNs, how, lastWords: exitMessage(logTail) })),
-});
-
-const maxListedOperations = 100;
-
-/**
- * Reports malformed responses, each given as `write: HTTP 200, not understood`, and the operations that received them.
- */
-export const wellFormed = (errors: readonly string[]): Checker => ({
-  name: wellFormedChecker,
-  check(history): Finding {
-    if (errors.length === 0) return { checker: wellFormedChecker, verdict: pass };
-    const all = new Set(errors);
-    const affected: number[] = [];
-    for (let op = 0; op < history.length && affected.length < maxListedOperations; op++) {
-      const error = history.error(op);
-      if (error !== undefined && all.has(`${history.names.get(history.f[op]!)}: ${error}`))
-        affected.push(history.index(op));
-    }
-    // The diagnosis parses the count and this noun.
-    const responses = `${errors.length} response${errors.length === 1 ? '' : 's'}`;
-    return {
-      checker: wellFormedChecker,
-      verdict: violation(`${responses} violated the protocol; the first: ${errors[0]}`, affected),
-    };
-  },
-});

@@ -3,10 +3,12 @@ import { OK } from '../../../checkers/history/history.ts';
 import { isOwnFault } from '../../../nemesis/nemeses.ts';
 import type { FaultWindow } from '../../schedule/fault-windows.ts';
 import { injectionsOf, noteOf } from '../../schedule/notes.ts';
-import type { CoverageCheck, MinCounts } from '../../store/run-record.ts';
+import type { CoverageCheck, FrequentError, MinCounts } from '../../store/run-record.ts';
 import { responseSizeCheck } from '../../store/run-record.ts';
 import { counted } from '../../support/format.ts';
+import type { Workload } from '../../workloads/workload.ts';
 import type { ClaimedFault, FaultClaims } from './claimed-faults.ts';
+import { frequentErrors } from './frequent-errors.ts';
 
 /** Every kind of operation must succeed at least this often in a run. */
 export const minOkOverall = 10;
@@ -17,6 +19,10 @@ export interface CoverageInput extends FaultClaims {
   readonly history: History;
   /** The workload's kinds of operation. */
   readonly operations: readonly string[];
+  /** Whether a kind of operation that is not among `operations` need never succeed. By default, none must. */
+  readonly mayFail?: (f: string) => boolean;
+  /** The result of `frequentErrors`, if the caller has it. */
+  readonly errors?: readonly FrequentError[];
   /** The only role that serves clients. Absent if every node does. See `Health.servedBy`. */
   readonly servedBy?: string | undefined;
   /** For a system that need not be available during faults. Replaces the default counts. */
@@ -42,7 +48,8 @@ export function coverageChecks(input: CoverageInput): CoverageCheck[] {
   checks.push({ name: 'ready', ok: true, what: 'the cluster became ready before the load started' });
   if (unrecognisedResponses !== undefined) checks.push({ name: 'understood', ok: false, what: unrecognisedResponses });
   checks.push(...oversized(input.history));
-  checks.push(...input.operations.map((f) => enoughOk(input, f)));
+  const { errors = frequentErrors(input.history) } = input;
+  checks.push(...input.operations.map((f) => enoughOk(input, f, errors)), ...neverOk(input, errors));
   for (const fault of input.faults) {
     const windows = input.windows.filter((window) => window.fault === fault.name);
     checks.push(tookEffect(fault, input.history));
@@ -66,14 +73,43 @@ const mayInterrupt: ReadonlyMap<string, string> = new Map([
 
 const always = { fromNs: 0, toNs: Number.POSITIVE_INFINITY };
 
-function enoughOk({ history, minCounts }: CoverageInput, f: string): CoverageCheck {
+function enoughOk({ history, minCounts }: CoverageInput, f: string, all: readonly FrequentError[]): CoverageCheck {
   const min = minCounts?.ok ?? minOkOverall;
   const count = countOk(history, f, [always]);
-  return {
-    name: `enough ${f}`,
-    ok: count >= min,
-    what: `${counted(count, `${f} operation`)} succeeded (at least ${min} needed)`,
+  const what = `${counted(count, `${f} operation`)} succeeded (at least ${min} needed)`;
+  const check = { name: `enough ${f}`, ok: count >= min, what };
+  if (check.ok) return check;
+  const errors = all.filter((error) => error.f === f);
+  const failures = errors.reduce((sum, error) => sum + error.count, 0);
+  if (failures > count) return { ...check, what: `${what}; ${describeErrors(errors[0]!)}`, cause: 'errors' };
+  // In a shorter history, a kind of operation may be absent by chance.
+  return count === 0 && history.length >= 10 * minOkOverall ? { ...check, cause: 'never invoked' } : check;
+}
+
+const describeErrors = ({ count, example }: FrequentError): string =>
+  `${counted(count, 'operation')} ended with ${count === 1 ? 'the error' : 'errors like'}: ${example}`;
+
+/** Maelstrom's workloads include operations that never succeed by design, such as the crash of a client. */
+export const mayFailIn =
+  ({ occasional = [], optional = [], finalMayFail = [], maelstrom }: Workload) =>
+  (f: string): boolean =>
+    maelstrom !== undefined || [occasional, optional, finalMayFail].some((names) => names.includes(f));
+
+/** Finds the operations of the load that the workload does not declare and that always fail, as misspelled ones do. */
+function neverOk({ history, operations, mayFail }: CoverageInput, errors: readonly FrequentError[]): CoverageCheck[] {
+  const isInLoad = (f: string): boolean => {
+    const id = history.names.find(f);
+    return history.f.some((name, op) => name === id && history.phase(op) === 'load');
   };
+  return [...Map.groupBy(errors, ({ f }) => f)]
+    .filter(([f]) => !operations.includes(f) && mayFail?.(f) === false)
+    .filter(([f]) => countOk(history, f, [always]) === 0 && isInLoad(f))
+    .map(([f, [first]]) => ({
+      name: `enough ${f}`,
+      ok: false,
+      what: `no ${f} operation succeeded, and the workload does not list it as 'occasional'; ${describeErrors(first!)}`,
+      cause: 'errors',
+    }));
 }
 
 function oversized(history: History): CoverageCheck[] {
@@ -112,7 +148,8 @@ function tookEffect(fault: ClaimedFault, history: History): CoverageCheck {
       : measured === 0
         ? `fault '${name}' is unproven: none of its ${injections} injections could be measured${whyUnmeasured(name, history)}`
         : `fault '${name}' took effect in ${proven} of ${measured} measured injections`;
-  return { name: `${name} took hold`, ok: proven > 0 && proven * 2 >= measured, what };
+  const ok = proven > 0 && proven * 2 >= measured;
+  return { name: `${name} took hold`, ok, what, ...(!ok && { cause: 'fault unproven' }) };
 }
 
 /**

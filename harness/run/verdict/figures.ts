@@ -2,7 +2,7 @@
 import type { Checker, Finding } from '../../../checkers/checker.ts';
 import { type History, OK } from '../../../checkers/history/history.ts';
 import type { Stability } from '../../../checkers/properties/sets/stability.ts';
-import { pass, undecided, type Verdict, violation } from '../../../checkers/verdict.ts';
+import { pass, undecided, violation } from '../../../checkers/verdict.ts';
 import type { MaelstromSettings } from '../../../system-under-test/contract/maelstrom.ts';
 import type { Figures, MessageCounts } from '../../store/run-record.ts';
 
@@ -34,19 +34,17 @@ type Limits = MaelstromSettings['limits'];
 /** No checker if no limit is set. The figures of a run that ended early prove nothing. */
 export function withinLimits(limits: Limits, figures: Figures, isComplete: boolean): Checker[] {
   if (Object.values(limits).every((limit) => limit === undefined)) return [];
+  const unchecked = `the limits were not checked: ${isComplete ? 'the run has no operations' : 'the run ended early'}`;
   const check = (history: History): Finding => ({
     checker: limitsChecker,
-    verdict:
-      isComplete && history.length > 0
-        ? compare(limits, figures, history)
-        : undecided(`the limits were not checked: ${isComplete ? 'the run has no operations' : 'the run ended early'}`),
+    ...(isComplete && history.length > 0 ? compare(limits, figures, history) : { verdict: undecided(unchecked) }),
   });
   return [{ name: limitsChecker, check }];
 }
 
 const noLatencies = 'only broadcast and g-set measure it, for elements that were read';
 
-function compare(limits: Limits, figures: Figures, history: History): Verdict {
+function compare(limits: Limits, figures: Figures, history: History): Omit<Finding, 'checker'> {
   const { availability, messagesPerOp, stableLatenciesMs } = figures;
   const maxima = [
     ['server messages per operation', messagesPerOp?.servers, limits.messagesPerOp, '', 'no messages were counted'],
@@ -54,6 +52,7 @@ function compare(limits: Limits, figures: Figures, history: History): Verdict {
     ['maximum stable latency', stableLatenciesMs?.['1'], limits.maxStableLatencyMs, ' ms', noLatencies],
   ] as const;
   const missed: string[] = [];
+  const exceeded: { figure: string; value: number; limit: number }[] = [];
   const unmeasured: string[] = [];
   const unsuccessful: number[] = [];
   if (limits.availability !== undefined && availability < limits.availability) {
@@ -61,16 +60,19 @@ function compare(limits: Limits, figures: Figures, history: History): Verdict {
     missed.push(
       `availability of ${Math.floor(availability * 1e4 + 1e-9) / 1e4} is below the limit of ${limits.availability}`,
     );
+    exceeded.push({ figure: 'availability', value: availability, limit: limits.availability });
     unsuccessful.push(history.index(history.outcome.findIndex((code) => code !== OK)));
   }
   for (const [name, value, limit, unit, reason] of maxima) {
     if (limit === undefined) continue;
     if (value === undefined) unmeasured.push(`cannot check the limit on ${name}: ${reason}`);
     else if (value > limit) {
+      exceeded.push({ figure: name, value, limit });
       const rounded = Number(value.toFixed(2));
       missed.push(`${name} of ${rounded > limit ? rounded : value}${unit} is above the limit of ${limit}${unit}`);
     }
   }
-  if (missed.length > 0) return violation([...missed, ...unmeasured].join('; '), unsuccessful);
-  return unmeasured.length === 0 ? pass : undecided(unmeasured.join('; '));
+  if (missed.length > 0)
+    return { verdict: violation([...missed, ...unmeasured].join('; '), unsuccessful), details: { missed: exceeded } };
+  return { verdict: unmeasured.length === 0 ? pass : undecided(unmeasured.join('; ')) };
 }

@@ -1,11 +1,13 @@
 import type { Checker } from '../../../checkers/checker.ts';
 import type { History } from '../../../checkers/history/history.ts';
 import { pass, undecided, type Verdict, violation } from '../../../checkers/verdict.ts';
+import { fieldsOf } from '../../diagnosis/failures/fields.ts';
 import type { Finding, RunRecord, VerdictRecord } from '../../store/run-record.ts';
 import type { Workload } from '../../workloads/workload.ts';
 import { isWitness, missingCoverage } from './check-run.ts';
 import { claimsOf } from './claimed-faults.ts';
-import { coverageChecks } from './coverage.ts';
+import { coverageChecks, mayFailIn } from './coverage.ts';
+import { failedFinalOperations } from './final-operations.ts';
 
 /** The stored records of a run, and its workload. */
 export interface StoredEvidence {
@@ -32,8 +34,9 @@ export function storedEvidence(stored: StoredEvidence): Checker[] {
   ];
 }
 
-const storedFinding = ({ checker, verdict, why, operations }: Finding) => ({
+const storedFinding = ({ checker, verdict, why, operations, details }: Finding) => ({
   checker,
+  ...(details !== undefined && { details: fieldsOf(details) }),
   verdict: verdict === 'violation' ? violation(why, operations) : undecided(why),
 });
 
@@ -46,6 +49,7 @@ function coverageVerdict({ run, verdict, workload }: StoredEvidence, history: Hi
     history,
     // A system may not implement an optional operation, in which case no client invoked it.
     operations: workload.operations.filter((f) => !workload.optional?.includes(f) || history.names.find(f) >= 0),
+    mayFail: mayFailIn(workload),
     servedBy: run.servedBy ?? run.clientsUse,
     minCounts: run.minCounts,
     notReady: missing('ready'),
@@ -53,6 +57,6 @@ function coverageVerdict({ run, verdict, workload }: StoredEvidence, history: Hi
     unrecognisedResponses: missing('understood'),
     interrupted: unfinished ?? missing('completed'),
   });
-  const why = missingCoverage(checks);
+  const why = missingCoverage(checks) ?? failedFinalOperations(history, workload);
   return why === undefined ? pass : undecided(why);
 }

@@ -1,6 +1,6 @@
 /** A pass on weak evidence is still a pass, but is reported as weak. */
 
-import type { CoverageCheck, OutcomeCounts } from '../../store/run-record.ts';
+import { type CoverageCheck, type OutcomeCounts, rateCheck } from '../../store/run-record.ts';
 import { count } from '../../support/format.ts';
 
 export interface LoadStats {
@@ -11,6 +11,8 @@ export interface LoadStats {
   readonly opsPerSecond: number;
   /** The share of client time, from 0 to 1, spent in operations that got no response. */
   readonly indeterminateShare: number;
+  /** See `overloadCheck`. */
+  readonly overload?: CoverageCheck | undefined;
 }
 
 /** Operations that a healthy system executes in any state. It may reject others, such as acquiring a held lock. */
@@ -27,8 +29,9 @@ export function weaknesses({
   requestedRate = 0,
   opsPerSecond,
   indeterminateShare,
+  overload,
 }: LoadStats): CoverageCheck[] {
-  const weak: CoverageCheck[] = [];
+  const weak = overload === undefined ? [] : [overload];
   const add = (name: string, what: string): void => void weak.push({ name, ok: true, weak: true, what });
   for (const [f, { ok, failed, unknown }] of Object.entries(counts)) {
     const tried = ok + failed + unknown;
@@ -40,9 +43,9 @@ export function weaknesses({
       'answers',
       `clients spent ${Math.floor(indeterminateShare * 100)}% of their time in operations that got no response`,
     );
-  if (opsPerSecond < Math.min(requestedRate / 10, enoughPerSecond)) {
+  if (overload === undefined && opsPerSecond < Math.min(requestedRate / 10, enoughPerSecond)) {
     const done = count(Math.round(opsPerSecond));
-    add('rate', `achieved ${done} of the requested ${count(requestedRate)} operations per second`);
+    add(rateCheck, `achieved ${done} of the requested ${count(requestedRate)} operations per second`);
   }
   return weak;
 }

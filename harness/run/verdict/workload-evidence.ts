@@ -2,6 +2,7 @@ import type { Checker } from '../../../checkers/checker.ts';
 import { type History, OK } from '../../../checkers/history/history.ts';
 import { pass, undecided } from '../../../checkers/verdict.ts';
 import type { Workload } from '../../workloads/workload.ts';
+import { failedFinalOperations } from './final-operations.ts';
 
 const name = 'workload evidence';
 
@@ -12,7 +13,10 @@ const name = 'workload evidence';
 export const workloadEvidence = (workload: Workload): Checker => ({
   name,
   check(history) {
-    const why = unknownOperation(workload, history) ?? missingOperation(workload, history);
+    const why =
+      unknownOperation(workload, history) ??
+      missingOperation(workload, history) ??
+      failedFinalOperations(history, workload);
     return { checker: name, verdict: why === undefined ? pass : undecided(why) };
   },
 });

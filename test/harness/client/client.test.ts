@@ -105,7 +105,7 @@ describe('one attempt', () => {
   test('a response that breaks the contract is recorded as a protocol error', async () => {
     const { client, ending } = perform([{ kind: 'response', status: 500, body: undefined }]);
     await ending;
-    expect(client.protocolErrors).toEqual(['write: status 500 without JSON']);
+    expect(client.protocolErrors).toEqual([{ f: 'write', error: 'status 500 without JSON' }]);
   });
 });
 

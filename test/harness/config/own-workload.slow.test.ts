@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, expect, test } from 'vitest';
-import { temporaryStore } from '../../support/command-line.ts';
+import { faultline, temporaryStore } from '../../support/command-line.ts';
 
 const launcher = join(import.meta.dirname, '../../../harness/cli/faultline.js');
 const place = temporaryStore();
@@ -41,13 +41,44 @@ export default defineConfig({
 
 test('a campaign runs user-defined systems with a user-defined workload', async () => {
   writeFileSync(join(place.path, 'faultline.config.ts'), config);
-  const faultline = promisify(execFile);
-  const ended = await faultline(process.execPath, [launcher, 'campaign', '--json'], { cwd: place.path }).catch(
-    (error: { stdout: string; stderr: string; code: number }) => error,
-  );
+  const ended = await promisify(execFile)(process.execPath, [launcher, 'campaign', '--json'], {
+    cwd: place.path,
+  }).catch((error: { stdout: string; stderr: string; code: number }) => error);
   const runs = ended.stdout.trim().split('\n');
   expect(runs, ended.stderr).toHaveLength(2);
   const verdicts = runs.map((line) => JSON.parse(line)).map(({ system, verdict }) => [system, verdict]);
   expect(Object.fromEntries(verdicts)).toEqual({ good: 'pass', bad: 'violation' });
   expect(ended).toHaveProperty('code', 1);
+});
+
+test('system check accepts own operations, and tries those of a workload', async () => {
+  const file = join(place.path, 'audits.config.ts');
+  writeFileSync(
+    file,
+    config
+      .replace('ownOperations: {', "ownOperations: { draw: () => 1, audit() { throw new Error('no such table'); },")
+      .replace(
+        'workloads: [draws]',
+        `workloads: [
+          { ...draws, name: 'drawn', operations: ['draw'], load: () => generators.each(() => ({ f: 'draw' })) },
+          { ...draws, name: 'audited', final: () => generators.list([{ f: 'audit' }]) },
+        ]`,
+      )
+      .replace(/campaign: .*/, ''),
+  );
+  const check = (...more: string[]) => faultline('system', 'check', 'good', '--config', file, ...more);
+  const [plain, drawn, audited] = await Promise.all([
+    check(),
+    check('--workload', 'drawn'),
+    check('--workload', 'audited'),
+  ]);
+  expect(plain).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining('not checked without --workload: draw, audit'),
+  });
+  expect(drawn).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining('ok  the operations of workload drawn succeed'),
+  });
+  expect(audited).toMatchObject({ code: 1, stdout: expect.stringMatching(/ownOperations.audit: .*no such table/) });
 });

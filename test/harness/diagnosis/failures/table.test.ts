@@ -25,7 +25,6 @@ import { monotonicReads, readYourWrites } from '../../../../checkers/properties/
 import { broadcast, setFull } from '../../../../checkers/properties/sets/set-full.ts';
 import { isolated } from '../../../../checkers/transactions/checker.ts';
 import { failureOf } from '../../../../harness/diagnosis/failures/failure-of.ts';
-import { wellFormed } from '../../../../harness/run/verdict/check-run.ts';
 import { findingRecord } from '../../../../harness/store/run-record.ts';
 import { eventsOf, type Short } from '../../../checkers/history/events.ts';
 import { unlimited } from '../../../checkers/properties/check-helpers.ts';
@@ -635,55 +634,5 @@ describe('failures of small histories', () => {
         expect(failure.operations.every(({ operation }) => operation < 6)).toBe(true);
       }
     }
-  });
-});
-
-describe('findings of run-level checks', () => {
-  test('a malformed response is located in the history, with its time and node', () => {
-    const error = 'HTTP 200, not understood: {}';
-    const events: Short[] = [
-      ...sequential([0, 'write', 1]),
-      [1, 'invoke', 'write', { key: 'x', value: 2, node: 'n2' }],
-      [1, 'info', 'write', { key: 'x', value: 2, node: 'n2', error }],
-    ];
-    const history = historyOf(eventsOf(events));
-    const finding = findingRecord(wellFormed([`write: ${error}`]).check(history, unlimited));
-    expect(failureOf(finding, history)).toMatchObject({
-      headline: '1 response violated the protocol',
-      affected: [{ operation: 2, node: 'n2' }],
-    });
-  });
-
-  const history = historyOf(eventsOf(rows['an element is lost']!.events));
-  test.each([
-    [
-      'nodes stayed up',
-      'n2 ended by itself at 4.349 s with exit code 1: BUG: revision 150 not locked (and 1 more)',
-      'n2 crashed: BUG: revision 150 not locked',
-    ],
-    [
-      'nodes stayed up',
-      'n2 ended by itself at 4.349 s with exit code 1: one two three four five six seven eight nine ten eleven twelve',
-      'n2 crashed: one two three four five six seven eight nine ten…',
-    ],
-    [
-      'replicas agree',
-      'n1 and n3 have both applied 17 entries but their states differ (a, b)',
-      'n1 and n3 hold different states after the same entries',
-    ],
-    [
-      'makes progress',
-      'no progress: with only n3 deaf, not every kind of operation succeeded within 7.5 s',
-      'No progress with only n3 deaf',
-    ],
-    [
-      'answers are well-formed',
-      '1 answers broke the protocol, the first: write: HTTP 200',
-      '1 response violated the protocol',
-    ],
-  ])('%s: %s', (checker, why, headline) => {
-    const failure = failureOf({ checker, verdict: 'violation', why, operations: [] }, history);
-    expect(failure?.headline).toBe(headline);
-    expect(headline.split(' ').length).toBeLessThanOrEqual(12);
   });
 });

@@ -1,0 +1,27 @@
+/** Remarks that do not change the verdict, shared by the terminal summary and the report. */
+import { fieldsOf } from '../../diagnosis/failures/fields.ts';
+import type { VerdictRecord } from '../../store/run-record.ts';
+
+const consequences = {
+  pass: 'The run tested less than was requested.',
+  undecided: 'That may be why the evidence is missing.',
+  violation: 'Delays can cause a violation that depends on time, such as a missed deadline or a slow convergence.',
+} as const;
+
+/** Present if the machine could not keep the rate, or the harness was badly delayed. */
+export function overloadOf({ verdict, vacuity }: VerdictRecord): { what: string; advice: string } | undefined {
+  const check = vacuity.find(({ cause }) => cause === 'overload');
+  return (
+    check && {
+      what: check.what,
+      advice: `${consequences[verdict]} Repeat it with a lower --rate, or on an idle machine.`,
+    }
+  );
+}
+
+/** What the checkers ignored or could not check. */
+export const checkerNotesOf = ({ findings }: VerdictRecord): string[] =>
+  findings.flatMap(({ checker, details }) => {
+    const { notes } = fieldsOf(details);
+    return Array.isArray(notes) ? notes.map((note) => `${checker}: ${note}`) : [];
+  });

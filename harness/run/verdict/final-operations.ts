@@ -1,0 +1,61 @@
+import type { Checker } from '../../../checkers/checker.ts';
+import { type History, OK } from '../../../checkers/history/history.ts';
+import { canonical } from '../../../checkers/history/tables/values.ts';
+import { undecided } from '../../../checkers/verdict.ts';
+import { brief } from '../../../system-under-test/contract/json.ts';
+import { counted } from '../../support/format.ts';
+import { finalRequirement } from '../../workloads/final-reads.ts';
+import type { Workload } from '../../workloads/workload.ts';
+import { errorText } from './frequent-errors.ts';
+
+export const finalChecker = 'final operations';
+
+/** The node that the workload chose for a final operation, by the index of its invocation. */
+export type FinalTargets = ReadonlyMap<number, string>;
+
+/**
+ * Describes the final operations that failed and did not succeed on a retry. Undefined if there are none.
+ *
+ * The history does not say which node the workload chose, so without `targets` a retry on any node counts.
+ */
+export function failedFinalOperations(
+  history: History,
+  workload: Workload,
+  targets: FinalTargets = new Map(),
+): string | undefined {
+  const final: number[] = [];
+  for (let op = 0; op < history.length; op++) if (history.phase(op) === 'final') final.push(op);
+  if (final.every((op) => history.outcome[op] === OK)) return undefined;
+
+  const failed = new Map<string, number>();
+  /** The position of the last successful completion. */
+  const succeededAt = new Map<string, number>();
+  for (const op of final) {
+    const { f, key = null, input = null, index } = history.operation(op);
+    const requirement = finalRequirement(workload, f);
+    if (requirement === 'none') continue;
+    const identity = canonical(requirement === 'each' ? [f, key, input, targets.get(index) ?? null] : [f, key]);
+    if (history.outcome[op] !== OK) failed.set(identity, op);
+    else succeededAt.set(identity, Math.max(succeededAt.get(identity) ?? -1, history.completedAt[op]!));
+  }
+  const [first, ...more] = [...failed].flatMap(([identity, op]) =>
+    (succeededAt.get(identity) ?? -1) > history.invokedAt[op]! ? [] : [op],
+  );
+  if (first === undefined) return undefined;
+  const { f, key, node, index, error } = history.operation(first);
+  const target = targets.get(index) ?? node;
+  const subject = `${f}${key === undefined ? '' : ` of ${brief(key)}`}${target === undefined ? '' : ` at ${target}`}`;
+  const others = more.length === 0 ? '' : ` (and ${counted(more.length, 'other final operation')})`;
+  return `the final ${subject} did not succeed${others}: ${errorText(error)}`;
+}
+
+/** A finding instead of a coverage check, because other seeds cannot make up for a state that was never read. */
+export const finalCheckers = (failure: string | undefined): Checker[] =>
+  failure === undefined
+    ? []
+    : [
+        {
+          name: finalChecker,
+          check: () => ({ checker: finalChecker, verdict: undecided(failure), details: { cause: 'final operation' } }),
+        },
+      ];

@@ -1,0 +1,66 @@
+import { type CoverageCheck, rateCheck } from '../../store/run-record.ts';
+import { count, duration } from '../../support/format.ts';
+import { nsPerMs } from '../../support/time.ts';
+import type { HostLoad } from '../host-load.ts';
+
+export interface MeasuredLoad {
+  readonly host: HostLoad;
+  /** In operations per second. */
+  readonly rate: number;
+  readonly opsPerSecond: number;
+  readonly concurrency: number;
+}
+
+const minRateShare = 0.8;
+const saturatedShare = 0.9;
+/** Timers of an idle machine are up to 2 ms late. */
+const minMeanDelayMs = 5;
+/** A request and its response wake the client and the server, and usually another server. */
+const wakeupsPerOperation = 4;
+const maxStalledShare = 0.2;
+const minStalledMs = 500;
+const maxSingleDelayMs = 2000;
+
+/**
+ * Reports that the machine could not keep the rate, or that the harness was badly delayed. A low rate alone shows neither,
+ * because a slow system and faults cause it too.
+ */
+export function overloadCheck(load: MeasuredLoad): CoverageCheck | undefined {
+  const { host, rate, opsPerSecond } = load;
+  const bottleneck = isBehind(load) ? bottleneckOf(load) : undefined;
+  const achieved = `achieved ${count(Math.round(opsPerSecond))} of ${count(rate)} operations per second`;
+  const what =
+    bottleneck === undefined
+      ? stallsOf(host)
+      : `the machine could not keep the requested rate: ${achieved}, and ${bottleneck}`;
+  return what === undefined ? undefined : { name: rateCheck, ok: true, weak: true, what, cause: 'overload' };
+}
+
+/** Arrivals are a Poisson process, so their number may be three standard deviations lower by chance. */
+function isBehind({ host, rate, opsPerSecond }: MeasuredLoad): boolean {
+  const seconds = host.durationMs / 1000;
+  const expected = rate * seconds;
+  return (
+    !host.isSelfPaced && opsPerSecond * seconds < Math.min(minRateShare * expected, expected - 3 * Math.sqrt(expected))
+  );
+}
+
+function bottleneckOf({ host, opsPerSecond, concurrency }: MeasuredLoad): string | undefined {
+  // A synchronous client that waits for a slow system also keeps the event loop busy, but uses no CPU.
+  if (host.harnessCpuShare < 0.5 && host.hostCpuShare < saturatedShare) return undefined;
+  if (host.loopBusyShare >= saturatedShare)
+    return `the harness's event loop was busy ${percent(host.loopBusyShare)} of the time`;
+  const msPerOperation = (1000 * concurrency) / opsPerSecond;
+  const explainsLatency = host.meanDelayMs >= Math.max(minMeanDelayMs, msPerOperation / 2 / wakeupsPerOperation);
+  return explainsLatency ? `the harness's timers were ${formatMs(host.meanDelayMs)} late on average` : undefined;
+}
+
+function stallsOf({ stalledMs, maxDelayMs, durationMs }: HostLoad): string | undefined {
+  if (maxDelayMs < maxSingleDelayMs && stalledMs < Math.max(minStalledMs, maxStalledShare * durationMs))
+    return undefined;
+  return `the harness's event loop was stalled for ${percent(stalledMs / durationMs)} of the load, for up to ${formatMs(maxDelayMs)} at a time`;
+}
+
+const percent = (share: number): string => `${Math.round(share * 100)}%`;
+
+const formatMs = (ms: number): string => duration(Math.round(ms * nsPerMs));

@@ -1,0 +1,83 @@
+/** Checkers for the harness's observations outside the history. Diagnosis reads their `details`. */
+import type { Checker, Finding } from '../../../checkers/checker.ts';
+import { pass, violation } from '../../../checkers/verdict.ts';
+import type { Statuses } from '../../../system-under-test/contract/health.ts';
+import type { ProtocolError } from '../../client/client.ts';
+import type { Crash } from '../../environments/environment.ts';
+import { exitMessage } from '../../environments/node-log.ts';
+import { counted, seconds } from '../../support/format.ts';
+import type { LivenessFailure } from '../liveness.ts';
+
+/** The checker of liveness; all others check safety. */
+export const livenessChecker = 'makes progress';
+export const crashChecker = 'nodes stayed up';
+export const replicasChecker = 'replicas agree';
+export const wellFormedChecker = 'answers are well-formed';
+
+const witness = (name: string, why: string | undefined, details: NonNullable<Finding['details']>): Checker => ({
+  name,
+  check: () =>
+    why === undefined ? { checker: name, verdict: pass } : { checker: name, verdict: violation(why, []), details },
+});
+
+export function makesProgress(failure: LivenessFailure | undefined): Checker {
+  const { why, ...details } = failure ?? {};
+  return witness(livenessChecker, why, details);
+}
+
+export const replicasAgree = (divergence: string | undefined, statuses: Statuses): Checker =>
+  witness(replicasChecker, divergence, { nodes: differingPair(statuses) });
+
+/** Empty if the replicas that differ belong to a group whose status only the system can interpret. */
+function differingPair(statuses: Statuses): string[] {
+  const reported = [...statuses].flatMap(([node, status]) =>
+    status?.applied === undefined || status.digest === undefined ? [] : [{ ...status, node }],
+  );
+  for (const { node, applied, digest } of reported) {
+    const first = reported.find((other) => other.applied === applied)!;
+    if (first.digest !== digest) return [first.node, node];
+  }
+  return [];
+}
+
+const maxCrashDetails = 20;
+
+/** Reports nodes that exited without being killed, because of a failed assertion or another bug. */
+export function stayedUp(all: readonly Crash[]): Checker {
+  const crashes = all
+    .slice(0, maxCrashDetails)
+    .map(({ node, atNs, how, logTail }) => ({ node, atNs, how, lastWords: exitMessage(logTail) }));
+  const [first] = crashes;
+  const more = all.length <= 1 ? '' : ` (and ${all.length - 1} more)`;
+  const why = first && `${first.node} crashed at ${seconds(first.atNs)} with ${first.how}: ${first.lastWords}${more}`;
+  return witness(crashChecker, why, { crashes });
+}
+
+const maxListedOperations = 100;
+
+const describe = ({ f, error }: ProtocolError): string => (f === undefined ? error : `${f}: ${error}`);
+
+/**
+ * Reports malformed responses, and the operations that received them. With `quotesNode`, each error names the node and
+ * quotes the offending line, so the first one explains the failure.
+ */
+export const wellFormed = (errors: readonly ProtocolError[], { quotesNode = false } = {}): Checker => ({
+  name: wellFormedChecker,
+  check(history): Finding {
+    const [first] = errors;
+    if (first === undefined) return { checker: wellFormedChecker, verdict: pass };
+    const all = new Set(errors.map(describe));
+    const affected: number[] = [];
+    for (let op = 0; op < history.length && affected.length < maxListedOperations; op++) {
+      const error = history.error(op);
+      if (typeof error === 'string' && all.has(describe({ f: history.names.get(history.f[op]!), error })))
+        affected.push(history.index(op));
+    }
+    const why = `${counted(errors.length, 'response')} violated the protocol; the first: ${describe(first)}`;
+    return {
+      checker: wellFormedChecker,
+      verdict: violation(why, affected),
+      details: { count: errors.length, ...(quotesNode && { mistake: first.error }) },
+    };
+  },
+});
