@@ -1,6 +1,7 @@
 import { CannotCheck } from '../../framework/budget.ts';
 import type { Notes } from '../../framework/notes.ts';
 import type { History } from '../../history/history.ts';
+import { misspelledName } from '../../history/misspelling.ts';
 import type { Value } from '../../history/operation.ts';
 import { isRecord, placeOf } from './operation-fields.ts';
 
@@ -40,11 +41,5 @@ export function checkFieldNames(
 /** Whether two names differ only in case and separators, and by at most one edit or transposition. */
 function resembles(given: string, known: string): boolean {
   const [a, b] = [given.toLowerCase().replace(/[-_ ]/g, ''), known.toLowerCase()];
-  if (a === b) return true;
-  if (b.length < minLengthForTypos || a[0] !== b[0]) return false;
-  let at = 0;
-  while (a[at] === b[at]) at++;
-  const restMatches = (inA: number, inB: number): boolean => a.slice(at + inA) === b.slice(at + inB);
-  const isSwapped = a[at] === b[at + 1] && a[at + 1] === b[at] && restMatches(2, 2);
-  return isSwapped || restMatches(1, 1) || restMatches(1, 0) || restMatches(0, 1);
+  return a === b || (b.length >= minLengthForTypos && a[0] === b[0] && misspelledName(a, [b]) !== undefined);
 }

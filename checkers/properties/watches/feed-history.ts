@@ -106,7 +106,7 @@ const isBatch = (value: Value | undefined): value is Write['pairs'] =>
   value.every((pair) => isList(pair) && pair.length === 2 && typeof pair[0] === 'string') &&
   (value.length === 1 || new Set(value.map((pair) => (pair as readonly Value[])[0])).size === value.length);
 
-export interface Subscriptions {
+interface Subscriptions {
   readonly subscriptions: readonly Subscription[];
   /** The watchers with an operation in the final phase, whatever its outcome. */
   readonly finalWatchers: ReadonlySet<number>;

@@ -14,7 +14,8 @@ export const placementSimulator: Simulator = {
   run(random, scenario) {
     const { defect } = scenario;
     const execution = new Execution(random);
-    const keys = names('k', defect === 'ignores-weights' ? 60 : 1 + random.below(12));
+    // With a single key, nothing would contradict a lookup that reports wrong weights.
+    const keys = names('k', defect === 'ignores-weights' ? 60 : 2 + random.below(11));
     const epochs: Weights[] = [{ m0: 1, m1: 1 + random.below(8) }];
     const hashes = new Map<string, number>();
     const hash = (text: string): number => hashes.get(text) ?? hashes.set(text, random.fraction()).get(text)!;
