@@ -51,11 +51,16 @@ const maxOpsForPrefix = 200_000;
  * runs out before any state is known.
  */
 export function* deadEndOf(cut: Subproblem, laws: Laws, decider: Decider): InSteps<DeadEnd | undefined> {
-  const subproblem = withoutIneffective(cut);
+  const ordered = cut.part.ops.length <= maxOpsForPrefix;
+  let subproblem = withoutIneffective(cut);
+  let prefix = ordered ? yield* decider.order(withoutLast(subproblem)) : undefined;
+  if (ordered && prefix === undefined && subproblem !== cut) {
+    // A client observed the effect of such an operation, so the object did have that state.
+    prefix = yield* decider.order(withoutLast(cut));
+    subproblem = withoutIneffective(cut, new Set(prefix));
+  }
   const { part } = subproblem;
   const last = part.events.at(-1)! >>> 1;
-  const ordered = part.ops.length <= maxOpsForPrefix;
-  const prefix = ordered ? yield* decider.order(without(subproblem, last)) : undefined;
   // Other operations may have observed this one's effect while it was pending, despite its result. Then no state
   // precedes it.
   if (ordered && prefix === undefined && !decider.exhausted) return undefined;
@@ -91,9 +96,10 @@ export function* deadEndOf(cut: Subproblem, laws: Laws, decider: Decider): InSte
  * Removes the operations that are pending at the cut, but later fail or report that they changed nothing. The object
  * never had the states that they would have produced.
  */
-function withoutIneffective(subproblem: Subproblem): Subproblem {
+function withoutIneffective(subproblem: Subproblem, except?: ReadonlySet<number>): Subproblem {
   const { part, history, model } = subproblem;
   const isIneffective = (op: number): boolean => {
+    if (except?.has(op)) return false;
     if (history.outcome[op] !== OK) return history.outcome[op] === FAILED;
     const understood = model.understand(recorded(history, op, OK));
     return understood.kind === 'operation' && model.observes(understood.input, understood.seen);
@@ -102,9 +108,9 @@ function withoutIneffective(subproblem: Subproblem): Subproblem {
   return fate.includes(GONE) ? { ...subproblem, part: weakened(part, fate) } : subproblem;
 }
 
-function without(subproblem: Subproblem, own: number): Subproblem {
+function withoutLast(subproblem: Subproblem): Subproblem {
   const fate = new Uint8Array(subproblem.part.ops.length).fill(KEPT);
-  fate[own] = GONE;
+  fate[subproblem.part.events.at(-1)! >>> 1] = GONE;
   return { ...subproblem, part: weakened(subproblem.part, fate) };
 }
 

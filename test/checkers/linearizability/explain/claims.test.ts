@@ -150,12 +150,17 @@ const claims: readonly [RegExp, (example: Case, ...text: string[]) => boolean][]
     ({ at, explanation, all, ends }, allowed, alone, text) => {
       const a = allowed ?? alone;
       const { core, maybe, begins } = explanation.shrunk!;
-      const effective = maybe.filter((own) => !isIneffective(inOrder(all)[own]!));
-      const weaker = effective.map((own): Call => {
-        return { ...inOrder(all)[own]!, outcome: 'unknown', returnedAt: Number.POSITIVE_INFINITY };
-      });
-      const shown = [...core.map((own) => inOrder(all)[own]!), ...weaker].filter((call) => call !== at(a!));
-      return sameSet(ends(shown, JSON.parse(begins) as Value), statesIn(text!));
+      const endsWith = (optional: readonly number[]) => {
+        const weaker = optional.map((own): Call => {
+          return { ...inOrder(all)[own]!, outcome: 'unknown', returnedAt: Number.POSITIVE_INFINITY };
+        });
+        const shown = [...core.map((own) => inOrder(all)[own]!), ...weaker].filter((call) => call !== at(a!));
+        return ends(shown, JSON.parse(begins) as Value);
+      };
+      const states = endsWith(maybe.filter((own) => !isIneffective(inOrder(all)[own]!)));
+      if (states.size > 0) return sameSet(states, statesIn(text!));
+      // Some client observed the effect of an ineffective call.
+      return statesIn(text!).every((state) => endsWith(maybe).has(state));
     },
   ],
   [
@@ -238,7 +243,11 @@ test.each(['register', 'cas-register', 'counter', 'fifo-queue'])('every sentence
       const known = knownBy(own, moment, true).filter(({ invokedAt }) => invokedAt < last.returnedAt);
       const ends = (some: readonly Call[], from = object.fresh) => endsOf(object, some, from);
       const at = (index: string) => all[all.findIndex((_, i) => history.index(i) === Number(index))]!;
-      const effective = own.filter((call) => call.returnedAt <= last.returnedAt || !isIneffective(call));
+      // An ineffective call counts only if the order that explains the earlier results needs it.
+      const needed = explanation.prefix?.map((op) => all[op]) ?? [];
+      const effective = own.filter(
+        (call) => call.returnedAt <= last.returnedAt || !isIneffective(call) || needed.includes(call),
+      );
       const before = knownBy(effective, last.returnedAt, false).filter(({ invokedAt }) => invokedAt !== last.invokedAt);
       const orders: Case['orders'] = (visit) => everyOrder(object, before, object.fresh, visit);
       const context = `seed ${seed}: ${JSON.stringify(all)}\n${JSON.stringify(explanation)}`;
