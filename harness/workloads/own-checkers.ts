@@ -1,7 +1,7 @@
 /** A user's checkers are not type-checked when they are loaded, and a mistake in one must never count as a pass. */
 import { inspect } from 'node:util';
 import type { Checker, Finding, Limits } from '../../checkers/checker.ts';
-import type { History } from '../../checkers/history/history.ts';
+import { ABSENT, type History } from '../../checkers/history/history.ts';
 import { pass, undecided, violation } from '../../checkers/verdict.ts';
 
 /** Built-in checkers declare traits, a model or an isolation level. */
@@ -36,14 +36,29 @@ function isChecker(given: unknown): given is Checker {
 
 function guarded(checker: Checker): Checker {
   const { name } = checker;
+  const view = isOwnChecker(checker) ? (history: History) => history : withoutReturnedObjects;
   const check = (history: History, limits: Limits): Finding => {
     try {
-      return validFinding(name, checker.check(history, limits), history);
+      return validFinding(name, checker.check(view(history), limits), history);
     } catch (error) {
       return mistake(name, `checker '${name}' threw ${describeError(error)}`);
     }
   };
   return { ...checker, name, check };
+}
+
+/**
+ * Hides the objects that writes returned, which a run records for the user's checkers. A built-in checker would have to
+ * guess whether they mean success.
+ */
+function withoutReturnedObjects(history: History): History {
+  const writes = ['write', 'add'].map((f) => history.names.find(f));
+  const isHidden = (id: number, op: number): boolean =>
+    id !== ABSENT && writes.includes(history.f[op]!) && Object.keys(fieldsOf(history.values.get(id))).length > 0;
+  if (!history.result.some(isHidden)) return history;
+  return Object.create(history, {
+    result: { value: history.result.map((id, op) => (isHidden(id, op) ? ABSENT : id)) },
+  });
 }
 
 const findingForm = '{ checker, verdict }, where verdict is pass, undecided(why) or violation(why, operations)';

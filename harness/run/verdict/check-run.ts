@@ -119,9 +119,11 @@ function loadOf(state: RunState): LoadStats {
   const { clients, phases, options } = state;
   const { startNs = 0, endNs = 0 } = phases.find(({ name }) => name === 'load') ?? {};
   const { rate, concurrency } = options.plan;
+  const hasFaults = state.plannedFaults.names.length > 0;
   return {
     overload:
-      state.hostLoad && overloadCheck({ host: state.hostLoad, rate, concurrency, opsPerSecond: opsPerSecond(state) }),
+      state.hostLoad &&
+      overloadCheck({ host: state.hostLoad, rate, concurrency, hasFaults, opsPerSecond: opsPerSecond(state) }),
     counts: clients?.counts.load ?? {},
     requestedRate: options.plan.rate === defaults.rate ? undefined : options.plan.rate,
     opsPerSecond: opsPerSecond(state),

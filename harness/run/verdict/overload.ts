@@ -9,12 +9,11 @@ export interface MeasuredLoad {
   readonly rate: number;
   readonly opsPerSecond: number;
   readonly concurrency: number;
+  readonly hasFaults: boolean;
 }
 
 const minRateShare = 0.8;
 const saturatedShare = 0.9;
-/** Timers of an idle machine are up to 2 ms late. */
-const minMeanDelayMs = 5;
 /** A request and its response wake the client and the server, and usually another server. */
 const wakeupsPerOperation = 4;
 const maxStalledShare = 0.2;
@@ -45,14 +44,15 @@ function isBehind({ host, rate, opsPerSecond }: MeasuredLoad): boolean {
   );
 }
 
-function bottleneckOf({ host, opsPerSecond, concurrency }: MeasuredLoad): string | undefined {
+function bottleneckOf({ host, opsPerSecond, concurrency, hasFaults }: MeasuredLoad): string | undefined {
+  const isHostSaturated = host.hostCpuShare >= saturatedShare;
   // A synchronous client that waits for a slow system also keeps the event loop busy, but uses no CPU.
-  if (host.harnessCpuShare < 0.5 && host.hostCpuShare < saturatedShare) return undefined;
-  if (host.loopBusyShare >= saturatedShare)
+  if (host.loopBusyShare >= saturatedShare && (isHostSaturated || host.harnessCpuShare >= 0.5))
     return `the harness's event loop was busy ${percent(host.loopBusyShare)} of the time`;
+  // A saturated machine is not the cause if the clients mostly wait for something else.
   const msPerOperation = (1000 * concurrency) / opsPerSecond;
-  const explainsLatency = host.meanDelayMs >= Math.max(minMeanDelayMs, msPerOperation / 2 / wakeupsPerOperation);
-  return explainsLatency ? `the harness's timers were ${formatMs(host.meanDelayMs)} late on average` : undefined;
+  const isCause = host.meanDelayMs * wakeupsPerOperation >= msPerOperation || (!hasFaults && host.loopBusyShare >= 0.5);
+  return isHostSaturated && isCause ? `its CPUs were ${percent(host.hostCpuShare)} busy` : undefined;
 }
 
 function stallsOf({ stalledMs, maxDelayMs, durationMs }: HostLoad): string | undefined {

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
-import { judge } from '../../../checkers/checker.ts';
+import { type Checker, judge } from '../../../checkers/checker.ts';
 import { historyOf } from '../../../checkers/history/pairing.ts';
+import { readYourWrites } from '../../../checkers/properties/sessions/session-guarantees.ts';
 import { pass, undecided, violation } from '../../../checkers/verdict.ts';
 import { builtInWorkload } from '../../../harness/workloads/built-in-workload.ts';
 import { workloads } from '../../../harness/workloads/catalogue.ts';
@@ -51,6 +52,26 @@ test('a violation stands even if its citations or details are unusable', () => {
     verdict: violation('lost', [0]),
     details: { notes: [expect.stringContaining('not JSON'), expect.stringContaining('cited 1,')] },
   });
+});
+
+test("the object that a write returned reaches the user's checker, and does not confuse a built-in one", () => {
+  const added = historyOf(
+    eventsOf([
+      [0, 'invoke', 'add', { key: 's', value: 1 }],
+      [0, 'ok', 'add', { key: 's', value: 1, result: { revision: 4 } }],
+      [0, 'invoke', 'read', { key: 's' }],
+      [0, 'ok', 'read', { key: 's', value: [1] }],
+    ]),
+  );
+  const own: Checker = {
+    name: 'own',
+    check: (seen) => ({ checker: 'own', verdict: pass, details: { seen: seen.operation(0).result } }),
+  };
+  const { checkers } = workloadWith({ checkers: () => [readYourWrites(), own] });
+  expect(judge(checkers(), added, unlimited)).toMatchObject([
+    { verdict: pass },
+    { details: { seen: { revision: 4 } } },
+  ]);
 });
 
 test('every built-in workload is a valid definition, and has only built-in checkers', () => {

@@ -12,7 +12,7 @@ const idle: HostLoad = {
   ...{ loopBusyShare: 0.1, harnessCpuShare: 0.1, hostCpuShare: 0.2, isSelfPaced: false },
 };
 const checkOf = (opsPerSecond: number, host: Partial<HostLoad>, rate = 1000) =>
-  overloadCheck({ host: { ...idle, ...host }, rate, opsPerSecond, concurrency: 10 });
+  overloadCheck({ host: { ...idle, ...host }, rate, opsPerSecond, concurrency: 10, hasFaults: false });
 const saturated = { loopBusyShare: 0.98, harnessCpuShare: 0.9 };
 
 test.each<[string, number, Partial<HostLoad>, number?]>([
@@ -29,7 +29,8 @@ test.each<[string, number, Partial<HostLoad>, number?]>([
 
 test.each<[RegExp, number, Partial<HostLoad>]>([
   [/could not keep the requested rate: achieved 400 of 1,000 .* busy 98%/, 400, saturated],
-  [/could not keep the requested rate: .* late on average/, 200, { hostCpuShare: 1, meanDelayMs: 15 }],
+  [/could not keep the requested rate: .* CPUs were 100% busy/, 200, { hostCpuShare: 1, meanDelayMs: 15 }],
+  [/could not keep the requested rate/, 200, { hostCpuShare: 1, loopBusyShare: 0.6 }],
   [/stalled for 30% of the load/, 990, { stalledMs: 3000, maxDelayMs: 300 }],
   [/stalled/, 990, { durationMs: 60_000, stalledMs: 2500, maxDelayMs: 2500 }],
 ])('an overload is reported: %s', (what, opsPerSecond, host) => {
@@ -39,6 +40,11 @@ test.each<[RegExp, number, Partial<HostLoad>]>([
     weak: true,
     what: expect.stringMatching(what),
   });
+});
+
+test('faults on a busy machine are not taken for an overload', () => {
+  const host = { ...idle, hostCpuShare: 1, loopBusyShare: 0.6, meanDelayMs: 5 };
+  expect(overloadCheck({ host, rate: 1000, opsPerSecond: 200, concurrency: 10, hasFaults: true })).toBeUndefined();
 });
 
 test.each(['violation', 'undecided'] as const)('it is shown next to the verdict %s', (kind) => {
