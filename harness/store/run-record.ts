@@ -143,7 +143,7 @@ const coverageCheck = z.object({
   weak: z.literal(true).exactOptional(),
   /** A description of the count: "412 operations succeeded while a fault was active". */
   what: z.string(),
-  /** Why it is unmet or weak, where `name` does not say so: `errors`, `never invoked`, `fault unproven` or `overload`. */
+  /** Why it is unmet or weak, where `name` does not say so: `errors`, `never invoked` or `overload`. */
   cause: z.string().exactOptional(),
 });
 

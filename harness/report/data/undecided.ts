@@ -31,7 +31,7 @@ function adviceFor({ name, cause }: CoverageCheck): string {
     return 'Most of these operations ended with an error. Fix its cause in the workload, the client or the system; the node logs may show more.';
   if (cause === 'never invoked')
     return "Check that the workload's load generates each of its 'operations'. A rare one needs a longer run.";
-  if (cause === 'fault unproven')
+  if (name.endsWith(' took hold'))
     return 'Run longer (--time-limit); faultline doctor shows which faults work on this host.';
   if (name === 'completed') return 'Repeat the run and let it finish.';
   if (name === 'ready' || name === 'recovered') return 'See the node logs for the cause.';

@@ -148,8 +148,7 @@ function tookEffect(fault: ClaimedFault, history: History): CoverageCheck {
       : measured === 0
         ? `fault '${name}' is unproven: none of its ${injections} injections could be measured${whyUnmeasured(name, history)}`
         : `fault '${name}' took effect in ${proven} of ${measured} measured injections`;
-  const ok = proven > 0 && proven * 2 >= measured;
-  return { name: `${name} took hold`, ok, what, ...(!ok && { cause: 'fault unproven' }) };
+  return { name: `${name} took hold`, ok: proven > 0 && proven * 2 >= measured, what };
 }
 
 /**

@@ -177,6 +177,24 @@ describe.skipIf(noBrowser !== undefined)(`the first screen of a run ${noBrowser 
     await page.getByRole('heading', { name: 'watcher 0 receives 2: put w/a 2; 2: put w/a 2' }).waitFor();
   });
 
+  test('an overload and the notes of checkers are next to the verdict, and errors are listed', async () => {
+    const verdict = sampleVerdict({
+      verdict: 'undecided',
+      vacuity: [{ name: 'rate', ok: true, weak: true, what: 'the machine was too slow', cause: 'overload' }],
+      findings: [
+        { checker: 'mine', verdict: 'pass', why: '', operations: [], details: { notes: ['one row was skipped'] } },
+      ],
+      errors: [{ f: 'write', outcome: 'unknown', count: 12, example: 'status 500: no such row' }],
+    });
+    await open(await writeReport(await writeSampleRun(store, { operations: 100, verdict })));
+    expect(await page.locator('.banner').innerText()).toMatch(
+      /the machine was too slow[\s\S]*mine: one row was skipped/,
+    );
+    expect(await page.locator('[aria-label="Most frequent errors"]').textContent()).toContain(
+      'status 500: no such row',
+    );
+  });
+
   test('an undecided run shows the missing evidence and advice', async () => {
     const what = "fault 'kill' was never injected";
     const vacuity = [{ name: 'kill took hold', ok: false, what }];
