@@ -186,7 +186,7 @@ describe.skipIf(noBrowser !== undefined)(`the first screen of a run ${noBrowser 
       ],
       errors: [{ f: 'write', outcome: 'unknown', count: 12, example: 'status 500: no such row' }],
     });
-    await open(await writeReport(await writeSampleRun(store, { operations: 100, verdict })));
+    await open(await writeReport(await writeSampleRun(store, { seed: 97, operations: 100, verdict })));
     expect(await page.locator('.banner').innerText()).toMatch(
       /the machine was too slow[\s\S]*mine: one row was skipped/,
     );
