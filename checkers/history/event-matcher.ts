@@ -1,8 +1,9 @@
 import { ABSENT } from './absent.ts';
 import type { Columns } from './columns.ts';
-import { type EventScan, FAIL_EVENT, INFO_EVENT, INVOKE } from './formats/event-scan.ts';
+import { type EventScan, FAIL_EVENT, INFO_EVENT, INVOKE, OK_EVENT } from './formats/event-scan.ts';
 import { ScannedBuilder } from './formats/scanned-builder.ts';
 import { HistoryBuilder } from './history-builder.ts';
+import { isKafkaTransaction, withPartialResults } from './kafka-fields.ts';
 import { IDLE, OpenCalls, RETIRED } from './open-calls.ts';
 import type { HistoryEvent } from './operation.ts';
 import type { PairingOptions } from './pairing-options.ts';
@@ -67,6 +68,7 @@ export class EventMatcher {
     }
     if (op === IDLE || op === RETIRED || !scanned.completes(op)) return false;
     if (type === FAIL_EVENT && scan.cells.has(VALUE) && this.nameOf(op) === 'dequeue') return false; // see withReason
+    if (type !== OK_EVENT && scan.cells.has(VALUE) && this.isKafka(op)) return false; // see withPartialResults
     scanned.complete(op);
     this.open.set(process, type === INFO_EVENT ? RETIRED : IDLE);
     return true;
@@ -97,6 +99,12 @@ export class EventMatcher {
     return f === 'dequeue' && this.nameOf(open) === 'drain';
   }
 
+  private isKafka(op: number): boolean {
+    const [name, input] = [this.nameOf(op), this.builder.inputOf(op)];
+    if (name !== 'txn') return name === 'send' || name === 'poll';
+    return input !== ABSENT && isKafkaTransaction(this.builder.values.get(input));
+  }
+
   private nameOf(op: number): string {
     return this.builder.names.get(this.builder.functionOf(op));
   }
@@ -117,7 +125,7 @@ export class EventMatcher {
       const right = 'a completion must match the open operation of its process';
       return { what: `process ${event.process} ${mismatch}`, right, nested: this.isNested(op, event) };
     }
-    this.builder.complete(op, withReason(this.builder, op, event));
+    this.builder.complete(op, withPartialResults(withReason(this.builder, op, event)));
     this.open.set(process, event.type === 'info' ? RETIRED : IDLE);
     return undefined;
   }

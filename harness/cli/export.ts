@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import type { ReadOptions } from '../../checkers/history/format.ts';
+import type { Format, ReadOptions } from '../../checkers/history/format.ts';
 import { ABSENT, type History } from '../../checkers/history/history.ts';
 import type { Value } from '../../checkers/history/operation.ts';
 import { plainNames } from '../../checkers/history/plain-names.ts';
@@ -15,6 +15,7 @@ import { readHistoryStream } from '../store/read-history-file.ts';
 import { UsageError, unknownName } from '../support/errors.ts';
 import { exitCodes } from '../support/exit-codes.ts';
 import { printable } from '../support/terminal.ts';
+import { withCompanion } from './check/kafka-files.ts';
 import { requireHistory } from './check/read.ts';
 import { renamingOf, renamingOptions } from './check/reading-options.ts';
 import { type Command, text } from './command.ts';
@@ -49,10 +50,17 @@ export const exportRun: Command = {
 async function historyIn(path: string, renaming: Pick<ReadOptions, 'rename' | 'ignore'>): Promise<History> {
   try {
     const options = { ...renaming, plainNames: false, reuse: 'accept' } as const;
-    const history = requireHistory(
-      await readHistoryStream(path, options, () => undefined, new AbortController().signal),
-      path,
-    );
+    const read = async (file: string, format?: Format): Promise<History> =>
+      requireHistory(
+        await readHistoryStream(
+          file,
+          { ...options, ...(format && { format }) },
+          () => undefined,
+          new AbortController().signal,
+        ),
+        file,
+      );
+    const history = await withCompanion(path, await read(path), read);
     // A stored run keeps its workload's operation names. `get` together with `propose` belongs to the write-once model.
     const operations = history.names.find('propose') === ABSENT ? [] : ['get'];
     if (!existsSync(join(dirname(path), files.run))) plainNames(history, { ...renaming, operations });

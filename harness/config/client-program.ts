@@ -1,9 +1,11 @@
 /**
  * Clients in any language: one process per connection, which reads operations from stdin and writes results to stdout.
  */
+import { misspelledName } from '../../checkers/history/misspelling.ts';
 import type { Awaitable, ClientAddress, SystemDefinition } from '../../system-under-test/define/definition.ts';
 import { didNotHappen } from '../../system-under-test/define/did-not-happen.ts';
 import type { DefinedOperations } from '../../system-under-test/define/operations.ts';
+import { warnOnce } from '../../system-under-test/define/warn-once.ts';
 import { type ProcessTree, startTree } from './process-tree.ts';
 
 /** Options of `clientProgram`. */
@@ -133,12 +135,14 @@ class ClientProgram {
   async ask(payload: object): Promise<never> {
     const response = this.#next();
     this.#send(payload);
-    const { type, value = null, error = 'no reason given', id: _, ...others } = await response;
-    // A program may echo the request. Any other field was meant as a result, which would be lost.
-    const stray = Object.keys(others).find((field) => !Object.hasOwn(payload, field));
-    if (type === 'ok' && stray !== undefined)
+    const { type, value, error = 'no reason given', id: _, ...others } = await response;
+    // A program may echo the request.
+    const stray = type === 'ok' ? Object.keys(others).find((field) => !Object.hasOwn(payload, field)) : undefined;
+    if (stray !== undefined && value === undefined && (stray === 'result' || misspelledName(stray, ['value'])))
       throw new Error(`invalid response from the client: expected the result in 'value', found the field '${stray}'`);
-    if (type === 'ok') return value as never;
+    if (stray !== undefined)
+      warnOnce(`the field '${stray}' of a client's response is ignored; results belong in 'value'`);
+    if (type === 'ok') return (value ?? null) as never;
     throw type === 'fail' ? didNotHappen(error) : new Error(error);
   }
 

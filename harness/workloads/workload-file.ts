@@ -1,3 +1,5 @@
+import { misspelledName } from '../../checkers/history/misspelling.ts';
+import { warnOnce } from '../../system-under-test/define/warn-once.ts';
 import { UsageError, unknownName } from '../support/errors.ts';
 import { defaultExportOf } from '../support/module-file.ts';
 import { list } from './generator/combinators.ts';
@@ -80,7 +82,19 @@ function findProblem(workload: Partial<Workload>): string | undefined {
   if (typeof load !== 'function') return "needs a function 'load', which returns a generator of operations";
   if (typeof checkers !== 'function') return "needs a function 'checkers', which returns the checkers of its histories";
   for (const [field, value] of Object.entries(workload)) {
-    if (!Object.hasOwn(rules, field)) return `has an ${unknownName('field', field, Object.keys(rules)).message}`;
+    if (!Object.hasOwn(rules, field)) {
+      const { message } = unknownName('field', field, Object.keys(rules));
+      const absent = Object.keys(rules).filter((known) => !Object.hasOwn(workload, known));
+      if (
+        misspelledName(
+          field,
+          absent.map((known) => known.toLowerCase()),
+        )
+      )
+        return `has an ${message}`;
+      warnOnce(`workload '${name}' has an ${message}; the field is ignored`);
+      continue;
+    }
     const [expected, isValid] = rules[field as Field];
     if (value !== undefined && !isValid(value)) return `must have ${expected} as '${field}', found ${describe(value)}`;
   }

@@ -1,5 +1,6 @@
 import type { ExternalNodes, SystemDefinition } from './definition.ts';
 import { operationForms } from './operation-forms.ts';
+import { warnOnce } from './warn-once.ts';
 import { watchGuarantees } from './watch-guarantees.ts';
 import { composeSchema, sshSchema } from './yaml/existing-cluster.ts';
 
@@ -32,8 +33,11 @@ export function requireDefinition<Client>(definition: SystemDefinition<Client>):
       throw new TypeError(`${system}: '${field}' must be ${fields[field]}`);
   }
   const known = Object.keys({ ...fields, ...optionalFields });
-  const unknown = Object.keys(given).find((field) => !known.includes(field));
-  if (unknown !== undefined) throw new TypeError(`${system}: unknown field '${unknown}'; known: ${known.join(', ')}`);
+  for (const field of Object.keys(given).filter((name) => !known.includes(name))) {
+    const meant = known.find((name) => name.toLowerCase() === field.toLowerCase() && !Object.hasOwn(given, name));
+    if (meant !== undefined) throw new TypeError(`${system}: unknown field '${field}': did you mean '${meant}'?`);
+    warnOnce(`${system}: the unknown field '${field}' is ignored; known: ${known.join(', ')}`);
+  }
   if (!/^[a-z0-9][a-z0-9-]*$/.test(definition.name))
     throw new TypeError(`${system}: 'name' must contain only lower-case letters, digits and hyphens`);
   if (definition.nodes !== undefined && !(Number.isInteger(definition.nodes) && definition.nodes >= 1))
@@ -52,7 +56,7 @@ export function requireDefinition<Client>(definition: SystemDefinition<Client>):
   for (const [name, call] of Object.entries(definition.ownOperations ?? {})) {
     if (typeof call !== 'function') throw new TypeError(`${system}: own operation '${name}' must be a function`);
     if (Object.hasOwn(definition.operations, name))
-      throw new TypeError(`${system}: '${name}' is in both 'operations' and 'ownOperations'; remove one of the two`);
+      warnOnce(`${system}: '${name}' is in both 'operations' and 'ownOperations'; remove one of the two`);
   }
 }
 

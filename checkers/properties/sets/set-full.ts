@@ -1,6 +1,7 @@
 import type { Checker } from '../../checker.ts';
 import { byKey, ofKey } from '../../framework/keyed.ts';
 import { Notes } from '../../framework/notes.ts';
+import { checkOptions, flag, oneOf } from '../../framework/options.ts';
 import { type PropertySpec, property } from '../../framework/property.ts';
 import { type History, OK } from '../../history/history.ts';
 import { pass, undecided } from '../../verdict.ts';
@@ -79,8 +80,11 @@ export interface SetOptions {
  * const limits = { timeMs: 1000, memoryBytes: 2 ** 30, now: () => performance.now() };
  * if (read.kind === 'history') console.log(setFull().check(read.history, limits).verdict.kind); // violation
  */
-export const setFull = ({ linearizable = true, unread = 'undecided' }: SetOptions = {}): Checker =>
-  setChecker(setFullSpec, { linearizable, unread, isGossip: false });
+export function setFull(options: SetOptions = {}): Checker {
+  checkOptions('setFull', options, { linearizable: flag, unread: oneOf(['undecided', 'noted']) });
+  const { linearizable = true, unread = 'undecided' } = options;
+  return setChecker(setFullSpec, { linearizable, unread, isGossip: false });
+}
 
 /**
  * Every message must reach every node: `broadcast` sends one, `read` returns all that a node has.
@@ -110,8 +114,10 @@ export const broadcast = (): Checker => setChecker(broadcastSpec, gossipRules);
  *
  * console.log(gSet().name); // g-set
  */
-export const gSet = ({ linearizable = false }: Pick<SetOptions, 'linearizable'> = {}): Checker =>
-  setChecker(gSetSpec, { ...gossipRules, linearizable });
+export function gSet(options: Pick<SetOptions, 'linearizable'> = {}): Checker {
+  checkOptions('gSet', options, { linearizable: flag });
+  return setChecker(gSetSpec, { ...gossipRules, linearizable: options.linearizable ?? false });
+}
 
 const gossipRules: SetRules = { linearizable: false, unread: 'noted', isGossip: true };
 

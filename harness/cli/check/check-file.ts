@@ -25,6 +25,8 @@ export interface PropertyResult {
   readonly weaker?: string;
   /** Transaction checks only. */
   readonly isolation?: IsolationResult;
+  /** The checker is the user's, whatever its name. */
+  readonly own?: true;
   /** Other checkers only. */
   readonly details?: Finding['details'];
 }
@@ -88,7 +90,8 @@ async function checkProperty(property: PropertyCheck, history: History, budget: 
       const limits = { timeMs: budget.msLeft, memoryBytes: budget.limits.memoryBytes, now: monotonicMs };
       const checking = budget.within(() => judge([checker], history, limits));
       const { verdict, details } = checking.done ? checking.result[0]! : { verdict: undecided(checking.why) };
-      return { checker: checker.name, procedure: checker.name, verdict, details, perKey: [] };
+      const own = property.own && { own: property.own };
+      return { checker: checker.name, procedure: checker.name, verdict, details, perKey: [], ...own };
     }
     default:
       return property satisfies never;

@@ -7,9 +7,10 @@ import type { PropertyResult } from './check-file.ts';
 
 /** Converts check results to the findings that a run's verdict stores. */
 export const findingsOf = (results: readonly PropertyResult[], history: History): Finding[] =>
-  results.map((result) =>
-    findingRecord({ checker: result.checker, verdict: result.verdict, ...detailsOf(result, history) }),
-  );
+  results.map((result) => ({
+    ...findingRecord({ checker: result.checker, verdict: result.verdict, ...detailsOf(result, history) }),
+    ...(result.own && { own: result.own }),
+  }));
 
 /** Builds the same details as a run's checkers do, so that the report can render them. */
 function detailsOf({ isolation, perKey, details }: PropertyResult, history: History): Pick<CheckerFinding, 'details'> {

@@ -4,16 +4,53 @@
  */
 import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import type { Format } from '../../../checkers/history/format.ts';
 import { ABSENT, type History, OK } from '../../../checkers/history/history.ts';
 import { isKafkaTransaction, isMap, kafkaKeyOf } from '../../../checkers/history/kafka-fields.ts';
 import type { Value } from '../../../checkers/history/operation.ts';
 import { canonical, isList } from '../../../checkers/history/tables/values.ts';
 import { maelstromFiles } from '../../store/names.ts';
+import { displayPath } from '../../store/read-chunks.ts';
+import { UsageError } from '../../support/errors.ts';
+import { oneLine } from '../../support/terminal.ts';
+import { logToStderr } from '../command.ts';
 
 const compressions = ['', '.gz', '.zst'];
 
+/**
+ * Completes a Kafka history from the other file of its store, and logs what it used. Returns any other history unchanged.
+ * `read` resolves to undefined if a limit stopped it.
+ */
+export async function withCompanion(
+  path: string,
+  history: History,
+  read: (path: string, format: Format) => Promise<History | undefined>,
+): Promise<History> {
+  const companion = companionOf(path, history);
+  if (companion === undefined) return history;
+  const [file, otherFile] = [displayPath(path), displayPath(companion.path)];
+  const alone = (why: string): History => {
+    logToStderr(oneLine(`${file}: warning: ${why}; only ${file} is used`));
+    return history;
+  };
+  let other: History | undefined;
+  try {
+    other = await read(companion.path, companion.isEdn ? 'edn' : 'jepsen-log');
+  } catch (error) {
+    if (error instanceof UsageError) return alone(error.message);
+    throw error;
+  }
+  if (other === undefined) return history;
+  const [edn, text] = companion.isEdn ? [other, history] : [history, other];
+  const merge = fillInPolls(edn, text);
+  if ('difference' in merge) return alone(`it disagrees with ${otherFile}: ${merge.difference}`);
+  if (companion.isEdn) logToStderr(`${file}: using the times and seeks in ${otherFile}`);
+  else if (merge.filled > 0) logToStderr(`${file}: using the final polls' records in ${otherFile}`);
+  return edn;
+}
+
 /** The other file of the store, if `history`, which was read from `path`, is a Kafka history that has one. */
-export function companionOf(path: string, history: History): { path: string; isEdn: boolean } | undefined {
+function companionOf(path: string, history: History): { path: string; isEdn: boolean } | undefined {
   const name = basename(path).replace(/\.(gz|zst)$/, '');
   const isEdn = name === maelstromFiles.text;
   if ((!isEdn && name !== maelstromFiles.history) || !isKafkaHistory(history)) return undefined;
@@ -34,7 +71,7 @@ function isKafkaHistory(history: History): boolean {
  * Copies into `edn` the records that only `text` has, and returns the number of operations that got some. If the files
  * differ in any other way, changes nothing and describes the first difference.
  */
-export function fillInPolls(edn: History, text: History): { filled: number } | { difference: string } {
+function fillInPolls(edn: History, text: History): { filled: number } | { difference: string } {
   const outputs = new Map<number, Value>();
   for (let op = 0; op < Math.min(edn.length, text.length); op++) {
     const [ours, theirs] = [factsOf(edn, op), factsOf(text, op)];

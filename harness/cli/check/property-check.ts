@@ -21,7 +21,7 @@ export type PropertyCheck =
   | ({ readonly kind: 'linearizable'; readonly checker: LinearizabilityChecker; readonly modelUrl?: string } & Prepared)
   | ({ readonly kind: 'sequential' } & ResolvedModel & Pick<SequentialOptions, 'failedCas' | 'initial'> & Prepared)
   | { readonly kind: 'isolated'; readonly checker: IsolationChecker }
-  | { readonly kind: 'other'; readonly checker: Checker };
+  | { readonly kind: 'other'; readonly checker: Checker; readonly own?: true };
 
 /** A check may need to transform the history first. */
 interface Prepared {
@@ -69,8 +69,11 @@ export async function propertyCheckOf(args: Args): Promise<PropertyCheck | undef
   rejectOtherOptions(options, property.takes, name);
   rejectModelOptions(args, name);
   const { standalone } = await import('../../../checkers/framework/property.ts');
+  const taken = Object.fromEntries(
+    Object.entries(options).filter(([option]) => property.takes.some((own) => own === option)),
+  );
   try {
-    return { kind: 'other', checker: standalone(property.create(property.takes.length === 0 ? {} : options)) };
+    return { kind: 'other', checker: standalone(property.create(taken)) };
   } catch (error) {
     throw error instanceof InvalidInitial ? new UsageError(`--initial: ${error.message}`, { cause: error }) : error;
   }

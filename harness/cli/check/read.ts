@@ -8,7 +8,7 @@ import { UsageError } from '../../support/errors.ts';
 import { oneLine } from '../../support/terminal.ts';
 import { logToStderr } from '../command.ts';
 import type { Budget, BudgetResult } from './budget.ts';
-import { companionOf, fillInPolls } from './kafka-files.ts';
+import { withCompanion } from './kafka-files.ts';
 
 /** The options for reading a file. */
 export type ReadSettings = Omit<ReadOptions, 'name' | 'operationsExpected'>;
@@ -23,27 +23,15 @@ const smallFileBytes = 2 ** 22;
  */
 export async function readWithin(path: string, reading: ReadSettings, budget: Budget): Promise<BudgetResult<History>> {
   const read = await readFile(path, reading, budget);
-  const companion = read.done ? companionOf(path, read.result) : undefined;
-  if (!read.done || companion === undefined) return read;
-  const [file, otherFile] = [displayPath(path), displayPath(companion.path)];
-  const readAlone = (why: string): BudgetResult<History> => {
-    logToStderr(oneLine(`${file}: warning: ${why}; only ${file} is checked`));
-    return read;
-  };
-  let other: BudgetResult<History>;
-  try {
-    other = await readFile(companion.path, { ...reading, format: companion.isEdn ? 'edn' : 'jepsen-log' }, budget);
-  } catch (error) {
-    if (error instanceof UsageError) return readAlone(error.message);
-    throw error;
-  }
-  if (!other.done) return other;
-  const [edn, text] = companion.isEdn ? [other, read] : [read, other];
-  const merge = fillInPolls(edn.result, text.result);
-  if ('difference' in merge) return readAlone(`it disagrees with ${otherFile}: ${merge.difference}`);
-  if (companion.isEdn) logToStderr(`${file}: using the times and seeks in ${otherFile}`);
-  else if (merge.filled > 0) logToStderr(`${file}: using the final polls' records in ${otherFile}`);
-  return edn;
+  if (!read.done) return read;
+  let stopped: BudgetResult<History> | undefined;
+  const result = await withCompanion(path, read.result, async (otherPath, format) => {
+    const other = await readFile(otherPath, { ...reading, format }, budget);
+    if (other.done) return other.result;
+    stopped = other;
+    return undefined;
+  });
+  return stopped ?? { ...read, result };
 }
 
 async function readFile(path: string, reading: ReadSettings, budget: Budget): Promise<BudgetResult<History>> {

@@ -27,7 +27,7 @@ async function checksOfWorkload(name: string, isolation: string | undefined): Pr
     import('../../run/verdict/workload-evidence.ts'),
   ]);
   const workload = atIsolation(workloadNamed(name), isolation);
-  return [...workload.checkers(), workloadEvidence(workload)].map(toPropertyCheck);
+  return await checksOf(workload, [workloadEvidence(workload)]);
 }
 
 /**
@@ -50,7 +50,18 @@ export async function checksOfRun(path: string, isolation?: string): Promise<rea
   const { atIsolation } = await import('../../workloads/isolation.ts');
   const workload = atIsolation(await workloadOf(run.record, directory), isolation ?? run.record.isolation);
   const verdict = await verdictOf(directory);
-  return [...workload.checkers(), ...storedEvidence({ run: run.record, verdict, workload })].map(toPropertyCheck);
+  return await checksOf(workload, storedEvidence({ run: run.record, verdict, workload }));
+}
+
+async function checksOf(workload: Workload, evidence: readonly Checker[]): Promise<readonly PropertyCheck[]> {
+  const { isOwnChecker } = await import('../../workloads/own-checkers.ts');
+  const ofWorkload = workload
+    .checkers()
+    .map(
+      (checker): PropertyCheck =>
+        isOwnChecker(checker) ? { kind: 'other', checker, own: true } : toPropertyCheck(checker),
+    );
+  return [...ofWorkload, ...evidence.map(toPropertyCheck)];
 }
 
 /** Loads the workload of a stored run. @throws UsageError if its module no longer exists */

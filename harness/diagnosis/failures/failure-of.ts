@@ -25,6 +25,7 @@ import { watchFailure } from './watches.ts';
  */
 export function failureOf(finding: Finding, history: History): Failure | undefined {
   if (finding.verdict !== 'violation') return undefined;
+  if (finding.own) return genericFailure(new Evidence(finding, history));
   // Older runs of Maelstrom nodes name this checker, whose details have other kinds of violation.
   if (finding.checker === 'eventual-set') return failureOf({ ...finding, checker: 'broadcast', details: {} }, history);
   const witness = runCheckExplainers[finding.checker];

@@ -40,10 +40,6 @@ export const startNode = (
         }),
   );
 
-/** Starts a node that exchanges messages over its standard input and output. Its standard error is a pipe too. */
-export const startPipedNode = ({ program, arguments: args, environment }: Command, directory: string): ChildProcess =>
-  execa(program!, args, { ...common, cwd: directory, env: { ...environment }, stdio: 'pipe' });
-
 /** Starts a helper or client process, which communicates over IPC and exits when the channel closes. */
 export const startIpcChild = (
   args: readonly string[],

@@ -1,4 +1,6 @@
+import { misspelledName } from '../../../checkers/history/misspelling.ts';
 import { isJson } from '../../../system-under-test/define/defined-operation.ts';
+import { warnOnce } from '../../../system-under-test/define/warn-once.ts';
 import { UsageError } from '../../support/errors.ts';
 import { describe } from '../own-checkers.ts';
 import type { ClientOperation, Generator } from './generator.ts';
@@ -6,8 +8,8 @@ import type { ClientOperation, Generator } from './generator.ts';
 const operationFields = ['f', 'key', 'value', 'thinkMs', 'node'] satisfies (keyof ClientOperation)[];
 
 /**
- * Rejects the operations of a user's generator that would not be sent or recorded as written. `subject` starts the error
- * message.
+ * Rejects the operations of a user's generator that cannot be sent, and warns of parts that would be lost. `subject` starts
+ * the message.
  *
  * @throws UsageError, also from `next`
  */
@@ -19,7 +21,7 @@ export function validated(given: unknown, subject: string, nodes?: readonly stri
     next(context) {
       const next = inner.next(context);
       if (next.kind === 'done') return next;
-      const problem = next.kind === 'operation' ? findProblem(next.operation, nodes) : undefined;
+      const problem = next.kind === 'operation' ? findProblem(next.operation, subject, nodes) : undefined;
       if (problem !== undefined) throw new UsageError(`${subject}: ${problem}`);
       return { ...next, rest: validated(next.rest, subject, nodes) };
     },
@@ -27,16 +29,30 @@ export function validated(given: unknown, subject: string, nodes?: readonly stri
   };
 }
 
-function findProblem(operation: ClientOperation, nodes: readonly string[] | undefined): string | undefined {
+function findProblem(
+  operation: ClientOperation,
+  subject: string,
+  nodes: readonly string[] | undefined,
+): string | undefined {
   if (typeof operation?.f !== 'string')
     return `expected an operation, such as { f: 'read', key: 'x' }, found ${describe(operation)}`;
   const { f, node } = operation;
   const unknown = Object.keys(operation).find((field) => !(operationFields as string[]).includes(field));
-  if (unknown !== undefined)
-    return `operation '${f}': expected only the fields ${operationFields.join(', ')}, found '${unknown}'; put arguments in 'key' and 'value'`;
+  if (unknown !== undefined) {
+    const problem = `operation '${f}': expected only the fields ${operationFields.join(', ')}, found '${unknown}'`;
+    if (
+      misspelledName(
+        unknown,
+        operationFields.map((field) => field.toLowerCase()),
+      )
+    )
+      return problem;
+    // A generator may label its operations, to recognize them in `update`.
+    warnOnce(`${subject}: ${problem}, which is neither sent nor recorded; put arguments in 'key' and 'value'`);
+  }
   for (const field of ['key', 'value'] as const)
     if (operation[field] !== undefined && !isJson(operation[field]))
-      return `operation '${f}': expected JSON as '${field}', found ${describe(operation[field])}`;
+      warnOnce(`${subject}: the '${field}' of operation '${f}' is not JSON, so the history may record another value`);
   if (node !== undefined && nodes !== undefined && !nodes.includes(node))
     return `operation '${f}': expected one of ${nodes.join(', ')} as 'node', found ${describe(node)}`;
   return undefined;

@@ -1,4 +1,4 @@
-import * as sets from '../../../checkers/properties/sets/set-full.ts';
+import { gSet as everyElement, broadcast as everyMessage } from '../../../checkers/properties/sets/set-full.ts';
 import type { MaelstromSettings } from '../../../system-under-test/contract/maelstrom.ts';
 import type { Generator } from '../generator/generator.ts';
 import type { Workload } from '../workload.ts';
@@ -16,7 +16,7 @@ export const broadcast = (settings: MaelstromSettings): Workload => ({
   summary: 'broadcast messages and read those of a node; every message eventually reaches every node',
   operations: ['broadcast', 'read'],
   load: () => addsAndReads('broadcast', 0),
-  checkers: () => [sets.broadcast()],
+  checkers: () => [everyMessage()],
   maelstrom: {
     setUp: (nodes) => ({ type: 'topology', topology: topologyOf(settings.topology, nodes) }),
     client:
@@ -35,7 +35,7 @@ export const gSet = (settings: MaelstromSettings): Workload => ({
   summary: 'add elements to a set and read it; every node eventually has every element',
   operations: ['add', 'read'],
   load: () => addsAndReads('add', 0),
-  checkers: () => [sets.gSet()],
+  checkers: () => [everyElement()],
   maelstrom: {
     client:
       () =>

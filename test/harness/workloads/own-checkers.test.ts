@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { type Checker, judge } from '../../../checkers/checker.ts';
 import { historyOf } from '../../../checkers/history/pairing.ts';
 import { readYourWrites } from '../../../checkers/properties/sessions/session-guarantees.ts';
@@ -94,10 +94,20 @@ test.each([
   [/final: expected a generator/, () => [{ f: 'audit' }]],
   [/expected an operation, .* found undefined/, () => each(() => undefined as never)],
   [/found 'vaule'/, () => list([{ f: 'audit', vaule: 1 } as never])],
-  [/expected JSON as 'value', found NaN/, () => list([{ f: 'audit', value: Number.NaN }])],
   [/expected one of n1 as 'node', found 'n2'/, () => list([{ f: 'audit', node: 'n2' }])],
 ])('an operation that cannot be sent as written is an error: %s', (message, final) => {
   expect(() => workloadWith({ final }).final(['n1'], []).next(context)).toThrow(message);
+});
+
+test('other additions keep working, with one warning each', () => {
+  const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+  onTestFinished(() => write.mockRestore());
+  const operation = { f: 'audit', value: Number.NaN, label: 1 };
+  const final = workloadWith({ author: 'team', final: () => list([operation]) }).final(['n1'], []);
+  expect([final.next(context), final.next(context)]).toMatchObject([{ operation }, { operation }]);
+  expect(write.mock.calls.flat()).toEqual(
+    ["unknown field 'author'", "found 'label'", 'is not JSON'].map((text) => expect.stringContaining(text)),
+  );
 });
 
 test('the options of the watch workload do not override the final operations of a copy', () => {

@@ -1,5 +1,5 @@
 /** What an operation returns reaches the history, or else is an error. */
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { DirectPerformer } from '../../../harness/client/performer.ts';
 import type { Transport } from '../../../harness/client/transport.ts';
 import { Watcher } from '../../../harness/client/watcher.ts';
@@ -133,10 +133,17 @@ describe('in a system file', () => {
 test.each([
   [/unknown field 'setup'/, { setup: () => undefined }],
   [/own operation 'audit' must be a function/, { ownOperations: { audit: '/audit' } }],
-  [/'read' is in both/, { ownOperations: { read: () => 1 } }],
 ])('a part of a definition that would be ignored is an error: %s', (message, changes) => {
   const valid = { name: 's', start: () => ['server'], connect: () => 1, operations: { read: () => 1 } };
   expect(() => defineSystem({ ...valid, ...changes } as never)).toThrow(message);
+});
+
+test('a definition with a field of its own keeps working, with a warning', () => {
+  const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+  onTestFinished(() => write.mockRestore());
+  const definition = { name: 's', start: () => ['server'], connect: () => 1, operations: { read: () => 1 }, team: 'a' };
+  expect(defineSystem(definition as never)).toBeDefined();
+  expect(write).toHaveBeenCalledWith(expect.stringContaining("the unknown field 'team' is ignored"));
 });
 
 test('an error is described with its cause, and a thrown object with its fields', () => {

@@ -6,7 +6,7 @@ import { kafka, maelstromKafka } from '../../../../checkers/properties/queues/ka
 import { sweep } from '../../sweep.ts';
 import { checkEvents, kindsOf, unlimited } from '../check-helpers.ts';
 import { kafkaSimulator, scripts } from '../simulated/kafka.ts';
-import { forSeeds } from '../simulated/simulator.ts';
+import { forSeeds, lines } from '../simulated/simulator.ts';
 
 const call = (process: number, f: string, input: string, output = input, type = 'ok', more = ''): string =>
   `{:process ${process}, :type :invoke, :f :${f}, :value ${input}}\n` +
@@ -163,3 +163,13 @@ test.each(Object.entries(scripts))('a broker that %s gets only the violation for
     if (conclusive) expect(kindsOf(checkEvents(kafka(), events))).toEqual([kind]);
   }),
 );
+
+test('the offsets in an indeterminate completion are read from EDN and from JSON Lines', () => {
+  const torn = call(3, 'send', '[[:send 7 0] [:send 7 2]]', '[[:send 7 [0 0]] [:send 7 [2 2]]]', 'info');
+  expect(kindsOf(check(torn, send(4), seek, poll([0, 4])))).toEqual(['torn-transaction']);
+  forSeeds(3, (random) => {
+    const defect = 'commits half of an indeterminate transaction';
+    const read = readHistory(Buffer.from(lines(kafkaSimulator.run(random, { defect, complete: true }).events)));
+    expect(read.kind === 'history' && kindsOf(kafka().check(read.history, unlimited))).toEqual(['torn-transaction']);
+  });
+});

@@ -1,4 +1,3 @@
-import { withPartialResults } from '../../../../checkers/history/kafka-fields.ts';
 import { kafka, maelstromKafka } from '../../../../checkers/properties/queues/kafka.ts';
 import type { Random } from '../../linearizability/random.ts';
 import { Broker, type Client, isVisible, keys, type Step } from './kafka-broker.ts';
@@ -197,7 +196,7 @@ function simulator(name: string, checker: Simulator['checker'], isKafka: boolean
       broker.phase = finalPhase;
       if (complete && !isLast) broker.readAll(clients[0]!);
       return {
-        events: broker.events.map(withPartialResults),
+        events: broker.events,
         conclusive: isShown && broker.acknowledged.length > 0 && broker.defect === undefined,
       };
     },
