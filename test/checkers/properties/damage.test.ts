@@ -32,15 +32,14 @@ const subjects: readonly Subject[] = [
  * The places where a checker accepts data of any type, such as the value of a register. Another type there is not damage,
  * but the well-formed history of a client that wrote other data.
  */
-const opaque: Readonly<Record<string, RegExp>> = {
-  idempotency: /^idempotent-request value/,
-  'linearizable cas-register': /^(read|write) value|^cas value\[/,
-  'linearizable multi-register': /^txn value\[\]\[[12]\]/,
-  'sequential multi-register': /^txn value\[\]\[[12]\]/,
-  'linearizable owner-mutex': /\.owner$/,
-  'list-append': /^txn value\[\]\[1\]/,
-  'rw-register': /^txn value\[\]\[1\]/,
-};
+const opaque: readonly (readonly [checkers: RegExp, places: RegExp])[] = [
+  [/^idempotency$/, /^idempotent-request value/],
+  [/^linearizable (cas-register|kv)$/, /^(read|write) value|^cas value\[/],
+  [/ multi-register$/, /^txn value\[\]\[2\]/],
+  [/^linearizable (owner|fenced)-mutex$/, /\.owner$/],
+  // The key of a micro-operation.
+  [/ multi-register$| on lists$|^list-append$|^rw-register$/, /^txn value\[\]\[1\]/],
+];
 
 function outcomeOf({ checker }: Subject, events: readonly HistoryEvent[]) {
   const read = readHistory(lines(events));
@@ -53,7 +52,8 @@ function checkDamaged(subject: Subject) {
   const damaged = { histories: 0, misspelled: 0, retyped: 0, failed: 0 };
   const outcomes = { violation: 0, undecided: 0, rejected: 0, warned: 0, excused: 0, silent: 0 };
   const silent: Damage[] = [];
-  const isOpaque = (place: string): boolean => opaque[subject.name]?.test(place) ?? false;
+  const isOpaque = (place: string): boolean =>
+    opaque.some(([checkers, places]) => checkers.test(subject.name) && places.test(place));
   for (let seed = 1; damaged.histories < histories && seed <= 100 * histories; seed++) {
     const random = new Random(seed);
     const events = subject.history(random);
