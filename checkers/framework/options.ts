@@ -45,6 +45,12 @@ export function checkOptions<Options extends object>(
 export const checkNoOptions = (owner: string, [options = {}]: readonly object[]): void =>
   checkOptions(owner, options, {});
 
+/** Returns the spec of such a checker. @throws TypeError */
+export function withoutOptions<Spec extends { readonly name: string }>(spec: Spec, none: readonly object[]): Spec {
+  checkNoOptions(spec.name, none);
+  return spec;
+}
+
 function isJson(value: unknown): boolean {
   if (typeof value !== 'object') return ['string', 'boolean'].includes(typeof value) || Number.isFinite(value);
   if (value === null) return true;

@@ -1,5 +1,6 @@
 import { Columns } from '../history/columns.ts';
 import { ABSENT, FAILED, type History, NEVER, OK, UNKNOWN } from '../history/history.ts';
+import { misspelledName } from '../history/misspelling.ts';
 import { saysApplied } from '../history/placeholders.ts';
 import { type AnyModel, type Refusal, refused } from '../models/model.ts';
 import { meaningOfResult, type ResultRole, resultRoleOf } from '../models/results.ts';
@@ -92,8 +93,13 @@ function untimedLease(model: AnyModel, history: History): Refusal | undefined {
 
 const choices = { failedCas: ['ignore', 'assert'], nilReads: ['absent', 'unknown'], vacuous: ['undecided', 'pass'] };
 
-/** For untyped callers: a misspelled choice would otherwise select one of the others. */
+/** For untyped callers: a misspelled option or choice would otherwise select another choice. */
 export function refusalOfOptions(options: Pick<LinearizabilityOptions, keyof typeof choices>): Refusal | undefined {
+  const decisive = [...Object.keys(choices), 'initial'];
+  for (const name of Object.keys(options)) {
+    const meant = decisive.find((known) => known !== name && misspelledName(name, [known.toLowerCase()]));
+    if (meant !== undefined) return refused(`unknown option ${show(name)}; did you mean ${meant}?`);
+  }
   for (const [name, allowed] of Object.entries(choices)) {
     const given = options[name as keyof typeof choices];
     if (given !== undefined && !allowed.includes(given))

@@ -1,6 +1,7 @@
 import type { Checker } from '../../checker.ts';
 import type { Budget } from '../../framework/budget.ts';
 import type { Notes } from '../../framework/notes.ts';
+import { withoutOptions } from '../../framework/options.ts';
 import { type PropertySpec, property } from '../../framework/property.ts';
 import type { PropertyViolation } from '../../framework/violations.ts';
 import { FAILED, type History } from '../../history/history.ts';
@@ -118,8 +119,8 @@ const despiteByKind: Readonly<Record<string, Pick<PropertyViolation, 'despite'>>
  * const limits = { timeMs: 1000, memoryBytes: 2 ** 30, now: () => performance.now() };
  * if (read.kind === 'history') console.log(calls().check(read.history, limits).verdict.kind); // violation
  */
-export const calls = (): Checker =>
-  property(spec, (history, budget, { violations, skipped }) => {
+export const calls = (...none: []): Checker =>
+  property(withoutOptions(spec, none), (history, budget, { violations, skipped }) => {
     const notes = reviewOperations(history, spec, skipped);
     const parsed = parseCallsHistory(history, budget, skipped, notes);
     const add: AddViolation = (kind, why, ...operations) =>

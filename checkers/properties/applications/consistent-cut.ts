@@ -1,6 +1,7 @@
 import type { Checker } from '../../checker.ts';
 import { type Budget, CannotCheck } from '../../framework/budget.ts';
 import type { Notes } from '../../framework/notes.ts';
+import { withoutOptions } from '../../framework/options.ts';
 import { type Evidence, type PropertySpec, property } from '../../framework/property.ts';
 import type { Skipped } from '../../framework/skipped.ts';
 import type { Violations } from '../../framework/violations.ts';
@@ -124,8 +125,8 @@ interface Snapshot {
  * const limits = { timeMs: 1000, memoryBytes: 2 ** 30, now: () => performance.now() };
  * if (read.kind === 'history') console.log(consistentCut().check(read.history, limits).verdict.kind); // violation
  */
-export const consistentCut = (): Checker =>
-  property(spec, (history, budget, evidence) => {
+export const consistentCut = (...none: []): Checker =>
+  property(withoutOptions(spec, none), (history, budget, evidence) => {
     const { violations, skipped } = evidence;
     const notes = reviewOperations(history, spec, skipped);
     const snapshots = snapshotsIn(history, budget, evidence, notes);

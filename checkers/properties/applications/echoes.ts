@@ -1,5 +1,6 @@
 import type { Checker } from '../../checker.ts';
 import { Notes } from '../../framework/notes.ts';
+import { withoutOptions } from '../../framework/options.ts';
 import { type PropertySpec, property } from '../../framework/property.ts';
 import { ABSENT, OK } from '../../history/history.ts';
 import { canonical } from '../../history/tables/values.ts';
@@ -20,8 +21,8 @@ const spec: PropertySpec = {
  * Checks that the `result` of every successful `echo` equals its value. In a history without faults, an `echo` that did
  * not succeed prevents a pass.
  */
-export const echoes = (): Checker =>
-  property(spec, (history, budget, { violations, skipped }) => {
+export const echoes = (...none: []): Checker =>
+  property(withoutOptions(spec, none), (history, budget, { violations, skipped }) => {
     const notes = new Notes(history);
     const { input, result, outcome } = history;
     const show = (id: number): string => canonical(history.values.get(id)).slice(0, 120);

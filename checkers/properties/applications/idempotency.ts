@@ -1,5 +1,6 @@
 import type { Checker } from '../../checker.ts';
 import type { Notes } from '../../framework/notes.ts';
+import { withoutOptions } from '../../framework/options.ts';
 import { type PropertySpec, property } from '../../framework/property.ts';
 import type { Skipped } from '../../framework/skipped.ts';
 import type { Violations } from '../../framework/violations.ts';
@@ -95,8 +96,8 @@ interface KeyHistory {
  * const limits = { timeMs: 1000, memoryBytes: 2 ** 30, now: () => performance.now() };
  * if (read.kind === 'history') console.log(idempotency().check(read.history, limits).verdict.kind); // violation
  */
-export const idempotency = (): Checker =>
-  property(spec, (history, budget, { violations, skipped }) => {
+export const idempotency = (...none: []): Checker =>
+  property(withoutOptions(spec, none), (history, budget, { violations, skipped }) => {
     const notes = reviewOperations(history, spec, skipped, names.write);
     const keys = operationsByKey(history, names, budget, skipped).map((key) => parseKey(history, key, skipped, notes));
     // Each key is reported once, and the most serious kind comes first: duplicate effects also cause different replies.

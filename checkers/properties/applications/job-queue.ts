@@ -1,5 +1,6 @@
 import type { Checker } from '../../checker.ts';
 import type { Notes } from '../../framework/notes.ts';
+import { withoutOptions } from '../../framework/options.ts';
 import { type PropertySpec, property } from '../../framework/property.ts';
 import type { History } from '../../history/history.ts';
 import { pass, undecided } from '../../verdict.ts';
@@ -79,8 +80,8 @@ const spec: PropertySpec = {
  * const limits = { timeMs: 1000, memoryBytes: 2 ** 30, now: () => performance.now() };
  * if (read.kind === 'history') console.log(jobQueue().check(read.history, limits).verdict.kind); // violation
  */
-export const jobQueue = (): Checker =>
-  property(spec, (history, budget, { violations, skipped }) => {
+export const jobQueue = (...none: []): Checker =>
+  property(withoutOptions(spec, none), (history, budget, { violations, skipped }) => {
     const notes = reviewOperations(history, spec, skipped);
     const jobs = operationsByKey(history, names, budget, skipped).map((key) => parseJob(history, key, skipped, notes));
     for (const job of jobs) {

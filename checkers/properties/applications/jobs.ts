@@ -1,4 +1,5 @@
 import type { Checker } from '../../checker.ts';
+import { withoutOptions } from '../../framework/options.ts';
 import { type PropertySpec, property } from '../../framework/property.ts';
 import type { PropertyViolation } from '../../framework/violations.ts';
 import { ABSENT, type History } from '../../history/history.ts';
@@ -69,8 +70,8 @@ const despiteByKind: Readonly<Record<string, Pick<PropertyViolation, 'despite'>>
  * const limits = { timeMs: 1000, memoryBytes: 2 ** 30, now: () => performance.now() };
  * if (read.kind === 'history') console.log(jobs().check(read.history, limits).verdict.kind); // violation
  */
-export const jobs = (): Checker =>
-  property(spec, (history, budget, { violations, skipped }) => {
+export const jobs = (...none: []): Checker =>
+  property(withoutOptions(spec, none), (history, budget, { violations, skipped }) => {
     const notes = reviewOperations(history, spec, skipped);
     const parsed = parseJobsHistory(history, budget, skipped, notes);
     const add = (kind: string, why: string, ...operations: readonly number[]): void =>

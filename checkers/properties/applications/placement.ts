@@ -1,6 +1,7 @@
 import type { Checker } from '../../checker.ts';
 import type { Budget } from '../../framework/budget.ts';
 import type { Notes } from '../../framework/notes.ts';
+import { withoutOptions } from '../../framework/options.ts';
 import { type Evidence, type PropertySpec, property } from '../../framework/property.ts';
 import type { Violations } from '../../framework/violations.ts';
 import { ABSENT, type History, OK } from '../../history/history.ts';
@@ -91,8 +92,8 @@ type Epoch = Map<number, number>;
  * const limits = { timeMs: 1000, memoryBytes: 2 ** 30, now: () => performance.now() };
  * if (read.kind === 'history') console.log(placement().check(read.history, limits).verdict.kind); // violation
  */
-export const placement = (): Checker =>
-  property(spec, (history, budget, evidence) => {
+export const placement = (...none: []): Checker =>
+  property(withoutOptions(spec, none), (history, budget, evidence) => {
     const { violations, skipped } = evidence;
     const notes = reviewOperations(history, spec, skipped);
     const { epochs, unplaced } = readEpochs(history, budget, evidence, notes);

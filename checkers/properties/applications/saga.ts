@@ -1,5 +1,6 @@
 import type { Checker } from '../../checker.ts';
 import type { Budget } from '../../framework/budget.ts';
+import { withoutOptions } from '../../framework/options.ts';
 import { type Evidence, type PropertySpec, property } from '../../framework/property.ts';
 import type { PropertyViolation } from '../../framework/violations.ts';
 import { pass, undecided } from '../../verdict.ts';
@@ -115,8 +116,8 @@ const spec: PropertySpec = {
  * const limits = { timeMs: 1000, memoryBytes: 2 ** 30, now: () => performance.now() };
  * if (read.kind === 'history') console.log(saga().check(read.history, limits).verdict.kind); // violation
  */
-export const saga = (): Checker =>
-  property(spec, (history, budget, evidence) => {
+export const saga = (...none: []): Checker =>
+  property(withoutOptions(spec, none), (history, budget, evidence) => {
     const { violations, skipped } = evidence;
     const notes = reviewOperations(history, spec, skipped);
     const parsed = parseTransactionHistory(history, format, budget, skipped, notes);

@@ -1,6 +1,7 @@
 import type { Checker } from '../../checker.ts';
 import { CannotCheck } from '../../framework/budget.ts';
 import { Notes } from '../../framework/notes.ts';
+import { withoutOptions } from '../../framework/options.ts';
 import { type PropertySpec, property } from '../../framework/property.ts';
 import { type History, OK } from '../../history/history.ts';
 import { pass, undecided } from '../../verdict.ts';
@@ -116,7 +117,7 @@ const maelstromRules: Rules = { isOrderedInRealTime: false, resumes: false };
  * const limits = { timeMs: 1000, memoryBytes: 2 ** 30, now: () => performance.now() };
  * if (read.kind === 'history') console.log(kafka().check(read.history, limits).verdict.kind); // violation
  */
-export const kafka = (): Checker => kafkaChecker(kafkaRules, spec);
+export const kafka = (...none: []): Checker => kafkaChecker(kafkaRules, withoutOptions(spec, none));
 
 /** Maelstrom requires increasing offsets only among the sends of one client. */
 export const maelstromKafka = (): Checker =>

@@ -1,6 +1,7 @@
 import type { Checker } from '../../checker.ts';
 import { byKey, ofKey } from '../../framework/keyed.ts';
 import { Notes } from '../../framework/notes.ts';
+import { withoutOptions } from '../../framework/options.ts';
 import { type PropertySpec, property } from '../../framework/property.ts';
 import { pass, undecided } from '../../verdict.ts';
 import { isWrittenAndUnread } from '../common/final-reads.ts';
@@ -77,8 +78,8 @@ const spec: PropertySpec = {
  * const limits = { timeMs: 1000, memoryBytes: 2 ** 30, now: () => performance.now() };
  * if (read.kind === 'history') console.log(log().check(read.history, limits).verdict.kind); // violation
  */
-export const log = (): Checker =>
-  property(spec, (history, budget, { violations, skipped }) => {
+export const log = (...none: []): Checker =>
+  property(withoutOptions(spec, none), (history, budget, { violations, skipped }) => {
     budget.claim(512 * history.values.size);
     const tally = { acknowledged: 0, neverFetched: 0 };
     const notes = new Notes(history);

@@ -1,7 +1,7 @@
 import type { Checker } from '../../checker.ts';
 import { byKey, ofKey } from '../../framework/keyed.ts';
 import { Notes } from '../../framework/notes.ts';
-import { checkOptions, flag, oneOf } from '../../framework/options.ts';
+import { checkOptions, flag, oneOf, withoutOptions } from '../../framework/options.ts';
 import { type PropertySpec, property } from '../../framework/property.ts';
 import { type History, OK } from '../../history/history.ts';
 import { pass, undecided } from '../../verdict.ts';
@@ -104,7 +104,7 @@ export function setFull(options: SetOptions = {}): Checker {
  * const limits = { timeMs: 1000, memoryBytes: 2 ** 30, now: () => performance.now() };
  * if (read.kind === 'history') console.log(broadcast().check(read.history, limits).verdict.kind); // violation
  */
-export const broadcast = (): Checker => setChecker(broadcastSpec, gossipRules);
+export const broadcast = (...none: []): Checker => setChecker(withoutOptions(broadcastSpec, none), gossipRules);
 
 /**
  * Maelstrom's `g-set`: the rules of `broadcast`, for `add`.

@@ -1,6 +1,7 @@
 import type { Checker } from '../../checker.ts';
 import { CannotCheck } from '../../framework/budget.ts';
 import { Notes } from '../../framework/notes.ts';
+import { withoutOptions } from '../../framework/options.ts';
 import { type PropertySpec, property } from '../../framework/property.ts';
 import type { Violations } from '../../framework/violations.ts';
 import { ABSENT, type History, NEVER, OK } from '../../history/history.ts';
@@ -84,8 +85,8 @@ const maxAnomaliesPerKind = 10;
  * const limits = { timeMs: 1000, memoryBytes: 2 ** 30, now: () => performance.now() };
  * if (read.kind === 'history') console.log(watch().check(read.history, limits).verdict.kind); // violation
  */
-export const watch = (): Checker =>
-  property(spec, (history, budget, { violations, skipped }) => {
+export const watch = (...none: []): Checker =>
+  property(withoutOptions(spec, none), (history, budget, { violations, skipped }) => {
     if (!history.invocationsKnown) throw new CannotCheck('expected invocations, but the history has only completions');
     budget.claim(400 * history.length);
     const notes = new Notes(history);

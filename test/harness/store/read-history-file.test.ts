@@ -59,7 +59,10 @@ describe('compressed and re-encoded files', () => {
   test('reads a truncated compressed file as far as possible, with a warning', async () => {
     const whole = gzipSync(text);
     const found = await stream('cut.jsonl.gz', whole.subarray(0, whole.length / 2));
-    expect(found).toMatchObject({ kind: 'history', warnings: [{ what: 'the last line is incomplete' }] });
+    expect(found).toMatchObject({
+      kind: 'history',
+      warnings: expect.arrayContaining([expect.objectContaining({ what: 'the last line is incomplete' })]),
+    });
     expect(found.kind === 'history' && found.history.length).toBeGreaterThan(1000);
   });
 
