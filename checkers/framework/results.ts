@@ -25,9 +25,17 @@ export const isAcknowledgement = (result: Value): boolean =>
 
 /** Why it is unclear whether a successful write applied; undefined if it did. */
 export function whyUnclearWrite(history: History, op: number): string | undefined {
-  if (history.result[op] === ABSENT || history.outcome[op] !== OK) return undefined;
+  if (history.outcome[op] !== OK) return undefined;
+  if (history.result[op] === ABSENT) return whyRefusedInValue(history, op);
   const result = history.values.get(history.result[op]!);
   return isAcknowledgement(result) ? undefined : unexpected(history, op, 'true or false as "result"', result);
+}
+
+/** An `ok` repeats its argument, so false in its place may be a refusal. */
+export function whyRefusedInValue(history: History, op: number): string | undefined {
+  const { input, output, values } = history;
+  const isFalse = output[op] !== ABSENT && output[op] !== input[op] && output[op] === values.find(false);
+  return isFalse ? unexpected(history, op, 'a refusal in "result"', { value: false }) : undefined;
 }
 
 /** @throws CannotCheck if it is unclear whether a successful write applied */

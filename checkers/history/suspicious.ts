@@ -1,6 +1,7 @@
 import { ABSENT } from './absent.ts';
 import { isQuery, isUpdate } from './formats/operation-names.ts';
 import type { History } from './history.ts';
+import { misspelledName } from './misspelling.ts';
 import type { Value } from './operation.ts';
 import { OK } from './outcome-codes.ts';
 import { isNoError, isPlaceholder, saysApplied } from './placeholders.ts';
@@ -13,12 +14,14 @@ import { isList } from './tables/values.ts';
  * violation or cause one. Works on the columns, so it covers every format and costs the readers' hot paths nothing.
  */
 export const suspiciousFields = (history: History): Problem[] =>
-  [successWithError, missingKey, keyOfOtherType, valueOfOtherType, changedArgument, textForNull].flatMap((find) => {
-    const found = find(history);
-    if (found === undefined) return [];
-    const [op, what, right] = found;
-    return { line: 1, what: `the ${history.names.get(history.f[op]!)} at index ${history.index(op)} ${what}`, right };
-  });
+  [successWithError, missingKey, keyOfOtherType, valueOfOtherType, changedArgument, textForNull, nearlyFinal].flatMap(
+    (find) => {
+      const found = find(history);
+      if (found === undefined) return [];
+      const [op, what, right] = found;
+      return { line: 1, what: `the ${history.names.get(history.f[op]!)} at index ${history.index(op)} ${what}`, right };
+    },
+  );
 
 type Finding = readonly [op: number, what: string, right: string] | undefined;
 
@@ -32,6 +35,18 @@ function successWithError(history: History): Finding {
         `is ok, but has the error ${previewJson(error)}`,
         'it counts as successful; otherwise use fail or info',
       ];
+  }
+  return undefined;
+}
+
+function nearlyFinal(history: History): Finding {
+  let checked: string | undefined;
+  for (let op = 0; op < history.length; op++) {
+    const phase = history.phase(op);
+    if (phase === checked || phase === undefined) continue;
+    checked = phase;
+    if (phase !== 'final' && (/final/i.test(phase) || misspelledName(phase, ['final'])))
+      return [op, `has the phase ${previewJson(phase)}`, 'only "final" marks a final read'];
   }
   return undefined;
 }

@@ -3,7 +3,7 @@ import { warnOnce } from '../../system-under-test/define/warn-once.ts';
 import { UsageError, unknownName } from '../support/errors.ts';
 import { defaultExportOf } from '../support/module-file.ts';
 import { list } from './generator/combinators.ts';
-import { validated } from './generator/validated.ts';
+import { validated, warnedIfEmpty } from './generator/validated.ts';
 import { multiRegister } from './multi-register.ts';
 import { describe, guardedCheckers } from './own-checkers.ts';
 import { watchWorkload } from './watch/watch.ts';
@@ -37,7 +37,11 @@ export function parseWorkload(definition: unknown, subject: string): Workload {
     isOwn: true,
     ...(workload.configured === watchWorkload.configured && { configured: keepingReplacements(workload) }),
     load: (series, nodes) => validated(workload.load(series, nodes), `workload '${name}': load`, nodes),
-    final: (nodes, keys) => validated(workload.final(nodes, keys), `workload '${name}': final`, nodes),
+    final(nodes, keys) {
+      const operations = validated(workload.final(nodes, keys), `workload '${name}': final`, nodes);
+      // A function without parameters is empty on purpose.
+      return workload.final.length === 0 ? operations : warnedIfEmpty(operations, `workload '${name}': final`);
+    },
     // `atIsolation` recognizes this built-in function by its identity.
     checkers: checkers === multiRegister.checkers ? checkers : () => guardedCheckers(() => workload.checkers(), name),
   };

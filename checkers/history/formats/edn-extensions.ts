@@ -7,21 +7,24 @@ import { isList } from '../tables/values.ts';
 export interface EdnExtensions {
   /** The value is `[key, value]`. Jepsen's tuples have no notation that every EDN reader accepts. */
   readonly 'faultline/keyed'?: true;
+  /** The invocation had no value, which differs from nil. */
+  readonly 'faultline/no-value'?: true;
   /** The event was an `ok` with exactly these fields, before it became a `fail` or got the value of its invocation. */
   readonly 'faultline/ok'?: { readonly value?: Value; readonly result?: Value; readonly error?: Value };
 }
 
-export const extensionFields = ['faultline/keyed', 'faultline/ok'] as const;
+export const extensionFields = ['faultline/keyed', 'faultline/no-value', 'faultline/ok'] as const;
 
 /** Restores an exported record to its original form. Other records are returned unchanged. */
 export function withoutExtensions(record: Value): Value {
   if (!isMap(record) || !extensionFields.some((field) => field in record)) return record;
-  const { 'faultline/keyed': keyed, 'faultline/ok': ok, ...fields } = record;
+  const { 'faultline/keyed': keyed, 'faultline/no-value': isAbsent, 'faultline/ok': ok, ...fields } = record;
   const { value } = fields;
   const isPair = keyed === true && isList(value) && value.length === 2;
   const event: Record<string, Value> = isPair ? { ...fields, key: value[0]!, value: value[1]! } : fields;
-  if (!isMap(ok)) return event;
   const { value: _value, error: _error, ...rest } = event;
+  if (isAbsent === true) return rest;
+  if (!isMap(ok)) return event;
   return { ...rest, ...ok, type: 'ok' };
 }
 

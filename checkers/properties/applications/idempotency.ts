@@ -170,8 +170,10 @@ function parseKey(history: History, { key, writes, reads }: KeyOperations, skipp
   };
   const parseRead = (op: number): KeyHistory['reads'] => {
     const effects = outputOf(history, op);
-    if (effects !== undefined && isList(effects)) return [{ op, effects: effects.map((effect) => canonical(effect)) }];
-    throw malformed(history, op, 'a list of effects', effects);
+    // A join without a match yields null, and a nested list may hold any number of effects.
+    if (isList(effects) && effects.every((effect) => effect !== null && !isList(effect)))
+      return [{ op, effects: effects.map((effect) => canonical(effect)) }];
+    throw malformed(history, op, 'a list of effects, one identifier each', effects);
   };
   const answered = writes.filter((op) => history.outcome[op] === OK);
   return {

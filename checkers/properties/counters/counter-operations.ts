@@ -1,6 +1,6 @@
 import { CannotCheck } from '../../framework/budget.ts';
 import type { Notes } from '../../framework/notes.ts';
-import { checkReadResult } from '../../framework/results.ts';
+import { checkReadResult, whyRefusedInValue } from '../../framework/results.ts';
 import { ABSENT, type History, OK } from '../../history/history.ts';
 import type { Value } from '../../history/operation.ts';
 import { canonical } from '../../history/tables/values.ts';
@@ -12,6 +12,8 @@ export const counterOperations = { writes: ['add'], reads: ['read'] } as const;
 export function deltaOf(history: History, op: number, notes: Notes): number {
   const [input, output] = [inputOf(history, op), history.output[op]!];
   const delta = numberOf(history, op, valueAt(history, input), 'the amount of the add');
+  const refusal = whyRefusedInValue(history, op);
+  if (refusal !== undefined) throw new CannotCheck(refusal);
   if (history.outcome[op] === OK && output !== input && (valueAt(history, output) ?? null) !== null)
     notes.add('response', () => ['an add returned a "value" other than its amount, which was ignored', op]);
   return delta;

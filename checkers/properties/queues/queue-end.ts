@@ -49,7 +49,8 @@ export class QueueEnd {
   private provesEmpty(op: number): boolean {
     const { history } = this;
     // A run that was stopped under load never emptied its queues.
-    if (history.phase(op) !== undefined && !isFinal(history, op)) return false;
+    const phase = history.phase(op);
+    if (op === this.lastDrain ? phase === 'load' : phase !== undefined && !isFinal(history, op)) return false;
     const [startedAt, completedAt] = [readStartOf(history, op), history.completedAt[op]!];
     return !this.residences.some(([from, to]) => from < startedAt && to > completedAt);
   }

@@ -2,10 +2,12 @@ import { type Budget, CannotCheck } from '../../framework/budget.ts';
 import { ofKey } from '../../framework/keyed.ts';
 import type { Notes } from '../../framework/notes.ts';
 import type { Evidence } from '../../framework/property.ts';
+import { checkReadResult, whyUnclearWrite } from '../../framework/results.ts';
 import type { SkippedWrites } from '../../framework/skipped-writes.ts';
 import type { PropertyViolation, Violations } from '../../framework/violations.ts';
 import { ABSENT, FAILED, type History, NEVER, OK } from '../../history/history.ts';
 import type { Value } from '../../history/operation.ts';
+import { saysApplied } from '../../history/placeholders.ts';
 import { EMPTY } from '../../history/tables/list-index.ts';
 import { canonical, ValueTable } from '../../history/tables/values.ts';
 import { inputOf } from '../../linearizability/search/recorded.ts';
@@ -71,7 +73,7 @@ export class SetHistory {
     const adds = addOperationNames.map((name) => history.names.find(name));
     const read = history.names.find('read');
     const recordRead = (op: number): void => this.recordRead(op);
-    const recordAdd = (op: number): void => this.recordAdd(op, notes);
+    const recordAdd = (op: number): void => this.recordAdd(op, evidence, notes);
     let isMarked = false;
     for (const op of operations) {
       budget.step();
@@ -124,7 +126,7 @@ export class SetHistory {
     return this.undecidedReason;
   }
 
-  private recordAdd(op: number, notes: Notes): void {
+  private recordAdd(op: number, evidence: Evidence, notes: Notes): void {
     const { history } = this;
     const input = inputOf(history, op);
     if (input === ABSENT) throw new CannotCheck(`add at index ${history.index(op)} has no element`);
@@ -136,19 +138,28 @@ export class SetHistory {
       element.addedBy = op;
     }
     if (history.outcome[op] !== OK || history.completedAt[op]! >= element.acknowledgedAt) return;
-    const result = history.result[op] === ABSENT ? undefined : history.values.get(history.result[op]!);
-    if (result === false) {
-      // The add was refused, or the element was already there.
-      notes.add('not applied', () => ['an add returned false, so its element is not required to be present', op]);
-      return;
-    }
+    if (!this.isAcknowledged(op, evidence, notes)) return;
     element.acknowledgedAt = history.completedAt[op]!;
     element.acknowledgedBy = op;
     element.knownAt = Math.min(element.knownAt, element.acknowledgedAt);
   }
 
+  /** An `ok` add with another result counts as indeterminate. */
+  private isAcknowledged(op: number, { skipped }: Evidence, notes: Notes): boolean {
+    const { result, values } = this.history;
+    if (result[op] !== ABSENT && saysApplied(values.get(result[op]!)) === false) {
+      // The add was refused, or the element was already there.
+      notes.add('not applied', () => ['an add did not apply, so its element is not required to be present', op]);
+      return false;
+    }
+    const unclear = result[op] === inputOf(this.history, op) ? undefined : whyUnclearWrite(this.history, op);
+    if (unclear !== undefined) skipped.partly(unclear);
+    return unclear === undefined;
+  }
+
   private recordRead(op: number): void {
     if (this.history.outcome[op] !== OK) return;
+    checkReadResult(this.history, op);
     const contents = this.contents(op);
     const index = this.reads.push(op) - 1;
     if (isFinal(this.history, op)) this.finals.push(op);

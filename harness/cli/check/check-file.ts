@@ -1,5 +1,7 @@
 import { check } from '../../../checkers/check.ts';
 import { type Finding, judge } from '../../../checkers/checker.ts';
+import { Notes } from '../../../checkers/framework/notes.ts';
+import { noteUnansweredFinalReads } from '../../../checkers/framework/unanswered-reads.ts';
 import type { History } from '../../../checkers/history/history.ts';
 import { headline } from '../../../checkers/linearizability/explain/headline.ts';
 import type { KeyResult } from '../../../checkers/linearizability/linearizability.ts';
@@ -27,7 +29,7 @@ export interface PropertyResult {
   readonly isolation?: IsolationResult;
   /** The checker is the user's, whatever its name. */
   readonly own?: true;
-  /** Other checkers only. */
+  /** For linearizability and transactions, only notes. */
   readonly details?: Finding['details'];
 }
 
@@ -69,9 +71,20 @@ export async function checkFile(
     return { ...common, verdict, results: [], history, checkMs: 0 };
   }
   const results: PropertyResult[] = [];
-  for (const property of properties) results.push(await checkProperty(property, history, budget));
+  for (const property of properties) {
+    const result = await checkProperty(property, history, budget);
+    results.push(property.kind === 'other' ? result : withFinalReadNotes(result, history));
+  }
   const verdict = results.map((propertyResult) => propertyResult.verdict).reduce(graver, pass as Verdict);
   return { ...common, verdict, results, history, checkMs: monotonicMs() - parsedMs };
+}
+
+/** These checks need no final reads, but without one, the last writes are not tested. */
+function withFinalReadNotes(result: PropertyResult, history: History): PropertyResult {
+  if (result.verdict.kind !== 'pass') return result;
+  const notes = new Notes(history);
+  noteUnansweredFinalReads(history, ['read', 'txn'], notes);
+  return { ...result, details: notes.details() };
 }
 
 const prepared = (history: History, property: PropertyCheck): History =>

@@ -51,12 +51,17 @@ export function* jepsenEvents(history: History, key?: Value): Generator<EdnEvent
     if (key !== undefined && JSON.stringify(event.key) !== JSON.stringify(key)) continue;
     yield {
       ...keyed(withOutcome(event, argument), key !== undefined),
+      ...(lacksArgument(event) ? { 'faultline/no-value': true } : {}),
       // Maelstrom's counter checker treats every operation with this flag as a read.
       ...(event.phase === 'final' && event.f !== 'add' ? { 'final?': true } : {}),
       process: clients.numberOf(event.process),
     };
   }
 }
+
+/** No checker looks at the argument of a read, and most invocations are reads. */
+const lacksArgument = ({ type, f, value }: HistoryEvent): boolean =>
+  type === 'invoke' && value === undefined && f !== 'read';
 
 /**
  * The history reader fills in missing times. If exported, they would look real and determine when a lease expires.

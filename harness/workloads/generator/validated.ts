@@ -29,6 +29,15 @@ export function validated(given: unknown, subject: string, nodes?: readonly stri
   };
 }
 
+export const warnedIfEmpty = (inner: Generator, subject: string): Generator => ({
+  next(context) {
+    const next = inner.next(context);
+    if (next.kind === 'done') warnOnce(`${subject} returned no operations, so the state after the faults was not read`);
+    return next;
+  },
+  update: (completed) => inner.update(completed),
+});
+
 function findProblem(
   operation: ClientOperation,
   subject: string,

@@ -68,8 +68,23 @@ test('an add that returned false need not be visible', () => {
   ];
   expect(checkShorts(gSet(), [send(1), refused, read('n0', [1])].flat())).toMatchObject({
     verdict: { kind: 'pass' },
-    details: { notes: [expect.stringContaining('an add returned false')] },
+    details: { notes: [expect.stringContaining('an add did not apply')] },
   });
+});
+
+test.each<[name: string, add: object, read: object]>([
+  ['an unclear result', { result: 'timeout' }, { value: [1] }],
+  ['false as the value of an add', { value: false }, { value: [1] }],
+  ['a response in the result of a read', {}, { value: null, result: [1, 2] }],
+  ['a rejected read', {}, { value: [1, 2], result: false }],
+])('%s is undecided', (_, added, returned) => {
+  const steps: Short[] = [
+    [0, 'invoke', 'add', { value: 2 }],
+    [0, 'ok', 'add', { value: 2, ...added }],
+    [0, 'invoke', 'read', { phase: 'final' }],
+    [0, 'ok', 'read', { phase: 'final', ...returned }],
+  ];
+  expect(checkShorts(gSet(), [...send(1), ...steps]).verdict.kind).toBe('undecided');
 });
 
 test('lists the elements that a node lacks as lost', () => {
