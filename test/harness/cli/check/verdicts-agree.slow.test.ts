@@ -29,9 +29,11 @@ afterAll(() => {
 
 const seeds = Array.from({ length: Math.max(3, Math.round(sweep(300) / 100)) }, (_, at) => at + 1);
 const faultline = (...words: string[]) => host.run({ directory: store.path, words });
+/** The time limit counts from the start of the process, which runs all the commands. */
+const check = (...words: string[]) => faultline('check', ...words, '--time-limit', '1h');
 
 async function verdictOf(...words: string[]) {
-  const { stdout, stderr } = await faultline('check', ...words, '--json');
+  const { stdout, stderr } = await check(...words, '--json');
   expect(stdout, stderr).not.toBe('');
   return JSON.parse(stdout).verdict;
 }
@@ -130,14 +132,9 @@ test('--workload does not pass a history without reads, or with operations of an
     writeFileSync(join(store.path, name), events.map((event) => JSON.stringify(event)).join('\n'));
     return name;
   };
-  const unread = await faultline(
-    'check',
-    fileOf('unread.jsonl', { f: 'write', key: 'x', value: 1 }),
-    '--workload',
-    'register',
-  );
+  const unread = await check(fileOf('unread.jsonl', { f: 'write', key: 'x', value: 1 }), '--workload', 'register');
   expect([unread.code, unread.stdout]).toEqual([2, expect.stringContaining('no read operation succeeded')]);
   const foreign = fileOf('foreign.jsonl', { f: 'generate', value: 1 }, { f: 'generat', value: 1 });
-  expect((await faultline('check', foreign, '--workload', 'unique-ids')).stdout).toContain('no operation "generat"');
-  expect(await faultline('check', foreign, '--workload', 'set', '--model', 'set')).toMatchObject({ code: 64 });
+  expect((await check(foreign, '--workload', 'unique-ids')).stdout).toContain('no operation "generat"');
+  expect(await check(foreign, '--workload', 'set', '--model', 'set')).toMatchObject({ code: 64 });
 });
