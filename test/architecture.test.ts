@@ -1,6 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { environments } from '../harness/environments/catalogue.ts';
 import { diagram, layers } from './layers.ts';
 
 /** Checks the import layers, and that only listed files use real time, randomness and I/O. */
@@ -67,6 +68,16 @@ describe('the architecture', () => {
 
   test('imports follow the layers', () => {
     expect(files.flatMap((file) => wrongImports(file, read(file)))).toEqual([]);
+  });
+
+  test("only an environment's own directory compares its name", () => {
+    const names = environments.map(({ name }) => name).join('|');
+    const comparison = new RegExp(`(?:[!=]==|case) '(${names})'`, 'g');
+    const strays = files
+      .filter((file) => file.startsWith('harness/'))
+      .flatMap((file) => [...read(file).matchAll(comparison)].map(([, name]) => ({ file, name })))
+      .filter(({ file, name }) => !file.startsWith(`harness/environments/${name}/`));
+    expect(strays).toEqual([]);
   });
 
   test('every entry has a layer, and every layer exists', () => {

@@ -3,8 +3,9 @@ import type { IsolationName } from '../../checkers/transactions/isolation.ts';
 import type { DefinedSystem } from '../../system-under-test/define/defined-system.ts';
 import { patchNodeFor } from '../campaign/simulate/prepare.ts';
 import { registerSystem } from '../config/in-use.ts';
-import { defaults, plan, type RunRequest } from '../config/plan.ts';
+import { isSimulated } from '../environments/simulated/is-simulated.ts';
 import { runSummary } from '../report/run-text.ts';
+import { defaults, plan, type RunRequest } from '../run/plan.ts';
 import { runAndStore } from '../run/stored-run.ts';
 import { summarise } from '../store/run-summary.ts';
 import { EnvironmentError, UsageError } from '../support/errors.ts';
@@ -79,7 +80,7 @@ export interface RunResult {
 export async function run(runOptions: RunOptions): Promise<RunResult> {
   const { system, workload, seed = freshSeed(), environment = defaults.environment } = runOptions;
   const { store = 'store', signal = new AbortController().signal } = runOptions;
-  if (environment === 'simulated') await patchNodeFor(typeof system === 'string' ? system : undefined);
+  if (isSimulated(environment)) await patchNodeFor(typeof system === 'string' ? system : undefined);
   await useConfig(runOptions.config);
   const work = {
     plan: plan({ ...defaults, ...settingsOf(runOptions), workload, environment, seed }),

@@ -7,7 +7,7 @@ import { formatSeedsSummary } from '../campaign/simulate/summary.ts';
 import { swarmRequest } from '../campaign/simulate/swarm.ts';
 import { defaultRate, sweep } from '../campaign/simulate/sweep.ts';
 import { LocalExecutor, threadProgramFor } from '../campaign/work/local-executor.ts';
-import { defaults, type RunRequest } from '../config/plan.ts';
+import { defaults, type RunRequest } from '../run/plan.ts';
 import { UsageError } from '../support/errors.ts';
 import { type RunOptions, settingsOf } from './run.ts';
 import { threadProgram } from './thread-program.ts';

@@ -2,9 +2,9 @@ import { z } from 'zod';
 import { maelstromPrefix } from '../../system-under-test/contract/maelstrom.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
 import { FileError, fields, LocatedYaml } from '../../system-under-test/define/yaml/located-yaml.ts';
-import { resolveCompose } from '../config/compose-project.ts';
-import { defaults, isolationWhereChecked, outlivesRun, plan, type RunPlan, type RunRequest } from '../config/plan.ts';
 import { systemNamed } from '../config/systems.ts';
+import { findEnvironment, outlivesRun } from '../environments/catalogue.ts';
+import { defaults, isolationWhereChecked, plan, type RunPlan, type RunRequest } from '../run/plan.ts';
 import { UsageError } from '../support/errors.ts';
 import { readTextFile } from '../support/text-file.ts';
 import { workloadsFor } from '../workloads/catalogue.ts';
@@ -75,7 +75,7 @@ const staleLeaderMatrix: Matrix = { nemeses: ['stale-leader'], concurrency: '4n'
 
 /** True if `stale-leader` can be injected and the system has no simulation that would cover it instead. */
 function electsLeaders({ health, simulation, processes }: System, environment: string | undefined): boolean {
-  const canPartition = environment === 'docker' || (processes?.direct === undefined && process.platform === 'linux');
+  const canPartition = isInContainers(environment) || (processes?.direct === undefined && process.platform === 'linux');
   const hasFollowers = processes !== undefined && (processes.maxNodes ?? 3) >= 3 && !outlivesRun(environment);
   return simulation === undefined && health.hasLeader === true && hasFollowers && canPartition;
 }
@@ -169,7 +169,7 @@ function defaultNemeses(name: string, { workload, options, environment }: Settin
     kill: maelstrom !== undefined,
     all: maelstrom !== undefined,
     // The clocks of third-party systems can only be set in containers.
-    clock: clocks === undefined || (simulation === undefined && environment !== 'docker'),
+    clock: clocks === undefined || (simulation === undefined && !isInContainers(environment)),
   } as Readonly<Record<string, boolean | undefined>>;
   return ['none', 'partition', 'kill', 'pause', 'clock', 'all'].filter(
     (fault) => !impossible[fault] && exceededLimit(system, { workload, options, faults: [fault] }) === undefined,
@@ -177,11 +177,14 @@ function defaultNemeses(name: string, { workload, options, environment }: Settin
 }
 
 function hasLinksToCut(system: System, { options, environment }: Omit<Setting, 'workload'>): boolean {
-  const { compose, ssh, processes } = system;
-  if (environment === 'compose' && compose) return resolveCompose(system, options).nodes.length > 1;
-  if (environment === 'ssh' && ssh) return ssh.hosts.length > 1;
-  return processes?.maxNodes !== 1 && (!processes?.direct || environment === 'docker');
+  const { processes } = system;
+  const found = findEnvironment(environment);
+  if (found?.hasLinks !== undefined && system[found.field!] !== undefined) return found.hasLinks(system, options);
+  return processes?.maxNodes !== 1 && (!processes?.direct || isInContainers(environment));
 }
+
+const isInContainers = (environment: string | undefined): boolean =>
+  findEnvironment(environment)?.nodes === 'containers';
 
 /** Parses one matrix or a list of matrices. */
 export function parseCampaign(source: string, path: string): readonly Matrix[] {

@@ -1,4 +1,5 @@
-import { outlivesRun, type RunPlan } from '../config/plan.ts';
+import { outlivesRun } from '../environments/catalogue.ts';
+import type { RunPlan } from '../run/plan.ts';
 import type { Executor, RunResult } from './work/unit.ts';
 
 export interface CampaignOptions {

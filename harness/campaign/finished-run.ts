@@ -1,6 +1,6 @@
 import { relative, resolve, sep } from 'node:path';
-import { commandOf } from '../config/plan.ts';
 import { dotOf, outcomeOf } from '../report/overview/run-dot.ts';
+import { commandOf } from '../run/plan.ts';
 import { readRunRecord } from '../store/layout.ts';
 import { endOf } from '../store/run-summary.ts';
 import { storedRuns } from '../store/stored-runs.ts';

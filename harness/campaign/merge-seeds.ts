@@ -1,5 +1,5 @@
 import { rm } from 'node:fs/promises';
-import type { RunRequest } from '../config/plan.ts';
+import type { RunRequest } from '../run/plan.ts';
 import { missingShards } from './gaps.ts';
 import { campaignDirectory } from './record.ts';
 import { readSeedsRecords, type SeedsRecord, writeSeedsRecord } from './seeds-record.ts';

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { configArguments } from '../config/in-use.ts';
-import { commandOf, type RunPlan } from '../config/plan.ts';
+import { commandOf, type RunPlan } from '../run/plan.ts';
 import { UsageError } from '../support/errors.ts';
 import {
   type CampaignOverrides,

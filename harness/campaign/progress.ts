@@ -1,4 +1,4 @@
-import type { RunPlan } from '../config/plan.ts';
+import type { RunPlan } from '../run/plan.ts';
 import { endOf } from '../store/run-summary.ts';
 import type { ExitOutcome } from '../support/exit-codes.ts';
 import { oneLine } from '../support/terminal.ts';

@@ -1,6 +1,6 @@
-import { commandOf } from '../config/plan.ts';
 import type { Overview } from '../report/overview/overview.ts';
 import { summarizeCell } from '../report/overview/summaries.ts';
+import { commandOf } from '../run/plan.ts';
 import type { ExitOutcome } from '../support/exit-codes.ts';
 import { shellCommand } from '../support/format.ts';
 import type { CiCase, CiProblem, CiResults } from './ci/results.ts';

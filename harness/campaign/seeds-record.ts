@@ -1,7 +1,7 @@
 import { mkdir, readdir, readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { z } from 'zod';
-import type { RunRequest } from '../config/plan.ts';
+import type { RunRequest } from '../run/plan.ts';
 import { writeFileAtomic } from '../store/atomic-file.ts';
 import { compactTime } from '../store/names.ts';
 import { campaignDirectory, campaignsDirectoryName } from './record.ts';

@@ -3,7 +3,7 @@ import { systems } from '../../system-under-test/catalogue.ts';
 import type { PlantedBug } from '../../system-under-test/contract/planted-bug.ts';
 import { requestForBug } from '../campaign/scorecard/bug-request.ts';
 import { documentedOptionName } from '../config/option-aliases.ts';
-import { defaults } from '../config/plan.ts';
+import { defaults } from '../run/plan.ts';
 import { unknownName } from '../support/errors.ts';
 import { exitCodes } from '../support/exit-codes.ts';
 import { columns } from './columns.ts';

@@ -10,8 +10,8 @@ import { CampaignRecordWriter } from '../campaign/record-writer.ts';
 import { resultsOf } from '../campaign/results.ts';
 import { formatCampaign } from '../campaign/summary.ts';
 import { configInUse } from '../config/in-use.ts';
-import type { RunPlan } from '../config/plan.ts';
-import { engine, ensureImage } from '../environments/docker/image.ts';
+import { environmentNamed } from '../environments/catalogue.ts';
+import type { RunPlan } from '../run/plan.ts';
 import { type ExitOutcome, exitCodes, mostSevere } from '../support/exit-codes.ts';
 import { clustersThatFit, freshSeed, now, requireWritable } from '../support/host.ts';
 import { onInterrupt } from '../support/interrupt.ts';
@@ -41,7 +41,7 @@ export const campaign: Command = {
       })
       .option('jobs', {
         type: 'number',
-        describe: 'number of parallel runs; in compose, ssh and external, one at a time',
+        describe: 'number of parallel runs; on an existing cluster, one at a time',
       })
       .option('seed', { type: 'number', describe: 'seed of the first run; each later run adds 1' })
       .option('shard', { type: 'string', describe: 'run one shard of the campaign: 2/5 is the second of five' })
@@ -69,7 +69,7 @@ export const campaign: Command = {
     const store = resolve(text(args, 'store')!);
     requireWritable(store);
     const ci = new CiReporter(args);
-    if (queueUrl(args) === undefined) await prepareImages(plans);
+    if (queueUrl(args) === undefined) await prepareEnvironments(plans);
     const json = flag(args, 'json');
     const interrupt = onInterrupt();
     const progress = json ? silentProgress : progressOf(plans.length);
@@ -109,10 +109,9 @@ export const campaign: Command = {
   },
 };
 
-async function prepareImages(plans: readonly RunPlan[]): Promise<void> {
-  const inContainers = plans.filter(({ environment }) => environment === 'docker');
-  for (const install of new Set(inContainers.map(({ system }) => system.processes?.install)))
-    await ensureImage(await engine(), logToStderr, install);
+async function prepareEnvironments(plans: readonly RunPlan[]): Promise<void> {
+  const distinct = new Map(plans.map((plan) => [`${plan.environment} ${plan.system.name}`, plan]));
+  for (const plan of distinct.values()) await environmentNamed(plan.environment).prepare?.(plan, logToStderr);
 }
 
 const jobsThatFit = (jobs: number, plans: readonly RunPlan[]): number =>

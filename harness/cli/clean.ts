@@ -1,9 +1,5 @@
 import { resolve } from 'node:path';
-import { cleanCompose } from '../environments/compose/release.ts';
-import { cleanDocker } from '../environments/docker/containers.ts';
-import { engine } from '../environments/docker/image.ts';
-import { clean as cleanLocal, formatCleanResult } from '../environments/local/clean.ts';
-import { liveDirectoryOf } from '../environments/local/live-registry.ts';
+import { environments } from '../environments/catalogue.ts';
 import { exitCodes } from '../support/exit-codes.ts';
 import { printable } from '../support/terminal.ts';
 import { cleanFaults } from './clean-faults.ts';
@@ -17,20 +13,16 @@ export const clean: Command = {
     const store = resolve(text(args, 'store')!);
     const faults = await cleanFaults(store);
     for (const warning of faults.warnings) logToStderr(`faultline: ${warning}`);
-    // Without a Docker engine there are no containers to remove.
-    const docker = await engine().catch(() => undefined);
-    const projects = await cleanCompose(docker);
-    for (const error of projects.errors) logToStderr(`faultline: ${error}`);
-    const runs = docker === undefined ? [] : await cleanDocker(docker);
-    const lines = [
-      ...faults.lines,
-      ...projects.lines,
-      ...runs.map((run) => `run ${run}: removed its containers and its network`),
-    ];
-    const local = cleanLocal(liveDirectoryOf(store));
-    if (lines.length === 0 || Object.values(local).some((found) => found.length > 0))
-      lines.push(...formatCleanResult(local));
-    process.stdout.write(`${printable(lines.join('\n'))}\n`);
-    return faults.isHealed && projects.errors.length === 0 ? exitCodes.pass : exitCodes.error;
+    const lines = [...faults.lines];
+    let { isHealed } = faults;
+    // An environment may use those before it, as the helper containers of Compose use Docker.
+    for (const environment of environments.toReversed()) {
+      const { lines: cleaned = [], errors = [] } = (await environment.clean?.(store)) ?? {};
+      lines.push(...cleaned);
+      for (const error of errors) logToStderr(`faultline: ${error}`);
+      isHealed &&= errors.length === 0;
+    }
+    process.stdout.write(`${printable(lines.join('\n') || 'nothing to clean')}\n`);
+    return isHealed ? exitCodes.pass : exitCodes.error;
   },
 };

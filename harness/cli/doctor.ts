@@ -1,20 +1,16 @@
 import { availableParallelism, freemem, tmpdir } from 'node:os';
-import { findCompose, runSync } from '../config/compose-command.ts';
 import { systemNamed } from '../config/systems.ts';
-import { checkCompose } from '../environments/compose/preflight.ts';
-import { engineCapabilities } from '../environments/docker/capabilities.ts';
-import { dockerEnvironment } from '../environments/docker/docker.ts';
-import { engine } from '../environments/docker/engine.ts';
-import { localEnvironment } from '../environments/local/local.ts';
-import { checkSsh } from '../environments/ssh/preflight.ts';
-import { type DoctorCheck, tryFaults } from '../run/try-faults.ts';
+import { environments, requireField } from '../environments/catalogue.ts';
+import type { DoctorCheck, EnvironmentDescriptor } from '../environments/descriptor.ts';
+import { tryFaults } from '../run/try-faults.ts';
 import { UsageError } from '../support/errors.ts';
 import { exitCodes } from '../support/exit-codes.ts';
 import { packaged } from '../support/installation.ts';
 import { printable } from '../support/terminal.ts';
 import { columns } from './columns.ts';
 import { type Command, logToStderr, text } from './command.ts';
-import { existingClusters, requireField } from './existing-clusters.ts';
+
+const withPreflight = environments.filter(({ preflight }) => preflight !== undefined);
 
 /** `faultline doctor`: tests which environments and faults work on this host, or on a system's cluster. */
 export const doctor: Command = {
@@ -26,20 +22,21 @@ export const doctor: Command = {
       })
       .option('environment', {
         type: 'string',
-        choices: existingClusters,
+        choices: withPreflight.map(({ name }) => name),
         describe: 'with --system: the one to check; default: each that the system defines',
       }),
   async run(args) {
     const system = text(args, 'system');
-    const only = existingClusters.find((name) => name === text(args, 'environment'));
+    const only = withPreflight.find(({ name }) => name === text(args, 'environment'));
     if (system !== undefined) return exitCodeOf(await checkClusters(system, only));
-    if (only !== undefined) throw new UsageError(`--environment ${only} needs --system`);
-    const found = [...(await Promise.all([checkNode(), checkHost(), checkDisk()])), composeVersion(), sshVersion()];
-    printSection('this machine', found);
-    for (const environment of [localEnvironment(), dockerEnvironment(logToStderr)]) {
-      const faults = await tryFaults(environment);
-      const engines = environment.name === 'docker' ? await dockerEngine() : [];
-      printSection(environment.name, [...engines, ...faults]);
+    if (only !== undefined) throw new UsageError(`--environment ${only.name} needs --system`);
+    const found = await Promise.all([checkNode(), checkHost(), checkDisk()]);
+    const toolsOf = async (environment: EnvironmentDescriptor) => (await environment.checkTools?.()) ?? [];
+    const existing = await Promise.all(environments.filter(({ nodes }) => nodes === 'existing').map(toolsOf));
+    printSection('this machine', [...found, ...existing.flat()]);
+    for (const environment of environments.filter(({ nodes }) => nodes === 'processes' || nodes === 'containers')) {
+      const faults = await tryFaults(await environment.create(logToStderr));
+      printSection(environment.name, [...(await toolsOf(environment)), ...faults]);
       found.push(...faults);
     }
     return exitCodeOf(found);
@@ -49,37 +46,23 @@ export const doctor: Command = {
 const exitCodeOf = (found: readonly DoctorCheck[]): number =>
   found.every(({ ok }) => ok !== false) ? exitCodes.pass : exitCodes.error;
 
-async function checkClusters(name: string, only?: (typeof existingClusters)[number]): Promise<DoctorCheck[]> {
+async function checkClusters(name: string, only?: EnvironmentDescriptor): Promise<DoctorCheck[]> {
   const system = systemNamed(name);
-  if (only !== undefined) requireField(system, only);
-  const environments = only === undefined ? existingClusters.filter((field) => system[field] !== undefined) : [only];
-  if (environments.length === 0)
+  if (only !== undefined) requireField(only, system);
+  const chosen = only === undefined ? withPreflight.filter(({ field }) => system[field!] !== undefined) : [only];
+  if (chosen.length === 0) {
+    const fields = withPreflight.map(({ field }) => `'${field}'`).join(' or ');
     throw new UsageError(
-      `expected a field 'compose' or 'ssh' in system '${system.name}', found neither: for other environments, omit --system`,
+      `expected a field ${fields} in system '${system.name}', found neither: for other environments, omit --system`,
     );
+  }
   const found: DoctorCheck[] = [];
-  for (const environment of environments) {
-    const checks = await (environment === 'compose' ? checkCompose(system, {}) : checkSsh(system));
-    printSection(environment, checks);
+  for (const environment of chosen) {
+    const checks = await environment.preflight!(system);
+    printSection(environment.name, checks);
     found.push(...checks);
   }
   return found;
-}
-
-function composeVersion(): DoctorCheck {
-  try {
-    const [program, ...args] = findCompose();
-    const version = runSync(program, [...args, 'version', '--short']).stdout.trim();
-    return { what: 'compose', state: [program, ...args, version].join(' '), ok: true };
-  } catch {
-    return { what: 'compose', state: 'not found; only --environment compose needs it', ok: undefined };
-  }
-}
-
-function sshVersion(): DoctorCheck {
-  const { status, stderr } = runSync('ssh', ['-V']);
-  if (status === 0) return { what: 'ssh', state: stderr.trim(), ok: true };
-  return { what: 'ssh', state: 'not found; only --environment ssh needs it', ok: undefined };
 }
 
 const marks = { true: 'ok', false: 'no', undefined: '--' };
@@ -92,12 +75,6 @@ function printSection(title: string, found: readonly DoctorCheck[]): void {
 async function checkNode(): Promise<DoctorCheck> {
   const ok = packaged || Number(process.versions.node.split('.')[0]) >= 24;
   return { what: 'node', state: `${process.version}${ok ? '' : ': Node 24 is required; npm ci installs it'}`, ok };
-}
-
-/** Empty if no engine responds. The reason is reported with the fault checks. */
-async function dockerEngine(): Promise<readonly DoctorCheck[]> {
-  const abilities = await engine().then(engineCapabilities, () => undefined);
-  return abilities === undefined ? [] : [{ what: 'engine', state: abilities.summary, ok: true }];
 }
 
 async function checkHost(): Promise<DoctorCheck> {

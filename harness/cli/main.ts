@@ -1,5 +1,6 @@
 import type { Argv } from 'yargs';
 import { configIn } from '../config/find.ts';
+import { isSimulated } from '../environments/simulated/is-simulated.ts';
 import { describeDiskError } from '../support/disk-errors.ts';
 import { EnvironmentError, UsageError } from '../support/errors.ts';
 import { exitCodes } from '../support/exit-codes.ts';
@@ -50,7 +51,7 @@ async function execute({ hasVerdict, load }: CommandEntry, args: Args): Promise<
   const config = text(settled, 'config');
   const usesConfig = (config ?? configIn(process.cwd())) !== undefined;
   const [system, environment] = [text(settled, 'system'), text(settled, 'environment')];
-  if ((environment === undefined ? simulates : environment === 'simulated') && (usesConfig || system !== undefined))
+  if ((environment === undefined ? simulates : isSimulated(environment)) && (usesConfig || system !== undefined))
     await (await import('../campaign/simulate/prepare.ts')).patchNodeFor(system);
   // Imported only when needed, because it slows down the start.
   if (usesConfig) await (await import('../api/use-config.ts')).useConfig(config);

@@ -3,8 +3,9 @@ import { join, resolve } from 'node:path';
 import type { Argv } from 'yargs';
 import { historyDigest, simulatedRun } from '../campaign/simulate/one-run.ts';
 import { atLeastOne } from '../campaign/simulate/seeds.ts';
-import { plan } from '../config/plan.ts';
+import { isSimulated } from '../environments/simulated/is-simulated.ts';
 import { outcomeLines } from '../report/run-text.ts';
+import { plan } from '../run/plan.ts';
 import { runAndStore, type StoredRun } from '../run/stored-run.ts';
 import type { Schedule } from '../schedule/schedule.ts';
 import { files } from '../store/names.ts';
@@ -88,7 +89,7 @@ async function replaySchedule(
   const one = (): Promise<StoredRun> => runAndStore({ plan: plan(request), schedule, store, signal, quiet });
   const first = await one();
   const verdicts: ExitOutcome[] = [endOf(summarise(first))];
-  if (request.environment !== 'simulated') {
+  if (!isSimulated(request.environment)) {
     let shown = first;
     while (verdicts.length < times && !signal.aborted && shown.infrastructureError === undefined) {
       const next = await one();

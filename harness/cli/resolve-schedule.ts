@@ -2,7 +2,7 @@ import { existsSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { operationName } from '../../system-under-test/contract/operation.ts';
 import { simulatedRun } from '../campaign/simulate/one-run.ts';
-import { plan } from '../config/plan.ts';
+import { plan } from '../run/plan.ts';
 import { parseSchedule, type Schedule } from '../schedule/schedule.ts';
 import { files } from '../store/names.ts';
 import { EnvironmentError, UsageError, unknownName } from '../support/errors.ts';

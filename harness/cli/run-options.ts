@@ -1,7 +1,8 @@
 import type { Argv } from 'yargs';
 import { requestForBug } from '../campaign/scorecard/bug-request.ts';
-import { defaults, type RunRequest } from '../config/plan.ts';
 import { systemNamed } from '../config/systems.ts';
+import { environments } from '../environments/catalogue.ts';
+import { defaults, type RunRequest } from '../run/plan.ts';
 import { UsageError } from '../support/errors.ts';
 import { type Args, number, text, texts } from './command.ts';
 import { storeOption } from './store-option.ts';
@@ -11,8 +12,7 @@ export function runOptions(argv: Argv): Argv {
     .option('environment', {
       type: 'string',
       default: defaults.environment,
-      describe:
-        'where nodes run: local (processes), docker (containers), compose (your Compose project), ssh (your hosts), external (already running; your fault commands) or simulated (virtual time; for Node programs)',
+      describe: `where nodes run: ${environments.map(({ name, summary }) => `${name} (${summary})`).join(', ')}`,
     })
     .option('seed', { type: 'number', describe: 'seed of all random choices; default: a new one' });
 }

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import type { Argv } from 'yargs';
-import { plan as planOf } from '../config/plan.ts';
 import { runSummary } from '../report/run-text.ts';
+import { plan as planOf } from '../run/plan.ts';
 import { runAndStore } from '../run/stored-run.ts';
 import { endOf, summarise } from '../store/run-summary.ts';
 import { UsageError } from '../support/errors.ts';

@@ -9,8 +9,9 @@ import { type MeasureOptions, measureBug } from '../campaign/scorecard/measure.t
 import { onProcesses } from '../campaign/scorecard/on-processes.ts';
 import { scorecardPage } from '../campaign/scorecard/page.ts';
 import type { Score } from '../campaign/scorecard/score.ts';
-import { defaults } from '../config/plan.ts';
-import { engine, ensureImage } from '../environments/docker/image.ts';
+import { environmentNamed } from '../environments/catalogue.ts';
+import { isSimulated } from '../environments/simulated/is-simulated.ts';
+import { defaults } from '../run/plan.ts';
 import { UsageError, unknownName } from '../support/errors.ts';
 import { exitCodes } from '../support/exit-codes.ts';
 import { onInterrupt } from '../support/interrupt.ts';
@@ -50,8 +51,7 @@ export const scorecard: Command = {
     const bugs = selectBugs(system.bugs, texts(args, 'bug'));
     const environment = text(args, 'environment')!;
     const json = flag(args, 'json');
-    if (environment === 'docker' && queueUrl(args) === undefined)
-      await ensureImage(await engine(), logToStderr, system.processes?.install);
+    if (queueUrl(args) === undefined) await environmentNamed(environment).prepare?.({ system }, logToStderr);
     const interrupt = onInterrupt();
     const { signal } = interrupt;
     const workload = text(args, 'workload');
@@ -59,7 +59,7 @@ export const scorecard: Command = {
       system.name,
     ]);
     await using executor = await openResumable(args, checkpoint, { jobs: threadsOf(args), threadProgram }, signal);
-    const runTrials = (environment === 'simulated' ? inSimulation : onProcesses)(executor, signal);
+    const runTrials = (isSimulated(environment) ? inSimulation : onProcesses)(executor, signal);
     const measureOptions: MeasureOptions = { system: system.name, environment, workload, runTrials, ...limits(args) };
     const scores: Score[] = [];
     for (const bug of bugs) {

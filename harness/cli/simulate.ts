@@ -13,7 +13,7 @@ import { swarmRequest } from '../campaign/simulate/swarm.ts';
 import { defaultRate, sweep } from '../campaign/simulate/sweep.ts';
 import { threadProgramFor } from '../campaign/work/local-executor.ts';
 import type { Executor } from '../campaign/work/unit.ts';
-import { defaults, type RunRequest } from '../config/plan.ts';
+import { defaults, type RunRequest } from '../run/plan.ts';
 import { UsageError } from '../support/errors.ts';
 import { exitCodes, mostSevere } from '../support/exit-codes.ts';
 import { counted } from '../support/format.ts';

@@ -3,10 +3,9 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { System } from '../../system-under-test/contract/system.ts';
-import { resolveCompose, withComposeRoles } from '../config/compose-project.ts';
-import { missingStartMessage } from '../config/plan.ts';
 import { freshScope, systemNamed } from '../config/systems.ts';
-import { createEnvironment } from '../environments/by-name.ts';
+import { createEnvironment, environmentNamed, environments, requireField } from '../environments/catalogue.ts';
+import { missingStartMessage } from '../run/plan.ts';
 import { UsageError } from '../support/errors.ts';
 import { exitCodes } from '../support/exit-codes.ts';
 import { onInterrupt } from '../support/interrupt.ts';
@@ -15,10 +14,12 @@ import { checkSystem, type SystemCheck } from '../system-check/check-system.ts';
 import { workloadNamed } from '../workloads/catalogue.ts';
 import { fitToSystem } from '../workloads/fit-to-system.ts';
 import { type Command, text } from './command.ts';
-import { existingClusters, requireField } from './existing-clusters.ts';
 import { defaultCommand, defaultComposeStarter, initSystem } from './system-init.ts';
 
 const initialWorkload = 'register';
+
+/** The check kills and pauses real nodes. */
+const checkable = environments.filter(({ nodes, hasOnlyOwnFaults }) => nodes !== 'virtual' && !hasOnlyOwnFaults);
 
 /** `faultline system check FILE | init FILE`: validates or creates a system definition file. */
 export const system: Command = {
@@ -32,7 +33,7 @@ export const system: Command = {
       .option('environment', {
         type: 'string',
         default: 'local',
-        choices: ['local', 'docker', ...existingClusters],
+        choices: checkable.map(({ name }) => name),
         describe: 'check: where nodes run; it kills and pauses them',
       })
       .option('workload', {
@@ -61,18 +62,17 @@ export const system: Command = {
 };
 
 /** The system as a run in `environment` would see it. @throws UsageError if it cannot run there */
-function inEnvironment(system: System, environment: string): Pick<SystemCheck, 'system' | 'compose'> {
-  if (environment !== 'compose' && environment !== 'ssh') {
+function inEnvironment(system: System, name: string): Pick<SystemCheck, 'system' | 'compose'> {
+  const environment = environmentNamed(name);
+  if (environment.field === undefined) {
     if (system.processes !== undefined) return { system };
-    const other = existingClusters.find((field) => system[field] !== undefined);
-    const instead = other === undefined ? '' : `, or check it with --environment ${other}`;
+    const other = checkable.find(({ field }) => field !== undefined && system[field] !== undefined);
+    const instead = other === undefined ? '' : `, or check it with --environment ${other.name}`;
     throw new UsageError(`${missingStartMessage(system)}, which the check requires: add a field 'start'${instead}`);
   }
-  requireField(system, environment);
+  requireField(environment, system);
   const scoped = system.configured?.({}, freshScope(), []) ?? system;
-  if (environment === 'ssh') return { system: scoped };
-  const compose = resolveCompose(scoped, {}, 'none');
-  return { system: withComposeRoles(scoped, compose), compose };
+  return environment.resolve?.(scoped, {}, 'none') ?? { system: scoped };
 }
 
 async function check(system: System, environment: string, workloadName: string | undefined): Promise<number> {
@@ -90,7 +90,7 @@ async function check(system: System, environment: string, workloadName: string |
     await checkSystem({
       ...checked,
       workload,
-      environment: createEnvironment(environment),
+      environment: await createEnvironment(environment),
       where: { runDirectory: join(directory, 'run'), storeDirectory: directory },
       signal: interrupt.signal,
       series: randomUUID().slice(0, 8),

@@ -5,6 +5,7 @@ import type { Topology } from '../../system-under-test/contract/topology.ts';
 import { pluggedIn } from '../config/built-in-systems.ts';
 import { documentedOptionName } from '../config/option-aliases.ts';
 import { systemNamed, systemNames } from '../config/systems.ts';
+import { environments } from '../environments/catalogue.ts';
 import { requiredOperations, workloads, workloadsFor } from '../workloads/catalogue.ts';
 import { maelstromWorkloads } from '../workloads/maelstrom/catalogue.ts';
 import type { Workload } from '../workloads/workload.ts';
@@ -111,14 +112,8 @@ function groupOf(nameOrPath: string): Group {
   return pluggedIn.has(nameOrPath) ? 'third-party' : 'own';
 }
 
-const environmentsOf = ({ processes, compose, ssh, external, simulation, maelstrom }: System): string[] => [
-  ...(maelstrom ? ['local'] : []),
-  ...(processes === undefined ? [] : ['local', 'docker']),
-  ...(compose === undefined ? [] : ['compose']),
-  ...(ssh === undefined ? [] : ['ssh']),
-  ...(external === undefined ? [] : ['external']),
-  ...(simulation === undefined ? [] : ['simulated']),
-];
+const environmentsOf = (system: System): string[] =>
+  environments.filter(({ offers, field }) => offers?.(system) ?? system[field!] !== undefined).map(({ name }) => name);
 
 /** Of the third-party systems, only those that come entirely from npm are Node programs. */
 const maySimulate = ({ processes, simulation, maelstrom }: System, group: Group): boolean =>

@@ -88,6 +88,8 @@ export interface RunningCluster {
   messageCounts?(): MessageCounts;
   /** Describes the messages of nodes that violated their protocol. */
   protocolErrors?(): readonly string[];
+  /** Identifies what the nodes run, such as their images, where the harness cannot tell from their start commands. */
+  tested?(): readonly { readonly name: string; readonly digest: string }[];
   /** Describes a failure of the environment itself, such as dead link proxies. Undefined while it is healthy. */
   infrastructureError(): string | undefined;
   /** Stops everything that `start` created. Idempotent. Nothing is left behind once it resolves. */
@@ -101,13 +103,6 @@ export interface Crash {
   /** "exit code 1", "SIGSEGV". */
   readonly how: string;
   readonly logTail: string;
-}
-
-/** The time that a cluster may take to become ready, and to recover from faults. */
-export function readyTimeoutMs({ processes, compose, ssh }: System, environment?: string): number {
-  const existing = environment === 'compose' ? compose : environment === 'ssh' ? ssh : undefined;
-  if (existing !== undefined) return 1000 * (existing.readyWithinSeconds ?? 60);
-  return processes?.readyWithinMs ?? defaultReadyTimeoutMs;
 }
 
 /** The system guarantees the longer of ten election timeouts and 5 s. This allows three times that for a busy host. */

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
 import type { History } from '../../checkers/history/history.ts';
+import { isSimulated } from '../environments/simulated/is-simulated.ts';
 import type { Diagnosis } from '../store/diagnosis.ts';
 import { readRunRecord, readVerdictRecord } from '../store/layout.ts';
 import { files } from '../store/names.ts';
@@ -46,7 +47,7 @@ export async function readRunFiles(directory: string): Promise<Report> {
     collected,
     logs: await logExcerpts(directory, {
       startedAt: run?.startedAt,
-      isSimulated: run?.environment === 'simulated',
+      isSimulated: isSimulated(run?.environment),
       window: diagnosis?.window,
       nodes: nodesOf(collected.operations, diagnosis),
     }),

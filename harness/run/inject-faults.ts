@@ -7,13 +7,13 @@ import { type NemesisOptions, type NemesisReport, runFaults } from '../../nemesi
 import { schedule as scheduleOf, type Turn } from '../../nemesis/schedule.ts';
 import { servingRole } from '../../system-under-test/contract/topology.ts';
 import { faultSettingsFor } from '../config/fault-settings.ts';
-import type { RunPlan } from '../config/plan.ts';
 import { playActions } from '../schedule/playback.ts';
 import { withLeader } from '../schedule/swap-leader.ts';
 import { UsageError } from '../support/errors.ts';
 import { randomFrom } from '../support/random.ts';
 import { nsPerMs, sleep } from '../support/time.ts';
 import { exceededLimit } from '../workloads/known-limits.ts';
+import type { RunPlan } from './plan.ts';
 import type { PlannedFaults, RunState } from './run-state.ts';
 import { minOkDuringFault } from './verdict/coverage.ts';
 import { minCountsOf } from './verdict/min-counts.ts';

@@ -1,10 +1,10 @@
 import { relative, resolve } from 'node:path';
 import type { FaultReport, NemesisReport } from '../../nemesis/nemesis.ts';
 import { servingRole, unmanagedNodes } from '../../system-under-test/contract/topology.ts';
-import { commandOf } from '../config/plan.ts';
 import type { FaultRecord, Phase, RunRecord, ScheduleStep } from '../store/run-record.ts';
 import { isModulePath } from '../support/module-file.ts';
 import { nsPerMs, nsPerSecond } from '../support/time.ts';
+import { commandOf } from './plan.ts';
 import type { RunState } from './run-state.ts';
 import { minCountsOf } from './verdict/min-counts.ts';
 

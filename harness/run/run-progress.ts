@@ -1,11 +1,11 @@
 import type { HistoryEvent } from '../../checkers/history/operation.ts';
-import type { RunPlan } from '../config/plan.ts';
 import { noteOf } from '../schedule/notes.ts';
 import { counted } from '../support/format.ts';
 import { monotonicMs } from '../support/host.ts';
 import { StatusLine } from '../support/status-line.ts';
 import { oneLine } from '../support/terminal.ts';
 import { nsPerSecond, type Time } from '../support/time.ts';
+import type { RunPlan } from './plan.ts';
 
 const refreshMs = 200;
 

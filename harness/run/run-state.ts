@@ -2,7 +2,6 @@ import type { HistoryEvent, Value } from '../../checkers/history/operation.ts';
 import type { Journal } from '../../nemesis/journal.ts';
 import type { NemesisReport } from '../../nemesis/nemesis.ts';
 import type { Statuses } from '../../system-under-test/contract/health.ts';
-import type { RunPlan } from '../config/plan.ts';
 import type { Crash, Environment } from '../environments/environment.ts';
 import type { ScheduleRecording } from '../schedule/recording.ts';
 import type { Schedule } from '../schedule/schedule.ts';
@@ -10,6 +9,7 @@ import type { ClockSample, MessageCounts, RunRecord, ScheduleStep } from '../sto
 import type { Clients } from './clients.ts';
 import type { HostLoad, HostUsage } from './host-load.ts';
 import { disrupted, type LivenessFailure, type LivenessResult, stalled } from './liveness.ts';
+import type { RunPlan } from './plan.ts';
 import { type HistorySink, Recorder } from './recorder.ts';
 
 /** The inputs and host services that a run needs. */

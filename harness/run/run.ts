@@ -1,10 +1,10 @@
 import type { Statuses } from '../../system-under-test/contract/health.ts';
 import { clientNodes } from '../../system-under-test/contract/topology.ts';
 import { disruptsClients, shapesLinks } from '../config/fault-settings.ts';
-import { outlivesRun } from '../config/plan.ts';
+import { environmentNamed, outlivesRun, readyTimeoutMs } from '../environments/catalogue.ts';
 import type { ClusterPlan, Crash, RunningCluster } from '../environments/environment.ts';
-import { readyTimeoutMs } from '../environments/environment.ts';
 import { exitMessage } from '../environments/node-log.ts';
+import { isSimulated } from '../environments/simulated/is-simulated.ts';
 import { ScheduleRecording } from '../schedule/recording.ts';
 import type { Schedule } from '../schedule/schedule.ts';
 import type { RunRecord, VerdictRecord } from '../store/run-record.ts';
@@ -142,7 +142,7 @@ function clusterPlan({ plan, runDirectory, storeDirectory, basePort, journal }: 
   const { system, reference, nodes, options, bugs, seed, workload, concurrency } = plan;
   const clientProcesses = workload.clients === 'processes' ? concurrency : 0;
   const ports = basePort === undefined ? {} : { basePort };
-  const proxiesClients = plan.environment !== 'external' && disruptsClients(plan.nemesis, system);
+  const proxiesClients = !environmentNamed(plan.environment).hasOnlyOwnFaults && disruptsClients(plan.nemesis, system);
   const proxiesNodes = proxiesClients || shapesLinks(plan.nemesis);
   const where = { runDirectory, storeDirectory, proxiesClients, proxiesNodes, compose: plan.compose, ...ports };
   const upgraded = plan.upgraded === undefined ? {} : { upgraded: plan.upgraded };
@@ -246,7 +246,7 @@ function diskFullError([crash]: readonly Crash[]): string | undefined {
 /** A server that exits before it ever served is more likely misconfigured than buggy. */
 function neverStarted({ notReady, options }: RunState, [crash]: readonly Crash[]): string | undefined {
   const { plan, runDirectory } = options;
-  const isReference = plan.environment === 'simulated' && plan.system.simulation !== undefined;
+  const isReference = isSimulated(plan.environment) && plan.system.simulation !== undefined;
   if (notReady === undefined || crash === undefined || isReference) return undefined;
   const { node, how, logTail } = crash;
   const log = `its log ${runDirectory && `${runDirectory}/${node}.log `}ends with: ${exitMessage(logTail)}`;

@@ -3,9 +3,7 @@ import { cpus } from 'node:os';
 import { join, relative, resolve } from 'node:path';
 import { performance } from 'node:perf_hooks';
 import { configPath } from '../config/in-use.ts';
-import type { RunPlan } from '../config/plan.ts';
-import { createEnvironment } from '../environments/by-name.ts';
-import { addressesOf } from '../environments/external/external.ts';
+import { createEnvironment, environmentNamed } from '../environments/catalogue.ts';
 import { FaultJournal } from '../environments/fault-journal.ts';
 import { writeReport } from '../report/write-report.ts';
 import type { Schedule } from '../schedule/schedule.ts';
@@ -19,6 +17,7 @@ import { watchForViolation } from './follow/violation-watch.ts';
 import { HistoryFile } from './history-file.ts';
 import type { HostUsage } from './host-load.ts';
 import { checkInterruptibly } from './interruptible-check.ts';
+import type { RunPlan } from './plan.ts';
 import { outcomeOf, type RunOutcome, runUnchecked } from './run.ts';
 import { RunProgress } from './run-progress.ts';
 
@@ -118,7 +117,7 @@ async function execute(
   stopEarly: AbortSignal | undefined,
 ): Promise<RunOutcome> {
   let pendingWrite: Promise<void> | undefined;
-  const environment = createEnvironment(plan.environment);
+  const environment = await createEnvironment(plan.environment);
   const work = runUnchecked({
     plan,
     ...(schedule === undefined ? {} : { schedule, command: replayCommand(directory) }),
@@ -127,7 +126,7 @@ async function execute(
     storeDirectory: store,
     ...(basePort === undefined ? {} : { basePort }),
     history,
-    journal: journalOf(plan, store, directory),
+    journal: await journalOf(plan, store, directory),
     startedAt: now(),
     faultline: faultlineVersion(),
     ...(campaign === undefined ? {} : { campaign }),
@@ -163,7 +162,11 @@ function hostUsage(): HostUsage {
   };
 }
 
-function journalOf({ request, system, options, nodes }: RunPlan, store: string, runDirectory: string): FaultJournal {
+async function journalOf(
+  { request, system, options, nodes }: RunPlan,
+  store: string,
+  runDirectory: string,
+): Promise<FaultJournal> {
   const config = configPath();
   return new FaultJournal({
     store,
@@ -173,7 +176,7 @@ function journalOf({ request, system, options, nodes }: RunPlan, store: string, 
     system: request.system,
     options,
     nodes: [...nodes],
-    addresses: request.environment === 'external' ? addressesOf(system.external!) : undefined,
+    addresses: await environmentNamed(request.environment).addressesOf?.(system),
   });
 }
 

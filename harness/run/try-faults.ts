@@ -7,17 +7,11 @@ import { runFaults } from '../../nemesis/nemesis.ts';
 import { stream } from '../../nemesis/random.ts';
 import { schedule } from '../../nemesis/schedule.ts';
 import { systems } from '../../system-under-test/catalogue.ts';
+import type { DoctorCheck } from '../environments/descriptor.ts';
 import type { Environment, RunningCluster } from '../environments/environment.ts';
 import { EnvironmentError } from '../support/errors.ts';
 import { nsPerMs, sleep } from '../support/time.ts';
 import { untilReady } from './readiness.ts';
-
-export interface DoctorCheck {
-  readonly what: string;
-  readonly state: string;
-  /** Undefined if the feature is unavailable on this host, which is not a failure. */
-  readonly ok: boolean | undefined;
-}
 
 const seed = 1;
 const system = systems['raft-kv']!;

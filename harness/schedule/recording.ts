@@ -1,6 +1,6 @@
 import { type Recording, record, toNanosecond } from '../../nemesis/actions/recording.ts';
 import type { Cluster } from '../../nemesis/cluster.ts';
-import type { RunPlan } from '../config/plan.ts';
+import type { RunPlan } from '../config/request.ts';
 import { nsPerMs, type Time } from '../support/time.ts';
 import type { Leadership, Schedule, ScheduledOperation } from './schedule.ts';
 

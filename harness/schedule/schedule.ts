@@ -9,7 +9,7 @@ import type { Value } from '../../checkers/history/operation.ts';
 import { type Action, actionKinds, type Span } from '../../nemesis/actions/action.ts';
 import { ms, node } from '../../nemesis/actions/definition.ts';
 import { isNestedTooDeeply, maxNesting } from '../../system-under-test/contract/nesting.ts';
-import type { RunRequest } from '../config/plan.ts';
+import type { RunRequest } from '../config/request.ts';
 import type { ClientOperation } from '../workloads/generator/generator.ts';
 
 /** A client operation, issued at `atMs` or as soon as the client is free. */

@@ -3,13 +3,8 @@ import type { System } from '../../system-under-test/contract/system.ts';
 import { clientNodes, managedNodes, type Role, roleOf } from '../../system-under-test/contract/topology.ts';
 import { RequestContext } from '../client/request-context.ts';
 import { TimeLimit } from '../client/time-limit.ts';
-import { outlivesRun } from '../config/plan.ts';
-import {
-  type ClusterPlan,
-  type Environment,
-  type RunningCluster,
-  readyTimeoutMs,
-} from '../environments/environment.ts';
+import { environmentNamed, outlivesRun, readyTimeoutMs } from '../environments/catalogue.ts';
+import type { ClusterPlan, Environment, RunningCluster } from '../environments/environment.ts';
 import { untilReady } from '../run/readiness.ts';
 import { setUp } from '../run/set-up.ts';
 import { files } from '../store/names.ts';
@@ -68,7 +63,8 @@ export async function checkSystem({
   const check = reportingCheck(onFinding);
   await check('every operation is used by a workload', async () => serveWorkloads(system, workload));
   const { topology } = system;
-  const hosts = environment.name === 'ssh' ? system.ssh!.hosts.map((_, at) => `n${at + 1}`) : undefined;
+  const fixed = environmentNamed(environment.name).nodeCount?.(system);
+  const hosts = fixed === undefined ? undefined : Array.from({ length: fixed }, (_, at) => `n${at + 1}`);
   const nodes = hosts ?? (topology ? managedNodes(topology) : ['n1', 'n2', 'n3'].slice(0, system.processes?.maxNodes));
   const isExisting = outlivesRun(environment.name);
   const served = clientNodes(topology, nodes);

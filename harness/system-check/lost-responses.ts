@@ -1,7 +1,7 @@
 import type { Json } from '../../system-under-test/contract/json.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
 import type { RunningCluster } from '../environments/environment.ts';
-import { type Loss, LossyProxy } from '../environments/local/lossy-proxy.ts';
+import { type Loss, LossyProxy } from '../environments/network/lossy-proxy.ts';
 import { placeIn, SystemFileError, type Trial } from './trial.ts';
 
 /** A mutation that is performed once normally and once with its response dropped. */

@@ -4,7 +4,7 @@
  */
 
 import { simulatedRun } from '../../harness/campaign/simulate/one-run.ts';
-import { defaults } from '../../harness/config/plan.ts';
+import { defaults } from '../../harness/run/plan.ts';
 import { median, print } from './print.ts';
 
 const seeds = process.argv.includes('small') ? 2 : 10;

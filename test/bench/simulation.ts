@@ -2,7 +2,7 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { simulatedRun } from '../../harness/campaign/simulate/one-run.ts';
-import { defaults, type RunRequest } from '../../harness/config/plan.ts';
+import { defaults, type RunRequest } from '../../harness/run/plan.ts';
 import { print } from './print.ts';
 
 const isSmall = process.argv.includes('small');

@@ -20,12 +20,12 @@ const checkDefault = (option: string): string =>
   captured('harness/cli/check/check.ts', new RegExp(`'${option}', \\{[^}]*default: '(\\w+)'`));
 
 const inSource = (): Record<string, number> => ({
-  nodes: constant('harness/config/plan.ts', 'maxNodes'),
-  'Maelstrom nodes': constant('harness/config/plan.ts', 'maxMaelstromNodes'),
+  nodes: constant('harness/run/plan.ts', 'maxNodes'),
+  'Maelstrom nodes': constant('harness/run/plan.ts', 'maxMaelstromNodes'),
   clients: constant('harness/support/units.ts', 'maxClients'),
-  rate: constant('harness/config/plan.ts', 'maxRate'),
-  duration: constant('harness/config/plan.ts', 'maxTimeLimitMs'),
-  seed: evaluated('harness/config/plan.ts', /'--seed', 0, ([\w.]+)\)/),
+  rate: constant('harness/run/plan.ts', 'maxRate'),
+  duration: constant('harness/run/plan.ts', 'maxTimeLimitMs'),
+  seed: evaluated('harness/run/plan.ts', /'--seed', 0, ([\w.]+)\)/),
   'campaign size': constant('harness/campaign/campaign-file.ts', 'maxCampaignRuns'),
   '`repeat` in a campaign file': evaluated('harness/campaign/campaign-file.ts', /repeat: .*\.max\((\w+)\)/),
   '`jobs` in a campaign file': evaluated('harness/campaign/campaign-file.ts', /jobs: .*\.max\((\w+)\)/),

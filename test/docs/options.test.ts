@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import yargs from 'yargs';
 import { commands } from '../../harness/cli/commands.ts';
-import { environments } from '../../harness/config/plan.ts';
+import { environments } from '../../harness/environments/catalogue.ts';
 import { inlineCodeOf, pages } from './commands.ts';
 
 const optionsOf = async ({ load }: (typeof commands)[number]): Promise<string[]> => {
@@ -21,5 +21,5 @@ test.each([...pages])('%s names options and environments that exist', (_, text) 
     .flatMap((code) => [...code.matchAll(/(?<=^|\s)--(?:no-)?([\w-]+)/g)].map(([, name]) => name!));
   expect(named.filter((name) => !known.has(name))).toEqual([]);
   const places = [...text.matchAll(/--environment (\w+)/g)].map(([, name]) => name!);
-  expect(environments).toEqual(expect.arrayContaining(places));
+  expect(environments.map(({ name }) => name)).toEqual(expect.arrayContaining(places));
 });

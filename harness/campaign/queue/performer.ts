@@ -3,11 +3,10 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { plan } from '../../config/plan.ts';
-import { engine, ensureImage } from '../../environments/docker/image.ts';
+import { environmentNamed } from '../../environments/catalogue.ts';
+import { plan } from '../../run/plan.ts';
 import { EnvironmentError, UsageError } from '../../support/errors.ts';
 import { durationMs } from '../../support/units.ts';
-import { fetchPackages } from '../simulate/prepare.ts';
 import { runInChildProcess } from '../work/child-run.ts';
 import { packRun } from '../work/evidence.ts';
 import { LocalExecutor } from '../work/local-executor.ts';
@@ -64,11 +63,8 @@ export class Performer implements AsyncDisposable {
   /** Downloads packages and builds images once, however many slots need them. */
   #prepare({ request }: WorkUnit, stop: AbortSignal): Promise<unknown> {
     const key = JSON.stringify([request.system, request.environment, request.options]);
-    const prepare = async (): Promise<unknown> => {
-      if (request.environment === 'simulated') return fetchPackages(plan(request), this.#notify, stop);
-      if (request.environment !== 'docker') return undefined;
-      return ensureImage(await engine(), this.#notify, plan(request).system.processes?.install);
-    };
+    const prepare = async (): Promise<unknown> =>
+      environmentNamed(request.environment).prepare?.(plan(request), this.#notify, stop);
     const prepared = this.#prepared.get(key) ?? prepare();
     this.#prepared.set(key, prepared);
     prepared.catch(() => this.#prepared.delete(key));

@@ -1,5 +1,6 @@
 import type { PlantedBug } from '../../../system-under-test/contract/planted-bug.ts';
-import { defaults, type RunRequest } from '../../config/plan.ts';
+import { isSimulated } from '../../environments/simulated/is-simulated.ts';
+import { defaults, type RunRequest } from '../../run/plan.ts';
 
 /**
  * Operations per virtual second: high enough to hit a window of tens of milliseconds, low enough to simulate quickly.
@@ -14,7 +15,7 @@ export const requestForBug = (
 ): Omit<RunRequest, 'seed'> => ({
   ...defaults,
   environment,
-  rate: environment === 'simulated' ? simulatedRate : defaults.rate,
+  rate: isSimulated(environment) ? simulatedRate : defaults.rate,
   system,
   workload: bug.caughtBy.workload,
   nemesis: bug.caughtBy.nemesis,

@@ -1,7 +1,7 @@
 import { scenarioSummaries } from '../../../nemesis/nemeses.ts';
 import type { PlantedBug } from '../../../system-under-test/contract/planted-bug.ts';
-import type { RunRequest } from '../../config/plan.ts';
 import { systemNamed } from '../../config/systems.ts';
+import type { RunRequest } from '../../run/plan.ts';
 import { withinLimits } from '../../workloads/known-limits.ts';
 import { requestForBug } from './bug-request.ts';
 import { isValidEvidence, type Score, scoreOf, type Trial } from './score.ts';

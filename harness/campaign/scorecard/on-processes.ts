@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { plan } from '../../config/plan.ts';
+import { plan } from '../../run/plan.ts';
 import { readVerdictRecord } from '../../store/layout.ts';
 import { files } from '../../store/names.ts';
 import { EnvironmentError } from '../../support/errors.ts';

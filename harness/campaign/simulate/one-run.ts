@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
-import { plan, type RunRequest } from '../../config/plan.ts';
 import { describeExpected } from '../../diagnosis/expected-violation.ts';
 import { simulatedEnvironment } from '../../environments/simulated/simulated.ts';
 import { HistoryBuffer } from '../../run/history-buffer.ts';
+import { plan, type RunRequest } from '../../run/plan.ts';
 import { outcomeOf, type RunOutcome, runUnchecked } from '../../run/run.ts';
 import { livenessChecker } from '../../run/verdict/check-run.ts';
 import type { Schedule } from '../../schedule/schedule.ts';

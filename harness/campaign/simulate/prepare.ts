@@ -1,8 +1,8 @@
 import { systems } from '../../../system-under-test/catalogue.ts';
 import { systemIn } from '../../../system-under-test/define/system-in.ts';
 import { configInUse, ownSystems } from '../../config/in-use.ts';
-import type { RunPlan } from '../../config/plan.ts';
-import { npmPackage } from '../../environments/local/npm-package.ts';
+import { environmentNamed } from '../../environments/catalogue.ts';
+import type { RunPlan } from '../../run/plan.ts';
 
 /**
  * Installs the patches of the simulated runtime, unless the system is a reference system. Call it before the config is
@@ -15,10 +15,7 @@ export async function patchNodeFor(system: string | undefined): Promise<void> {
 
 /** Fills the cache, so that threads do not all download the same package. @throws EnvironmentError */
 export async function fetchPackages(plan: RunPlan, notify: (line: string) => void, signal: AbortSignal): Promise<void> {
-  for (const version of [plan, plan.upgraded]) {
-    const spec = await version?.system.processes?.npmPackage?.();
-    if (spec !== undefined) await npmPackage(spec, notify, { signal });
-  }
+  await environmentNamed(plan.environment).prepare?.(plan, notify, signal);
 }
 
 /** True for a system that was passed as an object, which other threads and processes cannot load. */

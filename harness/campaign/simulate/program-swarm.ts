@@ -3,7 +3,7 @@ import { drawMixture } from '../../../nemesis/mixture.ts';
 import { pickWeighted } from '../../../nemesis/random.ts';
 import type { System } from '../../../system-under-test/contract/system.ts';
 import { managedNodes, routesOf } from '../../../system-under-test/contract/topology.ts';
-import type { RunRequest } from '../../config/plan.ts';
+import type { RunRequest } from '../../run/plan.ts';
 import { UsageError } from '../../support/errors.ts';
 import { pick, type Random } from '../../support/random.ts';
 import { knownWorkloads, operationNames, workloads, workloadsFor } from '../../workloads/catalogue.ts';

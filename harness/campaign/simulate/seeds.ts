@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { RunRequest } from '../../config/plan.ts';
+import type { RunRequest } from '../../run/plan.ts';
 import { UsageError } from '../../support/errors.ts';
 import { type Executor, NoResult, type SeedUnit } from '../work/unit.ts';
 import type { Trace } from './divergence.ts';

@@ -1,10 +1,10 @@
-import { plan, type RunRequest } from '../../config/plan.ts';
 import { formatStory } from '../../diagnosis/story.ts';
+import { plan, type RunRequest } from '../../run/plan.ts';
 import { crashChecker } from '../../run/verdict/check-run.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
-import { shrink } from '../../schedule/shrinking/shrink.ts';
 import type { Finding, VerdictRecord } from '../../store/run-record.ts';
 import { UsageError } from '../../support/errors.ts';
+import { shrink } from '../shrinking/shrink.ts';
 import { primaryChecker } from './catches.ts';
 import { historyDigest, simulatedRun } from './one-run.ts';
 

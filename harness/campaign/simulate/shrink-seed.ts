@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { commandOf, plan, type RunRequest } from '../../config/plan.ts';
+import { commandOf, plan, type RunRequest } from '../../run/plan.ts';
 import { replayCommand, runAndStore } from '../../run/stored-run.ts';
 import { files } from '../../store/names.ts';
 import { errorFields } from '../../store/run-summary.ts';

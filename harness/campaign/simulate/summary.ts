@@ -1,4 +1,4 @@
-import { commandOf, plan, type RunRequest } from '../../config/plan.ts';
+import { commandOf, plan, type RunRequest } from '../../run/plan.ts';
 import type { VerdictKind } from '../../store/run-record.ts';
 import { counted, shellCommand } from '../../support/format.ts';
 import { type Divergence, formatDivergence } from './divergence.ts';

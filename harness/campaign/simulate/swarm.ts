@@ -1,9 +1,9 @@
 import { drawMixture } from '../../../nemesis/mixture.ts';
 import { logBetween, pickWeighted } from '../../../nemesis/random.ts';
 import type { System } from '../../../system-under-test/contract/system.ts';
-import type { RunRequest } from '../../config/plan.ts';
-import { isolationWhereChecked } from '../../config/plan.ts';
 import { simulatedSecret, systemNamed } from '../../config/systems.ts';
+import type { RunRequest } from '../../run/plan.ts';
+import { isolationWhereChecked } from '../../run/plan.ts';
 import { integer, pick, type Random, randomFrom } from '../../support/random.ts';
 import { workloadNamed, workloadsFor } from '../../workloads/catalogue.ts';
 import { withinLimits } from '../../workloads/known-limits.ts';

@@ -1,6 +1,6 @@
 /** The work of `faultline simulate` and of `simulate()`. */
 
-import { plan } from '../../config/plan.ts';
+import { plan } from '../../run/plan.ts';
 import { monotonicMs } from '../../support/host.ts';
 import type { Executor } from '../work/unit.ts';
 import { divergenceOf, type Trace } from './divergence.ts';

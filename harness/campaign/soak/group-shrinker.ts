@@ -1,4 +1,4 @@
-import type { RunRequest } from '../../config/plan.ts';
+import type { RunRequest } from '../../run/plan.ts';
 import type { SoakGroup, SoakRecord } from './record.ts';
 import type { Shrink, ShrinkResult } from './shrink-example.ts';
 

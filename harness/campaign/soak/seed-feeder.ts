@@ -1,4 +1,4 @@
-import type { RunRequest } from '../../config/plan.ts';
+import type { RunRequest } from '../../run/plan.ts';
 import type { SeedReport } from '../simulate/one-run.ts';
 import { type Executor, NoResult } from '../work/unit.ts';
 import type { SoakGroup, SoakRecord } from './record.ts';

@@ -3,7 +3,7 @@ import { readlinkSync, rmdirSync, rmSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import Tinypool from 'tinypool';
 import { configPath } from '../../config/in-use.ts';
-import type { RunRequest } from '../../config/plan.ts';
+import type { RunRequest } from '../../run/plan.ts';
 import { replayCommand } from '../../run/stored-run.ts';
 import { latest } from '../../store/names.ts';
 import { removeRuns } from '../../store/old-passes.ts';

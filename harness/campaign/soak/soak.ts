@@ -1,5 +1,5 @@
 /** The work of `faultline simulate --for`: simulates seeds until the time is up. */
-import type { RunRequest } from '../../config/plan.ts';
+import type { RunRequest } from '../../run/plan.ts';
 import { nsPerMs, type Time } from '../../support/time.ts';
 import type { Executor } from '../work/unit.ts';
 import { GroupShrinker } from './group-shrinker.ts';

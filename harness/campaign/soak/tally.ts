@@ -1,5 +1,5 @@
 /** Adds the outcome of a seed to the record of a soak. */
-import { commandOf, plan, type RunRequest } from '../../config/plan.ts';
+import { commandOf, plan, type RunRequest } from '../../run/plan.ts';
 import { primaryChecker } from '../simulate/catches.ts';
 import { formatDivergence } from '../simulate/divergence.ts';
 import type { SeedReport } from '../simulate/one-run.ts';

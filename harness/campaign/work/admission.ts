@@ -1,12 +1,14 @@
 /** Decides which units may go through a queue. A job selects among code that the worker has, and supplies none. */
+
 import { z } from 'zod';
 import { faultNameIn } from '../../../nemesis/fault-length.ts';
 import { maelstromPrefix } from '../../../system-under-test/contract/maelstrom.ts';
 import { builtInSystems } from '../../config/built-in-systems.ts';
 import { configInUse } from '../../config/in-use.ts';
 import { declaredOptionName } from '../../config/option-aliases.ts';
-import { plan, type RunRequest } from '../../config/plan.ts';
 import { simulatedSecret, systemNamed } from '../../config/systems.ts';
+import { environments } from '../../environments/catalogue.ts';
+import { plan, type RunRequest } from '../../run/plan.ts';
 import { UsageError, unknownName } from '../../support/errors.ts';
 import { isModulePath } from '../../support/module-file.ts';
 import { oneLine } from '../../support/terminal.ts';
@@ -15,7 +17,7 @@ import { builtInCode, configCode } from './code-version.ts';
 import type { WorkUnit } from './unit.ts';
 
 /** In the others, a run would act on a cluster that workers share. */
-const environments = ['local', 'docker', 'simulated'];
+const queued = environments.filter(({ nodes }) => nodes !== 'existing').map(({ name }) => name);
 
 /** Becomes an argument of the run's process, so it cannot start with a dash. */
 const words = (max: number) =>
@@ -133,9 +135,9 @@ function requireKnown(request: RunRequest): void {
   const { system, environment, options } = request;
   const systems = [...builtInSystems, ...(configInUse().systemNames ?? [])];
   if (!systems.includes(system)) throw unknownName('system', system, systems);
-  if (!environments.includes(environment))
+  if (!queued.includes(environment))
     throw new UsageError(
-      `expected the environment local, docker or simulated, found '${environment}'; test your own cluster without --queue`,
+      `expected the environment ${queued.slice(0, -1).join(', ')} or ${queued.at(-1)}, found '${environment}'; test your own cluster without --queue`,
     );
   for (const [option, value] of Object.entries(options)) {
     if (option in Object.prototype) throw new UsageError(`unknown option '${option}'`);

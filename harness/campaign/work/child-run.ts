@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { argumentsOf } from '../../config/plan.ts';
+import { argumentsOf } from '../../run/plan.ts';
 import { errorFields, type RunSummary } from '../../store/run-summary.ts';
 import { exitCodes } from '../../support/exit-codes.ts';
 import { now } from '../../support/host.ts';

@@ -2,6 +2,7 @@
  * A run loads a thousand source files, and so does each of its client processes. Where it makes no difference, the runs
  * of a clone start from a bundle instead, which is built once for each state of the sources.
  */
+
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, readdir, rename, rm, stat, utimes, writeFile } from 'node:fs/promises';
@@ -9,7 +10,8 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { systems as referenceSystems } from '../../../system-under-test/catalogue.ts';
 import { configPath } from '../../config/in-use.ts';
-import type { RunRequest } from '../../config/plan.ts';
+import { findEnvironment } from '../../environments/catalogue.ts';
+import type { RunRequest } from '../../run/plan.ts';
 import { now } from '../../support/host.ts';
 import { packaged, root } from '../../support/installation.ts';
 import { isModulePath } from '../../support/module-file.ts';
@@ -38,7 +40,9 @@ export async function bundledCliFor(request: RunRequest): Promise<string | undef
 
 /** Users' modules may import the sources, and containers get a copy of them. */
 export const usesOnlyOwnCode = ({ system, workload, environment }: RunRequest): boolean =>
-  environment === 'local' && Object.hasOwn(referenceSystems, system) && !isModulePath(workload);
+  findEnvironment(environment)?.nodes === 'processes' &&
+  Object.hasOwn(referenceSystems, system) &&
+  !isModulePath(workload);
 
 /** The bundle has the path of the clone in it. */
 const stateOfSources = (): string =>

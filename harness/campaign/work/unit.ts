@@ -1,6 +1,6 @@
 /** The unit of work of `simulate`, `campaign` and `scorecard`, and the interface of whatever executes it. */
 import { createHash } from 'node:crypto';
-import type { RunRequest } from '../../config/plan.ts';
+import type { RunRequest } from '../../run/plan.ts';
 import type { RunSummary } from '../../store/run-summary.ts';
 import { EnvironmentError } from '../../support/errors.ts';
 import type { SeedJob, SeedResult } from '../simulate/one-run.ts';

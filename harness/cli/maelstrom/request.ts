@@ -2,7 +2,7 @@
 import { implies } from '../../../checkers/transactions/isolation.ts';
 import { maelstromSystemName } from '../../../system-under-test/contract/maelstrom.ts';
 import { maelstromSystem } from '../../config/maelstrom-system.ts';
-import type { RunRequest } from '../../config/plan.ts';
+import type { RunRequest } from '../../run/plan.ts';
 import { UsageError } from '../../support/errors.ts';
 import { readTextFile } from '../../support/text-file.ts';
 import { durationMs, lacksUnit } from '../../support/units.ts';

@@ -1,8 +1,9 @@
 import { appendFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { patchNodeFor } from '../../campaign/simulate/prepare.ts';
-import { plan as planOf, type RunPlan, type RunRequest } from '../../config/plan.ts';
+import { isSimulated } from '../../environments/simulated/is-simulated.ts';
 import { runSummary } from '../../report/run-text.ts';
+import { plan as planOf, type RunPlan, type RunRequest } from '../../run/plan.ts';
 import { runAndStore, type StoredRun } from '../../run/stored-run.ts';
 import { linkAsMaelstrom } from '../../store/maelstrom-links.ts';
 import { maelstromFiles } from '../../store/names.ts';
@@ -30,7 +31,7 @@ const lastLines: Readonly<Record<ExitOutcome, string>> = {
 export async function runTests(given: TestArguments): Promise<number> {
   const request = requestOf(given, freshSeed(), (line) => logToStderr(`faultline: warning: ${line}`));
   const count = wholeNumber(given, 'test-count', 1)!;
-  if (request.environment === 'simulated') await patchNodeFor(request.system);
+  if (isSimulated(request.environment)) await patchNodeFor(request.system);
   const store = resolve(given.last('store')!);
   const interrupt = onInterrupt();
   try {

@@ -17,12 +17,13 @@ import { realTime } from '../../support/real-time.ts';
 import { nsPerMs, sleep, type Time } from '../../support/time.ts';
 import { imageExists } from '../docker/base-image.ts';
 import { buildImage, engine as reachEngine } from '../docker/image.ts';
-import { type ClusterPlan, type Crash, type Environment, type RunningCluster, readyTimeoutMs } from '../environment.ts';
-import { connectionCapability } from '../local/proxy-control.ts';
+import type { ClusterPlan, Crash, Environment, RunningCluster } from '../environment.ts';
 import { SupervisedClients } from '../local/supervised-clients.ts';
+import { connectionCapability } from '../network/proxy-control.ts';
 import { NodeControl } from '../node-control.ts';
 import { startOrStop } from '../start-or-stop.ts';
 import { startInOrder } from '../start-order.ts';
+import { compose as descriptor } from './descriptor.ts';
 import { NetworkFaults } from './network-faults.ts';
 import { Project } from './project.ts';
 import { ProjectNodes } from './project-nodes.ts';
@@ -117,7 +118,7 @@ class ComposeCluster implements RunningCluster {
 
   #bootstrap(): Promise<void> {
     const { system } = this.#plan;
-    const processes = { ...system.processes!, readyWithinMs: readyTimeoutMs(system, 'compose') };
+    const processes = { ...system.processes!, readyWithinMs: descriptor.readyTimeoutMs!(system) };
     return startInOrder({
       plan: { ...this.#plan, system: { ...system, processes } },
       time: this.#time,

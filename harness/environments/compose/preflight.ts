@@ -1,21 +1,16 @@
 /** For `doctor --system`: what a run on the system's Compose project would find. Starts nothing of the user's. */
+
 import type Docker from 'dockerode';
 import type { System } from '../../../system-under-test/contract/system.ts';
 import { findCompose, runSync } from '../../config/compose-command.ts';
 import { resolveCompose } from '../../config/compose-project.ts';
+import type { DoctorCheck } from '../descriptor.ts';
 import { engine as reachEngine } from '../docker/engine.ts';
 import { ensureImage } from '../docker/image.ts';
 import { labelsOf } from '../docker/labels.ts';
 import { routeTo } from './client-route.ts';
 import { inspectNetwork } from './node-network.ts';
 import { containerOf } from './project.ts';
-
-interface Finding {
-  readonly what: string;
-  readonly state: string;
-  /** Undefined if only a run can decide. */
-  readonly ok: boolean | undefined;
-}
 
 /** Tries it in a container that has no network. */
 async function canChangeFirewalls(engine: Docker): Promise<boolean> {
@@ -35,8 +30,8 @@ async function canChangeFirewalls(engine: Docker): Promise<boolean> {
 export async function checkCompose(
   system: System,
   options: Readonly<Record<string, string>>,
-): Promise<readonly Finding[]> {
-  const findings: Finding[] = [];
+): Promise<readonly DoctorCheck[]> {
+  const findings: DoctorCheck[] = [];
   let what = 'Compose';
   const found = (state: string, ok: boolean | undefined): void => void findings.push({ what, state, ok });
   try {

@@ -29,7 +29,7 @@ export function clean(liveDirectory: string): CleanResult {
 
 /** One line per finding, for the terminal. */
 export function formatCleanResult({ ended, inProgress, unreadable }: CleanResult): string[] {
-  const lines = [
+  return [
     ...ended.map(({ cluster, processes, dataDirectory }) => {
       const names = processes.map(({ name, pid }) => `${name} (${pid})`).join(', ');
       const data = dataDirectory === undefined ? '' : `; removed ${dataDirectory}`;
@@ -38,5 +38,4 @@ export function formatCleanResult({ ended, inProgress, unreadable }: CleanResult
     ...inProgress.map(({ cluster, harnessPid }) => `run ${cluster} is in progress (process ${harnessPid}): skipped`),
     ...unreadable.map(({ path, why }) => `${path} is not a run's process list: skipped (${why})`),
   ];
-  return lines.length > 0 ? lines : ['nothing to clean'];
 }

@@ -9,8 +9,8 @@ import { TimeLimit } from '../../client/time-limit.ts';
 import { environmentFor } from '../../config/systems.ts';
 import type { Time } from '../../support/time.ts';
 import type { ClusterPlan } from '../environment.ts';
+import { ClientProxies } from '../network/client-proxies.ts';
 import { ClientProcess, ProcessPerformer } from './client-processes.ts';
-import { ClientProxies } from './client-proxies.ts';
 
 const script = fileURLToPath(new URL('../../cli/client-process.ts', import.meta.url));
 

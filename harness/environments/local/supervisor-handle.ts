@@ -4,10 +4,10 @@ import { fileURLToPath } from 'node:url';
 import type { Link, LinkQuality, NodeName } from '../../../nemesis/cluster.ts';
 import type { Address } from '../../client/http-transport.ts';
 import { EnvironmentError } from '../../support/errors.ts';
+import type { Links } from '../network/link-capabilities.ts';
+import { type ProbeRequest, type ProbeResult, sendProbe } from '../network/link-probe.ts';
+import type { ProxyControl } from '../network/proxy-control.ts';
 import { describeExit, waitForExit } from './child.ts';
-import type { Links } from './link-capabilities.ts';
-import { type ProbeRequest, type ProbeResult, sendProbe } from './link-probe.ts';
-import type { ProxyControl } from './proxy-control.ts';
 import { startIpcChild } from './start-child.ts';
 import type {
   LinkCount,

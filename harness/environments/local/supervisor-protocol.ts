@@ -1,8 +1,8 @@
 /** The IPC protocol between the harness and its supervisor. Every request gets a response. */
 import type { Link, LinkQuality } from '../../../nemesis/cluster.ts';
 import type { Address } from '../../client/http-transport.ts';
-import type { LinkCounters } from './link-proxy.ts';
-import type { ProxyReport, ProxyRequest } from './proxy-control.ts';
+import type { LinkCounters } from '../network/link-proxy.ts';
+import type { ProxyReport, ProxyRequest } from '../network/proxy-control.ts';
 
 /** Passed to the supervisor as JSON, in its only argument. */
 export interface SupervisorConfig {

@@ -13,7 +13,7 @@ import {
   type Partitioning,
   retransmissionMs,
 } from '../../../nemesis/cluster.ts';
-import { linkName } from '../local/link-capabilities.ts';
+import { linkName } from '../network/link-capabilities.ts';
 import { type Host, obstacleOf } from './host.ts';
 
 /** What the rules need to know about a host. */

@@ -1,18 +1,13 @@
 import type { System } from '../../../system-under-test/contract/system.ts';
+import type { DoctorCheck } from '../descriptor.ts';
 import { Host, obstacleOf } from './host.ts';
 import { HostLinks } from './links.ts';
 
-interface Finding {
-  readonly what: string;
-  readonly state: string;
-  readonly ok: boolean | undefined;
-}
-
 /** Reports which hosts can be reached and which faults they support. It injects no fault. */
-export async function checkSsh({ ssh }: System): Promise<readonly Finding[]> {
+export async function checkSsh({ ssh }: System): Promise<readonly DoctorCheck[]> {
   if (ssh === undefined) return [{ what: 'ssh', state: "the system has no field 'ssh'", ok: false }];
   const hosts: Host[] = [];
-  const check = async (index: number): Promise<Finding> => {
+  const check = async (index: number): Promise<DoctorCheck> => {
     const what = `host of n${index + 1}`;
     try {
       const host = new Host(ssh, index);
@@ -24,7 +19,7 @@ export async function checkSsh({ ssh }: System): Promise<readonly Finding[]> {
       return { what, state: (error as Error).message.replaceAll('\n', ' '), ok: false };
     }
   };
-  const fault = (what: string, obstacle: string | undefined): Finding =>
+  const fault = (what: string, obstacle: string | undefined): DoctorCheck =>
     obstacle === undefined ? { what, state: 'available', ok: true } : { what, state: obstacle, ok: undefined };
   const onAll = (work: (host: Host) => Promise<unknown>) => obstacleOf(Promise.all(hosts.map(work)));
   try {

@@ -1,3 +1,4 @@
+import { isSimulated } from '../../environments/simulated/is-simulated.ts';
 import type { RunRecord } from '../../store/run-record.ts';
 import type { Report } from './report.ts';
 
@@ -15,7 +16,7 @@ export function commandsOf({ run, replay, verdict }: Pick<Report, 'run' | 'repla
     return [{ what: isSlow(run) ? 'Run longer, at a higher rate' : 'Run longer', command: longer }, repeat];
   if (verdict?.verdict !== 'violation') return [repeat];
   const shrink = shrinkCommand(run.command);
-  if (run.environment === 'simulated' && shrink !== undefined)
+  if (isSimulated(run.environment) && shrink !== undefined)
     return [repeat, { what: 'Shrink it to the smallest run that still fails', command: shrink }];
   if (replay === undefined) return [repeat];
   return [repeat, { what: 'Replay the same faults, up to ten times', command: [...replay, '--times', '10'] }];

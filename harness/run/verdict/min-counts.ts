@@ -1,5 +1,5 @@
-import type { RunPlan } from '../../config/plan.ts';
 import type { MinCounts } from '../../store/run-record.ts';
+import type { RunPlan } from '../plan.ts';
 import { minOkDuringFault, minOkOverall } from './coverage.ts';
 
 /** The share of its planned operations that each kind must complete. Workloads choose some kinds far less often. */

@@ -1,6 +1,6 @@
 import { afterAll, expect, test } from 'vitest';
 import { campaignRun } from '../../../harness/campaign/finished-run.ts';
-import { defaults, plan } from '../../../harness/config/plan.ts';
+import { defaults, plan } from '../../../harness/run/plan.ts';
 import { createRunDirectory, writeRunRecord } from '../../../harness/store/layout.ts';
 import { temporaryStore } from '../../support/command-line.ts';
 import { sampleRun } from '../store/sample-run.ts';

@@ -7,7 +7,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { runCampaign } from '../../../harness/campaign/campaign.ts';
 import { defaultCampaign } from '../../../harness/campaign/campaign-file.ts';
 import { LocalExecutor } from '../../../harness/campaign/work/local-executor.ts';
-import { defaults, plan } from '../../../harness/config/plan.ts';
+import { defaults, plan } from '../../../harness/run/plan.ts';
 import { exitCodes } from '../../../harness/support/exit-codes.ts';
 import { temporaryStore } from '../../support/command-line.ts';
 

@@ -14,7 +14,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { freePorts } from '../../../harness/environments/local/free-ports.ts';
+import { freePorts } from '../../../harness/environments/network/free-ports.ts';
 import { processState } from '../../../harness/support/process-table.ts';
 
 vi.setConfig({ testTimeout: 120_000 });

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { documentedOptionName } from '../../../harness/config/option-aliases.ts';
-import { defaults, plan } from '../../../harness/config/plan.ts';
+import { defaults, plan } from '../../../harness/run/plan.ts';
 import { errorFields } from '../../../harness/store/run-summary.ts';
 import { parseNemesis, scenarioNames, scenarioSummaries } from '../../../nemesis/nemeses.ts';
 import { systems } from '../../../system-under-test/catalogue.ts';

@@ -3,7 +3,7 @@ import { expandCampaign, maxCampaignRuns, parseCampaign } from '../../../harness
 import { simulatedRun } from '../../../harness/campaign/simulate/one-run.ts';
 import { swarmRequest } from '../../../harness/campaign/simulate/swarm.ts';
 import { registerSystem } from '../../../harness/config/in-use.ts';
-import { argumentsOf, defaults, plan, type RunRequest } from '../../../harness/config/plan.ts';
+import { argumentsOf, defaults, plan, type RunRequest } from '../../../harness/run/plan.ts';
 import { isolationOf } from '../../../harness/workloads/isolation.ts';
 import { defineSystem } from '../../../system-under-test/define/define-system.ts';
 

@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { resolveSchedule } from '../../../harness/cli/resolve-schedule.ts';
-import { defaults } from '../../../harness/config/plan.ts';
+import { defaults } from '../../../harness/run/plan.ts';
 import { serialise } from '../../../harness/store/run-record.ts';
 import { faultline } from '../../support/command-line.ts';
 import { outcomeOf } from '../../system-under-test/contract/exchange.ts';

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { plan } from '../../../harness/config/plan.ts';
+import { plan } from '../../../harness/run/plan.ts';
 import { maelstromSystemName } from '../../../system-under-test/contract/maelstrom.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'faultline-maelstrom-'));

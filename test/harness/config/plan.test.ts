@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { defaultCampaign, expandCampaign, parseCampaign } from '../../../harness/campaign/campaign-file.ts';
-import { commandOf, plan, type RunRequest } from '../../../harness/config/plan.ts';
+import { commandOf, plan, type RunRequest } from '../../../harness/run/plan.ts';
 import { UsageError } from '../../../harness/support/errors.ts';
 import { exitCodes, mostSevere } from '../../../harness/support/exit-codes.ts';
 import { concurrency, durationMs, sizeBytes } from '../../../harness/support/units.ts';
@@ -53,7 +53,7 @@ describe('a plan', () => {
       /clients of workload 'register' are not processes; use one of fenced-lock, unfenced-lock/,
     ],
     [{ environment: 'locall' }, /unknown environment 'locall': did you mean 'local'/],
-    [{ environment: 'external' }, /'raft-kv' has no external nodes/],
+    [{ environment: 'external' }, /needs a field 'external' in the definition of system 'raft-kv'/],
     [{ nodes: 0 }, /--nodes: 0 must be a whole number from 1 to 9/],
     [{ nodes: 2.5 }, /--nodes: 2.5/],
     [{ seed: -1 }, /--seed: -1/],

@@ -1,5 +1,5 @@
 import { type SimulatedRun, type SimulationOptions, simulatedRun } from '../../../harness/campaign/simulate/one-run.ts';
-import type { RunRequest } from '../../../harness/config/plan.ts';
+import type { RunRequest } from '../../../harness/run/plan.ts';
 
 const defaults: RunRequest = {
   system: 'raft-kv',

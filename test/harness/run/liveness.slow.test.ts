@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { SimulatedRun } from '../../../harness/campaign/simulate/one-run.ts';
-import { defaults, plan } from '../../../harness/config/plan.ts';
+import { defaults, plan } from '../../../harness/run/plan.ts';
 import { runAndStore } from '../../../harness/run/stored-run.ts';
 import { livenessChecker } from '../../../harness/run/verdict/check-run.ts';
 import { temporaryStore } from '../../support/command-line.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { defaults, plan } from '../../../harness/config/plan.ts';
+import { defaults, plan } from '../../../harness/run/plan.ts';
 import { RunProgress } from '../../../harness/run/run-progress.ts';
 
 const request = { ...defaults, workload: 'set', nemesis: 'kill,partition', seed: 7, bugs: [], options: {} };

@@ -3,7 +3,7 @@ import type { HistoryEvent } from '../../../checkers/history/operation.ts';
 import { requestForBug } from '../../../harness/campaign/scorecard/bug-request.ts';
 import { simulatedRun } from '../../../harness/campaign/simulate/one-run.ts';
 import { swarmRequest } from '../../../harness/campaign/simulate/swarm.ts';
-import type { RunRequest } from '../../../harness/config/plan.ts';
+import type { RunRequest } from '../../../harness/run/plan.ts';
 import { parseSchedule, type Schedule, serialiseSchedule } from '../../../harness/schedule/schedule.ts';
 import { withLeader } from '../../../harness/schedule/swap-leader.ts';
 import { systems } from '../../../system-under-test/catalogue.ts';

@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { builtInWorkload, defineWorkload } from '../../../harness/api/index.ts';
 import { simulatedRun } from '../../../harness/campaign/simulate/one-run.ts';
-import { defaults } from '../../../harness/config/plan.ts';
+import { defaults } from '../../../harness/run/plan.ts';
 import { registerUserWorkloads, workloadNamed } from '../../../harness/workloads/catalogue.ts';
 import { parseWorkload } from '../../../harness/workloads/workload-file.ts';
 

@@ -3,7 +3,7 @@ import { join, relative, resolve } from 'node:path';
 import { expect, test } from 'vitest';
 import { simulatedRun } from '../../../harness/campaign/simulate/one-run.ts';
 import { checksOfRun } from '../../../harness/cli/check/run-checks.ts';
-import { commandOf, defaults, plan, type RunRequest } from '../../../harness/config/plan.ts';
+import { commandOf, defaults, plan, type RunRequest } from '../../../harness/run/plan.ts';
 import { writeRunRecord } from '../../../harness/store/layout.ts';
 import { workloadNamed } from '../../../harness/workloads/catalogue.ts';
 import { fitToSystem } from '../../../harness/workloads/fit-to-system.ts';

@@ -11,7 +11,7 @@ import { QueueWorker } from '../../../../harness/campaign/queue/worker.ts';
 import type { SeedReport } from '../../../../harness/campaign/simulate/one-run.ts';
 import { offeredCode } from '../../../../harness/campaign/work/admission.ts';
 import { NoResult, type RunUnit, type SeedUnit, type WorkUnit } from '../../../../harness/campaign/work/unit.ts';
-import { defaults } from '../../../../harness/config/plan.ts';
+import { defaults } from '../../../../harness/run/plan.ts';
 import type { RunSummary } from '../../../../harness/store/run-summary.ts';
 import { EnvironmentError, UsageError } from '../../../../harness/support/errors.ts';
 import { temporaryStore } from '../../../support/command-line.ts';

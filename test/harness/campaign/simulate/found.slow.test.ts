@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { simulatedRun } from '../../../../harness/campaign/simulate/one-run.ts';
-import { defaults, type RunRequest } from '../../../../harness/config/plan.ts';
+import { defaults, type RunRequest } from '../../../../harness/run/plan.ts';
 import { parseSchedule } from '../../../../harness/schedule/schedule.ts';
 
 interface Found {

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { SeedReport } from '../../../../harness/campaign/simulate/one-run.ts';
 import { simulateSeeds } from '../../../../harness/campaign/simulate/seeds.ts';
 import { NoResult } from '../../../../harness/campaign/work/unit.ts';
-import type { RunRequest } from '../../../../harness/config/plan.ts';
+import type { RunRequest } from '../../../../harness/run/plan.ts';
 
 const outcome = fc.constantFrom(...Array<string>(12).fill('pass'), 'violation', 'violation', 'lost', 'throws');
 

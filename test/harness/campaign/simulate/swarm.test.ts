@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { simulatedRun } from '../../../../harness/campaign/simulate/one-run.ts';
 import { swarmRequest } from '../../../../harness/campaign/simulate/swarm.ts';
-import { plan, type RunRequest } from '../../../../harness/config/plan.ts';
+import { plan, type RunRequest } from '../../../../harness/run/plan.ts';
 import { workloadsFor } from '../../../../harness/workloads/catalogue.ts';
 import { parseNemesis } from '../../../../nemesis/nemeses.ts';
 import { systems } from '../../../../system-under-test/catalogue.ts';

@@ -9,7 +9,7 @@ import { idOf, type WorkUnit } from '../../../../harness/campaign/work/unit.ts';
 import { pluggedIn } from '../../../../harness/config/built-in-systems.ts';
 import { activateConfig } from '../../../../harness/config/in-use.ts';
 import { loadConfig } from '../../../../harness/config/load.ts';
-import { defaults, plan } from '../../../../harness/config/plan.ts';
+import { defaults, plan } from '../../../../harness/run/plan.ts';
 
 const project = mkdtempSync(join(tmpdir(), 'faultline-admission-'));
 const write = (name: string, text: string): string => {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { usesOnlyOwnCode } from '../../../../harness/campaign/work/clone-bundle.ts';
-import { defaults } from '../../../../harness/config/plan.ts';
+import { defaults } from '../../../../harness/run/plan.ts';
 
 const request = { ...defaults, system: 'raft-kv', workload: 'register', seed: 1, bugs: [], options: {} };
 

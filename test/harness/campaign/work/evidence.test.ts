@@ -8,8 +8,8 @@ import { onProcesses } from '../../../../harness/campaign/scorecard/on-processes
 import { type PackedRun, packRun, unpackRun } from '../../../../harness/campaign/work/evidence.ts';
 import { packFiles, unpackFiles } from '../../../../harness/campaign/work/evidence-files.ts';
 import type { Executor, RunResult } from '../../../../harness/campaign/work/unit.ts';
-import { commandOf, defaults, plan } from '../../../../harness/config/plan.ts';
 import { unpackReport } from '../../../../harness/report/data/report.ts';
+import { commandOf, defaults, plan } from '../../../../harness/run/plan.ts';
 import { replayCommand, runAndStore } from '../../../../harness/run/stored-run.ts';
 import { type RunSummary, summarise } from '../../../../harness/store/run-summary.ts';
 import { storedRuns } from '../../../../harness/store/stored-runs.ts';

@@ -5,7 +5,7 @@ import { models } from '../../../../checkers/models/models.ts';
 import { properties } from '../../../../checkers/properties/catalogue.ts';
 import { requestForBug } from '../../../../harness/campaign/scorecard/bug-request.ts';
 import { simulatedRun } from '../../../../harness/campaign/simulate/one-run.ts';
-import { defaults, type RunRequest } from '../../../../harness/config/plan.ts';
+import { defaults, type RunRequest } from '../../../../harness/run/plan.ts';
 import { isWitness } from '../../../../harness/run/verdict/check-run.ts';
 import { files } from '../../../../harness/store/names.ts';
 import { serialise, type VerdictRecord } from '../../../../harness/store/run-record.ts';

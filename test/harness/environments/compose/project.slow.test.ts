@@ -6,10 +6,10 @@ import type Docker from 'dockerode';
 import { execa } from 'execa';
 import { afterAll, afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { findCompose } from '../../../../harness/config/compose-command.ts';
-import { plan } from '../../../../harness/config/plan.ts';
 import { composeEnvironment } from '../../../../harness/environments/compose/compose.ts';
 import { baseImage } from '../../../../harness/environments/docker/base-image.ts';
 import type { RunningCluster } from '../../../../harness/environments/environment.ts';
+import { plan } from '../../../../harness/run/plan.ts';
 import { root } from '../../../../harness/support/installation.ts';
 import { engineFor } from '../docker/need-engine.ts';
 

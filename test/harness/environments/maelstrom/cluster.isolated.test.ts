@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
+import { fewerNodes } from '../../../../harness/campaign/shrinking/cluster-size.ts';
 import { simulatedRun } from '../../../../harness/campaign/simulate/one-run.ts';
 import { swarmRequest } from '../../../../harness/campaign/simulate/swarm.ts';
-import { plan } from '../../../../harness/config/plan.ts';
-import { fewerNodes } from '../../../../harness/schedule/shrinking/cluster-size.ts';
+import { plan } from '../../../../harness/run/plan.ts';
 import { maelstromSystemName } from '../../../../system-under-test/contract/maelstrom.ts';
 
 const request = (mistake: string, more = {}) => ({

@@ -6,7 +6,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
-import { freePorts } from '../../../../harness/environments/local/free-ports.ts';
+import { freePorts } from '../../../../harness/environments/network/free-ports.ts';
 import { latencyProfileOf } from '../../../../harness/environments/simulated/latency-profile.ts';
 import { Volume } from '../../../../harness/environments/simulated/runtime/fs/volume.ts';
 import { parseNodeCommand } from '../../../../harness/environments/simulated/runtime/modules/node-command.ts';

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { simulatedRun } from '../../../../harness/campaign/simulate/one-run.ts';
-import { defaults, type RunRequest } from '../../../../harness/config/plan.ts';
+import { defaults, type RunRequest } from '../../../../harness/run/plan.ts';
 
 const request: RunRequest = {
   ...defaults,

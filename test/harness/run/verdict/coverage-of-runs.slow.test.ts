@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { plan, type RunPlan } from '../../../../harness/config/plan.ts';
 import type { Environment, RunningCluster } from '../../../../harness/environments/environment.ts';
 import { localEnvironment } from '../../../../harness/environments/local/local.ts';
 import { HistoryFile } from '../../../../harness/run/history-file.ts';
+import { plan, type RunPlan } from '../../../../harness/run/plan.ts';
 import { run } from '../../../../harness/run/run.ts';
 import { createRunDirectory } from '../../../../harness/store/layout.ts';
 import { exitCodes } from '../../../../harness/support/exit-codes.ts';

@@ -4,7 +4,7 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { readHistory } from '../../../../checkers/history/format.ts';
 import type { Verdict } from '../../../../checkers/verdict.ts';
 import { simulatedRun } from '../../../../harness/campaign/simulate/one-run.ts';
-import { defaults, type RunRequest } from '../../../../harness/config/plan.ts';
+import { defaults, type RunRequest } from '../../../../harness/run/plan.ts';
 import { storedEvidence } from '../../../../harness/run/verdict/stored-evidence.ts';
 import { files } from '../../../../harness/store/names.ts';
 import { type Finding, serialise, type VerdictRecord } from '../../../../harness/store/run-record.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { simulatedRun } from '../../../../harness/campaign/simulate/one-run.ts';
-import type { RunRequest } from '../../../../harness/config/plan.ts';
+import type { RunRequest } from '../../../../harness/run/plan.ts';
 
 const run = (file: string, variant: string, request: Partial<RunRequest> & { workload: string }) =>
   simulatedRun({

@@ -1,8 +1,8 @@
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { type SimulationOptions, simulatedRun } from '../../../../harness/campaign/simulate/one-run.ts';
-import { defaults, type RunRequest } from '../../../../harness/config/plan.ts';
 import { runSummary } from '../../../../harness/report/run-text.ts';
+import { defaults, type RunRequest } from '../../../../harness/run/plan.ts';
 import { maelstromSystemName } from '../../../../system-under-test/contract/maelstrom.ts';
 
 /** Runs the workload's test node on virtual time. */

@@ -1,6 +1,6 @@
 import type { Span } from '../../../nemesis/actions/action.ts';
+import type { Leadership, Schedule } from '../../schedule/schedule.ts';
 import { durationMs } from '../../support/units.ts';
-import type { Leadership, Schedule } from '../schedule.ts';
 
 /** The duration of the load. */
 export const limitMs = ({ request }: Schedule): number => durationMs(request.timeLimit, 'timeLimit');

@@ -1,7 +1,7 @@
 import { maelstromPrefix } from '../../../system-under-test/contract/maelstrom.ts';
-import { plan } from '../../config/plan.ts';
-import type { Schedule } from '../schedule.ts';
-import { renameNodes } from '../swap-leader.ts';
+import { plan } from '../../run/plan.ts';
+import type { Schedule } from '../../schedule/schedule.ts';
+import { renameNodes } from '../../schedule/swap-leader.ts';
 
 /** Removes nodes. Operations that were sent to a removed node go to a remaining one. */
 export function fewerNodes(schedule: Schedule, from: number, count: number): Schedule | undefined {

@@ -6,6 +6,14 @@ import { fitsTimeLimit } from '../../nemesis/schedule.ts';
 import type { OptionDeclaration } from '../../system-under-test/contract/options.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
 import { clientNodes, managedNodes } from '../../system-under-test/contract/topology.ts';
+import { faultSettingsFor } from '../config/fault-settings.ts';
+import { configArguments } from '../config/in-use.ts';
+import { declaredOptionName, documentedOptionName } from '../config/option-aliases.ts';
+import type { RunPlan, RunRequest } from '../config/request.ts';
+import { freshScope, referenceTo, simulatedSecret, systemNamed } from '../config/systems.ts';
+import { environmentNamed, environments, requireField } from '../environments/catalogue.ts';
+import type { EnvironmentDescriptor } from '../environments/descriptor.ts';
+import { isSimulated } from '../environments/simulated/is-simulated.ts';
 import { UsageError, unknownName } from '../support/errors.ts';
 import { concurrency, durationMs } from '../support/units.ts';
 import { workloadNamed, workloads } from '../workloads/catalogue.ts';
@@ -13,64 +21,8 @@ import { fitToSystem } from '../workloads/fit-to-system.ts';
 import { atIsolation, isolationOf, levelNamed } from '../workloads/isolation.ts';
 import { maelstromWorkload } from '../workloads/maelstrom/catalogue.ts';
 import type { Workload } from '../workloads/workload.ts';
-import { type ResolvedCompose, resolveCompose, withComposeRoles } from './compose-project.ts';
-import { faultSettingsFor } from './fault-settings.ts';
-import { configArguments } from './in-use.ts';
-import { declaredOptionName, documentedOptionName } from './option-aliases.ts';
-import { freshScope, referenceTo, type SystemReference, simulatedSecret, systemNamed } from './systems.ts';
 
-/** A run as the user requested it: the options of `faultline run`, or the fields of a campaign file. */
-export interface RunRequest {
-  readonly system: string;
-  readonly workload: string;
-  readonly nemesis: string;
-  readonly environment: string;
-  readonly nodes: number;
-  readonly concurrency: string;
-  readonly rate: number;
-  readonly timeLimit: string;
-  readonly seed: number;
-  readonly bugs: readonly string[];
-  readonly options: Readonly<Record<string, string>>;
-  /** The isolation level to check, instead of the one that the system or the workload names. */
-  readonly isolation?: string;
-}
-
-/** A validated request with its names resolved. */
-export interface RunPlan {
-  readonly request: RunRequest;
-  readonly system: System;
-  /** Lets client processes load the system. */
-  readonly reference: SystemReference;
-  /** Present in the `compose` environment. */
-  readonly compose?: ResolvedCompose;
-  readonly workload: Workload;
-  /** As written; `all` means every fault that is possible on the running cluster. */
-  readonly nemesis: string;
-  readonly environment: string;
-  /** The nodes that the run starts, or finds running. */
-  readonly nodes: readonly string[];
-  readonly concurrency: number;
-  /** Operations per second over all clients. */
-  readonly rate: number;
-  /** The duration of the load. */
-  readonly timeLimitMs: number;
-  readonly seed: number;
-  readonly bugs: readonly string[];
-  readonly options: Readonly<Record<string, string>>;
-  /** The values given for `Workload.options`. */
-  readonly workloadOptions?: Readonly<Record<string, string>>;
-  /** The isolation level that `workload` checks, if the request or the system chose one. */
-  readonly isolation?: Isolation;
-  /** The configuration that `upgrade` restarts nodes with, if an option was given as `OLD..NEW`. */
-  readonly upgraded?: Pick<RunPlan, 'system' | 'options'>;
-}
-
-export const environments = ['local', 'docker', 'compose', 'ssh', 'external', 'simulated'] as const;
-
-/** Whether the nodes, and their data, may exist before and after a run. */
-export const outlivesRun = (environment: string | undefined): boolean =>
-  environment === 'compose' || environment === 'ssh' || environment === 'external';
+export type { RunPlan, RunRequest };
 
 const maxNodes = 9;
 /** These need no proxy for each link. */
@@ -92,7 +44,7 @@ export const defaults = {
 
 /** Resolves and validates the whole request before anything starts. @throws UsageError if the request is invalid */
 export function plan(request: RunRequest): RunPlan {
-  const system = systemNamed(request.system, request.environment === 'simulated' ? simulatedSecret : undefined);
+  const system = systemNamed(request.system, isSimulated(request.environment) ? simulatedSecret : undefined);
   const named = system.maelstrom === undefined ? workloadNamed(request.workload) : undefined;
   const [workloadOptions, forSystem] = splitOptions(request, system, named);
   const fitted = named && fitToSystem(system, named, workloadOptions);
@@ -101,16 +53,18 @@ export function plan(request: RunRequest): RunPlan {
     throw new UsageError(
       `--time-limit: expected at most 50d (the limit on the duration of a run), found '${request.timeLimit}'`,
     );
-  checkEnvironment(request.environment, system);
+  const environment = environmentNamed(request.environment);
+  checkEnvironment(environment, system);
   const bugs = [...new Set(request.bugs)];
   const [options, newOptions] = [optionsOf(system, forSystem, bugs, 0), optionsOf(system, forSystem, bugs, -1)];
-  const scope = outlivesRun(request.environment) ? freshScope() : '';
+  const scope = environment.nodes === 'existing' ? freshScope() : '';
   const defined = system.configured?.(options, scope, bugs) ?? system;
-  const compose = request.environment === 'compose' ? resolveCompose(defined, options, request.nemesis) : undefined;
-  const configured = compose === undefined ? defined : withComposeRoles(defined, compose);
+  const { system: configured, ...resolved } = environment.resolve?.(defined, options, request.nemesis) ?? {
+    system: defined,
+  };
   const { topology, maelstrom } = configured;
   const workload = fitted ?? maelstromWorkload(request.workload, maelstrom!.settings);
-  const nodes = nodeNames(configured, nodesOf(request, system));
+  const nodes = nodeNames(configured, environment.nodeCount?.(system) ?? requestedNodes(request, system));
   checkNemesis(request, workload, configured, nodes);
   const seed = wholeNumber(request.seed, '--seed', 0, Number.MAX_SAFE_INTEGER);
   if (!(request.rate > 0 && Number.isFinite(request.rate)) && !(maelstrom && request.rate === 0))
@@ -124,7 +78,7 @@ export function plan(request: RunRequest): RunPlan {
     request,
     system: configured,
     reference,
-    ...(compose && { compose }),
+    ...resolved,
     workload: atIsolation(workload, isolation),
     ...(isolation === undefined ? {} : { isolation }),
     nemesis: request.nemesis,
@@ -195,16 +149,12 @@ function checkNemesis(request: RunRequest, workload: Workload, system: System, n
   }
 }
 
-/** The system file fixes the number of external nodes. For other environments it may set a maximum. */
-function nodesOf({ nodes, environment }: RunRequest, { external, ssh, processes, maelstrom, name }: System): number {
-  if (environment === 'ssh') return ssh!.hosts.length;
+/** The system file may set a maximum. */
+function requestedNodes({ nodes }: RunRequest, { processes, maelstrom }: System): number {
   const max = maelstrom === undefined ? maxNodes : maxMaelstromNodes;
-  if (environment !== 'external' && nodes > max)
+  if (nodes > max)
     throw new UsageError(`--nodes: ${nodes} must be a whole number from 1 to ${max} (the limit on nodes)`);
-  if (environment !== 'external') return Math.min(wholeNumber(nodes, '--nodes', 1, max), processes?.maxNodes ?? max);
-  if (external === undefined)
-    throw new UsageError(`system '${name}' has no external nodes: its file needs a field 'external'`);
-  return external.urls.length;
+  return Math.min(wholeNumber(nodes, '--nodes', 1, max), processes?.maxNodes ?? max);
 }
 
 function nodeNames({ topology, maelstrom }: System, size: number): readonly string[] {
@@ -215,17 +165,17 @@ function nodeNames({ topology, maelstrom }: System, size: number): readonly stri
   return given?.slice(0, size) ?? Array.from({ length: size }, (_, i) => `n${maelstrom ? i : i + 1}`);
 }
 
-function checkEnvironment(name: string, system: System): void {
-  if (!(environments as readonly string[]).includes(name)) throw unknownName('environment', name, environments);
+function checkEnvironment(environment: EnvironmentDescriptor, system: System): void {
+  const { name, field, runsMaelstromNodes } = environment;
   if (system.maelstrom !== undefined) {
-    if (name === 'local' || name === 'simulated') return;
-    throw new UsageError(`--environment: expected local or simulated for Maelstrom nodes, found '${name}'`);
+    if (runsMaelstromNodes) return;
+    const expected = environments.filter((other) => other.runsMaelstromNodes).map((other) => other.name);
+    throw new UsageError(`--environment: expected ${expected.join(' or ')} for Maelstrom nodes, found '${name}'`);
   }
-  if ((name === 'compose' || name === 'ssh') && system[name] === undefined)
-    throw new UsageError(`--environment ${name} needs a field '${name}' in the definition of system '${system.name}'`);
-  if (outlivesRun(name) || system.processes !== undefined) return;
-  const other = (['compose', 'ssh', 'external'] as const).find((field) => system[field] !== undefined);
-  const instead = other === undefined ? '' : `, or run it with --environment ${other}`;
+  requireField(environment, system);
+  if (field !== undefined || system.processes !== undefined) return;
+  const other = environments.find((one) => one.field !== undefined && system[one.field] !== undefined);
+  const instead = other === undefined ? '' : `, or run it with --environment ${other.name}`;
   throw new UsageError(
     `${missingStartMessage(system)}, which --environment ${name} needs: add a field 'start'${instead}`,
   );

@@ -1,6 +1,6 @@
 import { asyncProperty, check } from 'fast-check';
-import { plan } from '../../config/plan.ts';
-import type { Schedule } from '../schedule.ts';
+import { plan } from '../../run/plan.ts';
+import type { Schedule } from '../../schedule/schedule.ts';
 import { SmallerSchedules } from './smaller.ts';
 
 export interface ShrinkOptions {

@@ -1,5 +1,5 @@
 import { Arbitrary, type Random, Stream, stream, Value } from 'fast-check';
-import type { Schedule } from '../schedule.ts';
+import type { Schedule } from '../../schedule/schedule.ts';
 import { stages } from './stages.ts';
 
 interface SearchPosition {

@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest';
 import { requestForBug } from '../../../harness/campaign/scorecard/bug-request.ts';
+import { shrink } from '../../../harness/campaign/shrinking/shrink.ts';
+import { stages } from '../../../harness/campaign/shrinking/stages.ts';
 import { simulatedRun } from '../../../harness/campaign/simulate/one-run.ts';
 import { defaultShrinkLimits, shrinkFailure } from '../../../harness/campaign/simulate/shrink-failure.ts';
-import { plan } from '../../../harness/config/plan.ts';
+import { plan } from '../../../harness/run/plan.ts';
 import { keysOf } from '../../../harness/run/run-state.ts';
 import type { Schedule } from '../../../harness/schedule/schedule.ts';
-import { shrink } from '../../../harness/schedule/shrinking/shrink.ts';
-import { stages } from '../../../harness/schedule/shrinking/stages.ts';
 import { workloads, workloadsFor } from '../../../harness/workloads/catalogue.ts';
 import { systems } from '../../../system-under-test/catalogue.ts';
 import { simulate } from '../environments/simulation.ts';

@@ -3,8 +3,8 @@
  * removed. Only a run can show whether the result still fails.
  */
 import type { Action } from '../../../nemesis/actions/action.ts';
+import type { Schedule } from '../../schedule/schedule.ts';
 import { workloadNamed } from '../../workloads/catalogue.ts';
-import type { Schedule } from '../schedule.ts';
 import { fewerClients, fewerNodes } from './cluster-size.ts';
 import { cutOut, evenPauses, limitMs, rounded, shorterPauses, timesOf } from './times.ts';
 

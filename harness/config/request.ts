@@ -1,0 +1,52 @@
+import type { Isolation } from '../../checkers/transactions/isolation.ts';
+import type { System } from '../../system-under-test/contract/system.ts';
+import type { Workload } from '../workloads/workload.ts';
+import type { ResolvedCompose } from './compose-project.ts';
+import type { SystemReference } from './systems.ts';
+
+/** A run as the user requested it: the options of `faultline run`, or the fields of a campaign file. */
+export interface RunRequest {
+  readonly system: string;
+  readonly workload: string;
+  readonly nemesis: string;
+  readonly environment: string;
+  readonly nodes: number;
+  readonly concurrency: string;
+  readonly rate: number;
+  readonly timeLimit: string;
+  readonly seed: number;
+  readonly bugs: readonly string[];
+  readonly options: Readonly<Record<string, string>>;
+  /** The isolation level to check, instead of the one that the system or the workload names. */
+  readonly isolation?: string;
+}
+
+/** A validated request with its names resolved. */
+export interface RunPlan {
+  readonly request: RunRequest;
+  readonly system: System;
+  /** Lets client processes load the system. */
+  readonly reference: SystemReference;
+  /** Present in the `compose` environment. */
+  readonly compose?: ResolvedCompose;
+  readonly workload: Workload;
+  /** As written; `all` means every fault that is possible on the running cluster. */
+  readonly nemesis: string;
+  readonly environment: string;
+  /** The nodes that the run starts, or finds running. */
+  readonly nodes: readonly string[];
+  readonly concurrency: number;
+  /** Operations per second over all clients. */
+  readonly rate: number;
+  /** The duration of the load. */
+  readonly timeLimitMs: number;
+  readonly seed: number;
+  readonly bugs: readonly string[];
+  readonly options: Readonly<Record<string, string>>;
+  /** The values given for `Workload.options`. */
+  readonly workloadOptions?: Readonly<Record<string, string>>;
+  /** The isolation level that `workload` checks, if the request or the system chose one. */
+  readonly isolation?: Isolation;
+  /** The configuration that `upgrade` restarts nodes with, if an option was given as `OLD..NEW`. */
+  readonly upgraded?: Pick<RunPlan, 'system' | 'options'>;
+}

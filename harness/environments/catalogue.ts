@@ -1,0 +1,43 @@
+import type { System } from '../../system-under-test/contract/system.ts';
+import { UsageError, unknownName } from '../support/errors.ts';
+import { printable } from '../support/terminal.ts';
+import { compose } from './compose/descriptor.ts';
+import type { EnvironmentDescriptor } from './descriptor.ts';
+import { docker } from './docker/descriptor.ts';
+import { defaultReadyTimeoutMs, type Environment } from './environment.ts';
+import { external } from './external/descriptor.ts';
+import { local } from './local/descriptor.ts';
+import { simulated } from './simulated/descriptor.ts';
+import { ssh } from './ssh/descriptor.ts';
+
+export const environments: readonly EnvironmentDescriptor[] = [local, docker, compose, ssh, external, simulated];
+
+export const findEnvironment = (name: string | undefined): EnvironmentDescriptor | undefined =>
+  environments.find((environment) => environment.name === name);
+
+/** @throws UsageError */
+export function environmentNamed(name: string): EnvironmentDescriptor {
+  const found = findEnvironment(name);
+  if (found !== undefined) return found;
+  throw unknownName(
+    'environment',
+    name,
+    environments.map((environment) => environment.name),
+  );
+}
+
+export const createEnvironment = (name: string): Promise<Environment> =>
+  environmentNamed(name).create((line) => void process.stderr.write(`${printable(line)}\n`));
+
+/** Whether the nodes, and their data, may exist before and after a run. */
+export const outlivesRun = (name: string | undefined): boolean => findEnvironment(name)?.nodes === 'existing';
+
+/** The time that a cluster may take to become ready, and to recover from faults. */
+export const readyTimeoutMs = (system: System, name: string): number =>
+  findEnvironment(name)?.readyTimeoutMs?.(system) ?? system.processes?.readyWithinMs ?? defaultReadyTimeoutMs;
+
+/** @throws UsageError if the system does not describe the environment's cluster */
+export function requireField({ name, field }: EnvironmentDescriptor, system: System): void {
+  if (field !== undefined && system[field] === undefined)
+    throw new UsageError(`--environment ${name} needs a field '${field}' in the definition of system '${system.name}'`);
+}

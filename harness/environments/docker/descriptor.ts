@@ -1,0 +1,24 @@
+import type { EnvironmentDescriptor } from '../descriptor.ts';
+
+const reachEngine = async () => (await import('./engine.ts')).engine();
+
+export const docker: EnvironmentDescriptor = {
+  name: 'docker',
+  summary: 'containers',
+  nodes: 'containers',
+  offers: ({ processes }) => processes !== undefined,
+  prepare: async ({ system }, notify) =>
+    (await import('./image.ts')).ensureImage(await reachEngine(), notify, system.processes?.install),
+  create: async (notify) => (await import('./docker.ts')).dockerEnvironment(notify),
+  async checkTools() {
+    const { engineCapabilities } = await import('./capabilities.ts');
+    // The checks of the faults report why no engine responds.
+    const capabilities = await reachEngine().then(engineCapabilities, () => undefined);
+    return capabilities === undefined ? [] : [{ what: 'engine', state: capabilities.summary, ok: true }];
+  },
+  async clean() {
+    const engine = await reachEngine().catch(() => undefined);
+    const runs = engine === undefined ? [] : await (await import('./containers.ts')).cleanDocker(engine);
+    return { lines: runs.map((run) => `run ${run}: removed its containers and its network`) };
+  },
+};

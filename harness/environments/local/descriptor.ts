@@ -1,0 +1,17 @@
+import type { EnvironmentDescriptor } from '../descriptor.ts';
+
+export const local: EnvironmentDescriptor = {
+  name: 'local',
+  summary: 'processes',
+  nodes: 'processes',
+  runsMaelstromNodes: true,
+  offers: ({ processes, maelstrom }) => (processes ?? maelstrom) !== undefined,
+  create: async (notify) => (await import('./local.ts')).localEnvironment({ notify }),
+  async clean(store) {
+    const [{ clean, formatCleanResult }, { liveDirectoryOf }] = await Promise.all([
+      import('./clean.ts'),
+      import('./live-registry.ts'),
+    ]);
+    return { lines: formatCleanResult(clean(liveDirectoryOf(store))) };
+  },
+};

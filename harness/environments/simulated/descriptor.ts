@@ -1,0 +1,17 @@
+import type { EnvironmentDescriptor } from '../descriptor.ts';
+
+export const simulated: EnvironmentDescriptor = {
+  name: 'simulated',
+  summary: 'virtual time; for Node programs',
+  nodes: 'virtual',
+  runsMaelstromNodes: true,
+  offers: ({ simulation }) => simulation !== undefined,
+  async prepare(plan, notify, signal) {
+    for (const version of [plan, plan.upgraded]) {
+      const spec = await version?.system.processes?.npmPackage?.();
+      if (spec !== undefined)
+        await (await import('../local/npm-package.ts')).npmPackage(spec, notify, signal && { signal });
+    }
+  },
+  create: async () => (await import('./simulated.ts')).simulatedEnvironment(),
+};

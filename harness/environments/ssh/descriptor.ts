@@ -1,0 +1,19 @@
+import { runSync } from '../../config/compose-command.ts';
+import type { EnvironmentDescriptor } from '../descriptor.ts';
+
+export const ssh: EnvironmentDescriptor = {
+  name: 'ssh',
+  summary: 'your hosts',
+  nodes: 'existing',
+  field: 'ssh',
+  nodeCount: (system) => system.ssh!.hosts.length,
+  hasLinks: (system) => system.ssh!.hosts.length > 1,
+  readyTimeoutMs: (system) => 1000 * (system.ssh?.readyWithinSeconds ?? 60),
+  create: async (notify) => (await import('./ssh.ts')).sshEnvironment(notify),
+  async checkTools() {
+    const { status, stderr } = runSync('ssh', ['-V']);
+    if (status === 0) return [{ what: 'ssh', state: stderr.trim(), ok: true }];
+    return [{ what: 'ssh', state: 'not found; only --environment ssh needs it', ok: undefined }];
+  },
+  preflight: async (system) => (await import('./preflight.ts')).checkSsh(system),
+};
