@@ -2,9 +2,10 @@
  * Undoes everything that any fault can do. This is the last resort when a run ends or is aborted, and the first step on
  * a cluster in an unknown state.
  */
-import { type ActionKind, actionKinds, definitionOf, kindsOf } from './actions/action.ts';
+import { type ActionKind, actionKinds, definitionOf } from './actions/action.ts';
 import type { Repair } from './actions/definition.ts';
 import type { Cluster, Link, LinkProbe } from './cluster.ts';
+import { kindsOf } from './faults/catalogue.ts';
 import { linksIn } from './faults/link-scope.ts';
 
 export interface HealResult {

@@ -1,3 +1,5 @@
+import { faultKindNamed } from './faults/catalogue.ts';
+import type { Features } from './faults/kind.ts';
 import { faultVariants } from './nemeses.ts';
 import type { RandomSource } from './random.ts';
 import { between, pick } from './random.ts';
@@ -10,10 +12,10 @@ const singleVariantProbability = 0.35;
  * also varies by run. Omitting faults lets a run reach states that those faults would always prevent (Groce et al.,
  * Swarm testing, ISSTA 2012; TigerBeetle's simulator).
  */
-export function drawMixture(random: RandomSource, nodes: number, possible: (fault: string) => boolean): string {
+export function drawMixture(random: RandomSource, nodes: number, features: Features): string {
   const share = between(random, 0.15, 0.85);
   const faults = faultVariants(nodes)
-    .filter(([name]) => possible(name))
+    .filter(([name]) => features[faultKindNamed(name)!.needs])
     .filter(() => random() < share)
     .map(([name, variants]) =>
       variants.length > 0 && random() < singleVariantProbability ? `${name}:${pick(random, variants)}` : name,

@@ -9,35 +9,9 @@
 import type { Cluster } from './cluster.ts';
 import type { Fault } from './fault.ts';
 import { splitDuration, withDuration } from './fault-length.ts';
-import { admin } from './faults/admin.ts';
-import { clientPause } from './faults/client-pause.ts';
-import { clock, clockChanges } from './faults/clock.ts';
-import { connectionReset, lossOutcomes, lostReply } from './faults/connection.ts';
-import { dataLoss, minorityTargetSets } from './faults/data-loss.ts';
-import { disk, diskFaultKinds, survivableDiskFaultKinds } from './faults/disk.ts';
-import { kill } from './faults/kill.ts';
-import { link } from './faults/link.ts';
-import {
-  type ArgumentSyntax,
-  connectionResetArguments,
-  linkArguments,
-  lostReplyArguments,
-  partitionArguments,
-} from './faults/link-arguments.ts';
-import type { NodeGroups } from './faults/link-scope.ts';
-import { linkDefects } from './faults/link-target.ts';
-import { memberChanges, membership } from './faults/membership.ts';
-import { partition, partitionRole } from './faults/partition.ts';
+import { faultKindNamed, faultKinds } from './faults/catalogue.ts';
+import type { FaultFactory, FaultSettings } from './faults/kind.ts';
 import { shapeNames, shapes } from './faults/partition-shapes.ts';
-import { pause } from './faults/pause.ts';
-import { power } from './faults/power.ts';
-import { atRole } from './faults/role.ts';
-import { slowCpu } from './faults/slow-cpu.ts';
-import { slowDisk } from './faults/slow-disk.ts';
-import { staleLeader } from './faults/stale-leader.ts';
-import { stuckDisk } from './faults/stuck-disk.ts';
-import { type TargetSet, targetSets } from './faults/targets.ts';
-import { upgrade } from './faults/upgrade.ts';
 import { documentedScenarioName } from './scenario-aliases.ts';
 import { abdication } from './scenarios/abdication.ts';
 import { conflictingTail } from './scenarios/conflicting-tail.ts';
@@ -70,21 +44,6 @@ import { twoOrders } from './scenarios/two-orders.ts';
 import { uninformedSuccessor } from './scenarios/uninformed-successor.ts';
 import { unsyncedLeader } from './scenarios/unsynced-leader.ts';
 
-export interface FaultSettings {
-  /** The lease that clients hold in this workload; `client-pause` outlasts it. */
-  readonly leaseMs: number;
-  /** The roles that the nodes of this system have. */
-  readonly roles?: readonly string[];
-  /** The nodes that faultline starts. Each can be targeted like a role. */
-  readonly nodes?: readonly string[];
-  /** The names whose links can be targeted. */
-  readonly groups?: NodeGroups;
-  /** The system's nodes run different programs, so `all` has the faults of `forTopologies` as well. */
-  readonly hasTopology?: boolean;
-  /** The system is not a reference system, so `all` has the faults of `forPluggedIn` as well. */
-  readonly pluggedIn?: boolean;
-}
-
 export type Nemesis =
   | { readonly kind: 'faults'; readonly faults: readonly Fault[] }
   /** Every fault that turns out to be possible. */
@@ -98,65 +57,6 @@ export type Choice =
       readonly leftOut: readonly { readonly name: string; readonly why: string }[];
     }
   | { readonly kind: 'impossible'; readonly why: string };
-
-export interface FaultFactory {
-  readonly variants: readonly string[];
-  /** `variant` is one of `variants`, or undefined for all of them. */
-  make(variant: string | undefined, settings: FaultSettings): Fault;
-  /** Absent if the fault cannot target a role. */
-  atRole?(role: string): Fault;
-  /** For a fault that takes more than a variant or a role. */
-  readonly syntax?: ArgumentSyntax;
-}
-
-const oneOf = <Name extends string>(names: readonly Name[], variant: string | undefined): Name | undefined =>
-  names.find((name) => name === variant);
-
-const byTargetSet = (make: (only?: TargetSet) => ReturnType<typeof pause>): FaultFactory => ({
-  variants: targetSets,
-  make: (variant) => make(oneOf(targetSets, variant)),
-  atRole: (role) => atRole(make, role),
-});
-
-const forAll: Readonly<Record<string, FaultFactory>> = {
-  partition: {
-    variants: shapeNames,
-    make: (variant) => partition(oneOf(shapeNames, variant)),
-    atRole: partitionRole,
-    syntax: partitionArguments,
-  },
-  kill: byTargetSet(kill),
-  pause: byTargetSet(pause),
-  clock: { variants: clockChanges, make: (variant) => clock(oneOf(clockChanges, variant)) },
-  link: { variants: linkDefects, make: (variant) => link(oneOf(linkDefects, variant)), syntax: linkArguments },
-  'slow-disk': byTargetSet(slowDisk),
-  power: byTargetSet(power),
-  'slow-cpu': byTargetSet(slowCpu),
-  membership: { variants: memberChanges, make: (variant) => membership(oneOf(memberChanges, variant)) },
-  disk: { variants: diskFaultKinds, make: (variant) => disk(oneOf(diskFaultKinds, variant)) },
-  'data-loss': { variants: minorityTargetSets, make: (variant) => dataLoss(oneOf(minorityTargetSets, variant)) },
-  admin: { variants: [], make: () => admin() },
-  'client-pause': { variants: [], make: (_, settings) => clientPause(settings) },
-};
-
-/** Built-in systems get these only by name: for them, swarms and scenarios reach such states in far less time. */
-const forPluggedIn: Readonly<Record<string, FaultFactory>> = {
-  'stale-leader': { variants: [], make: () => staleLeader() },
-  'stuck-disk': byTargetSet(stuckDisk),
-  upgrade: byTargetSet(upgrade),
-};
-
-/** Other systems get these only by name, so that `all` and their seeds select what they did in release 0.1.0. */
-const forTopologies: Readonly<Record<string, FaultFactory>> = {
-  'lost-reply': {
-    variants: lossOutcomes,
-    make: (variant) => lostReply(undefined, oneOf(lossOutcomes, variant)),
-    syntax: lostReplyArguments,
-  },
-  'connection-reset': { variants: [], make: () => connectionReset(), syntax: connectionResetArguments },
-};
-
-const factories = { ...forAll, ...forPluggedIn, ...forTopologies };
 
 /** Fixed sequences of faults that lead to states which random faults rarely reach. */
 const scenarios: readonly Scenario[] = [
@@ -193,7 +93,6 @@ const scenarios: readonly Scenario[] = [
 
 /** A fault defined in the user's config. */
 export interface OwnFault extends FaultFactory {
-  readonly name: string;
   readonly summary: string;
 }
 
@@ -207,27 +106,23 @@ const factoryOf = (name: string): FaultFactory | undefined => {
   const own = ownFaults.find((known) => known.name === name);
   if (own !== undefined) return own;
   const scenario = scenarios.find((known) => known.name === name || documentedScenarioName(known.name) === name);
-  if (scenario !== undefined) return { variants: [], make: () => ({ ...faultOf(scenario), name }) };
-  return Object.hasOwn(factories, name) ? factories[name] : undefined;
+  if (scenario !== undefined) return { name, variants: [], make: () => ({ ...faultOf(scenario), name }) };
+  return faultKindNamed(name);
 };
 
 export const defaultFaultSettings: FaultSettings = { leaseMs: 1000 };
 
 type Summary = readonly [name: string, summary: string];
-const summaries = Object.entries(factories).map(
-  ([name, { make }]): Summary => [name, make(undefined, defaultFaultSettings).summary],
-);
+const summaries = faultKinds.map(({ name, make }): Summary => [name, make(undefined, defaultFaultSettings).summary]);
 
 /** The name and summary of every fault. A summary lists the variants. Faults from the config come last. */
 export const faultSummaries: readonly Summary[] = summaries;
 
-/** Every fault of `all` with the variants that a correct cluster of this size survives. */
+/** The faults of `all` for every system, with the variants that a correct cluster of this size survives. */
 export const faultVariants = (nodes: number): readonly (readonly [name: string, variants: readonly string[]])[] =>
-  Object.entries({
-    ...Object.fromEntries(Object.entries(forAll).map(([name, { variants }]) => [name, variants])),
-    partition: shapeNames.filter((shape) => shapes[shape].minNodes <= nodes),
-    disk: survivableDiskFaultKinds,
-  });
+  faultKinds
+    .filter(({ inAll }) => inAll === 'always')
+    .map(({ name, variants, survivableVariants }) => [name, survivableVariants?.(nodes) ?? variants]);
 
 /** The names that scenarios declare, which planted bugs refer to. A config may not reuse these. */
 export const scenarioNames: readonly string[] = scenarios.map(({ name }) => name);
@@ -240,7 +135,7 @@ export const scenarioSummaries: readonly (readonly [name: string, summary: strin
 const builtInNames: readonly string[] = [
   'none',
   'all',
-  ...Object.keys(factories),
+  ...faultKinds.map(({ name }) => name),
   ...scenarioSummaries.map(([name]) => name),
 ];
 const names = [...builtInNames];
@@ -338,9 +233,10 @@ export function choose(nemesis: Exclude<Nemesis, { kind: 'unknown' }>, cluster: 
 const invalidDuration = (name: string, length = ''): string =>
   `invalid duration "${length}" for ${name}: expected ${name}=10s, a range such as ${name}=5s..20s, or ${name}=10s+30s for a 30 s gap after each fault`;
 
-const every = (settings: FaultSettings): Fault[] =>
-  Object.values({ ...forAll, ...(settings.pluggedIn && forPluggedIn), ...(settings.hasTopology && forTopologies) }).map(
-    ({ make }) => make(undefined, settings),
-  );
+function every(settings: FaultSettings): Fault[] {
+  const applies = { always: true, 'plugged-in': settings.pluggedIn, topology: settings.hasTopology };
+  return faultKinds.filter(({ inAll }) => inAll && applies[inAll]).map(({ make }) => make(undefined, settings));
+}
+
 const expectedNames = (): string =>
-  `expected none, all, or a list of ${[...Object.keys(factories), ...ownFaults.map(({ name }) => name)].join(', ')}`;
+  `expected none, all, or a list of ${[...faultKinds, ...ownFaults].map(({ name }) => name).join(', ')}`;

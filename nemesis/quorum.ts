@@ -3,6 +3,7 @@
 import type { DirectedLink } from './actions/action.ts';
 import type { NodeName } from './cluster.ts';
 import type { Json } from './fault.ts';
+import { faultKindNamed } from './faults/catalogue.ts';
 import { smallestMajority } from './faults/targets.ts';
 
 export interface Loss {
@@ -21,14 +22,12 @@ export function hasQuorum(nodes: readonly NodeName[], { gone, cut }: Loss): bool
   return alive.some((node) => followers(node) >= smallestMajority(nodes.length));
 }
 
-/** Faults that make their targets unavailable. All others leave every node working. */
-const stopping = ['kill', 'pause', 'power', 'disk', 'data-loss', 'stuck-disk', 'stale-leader'];
-
 /** Derives the nodes and links that a fault makes unavailable from the target recorded in the history. */
 export function lossOf(fault: string, target: Json | undefined): Loss {
   const fields = (typeof target === 'object' && target !== null ? target : {}) as Partial<Record<string, Json>>;
+  const kind = faultKindNamed(fault);
   return {
-    gone: stopping.includes(fault) && Array.isArray(fields.nodes) ? (fields.nodes as NodeName[]) : [],
-    cut: fault === 'partition' && Array.isArray(fields.cut) ? (fields.cut as unknown as DirectedLink[]) : [],
+    gone: kind?.stopsNodes && Array.isArray(fields.nodes) ? (fields.nodes as NodeName[]) : [],
+    cut: kind?.actions.includes('cut') && Array.isArray(fields.cut) ? (fields.cut as unknown as DirectedLink[]) : [],
   };
 }

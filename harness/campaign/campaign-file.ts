@@ -1,4 +1,6 @@
 import { z } from 'zod';
+import { faultKinds } from '../../nemesis/faults/catalogue.ts';
+import type { Features } from '../../nemesis/faults/kind.ts';
 import { maelstromPrefix } from '../../system-under-test/contract/maelstrom.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
 import { FileError, fields, LocatedYaml } from '../../system-under-test/define/yaml/located-yaml.ts';
@@ -163,16 +165,17 @@ interface Setting extends Pick<RunRequest, 'workload' | 'options'>, Pick<Campaig
 function defaultNemeses(name: string, { workload, options, environment }: Setting): readonly string[] {
   const system = systemNamed(name);
   const { clocks, simulation, maelstrom } = system;
-  const impossible = {
-    partition: !hasLinksToCut(system, { options, environment }),
+  const features: Features = {
+    processes: true,
+    partitioning: hasLinksToCut(system, { options, environment }),
     // Maelstrom nodes usually keep their data in memory.
-    kill: maelstrom !== undefined,
-    all: maelstrom !== undefined,
+    durability: maelstrom === undefined,
     // The clocks of third-party systems can only be set in containers.
-    clock: clocks === undefined || (simulation === undefined && !isInContainers(environment)),
-  } as Readonly<Record<string, boolean | undefined>>;
-  return ['none', 'partition', 'kill', 'pause', 'clock', 'all'].filter(
-    (fault) => !impossible[fault] && exceededLimit(system, { workload, options, faults: [fault] }) === undefined,
+    clocks: clocks !== undefined && (simulation !== undefined || isInContainers(environment)),
+  };
+  const single = faultKinds.filter(({ inDefaultCampaign, needs }) => inDefaultCampaign && features[needs]);
+  return ['none', ...single.map((kind) => kind.name), ...(features.durability ? ['all'] : [])].filter(
+    (fault) => exceededLimit(system, { workload, options, faults: [fault] }) === undefined,
   );
 }
 

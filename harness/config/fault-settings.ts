@@ -1,5 +1,9 @@
+import { definitionOf } from '../../nemesis/actions/action.ts';
+import type { CapabilityName } from '../../nemesis/actions/definition.ts';
 import { faultNameIn } from '../../nemesis/fault-length.ts';
-import { defaultFaultSettings, type FaultSettings } from '../../nemesis/nemeses.ts';
+import { faultKinds } from '../../nemesis/faults/catalogue.ts';
+import type { FaultKind, FaultSettings } from '../../nemesis/faults/kind.ts';
+import { defaultFaultSettings } from '../../nemesis/nemeses.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
 import { unmanagedNodes } from '../../system-under-test/contract/topology.ts';
 
@@ -17,16 +21,17 @@ export function faultSettingsFor({ health, simulation, topology }: System, nodes
   };
 }
 
+function mayUse(capability: CapabilityName, nemesis: string, hasTopology: boolean): boolean {
+  const names = nemesis.split(',').map(faultNameIn);
+  const isInAll = ({ inAll }: FaultKind): boolean => inAll !== undefined && (inAll !== 'topology' || hasTopology);
+  return faultKinds
+    .filter((kind) => names.includes(kind.name) || (names.includes('all') && isInAll(kind)))
+    .some(({ actions }) => actions.some((action) => definitionOf(action).capability === capability));
+}
+
 /** Whether the run may slow down the links between its nodes. */
-export const shapesLinks = (nemesis: string): boolean =>
-  nemesis
-    .split(',')
-    .map(faultNameIn)
-    .some((name) => name === 'link' || name === 'all');
+export const shapesLinks = (nemesis: string): boolean => mayUse('linkQualities', nemesis, true);
 
 /** Whether the run may inject faults into the connections of its clients. */
 export const disruptsClients = (nemesis: string, { topology }: System): boolean =>
-  nemesis
-    .split(',')
-    .map(faultNameIn)
-    .some((name) => name === 'lost-reply' || name === 'connection-reset' || (name === 'all' && topology !== undefined));
+  mayUse('connections', nemesis, topology !== undefined);

@@ -1,4 +1,12 @@
-import { type Action, actionKinds, type DirectedLink, definitionOf, linkName } from '../../nemesis/actions/action.ts';
+import {
+  type Action,
+  type ActionKind,
+  actionKinds,
+  type DirectedLink,
+  definitionOf,
+  linkName,
+} from '../../nemesis/actions/action.ts';
+import { faultKindNamed, faultKinds, kindsOf } from '../../nemesis/faults/catalogue.ts';
 import { smallestMajority } from '../../nemesis/faults/targets.ts';
 import { type Injection, injectionsOf } from '../schedule/notes.ts';
 import { nsPerMs } from '../support/time.ts';
@@ -46,7 +54,13 @@ export interface Healed {
 
 /** The fault name under which the notes record the liveness test. */
 const livenessFault = 'minority';
-const simpleFaults = new Set(Object.values(actionKinds).flatMap(({ faults, alsoIn = [] }) => [...faults, ...alsoIn]));
+
+const isSimple = (fault: string): boolean => kindsOf(fault).length > 0;
+const performs = (fault: string, kind: ActionKind): boolean =>
+  kindsOf(fault).includes(kind) || faultKindNamed(fault)?.steps?.includes(kind) === true;
+/** The first fault that consists of this kind of action. */
+const usualFaultOf = (kind: ActionKind): string =>
+  faultKinds.find(({ actions }) => actions.includes(kind))?.name ?? kind;
 
 /** All fault episodes of a run, in order of their start. */
 export function faultEpisodesOf({ notes, nodes, beganNs, endNs, schedule }: RunFacts): FaultEpisode[] {
@@ -71,8 +85,8 @@ export function faultEpisodesOf({ notes, nodes, beganNs, endNs, schedule }: RunF
     const isLivenessTest = fault === livenessFault;
     const victims = victimsOf(joined(interval.actions), nodes);
     return {
-      fault: isLivenessTest ? definitionOf(action.kind).faults[0] : fault,
-      isScenario: !simpleFaults.has(fault) && !isLivenessTest,
+      fault: isLivenessTest ? usualFaultOf(action.kind) : fault,
+      isScenario: !isSimple(fault) && !isLivenessTest,
       isLivenessTest,
       actions: interval.actions,
       nodes: nodes.filter((node) => victims.includes(node)),
@@ -93,7 +107,7 @@ export const unrecordedOf = ({ notes }: Pick<RunFacts, 'notes'>, episodes: reado
     ({ fault }) => isScenario(fault) && fault !== livenessFault && !episodes.some((episode) => episode.fault === fault),
   );
 
-const isScenario = (fault: string): boolean => !simpleFaults.has(fault) && !Object.hasOwn(actionKinds, fault);
+const isScenario = (fault: string): boolean => !isSimple(fault) && !Object.hasOwn(actionKinds, fault);
 
 const linksOf = (action: Action): readonly DirectedLink[] => ('links' in action ? action.links : []);
 const touchedBy = (action: Action): readonly string[] => ('node' in action ? [action.node] : endsOf(linksOf(action)));
@@ -142,13 +156,10 @@ function mergeCrashLoops(
   injections: readonly Injection[],
   nsOf: (ms: number) => number,
 ): readonly Action[] {
-  const { faults, alsoIn = [] } = definitionOf('kill');
   const isIntended = ({ atMs }: Action, previous: Action): boolean =>
     injections.some(({ fault, fromNs, healingNs = Number.POSITIVE_INFINITY }) => {
       if (fromNs > nsOf(atMs) + noteDelayNs || healingNs < nsOf(atMs)) return false;
-      return (
-        isScenario(fault) || ([...faults, ...alsoIn].includes(fault) && fromNs > nsOf(previous.atMs) + noteDelayNs)
-      );
+      return isScenario(fault) || (performs(fault, 'kill') && fromNs > nsOf(previous.atMs) + noteDelayNs);
     });
   const merged: Action[] = [];
   for (const action of actions) {
@@ -168,12 +179,11 @@ const noteDelayNs = 5 * nsPerMs;
 
 /** Attributes an action to an active fault that performs this kind of action. A scenario can perform any kind. */
 function faultOf(action: Action, atNs: number, injections: readonly Injection[]): string {
-  const { faults, alsoIn = [] } = definitionOf(action.kind);
   const active = injections
     .filter(({ fromNs, toNs }) => fromNs <= atNs + noteDelayNs && atNs <= (toNs ?? Number.POSITIVE_INFINITY))
     .map(({ fault }) => fault);
-  const known = active.findLast((fault) => faults.includes(fault) || alsoIn.includes(fault));
-  return known ?? active.findLast(isScenario) ?? faults[0];
+  const known = active.findLast((fault) => performs(fault, action.kind));
+  return known ?? active.findLast(isScenario) ?? usualFaultOf(action.kind);
 }
 
 const victimsOf = (actions: readonly Action[], nodes: readonly string[]): readonly string[] =>

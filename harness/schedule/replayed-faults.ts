@@ -1,11 +1,6 @@
 import type { NamedEvent } from '../../checkers/history/history.ts';
-import {
-  type ActionKind,
-  actionKinds,
-  type DirectedLink,
-  definitionOf,
-  kindsOf,
-} from '../../nemesis/actions/action.ts';
+import { type ActionKind, actionKinds, type DirectedLink, definitionOf } from '../../nemesis/actions/action.ts';
+import { kindsOf } from '../../nemesis/faults/catalogue.ts';
 import { isOwnFault } from '../../nemesis/nemeses.ts';
 import { hasQuorum, type Loss } from '../../nemesis/quorum.ts';
 import type { FaultWindow } from './fault-windows.ts';

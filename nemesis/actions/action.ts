@@ -59,16 +59,13 @@ export interface Span {
   readonly untilMs: number;
 }
 
+export type UntimedAction = { [Kind in ActionKind]: { readonly kind: Kind } & ActionKinds[Kind] }[ActionKind];
 export type ActionOf<Kind extends ActionKind> = { readonly kind: Kind } & ActionKinds[Kind] & Span;
 export type Action = { [Kind in ActionKind]: ActionOf<Kind> }[ActionKind];
 
 /** The definition with its types erased, for code that handles all kinds uniformly. */
 export const definitionOf = (kind: ActionKind): ActionDefinition<Action, CapabilityName, CapabilityMethod> =>
   actionKinds[kind] as unknown as ActionDefinition<Action, CapabilityName, CapabilityMethod>;
-
-/** The kinds of action that a fault consists of. Empty for scenarios and user-defined faults, which may do anything. */
-export const kindsOf = (fault: string): readonly ActionKind[] =>
-  (Object.keys(actionKinds) as ActionKind[]).filter((kind) => definitionOf(kind).faults.includes(fault));
 
 /** The node whose process the action affects, if any. Killing that process ends the action. */
 export const victimOf = (action: Action): NodeName | undefined =>

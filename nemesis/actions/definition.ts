@@ -43,10 +43,6 @@ export interface ActionDefinition<Fields, Capability extends CapabilityName, Rec
   readonly recorders: {
     readonly [Name in Recorded]: (log: ActionRecorder<Fields>, ...args: ArgumentsOf<Name>) => unknown;
   };
-  /** The faults that consist of this action, the most common first. */
-  readonly faults: readonly [usual: string, ...others: string[]];
-  /** Faults that use this action only as an intermediate step. */
-  readonly alsoIn?: readonly string[];
   readonly wording: ActionWording<Fields>;
 }
 

@@ -2,8 +2,10 @@
  * Runs the admin commands that the system declares, such as moving data to a new replica group, while clients are
  * active. Evidence: the system's response that the command succeeded.
  */
+
 import type { Administration, Cluster } from '../cluster.ts';
 import { defaultRhythm, type Fault, proven, unmeasurable } from '../fault.ts';
+import type { FaultKind } from './kind.ts';
 
 export type AdminTarget = {
   readonly order: string;
@@ -35,3 +37,13 @@ function requireAdministration({ administration }: Cluster): Administration {
   if (administration === undefined) throw new Error('admin: the system declares no admin commands');
   return administration;
 }
+
+export const adminKind: FaultKind<AdminTarget> = {
+  name: 'admin',
+  variants: [],
+  make: admin,
+  inAll: 'always',
+  needs: 'administration',
+  actions: ['administer'],
+  actionsOf: ({ order, choice }) => [{ kind: 'administer', order, choice }],
+};

@@ -2,9 +2,11 @@
  * Pauses client processes for longer than a lease. This creates a zombie holder: a client that resumes and acts on a
  * lock it no longer holds. Evidence: as for `pause`.
  */
+
 import type { Cluster, NodeName } from '../cluster.ts';
 import type { Fault, Stage, TargetingContext } from '../fault.ts';
 import { intBetween, shuffled } from '../random.ts';
+import { type FaultKind, perNode } from './kind.ts';
 import { pauseAndVerify, resumeAndVerify } from './pause.ts';
 
 export type ClientPauseTarget = { readonly clients: readonly NodeName[] };
@@ -34,3 +36,13 @@ function clientProcesses(cluster: Cluster): NonNullable<Cluster['clientProcesses
   if (cluster.clientProcesses === undefined) throw new Error('client-pause: this cluster has no client processes');
   return cluster.clientProcesses;
 }
+
+export const clientPauseKind: FaultKind<ClientPauseTarget> = {
+  name: 'client-pause',
+  variants: [],
+  make: (_, settings) => clientPause(settings),
+  inAll: 'always',
+  needs: 'clientProcesses',
+  actions: ['pause-client'],
+  actionsOf: ({ clients }) => perNode(clients, (client) => ({ kind: 'pause-client', client })),
+};

@@ -6,6 +6,7 @@
  * advance of the monotonic clock, or of the wall clock if no other is readable. Both must exceed the uncertainty of the
  * readings.
  */
+
 import type { ClockReading, Clocks, Cluster, NodeName } from '../cluster.ts';
 import {
   defaultRhythm,
@@ -18,10 +19,11 @@ import {
   unproven,
 } from '../fault.ts';
 import { between, logBetween, type RandomSource } from '../random.ts';
+import { type FaultKind, perNode } from './kind.ts';
 import { processStateOf, queryNode } from './query-node.ts';
 import { chooseTargets, type TargetSet } from './targets.ts';
 
-export const clockChanges = ['jump', 'drift', 'strobe', 'rewind'] as const;
+const clockChanges = ['jump', 'drift', 'strobe', 'rewind'] as const;
 export type ClockChange =
   | { readonly kind: 'jump'; readonly byMs: number }
   | { readonly kind: 'drift'; readonly rate: number }
@@ -192,3 +194,19 @@ function clocks(cluster: Cluster): Clocks {
 }
 
 const round = (value: number, digits = 1): number => Number(value.toFixed(digits));
+
+export const clockKind: FaultKind<ClockTarget, ClockChange['kind']> = {
+  name: 'clock',
+  variants: clockChanges,
+  make: clock,
+  inAll: 'always',
+  needs: 'clocks',
+  actions: ['step-clock', 'bend-clocks'],
+  actionsOf: ({ nodes, change }) =>
+    perNode(nodes, (node) =>
+      'rate' in change
+        ? { kind: 'bend-clocks', node, rate: change.rate }
+        : { kind: 'step-clock', node, byMs: change.byMs },
+    ),
+  inDefaultCampaign: true,
+};

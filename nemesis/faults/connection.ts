@@ -3,6 +3,7 @@
  * so the request takes effect while its sender sees a reset or a timeout. `connection-reset` resets open connections at
  * arbitrary moments. Evidence: the proxies' own record of each drop and reset.
  */
+
 import { type Cluster, clientsEnd, type Disruption, type Link, type NodeName, type ReplyLoss } from '../cluster.ts';
 import {
   defaultRhythm,
@@ -14,17 +15,19 @@ import {
   unmeasurable,
 } from '../fault.ts';
 import { between } from '../random.ts';
-import { type LinkScope, noLinks } from './link-scope.ts';
+import type { FaultKind } from './kind.ts';
+import { accountsFor, scopeIn } from './link-arguments.ts';
+import { type LinkScope, noLinks, withClients } from './link-scope.ts';
 
 type Pairs = readonly (readonly [from: NodeName, to: NodeName])[];
 type ConnectionTarget = { readonly links: Pairs; readonly share?: number; readonly outcome?: ReplyLoss['outcome'] };
 
-export const lossOutcomes = ['reset', 'hang'] as const;
+const lossOutcomes = ['reset', 'hang'] as const;
 
 const timeoutMs = 3000;
 const pollIntervalMs = 50;
 
-export const lostReply = (scope?: LinkScope, outcome?: ReplyLoss['outcome']): Fault<ConnectionTarget> => ({
+const lostReply = (scope?: LinkScope, outcome?: ReplyLoss['outcome']): Fault<ConnectionTarget> => ({
   ...connectionFault('lost-reply', scope),
   name: 'lost-reply',
   summary: `delivers requests but drops some replies, and then the connection fails: ${lossOutcomes.join(', ')}`,
@@ -36,7 +39,7 @@ export const lostReply = (scope?: LinkScope, outcome?: ReplyLoss['outcome']): Fa
   }),
 });
 
-export const connectionReset = (scope?: LinkScope): Fault<ConnectionTarget> => ({
+const connectionReset = (scope?: LinkScope): Fault<ConnectionTarget> => ({
   ...connectionFault('reset', scope),
   name: 'connection-reset',
   summary: 'resets open connections twice a second',
@@ -94,3 +97,39 @@ function connectionFault(
     },
   };
 }
+
+/** A connection that hangs blocks its client. */
+const traits = { inAll: 'topology', needs: 'connections', mayInterrupt: 'nodes' } as const;
+
+export const lostReplyKind: FaultKind<ConnectionTarget, ReplyLoss['outcome']> = {
+  name: 'lost-reply',
+  variants: lossOutcomes,
+  make: (outcome) => lostReply(undefined, outcome),
+  syntax: {
+    examples: 'lost-reply:clients, lost-reply:A and lost-reply:A-B:hang choose the connections',
+    parse(args, groups) {
+      const scope = scopeIn(args, withClients(groups));
+      const outcome = lossOutcomes.find((name) => args.includes(name));
+      return accountsFor(args, [scope, outcome]) ? lostReply(scope, outcome) : undefined;
+    },
+  },
+  ...traits,
+  actions: ['lose-replies'],
+  actionsOf: ({ links, share, outcome }) => [{ kind: 'lose-replies', links, share: share!, outcome: outcome! }],
+};
+
+export const connectionResetKind: FaultKind<ConnectionTarget> = {
+  name: 'connection-reset',
+  variants: [],
+  make: () => connectionReset(),
+  syntax: {
+    examples: 'connection-reset:clients, connection-reset:A and connection-reset:A-B choose the connections',
+    parse(args, groups) {
+      const scope = scopeIn(args, withClients(groups));
+      return accountsFor(args, [scope]) ? connectionReset(scope) : undefined;
+    },
+  },
+  ...traits,
+  actions: ['reset-connections'],
+  actionsOf: ({ links }) => [{ kind: 'reset-connections', links }],
+};

@@ -3,9 +3,11 @@
  * recover data from their peers, and to at most a minority: data that a majority loses is lost permanently. Evidence:
  * the log no longer exists; after the heal, the nodes report that they have recovered.
  */
+
 import type { Cluster, DataLoss, DiskDamage, NodeName, Processes } from '../cluster.ts';
 import { type Fault, proven, type Stage, type TargetingContext, unmeasurable, unproven } from '../fault.ts';
 import type { KillTarget } from './kill.ts';
+import type { FaultKind } from './kind.ts';
 import { chooseTargets, type TargetSet } from './targets.ts';
 
 export const minorityTargetSets = ['one', 'minority', 'leader'] as const satisfies readonly TargetSet[];
@@ -80,3 +82,15 @@ async function withLog(diskDamage: DiskDamage, nodes: readonly NodeName[]): Prom
   const found = await Promise.all(nodes.map((node) => diskDamage.hasLog(node)));
   return nodes.filter((_, index) => found[index]);
 }
+
+/** Has no `actionsOf`, because an injection may spare some of its targets. */
+export const dataLossKind: FaultKind<KillTarget, TargetSet> = {
+  name: 'data-loss',
+  variants: minorityTargetSets,
+  make: dataLoss,
+  inAll: 'always',
+  needs: 'dataLoss',
+  actions: ['destroy-data'],
+  steps: ['kill'],
+  stopsNodes: true,
+};

@@ -8,6 +8,7 @@
  * - `flip`: one bit flips in synced data. Consensus then guarantees only that the node notices and refuses to start, so
  *   this variant runs only if requested by name, and healing restores the disk.
  */
+
 import type { Cluster, DiskSpace, NodeName } from '../cluster.ts';
 import {
   type Evidence,
@@ -19,6 +20,7 @@ import {
   unproven,
 } from '../fault.ts';
 import { minorityTargetSets } from './data-loss.ts';
+import { type FaultKind, perNode } from './kind.ts';
 import { formatStates, inState, processStates } from './process-states.ts';
 import { queryNode } from './query-node.ts';
 import { chooseTargets, type TargetSet } from './targets.ts';
@@ -26,7 +28,7 @@ import { chooseTargets, type TargetSet } from './targets.ts';
 export const diskFaultKinds = ['torn', 'full', 'rot', 'forge', 'flip'] as const;
 export type DiskFaultKind = (typeof diskFaultKinds)[number];
 /** Every correct system survives these. */
-export const survivableDiskFaultKinds = ['torn', 'full'] as const;
+const survivableDiskFaultKinds = ['torn', 'full'] as const;
 /** Adds the variants that a system survives only if its nodes repair data from their peers. */
 const defaultDiskFaultKinds = [...survivableDiskFaultKinds, 'rot', 'forge'] as const;
 
@@ -184,3 +186,22 @@ function required<Capability>(capability: Capability | undefined): Capability {
   if (capability === undefined) throw new Error('disk: this cluster does not support this disk fault');
   return capability;
 }
+
+export const diskKind: FaultKind<DiskTarget, DiskFaultKind> = {
+  name: 'disk',
+  variants: diskFaultKinds,
+  make: disk,
+  inAll: 'always',
+  needs: 'space',
+  actions: ['flip-bit', 'tear-log', 'rot-data', 'forge-data', 'fill-disk'],
+  steps: ['kill'],
+  actionsOf: ({ nodes, trouble, share }) =>
+    perNode(nodes, (node) => {
+      if (trouble === 'full') return { kind: 'fill-disk', node };
+      return trouble === 'flip' ? { kind: 'flip-bit', node, share } : { kind: 'kill', node };
+    }),
+  stopsNodes: true,
+  survivableVariants: () => survivableDiskFaultKinds,
+  // Only a reference system has a log that the harness can tear.
+  variantForProgram: () => 'full',
+};

@@ -2,8 +2,10 @@
  * Kills the process with SIGKILL, losing its unsynced data, and restarts it on its existing data. Evidence: the process
  * no longer exists; after the heal, it is running again.
  */
+
 import type { Cluster, NodeName, Processes } from '../cluster.ts';
 import { type Fault, proven, type Stage, type TargetingContext, unmeasurable, unproven } from '../fault.ts';
+import { byTargetSet, type FaultKind, perNode } from './kind.ts';
 import { formatStates, inState, processStates } from './process-states.ts';
 import { chooseTargets, type TargetSet, targetSets } from './targets.ts';
 
@@ -46,3 +48,14 @@ function processes(cluster: Cluster): Processes {
   if (cluster.processes === undefined) throw new Error('kill: this cluster cannot kill and start nodes');
   return cluster.processes;
 }
+
+export const killKind: FaultKind<KillTarget, TargetSet> = {
+  name: 'kill',
+  ...byTargetSet(kill),
+  inAll: 'always',
+  needs: 'durability',
+  actions: ['kill'],
+  actionsOf: ({ nodes }) => perNode(nodes, (node) => ({ kind: 'kill', node })),
+  stopsNodes: true,
+  inDefaultCampaign: true,
+};

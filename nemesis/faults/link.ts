@@ -2,9 +2,12 @@
  * Degraded links: delay, jitter, loss (on a byte stream, a stall until the retransmission) and limited bandwidth.
  * Message-based links also get late duplicates and reordering, as a reconnect can cause.
  */
+
 import type { Cluster, Link, LinkQualities, NodeName } from '../cluster.ts';
 import { defaultRhythm, type Fault, type Stage, type TargetingContext } from '../fault.ts';
 import { between, logBetween, pick, pickWeighted, type RandomSource, shuffled } from '../random.ts';
+import type { FaultKind } from './kind.ts';
+import { accountsFor, scopeIn } from './link-arguments.ts';
 import { verifyByRoundTrips, verifyHealByRoundTrips } from './link-round-trips.ts';
 import { type LinkScope, linkEndsIn, linksIn, noLinks } from './link-scope.ts';
 import {
@@ -123,3 +126,32 @@ function qualities(cluster: Cluster): LinkQualities {
   if (cluster.linkQualities === undefined) throw new Error('link: the links of this cluster cannot be shaped');
   return cluster.linkQualities;
 }
+
+const maxDelayMs = 10_000;
+
+function delayIn(text = ''): number | undefined {
+  const [, amount, unit] = /^(\d+(?:\.\d+)?)(ms|s)$/.exec(text) ?? [];
+  const ms = Math.round(Number(amount) * (unit === 's' ? 1000 : 1));
+  return ms >= 1 && ms <= maxDelayMs ? ms : undefined;
+}
+
+export const linkKind: FaultKind<LinkTarget, LinkDefect> = {
+  name: 'link',
+  variants: linkDefects,
+  make: (defect) => link(defect),
+  syntax: {
+    examples: `link:delay:A-B:500ms sets the links and a delay of up to ${maxDelayMs / 1000} s`,
+    parse(args, groups) {
+      const defect = streamDefects.find((name) => name === args[0]);
+      const scope = scopeIn(args, groups);
+      const delayMs = defect === 'delay' ? delayIn(args.at(-1)) : undefined;
+      return accountsFor(args, [defect, scope, delayMs]) ? link(defect, { scope, delayMs }) : undefined;
+    },
+  },
+  inAll: 'always',
+  needs: 'linkQualities',
+  actions: ['shape'],
+  actionsOf: ({ links, trouble: _, ...quality }) => [{ kind: 'shape', links, quality }],
+  // The links of a program are byte streams.
+  variantForProgram: (defect) => streamDefects.find((name) => name === defect),
+};

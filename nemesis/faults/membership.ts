@@ -3,6 +3,7 @@
  * replaced, as a new empty server. Or leadership is transferred repeatedly. Evidence: the voters and the leader as the
  * nodes report them.
  */
+
 import type { Cluster, Membership, NodeName } from '../cluster.ts';
 import {
   defaultRhythm,
@@ -15,8 +16,9 @@ import {
   unproven,
 } from '../fault.ts';
 import { pick, shuffled } from '../random.ts';
+import { type FaultKind, perNode } from './kind.ts';
 
-export const memberChanges = ['remove', 'replace', 'transfer'] as const;
+const memberChanges = ['remove', 'replace', 'transfer'] as const;
 export type MemberChange = (typeof memberChanges)[number];
 
 export type MembershipTarget = {
@@ -115,3 +117,16 @@ function requireMembership({ membership }: Cluster): Membership {
   if (membership === undefined) throw new Error('membership: the members of this cluster cannot be changed');
   return membership;
 }
+
+export const membershipKind: FaultKind<MembershipTarget, MemberChange> = {
+  name: 'membership',
+  variants: memberChanges,
+  make: membership,
+  inAll: 'always',
+  needs: 'membership',
+  actions: ['add', 'take-out', 'hand-over', 'order'],
+  actionsOf: ({ nodes, change }) =>
+    change === 'transfer'
+      ? perNode(nodes, (node) => ({ kind: 'hand-over', node })).slice(0, 1)
+      : perNode(nodes, (node) => ({ kind: 'take-out', node, emptied: change === 'replace' })),
+};

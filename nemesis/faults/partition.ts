@@ -3,6 +3,7 @@
  * reply while both ends are running, and the cut is the cause, because another link works or the same links worked just
  * before.
  */
+
 import type { Cluster, Link, LinkProbe, NodeName, Partitioning } from '../cluster.ts';
 import {
   defaultRhythm,
@@ -15,6 +16,8 @@ import {
   unmeasurable,
   unproven,
 } from '../fault.ts';
+import type { FaultKind } from './kind.ts';
+import { scopeIn } from './link-arguments.ts';
 import { existingLinks, type LinkScope, linkEndsIn, linksIn, noLinks } from './link-scope.ts';
 import { type ShapeName, shapeNames, shapes, split } from './partition-shapes.ts';
 import { followerMinority } from './targets.ts';
@@ -79,7 +82,7 @@ export const partition = (only?: ShapeName): Fault<PartitionTarget> => ({
 });
 
 /** Partitions all nodes that have this role from the others. */
-export const partitionRole = (role: string): Fault<PartitionTarget> => ({
+const partitionRole = (role: string): Fault<PartitionTarget> => ({
   ...partition('isolate-one'),
   role,
   aim({ cluster, inRole }: TargetingContext) {
@@ -90,7 +93,7 @@ export const partitionRole = (role: string): Fault<PartitionTarget> => ({
 });
 
 /** Cuts all links of the scope. */
-export const partitionScope = (scope: LinkScope): Fault<PartitionTarget> => ({
+const partitionScope = (scope: LinkScope): Fault<PartitionTarget> => ({
   ...partition('isolate-one'),
   possible(cluster) {
     const possible = partition('isolate-one').possible(cluster);
@@ -171,3 +174,25 @@ const nameOf = ({ link }: LinkProbe): string => `${link.from}>${link.to}`;
 
 const roundTrips = (probes: readonly LinkProbe[]): Json =>
   probes.flatMap((probe) => (probe.roundTripMs === undefined ? [] : [Math.round(probe.roundTripMs * 10) / 10]));
+
+export const partitionKind: FaultKind<PartitionTarget, ShapeName> = {
+  name: 'partition',
+  variants: shapeNames,
+  make: partition,
+  atRole: partitionRole,
+  syntax: {
+    examples: 'partition:A isolates a role or node, and partition:A-B separates two',
+    parse(args, groups) {
+      const scope = scopeIn(args, groups);
+      return scope && args.length === 1 ? partitionScope(scope) : undefined;
+    },
+  },
+  inAll: 'always',
+  needs: 'partitioning',
+  actions: ['cut'],
+  actionsOf: ({ cut }) => [{ kind: 'cut', links: cut }],
+  inDefaultCampaign: true,
+  survivableVariants: (nodes) => shapeNames.filter((shape) => shapes[shape].minNodes <= nodes),
+  // With roles, a particular shape may separate only nodes that never connect.
+  variantForProgram: (shape, hasTopology) => (hasTopology ? undefined : shape),
+};

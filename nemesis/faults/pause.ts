@@ -3,6 +3,7 @@
  * models a long garbage collection or a VM migration. Evidence: the operating system reports the process as stopped,
  * and later as not stopped.
  */
+
 import type { Cluster, NodeName, Processes } from '../cluster.ts';
 import {
   defaultRhythm,
@@ -14,6 +15,7 @@ import {
   unmeasurable,
   unproven,
 } from '../fault.ts';
+import { byTargetSet, type FaultKind, perNode } from './kind.ts';
 import { formatStates, inState, processStates } from './process-states.ts';
 import { chooseTargets, type TargetSet, targetSets } from './targets.ts';
 
@@ -57,3 +59,14 @@ function processes(cluster: Cluster): Processes {
   if (cluster.processes === undefined) throw new Error('pause: this cluster cannot pause nodes');
   return cluster.processes;
 }
+
+export const pauseKind: FaultKind<PauseTarget, TargetSet> = {
+  name: 'pause',
+  ...byTargetSet(pause),
+  inAll: 'always',
+  needs: 'processes',
+  actions: ['pause'],
+  actionsOf: ({ nodes }) => perNode(nodes, (node) => ({ kind: 'pause', node })),
+  stopsNodes: true,
+  inDefaultCampaign: true,
+};

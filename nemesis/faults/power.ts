@@ -2,9 +2,11 @@
  * Power loss, for any program: the process is killed and its disk loses all unsynced writes. Evidence: of two marker
  * files, the synced one survives and the unsynced one does not.
  */
+
 import type { Cluster, Power } from '../cluster.ts';
 import { type Fault, proven, type Stage, unproven } from '../fault.ts';
 import { type KillTarget, kill } from './kill.ts';
+import { byTargetSet, type FaultKind, perNode } from './kind.ts';
 import type { TargetSet } from './targets.ts';
 
 export const power = (only?: TargetSet): Fault<KillTarget> => ({
@@ -29,3 +31,13 @@ function powerOf({ power }: Cluster): Power {
   if (power === undefined) throw new Error('power: this environment cannot cut the power of nodes');
   return power;
 }
+
+export const powerKind: FaultKind<KillTarget, TargetSet> = {
+  name: 'power',
+  ...byTargetSet(power),
+  inAll: 'always',
+  needs: 'power',
+  actions: ['kill'],
+  actionsOf: ({ nodes }) => perNode(nodes, (node) => ({ kind: 'kill', node })),
+  stopsNodes: true,
+};

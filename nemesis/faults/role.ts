@@ -2,7 +2,7 @@ import type { NodeName } from '../cluster.ts';
 import type { Fault } from '../fault.ts';
 import type { TargetSet } from './targets.ts';
 
-type NodeSetTarget = { readonly crowd: TargetSet; readonly nodes: readonly NodeName[] };
+export type NodeSetTarget = { readonly crowd: TargetSet; readonly nodes: readonly NodeName[] };
 
 /** Restricts a fault to the nodes that currently have this role. `make` creates the fault for a target set. */
 export function atRole(make: (only: TargetSet) => Fault<NodeSetTarget>, role: string): Fault {

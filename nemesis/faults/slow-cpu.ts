@@ -2,6 +2,7 @@
  * CPU starvation: a node gets a small share of one CPU, as next to noisy neighbours on a shared host. Its timers fire
  * late and in bursts while its clocks stay correct. Evidence: the time for which the kernel throttled it.
  */
+
 import type { NodeName, Processors } from '../cluster.ts';
 import {
   defaultRhythm,
@@ -13,6 +14,7 @@ import {
   unproven,
 } from '../fault.ts';
 import { logBetween } from '../random.ts';
+import { byTargetSet, type FaultKind, perNode } from './kind.ts';
 import { chooseTargets, type TargetSet } from './targets.ts';
 
 export type SlowCpuTarget = { readonly crowd: TargetSet; readonly nodes: readonly NodeName[]; readonly share: number };
@@ -70,3 +72,12 @@ function processors({ cluster }: Stage): Processors {
   if (cluster.processors === undefined) throw new Error('slow-cpu: the CPUs of this cluster cannot be limited');
   return cluster.processors;
 }
+
+export const slowCpuKind: FaultKind<SlowCpuTarget, TargetSet> = {
+  name: 'slow-cpu',
+  ...byTargetSet(slowCpu),
+  inAll: 'always',
+  needs: 'processors',
+  actions: ['starve-cpu'],
+  actionsOf: ({ nodes, share }) => perNode(nodes, (node) => ({ kind: 'starve-cpu', node, share })),
+};

@@ -1,6 +1,7 @@
 /**
  * Slow disks: every sync of a node takes longer. Evidence: the median duration of its recent syncs, before and after.
  */
+
 import type { Cluster, Disks, NodeName } from '../cluster.ts';
 import {
   defaultRhythm,
@@ -13,6 +14,7 @@ import {
   unproven,
 } from '../fault.ts';
 import { logBetween } from '../random.ts';
+import { byTargetSet, type FaultKind, perNode } from './kind.ts';
 import { processStateOf, queryNode } from './query-node.ts';
 import { chooseTargets, type TargetSet } from './targets.ts';
 
@@ -92,3 +94,12 @@ function disks(cluster: Cluster): Disks {
   if (cluster.disks === undefined) throw new Error('slow-disk: the disks of this cluster cannot be slowed');
   return cluster.disks;
 }
+
+export const slowDiskKind: FaultKind<SlowDiskTarget, TargetSet> = {
+  name: 'slow-disk',
+  ...byTargetSet(slowDisk),
+  inAll: 'always',
+  needs: 'disks',
+  actions: ['slow-syncs'],
+  actionsOf: ({ nodes, syncMs }) => perNode(nodes, (node) => ({ kind: 'slow-syncs', node, delayMs: syncMs })),
+};

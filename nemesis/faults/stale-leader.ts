@@ -9,9 +9,11 @@
  *
  * Evidence: the processes are stopped, and the first link that was cut is silent.
  */
+
 import type { Link, NodeName } from '../cluster.ts';
 import { type Fault, proven, type Stage, unmeasurable, unproven } from '../fault.ts';
 import { intBetween, shuffled } from '../random.ts';
+import { type FaultKind, perNode } from './kind.ts';
 import { pauseAndVerify, resumeAndVerify } from './pause.ts';
 import { smallestMajority } from './targets.ts';
 
@@ -120,3 +122,17 @@ export const staleLeader = (): Fault<StaleLeaderTarget> => ({
     return { ...resumed, what, measured: { ...resumed.measured, successor: hasSuccessor ? successor : null } };
   },
 });
+
+export const staleLeaderKind: FaultKind<StaleLeaderTarget> = {
+  name: 'stale-leader',
+  variants: [],
+  make: staleLeader,
+  // For reference systems, swarms and scenarios reach such states in far less time.
+  inAll: 'plugged-in',
+  needs: 'leader',
+  actions: [],
+  actionsOf: ({ nodes }) => perNode(nodes, (node) => ({ kind: 'pause', node })),
+  stopsNodes: true,
+  // Replacing the leader may take longer than the fault lasts.
+  mayInterrupt: 'leader',
+};

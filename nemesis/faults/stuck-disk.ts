@@ -2,8 +2,10 @@
  * A stuck disk: the node's syncs never return, while everything else keeps running. Evidence: a sync that has started
  * and is still blocked.
  */
+
 import type { Cluster, NodeName, Stalls } from '../cluster.ts';
 import { defaultRhythm, type Fault, proven, type Stage, unmeasurable, unproven } from '../fault.ts';
+import { byTargetSet, type FaultKind, perNode } from './kind.ts';
 import { chooseTargets, type TargetSet } from './targets.ts';
 
 export type StuckDiskTarget = { readonly crowd: TargetSet; readonly nodes: readonly NodeName[] };
@@ -57,3 +59,13 @@ function stallsOf({ stalls }: Cluster): Stalls {
   if (stalls === undefined) throw new Error('stuck-disk: the disks of this cluster cannot be stalled');
   return stalls;
 }
+
+export const stuckDiskKind: FaultKind<StuckDiskTarget, TargetSet> = {
+  name: 'stuck-disk',
+  ...byTargetSet(stuckDisk),
+  inAll: 'plugged-in',
+  needs: 'stalls',
+  actions: ['stall-syncs'],
+  actionsOf: ({ nodes }) => perNode(nodes, (node) => ({ kind: 'stall-syncs', node })),
+  stopsNodes: true,
+};

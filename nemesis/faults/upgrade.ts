@@ -2,8 +2,10 @@
  * A rolling upgrade: nodes are restarted one at a time with other options, such as another version, and later with the
  * old ones. Evidence: each node becomes ready again.
  */
+
 import type { Cluster, NodeName, Upgrades } from '../cluster.ts';
 import { type Evidence, type Fault, proven, type Stage, unmeasurable, unproven } from '../fault.ts';
+import { byTargetSet, type FaultKind, perNode } from './kind.ts';
 import { chooseTargets, type TargetSet, targetSets } from './targets.ts';
 
 export type UpgradeTarget = { readonly crowd: TargetSet; readonly nodes: readonly NodeName[] };
@@ -50,3 +52,12 @@ function upgradesOf({ upgrades }: Cluster): Upgrades {
   if (upgrades === undefined) throw new Error('upgrade: no upgrade is configured for this cluster');
   return upgrades;
 }
+
+export const upgradeKind: FaultKind<UpgradeTarget, TargetSet> = {
+  name: 'upgrade',
+  ...byTargetSet(upgrade),
+  inAll: 'plugged-in',
+  needs: 'upgrades',
+  actions: ['upgrade'],
+  actionsOf: ({ nodes }) => perNode(nodes, (node) => ({ kind: 'upgrade', node })),
+};

@@ -1,4 +1,6 @@
 /** The choices of a swarm for a system whose nodes are Node programs. */
+import { faultKindNamed, faultKinds } from '../../../nemesis/faults/catalogue.ts';
+import type { Features } from '../../../nemesis/faults/kind.ts';
 import { drawMixture } from '../../../nemesis/mixture.ts';
 import { pickWeighted } from '../../../nemesis/random.ts';
 import type { System } from '../../../system-under-test/contract/system.ts';
@@ -8,10 +10,12 @@ import { UsageError } from '../../support/errors.ts';
 import { pick, type Random } from '../../support/random.ts';
 import { knownWorkloads, operationNames, workloads, workloadsFor } from '../../workloads/catalogue.ts';
 
-const nodeFaults = ['kill', 'power', 'pause', 'clock', 'slow-disk', 'disk'];
-const linkFaults = ['partition', 'link'];
 /** For each fault that `drawMixture` does not know. */
 const extraFaultProbability = 0.35;
+/** Seeds depend on this order. */
+const extraFaults = ['topology', 'plugged-in'].flatMap((group) => faultKinds.filter(({ inAll }) => inAll === group));
+
+const linksBetween = (ends: number): Features => ({ partitioning: ends >= 2, linkQualities: ends >= 2 });
 
 /** @throws UsageError if no workload is given and the system supports none. */
 export function drawForProgram(
@@ -35,8 +39,7 @@ function drawForMaelstrom(
 ): Pick<RunRequest, 'workload' | 'nodes' | 'nemesis'> {
   if (workload === undefined) throw new UsageError('--swarm: a Maelstrom node needs --workload');
   const nodes = fixed.nodes ?? Number(pickWeighted(random, { 2: 2, 3: 8, 5: 8, 7: 2 }));
-  const isPossible = (fault: string): boolean => fault === 'pause' || (nodes >= 2 && linkFaults.includes(fault));
-  const faults = drawMixture(random, nodes, isPossible).split(',');
+  const faults = drawMixture(random, nodes, { processes: true, ...linksBetween(nodes) }).split(',');
   const nemesis = faults
     .map((fault) => fault.replace(nodes < 3 ? /:(leader.*|minority)$/ : /:leader.*$/, ''))
     .join(',');
@@ -56,22 +59,21 @@ function supportedWorkloads(system: System): string[] {
 
 function drawFaults(random: Random, { topology, health }: System, nodes: number): string {
   const linkEnds = topology ? new Set(routesOf(topology, true).flatMap(({ from, to }) => [from, to])).size : nodes;
-  const isPossible = (fault: string): boolean =>
-    nodeFaults.includes(fault) || (linkEnds >= 2 && linkFaults.includes(fault));
-  const mixed = drawMixture(random, linkEnds, isPossible)
+  const features: Features = {
+    ...{ processes: true, durability: true, power: true, clocks: true, disks: true, space: true, connections: true },
+    ...linksBetween(linkEnds),
+    leader: health.hasLeader === true && health.roles?.leader !== undefined && Math.min(nodes, linkEnds) >= 3,
+  };
+  const mixed = drawMixture(random, linkEnds, features)
     .split(',')
     .filter((fault) => fault !== 'none')
     .map((fault) => {
-      const [name = '', variant = ''] = fault.split(':');
-      // Only a reference system has a log that the harness can tear.
-      if (name === 'disk') return 'disk:full';
-      // Links are byte streams, and fewer than three nodes have no minority.
-      const isImpossible = ['duplicate', 'reorder'].includes(variant) || (variant === 'minority' && nodes < 3);
-      if (variant.startsWith('leader') && health.hasLeader !== true) return name;
-      // With roles, a particular shape may separate only nodes that never connect.
-      return isImpossible || (name === 'partition' && topology !== undefined) ? name : fault;
+      const [name = '', drawn] = fault.split(':');
+      const { variantForProgram } = faultKindNamed(name)!;
+      const variant = variantForProgram ? variantForProgram(drawn, topology !== undefined) : drawn;
+      if (variant === undefined || (variant === 'minority' && nodes < 3)) return name;
+      return variant.startsWith('leader') && health.hasLeader !== true ? name : `${name}:${variant}`;
     });
-  const hasLeader = health.hasLeader === true && health.roles?.leader !== undefined && Math.min(nodes, linkEnds) >= 3;
-  const extra = ['lost-reply', 'connection-reset', ...(hasLeader ? ['stale-leader'] : [])];
-  return [...mixed, ...extra.filter(() => random() < extraFaultProbability)].join(',') || 'none';
+  const extra = extraFaults.filter(({ needs }) => features[needs] && random() < extraFaultProbability);
+  return [...mixed, ...extra.map(({ name }) => name)].join(',') || 'none';
 }

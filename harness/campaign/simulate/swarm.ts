@@ -12,9 +12,6 @@ import { drawForProgram } from './program-swarm.ts';
 /** The settings that the user fixed for all seeds. Each seed chooses the rest. */
 export type SwarmSettings = Partial<RunRequest> & Pick<RunRequest, 'system'>;
 
-/** Faults that a simulated reference system does not have. For it, a kill already is a power loss. */
-const realHostFaults = ['slow-cpu', 'power'];
-
 /**
  * Builds one run of a swarm. The seed chooses the cluster size, clients, faults and system options, so many seeds reach
  * states that repeating one configuration would not. The returned request is complete and can be replayed without the
@@ -61,14 +58,16 @@ function drawForReference(
 ): Pick<RunRequest, 'workload' | 'nodes' | 'nemesis'> {
   const workload = fixed.workload ?? pick(random, workloadsFor(system)).name;
   const nodes = fixed.nodes ?? Number(pickWeighted(random, { 3: 8, 5: 8, 4: 1, 7: 2 }));
-  const { clients } = workloadNamed(workload);
-  const possible = (fault: string): boolean =>
-    !realHostFaults.includes(fault) &&
-    (fault !== 'client-pause' || clients === 'processes') &&
-    (fault !== 'membership' || system.members !== undefined) &&
-    (fault !== 'admin' || system.admin !== undefined) &&
-    (fault !== 'data-loss' || system.hasRecovered !== undefined);
-  return { workload, nodes, nemesis: drawMixture(random, nodes, possible) };
+  const nemesis = drawMixture(random, nodes, {
+    // Without `power`, because a kill already is a power loss.
+    ...{ processes: true, durability: true, clocks: true, disks: true, space: true },
+    ...{ partitioning: true, linkQualities: true },
+    clientProcesses: workloadNamed(workload).clients === 'processes',
+    membership: system.members !== undefined,
+    administration: system.admin !== undefined,
+    dataLoss: system.hasRecovered !== undefined,
+  });
+  return { workload, nodes, nemesis };
 }
 
 function drawOptions(random: Random, system: System): Record<string, string> {

@@ -1,5 +1,6 @@
 import type { History } from '../../../checkers/history/history.ts';
 import { OK } from '../../../checkers/history/history.ts';
+import { faultKindNamed } from '../../../nemesis/faults/catalogue.ts';
 import { isOwnFault } from '../../../nemesis/nemeses.ts';
 import type { FaultWindow } from '../../schedule/fault-windows.ts';
 import { injectionsOf, noteOf } from '../../schedule/notes.ts';
@@ -60,16 +61,6 @@ export function coverageChecks(input: CoverageInput): CoverageCheck[] {
   else checks.push({ name: 'recovered', ok: true, what: 'after healing, every node served again' });
   return checks;
 }
-
-/**
- * Faults that may keep even a correct system from serving. It may take longer to replace its leader than `stale-leader`
- * lasts, and a connection that hangs blocks its client.
- */
-const mayInterrupt: ReadonlyMap<string, string> = new Map([
-  ['stale-leader', 'leader'],
-  ['lost-reply', 'nodes'],
-  ['connection-reset', 'nodes'],
-]);
 
 const always = { fromNs: 0, toNs: Number.POSITIVE_INFINITY };
 
@@ -161,7 +152,7 @@ function exercised(
   fault: string,
   windows: readonly FaultWindow[],
 ): CoverageCheck {
-  const servedBy = input.servedBy ?? mayInterrupt.get(fault);
+  const servedBy = input.servedBy ?? faultKindNamed(fault)?.mayInterrupt;
   const name = `operations during ${fault}`;
   if (input.minCounts !== undefined) {
     const [tried, min] = [countTried(history, windows), input.minCounts.duringFault];

@@ -8,6 +8,5 @@ export const administer = define({
   capability: 'administration',
   begin: (administration, { order, choice }) => administration.carryOut(order, choice),
   recorders: { 'administration.carryOut': (log, order, choice) => log.instant({ order, choice }) },
-  faults: ['admin'],
   wording: { several: uniformWording('given'), one: { started: (be, [action]) => `${action!.order} ${be} ordered` } },
 });

@@ -29,7 +29,6 @@ export const stepClock = define({
     },
     'clocks.reset': (log, node) => log.end(at(node)),
   },
-  faults: ['clock'],
   wording: {
     state: 'wrong clock',
     several,
@@ -51,7 +50,6 @@ export const driftClocks = define({
     },
     'clocks.reset': (log, node) => log.end(at(node)),
   },
-  faults: ['clock'],
   wording: {
     state: 'wrong clock',
     several,

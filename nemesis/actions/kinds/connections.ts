@@ -19,7 +19,6 @@ export const loseReplies = define({
     },
     'connections.restore': (log, kind) => log.end(() => kind === 'lost-reply'),
   },
-  faults: ['lost-reply'],
   wording: {
     state: 'slow links',
     several: { started: 'made to lose replies', active: 'losing replies', ended: 'given good links again' },
@@ -44,7 +43,6 @@ export const resetConnections = define({
     },
     'connections.restore': (log, kind) => log.end(() => kind === 'reset'),
   },
-  faults: ['connection-reset'],
   wording: {
     state: 'slow links',
     several: { started: 'disconnected', active: 'losing connections', ended: 'given good links again' },

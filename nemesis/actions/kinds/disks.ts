@@ -15,7 +15,6 @@ export const slowSyncs = define({
       if (delayMs > 0 && !log.isActiveOn('kill', node)) log.begin({ node, delayMs });
     },
   },
-  faults: ['slow-disk'],
   wording: {
     state: 'bad disk',
     several: { started: 'given slow disks', active: 'on slow disks', ended: 'given fast disks again' },
@@ -43,7 +42,6 @@ export const stallSyncs = define({
     },
     'stalls.release': (log, node) => log.end(at(node)),
   },
-  faults: ['stuck-disk'],
   wording: {
     state: 'bad disk',
     several: { started: 'given stuck disks', active: 'on stuck disks', ended: 'given working disks again' },
@@ -76,7 +74,6 @@ export const fillDisk = define({
       if (log.isActive(at(node))) log.endProcess(node);
     },
   },
-  faults: ['disk'],
   wording: {
     state: 'bad disk',
     several: { started: 'given full disks', active: 'out of disk space', ended: 'given disk space again' },
@@ -90,7 +87,6 @@ export const tearLog = define({
   capability: 'diskDamage',
   begin: (damage, { node, share }) => damage.tear(node, share),
   recorders: { 'diskDamage.tear': (log, node, share) => log.instant({ node, share }) },
-  faults: ['disk'],
   wording: {
     several: uniformWording('left with torn logs'),
     one: { of: 'log', started: (be) => `${be} torn at the end` },
@@ -103,7 +99,6 @@ export const rotData = define({
   capability: 'diskDamage',
   begin: (damage, { node, share }) => damage.rot!(node, share),
   recorders: { 'diskDamage.rot': (log, node, share) => log.instant({ node, share }) },
-  faults: ['disk'],
   wording: {
     several: uniformWording('left with a flipped bit in their data'),
     one: { of: 'disk', started: (be) => `${be} left with a flipped bit` },
@@ -116,7 +111,6 @@ export const forgeData = define({
   capability: 'diskDamage',
   begin: (damage, { node, share }) => damage.forge!(node, share),
   recorders: { 'diskDamage.forge': (log, node, share) => log.instant({ node, share }) },
-  faults: ['disk'],
   wording: {
     several: uniformWording('left with forged data'),
     one: { of: 'disk', started: (be) => `${be} left with forged data` },
@@ -138,7 +132,6 @@ export const flipBit = define({
     'diskDamage.flip': (log, node, share) => log.begin({ node, share }),
     'diskDamage.restore': (log, node) => log.end(at(node)),
   },
-  faults: ['disk'],
   wording: {
     state: 'bad disk',
     several: uniformWording('left with damaged logs', 'given intact logs again'),
@@ -155,6 +148,5 @@ export const destroyData = define({
   capability: 'dataLoss',
   begin: (loss, { node }) => loss.destroy(node),
   recorders: { 'dataLoss.destroy': (log, node) => log.instant({ node }) },
-  faults: ['data-loss'],
   wording: { several: uniformWording('left without data'), one: { of: 'disk', started: (be) => `${be} emptied` } },
 });

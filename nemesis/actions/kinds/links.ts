@@ -47,7 +47,6 @@ export const cut = define({
       for (const link of requested) if (!log.isActive(onLink(link))) log.begin({ links: [link] });
     },
   },
-  faults: ['partition'],
   wording: { state: 'cut off', several: { started: 'partitioned', active: 'partitioned', ended: 'reconnected' } },
 });
 
@@ -69,7 +68,6 @@ export const shape = define({
     },
     'linkQualities.unshape': (log) => log.end(() => true),
   },
-  faults: ['link'],
   wording: {
     state: 'slow links',
     several: { started: 'given bad links', active: 'behind bad links', ended: 'given good links again' },

@@ -15,7 +15,6 @@ export const takeOut = define({
     'membership.replace': (log, node) => log.begin({ node, emptied: true }),
     'membership.add': (log, node) => log.end(at(node)),
   },
-  faults: ['membership'],
   wording: {
     state: 'removed',
     several: { started: 'removed from the cluster', active: 'out of the cluster', ended: 'added again' },
@@ -36,7 +35,6 @@ export const add = define({
       if (!log.isActiveOn('take-out', node)) log.instant({ node });
     },
   },
-  faults: ['membership'],
   wording: { several: uniformWording('added'), one: { started: (be) => `${be} added again` } },
 });
 
@@ -46,7 +44,6 @@ export const handOver = define({
   capability: 'membership',
   begin: (membership, { node }) => membership.handOver?.(node),
   recorders: { 'membership.handOver': (log, node) => log.instant({ node }) },
-  faults: ['membership'],
   wording: { several: uniformWording('made leaders'), one: { started: (be) => `${be} made leader` } },
 });
 
@@ -58,7 +55,6 @@ export const order = define({
   capability: 'membership',
   begin: (membership, { to, order, node }) => membership.order?.(to, order, node),
   recorders: { 'membership.order': (log, to, order, node) => log.instant({ to, order, node }) },
-  faults: ['membership'],
   wording: {
     several: uniformWording('sent membership commands'),
     one: { started: (be, [action]) => `${be} to be ${outcomes[action!.order]}, by a command to ${action!.to}` },

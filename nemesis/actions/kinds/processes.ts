@@ -44,8 +44,6 @@ export const kill = define<KillFields, 'processes', KillMethod>({
       return () => recordKill(log, node); // if the start fails, the node is still down
     },
   },
-  faults: ['kill', 'power'],
-  alsoIn: ['disk', 'data-loss'],
   wording: {
     state: 'killed',
     several: { started: 'killed', active: 'down', ended: 'restarted' },
@@ -76,7 +74,6 @@ export const pause = define({
     },
     'processes.resume': (log, node) => log.end(at(node)),
   },
-  faults: ['pause'],
   wording: { state: 'paused', ...paused },
 });
 
@@ -93,7 +90,6 @@ export const pauseClient = define({
     },
     'clientProcesses.resume': (log, client) => log.end((other) => other.client === client),
   },
-  faults: ['client-pause'],
   wording: paused,
 });
 
@@ -111,7 +107,6 @@ export const upgrade = define({
     },
     'upgrades.downgrade': (log, node) => log.end(at(node)),
   },
-  faults: ['upgrade'],
   wording: {
     state: 'upgraded',
     several: uniformWording('upgraded', 'downgraded'),
@@ -133,7 +128,6 @@ export const starveCpu = define({
       if (share !== undefined) log.begin({ node, share });
     },
   },
-  faults: ['slow-cpu'],
   wording: {
     state: 'slow',
     several: {

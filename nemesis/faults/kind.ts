@@ -1,0 +1,81 @@
+/**
+ * A kind of fault: one name of `--nemesis`, with everything that the harness needs to know about it without a cluster.
+ * Each fault's file declares its kind, and `catalogue.ts` lists it.
+ */
+import type { ActionKind, UntimedAction } from '../actions/action.ts';
+import type { CapabilityName } from '../actions/definition.ts';
+import type { Fault, Json } from '../fault.ts';
+import type { ArgumentSyntax } from './link-arguments.ts';
+import type { NodeGroups } from './link-scope.ts';
+import { atRole, type NodeSetTarget } from './role.ts';
+import { type TargetSet, targetSets } from './targets.ts';
+
+export interface FaultSettings {
+  /** The lease that clients hold in this workload; `client-pause` outlasts it. */
+  readonly leaseMs: number;
+  /** The roles that the nodes of this system have. */
+  readonly roles?: readonly string[];
+  /** The nodes that faultline starts. Each can be targeted like a role. */
+  readonly nodes?: readonly string[];
+  /** The names whose links can be targeted. */
+  readonly groups?: NodeGroups;
+  /** The system's nodes run different programs, so `all` has the faults for topologies as well. */
+  readonly hasTopology?: boolean;
+  /** The system is not a reference system, so `all` has the faults for plugged-in systems as well. */
+  readonly pluggedIn?: boolean;
+}
+
+export interface FaultFactory<Target extends Json = Json, Variant extends string = string> {
+  readonly name: string;
+  readonly variants: readonly Variant[];
+  /** `variant` is undefined for all of them. */
+  make(variant: Variant | undefined, settings: FaultSettings): Fault<Target>;
+  /** Absent if the fault cannot target a role. */
+  atRole?(role: string): Fault;
+  /** For a fault that takes more than a variant or a role. */
+  readonly syntax?: ArgumentSyntax;
+}
+
+/** A capability of the cluster, nodes that keep their data across a restart, or a leader that can be replaced. */
+type Feature = CapabilityName | 'durability' | 'leader';
+export type Features = Readonly<Partial<Record<Feature, boolean>>>;
+
+export interface FaultKind<Target extends Json = Json, Variant extends string = string>
+  extends FaultFactory<Target, Variant> {
+  /**
+   * The systems for which `all` and swarms include the fault: all of them, those that are not reference systems, or those
+   * with roles. Absent if it runs only by name. Setting it changes what existing seeds select.
+   */
+  readonly inAll?: 'always' | 'plugged-in' | 'topology';
+  /** The default campaign also runs the fault alone. */
+  readonly inDefaultCampaign?: true;
+  /** Swarms and the default campaign choose their faults by this, because they have no cluster for `possible` yet. */
+  readonly needs: Feature;
+  /** The actions that the fault consists of. Empty if it combines any actions, as a scenario does. */
+  readonly actions: readonly ActionKind[];
+  /** Actions that are only intermediate steps. */
+  readonly steps?: readonly ActionKind[];
+  /** The actions of an injection, for a history without a schedule. Absent if the target does not determine them. */
+  actionsOf?(target: Target): readonly UntimedAction[];
+  /** The target's `nodes` are unavailable while the fault is active. */
+  readonly stopsNodes?: true;
+  /** Even a correct system with a majority may stop serving. The value names the affected part in the verdict. */
+  readonly mayInterrupt?: 'leader' | 'nodes';
+  /** The variants that a correct cluster of this size survives. By default, all. */
+  survivableVariants?(nodes: number): readonly Variant[];
+  /** Replaces the variant that a swarm drew for a user's program. Undefined means all variants. */
+  variantForProgram?(drawn: Variant | undefined, hasTopology: boolean): Variant | undefined;
+}
+
+/** For a fault whose variants are the target sets, and which can therefore target a role. */
+export const byTargetSet = <Target extends NodeSetTarget>(
+  make: (only?: TargetSet) => Fault<Target>,
+): Omit<FaultFactory<Target, TargetSet>, 'name'> => ({
+  variants: targetSets,
+  make,
+  atRole: (role) => atRole(make, role),
+});
+
+/** One action per name. The target may lack the names, if it comes from another tool's history. */
+export const perNode = (names: Json | undefined, action: (name: string) => UntimedAction): UntimedAction[] =>
+  Array.isArray(names) ? (names as readonly string[]).map(action) : [];
