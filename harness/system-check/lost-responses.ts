@@ -1,7 +1,8 @@
 import type { Json } from '../../system-under-test/contract/json.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
+import type { Address } from '../client/http-transport.ts';
 import type { RunningCluster } from '../environments/environment.ts';
-import { type Loss, LossyProxy } from '../environments/network/lossy-proxy.ts';
+import { LinkProxy } from '../environments/network/link-proxy.ts';
 import { placeIn, SystemFileError, type Trial } from './trial.ts';
 
 /** A mutation that is performed once normally and once with its response dropped. */
@@ -23,11 +24,14 @@ const changes: readonly Change[] = [
   { name: 'write', first: 1, second: 2, read: 'read', leaves: 2 },
 ];
 
-const losses: Readonly<Record<Loss, string>> = {
+const losses = {
   break: 'the connection broke before the response arrived',
   die: 'the server died before it responded',
   silence: 'no response arrived',
 };
+type Loss = keyof typeof losses;
+
+const host = '127.0.0.1';
 
 const retryAdvice =
   'the client retried it. Disable retries (docs/guide/npm-clients.md has the settings of some clients)';
@@ -51,12 +55,18 @@ export async function checkLostResponses(
   async function lose(loss: Loss): Promise<string | undefined> {
     const { name, first, second, result, read, leaves } = change!;
     const key = trial.key(`lost-${loss}`);
-    const proxies = new Map<string, LossyProxy>();
-    for (const one of trial.nodes) proxies.set(one, await LossyProxy.open(addressOf!(one)!));
-    const client = trial.clientBy((one) => proxies.get(one)?.address);
+    const proxies = new Map<string, LinkProxy>();
+    const addresses = new Map<string, Address>();
+    for (const one of trial.nodes) {
+      const proxy = await LinkProxy.open(host, () => 0);
+      proxy.relayTo(() => addressOf!(one));
+      proxies.set(one, proxy);
+      addresses.set(one, { host, port: proxy.port });
+    }
+    const client = trial.clientBy((one) => addresses.get(one));
     try {
       await client.ask([name, key, first], node);
-      for (const proxy of proxies.values()) proxy.loseNext(loss);
+      for (const proxy of proxies.values()) proxy.loseNextReply(loss);
       const outcome = await client.ask([name, key, second], node);
       const total = await trial.reads(key, read, node);
       const wrong = (what: string) => new SystemFileError(placeIn(system, 'connect'), `${losses[loss]}, and ${what}`);
@@ -72,7 +82,7 @@ export async function checkLostResponses(
       return undefined;
     } finally {
       await client.close();
-      for (const proxy of proxies.values()) proxy.close();
+      await Promise.all([...proxies.values()].map((proxy) => proxy.close()));
     }
   }
 

@@ -17,6 +17,7 @@ export class ConnectionDisruptor {
   /** The times of the drops and resets since `forget`, from `performance.now()`. */
   readonly #events: Record<Disruption['kind'], number[]> = { 'lost-reply': [], reset: [] };
   #loss: ReplyLoss | undefined;
+  #onNextReply: (() => void) | undefined;
   #timer: NodeJS.Timeout | undefined;
 
   constructor(random: () => number) {
@@ -38,6 +39,11 @@ export class ConnectionDisruptor {
     this.#timer ??= setInterval(resetAll, resetIntervalMs).unref();
   }
 
+  /** Drops only the next reply, so that a retry gets through. Its connection hangs. */
+  dropNextReply(onDrop: () => void): void {
+    this.#onNextReply = onDrop;
+  }
+
   /** A hanging connection has lost bytes, so it cannot continue and is reset. */
   stop(kind: Disruption['kind']): void {
     if (kind === 'reset') {
@@ -51,6 +57,12 @@ export class ConnectionDisruptor {
 
   /** Called at the first bytes of each reply. Returns what happens to the connection if the reply is to be dropped. */
   onReply(): ReplyLoss['outcome'] | undefined {
+    const onDrop = this.#onNextReply;
+    if (onDrop !== undefined) {
+      this.#onNextReply = undefined;
+      onDrop();
+      return 'hang';
+    }
     if (this.#loss === undefined || this.#random() >= this.#loss.share) return undefined;
     this.#record('lost-reply');
     return this.#loss.outcome;

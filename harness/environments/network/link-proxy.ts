@@ -20,6 +20,8 @@ import { ConnectionDisruptor } from './connection-disruptor.ts';
 const maxConsecutiveLosses = 5;
 /** Backpressure: reading from a connection pauses while its queue is larger than this. */
 const maxQueueBytes = 256 * 1024;
+/** Servers may send preliminary messages. This leaves time for the actual reply before disconnecting. */
+const disconnectDelayMs = 100;
 
 export interface LinkCounters {
   readonly connections: number;
@@ -129,6 +131,18 @@ export class LinkProxy {
     this.#freeAtMs = 0;
     if (Object.keys(quality).length > 0) return;
     for (const flow of this.#flows) flow.flush(this.#forward);
+  }
+
+  /** Drops the next reply. `break` then closes its connection; `die` closes all connections and refuses new ones. */
+  loseNextReply(loss: 'break' | 'die' | 'silence'): void {
+    this.disruptor.dropNextReply(() => {
+      if (loss === 'silence') return;
+      // The server itself may close the connection before the delay has passed.
+      if (loss === 'die') this.#server.close();
+      setTimeout(() => {
+        for (const flow of this.#flows) if (loss === 'die' || flow.isHanging) flow.end();
+      }, disconnectDelayMs);
+    });
   }
 
   async close(): Promise<void> {

@@ -30,6 +30,14 @@ const sure: Send = (url) =>
   once(url).catch((error: Error) => {
     throw didNotHappen(error);
   });
+/** Wrong because a server that refuses connections now may have received the request. */
+const sureIfRefused: Send = (url) =>
+  once(url).catch(async (error: Error) => {
+    await once(new URL('/health', url).href).catch((refusal: Error) => {
+      throw didNotHappen(refusal);
+    });
+    throw error;
+  });
 
 const counter = (send: Send): DefinedOperations<string> => ({
   'counter-add': (url, { key, delta }) => send(`${url}/${key}?add=${delta}`),
@@ -71,6 +79,12 @@ test.each([
 
 test('a client that reports an unknown outcome as a failure is detected', async () => {
   await expect(examined(counter(sure))).rejects.toThrow(/the counter-add counts as failed, but took effect/);
+});
+
+test('a client that takes a dead server for proof of failure is detected', async () => {
+  await expect(examined(counter(sureIfRefused))).rejects.toThrow(
+    /the server died .* counts as failed, but took effect/,
+  );
 });
 
 test('a retried write gets only a note, since the server may deduplicate it', async () => {

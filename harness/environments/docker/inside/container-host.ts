@@ -54,7 +54,7 @@ export class ContainerHost implements Host {
   readonly #flipped = new Map<NodeName, Buffer>();
   readonly #log = new LogRelay(logPath, process.stderr);
   readonly #syncs = new SlowSyncs(() => processesOfUser(user.uid, '').map(({ pid }) => pid));
-  #firewall: Firewall | undefined;
+  readonly #firewall = new Firewall();
   #disk: LoopDisk | undefined;
   #role: NodeAssignment | undefined;
   #node: NodeProcess | undefined;
@@ -74,7 +74,7 @@ export class ContainerHost implements Host {
     const { name, seed, addresses, program } = role;
     this.#role = role;
     this.#command = program?.command;
-    this.#firewall = await Firewall.open(program === undefined ? peerPort : undefined);
+    await this.#firewall.open();
     if (program?.probesEcho) await startEchoServer('0.0.0.0', echoPort);
     const redirects = [];
     for (const [peer, host] of Object.entries(addresses)) {
@@ -92,7 +92,7 @@ export class ContainerHost implements Host {
         redirects.push({ to, through: gate.port });
       }
     }
-    if (program !== undefined) await Firewall.redirect(user.uid, redirects);
+    if (program !== undefined) await this.#firewall.redirect(user.uid, redirects);
     this.#disk = await LoopDisk.mount(dataDirectory);
     this.#resetDataDirectory();
     this.#node = this.#nodeOf(role);
@@ -168,7 +168,9 @@ export class ContainerHost implements Host {
   }
 
   async dropFrom(senders: readonly NodeName[]): Promise<void> {
-    await this.#firewall!.dropFrom(senders.map((sender) => this.#role!.addresses[sender]!));
+    const { addresses, program } = this.#role!;
+    const sources = senders.map((sender) => addresses[sender]!);
+    await this.#firewall.dropFrom(sources, program === undefined ? peerPort : undefined);
   }
 
   async stall(links: readonly Link[]): Promise<void> {
