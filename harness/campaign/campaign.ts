@@ -1,14 +1,17 @@
 import { outlivesRun } from '../environments/catalogue.ts';
 import type { RunPlan } from '../run/plan.ts';
-import type { Executor, RunResult } from './work/unit.ts';
+import { type Executor, keyOf, type RunResult, type RunUnit } from './work/unit.ts';
 
 export interface CampaignOptions {
-  readonly executor: Pick<Executor, 'capacity' | 'run'>;
+  readonly executor: Pick<Executor, 'capacity' | 'run' | 'withdraw'>;
   /** See `RunRecord.campaign`. */
   readonly id?: string;
   readonly signal: AbortSignal;
   readonly onStart: (plan: RunPlan) => void;
-  readonly onEnd: (ended: FinishedRun) => void;
+  /** Called again for a plan, with the run that it `replaces`, if an earlier attempt turns out to be a violation. */
+  readonly onEnd: (ended: FinishedRun, replaces?: FinishedRun) => void;
+  /** See `Leftovers.doubt`. */
+  readonly onDoubt?: (why: string) => void;
 }
 
 export interface FinishedRun extends Omit<RunResult, 'startedAt'> {
@@ -32,19 +35,41 @@ export async function runCampaign(plans: readonly RunPlan[], options: CampaignOp
     const at = waiting.findIndex(([, { environment }]) => exclusive === undefined || !outlivesRun(environment));
     return at === -1 ? undefined : waiting.splice(at, 1)[0];
   };
+  const unitOf = ({ request }: RunPlan, place: number): RunUnit => ({
+    kind: 'run',
+    request,
+    ...(id !== undefined && { campaign: id }),
+    place,
+  });
   const work = async (): Promise<void> => {
     for (let entry = next(); entry !== undefined && !signal.aborted; entry = next()) {
       const [place, plan] = entry;
       if (outlivesRun(plan.environment)) exclusive = plan;
       options.onStart(plan);
-      const unit = { kind: 'run', request: plan.request, ...(id !== undefined && { campaign: id }), place } as const;
-      const { startedAt, ...result } = await executor.run(unit, signal);
+      const result = await executor.run(unitOf(plan, place), signal);
       if (exclusive === plan) exclusive = undefined;
-      const run = { plan, startedAt: new Date(startedAt), ...result };
+      const run = finishedRun(plan, result);
       ended.push(run);
       options.onEnd(run);
     }
   };
   await Promise.all(Array.from({ length: Math.min(executor.capacity, plans.length) }, work));
+  const { violations, doubt } = await executor.withdraw();
+  for (const [place, plan] of plans.entries()) {
+    const late = violations.get(keyOf(unitOf(plan, place)));
+    if (late === undefined || 'report' in late) continue;
+    const [run, at] = [finishedRun(plan, late), ended.findIndex((one) => one.plan === plan)];
+    const earlier = ended[at];
+    if (earlier?.result.kind === 'summary' && earlier.result.summary.verdict === 'violation') continue;
+    ended[at === -1 ? ended.length : at] = run;
+    options.onEnd(run, earlier);
+  }
+  if (doubt !== undefined) options.onDoubt?.(doubt);
   return ended;
 }
+
+const finishedRun = (plan: RunPlan, { startedAt, ...result }: RunResult): FinishedRun => ({
+  plan,
+  startedAt: new Date(startedAt),
+  ...result,
+});

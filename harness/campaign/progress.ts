@@ -6,7 +6,7 @@ import type { FinishedRun } from './campaign.ts';
 
 export interface Progress {
   readonly start: (plan: RunPlan) => void;
-  readonly end: (run: FinishedRun) => void;
+  readonly end: (run: FinishedRun, replaces?: FinishedRun) => void;
 }
 
 export const silentProgress: Progress = { start: () => undefined, end: () => undefined };
@@ -30,9 +30,9 @@ export function progressOf(total: number): Progress {
       running.add(plan);
       redraw();
     },
-    end(run) {
+    end(run, replaces) {
       running.delete(run.plan);
-      ended++;
+      if (replaces === undefined) ended++;
       const why = oneLine(reasonOf(run));
       const seconds = (run.wallMs / 1000).toFixed(1);
       process.stderr.write(

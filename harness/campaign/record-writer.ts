@@ -20,7 +20,7 @@ export type CampaignStart = Pick<CampaignRecord, 'command' | 'planned' | 'shardi
 export class CampaignRecordWriter {
   readonly #store: string;
   readonly #head: Omit<CampaignRecord, 'runs'>;
-  readonly #runs: CampaignRun[] = [];
+  readonly #runs = new Map<number, CampaignRun>();
   #writing: Promise<void> = Promise.resolve();
   #isStale = false;
 
@@ -53,12 +53,12 @@ export class CampaignRecordWriter {
   }
 
   get record(): CampaignRecord {
-    return { ...this.#head, runs: inPlanOrder(this.#runs) };
+    return { ...this.#head, runs: inPlanOrder([...this.#runs.values()]) };
   }
 
-  /** Runs that finish during a write are included in the next write. */
-  add(run: CampaignRun): void {
-    this.#runs.push(run);
+  /** Replaces any run in the same place. Runs that finish during a write are included in the next write. */
+  add(run: CampaignRun & { readonly place: number }): void {
+    this.#runs.set(run.place, run);
     if (this.#isStale) return;
     this.#isStale = true;
     this.#writing = this.#writing.then(() => {

@@ -2,6 +2,7 @@ import { resolve } from 'node:path';
 import type { Argv } from 'yargs';
 import { systems } from '../../system-under-test/catalogue.ts';
 import { type FinishedRun, runCampaign } from '../campaign/campaign.ts';
+import { mergeResults, resultsOfError } from '../campaign/ci/results.ts';
 import { finishCampaign } from '../campaign/finish.ts';
 import { campaignRun } from '../campaign/finished-run.ts';
 import { planCampaign } from '../campaign/planning.ts';
@@ -77,20 +78,27 @@ export const campaign: Command = {
     choices.id = writer.id;
     const local = { jobs: jobsThatFit(number(args, 'jobs') ?? jobs, plans) };
     await using executor = await openResumable(args, checkpoint, local, interrupt.signal);
-    const pendingWrites: Promise<void>[] = [];
+    // In order, because a run may replace an earlier one.
+    let writing = Promise.resolve();
+    let doubt: string | undefined;
     const ended = await runCampaign(plans, {
       executor,
       id: writer.id,
       signal: interrupt.signal,
       onStart: progress.start,
-      onEnd: (run) => {
-        progress.end(run);
+      onDoubt: (why) => {
+        doubt = why;
+      },
+      onEnd: (run, replaces) => {
+        progress.end(run, replaces);
         const { place, repetition } = runs.find(({ plan }) => plan === run.plan)!;
-        pendingWrites.push(campaignRun(store, writer.id, run).then((one) => writer.add({ ...one, place, repetition })));
+        writing = writing.then(async () =>
+          writer.add({ ...(await campaignRun(store, writer.id, run)), place, repetition }),
+        );
         if (json) process.stdout.write(`${printable(JSON.stringify(jsonOf(run)))}\n`);
       },
     });
-    await Promise.all(pendingWrites);
+    await writing;
     const { record, infrastructureError } = await writer.end(now());
     if (infrastructureError !== undefined) logToStderr(`faultline: ${infrastructureError}`);
     const done = await finishCampaign(store, record);
@@ -102,10 +110,19 @@ export const campaign: Command = {
     }
     endExecution(checkpoint, executor, interrupt.signal.aborted);
     const missing: ExitOutcome[] = ended.length < plans.length ? ['undecided'] : [];
-    const ciOutcome = await ci.report(resultsOf(done.record, done.overview, runs), 'run');
+    const results = resultsOf(done.record, done.overview, runs);
+    // Any other outcome already shows that the campaign did not pass.
+    const unproven = [...ended.map(verdictOf), ...missing].every((one) => one === 'pass') ? doubt : undefined;
+    if (unproven !== undefined) logToStderr(`faultline: ${unproven}`);
+    const ciOutcome = await ci.report(
+      unproven === undefined
+        ? results
+        : mergeResults([results, resultsOfError(results.title, 'fleet', unproven, startedAt)]),
+      'run',
+    );
     interrupt.done();
-    const unstored: ExitOutcome[] = infrastructureError === undefined ? [] : ['error'];
-    return exitCodes[mostSevere([...ended.map(verdictOf), ...missing, ...unstored, ciOutcome])];
+    const errors: ExitOutcome[] = (infrastructureError ?? unproven) === undefined ? [] : ['error'];
+    return exitCodes[mostSevere([...ended.map(verdictOf), ...missing, ...errors, ciOutcome])];
   },
 };
 

@@ -67,7 +67,12 @@ export const simulate: Command = {
     const stopAfter = stopAfterOf(args);
     if (text(args, 'for') !== undefined) {
       const settings = { requestOf: seedRequests(args), title: titleOf(args), question: settingsKey(args) };
-      return (await import('./soak.ts')).runSoak(args, { ...settings, jobs: threadsOf(args), stopAfter });
+      return (await import('./soak.ts')).runSoak(args, {
+        ...settings,
+        jobs: threadsOf(args),
+        stopAfter,
+        onError: logError,
+      });
     }
     const given = text(args, 'seeds');
     if (given === undefined)
@@ -103,6 +108,7 @@ export const simulate: Command = {
       shrink: flag(args, 'shrink'),
       store,
       signal: interrupt.signal,
+      onError: logError,
       onReport: progress(json, from, to, queueUrl(args) === undefined ? undefined : executor),
       ...(!json && {
         notify: logToStderr,
@@ -116,12 +122,26 @@ export const simulate: Command = {
     else if (shrunk !== undefined) process.stdout.write(`\n${printable(formatShrunkSeed(shrunk))}`);
     const seeds = { system, title: titleOf(args), startedAt, summary };
     if (shard.of > 1)
-      await writeShardRecord(store, { ...seeds, question: settingsKey(args), ...whole, shard, reports, requestOf });
+      await writeShardRecord(store, {
+        ...seeds,
+        question: settingsKey(args),
+        ...whole,
+        shard,
+        reports,
+        requestOf,
+      }).catch((error: unknown) => {
+        if (summary.verdict !== 'violation') throw error;
+        logError(error);
+      });
     const ciOutcome = await ci.report(resultsOfSeeds(seeds), 'simulation');
     interrupt.done();
     return exitCodes[mostSevere([summary.verdict, ciOutcome])];
   },
 };
+
+/** For an error that comes with a violation, which decides the exit code. */
+const logError = (error: unknown): void =>
+  logToStderr(printable(`faultline: ${error instanceof Error ? error.message : String(error)}`));
 
 /** Returns a function that builds the run request for a seed. */
 export function seedRequests(args: Args): (seed: number) => RunRequest {

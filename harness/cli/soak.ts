@@ -35,6 +35,8 @@ interface SoakSettings {
   readonly question: string;
   readonly jobs: number;
   readonly stopAfter: number | undefined;
+  /** Receives an error that ends a soak with failures, which are still reported. */
+  onError(error: unknown): void;
 }
 
 /** A log in CI needs few lines, but must show that the job is alive. */
@@ -68,6 +70,9 @@ export async function runSoak(args: Args, settings: SoakSettings): Promise<numbe
     onGroup(group) {
       if (!json) logToStderr(`seed ${group.example.seed}: new kind of failure: ${nameOfGroup(group)}`);
     },
+  }).catch((error: unknown) => {
+    if (record.totals.failed === 0) throw error;
+    settings.onError(error);
   });
   const { count, latest } = record.machineFailures;
   if (count > latest.length) logToStderr(`${counted(count, 'machine failure')} in all; the latest follow`);

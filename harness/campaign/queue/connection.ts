@@ -34,6 +34,13 @@ export async function connect(url: string, notify: (line: string) => void): Prom
     retryStrategy: (times: number) => (state === 'starting' ? null : Math.min(100 * times, 2000)),
   });
   const info = await firstReply(redis, address);
+  // Otherwise the first command with keys in several slots fails, and is repeated indefinitely.
+  if (/^cluster_enabled:1/m.test(info)) {
+    redis.disconnect();
+    throw new EnvironmentError(
+      `--queue: cannot use ${address}: expected a standalone server, found one in cluster mode; use one with cluster-enabled no`,
+    );
+  }
   const policy = /^maxmemory_policy:(\S+)/m.exec(info)?.[1] ?? 'noeviction';
   if (policy !== 'noeviction')
     notify(`warning: ${address} may drop jobs: expected maxmemory-policy noeviction, found ${policy}`);
@@ -79,7 +86,7 @@ async function firstReply(redis: Redis, address: string): Promise<string> {
     cause ??= error;
   };
   redis.on('error', onError);
-  const reply = redis.connect().then(() => redis.info('memory'));
+  const reply = redis.connect().then(() => redis.info());
   const info = await within(connectLimitMs, reply).catch(onError);
   if (typeof info === 'string' && cause === undefined) {
     redis.off('error', onError);

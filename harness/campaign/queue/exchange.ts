@@ -1,8 +1,17 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { monotonicMs } from '../../support/host.ts';
 import { type Connection, within } from './connection.ts';
-import { type JobData, type Notice, type Outcome, outcome, parsed } from './protocol.ts';
-import { batches, batchSize, type JobAddress, Submission } from './submission.ts';
+import {
+  isViolation,
+  type JobData,
+  type Notice,
+  type Outcome,
+  outcome,
+  parsed,
+  type Receipt,
+  type Violation,
+} from './protocol.ts';
+import { batches, batchSize, type JobAddress, runsPerRead, Submission } from './submission.ts';
 
 export interface PendingJob extends JobAddress {
   readonly data: JobData;
@@ -11,7 +20,9 @@ export interface PendingJob extends JobAddress {
 export interface ExchangeHandlers<Job> {
   /** Called at most once each time that a job is added. */
   onOutcome(job: Job, outcome: Outcome): Promise<void>;
-  onNotice(notice: Exclude<Notice, { kind: 'finished' }>): Promise<void>;
+  onRetry(notice: Extract<Notice, { kind: 'retried' }>): void;
+  /** May be called again for the same violation. Undefined if it is malformed. */
+  onViolation(violation: Violation | undefined): Promise<Receipt>;
 }
 
 const idleMs = 40;
@@ -19,8 +30,6 @@ const idleMs = 40;
 const scanEveryMs = 10_000;
 /** By then the result is in the submitter's checkpoint. */
 const removeAfterMs = 1000;
-/** The outcome of a run may take many megabytes. */
-const runsPerRead = 4;
 const closeLimitMs = 20_000;
 
 /**
@@ -36,6 +45,7 @@ export class Exchange<Job extends PendingJob> {
   /** In the order of their deadlines. */
   readonly #collected = new Map<string, JobAddress & { readonly removeAtMs: number }>();
   readonly #loop: Promise<void>;
+  #reading: Promise<unknown> = Promise.resolve();
   #hasUnwantedJobs = false;
   #isClosed = false;
   #scanAtMs = monotonicMs() + scanEveryMs;
@@ -51,6 +61,19 @@ export class Exchange<Job extends PendingJob> {
     this.pending.set(job.id, job);
     this.#collected.delete(job.id);
     this.#unsent.add(job.id);
+  }
+
+  /** Ends a pending job. It is removed from the server later. */
+  settle({ id, code }: Job): void {
+    this.pending.delete(id);
+    this.#collected.set(id, { id, code, removeAtMs: monotonicMs() + removeAfterMs });
+  }
+
+  /** Resolves once every violation that the server has now is handled. */
+  readViolations(): Promise<void> {
+    const read = this.#reading.then(() => this.#submission.readViolations(this.#handlers.onViolation));
+    this.#reading = read.catch(() => undefined);
+    return read;
   }
 
   /** For a server that may have lost data. */
@@ -95,16 +118,18 @@ export class Exchange<Job extends PendingJob> {
       this.#hasUnwantedJobs = false;
       await submission.remove((await submission.waiting()).filter(({ id }) => !this.pending.has(id)));
     }
+    await this.readViolations();
     const notices = await submission.readNotices(async (batch) => {
-      for (const notice of batch) if (notice.kind !== 'finished') await this.#handlers.onNotice(notice);
+      for (const notice of batch) if (notice.kind === 'retried') this.#handlers.onRetry(notice);
       await this.#collect(batch.flatMap((notice) => (notice.kind === 'finished' ? notice.id : [])));
     });
-    await this.#send();
     if (monotonicMs() >= this.#scanAtMs) {
       await this.#collect((await submission.finished()).map(({ id }) => id));
       this.#scanAtMs = monotonicMs() + scanEveryMs;
     }
     await this.#removeCollected();
+    // Last, because a full server refuses it, and the steps above make room.
+    await this.#send();
     return notices === batchSize || this.#unsent.size > 0;
   }
 
@@ -124,12 +149,14 @@ export class Exchange<Job extends PendingJob> {
     const hasRuns = jobs.some(({ data }) => data.unit.kind === 'run');
     for (const batch of batches(jobs, hasRuns ? runsPerRead : batchSize)) {
       const texts = await this.#submission.outcomes(batch);
+      const outcomes = texts.map((text) => (text === null ? undefined : (parsed(outcome, text) ?? invalidOutcome)));
+      // The evidence of a violation is sent separately, before its job is completed.
+      if (outcomes.some((one) => one !== undefined && isViolation(one))) await this.readViolations();
       for (const [at, job] of batch.entries()) {
-        if (texts[at] === null || this.pending.get(job.id) !== job) continue;
+        if (outcomes[at] === undefined || this.pending.get(job.id) !== job) continue;
         this.pending.delete(job.id);
-        await this.#handlers.onOutcome(job, parsed(outcome, texts[at]) ?? invalidOutcome);
-        const { id, code } = job;
-        if (!this.pending.has(id)) this.#collected.set(id, { id, code, removeAtMs: monotonicMs() + removeAfterMs });
+        await this.#handlers.onOutcome(job, outcomes[at]);
+        if (!this.pending.has(job.id)) this.settle(job);
       }
     }
   }

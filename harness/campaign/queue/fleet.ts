@@ -3,7 +3,7 @@ import { monotonicMs } from '../../support/host.ts';
 import { oneLine } from '../../support/terminal.ts';
 import type { WorkerStatus } from '../work/unit.ts';
 import type { Connection } from './connection.ts';
-import { living, refusalOf } from './heartbeats.ts';
+import { expiryMs, living, refusalOf } from './heartbeats.ts';
 
 const progressEveryMs = process.stderr.isTTY ? 10_000 : 60_000;
 
@@ -11,20 +11,36 @@ const progressEveryMs = process.stderr.isTTY ? 10_000 : 60_000;
 export class Fleet {
   workers: readonly WorkerStatus[] = [];
   slots = 1;
+  /** The workers that have a job or an unconfirmed violation of this submission. */
+  holders: readonly string[] = [];
+  readonly #submission: string;
   readonly #connection: Connection;
   readonly #notify: (line: string) => void;
   readonly #refusals = new Set<string>();
   #reported = { state: '', atMs: 0 };
+  #outageMs = Number.NEGATIVE_INFINITY;
 
-  constructor(connection: Connection, notify: (line: string) => void) {
+  constructor(connection: Connection, submission: string, notify: (line: string) => void) {
+    this.#submission = submission;
     this.#connection = connection;
     this.#notify = notify;
+  }
+
+  /** The server may have lost or refused heartbeats, so for a while a missing one does not mean that its worker is gone. */
+  noteOutage(): void {
+    this.#outageMs = monotonicMs();
+  }
+
+  /** True if no worker that responds can still report a violation. */
+  get isIdle(): boolean {
+    return this.holders.length === 0 && monotonicMs() - this.#outageMs >= expiryMs;
   }
 
   async update(needed: readonly string[], jobs: { finished: number; pending: number }): Promise<void> {
     const { redis, address } = this.#connection;
     const all = await living(redis, 'workers');
-    this.workers = all.map(({ codes, ...worker }) => {
+    this.holders = all.filter(({ submissions }) => submissions?.includes(this.#submission)).map(({ name }) => name);
+    this.workers = all.map(({ codes, submissions: _, ...worker }) => {
       const refusal = refusalOf(needed, codes);
       return { ...worker, ...(refusal !== undefined && { refusal }) };
     });

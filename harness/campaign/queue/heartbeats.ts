@@ -1,13 +1,19 @@
 /** Workers and submitters announce themselves with keys that expire. A set per role lists those keys. */
 import type { Redis } from 'ioredis';
 import { z } from 'zod';
+import { sendEvenIfFull } from './commands.ts';
 import { keepSeconds, parsed, prefix } from './protocol.ts';
 
 export const heartbeatEveryMs = 1000;
-const expiryMs = 15_000;
+export const expiryMs = 15_000;
 
 /** `codes` are those that a submitter needs, or that a worker offers. */
-const member = z.object({ name: z.string(), codes: z.array(z.string()) });
+const member = z.object({
+  name: z.string(),
+  codes: z.array(z.string()),
+  /** A submitter's own, or those for which a worker has a job or an unconfirmed violation. */
+  submissions: z.array(z.string()).optional(),
+});
 const worker = member.extend({ slots: z.number().int().positive(), busy: z.number(), finished: z.number() });
 
 interface Heartbeats {
@@ -20,14 +26,14 @@ const schemas: { readonly [R in Role]: z.ZodType<Heartbeats[R]> } = { submitters
 const keyOf = (role: Role, id: string): string => `${prefix}:${role}:${id}`;
 const indexOf = (role: Role): string => `${prefix}:${role}`;
 
-/** Resolves to false if the server did not have the previous heartbeat. `id` is unique even if host names are not. */
-export async function beat<R extends Role>(redis: Redis, role: R, id: string, value: Heartbeats[R]): Promise<boolean> {
-  const [, added] = await Promise.all([
-    redis.set(keyOf(role, id), JSON.stringify(value), 'PX', expiryMs),
-    redis.sadd(indexOf(role), id),
-    redis.expire(indexOf(role), keepSeconds),
+/** `wasKnown` is false if the server did not have the previous heartbeat. `id` is unique even if host names are not. */
+export async function beat<R extends Role>(redis: Redis, role: R, id: string, value: Heartbeats[R]) {
+  const { replies, isFull } = await sendEvenIfFull(redis, [
+    ['set', keyOf(role, id), JSON.stringify(value), 'PX', expiryMs],
+    ['sadd', indexOf(role), id],
+    ['expire', indexOf(role), keepSeconds],
   ]);
-  return added === 0;
+  return { wasKnown: replies[1] === 0, isFull };
 }
 
 export async function leave(redis: Redis, role: Role, id: string): Promise<void> {

@@ -2,6 +2,7 @@ import type { Job } from 'bullmq';
 import { z } from 'zod';
 import { oneLine } from '../../support/terminal.ts';
 import { describeUnit, type WorkUnit } from '../work/unit.ts';
+import { sendAll } from './commands.ts';
 import type { Connection } from './connection.ts';
 import { keepSeconds, maxAttempts, type Notice, noticesKeyOf, type Outcome, prefix, processName } from './protocol.ts';
 
@@ -17,6 +18,8 @@ export class HeldJob {
   /** The worker that stopped responding during the previous attempt. */
   readonly #lostWorker: string | undefined;
   readonly #lostAttempts: number;
+  /** Set during the attempt, until the loss of its lock is reported. */
+  #unit: WorkUnit | undefined;
 
   constructor(connection: Connection, job: Job, lockMs: number, notify: (line: string) => void) {
     this.#connection = connection;
@@ -27,26 +30,28 @@ export class HeldJob {
     this.#lostAttempts = (last?.lostAttempts ?? 0) + (this.#lostWorker === undefined ? 0 : 1);
     // An attempt continues without its lock, because a real run may still find a violation that the next one misses.
     this.#renewal = setInterval(() => {
-      if (connection.redis.status === 'ready') job.extendLock(job.token!, lockMs).catch(connection.warn);
+      if (connection.redis.status === 'ready') this.#renew(lockMs).catch(connection.warn);
     }, lockMs / 4);
   }
 
   /** Records the start of an attempt. Returns the job's outcome instead if it has no attempts left. */
   start(unit: WorkUnit): Outcome | undefined {
     const [job, worker] = [this.#job, this.#lostWorker];
+    this.#unit = unit;
     if (worker !== undefined) {
       const why = 'the worker stopped responding';
       if (this.#failedAttempts >= maxAttempts) return { kind: 'failure', worker, why };
       void this.#send({ kind: 'retried', unit: describeUnit(unit), worker, why });
     }
     const progress = { worker: processName(), stalls: job.stalledCounter, lostAttempts: this.#lostAttempts };
-    job.updateProgress(progress).catch(() => undefined);
+    job.updateProgress(progress).catch((error: unknown) => this.#warnUnlessLost(error));
     return undefined;
   }
 
   /** Completes the job, or returns it to the front of the queue if it failed and has attempts left. */
   async finish(outcome: Outcome, unit?: WorkUnit): Promise<void> {
     const job = this.#job;
+    this.#unit = undefined;
     if (outcome.kind === 'failure' && unit !== undefined) {
       const { worker, why } = outcome;
       this.#notify(oneLine(`${describeUnit(unit)} failed on ${worker}: ${why}`));
@@ -61,12 +66,12 @@ export class HeldJob {
       // BullMQ removes old jobs only when another one completes, which may never happen in the queue of an old version.
       const keys = [job.id, 'completed', 'events'].map((name) => `${prefix}:${job.queueName}:${name}`);
       await this.#send({ kind: 'finished', id: job.id! }, keys);
-    } else if (outcome.kind === 'run' && isViolation(outcome))
-      await this.#send({ kind: 'violation', id: job.id!, worker: processName(), run: outcome.run });
+    }
   }
 
   /** Does not count as an attempt. */
   async handBack(): Promise<void> {
+    this.#unit = undefined;
     await this.#release(this.#job.moveToWait(this.#job.token));
   }
 
@@ -80,23 +85,30 @@ export class HeldJob {
       await move;
       return true;
     } catch (error) {
-      // BullMQ gives a numeric code to the errors that mean a lost lock or a removed job.
-      if (typeof (error as { code?: unknown }).code !== 'number') this.#connection.warn(error);
+      this.#warnUnlessLost(error);
       return false;
     } finally {
       clearInterval(this.#renewal);
     }
   }
 
+  async #renew(lockMs: number): Promise<void> {
+    if ((await this.#job.extendLock(this.#job.token!, lockMs)) === 1 || this.#unit === undefined) return;
+    this.#notify(oneLine(`lost the job of ${describeUnit(this.#unit)}; only a violation of this attempt will count`));
+    this.#unit = undefined;
+  }
+
+  /** BullMQ gives a numeric code to the errors that mean a lost lock or a removed job. */
+  #warnUnlessLost(error: unknown): void {
+    if (typeof (error as { code?: unknown }).code !== 'number') this.#connection.warn(error);
+  }
+
+  /** No result depends on a notice, so one that the server refuses is only reported. */
   async #send(notice: Notice, expiring: readonly string[] = []): Promise<void> {
     const key = noticesKeyOf(this.#job.id!);
-    const commands = [
+    await sendAll(this.#connection.redis, [
       ['rpush', key, JSON.stringify(notice)],
-      ...[key, ...expiring].map((one) => ['expire', one, keepSeconds]),
-    ];
-    await this.#connection.redis.pipeline(commands).exec().catch(this.#connection.warn);
+      ...[key, ...expiring].map((one) => ['expire', one, keepSeconds] as const),
+    ]).catch(this.#connection.warn);
   }
 }
-
-const isViolation = ({ run: { result } }: Extract<Outcome, { kind: 'run' }>): boolean =>
-  result.result.kind === 'summary' && result.result.summary.verdict === 'violation';

@@ -1,6 +1,8 @@
 import { randomUUID } from 'node:crypto';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { EnvironmentError, UsageError } from '../../support/errors.ts';
-import { now } from '../../support/host.ts';
+import { counted } from '../../support/format.ts';
+import { monotonicMs, now } from '../../support/host.ts';
 import { oneLine } from '../../support/terminal.ts';
 import type { SeedResult } from '../simulate/one-run.ts';
 import { requiredCode } from '../work/admission.ts';
@@ -8,6 +10,8 @@ import { unpackRun } from '../work/evidence.ts';
 import {
   describeUnit,
   type Executor,
+  keyOf,
+  type Leftovers,
   type MachineFailure,
   NoResult,
   type RunResult,
@@ -20,7 +24,8 @@ import { type Connection, connect, messageOf, within } from './connection.ts';
 import { Exchange, type PendingJob } from './exchange.ts';
 import { Fleet } from './fleet.ts';
 import { beat, heartbeatEveryMs, leave } from './heartbeats.ts';
-import { jobIdOf, type Notice, type Outcome, processName } from './protocol.ts';
+import { Inbox } from './inbox.ts';
+import { isViolation, jobIdOf, jobPrefixOf, type Outcome, processName, submissionOf } from './protocol.ts';
 
 export interface QueueOptions {
   /** May contain a password. */
@@ -31,6 +36,8 @@ export interface QueueOptions {
   readonly store: string;
   /** The time limit of one attempt. By default it depends on the unit. */
   readonly jobTimeoutMs: number | undefined;
+  /** How long the server may be full, or unreachable after the last result, before the command fails. */
+  readonly outageLimitMs?: number;
   /** Aborted by an interrupt, with a reason such as `stopped by SIGINT`. */
   readonly signal: AbortSignal;
   notify(line: string): void;
@@ -58,6 +65,8 @@ interface Job extends PendingJob {
 
 /** A command that stops at its first failure wastes little, and a long one has work queued while it is detached. */
 const [firstCapacity, maxCapacity] = [2000, 100_000];
+const defaultOutageLimitMs = 30_000;
+const settling = { pollMs: 50, replyLimitMs: 3000, reportAfterMs: 2000 };
 const errorClasses = { usage: UsageError, environment: EnvironmentError, other: Error };
 
 /** After these signals the workers continue, so that `--resume` finds their results. */
@@ -73,20 +82,35 @@ class QueueExecutor implements Executor {
   readonly #id = randomUUID();
   readonly #codes = new Set<string>();
   readonly #signals = new WeakSet<AbortSignal>();
-  /** By job id: the violations of attempts that lost their locks. */
-  readonly #violations = new Map<string, RunResult>();
+  readonly #inbox: Inbox;
+  readonly #submission: string;
+  readonly #outageLimitMs: number;
   readonly #timer: NodeJS.Timeout;
   #finished = 0;
+  #beats = 0;
+  /** The last time that the server accepted writes or had a result. */
+  #workedMs = monotonicMs();
+  /** Set once the server has refused writes for too long. */
+  #failure: EnvironmentError | undefined;
+  #isClosed = false;
 
   constructor(connection: Connection, options: QueueOptions) {
     this.#connection = connection;
     this.#options = options;
-    this.#fleet = new Fleet(connection, options.notify);
+    this.#submission = submissionOf(jobPrefixOf(options.submission));
+    this.#outageLimitMs = options.outageLimitMs ?? defaultOutageLimitMs;
+    this.#fleet = new Fleet(connection, this.#submission, options.notify);
+    this.#inbox = new Inbox(options, (id, result) => this.#resolveEarly(id, result));
     this.#exchange = new Exchange<Job>(connection, options.submission, {
       onOutcome: (job, outcome) => this.#resultOf(job, outcome).then(job.resolve, job.reject),
-      onNotice: (notice) => this.#onNotice(notice),
+      onRetry: ({ unit, worker, why }) => this.machineFailures.push({ unit, worker, why, isFinal: false }),
+      onViolation: (violation) => this.#inbox.receive(violation),
     });
-    connection.redis.on('ready', () => this.#exchange.resend());
+    connection.redis.on('ready', () => {
+      this.#workedMs = monotonicMs();
+      this.#fleet.noteOutage();
+      this.#exchange.resend();
+    });
     this.#timer = setInterval(() => {
       if (connection.redis.status === 'ready') this.heartbeat().catch(connection.warn);
     }, heartbeatEveryMs);
@@ -116,16 +140,30 @@ class QueueExecutor implements Executor {
     }
   }
 
-  withdraw(): void {
-    if (this.#exchange.pending.size === 0) return;
-    this.#abandon(() => true, new NoResult('the job was withdrawn'));
-    this.#exchange.removeUnwanted();
-    this.capacity = firstCapacity;
+  async withdraw(limitMs = Number.POSITIVE_INFINITY): Promise<Leftovers> {
+    if (this.#exchange.pending.size > 0) {
+      this.#abandon(() => true, new NoResult('the job was withdrawn'));
+      this.#exchange.removeUnwanted();
+      this.capacity = firstCapacity;
+    }
+    const why = (await this.#awaitWorkers(limitMs)) ?? this.#inbox.problem;
+    const violations = new Map(this.#inbox.late.results);
+    if (why === undefined) return { violations };
+    if (!this.#options.signal.aborted) this.#giveUp('the end of the command', why);
+    return { violations, doubt: `a worker may have found a violation that did not arrive: ${why}` };
   }
 
   async heartbeat(): Promise<void> {
     const codes = [...this.#codes];
-    const wasKnown = await beat(this.#connection.redis, 'submitters', this.#id, { name: processName(), codes });
+    const status = { name: processName(), codes, submissions: [this.#submission] };
+    const { wasKnown, isFull } = await beat(this.#connection.redis, 'submitters', this.#id, status).catch((error) => {
+      this.#fleet.noteOutage();
+      this.#onRefusal(messageOf(error));
+      throw error;
+    });
+    if (isFull) this.#onRefusal('the server is full (maxmemory)');
+    else this.#workedMs = monotonicMs();
+    if (this.#beats++ > 0 && !wasKnown) this.#fleet.noteOutage();
     if (!wasKnown) this.#exchange.resend();
     await this.#fleet.update(codes, { finished: this.#finished, pending: this.#exchange.pending.size });
   }
@@ -133,18 +171,69 @@ class QueueExecutor implements Executor {
   async [Symbol.asyncDispose](): Promise<void> {
     const [{ redis, warn }, { signal }] = [this.#connection, this.#options];
     clearInterval(this.#timer);
+    this.#isClosed = true;
     this.#abandon(() => true, new NoResult('the queue was closed'));
+    const isResumable = signal.aborted || this.machineFailures.some(({ isFinal }) => isFinal);
     await this.#exchange.close(!signal.aborted ? 'nothing' : detaches(signal) ? 'everything' : 'results');
+    if (!isResumable) this.#inbox.late.removeFile();
     if (redis.status === 'ready') await within(2000, leave(redis, 'submitters', this.#id).catch(warn));
     redis.disconnect();
+  }
+
+  /** Waits until no worker holds a job or a violation of this submission. Resolves to the reason if that is unknown. */
+  async #awaitWorkers(limitMs: number): Promise<string | undefined> {
+    const [{ redis, address, warn }, { signal, notify }] = [this.#connection, this.#options];
+    // In this order, because a worker sends its violations before it stops listing the submission.
+    const look = async (): Promise<boolean> => {
+      await this.heartbeat();
+      const { isIdle } = this.#fleet;
+      await this.#exchange.readViolations();
+      return isIdle;
+    };
+    const startMs = monotonicMs();
+    let [seenMs, isReported] = [startMs, false];
+    while (!this.#isClosed && this.#exchange.pending.size === 0) {
+      const isIdle = redis.status === 'ready' ? await within(settling.replyLimitMs, look().catch(warn)) : undefined;
+      if (isIdle) break;
+      if (signal.aborted) return `the command was ${signal.reason} before all workers had finished`;
+      const [nowMs, { holders }] = [monotonicMs(), this.#fleet];
+      if (isIdle === false) seenMs = nowMs;
+      if (nowMs - startMs >= limitMs || nowMs - seenMs >= this.#outageLimitMs)
+        return isIdle === false ? undefined : `cannot use ${address}`;
+      if (!isReported && nowMs - startMs >= settling.reportAfterMs) {
+        isReported = true;
+        const workers = holders.join(', ') || 'workers to reconnect';
+        notify(oneLine(`waiting for ${workers}, whose attempts may still find a violation`));
+      }
+      await sleep(settling.pollMs);
+    }
+    return undefined;
+  }
+
+  /** Workers cannot even take jobs from such a server, so waiting may never end. */
+  #onRefusal(why: string): void {
+    const [{ pending }, { address }] = [this.#exchange, this.#connection];
+    if (pending.size === 0) this.#workedMs = monotonicMs();
+    if (pending.size === 0 || monotonicMs() - this.#workedMs < this.#outageLimitMs) return;
+    this.#failure = new EnvironmentError(
+      `--queue: ${address} has refused writes for ${this.#outageLimitMs / 1000} s: ${why}`,
+    );
+    this.#giveUp(counted(pending.size, 'job'), why);
+    this.#abandon(() => true, this.#failure);
+    this.#exchange.removeUnwanted();
+  }
+
+  #giveUp(unit: string, why: string): void {
+    this.machineFailures.push({ unit, worker: this.#connection.address, why, isFinal: true });
   }
 
   #submit(unit: WorkUnit, signal: AbortSignal): Promise<SeedResult | RunResult> {
     const { submission, jobTimeoutMs } = this.#options;
     const [id, code] = [jobIdOf(submission, unit), requiredCode(unit)];
     if (signal.aborted) return Promise.reject(signal.reason);
-    const known = this.#violations.get(id) ?? this.#exchange.pending.get(id)?.result;
+    const known = this.#inbox.take(id, keyOf(unit)) ?? this.#exchange.pending.get(id)?.result;
     if (known !== undefined) return Promise.resolve(known);
+    if (this.#failure !== undefined) return Promise.reject(this.#failure);
     let settle!: Pick<Job, 'resolve' | 'reject'>;
     const result = new Promise<SeedResult | RunResult>((resolve, reject) => {
       settle = { resolve, reject };
@@ -174,9 +263,27 @@ class QueueExecutor implements Executor {
     }
   }
 
-  async #resultOf({ data: { unit } }: Job, outcome: Outcome): Promise<SeedResult | RunResult> {
+  #countResult(): void {
     this.#finished++;
+    this.#workedMs = monotonicMs();
     this.capacity = Math.min(this.capacity + 1, maxCapacity);
+  }
+
+  /** A violation ends its job, whichever worker holds it. Returns false if the job is not pending. */
+  #resolveEarly(id: string, result: SeedResult | RunResult): boolean {
+    const job = this.#exchange.pending.get(id);
+    if (job === undefined) return false;
+    const { kind, request } = job.data.unit;
+    if ('report' in result ? kind !== 'seed' || result.report.seed !== request.seed : kind !== 'run') return false;
+    this.#countResult();
+    this.#exchange.settle(job);
+    job.resolve(result);
+    return true;
+  }
+
+  async #resultOf({ id, data: { unit } }: Job, outcome: Outcome): Promise<SeedResult | RunResult> {
+    this.#countResult();
+    if (isViolation(outcome)) this.#inbox.markCounted(id);
     const fail = (worker: string, why: string): NoResult => {
       this.machineFailures.push({ unit: describeUnit(unit), worker, why, isFinal: true });
       return new NoResult(oneLine(`no result from ${worker}: ${why}`));
@@ -191,23 +298,5 @@ class QueueExecutor implements Executor {
     if (outcome.kind === 'seed' && unit.kind === 'seed' && outcome.result.report.seed === unit.request.seed)
       return outcome.result;
     throw fail('an unknown worker', 'the result belongs to another job');
-  }
-
-  async #onNotice(notice: Exclude<Notice, { kind: 'finished' }>): Promise<void> {
-    if (notice.kind === 'retried') {
-      const { unit, worker, why } = notice;
-      this.machineFailures.push({ unit, worker, why, isFinal: false });
-      return;
-    }
-    const run = await unpackRun(notice.run, this.#options.store).catch(this.#connection.warn);
-    if (run?.result.kind !== 'summary') return;
-    const { dir } = run.result.summary;
-    this.#options.notify(oneLine(`worker ${notice.worker} found a violation after it had lost its job: ${dir}`));
-    this.#violations.set(notice.id, run);
-    const job = this.#exchange.pending.get(notice.id);
-    if (job?.data.unit.kind !== 'run') return;
-    this.#exchange.pending.delete(job.id);
-    this.#exchange.removeUnwanted();
-    job.resolve(run);
   }
 }

@@ -1,4 +1,5 @@
 import type { Queue } from 'bullmq';
+import { sendAll, sendEvenIfFull } from './commands.ts';
 import type { Connection } from './connection.ts';
 import {
   type JobData,
@@ -11,6 +12,11 @@ import {
   parsed,
   prefix,
   queueNameOf,
+  type Receipt,
+  receiptKeyOf,
+  type Violation,
+  violation,
+  violationsKeyOf,
 } from './protocol.ts';
 
 export interface JobAddress {
@@ -19,6 +25,8 @@ export interface JobAddress {
 }
 
 export const batchSize = 500;
+/** The evidence of a run may take many megabytes. */
+export const runsPerRead = 4;
 /** Nothing reads the events, and each `completed` event has a copy of the result. */
 const maxEvents = 10;
 
@@ -48,12 +56,27 @@ export class Submission {
 
   /** The JSON of each job's outcome, or null if it has none yet. */
   async outcomes(jobs: readonly JobAddress[]): Promise<(string | null)[]> {
-    const reads = jobs.map(({ id, code }) => ['hget', this.#queueOf(code).toKey(id), 'returnvalue']);
-    const replies = (await this.#connection.redis.pipeline(reads).exec()) ?? [];
-    return replies.map(([error, text]) => {
-      if (error !== null) throw error;
-      return text as string | null;
-    });
+    const reads = jobs.map(({ id, code }) => ['hget', this.#queueOf(code).toKey(id), 'returnvalue'] as const);
+    return (await sendAll(this.#connection.redis, reads)) as (string | null)[];
+  }
+
+  /** Replaces each violation with the receipt that `handle` returns. It gets undefined for a malformed one. */
+  async readViolations(handle: (given: Violation | undefined) => Promise<Receipt>): Promise<void> {
+    const [{ redis }, key] = [this.#connection, violationsKeyOf(this.#jobPrefix)];
+    for (const ids of batches(await redis.hkeys(key), runsPerRead)) {
+      const receipts = [];
+      for (const [at, text] of (await redis.hmget(key, ...ids)).entries()) {
+        if (text === null) continue;
+        receipts.push([
+          'set',
+          receiptKeyOf(ids[at]!),
+          await handle(parsed(violation, text)),
+          'EX',
+          keepSeconds,
+        ] as const);
+      }
+      await sendEvenIfFull(redis, [...receipts, ['hdel', key, ...ids]]);
+    }
   }
 
   /** Deletes the notices only after `handle` has resolved. Resolves to their number. */
@@ -91,7 +114,7 @@ export class Submission {
       await Promise.all(batch.map(({ id, code }) => this.#queueOf(code).remove(id, { removeChildren: false })));
   }
 
-  /** Removes everything that no worker holds. */
+  /** Removes everything that no worker holds. Unread violations stay until they expire. */
   async clear(): Promise<void> {
     await this.remove(await this.waiting());
     await this.remove(await this.finished());

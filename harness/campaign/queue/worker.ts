@@ -7,12 +7,24 @@ import { counted } from '../../support/format.ts';
 import { monotonicMs } from '../../support/host.ts';
 import { oneLine } from '../../support/terminal.ts';
 import { admit, offeredCode } from '../work/admission.ts';
-import type { WorkUnit } from '../work/unit.ts';
+import { outdated, watchOfferedCode } from '../work/fleet-code.ts';
+import { describeUnit, type WorkUnit } from '../work/unit.ts';
 import { type Connection, messageOf, within } from './connection.ts';
+import { Delivery } from './delivery.ts';
 import { beat, heartbeatEveryMs, leave, living, refusalOf } from './heartbeats.ts';
 import { HeldJob } from './held-job.ts';
 import type { Perform } from './performer.ts';
-import { type JobData, type Outcome, prefix, processName, queueNameOf } from './protocol.ts';
+import {
+  type Finding,
+  isViolation,
+  type JobData,
+  type Outcome,
+  prefix,
+  processName,
+  queueNameOf,
+  submissionOf,
+  withoutEvidence,
+} from './protocol.ts';
 import { Slots } from './slots.ts';
 
 export interface WorkerOptions {
@@ -35,10 +47,15 @@ export class QueueWorker {
   readonly #options: WorkerOptions;
   readonly #slots: Slots;
   readonly #id = randomUUID();
-  readonly #codes = offeredCode();
   readonly #held = new Set<Promise<void>>();
   readonly #events = new EventEmitter();
   readonly #logged = new Set<string>();
+  readonly #deliveries = new Set<Delivery>();
+  /** The number of held jobs of each submission. A job is held until its violation is confirmed. */
+  readonly #submissions = new Map<string, number>();
+  /** The submissions whose submitters are running. */
+  #awaited = new Set<string>();
+  #hasLeft = false;
   #fetches = 0;
   #finished = 0;
   #pause = { lengthMs: 0, untilMs: 0 };
@@ -53,22 +70,28 @@ export class QueueWorker {
   /** Resolves after the signal, once the jobs are handed back. @throws EnvironmentError if the server refuses it */
   async serve(): Promise<void> {
     const [{ redis, address, warn }, { signal, slots, notify }] = [this.#connection, this.#options];
+    await watchOfferedCode(notify);
     await this.#heartbeat().catch((error: unknown) => {
       throw new EnvironmentError(`--queue: cannot use ${address}: ${messageOf(error)}`);
     });
     const timer = setInterval(() => redis.status === 'ready' && this.#heartbeat().catch(warn), heartbeatEveryMs);
-    const queues = this.#codes.map((code) => this.#open(code));
-    const fetching = queues.map((queue) => this.#fetchFrom(queue));
-    notify(`worker ${processName()} is ready: ${counted(slots, 'slot')}, ${this.#codes.at(-1)}, ${address}`);
+    const codes = offeredCode();
+    const queues = codes.map((code) => this.#open(code));
+    const fetching = queues.map((queue, at) => this.#fetchFrom(queue, codes[at]!));
+    notify(`worker ${processName()} is ready: ${counted(slots, 'slot')}, ${codes.at(-1)}, ${address}`);
     if (!signal.aborted) await once(signal, 'abort');
     // Runs must clean up even if the server is unreachable.
     while (this.#slots.busy > 0) await once(this.#events, 'released');
-    clearInterval(timer);
     const handBack = async (): Promise<void> => {
-      await Promise.all([leave(redis, 'workers', this.#id), ...fetching]);
+      await Promise.all(fetching);
       await Promise.all(this.#held);
     };
-    if (redis.status === 'ready') await within(handBackLimitMs, handBack().catch(warn));
+    if (redis.status === 'ready' || this.#deliveries.size > 0) await within(handBackLimitMs, handBack().catch(warn));
+    for (const delivery of this.#deliveries) delivery.abandon(`the worker was ${signal.reason}`);
+    // Last, because a submitter does not wait for a worker that has left.
+    clearInterval(timer);
+    this.#hasLeft = true;
+    if (redis.status === 'ready') await within(1000, leave(redis, 'workers', this.#id).catch(warn));
     await within(1000, Promise.all(queues.map((queue) => queue.close(true))));
     notify(`worker ${processName()} ${signal.reason} after ${counted(this.#finished, 'job')}`);
   }
@@ -90,10 +113,10 @@ export class QueueWorker {
     return queue;
   }
 
-  async #fetchFrom(queue: Worker): Promise<void> {
+  async #fetchFrom(queue: Worker, code: string): Promise<void> {
     const { signal } = this.#options;
     let isDrained = true;
-    while (!signal.aborted) {
+    while (!signal.aborted && !this.#refuses(code)) {
       const pauseMs = this.#pause.untilMs - monotonicMs();
       if (pauseMs > 0) await sleep(pauseMs, undefined, { signal }).catch(() => undefined);
       else if (this.#slots.room <= 0) await once(this.#events, 'released');
@@ -110,9 +133,13 @@ export class QueueWorker {
     try {
       const job: Job | undefined = await queue.getNextJob(`${this.#id}:${this.#fetches++}`, { block });
       if (job === undefined) return false;
+      this.#count(job, 1);
       const held: Promise<void> = this.#process(job)
         .catch(this.#connection.warn)
-        .finally(() => this.#held.delete(held));
+        .finally(() => {
+          this.#held.delete(held);
+          this.#count(job, -1);
+        });
       this.#held.add(held);
       return true;
     } catch (error) {
@@ -120,6 +147,15 @@ export class QueueWorker {
       await sleep(1000);
       return false;
     }
+  }
+
+  /** A submitter waits for the workers that hold its jobs, so a change is announced at once. */
+  #count(job: Job, change: 1 | -1): void {
+    const submission = submissionOf(job.id!);
+    const [before, { redis, warn }] = [this.#submissions.get(submission) ?? 0, this.#connection];
+    if (before + change === 0) this.#submissions.delete(submission);
+    else this.#submissions.set(submission, before + change);
+    if ((before === 0 || before + change === 0) && redis.status === 'ready') this.#announce().catch(warn);
   }
 
   async #process(job: Job): Promise<void> {
@@ -134,7 +170,7 @@ export class QueueWorker {
       return held.finish({ kind: 'error', error: 'usage', message });
     }
     const { unit } = admitted;
-    const slot = this.#isAvailable ? this.#slots.acquire(unit) : undefined;
+    const slot = this.#isAvailable && !this.#refuses(code) ? this.#slots.acquire(unit) : undefined;
     if (slot === undefined) return held.handBack();
     await slot;
     const limitMs = typeof timeoutMs === 'number' && timeoutMs > 0 ? timeoutMs : undefined;
@@ -142,8 +178,31 @@ export class QueueWorker {
     this.#slots.release(unit);
     this.#events.emit('released');
     if (outcome === undefined || (signal.aborted && outcome.kind === 'failure')) return held.handBack();
+    // Not even a violation counts, because it may be one of the new code.
+    if (this.#refuses(code)) {
+      if (isViolation(outcome))
+        notify(oneLine(`discarding a violation of ${describeUnit(unit)}: the code has changed`));
+      return held.handBack();
+    }
     this.#finished++;
-    return held.finish(outcome, unit);
+    return isViolation(outcome) ? this.#deliver(job.id!, held, unit, outcome) : held.finish(outcome, unit);
+  }
+
+  async #deliver(job: string, held: HeldJob, unit: WorkUnit, finding: Finding): Promise<void> {
+    const hasSubmitter = (): boolean => this.#awaited.has(submissionOf(job));
+    const { notify } = this.#options;
+    const delivery = new Delivery({ connection: this.#connection, job, unit, finding, hasSubmitter, notify });
+    this.#deliveries.add(delivery);
+    await delivery.begin();
+    await held.finish(withoutEvidence(finding), unit);
+    await delivery.confirm();
+    this.#deliveries.delete(delivery);
+  }
+
+  #refuses(code: string | undefined): boolean {
+    const why = outdated(code);
+    if (why !== undefined) this.#logOnce(`refusing the jobs of the config: this worker has ${why}`);
+    return why !== undefined;
   }
 
   get #isAvailable(): boolean {
@@ -159,12 +218,19 @@ export class QueueWorker {
     return outcome;
   }
 
+  async #announce(): Promise<void> {
+    if (this.#hasLeft) return;
+    const [{ size, busy }, submissions] = [this.#slots, [...this.#submissions.keys()]];
+    const status = { name: processName(), codes: [...offeredCode()], slots: size, busy, finished: this.#finished };
+    await beat(this.#connection.redis, 'workers', this.#id, { ...status, submissions });
+  }
+
   async #heartbeat(): Promise<void> {
-    const [{ redis }, { size, busy }] = [this.#connection, this.#slots];
-    const status = { name: processName(), codes: [...this.#codes], slots: size, busy, finished: this.#finished };
-    await beat(redis, 'workers', this.#id, status);
-    for (const { name, codes } of await living(redis, 'submitters')) {
-      const refusal = refusalOf(codes, this.#codes);
+    await this.#announce();
+    const submitters = await living(this.#connection.redis, 'submitters');
+    this.#awaited = new Set(submitters.flatMap(({ submissions = [] }) => submissions));
+    for (const { name, codes } of submitters) {
+      const refusal = refusalOf(codes, offeredCode());
       if (refusal !== undefined) this.#logOnce(`refusing the work of ${name}: ${refusal}`);
     }
   }

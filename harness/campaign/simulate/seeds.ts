@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
 import type { RunRequest } from '../../run/plan.ts';
-import { UsageError } from '../../support/errors.ts';
-import { type Executor, NoResult, type SeedUnit } from '../work/unit.ts';
+import { EnvironmentError, UsageError } from '../../support/errors.ts';
+import { type Executor, keyOf, type Leftovers, NoResult, type SeedUnit } from '../work/unit.ts';
 import type { Trace } from './divergence.ts';
-import type { SeedReport } from './one-run.ts';
+import type { SeedReport, SeedResult } from './one-run.ts';
 
 export interface SeedsOptions {
   readonly executor: Pick<Executor, 'capacity' | 'simulate' | 'withdraw'>;
@@ -18,7 +18,11 @@ export interface SeedsOptions {
   readonly checksDeterminism?: true;
   readonly signal: AbortSignal;
   readonly onReport?: (report: SeedReport, trace: Trace | undefined) => void;
+  /** Receives the error that would otherwise be thrown, if there is also a violation to report. */
+  readonly onError?: (error: unknown) => void;
 }
+
+const noLeftovers: Leftovers = { violations: new Map() };
 
 /** True for a safety or a liveness violation. */
 export const isViolation = ({ verdict }: SeedReport): boolean => verdict === 'violation';
@@ -31,33 +35,39 @@ export const isShrinkable = (report: SeedReport): boolean =>
  * the order in which the seeds finish. After an interrupt, only the seeds that finished are included. A seed that no
  * machine could simulate is missing.
  *
- * @throws the error of the lowest seed that throws one. No seed is started after an error.
+ * @throws the error of the lowest seed that throws one. No seed is started after an error. See `onError`.
  */
 export async function simulateSeeds(options: SeedsOptions): Promise<SeedReport[]> {
   const { executor, requestOf, from, stopAfter, failed = isViolation, signal, onReport } = options;
-  const reports: SeedReport[] = [];
+  const reports = new Map<number, SeedReport>();
   const failing: number[] = [];
   const errors = new Map<number, unknown>();
   const pending = new Set<number>();
   let [next, last, lowestPending] = [from, options.to, from];
+  let leftovers: Promise<Leftovers> | undefined;
 
-  async function simulate(seed: number): Promise<void> {
+  function unitOf(seed: number): SeedUnit {
     const repeat = seed === from ? 'always' : 'on-violation';
-    const unit: SeedUnit = { kind: 'seed', request: requestOf(seed), ...(options.checksDeterminism && { repeat }) };
-    const { report, trace } = await executor.simulate(unit, signal);
-    if (seed > last) return;
-    reports.push(report);
+    return { kind: 'seed', request: requestOf(seed), ...(options.checksDeterminism && { repeat }) };
+  }
+
+  function count(seed: number, { report, trace }: SeedResult): void {
+    // A violation after an error still counts, unless there are enough of them.
+    if (seed > last && (!isViolation(report) || failing.length >= stopAfter)) return;
+    reports.set(seed, report);
     if (failed(report) && failing.push(seed) >= stopAfter)
       last = Math.min(last, failing.sort((a, b) => a - b)[stopAfter - 1]!);
     onReport?.(report, trace);
   }
+
+  const simulate = async (seed: number): Promise<void> => count(seed, await executor.simulate(unitOf(seed), signal));
 
   await new Promise<void>((resolve) => {
     function advance(): void {
       while (next <= last && pending.size < executor.capacity && !signal.aborted) start(next++);
       while (lowestPending < next && !pending.has(lowestPending)) lowestPending++;
       if (pending.size === 0) resolve();
-      else if (lowestPending > last) executor.withdraw();
+      else if (lowestPending > last) leftovers ??= executor.withdraw();
     }
     function start(seed: number): void {
       pending.add(seed);
@@ -75,8 +85,24 @@ export async function simulateSeeds(options: SeedsOptions): Promise<SeedReport[]
     }
     advance();
   });
-  if (errors.has(last) && !signal.aborted) throw errors.get(last);
-  return reports.filter(({ seed }) => seed <= last).sort((a, b) => a.seed - b.seed);
+  // After enough failures, the result does not depend on attempts that are still running.
+  const { violations, doubt } = failing.length >= stopAfter ? noLeftovers : await (leftovers ?? executor.withdraw());
+  for (const [key, late] of violations) {
+    if (!('report' in late)) continue;
+    const { seed } = late.report;
+    const isOurs = seed >= from && seed <= options.to && key === keyOf(unitOf(seed));
+    if (isOurs && reports.get(seed)?.verdict !== 'violation') count(seed, late);
+  }
+  const all = [...reports.values()].sort((a, b) => a.seed - b.seed);
+  const wanted = all.filter(({ seed }) => seed <= last);
+  const hasViolation = all.some(isViolation);
+  if (errors.has(last) && !signal.aborted) {
+    if (!hasViolation || options.onError === undefined) throw errors.get(last);
+    options.onError(errors.get(last));
+  }
+  // An incomplete sweep is undecided in any case.
+  if (doubt !== undefined && !hasViolation && all.length > options.to - from) throw new EnvironmentError(doubt);
+  return errors.has(last) ? all.filter((report) => report.seed <= last || isViolation(report)) : wanted;
 }
 
 /** A single hash of all histories, in seed order. */

@@ -16,7 +16,8 @@ import { type SeedsSummary, summarise } from './summary.ts';
  */
 export const defaultRate = 50;
 
-export interface SweepOptions extends Pick<SeedsOptions, 'requestOf' | 'from' | 'to' | 'stopAfter' | 'signal'> {
+export interface SweepOptions
+  extends Pick<SeedsOptions, 'requestOf' | 'from' | 'to' | 'stopAfter' | 'signal' | 'onError'> {
   readonly executor: Executor;
   /** False if the executor simulates in the calling thread. */
   readonly usesThreads: boolean;
@@ -49,9 +50,14 @@ export async function sweep(options: SweepOptions): Promise<Sweep> {
   const summary = summarise({ system: first.request.system, requestOf, reports, asked: to - from + 1, wallSeconds });
   options.onSummary?.(summary);
   const failing = options.shrink ? reports.find(isShrinkable) : undefined;
-  const shrunk = failing && (await shrinkSeed(requestOf(failing.seed), { store, signal, notify }));
+  const shrunk =
+    failing && (await afterViolation(options, shrinkSeed(requestOf(failing.seed), { store, signal, notify })));
   return { reports, summary, shrunk };
 }
+
+/** An error in the work that follows a violation must not replace it. */
+const afterViolation = <Result>({ onError }: SweepOptions, work: Promise<Result>): Promise<Result | undefined> =>
+  onError === undefined ? work : work.catch((error: unknown) => void onError(error));
 
 async function checkedReports(options: SweepOptions, hasUserCode: boolean): Promise<SeedReport[]> {
   const { requestOf, usesThreads, signal } = options;
@@ -65,7 +71,8 @@ async function checkedReports(options: SweepOptions, hasUserCode: boolean): Prom
   if (lowest === undefined || !usesThreads || !hasUserCode || signal.aborted) return reports;
   // The seed's thread may have run other seeds before. This thread has not, like the process of a later replay.
   const { report, trace } = lowest;
-  const divergence = divergenceOf(trace, await simulatedRun(requestOf(report.seed), { signal }));
+  const again = await afterViolation(options, simulatedRun(requestOf(report.seed), { signal }));
+  const divergence = again && divergenceOf(trace, again);
   if (divergence === undefined || signal.aborted) return reports;
   return reports.map((one) => (one === report ? { ...one, divergence } : one));
 }

@@ -68,6 +68,8 @@ const soakRecordSchema = z.object({
   /** Every seed from `firstSeed` up to this one, exclusive, is either counted or in `pending`. */
   nextSeed: z.number(),
   pending: z.array(z.number()),
+  /** Seeds whose violations were counted from `Leftovers`, which a resumed soak receives again. */
+  lateSeeds: z.array(z.number()).exactOptional(),
   totals: totalsSchema,
   /** Over the last minute. */
   seedsPerMinute: z.number(),

@@ -1,6 +1,6 @@
 import type { RunRequest } from '../../run/plan.ts';
 import type { SeedReport } from '../simulate/one-run.ts';
-import { type Executor, NoResult } from '../work/unit.ts';
+import { type Executor, keyOf, type Leftovers, NoResult, type SeedUnit } from '../work/unit.ts';
 import type { SoakGroup, SoakRecord } from './record.ts';
 import { tallyError, tallyReport } from './tally.ts';
 
@@ -22,6 +22,8 @@ export interface FeederOptions {
 export class SeedFeeder {
   /** Set after many errors in a row, which indicate a problem that all seeds share. */
   fatal: { readonly error: unknown } | undefined;
+  /** See `Leftovers.doubt`. */
+  doubt: string | undefined;
   readonly #options: FeederOptions;
   /** Seeds that were started earlier and have no result. */
   readonly #unfinished: number[];
@@ -30,6 +32,7 @@ export class SeedFeeder {
   /** Not counted until another seed succeeds, so that a resumed soak repeats them if the executor itself was broken. */
   readonly #errors = new Map<number, unknown>();
   #isWithdrawn = false;
+  #hasLeftovers = false;
 
   constructor(options: FeederOptions) {
     this.#options = options;
@@ -38,6 +41,10 @@ export class SeedFeeder {
 
   get running(): number {
     return this.#running.size;
+  }
+
+  get isDone(): boolean {
+    return this.#hasLeftovers && this.#running.size === 0;
   }
 
   /** See `SoakRecord.pending`. */
@@ -51,9 +58,16 @@ export class SeedFeeder {
       void this.#simulate(this.#unfinished.shift() ?? record.nextSeed++);
   }
 
-  withdraw(): void {
+  /** Only the first call has an effect. */
+  withdraw(limitMs: number): void {
+    if (this.#isWithdrawn) return;
     this.#isWithdrawn = true;
-    this.#options.executor.withdraw();
+    void this.#options.executor.withdraw(limitMs).then(({ violations, doubt }) => {
+      this.#countLate(violations);
+      this.doubt = doubt;
+      this.#hasLeftovers = true;
+      this.#options.onSettled(undefined);
+    });
   }
 
   /** Stops waiting for the running seeds. They stay pending. */
@@ -73,6 +87,26 @@ export class SeedFeeder {
     if (this.fatal !== undefined) return;
     for (const [seed, error] of this.#errors) tallyError(record, error, requestOf(seed));
     this.#errors.clear();
+  }
+
+  #countLate(violations: Leftovers['violations']): void {
+    const { record, onSettled } = this.#options;
+    for (const [key, late] of violations) {
+      if (!('report' in late)) continue;
+      const { seed } = late.report;
+      const isKnown =
+        record.lateSeeds?.includes(seed) || record.groups.some(({ firstSeeds }) => firstSeeds.includes(seed));
+      if (isKnown || seed < record.firstSeed || key !== keyOf(this.#unitOf(seed))) continue;
+      // A soak that was killed may have started seeds that its record does not have.
+      while (record.nextSeed <= seed) this.#unfinished.push(record.nextSeed++);
+      const at = this.#unfinished.indexOf(seed);
+      if (at !== -1) this.#unfinished.splice(at, 1);
+      // Otherwise another attempt at the seed has been counted.
+      else if (!this.#errors.delete(seed) && !this.#running.delete(seed) && record.totals.seeds > 0)
+        record.totals.seeds--;
+      record.lateSeeds = [...(record.lateSeeds ?? []), seed];
+      onSettled(tallyReport(record, late.report, this.#unitOf(seed).request));
+    }
   }
 
   #giveUp(): void {
@@ -97,9 +131,13 @@ export class SeedFeeder {
   }
 
   async #execute(seed: number, signal: AbortSignal): Promise<{ report: SeedReport; request: RunRequest }> {
-    const { executor, requestOf, record } = this.#options;
-    const request = requestOf(seed);
+    const unit = this.#unitOf(seed);
+    return { report: (await this.#options.executor.simulate(unit, signal)).report, request: unit.request };
+  }
+
+  #unitOf(seed: number): SeedUnit {
+    const { requestOf, record } = this.#options;
     const repeat = (seed - record.firstSeed) % repeatEvery === 0 ? 'always' : 'on-violation';
-    return { report: (await executor.simulate({ kind: 'seed', request, repeat }, signal)).report, request };
+    return { kind: 'seed', request: requestOf(seed), repeat };
   }
 }

@@ -1,5 +1,6 @@
 /** The work of `faultline simulate --for`: simulates seeds until the time is up. */
 import type { RunRequest } from '../../run/plan.ts';
+import { EnvironmentError } from '../../support/errors.ts';
 import { nsPerMs, type Time } from '../../support/time.ts';
 import type { Executor } from '../work/unit.ts';
 import { GroupShrinker } from './group-shrinker.ts';
@@ -32,7 +33,7 @@ export interface SoakOptions {
   onGroup?(created: SoakGroup): void;
 }
 
-/** Resolves when the final record is saved. @throws the simulation's error, if all seeds throw */
+/** Resolves when the final record is saved. @throws the simulation's error, if all seeds throw; see also `Leftovers.doubt` */
 export async function soak(options: SoakOptions): Promise<void> {
   const { record, executor, requestOf, shrink, time, signal, stopAfter = Number.POSITIVE_INFINITY } = options;
   const nowMs = (): number => time.nowNs() / nsPerMs;
@@ -69,15 +70,19 @@ export async function soak(options: SoakOptions): Promise<void> {
       else {
         stoppedMs = nowMs();
         record.state = 'finishing';
-        feeder.withdraw();
+        feeder.withdraw(graceMs.seeds);
       }
     }
     const isOver = (afterMs: number): boolean =>
       stoppedMs !== undefined && (isCutShort() || nowMs() - stoppedMs >= afterMs);
-    if (isOver(graceMs.seeds)) feeder.abandon(signal.reason);
+    if (isOver(graceMs.seeds)) {
+      feeder.abandon(signal.reason);
+      // A soak that was cut short has not asked for late violations yet.
+      feeder.withdraw(0);
+    }
     if (isOver(graceMs.shrinking)) shrinker?.abandon();
     else shrinker?.advance(stoppedMs);
-    if (stoppedMs !== undefined && feeder.running === 0 && !shrinker?.isBusy) end();
+    if (stoppedMs !== undefined && feeder.isDone && !shrinker?.isBusy) end();
   }
 
   function save(): Promise<void> {
@@ -104,6 +109,8 @@ export async function soak(options: SoakOptions): Promise<void> {
   // An interrupt after the deadline only cuts shrinking short.
   const hasEnded = (record.state as SoakRecord['state']) === 'finishing';
   if (hasEnded) feeder.countErrors();
+  if (hasEnded && feeder.doubt !== undefined && !signal.aborted)
+    feeder.fatal ??= { error: new EnvironmentError(feeder.doubt) };
   record.state = hasEnded && feeder.fatal === undefined ? 'ended' : 'interrupted';
   await saving;
   await save();

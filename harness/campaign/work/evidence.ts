@@ -62,8 +62,12 @@ export async function packRun(given: RunResult, store: string, limit = maxEviden
   const summary = given.result.kind === 'summary' ? given.result.summary : undefined;
   const directory = summary?.dir ?? (await onlyRunIn(store));
   if (directory === undefined || !existsSync(directory)) return { result };
-  const packed = await packFiles(directory, summary !== undefined && endOf(summary) === 'pass', limit);
-  if (packed.files[0]?.name !== files.run) return { result };
+  const isPass = summary !== undefined && endOf(summary) === 'pass';
+  const packed = await packFiles(directory, isPass, limit).catch((error: unknown) => {
+    // An error would make this a failed attempt, and the next one may pass.
+    if (summary?.verdict !== 'violation') throw error;
+  });
+  if (packed?.files[0]?.name !== files.run) return { result };
   return { result, evidence: { id: relative(resolve(store), directory).split(sep).join('/'), ...packed } };
 }
 

@@ -3,7 +3,7 @@ import type { SeedResult } from '../simulate/one-run.ts';
 import { isInline } from '../simulate/prepare.ts';
 import { Simulators } from '../simulate/simulators.ts';
 import { runInChildProcess } from './child-run.ts';
-import type { Executor, RunResult, RunUnit, SeedUnit } from './unit.ts';
+import type { Executor, Leftovers, RunResult, RunUnit, SeedUnit } from './unit.ts';
 
 export interface LocalExecutorOptions {
   readonly jobs: number;
@@ -48,7 +48,9 @@ export class LocalExecutor implements Executor {
   }
 
   /** Its units are all executing, and a new thread would cost more than the rest of a seed. */
-  withdraw(): void {}
+  async withdraw(): Promise<Leftovers> {
+    return { violations: new Map() };
+  }
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#simulators?.[Symbol.asyncDispose]();

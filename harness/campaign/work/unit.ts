@@ -38,6 +38,9 @@ export interface RunResult {
 export const idOf = (unit: WorkUnit): string =>
   createHash('sha256').update(JSON.stringify(unit)).digest('base64url').slice(0, 22);
 
+/** Identifies a unit within its command. Unlike the id, it ignores the fields that an executor adds on the way. */
+export const keyOf = (unit: WorkUnit): string => JSON.stringify([unit.request, unit.kind === 'run' && unit.place]);
+
 /** `seed 7`, `raft-kv register kill, seed 7`. */
 export const describeUnit = ({ kind, request }: WorkUnit): string =>
   `${kind === 'run' ? `${request.system} ${request.workload} ${request.nemesis}, ` : ''}seed ${request.seed}`;
@@ -55,6 +58,14 @@ export interface MachineFailure {
 /** The unit has no result, because every attempt ended in a `MachineFailure` or because it was withdrawn. */
 export class NoResult extends EnvironmentError {}
 
+/** What workers found that no call of `simulate` or `run` returned. */
+export interface Leftovers {
+  /** By `keyOf`. Each replaces any other result of its unit, which came from another attempt. */
+  readonly violations: ReadonlyMap<string, SeedResult | RunResult>;
+  /** Why a violation may be missing. The command must not pass then. */
+  readonly doubt?: string;
+}
+
 export interface Executor extends AsyncDisposable {
   /** How many units may be pending at once. It can change between results. */
   readonly capacity: number;
@@ -64,8 +75,11 @@ export interface Executor extends AsyncDisposable {
   simulate(unit: SeedUnit, signal: AbortSignal): Promise<SeedResult>;
   /** The run's directory is in the caller's store. A unit without a result resolves to an `error`. */
   run(unit: RunUnit, signal: AbortSignal): Promise<RunResult>;
-  /** No pending unit is needed any more. Each settles soon, with its result or with `NoResult`. */
-  withdraw(): void;
+  /**
+   * No further result is needed. Each pending unit settles soon, with its result or with `NoResult`. Resolves when no
+   * worker that responds is still executing an attempt, or after `limitMs`. No command may pass before that.
+   */
+  withdraw(limitMs?: number): Promise<Leftovers>;
   readonly machineFailures: readonly MachineFailure[];
   /** Empty unless the units go to a queue. */
   readonly workers: readonly WorkerStatus[];

@@ -131,7 +131,7 @@ describe.skipIf(serverProgram === undefined)('a queue', () => {
     const { executor, simulate } = await submitter();
     const result = simulate(1);
     await until(async () => (await jobKeys()).length === 1);
-    executor.withdraw();
+    void executor.withdraw();
     await expect(result).rejects.toThrow(NoResult);
     await until(async () => (await jobKeys()).length === 0);
   });

@@ -49,7 +49,7 @@ describe('a range of seeds', () => {
     simulateSeeds({
       executor: {
         capacity: 2,
-        withdraw: () => undefined,
+        withdraw: async () => ({ violations: new Map() }),
         async simulate(job) {
           onJob(job);
           return { report: { seed: job.request.seed, verdict: 'pass' } as SeedReport };

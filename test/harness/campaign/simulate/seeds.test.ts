@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { SeedReport } from '../../../../harness/campaign/simulate/one-run.ts';
-import { simulateSeeds } from '../../../../harness/campaign/simulate/seeds.ts';
-import { NoResult } from '../../../../harness/campaign/work/unit.ts';
+import { type SeedsOptions, simulateSeeds } from '../../../../harness/campaign/simulate/seeds.ts';
+import { keyOf, type Leftovers, NoResult } from '../../../../harness/campaign/work/unit.ts';
 import type { RunRequest } from '../../../../harness/run/plan.ts';
 
 const outcome = fc.constantFrom(...Array<string>(12).fill('pass'), 'violation', 'violation', 'lost', 'throws');
@@ -26,8 +26,9 @@ test('the result does not depend on the order in which seeds finish, or on which
     const result = simulateSeeds({
       executor: {
         capacity: size ** 3,
-        withdraw: () => {
+        withdraw: async () => {
           isWithdrawn = true;
+          return { violations: new Map() };
         },
         async simulate({ request: { seed } }) {
           await order.schedule(Promise.resolve());
@@ -45,4 +46,46 @@ test('the result does not depend on the order in which seeds finish, or on which
     expect(await order.waitFor(result)).toEqual(inOrder(given, stopAfter));
   });
   await fc.assert(property, { seed: 1, numRuns: 200 });
+});
+
+const requestOf = (seed: number) => ({ seed }) as RunRequest;
+const resultOf = (seed: number, verdict: string) => ({ report: { seed, verdict } as SeedReport });
+
+async function verdictsOf(given: readonly string[], leftovers: Partial<Leftovers>, more: Partial<SeedsOptions> = {}) {
+  const reports = await simulateSeeds({
+    executor: {
+      capacity: given.length,
+      withdraw: async () => ({ violations: new Map(), ...leftovers }),
+      async simulate({ request: { seed } }) {
+        if (given[seed] === 'throws') throw new Error(`seed ${seed}`);
+        return resultOf(seed, given[seed]!);
+      },
+    },
+    ...{ from: 0, to: given.length - 1, stopAfter: 2, signal: new AbortController().signal, requestOf, ...more },
+  });
+  return reports.map(({ verdict }) => verdict);
+}
+
+test('a late violation replaces the pass of its seed, and one of another unit is ignored', async () => {
+  const violations = new Map([
+    ['another', resultOf(0, 'violation')],
+    [keyOf({ kind: 'seed', request: requestOf(1) }), resultOf(1, 'violation')],
+  ]);
+  expect(await verdictsOf(['pass', 'pass', 'pass'], { violations })).toEqual(['pass', 'violation', 'pass']);
+});
+
+test('seeds do not pass if a violation may be missing', async () => {
+  await expect(verdictsOf(['pass'], { doubt: 'no server' })).rejects.toThrow('no server');
+  expect(await verdictsOf(['violation'], { doubt: 'no server' })).toEqual(['violation']);
+});
+
+test.for([
+  ['violation', 'throws'],
+  ['throws', 'violation'],
+])('the error of a seed does not hide a violation: %s, %s', async (given) => {
+  const errors: unknown[] = [];
+  const onError = (error: unknown): void => void errors.push(error);
+  expect(await verdictsOf(given, {}, { onError })).toEqual(['violation']);
+  expect(errors).toEqual([new Error(`seed ${given.indexOf('throws')}`)]);
+  await expect(verdictsOf(['pass', 'throws'], {}, { onError })).rejects.toThrow('seed 1');
 });

@@ -4,7 +4,13 @@ import { newSoakRecord, type SoakRecord } from '../../../../harness/campaign/soa
 import type { Shrink } from '../../../../harness/campaign/soak/shrink-example.ts';
 import { type SoakOptions, soak } from '../../../../harness/campaign/soak/soak.ts';
 import { formatSoak, resultsOfSoak, soakVerdict } from '../../../../harness/campaign/soak/summary.ts';
-import { type MachineFailure, NoResult, type SeedUnit } from '../../../../harness/campaign/work/unit.ts';
+import {
+  keyOf,
+  type Leftovers,
+  type MachineFailure,
+  NoResult,
+  type SeedUnit,
+} from '../../../../harness/campaign/work/unit.ts';
 import { seedRequests } from '../../../../harness/cli/simulate.ts';
 import { aborted, nsPerSecond, sleep } from '../../../../harness/support/time.ts';
 import { VirtualTime } from '../../../support/virtual-time.ts';
@@ -33,6 +39,7 @@ class Fleet {
   readonly deleted: string[] = [];
   readonly #withdrawn = new AbortController();
   readonly #outcome: (seed: number) => Partial<SeedReport>;
+  leftovers: Leftovers = { violations: new Map() };
   slots = 1;
   joinsAtSeconds = 0;
   pending = 0;
@@ -57,8 +64,10 @@ class Fleet {
     return { report };
   }
 
-  withdraw(): void {
+  async withdraw(): Promise<Leftovers> {
     this.#withdrawn.abort();
+    if (this.leftovers.violations.size > 0) await sleep(this.time, 10);
+    return this.leftovers;
   }
 
   async soak(seconds: number, options: Partial<SoakOptions> = {}): Promise<SoakRecord> {
@@ -199,4 +208,42 @@ test('after the deadline, groups share 20 s of shrinking, and a hung attempt is 
   const record = await hung.soak(1, { shrink: (_task, _hurry, signal) => aborted(signal).then(() => ({})) });
   expect(Math.floor(hung.seconds)).toBe(61);
   expect(formatSoak(record)).toMatch(/not shrunk\n.*\n {2}npx faultline run .*--seed \d/);
+});
+
+function withLateViolations(...seeds: number[]): Fleet {
+  const fleet = new Fleet();
+  const entries = seeds.map((seed) => {
+    const id = keyOf({ kind: 'seed', request: requestOf(seed), repeat: 'on-violation' });
+    return [id, { report: { ...pass, seed, ...failure('lost', seed) } }] as const;
+  });
+  fleet.leftovers = { violations: new Map(entries) };
+  return fleet;
+}
+
+test('counts the late violation of a seed that passed or was withdrawn', async () => {
+  const alone = await new Fleet().soak(1);
+  const [withdrawn] = alone.pending;
+  const record = await withLateViolations(3, withdrawn!).soak(1);
+  expect(soakVerdict(record)).toBe('violation');
+  expect(record).toMatchObject({
+    groups: [{ count: 2, firstSeeds: [3, withdrawn] }],
+    totals: { seeds: alone.totals.seeds + 1 },
+    pending: alone.pending.slice(1),
+  });
+});
+
+test('an interrupted soak counts its late violations, and does not count them again when it is resumed', async () => {
+  const seeds = [2, 3, 4, 5, 6, 7, 8];
+  const [first, interrupt] = [withLateViolations(...seeds), new AbortController()];
+  first.time.after(500, () => interrupt.abort());
+  const record = await first.soak(1, { signal: interrupt.signal });
+  expect(record.totals.failed).toBe(seeds.length);
+  expect((await withLateViolations(...seeds).soak(1, { record })).totals.failed).toBe(seeds.length);
+});
+
+test('does not pass if a violation may be missing', async () => {
+  const fleet = new Fleet();
+  fleet.leftovers = { violations: new Map(), doubt: 'no server' };
+  await expect(fleet.soak(1)).rejects.toThrow('no server');
+  expect(soakVerdict(fleet.saved.at(-1)!)).toBe('undecided');
 });

@@ -156,7 +156,13 @@ test('the scorecard explains a violation that arrived without its history', asyn
     JSON.stringify({ ...JSON.parse(read(dir, 'verdict.json')), verdict: 'violation' }),
   );
   expect(existsSync(join(dir, 'history.jsonl'))).toBe(false);
-  const executor = { slots: 1, capacity: 1, run: async () => resultOf({ ...summary, dir }) } as unknown as Executor;
+  const withdraw = async () => ({ violations: new Map() });
+  const executor = {
+    slots: 1,
+    capacity: 1,
+    withdraw,
+    run: async () => resultOf({ ...summary, dir }),
+  } as unknown as Executor;
   const trials = onProcesses(executor, signal)(request, { maxSeeds: 1, enough: 1, caught: () => true });
   await expect(trials).rejects.toThrow('its history was too large to send');
 });
