@@ -1,11 +1,14 @@
 /** Where and how `simulate`, `campaign` and `scorecard` execute their units: on this machine or on a queue, new or resumed. */
 import { resolve } from 'node:path';
 import type { Argv } from 'yargs';
-import { Checkpoint } from '../campaign/work/checkpoint.ts';
-import { codeVersion } from '../campaign/work/code-version.ts';
+import { storingSoakCode } from '../campaign/soak/code.ts';
+import { Checkpoint, type CheckpointOptions } from '../campaign/work/checkpoint.ts';
+import type { CodeWatch } from '../campaign/work/code-watch.ts';
+import { commandCode } from '../campaign/work/command-code.ts';
 import { LocalExecutor, type LocalExecutorOptions } from '../campaign/work/local-executor.ts';
 import { resumingExecutor } from '../campaign/work/resuming-executor.ts';
 import type { Executor, MachineFailure } from '../campaign/work/unit.ts';
+import { watchingLocally, watchingQueue } from '../campaign/work/watching-executor.ts';
 import { UsageError } from '../support/errors.ts';
 import { counted } from '../support/format.ts';
 import { oneLine } from '../support/terminal.ts';
@@ -35,31 +38,51 @@ export function queueUrl(args: Args): string | undefined {
 /** `settings` name the command and determine its units. @throws UsageError */
 export async function openCheckpoint(args: Args, settings: unknown, systems: () => string[]): Promise<Checkpoint> {
   const store = resolve(text(args, 'store')!);
-  const options = { store, settings, code: () => codeVersion(systems()), notify: logToStderr };
-  if (!flag(args, 'resume')) return new Checkpoint(options);
+  const options = { store, settings, code: commandCode(systems(), logToStderr), notify: logToStderr };
+  const checkpoint = (flag(args, 'resume') ? await resume(args, options) : undefined) ?? new Checkpoint(options);
+  await checkpoint.findStale(() => commandCode(systems(), () => undefined));
+  return checkpoint;
+}
+
+async function resume(args: Args, options: CheckpointOptions): Promise<Checkpoint | undefined> {
   const resumed = await Checkpoint.resume(options);
   logToStderr(
     resumed === undefined
       ? `--resume: ${text(args, 'store')} has no interrupted command with these options; starting from the beginning`
       : `resuming after ${counted(resumed.earlier.size, 'finished job')}`,
   );
-  return resumed ?? new Checkpoint(options);
+  return resumed;
 }
 
-/** The executor that the options select, without a checkpoint. `submission` identifies the command on a queue. */
+/** The executor of a soak, which has a record instead of a checkpoint. */
 export async function openExecutor(
+  args: Args,
+  id: string,
+  local: Omit<LocalExecutorOptions, 'store'>,
+  signal: AbortSignal,
+): Promise<Executor> {
+  const systems = [text(args, 'system')!, text(args, 'workload') ?? ''];
+  const { watch } = commandCode(systems, logToStderr);
+  const executor = await selectedExecutor(args, id, local, signal, watch);
+  return storingSoakCode(executor, { store: resolve(text(args, 'store')!), id, systems }, watch, logToStderr);
+}
+
+/** `submission` identifies the command on a queue. */
+async function selectedExecutor(
   args: Args,
   submission: string,
   local: Omit<LocalExecutorOptions, 'store'>,
   signal: AbortSignal,
+  watch: CodeWatch,
 ): Promise<Executor> {
   const store = resolve(text(args, 'store')!);
   const [url, timeout] = [queueUrl(args), text(args, 'job-timeout')];
   if (url === undefined && timeout !== undefined) throw new UsageError('--job-timeout applies only with --queue');
-  if (url === undefined) return new LocalExecutor({ ...local, store });
+  if (url === undefined) return watchingLocally(new LocalExecutor({ ...local, store }), watch, logToStderr);
   const jobTimeoutMs = timeout === undefined ? undefined : durationMs(timeout, '--job-timeout');
   const { openQueue } = await import('../campaign/queue/queue-executor.ts');
-  return openQueue({ url, submission, store, jobTimeoutMs, signal, notify: logToStderr });
+  const queue = await openQueue({ url, submission, store, jobTimeoutMs, signal, notify: logToStderr });
+  return watchingQueue(queue, watch, logToStderr);
 }
 
 export async function openResumable(
@@ -68,7 +91,7 @@ export async function openResumable(
   local: Omit<LocalExecutorOptions, 'store'>,
   signal: AbortSignal,
 ): Promise<Executor> {
-  const executor = await openExecutor(args, checkpoint.id, local, signal);
+  const executor = await selectedExecutor(args, checkpoint.id, local, signal, checkpoint.code.watch);
   // A submitter that is killed finds its jobs again by this id.
   if (queueUrl(args) !== undefined) checkpoint.save();
   return resumingExecutor(executor, checkpoint);

@@ -17,10 +17,12 @@ export function recordOf(state: RunState): RunRecord {
   const clientsUse = servingRole(topology);
   const lag = loopLag();
   const minCounts = minCountsOf(plan);
+  const tested = [...(state.options.programs?.() ?? []), ...state.tested];
   return {
     version: 1,
     faultline,
     system: plan.system.name,
+    ...(tested.length > 0 && { tested }),
     ...(servedBy === undefined ? {} : { servedBy }),
     ...(clientsUse === undefined ? {} : { clientsUse }),
     workload: plan.workload.name,

@@ -5,7 +5,7 @@ import type { Statuses } from '../../system-under-test/contract/health.ts';
 import type { Crash, Environment } from '../environments/environment.ts';
 import type { ScheduleRecording } from '../schedule/recording.ts';
 import type { Schedule } from '../schedule/schedule.ts';
-import type { ClockSample, MessageCounts, RunRecord, ScheduleStep } from '../store/run-record.ts';
+import type { ClockSample, MessageCounts, RunRecord, ScheduleStep, Tested } from '../store/run-record.ts';
 import type { Clients } from './clients.ts';
 import type { HostLoad, HostUsage } from './host-load.ts';
 import { disrupted, type LivenessFailure, type LivenessResult, stalled } from './liveness.ts';
@@ -28,6 +28,8 @@ export interface RunOptions {
   readonly journal?: Journal;
   readonly startedAt: Date;
   readonly faultline: RunRecord['faultline'];
+  /** The programs that have been started so far. */
+  readonly programs?: () => readonly Tested[];
   /** See `RunRecord.campaign`. */
   readonly campaign?: string;
   /** Interrupts the run, which then stops as soon as possible. */
@@ -97,6 +99,7 @@ export class RunState {
   crashes: readonly Crash[] = [];
   /** See `RunningCluster`. */
   protocolErrors: readonly string[] = [];
+  tested: readonly Tested[] = [];
   messages: MessageCounts | undefined;
   /** A failure of the environment or host, not of the system under test. */
   infrastructureError: string | undefined;

@@ -65,6 +65,7 @@ async function runPhases(options: RunOptions): Promise<RunState> {
   const isHostDiskFull = (crash: Crash): boolean => environment.drive === undefined && isDiskFull(crash);
   try {
     running = await environment.start(clusterPlan(options), options.signal);
+    state.tested = running.tested?.() ?? [];
     const faults = schedule === undefined ? faultsOf(plan, running.cluster) : [];
 
     state.phase('ready');

@@ -12,6 +12,7 @@ import { files } from '../store/names.ts';
 import { describeDiskError } from '../support/disk-errors.ts';
 import { EnvironmentError, UsageError } from '../support/errors.ts';
 import { monotonicMs, now, watchLoopLag } from '../support/host.ts';
+import { oneLine } from '../support/terminal.ts';
 import { faultlineVersion } from '../support/version.ts';
 import { watchForViolation } from './follow/violation-watch.ts';
 import { HistoryFile } from './history-file.ts';
@@ -20,6 +21,7 @@ import { checkInterruptibly } from './interruptible-check.ts';
 import type { RunPlan } from './plan.ts';
 import { outcomeOf, type RunOutcome, runUnchecked } from './run.ts';
 import { RunProgress } from './run-progress.ts';
+import { TestedPrograms } from './tested-programs.ts';
 
 interface StoredRunOptions {
   readonly plan: RunPlan;
@@ -117,9 +119,11 @@ async function execute(
   stopEarly: AbortSignal | undefined,
 ): Promise<RunOutcome> {
   let pendingWrite: Promise<void> | undefined;
+  const programs = await TestedPrograms.of(plan, (line) => process.stderr.write(`${oneLine(line)}\n`));
   const environment = await createEnvironment(plan.environment);
   const work = runUnchecked({
-    plan,
+    plan: programs.plan,
+    programs: () => programs.list,
     ...(schedule === undefined ? {} : { schedule, command: replayCommand(directory) }),
     environment,
     runDirectory: directory,
@@ -148,6 +152,7 @@ async function execute(
     progress?.end();
     return Promise.allSettled([pendingWrite]);
   });
+  programs.checkAtEnd();
   return checkInterruptibly(() => outcomeOf(state), signal);
 }
 

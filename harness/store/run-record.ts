@@ -72,10 +72,15 @@ const messageCounts = z.object({ clients: messageCount, servers: messageCount })
 /** How often each kind of operation must succeed, and how many operations must be attempted during each fault. */
 const minCounts = z.object({ ok: z.number(), duringFault: z.number() });
 
+/** A program or image. Equal digests mean equal code. */
+const tested = z.object({ name: z.string(), digest: z.string() });
+
 export const runRecordSchema = z.object({
   version: z.literal(1),
   faultline: z.object({ version: z.string(), commit: z.string().exactOptional() }),
   system: z.string(),
+  /** What the nodes and client programs ran. Absent for a reference system, and where the harness cannot know. */
+  tested: z.array(tested).exactOptional(),
   /** The only role that served clients. Absent if every node did. */
   servedBy: z.string().exactOptional(),
   /** In a system with a topology, the role that clients use. */
@@ -208,6 +213,7 @@ export type RunRecord = z.infer<typeof runRecordSchema>;
 export type VerdictRecord = z.infer<typeof verdictRecordSchema>;
 export type VerdictKind = VerdictRecord['verdict'];
 export type Finding = z.infer<typeof finding>;
+export type Tested = z.infer<typeof tested>;
 export type Phase = z.infer<typeof phase>;
 export type FaultRecord = z.infer<typeof faultRecord>;
 export type ScheduleStep = z.infer<typeof scheduleStep>;

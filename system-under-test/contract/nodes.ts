@@ -43,6 +43,15 @@ export interface Command {
   readonly environment?: Readonly<Record<string, string>>;
 }
 
+/** A command as the operating system receives it. */
+export interface ProgramCommand {
+  /** The program and its arguments. */
+  readonly words: readonly string[];
+  /** Default: the working directory of the harness. */
+  readonly directory?: string | undefined;
+  readonly environment?: Command['environment'] | undefined;
+}
+
 export interface Announcement {
   readonly event: 'listening';
   readonly clientPort: number;

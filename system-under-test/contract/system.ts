@@ -8,7 +8,7 @@ import type { JobGuarantees } from './jobs.ts';
 import type { KnownLimit } from './known-limit.ts';
 import type { MaelstromProgram } from './maelstrom.ts';
 import type { Members } from './members.ts';
-import type { NodeProcesses } from './nodes.ts';
+import type { NodeProcesses, ProgramCommand } from './nodes.ts';
 import type { NodeContext, Perform } from './operation.ts';
 import type { OptionDeclaration } from './options.ts';
 import type { PlantedBug } from './planted-bug.ts';
@@ -53,6 +53,8 @@ export interface System<Connection = unknown> {
   readonly ssh?: InFolder<SshHosts>;
   /** For systems whose clients do not speak HTTP. */
   readonly connections?: Connections<Connection>;
+  /** Present if its clients are an external program, so that a run can record which. */
+  clientCommand?(): Promise<ProgramCommand>;
   /** Opens a session and returns its client id. Absent if the system has no sessions. */
   openSession?(context: NodeContext<Connection>): Promise<string>;
   /** One-time initialisation through one node, after the cluster is ready and before clients start. */

@@ -18,10 +18,13 @@ const statusTimeoutMs = 1000;
 export function clientSide<Client>(
   definition: ClientDefinition<Client>,
   setting: Setting,
-): Pick<System<ClientSlot<Client>>, 'operations' | 'connections' | 'health'> {
+): Pick<System<ClientSlot<Client>>, 'operations' | 'connections' | 'health' | 'clientCommand'> {
   const { operations, ownOperations = {} } = definition;
   const calls = Object.entries(operations) as [OperationName, AnyCall<Client>][];
+  // `clientProgram` puts its command on `connect`, because users spread its result into their definitions.
+  const { clientCommand } = definition.connect as Pick<System, 'clientCommand'>;
   return {
+    ...(clientCommand && { clientCommand }),
     operations: Object.fromEntries([
       ...calls.map(([name, call]) => [
         name,

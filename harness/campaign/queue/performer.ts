@@ -9,6 +9,7 @@ import { EnvironmentError, UsageError } from '../../support/errors.ts';
 import { durationMs } from '../../support/units.ts';
 import { runInChildProcess } from '../work/child-run.ts';
 import { packRun } from '../work/evidence.ts';
+import { withOfferedCode } from '../work/fleet-code.ts';
 import { LocalExecutor } from '../work/local-executor.ts';
 import type { RunResult, RunUnit, SeedUnit, WorkUnit } from '../work/unit.ts';
 import { messageOf } from './connection.ts';
@@ -46,7 +47,9 @@ export class Performer implements AsyncDisposable {
       stop.addEventListener('abort', onStop);
       const limitMs = Math.min(givenMs ?? defaultTimeoutMs(unit), maxTimerMs);
       timer = setTimeout(() => abort.abort(`exceeded the time limit of ${limitMs / 1000} s (--job-timeout)`), limitMs);
-      return await (unit.kind === 'seed' ? this.#simulate(unit, abort.signal) : runAndPack(unit, abort.signal));
+      return await withOfferedCode(unit, () =>
+        unit.kind === 'seed' ? this.#simulate(unit, abort.signal) : runAndPack(unit, abort.signal),
+      );
     } catch (error) {
       if (error instanceof UsageError) return { kind: 'error', error: 'usage', message: error.message };
       throw error;

@@ -1,7 +1,6 @@
 /** Decides which units may go through a queue. A job selects among code that the worker has, and supplies none. */
 
 import { z } from 'zod';
-import { faultNameIn } from '../../../nemesis/fault-length.ts';
 import { maelstromPrefix } from '../../../system-under-test/contract/maelstrom.ts';
 import { builtInSystems } from '../../config/built-in-systems.ts';
 import { configInUse } from '../../config/in-use.ts';
@@ -13,7 +12,8 @@ import { UsageError, unknownName } from '../../support/errors.ts';
 import { isModulePath } from '../../support/module-file.ts';
 import { oneLine } from '../../support/terminal.ts';
 import { workloadNamed } from '../../workloads/catalogue.ts';
-import { builtInCode, configCode } from './code-version.ts';
+import { builtInCode } from './code-version.ts';
+import { codeOf, configCodes, outdated, usesConfig } from './fleet-code.ts';
 import type { WorkUnit } from './unit.ts';
 
 /** In the others, a run would act on a cluster that workers share. */
@@ -50,11 +50,15 @@ const request = z.strictObject({
   isolation: name.optional(),
 });
 
+/** See `QueuedUnit`. */
+const programs = z.string().max(200).optional();
+
 const workUnit = z.discriminatedUnion('kind', [
   z.strictObject({
     kind: z.literal('seed'),
     request: request.extend({ environment: z.literal('simulated') }),
     repeat: z.enum(['always', 'on-violation']).optional(),
+    programs,
   }),
   z.strictObject({
     kind: z.literal('run'),
@@ -65,10 +69,11 @@ const workUnit = z.discriminatedUnion('kind', [
       .regex(/^\w[\w.-]*$/, 'expected the id of a campaign')
       .optional(),
     place: z.int().nonnegative(),
+    programs,
   }),
 ]);
 
-const job = z.strictObject({ code: z.string().max(200), unit: z.unknown() });
+const job = z.strictObject({ code: z.string().max(300), unit: z.unknown() });
 
 const maxRefusalLength = 500;
 
@@ -84,21 +89,26 @@ export function requiredCode(unit: WorkUnit): string {
   return codeOf(unit.request);
 }
 
-/** The values of `requiredCode` that this process can serve. @throws UsageError */
-export const offeredCode = (): readonly string[] => [...new Set([builtInCode(), configCode()])];
+const initialCode = (): string[] => [...new Set([builtInCode(), ...configCodes()])];
+
+/**
+ * The values of `requiredCode` that this process can serve. A description of the change replaces those that are outdated,
+ * so that submitters can print it. @throws UsageError
+ */
+export const offeredCode = (): readonly string[] => [...new Set(initialCode().map((code) => outdated(code) ?? code))];
 
 /** Validates the untrusted data of a job. No system or workload is loaded before its name is known to be permitted. */
 export function admit(data: unknown): { unit: WorkUnit } | { refusal: string } {
   try {
     const { code, unit: given } = parsed(job, data);
     // First, because the units of another version may have another form.
-    requireCode(code, offeredCode());
+    requireCode(code, initialCode());
     parsed(workUnit, given);
     // Not the parsed copy: the order of the fields determines the unit's id.
     const unit = given as WorkUnit;
     requireNoPaths(unit.request);
     requireKnown(unit.request);
-    requireCode(code, [codeOf(unit.request)]);
+    requireCode(code, usesConfig(unit.request) ? configCodes() : [builtInCode()]);
     plan(unit.request);
     return { unit };
   } catch (error) {
@@ -154,14 +164,4 @@ function isListed(request: RunRequest, option: string, value: string): boolean {
   const { values = [] } =
     system.options[declaredOptionName(system, option)] ?? workloadNamed(request.workload).options?.[option] ?? {};
   return values.includes(value) || value.split('..').every((side) => values.includes(side));
-}
-
-function codeOf({ system, workload, nemesis }: RunRequest): string {
-  const { workloads = [], faults = [] } = configInUse();
-  const named = nemesis.split(',').map(faultNameIn);
-  const usesConfig =
-    !builtInSystems.includes(system) ||
-    workloads.some(({ name }) => name === workload) ||
-    faults.some(({ name }) => named.includes(name));
-  return usesConfig ? configCode() : builtInCode();
 }

@@ -1,9 +1,19 @@
 /**
  * The finished units of a command that has not ended, in `store/.resume/KEY-ID.jsonl`. The first line is a header, and
- * each other line has one result. The file is removed when the command ends without an interruption.
+ * each other line has one result or the state of the code. The file is removed when the command ends without an interruption.
  */
 import { createHash, randomBytes } from 'node:crypto';
-import { appendFileSync, createReadStream, mkdirSync, readdirSync, rmdirSync, rmSync } from 'node:fs';
+import {
+  appendFileSync,
+  closeSync,
+  constants,
+  createReadStream,
+  mkdirSync,
+  openSync,
+  readdirSync,
+  rmdirSync,
+  rmSync,
+} from 'node:fs';
 import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { z } from 'zod';
@@ -11,6 +21,8 @@ import { compactTime } from '../../store/names.ts';
 import { describeDiskError } from '../../support/disk-errors.ts';
 import { UsageError } from '../../support/errors.ts';
 import { monotonicMs, now } from '../../support/host.ts';
+import { type CodeState, codeState } from './code-watch.ts';
+import { type CommandCode, requireSameCode } from './command-code.ts';
 
 const header = z.object({
   version: z.literal(1),
@@ -25,14 +37,16 @@ const header = z.object({
 
 const entry = z.object({ unit: z.string(), elapsedMs: z.number(), result: z.unknown() });
 
+/** Precedes the results that it applies to. The last one counts. */
+const stateLine = z.object({ codeState });
+
 export type CheckpointHeader = z.infer<typeof header>;
 
 export interface CheckpointOptions {
   readonly store: string;
   /** The command and those of its settings that determine its units. */
   readonly settings: unknown;
-  /** Called only if the checkpoint is written or resumed. */
-  code(): string;
+  readonly code: CommandCode;
   notify(line: string): void;
 }
 
@@ -46,7 +60,12 @@ export class Checkpoint {
   readonly choices: CheckpointHeader['choices'];
   /** The results from before the interruption, by unit id. */
   readonly earlier = new Map<string, unknown>();
+  readonly code: CommandCode;
   #earlierMs = 0;
+  #earlierState: CodeState | undefined;
+  #savedRevision: number | undefined;
+  /** Checkpoints of the same command that can no longer be resumed. */
+  readonly #stale: string[] = [];
   readonly #options: CheckpointOptions;
   readonly #path: string;
   readonly #openedMs = monotonicMs();
@@ -57,6 +76,7 @@ export class Checkpoint {
 
   constructor(options: CheckpointOptions, resumed?: CheckpointHeader) {
     this.#options = options;
+    this.code = options.code;
     this.startedAt = resumed === undefined ? now() : new Date(resumed.startedAt);
     this.id = resumed?.id ?? `${compactTime(this.startedAt)}-${randomBytes(4).toString('hex')}`;
     this.choices = resumed?.choices ?? {};
@@ -65,19 +85,38 @@ export class Checkpoint {
 
   /** Opens the newest checkpoint with these settings, if there is one. @throws UsageError if the code has changed */
   static async resume(options: CheckpointOptions): Promise<Checkpoint | undefined> {
-    const [directory, key] = [directoryOf(options.store), keyOf(options.settings)];
-    const name = namesIn(directory).findLast((one) => one.startsWith(`${key}-`));
-    if (name === undefined) return undefined;
+    const path = pathsOf(options).at(-1);
+    return path === undefined ? undefined : Checkpoint.#open(path, options);
+  }
+
+  static async #open(path: string, options: CheckpointOptions): Promise<Checkpoint | undefined> {
     let checkpoint: Checkpoint | undefined;
-    for await (const line of createInterface({ input: createReadStream(join(directory, name)) })) {
+    let version = '';
+    for await (const line of createInterface({ input: createReadStream(path) })) {
       if (checkpoint !== undefined) checkpoint.#load(line);
-      else checkpoint = new Checkpoint(options, checkedHeader(line, join(directory, name), options.code()));
+      else {
+        const first = parsedHeader(line, path);
+        [checkpoint, version] = [new Checkpoint(options, first), first.code];
+      }
     }
     if (checkpoint === undefined) return undefined;
+    await requireSameCode(
+      options.code,
+      { version, state: checkpoint.#earlierState },
+      'the finished work was done with',
+    );
     checkpoint.#state = 'stored';
-    // The last line may have been cut short.
-    checkpoint.#unwritten = '\n';
     return checkpoint;
+  }
+
+  /** Finds the checkpoints that would refuse every later `--resume` of this command. `remove` removes them too. */
+  async findStale(newCode: () => CommandCode): Promise<void> {
+    for (const path of pathsOf(this.#options).filter((one) => one !== this.#path)) {
+      const error = await Checkpoint.#open(path, { ...this.#options, code: newCode() }).catch(
+        (thrown: unknown) => thrown,
+      );
+      if (error instanceof UsageError) this.#stale.push(path);
+    }
   }
 
   /** The time that the command had run before it was resumed. */
@@ -87,7 +126,11 @@ export class Checkpoint {
 
   add(unit: string, result: unknown): void {
     const ownMs = monotonicMs() - this.#openedMs;
-    this.#unwritten += `${JSON.stringify({ unit, elapsedMs: Math.round(this.#earlierMs + ownMs), result })}\n`;
+    const { changed } = this.code.watch;
+    // After a change, either version may have produced the result, so the unit is repeated.
+    const line =
+      changed.length > 0 ? { unit, changed: true } : { unit, elapsedMs: Math.round(this.#earlierMs + ownMs), result };
+    this.#unwritten += `${JSON.stringify(line)}\n`;
     if (this.#state !== 'new' || ownMs >= firstWriteAfterMs) this.save();
   }
 
@@ -96,12 +139,12 @@ export class Checkpoint {
     try {
       if (this.#state === 'new') {
         const { id, startedAt, choices } = this;
-        const first = { version: 1, id, startedAt: startedAt.toISOString(), code: this.#options.code(), choices };
-        this.#unwritten = `${JSON.stringify(first)}\n${this.#unwritten}`;
+        const first = { version: 1, id, startedAt: startedAt.toISOString(), code: this.code.version(), choices };
+        const text = `${JSON.stringify(first)}\n${this.#stateLine()}${this.#unwritten}`;
         this.#created = mkdirSync(dirname(this.#path), { recursive: true });
         this.#state = 'stored';
-      }
-      if (this.#state === 'stored') appendFileSync(this.#path, this.#unwritten);
+        appendFileSync(this.#path, text);
+      } else if (this.#state === 'stored') appendToExisting(this.#path, this.#stateLine() + this.#unwritten);
     } catch (error) {
       this.#state = 'failed';
       this.#options.notify(`--resume will not be possible: ${describeDiskError(error) ?? (error as Error).message}`);
@@ -111,9 +154,9 @@ export class Checkpoint {
   }
 
   remove(): void {
-    if (this.#state === 'new') return;
+    if (this.#state === 'new' && this.#stale.length === 0) return;
     try {
-      rmSync(this.#path, { force: true });
+      for (const path of [this.#path, ...this.#stale]) rmSync(path, { force: true });
       rmdirSync(dirname(this.#path));
       if (this.#created !== undefined && this.#created !== dirname(this.#path)) rmdirSync(this.#options.store);
     } catch {
@@ -121,9 +164,22 @@ export class Checkpoint {
     }
   }
 
+  #stateLine(): string {
+    const { watch } = this.code;
+    if (this.#savedRevision === watch.revision) return '';
+    // The last line of a resumed file may have been cut short.
+    const start = this.#state === 'stored' && this.#savedRevision === undefined ? '\n' : '';
+    this.#savedRevision = watch.revision;
+    return `${start}${JSON.stringify({ codeState: watch.state })}\n`;
+  }
+
   #load(line: string): void {
-    const { data } = entry.safeParse(jsonIn(line));
-    if (data === undefined) return;
+    const json = jsonIn(line);
+    const { data } = entry.safeParse(json);
+    if (data === undefined) {
+      this.#earlierState = stateLine.safeParse(json).data?.codeState ?? this.#earlierState;
+      return;
+    }
     this.earlier.set(data.unit, data.result);
     this.#earlierMs = data.elapsedMs;
   }
@@ -134,11 +190,24 @@ const directoryOf = (store: string): string => join(store, '.resume');
 const keyOf = (settings: unknown): string =>
   createHash('sha256').update(JSON.stringify(settings)).digest('hex').slice(0, 16);
 
-function namesIn(directory: string): string[] {
+/** Oldest first. */
+function pathsOf({ store, settings }: CheckpointOptions): string[] {
+  const [directory, key] = [directoryOf(store), keyOf(settings)];
   try {
-    return readdirSync(directory).sort();
+    const names = readdirSync(directory).filter((name) => name.startsWith(`${key}-`));
+    return names.sort().map((name) => join(directory, name));
   } catch {
     return [];
+  }
+}
+
+/** Another command may have removed the file as stale, and a new one would have no header. */
+function appendToExisting(path: string, text: string): void {
+  const file = openSync(path, constants.O_WRONLY | constants.O_APPEND);
+  try {
+    appendFileSync(file, text);
+  } finally {
+    closeSync(file);
   }
 }
 
@@ -150,10 +219,8 @@ function jsonIn(line: string): unknown {
   }
 }
 
-function checkedHeader(line: string, path: string, code: string): CheckpointHeader {
+function parsedHeader(line: string, path: string): CheckpointHeader {
   const { data } = header.safeParse(jsonIn(line));
-  const remedy = 'omit --resume to start again';
-  if (data === undefined) throw new UsageError(`${path}:1: expected the header of a checkpoint; ${remedy}`);
-  if (data.code === code) return data;
-  throw new UsageError(`--resume: the finished work was done with ${data.code}, but this is ${code}; ${remedy}`);
+  if (data !== undefined) return data;
+  throw new UsageError(`${path}:1: expected the header of a checkpoint; omit --resume to start again`);
 }

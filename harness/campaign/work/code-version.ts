@@ -8,9 +8,9 @@ import { commandIn } from '../../config/maelstrom-system.ts';
 import { UsageError } from '../../support/errors.ts';
 import { packaged, root } from '../../support/installation.ts';
 import { faultlineVersion } from '../../support/version.ts';
-import { codeVersionVariable, projectOf, sourceDigest } from './source-digest.ts';
+import { codeVersionVariable, projectOf, sourceDigest, sourcesUnder } from './source-digest.ts';
 
-/** A process keeps running the code that it loaded, so each part is computed once. */
+/** A process keeps running the code that it loaded, so each part is computed once. `CodeWatch` notices changes. */
 const cache = new Map<string, string>();
 
 function cached(key: string, compute: () => string): string {
@@ -34,11 +34,36 @@ export const configCode = (): string => codeWith(configFiles());
  * The code behind a command's systems, as given to `--system`. The list may also have workloads, of which only paths
  * count. A config's workloads and faults apply to every system. @throws UsageError
  */
-export function codeVersion(systems: readonly string[]): string {
+export const codeVersion = (systems: readonly string[]): string => codeWith(filesBehind(systems));
+
+function filesBehind(systems: readonly string[]): string[] {
   const { systemNames = [], workloads = [], faults = [] } = configInUse();
   const usesConfig = workloads.length + faults.length > 0 || systems.some((name) => systemNames.includes(name));
-  return codeWith([...(usesConfig ? configFiles() : []), ...systems.flatMap(filesIn)]);
+  return [...(usesConfig ? configFiles() : []), ...systems.flatMap(filesIn)];
 }
+
+/** The files that a code version covers. */
+export interface Project {
+  readonly base: string;
+  /** The config, and the files of systems and workloads. */
+  readonly definitions: readonly string[];
+  /** Lists them as they are now. */
+  files(): string[];
+}
+
+/** For `codeVersion`. */
+export const projectBehind = (systems: readonly string[]): Project =>
+  projectWith(filesBehind(systems), filesBehind(systems.filter((name) => !name.startsWith(maelstromPrefix))));
+
+/** For `configCode`. */
+export const configProject = (): Project => projectWith(configFiles(), configFiles());
+
+const projectWith = (files: readonly string[], definitions: readonly string[]): Project => ({
+  base: files.length === 0 ? resolve() : projectOf(files[0]!),
+  definitions,
+  // A declared version is also the remedy for a project that is too large to list.
+  files: () => [...files, ...(process.env[codeVersionVariable] ? [] : sourcesUnder(files.map(projectOf)))],
+});
 
 function configFiles(): string[] {
   const path = configPath();
@@ -59,7 +84,8 @@ function codeWith(files: readonly string[]): string {
   return `${builtInCode()}, config ${declaredVersion() ?? cached(JSON.stringify(files), digest)}`;
 }
 
-function declaredVersion(): string | undefined {
+/** @throws UsageError */
+export function declaredVersion(): string | undefined {
   const given = process.env[codeVersionVariable] || undefined;
   if (given === undefined || /^[!-~]{1,100}$/.test(given)) return given;
   throw new UsageError(

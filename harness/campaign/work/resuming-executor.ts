@@ -1,22 +1,11 @@
 import type { SeedResult } from '../simulate/one-run.ts';
 import type { Checkpoint } from './checkpoint.ts';
+import { forwarding } from './forwarding.ts';
 import { type Executor, idOf, type RunResult, type RunUnit, type SeedUnit } from './unit.ts';
 
 /** Records the results of `inner` in the checkpoint, and answers from it what was finished before an interruption. */
 export function resumingExecutor(inner: Executor, checkpoint: Checkpoint): Executor {
-  return {
-    get capacity() {
-      return inner.capacity;
-    },
-    get slots() {
-      return inner.slots;
-    },
-    get machineFailures() {
-      return inner.machineFailures;
-    },
-    get workers() {
-      return inner.workers;
-    },
+  return forwarding(inner, {
     async simulate(unit: SeedUnit, signal): Promise<SeedResult> {
       const id = idOf(unit);
       const earlier = checkpoint.earlier.get(id);
@@ -33,9 +22,7 @@ export function resumingExecutor(inner: Executor, checkpoint: Checkpoint): Execu
       if (isFinished(done, signal)) checkpoint.add(id, done);
       return done;
     },
-    withdraw: () => inner.withdraw(),
-    [Symbol.asyncDispose]: () => inner[Symbol.asyncDispose](),
-  };
+  });
 }
 
 /** A violation stands even if its run was cut short. Other such runs, and those that their machine failed, are repeated. */

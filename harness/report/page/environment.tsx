@@ -7,6 +7,7 @@ export function Environment({ report }: { readonly report: Report }) {
   if (run === undefined) return null;
   const facts: readonly (readonly [string, string | undefined])[] = [
     ['faultline', [run.faultline.version, run.faultline.commit].filter(Boolean).join(' at ')],
+    ['tested', run.tested?.map(({ name, digest }) => `${name} (${digest})`).join(' · ')],
     ['environment', run.environment],
     ['nodes', run.nodes.join(', ')],
     ['clients', String(run.concurrency)],

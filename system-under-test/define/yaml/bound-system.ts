@@ -177,7 +177,7 @@ function clientsIn(
   file: BoundFile,
   setting: Setting,
   surroundings: Context,
-): Pick<System, 'operations' | 'health' | 'connections'> {
+): Pick<System, 'operations' | 'health' | 'connections' | 'clientCommand'> {
   const { binding, compiled, folder: directory, clientsOf, secrets } = file;
   const { clients } = compiled;
   if (clients === undefined)
@@ -188,7 +188,8 @@ function clientsIn(
     clientsOf({ command, operations: binding.clients!.operations, directory }),
     setting,
   ) as System;
-  return { ...side, operations: hidingSecrets(side.operations, secrets) };
+  const clientCommand = async () => ({ words: await command(), directory });
+  return { ...side, clientCommand, operations: hidingSecrets(side.operations, secrets) };
 }
 
 function operationsOf({ binding, compiled, secrets }: BoundFile, { scope }: Setting, surroundings: Context) {

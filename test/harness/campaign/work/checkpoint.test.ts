@@ -2,6 +2,7 @@ import { appendFileSync, existsSync, mkdirSync, readdirSync, writeFileSync } fro
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { Checkpoint } from '../../../../harness/campaign/work/checkpoint.ts';
+import { commandCode } from '../../../../harness/campaign/work/command-code.ts';
 import { temporaryStore } from '../../../support/command-line.ts';
 
 const folder = temporaryStore();
@@ -9,11 +10,11 @@ afterAll(() => folder.remove());
 
 const notes: string[] = [];
 const optionsIn = (name: string, code = 'a', settings: unknown = 1) => ({
-  ...{ store: join(folder.path, name), settings, code: () => code },
+  ...{ store: join(folder.path, name), settings, code: { ...commandCode([], () => undefined), version: () => code } },
   notify: (line: string) => void notes.push(line),
 });
 
-test('a checkpoint survives a torn line and a second interruption, and only fits its own command and code', async () => {
+test('a checkpoint survives a torn line and a second interruption, and only fits its own command', async () => {
   const options = optionsIn('torn');
   const first = new Checkpoint(options);
   first.choices.seed = 7;
@@ -29,9 +30,21 @@ test('a checkpoint survives a torn line and a second interruption, and only fits
     { u1: { n: 1 }, u3: { n: 3 } },
   ]);
   expect(await Checkpoint.resume(optionsIn('torn', 'a', 2))).toBeUndefined();
-  await expect(Checkpoint.resume(optionsIn('torn', 'b'))).rejects.toThrow('was done with a, but this is b');
   third.remove();
   expect(readdirSync(options.store)).toEqual([]);
+});
+
+test('a checkpoint without the state of its code opens, and its version decides', async () => {
+  const options = optionsIn('earlier');
+  new Checkpoint(options).save();
+  const directory = join(options.store, '.resume');
+  const lines = [
+    { version: 1, id: 'old', startedAt: '2026-01-01T00:00:00.000Z', code: 'a', choices: {} },
+    { unit: 'u1', elapsedMs: 5, result: 1 },
+  ];
+  writeFileSync(join(directory, readdirSync(directory)[0]!), lines.map((line) => JSON.stringify(line)).join('\n'));
+  expect((await Checkpoint.resume(options))!.earlier).toEqual(new Map([['u1', 1]]));
+  await expect(Checkpoint.resume(optionsIn('earlier', 'b'))).rejects.toThrow('was done with a, but this is b');
 });
 
 test('a store that only the checkpoint needed is removed with it', () => {

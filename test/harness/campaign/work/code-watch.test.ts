@@ -1,0 +1,145 @@
+import { readdirSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { storingSoakCode } from '../../../../harness/campaign/soak/code.ts';
+import { writeSoakRecord } from '../../../../harness/campaign/soak/record.ts';
+import { resumableSoak } from '../../../../harness/campaign/soak/resume.ts';
+import { Checkpoint } from '../../../../harness/campaign/work/checkpoint.ts';
+import { commandCode } from '../../../../harness/campaign/work/command-code.ts';
+import { resumingExecutor } from '../../../../harness/campaign/work/resuming-executor.ts';
+import type { Executor } from '../../../../harness/campaign/work/unit.ts';
+import { watchingLocally } from '../../../../harness/campaign/work/watching-executor.ts';
+import { defaults } from '../../../../harness/run/plan.ts';
+import { notesProject, notesServer, writeProject } from '../../../support/project.ts';
+import { storedSoak } from '../soak/stored-record.ts';
+
+type Files = Record<string, string>;
+
+const { signal } = new AbortController();
+const forgetful = { 'dist/notes.mjs': notesServer({ isForgetful: true }) };
+
+/** A project with commands whose jobs only write files. */
+function project(files: Files = {}) {
+  const directory = writeProject({ ...notesProject(), ...files });
+  const [system, store, lines] = [join(directory, 'notes.yaml'), join(directory, 'store'), [] as string[]];
+  const notify = (line: string): void => void lines.push(line);
+  const request = { ...defaults, system, workload: 'register', seed: 1, bugs: [], options: {} };
+  const newCode = () => commandCode([system], notify);
+  const write = (changes: Files): void => void writeProject(changes, directory);
+  function writing(jobs: readonly Files[]): Executor {
+    const pending = [...jobs];
+    const execute = async () => {
+      write(pending.shift()!);
+      return { result: { kind: 'summary', summary: { verdict: 'pass' } } };
+    };
+    return { run: execute, simulate: execute, [Symbol.asyncDispose]: async () => undefined } as unknown as Executor;
+  }
+  const options = () => ({ store, settings: 1, code: newCode(), notify });
+  async function command(...jobs: Files[]): Promise<Checkpoint> {
+    const checkpoint = new Checkpoint(options());
+    await checkpoint.findStale(newCode);
+    await using executor = resumingExecutor(watchingLocally(writing(jobs), checkpoint.code.watch, notify), checkpoint);
+    for (const place of jobs.keys()) await executor.run({ kind: 'run', request, place }, signal);
+    checkpoint.save();
+    return checkpoint;
+  }
+  const soakWith = (changes: object) => ({
+    ...storedSoak(),
+    code: newCode().version(),
+    state: 'interrupted' as const,
+    ...changes,
+  });
+  async function soak(job: Files, changes = {}): Promise<void> {
+    const [record, { watch }] = [soakWith(changes), newCode()];
+    const local = watchingLocally(writing([job]), watch, notify);
+    await using executor = storingSoakCode(local, { store, id: record.id, systems: [system] }, watch, notify);
+    await executor.simulate({ kind: 'seed', request: { ...request, environment: 'simulated' } }, signal);
+    await writeSoakRecord(store, record);
+  }
+  const resumeSoak = () => resumableSoak(store, soakWith({}), new Date(0), notify);
+  const reused = async () => (await Checkpoint.resume(options()))?.earlier.size;
+  return { directory, store, lines, write, command, reused, soak, resumeSoak };
+}
+
+test.each<[string, Files]>([
+  ['dist/notes.mjs', forgetful],
+  ['tools/load.py', { 'tools/load.py': 'edited' }],
+  ['limits.conf', { 'limits.conf': 'edited' }],
+  ['migrations/2.sql', { 'migrations/2.sql': 'added' }],
+])('--resume is refused after a change to %s', async (name, change) => {
+  const { command, reused, write, lines } = project({ 'tools/load.py': '', 'limits.conf': '' });
+  await command({}, {});
+  expect(await reused()).toBe(2);
+  write(change);
+  await expect(reused()).rejects.toThrow(`was done with other code: ${name} changed`);
+  expect(lines).toEqual([]);
+});
+
+test('a change during a command is reported, and no result from then on is reused, even if the change is undone', async () => {
+  const { command, reused, write, lines } = project();
+  await command({}, forgetful, {});
+  expect(lines).toEqual([
+    expect.stringContaining('dist/notes.mjs changed while this command was running'),
+    expect.stringContaining('2 of 3 jobs may have tested other code'),
+  ]);
+  await expect(reused()).rejects.toThrow('dist/notes.mjs changed');
+  write(notesProject());
+  expect(await reused()).toBe(1);
+});
+
+test('a change during the first job is not taken for its output', async () => {
+  const { command, reused } = project({ 'lib.js': '' });
+  await command({ 'lib.js': 'edited' });
+  await expect(reused()).rejects.toThrow('lib.js changed');
+});
+
+test('a client program is part of the code', async () => {
+  const yaml =
+    'name: notes\nstart: { command: [kv] }\nclients: { command: [ruby, dist/client.rb], operations: [read] }\n';
+  const { command, reused, directory } = project({ 'notes.yaml': yaml, 'dist/client.rb': '' });
+  await command({});
+  rmSync(join(directory, 'dist/client.rb'));
+  await expect(reused()).rejects.toThrow('dist/client.rb changed');
+});
+
+test('files that runs write do not block --resume', async () => {
+  const { command, reused, write, lines } = project({ 'nodes.conf': '' });
+  const written = (n: number) => ({
+    'nodes.conf': `${n}`,
+    'dump.sql': `${n}`,
+    [`pid-${n}.lock`]: '',
+    'node.log': `${n}`,
+  });
+  await command(written(1), written(2));
+  write(written(3));
+  expect(await reused()).toBe(2);
+  expect(lines).toEqual([expect.stringContaining('nodes.conf: written during a run')]);
+});
+
+test('a complete command removes the checkpoints of other code, and keeps those of its own', async () => {
+  const { command, reused, write } = project();
+  await command({});
+  (await command()).remove();
+  expect(await reused()).toBe(1);
+  write(forgetful);
+  (await command({})).remove();
+  expect(await reused()).toBeUndefined();
+});
+
+test('a soak is not resumed with another program, and a later complete soak ends the refusals', async () => {
+  const { soak, resumeSoak, write, store } = project();
+  await soak({});
+  expect(await resumeSoak()).toBeDefined();
+  write(forgetful);
+  await expect(resumeSoak()).rejects.toThrow('ran with other code: dist/notes.mjs changed');
+  await soak({}, { id: '29990101T000000.000Z-1', state: 'ended' });
+  expect(await resumeSoak()).toBeUndefined();
+  expect(readdirSync(join(store, '.resume'))).toHaveLength(1);
+});
+
+test('a soak that has counted seeds of two versions is never resumed', async () => {
+  const { soak, resumeSoak, write } = project();
+  await soak(forgetful);
+  write(notesProject());
+  await expect(resumeSoak()).rejects.toThrow('dist/notes.mjs changed while soak');
+});
