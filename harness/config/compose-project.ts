@@ -6,15 +6,31 @@ import type { System } from '../../system-under-test/contract/system.ts';
 import type { Role } from '../../system-under-test/contract/topology.ts';
 import { healthWithRoles } from '../../system-under-test/define/roles.ts';
 import { UsageError, unknownName } from '../support/errors.ts';
+import type { Build } from './compose-builds.ts';
 import { type ComposeCall, findCompose, optionVariable } from './compose-command.ts';
-import { type ComposeNode, type ComposeRole, rolesOf, stemOf } from './compose-roles.ts';
+import { type ComposeNode, type ComposeRole, isReserved, lettersOf, rolesOf, stemOf } from './compose-roles.ts';
 import { configuredProject, containersOf, type ProjectContainer, type Service } from './compose-services.ts';
+import type { Shared } from './compose-sharing.ts';
+
+interface Definition {
+  readonly call: ComposeCall;
+  readonly files: readonly string[];
+  readonly builds: readonly Build[];
+}
 
 export interface ResolvedCompose {
   /** The user's name for the project. A project that faultline starts gets another. */
   readonly project: string;
   /** How to start the project. Undefined if it is running. */
   readonly call: ComposeCall | undefined;
+  /** Undefined if the system names only a running project. */
+  readonly definition: Definition | undefined;
+  /** The files of a running project of the same name, which the run leaves alone because they are not the system's. */
+  readonly otherFiles: readonly string[] | undefined;
+  /** Why the nodes may have data from before the run. Undefined for a copy that starts empty. */
+  readonly olderData: string | undefined;
+  /** The one-shot services that are not nodes. */
+  readonly jobs: readonly string[];
   /** `port` is inside the container. It is undefined only outside the role that clients use. */
   readonly nodes: readonly (ComposeNode & { readonly port: number | undefined })[];
   readonly roles: readonly ComposeRole[];
@@ -38,15 +54,20 @@ export function resolveCompose(
   const project = given.project ?? configured!.name;
   // Unrelated projects share a derived name if their directories do.
   const containers = containersOf(project).filter(
-    ({ directory }) => given.project !== undefined || isSameDirectory(directory, call!.directory),
+    ({ directory }) => given.project !== undefined || isSamePath(directory, call!.directory),
   );
-  const isRunning = containers.some(({ status }) => ['running', 'paused', 'restarting'].includes(status));
+  const definition = configured && { call: call!, files: filesOf(given, given.folder), builds: configured.builds };
+  const live = containers.filter(({ status }) => ['running', 'paused', 'restarting'].includes(status));
+  const otherFiles = definition && otherFilesOf(live, definition.files, configured.services);
+  const isRunning = live.length > 0 && otherFiles === undefined;
+  const shared = isRunning ? [] : (configured?.shared() ?? []);
+  if (otherFiles !== undefined) requireSeparate(project, otherFiles, definition!.files, shared, live);
   if (!isRunning && configured === undefined)
     throw new UsageError(`the Compose project '${project}' is not running: start it, or set compose.file`);
   const all = isRunning ? asRunning(configured?.services, containers) : configured!.services;
   const chosen = chosenServices(all, given.services);
   if (isRunning) requireRunning(project, chosen, containers);
-  const roles = rolesOf(chosen, all);
+  const roles = rolesOf(chosen, all, given.clientsUse);
   const count = roles.flatMap(({ nodes }) => nodes).length;
   if (count === 0 || count > maxNodes)
     throw new UsageError(
@@ -61,20 +82,51 @@ export function resolveCompose(
       return { ...node, port };
     }),
   );
-  return { project, call: isRunning ? undefined : call, nodes, roles, clientsUse: served.name, nemesis };
+  const jobs = all.filter((service) => service.isOneShot && !chosen.includes(service)).map(({ name }) => name);
+  const olderData = isRunning ? 'the project is already running' : shared[0]?.description;
+  return {
+    ...{ project, call: isRunning ? undefined : call, definition, otherFiles, olderData },
+    ...{ jobs, nodes, roles, clientsUse: served.name, nemesis },
+  };
+}
+
+/** Undefined if the containers were created from `files`. Leftovers of services that the files lack decide only if they are alone. */
+function otherFilesOf(
+  live: readonly ProjectContainer[],
+  files: readonly string[],
+  services: readonly Service[],
+): readonly string[] | undefined {
+  const declared = live.filter(({ service }) => services.some(({ name }) => name === service));
+  const differs = (other: ProjectContainer): boolean =>
+    other.files.length !== files.length || other.files.some((file, at) => !isSamePath(file, files[at]!));
+  return (declared.length > 0 ? declared : live).find(differs)?.files;
+}
+
+/** Two databases on one volume corrupt it, and on one network a service's name resolves to the containers of both. */
+function requireSeparate(
+  project: string,
+  otherFiles: readonly string[],
+  files: readonly string[],
+  shared: readonly Shared[],
+  live: readonly ProjectContainer[],
+): void {
+  const clash = shared.find(({ source }) => source !== undefined && live.some(({ uses }) => uses.includes(source)));
+  if (clash !== undefined)
+    throw new UsageError(
+      `expected the running Compose project '${project}' to be from ${files.join(', ')}, found ${otherFiles.join(', ') || 'unknown files'}. A copy cannot run beside it, because in both ${clash.description}: stop the project, or list its files in compose.file`,
+    );
 }
 
 const only = <Item>(items: readonly Item[]): Item | undefined => (items.length === 1 ? items[0] : undefined);
 
-const isSameDirectory = (labelled: string | undefined, directory: string): boolean =>
-  labelled !== undefined && existsSync(labelled) && realpathSync(labelled) === realpathSync(directory);
+const isSamePath = (labelled: string | undefined, path: string): boolean =>
+  labelled !== undefined && existsSync(labelled) && realpathSync(labelled) === realpathSync(path);
 
-function callOf(
-  { file, profiles = [] }: ComposeProject,
-  folder = '.',
-  options: Readonly<Record<string, string>> = {},
-): ComposeCall {
-  const files = [file!].flat().map((one) => resolve(folder, one));
+const filesOf = ({ file }: ComposeProject, folder = '.'): string[] => [file!].flat().map((one) => resolve(folder, one));
+
+function callOf(given: ComposeProject, folder?: string, options: Readonly<Record<string, string>> = {}): ComposeCall {
+  const { profiles = [] } = given;
+  const files = filesOf(given, folder);
   const missing = files.find((one) => !existsSync(one));
   if (missing !== undefined) throw new UsageError(`expected a Compose file at ${missing}, found none`);
   const [program, ...first] = findCompose();
@@ -128,7 +180,9 @@ function servedRole(roles: readonly ComposeRole[], given: string | undefined, of
   const names = roles.map(({ name }) => name);
   const found =
     roles.find(({ name }) => name === (given ?? ofSystem)) ??
-    (given === undefined ? only(roles) : roles.find(({ services }) => services.some(({ name }) => name === given)));
+    roles.find(({ services }) => services.some(({ name }) => name === given)) ??
+    only(roles.filter(({ name }) => lettersOf(name) === (given ?? ofSystem))) ??
+    (given === undefined ? only(roles) : undefined);
   if (found !== undefined) return found;
   if (given !== undefined) throw unknownName('service or role in compose.clientsUse', given, names);
   throw new UsageError(
@@ -149,7 +203,7 @@ export function withComposeRoles(system: System, { roles, clientsUse }: Resolved
   const topology = {
     clientsUse,
     roles: roles.map(({ name, nodes, dependsOn }): Role => {
-      const same = own.find((role) => role.name === name);
+      const same = own.find((role) => role.name === name) ?? own.find((role) => role.name === lettersOf(name));
       const bootstrap = same?.bootstrap ?? (name === clientsUse ? system.bootstrap : undefined);
       return {
         ...{ name, nodes: nodes.map((node) => node.name), dependsOn },
@@ -160,8 +214,26 @@ export function withComposeRoles(system: System, { roles, clientsUse }: Resolved
     }),
   };
   const moving = Object.entries(system.health.roles ?? {}).filter(([name]) => !own.some((role) => role.name === name));
-  const health = healthWithRoles({ ...system.health, roles: Object.fromEntries(moving) }, topology);
-  return { ...system, topology, health };
+  const targets = Object.fromEntries([...otherNames(roles), ...moving]);
+  return { ...system, topology, health: healthWithRoles({ ...system.health, roles: targets }, topology) };
+}
+
+/** Faults also accept the name of a service, and that of a role or node without its inner digits. */
+function otherNames(roles: readonly ComposeRole[]): [string, () => string[]][] {
+  const nodes = roles.flatMap((role) => role.nodes);
+  const taken = [...roles, ...nodes].map(({ name }) => name);
+  const pairs = roles.flatMap((role) =>
+    role.nodes.flatMap(({ name, service }) =>
+      [isReserved(service) ? role.name : service, lettersOf(role.name), lettersOf(name) + /\d*$/.exec(name)![0]].map(
+        (other) => ({ other, name }),
+      ),
+    ),
+  );
+  const untaken = pairs.filter(({ other }) => !taken.includes(other));
+  return [...Map.groupBy(untaken, ({ other }) => other)].map(([other, all]) => [
+    other,
+    () => [...new Set(all.map(({ name }) => name))],
+  ]);
 }
 
 interface ComposeProposal {

@@ -1,10 +1,12 @@
 /** Reads the services of a Compose project, from its files or its containers. Nothing that may be secret is kept. */
 import { existsSync, readFileSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:path';
 import { parseDocument } from 'yaml';
 import { EnvironmentError, UsageError } from '../support/errors.ts';
 import { oneLine } from '../support/terminal.ts';
+import { type Build, type BuildingService, buildsOf } from './compose-builds.ts';
 import { type ComposeCall, composeError, runSync } from './compose-command.ts';
+import { type Resources, type Shared, type SharingService, sharedBy } from './compose-sharing.ts';
 
 export interface Service {
   readonly name: string;
@@ -25,13 +27,15 @@ export const composeLabels = {
   replica: 'com.docker.compose.container-number',
   oneOff: 'com.docker.compose.oneoff',
   directory: 'com.docker.compose.project.working_dir',
+  files: 'com.docker.compose.project.config_files',
+  configHash: 'com.docker.compose.config-hash',
+  version: 'com.docker.compose.version',
   dependsOn: 'com.docker.compose.depends_on',
 } as const;
 
 type Port = string | number | { readonly target: number; readonly protocol?: string };
 
-interface ConfiguredService {
-  readonly image?: string;
+interface ConfiguredService extends BuildingService, SharingService {
   readonly ports?: readonly Port[];
   readonly expose?: readonly Port[];
   readonly profiles?: readonly string[];
@@ -53,14 +57,21 @@ export function tcpPorts(ports: readonly Port[] = []): number[] {
   return [...new Set(targets)].sort((a, b) => a - b);
 }
 
+interface Config extends Resources {
+  readonly services?: Readonly<Record<string, ConfiguredService>>;
+}
+
+export interface ConfiguredProject {
+  readonly name: string;
+  readonly services: readonly Service[];
+  readonly builds: readonly Build[];
+  /** What a copy would share with others. May call Compose again. */
+  shared(): Shared[];
+}
+
 /** @throws UsageError if Compose rejects the files */
-export function configuredProject(
-  call: ComposeCall,
-  profiles: readonly string[],
-): { readonly name: string; readonly services: readonly Service[] } {
-  const { status, stdout, stderr, error } = runSync(call.program, [...call.arguments, 'config'], call);
-  if (status !== 0) throw new UsageError(`Compose cannot read the project: ${error?.message ?? composeError(stderr)}`);
-  const config = parseConfig(stdout);
+export function configuredProject(call: ComposeCall, profiles: readonly string[]): ConfiguredProject {
+  const config = readConfig(call);
   // Compose 1 prints no name, and includes the services of inactive profiles.
   const active = profiles.length > 0 ? profiles : (setting(call, 'COMPOSE_PROFILES')?.split(',') ?? []);
   const all = Object.entries(config.services ?? {}).filter(
@@ -81,11 +92,17 @@ export function configuredProject(
     ...(image === undefined ? {} : { image }),
   }));
   const derived = setting(call, 'COMPOSE_PROJECT_NAME') ?? basename(call.directory);
-  return { name: config.name ?? derived.toLowerCase().replaceAll(/[^-_a-z\d]/g, ''), services };
+  const name = config.name ?? derived.toLowerCase().replaceAll(/[^-_a-z\d]/g, '');
+  // Only another project name shows whether `shop_data` is derived from `shop` or written in the file.
+  const shared = () =>
+    sharedBy(all, config.name === undefined ? config : readConfig(call, '--project-name=faultline-copy'));
+  return { name, services, builds: buildsOf(all), shared };
 }
 
-function parseConfig(text: string): { name?: string; services?: Record<string, ConfiguredService> } {
-  const document = parseDocument(text);
+function readConfig(call: ComposeCall, ...flags: string[]): Config {
+  const { status, stdout, stderr, error } = runSync(call.program, [...call.arguments, ...flags, 'config'], call);
+  if (status !== 0) throw new UsageError(`Compose cannot read the project: ${error?.message ?? composeError(stderr)}`);
+  const document = parseDocument(stdout);
   // The parser's message would quote the text.
   if (document.errors.length > 0)
     throw new UsageError("expected YAML from Compose's config command, found other output");
@@ -105,6 +122,10 @@ export interface ProjectContainer {
   readonly status: string;
   readonly exitCode: number;
   readonly directory: string | undefined;
+  /** The Compose files that it was created from. */
+  readonly files: readonly string[];
+  /** The paths and volumes that it may write to, and its networks. */
+  readonly uses: readonly string[];
   readonly published: readonly number[];
   readonly exposed: readonly number[];
   readonly dependsOn: readonly string[];
@@ -114,6 +135,16 @@ interface Inspection {
   readonly State: { readonly Status: string; readonly ExitCode: number };
   readonly Config: { readonly Labels: Readonly<Record<string, string>>; readonly ExposedPorts?: object };
   readonly HostConfig: { readonly PortBindings?: object };
+  readonly Mounts?: readonly { readonly Name?: string; readonly Source: string; readonly RW: boolean }[];
+  readonly NetworkSettings?: { readonly Networks?: object };
+}
+
+/** Compose 1 records paths as they were typed, but not where. The first file is in the project's directory. */
+function filesIn(labels: Readonly<Record<string, string>>): string[] {
+  const files = labels[composeLabels.files]?.split(',') ?? [];
+  const directory = labels[composeLabels.directory] ?? '';
+  const base = files.length === 0 || isAbsolute(files[0]!) ? '.' : dirname(files[0]!);
+  return files.map((file) => (isAbsolute(file) ? file : resolve(directory, relative(base, file))));
 }
 
 /** Uses the Docker CLI, because planning is synchronous. Omits the containers of `compose run`. */
@@ -122,12 +153,17 @@ export function containersOf(project: string): ProjectContainer[] {
   const ids = docker(['ps', '--all', '--quiet', ...filters.map((label) => `--filter=label=${label}`)]).match(/\w+/g);
   if (ids === null) return [];
   return (JSON.parse(docker(['container', 'inspect', ...ids])) as Inspection[]).map(
-    ({ State, Config: { Labels, ExposedPorts }, HostConfig }) => ({
+    ({ State, Config: { Labels, ExposedPorts }, HostConfig, Mounts = [], NetworkSettings }) => ({
       service: Labels[composeLabels.service]!,
       replica: Number(Labels[composeLabels.replica]),
       status: State.Status,
       exitCode: State.ExitCode,
       directory: Labels[composeLabels.directory],
+      files: filesIn(Labels),
+      uses: [
+        ...Mounts.filter(({ RW }) => RW).map(({ Name, Source }) => Name ?? Source),
+        ...Object.keys(NetworkSettings?.Networks ?? {}),
+      ],
       published: tcpPorts(Object.keys(HostConfig.PortBindings ?? {})),
       exposed: tcpPorts(Object.keys(ExposedPorts ?? {})),
       // A list of `SERVICE:CONDITION:RESTART`. Compose 1 does not set it.

@@ -57,11 +57,12 @@ export function plan(request: RunRequest): RunPlan {
   checkEnvironment(environment, system);
   const bugs = [...new Set(request.bugs)];
   const [options, newOptions] = [optionsOf(system, forSystem, bugs, 0), optionsOf(system, forSystem, bugs, -1)];
-  const scope = environment.nodes === 'existing' ? freshScope() : '';
-  const defined = system.configured?.(options, scope, bugs) ?? system;
+  const prefix = environment.nodes === 'existing' ? freshScope() : '';
+  const defined = system.configured?.(options, prefix, bugs) ?? system;
   const { system: configured, ...resolved } = environment.resolve?.(defined, options, request.nemesis) ?? {
     system: defined,
   };
+  const scope = resolved.compose !== undefined && resolved.compose.olderData === undefined ? '' : prefix;
   const { topology, maelstrom } = configured;
   const workload = fitted ?? maelstromWorkload(request.workload, maelstrom!.settings);
   const nodes = nodeNames(configured, environment.nodeCount?.(system) ?? requestedNodes(request, system));

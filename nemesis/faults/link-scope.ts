@@ -11,10 +11,35 @@ export interface LinkScope {
   includes(link: Link): boolean;
 }
 
+const withoutPunctuation = (name: string): string =>
+  name.replaceAll(/(?<=[a-z\d])[-_.](?=[a-z\d])/gi, '').toLowerCase();
+
+/** From strict to loose. The service `node1-db` of a Compose file is the role `node1Db`, which may also be written `nodeDb`. */
+const spellings: readonly ((written: string, group: string) => boolean)[] = [
+  (written, group) => written === group,
+  (written, group) => withoutPunctuation(written) === group.toLowerCase(),
+  (written, group) => written.toLowerCase() === group.replaceAll(/\d+(?=[a-z])/gi, '').toLowerCase(),
+];
+
+/** One group, or two. Undefined if the name has no such reading, or several that are equally strict. */
+function endsOf(name: string, groups: readonly string[]): readonly string[] | undefined {
+  const splits = [...name.matchAll(/-/g)].map(({ index }) => [name.slice(0, index), name.slice(index + 1)]);
+  for (let allowed = 1; allowed <= spellings.length; allowed++) {
+    const groupOf = (written: string): string | undefined =>
+      spellings
+        .slice(0, allowed)
+        .map((matches) => groups.filter((group) => matches(written, group)))
+        .find((found) => found.length === 1)?.[0];
+    const readings = [[name], ...splits].map((ends) => ends.map(groupOf)).filter((ends) => !ends.includes(undefined));
+    if (readings.length > 0) return readings.length === 1 ? (readings[0] as string[]) : undefined;
+  }
+  return undefined;
+}
+
 /** `db` means the links between that role and all others, and `app-db` those between the two. */
 export function parseLinkScope(name: string, groups: NodeGroups): LinkScope | undefined {
-  const ends = name.split('-');
-  if (ends.length > 2 || !ends.every((end) => Object.hasOwn(groups, end))) return undefined;
+  const ends = endsOf(name, Object.keys(groups));
+  if (ends === undefined) return undefined;
   const [first, second] = ends.map((end) => groups[end]!);
   const joins = (a: NodeName, b: NodeName): boolean =>
     first!.includes(a) && (second?.includes(b) ?? !first!.includes(b));

@@ -8,10 +8,12 @@ import { mkdirSync } from 'node:fs';
 import type Docker from 'dockerode';
 import type { Cluster, NodeName } from '../../../nemesis/cluster.ts';
 import type { NodeStatus } from '../../../system-under-test/contract/health.ts';
+import { routesOf } from '../../../system-under-test/contract/topology.ts';
 import { type Address, HttpTransport } from '../../client/http-transport.ts';
 import type { Performer } from '../../client/performer.ts';
 import type { Transport } from '../../client/transport.ts';
 import type { ResolvedCompose } from '../../config/compose-project.ts';
+import { composeLabels } from '../../config/compose-services.ts';
 import { UsageError } from '../../support/errors.ts';
 import { realTime } from '../../support/real-time.ts';
 import { nsPerMs, sleep, type Time } from '../../support/time.ts';
@@ -25,6 +27,7 @@ import { startOrStop } from '../start-or-stop.ts';
 import { startInOrder } from '../start-order.ts';
 import { compose as descriptor } from './descriptor.ts';
 import { NetworkFaults } from './network-faults.ts';
+import { outOfDate } from './out-of-date.ts';
 import { Project } from './project.ts';
 import { ProjectNodes } from './project-nodes.ts';
 
@@ -67,6 +70,7 @@ class ComposeCluster implements RunningCluster {
   readonly #control: NodeControl;
   #project: Project | undefined;
   #network: NetworkFaults | undefined;
+  #tested: readonly { readonly name: string; readonly digest: string }[] = [];
   #starting: Promise<void> | undefined;
   #stopped: Promise<void> | undefined;
 
@@ -76,7 +80,17 @@ class ComposeCluster implements RunningCluster {
     this.#time = time;
     this.#engine = engine;
     this.#notify = notify;
-    this.#nodes = new ProjectNodes({ plan, time, engine, restarted: async (...at) => this.#network?.reattach(...at) });
+    this.#nodes = new ProjectNodes({
+      ...{
+        plan,
+        time,
+        engine,
+        notify,
+        limitMs: descriptor.readyTimeoutMs!(plan.system),
+        signal: this.#stopping.signal,
+      },
+      restarted: async (...at) => this.#network?.reattach(...at),
+    });
     const addressOf = (node: NodeName) => this.#addressOf(node);
     this.#clients = new SupervisedClients({ plan, time, headers: {}, addressOf }, this.#clusterId);
     this.#control = new NodeControl({
@@ -96,7 +110,7 @@ class ComposeCluster implements RunningCluster {
   }
 
   async #startOrJoin(): Promise<void> {
-    const { call, nemesis } = this.#compose;
+    const { call, nemesis, definition, otherFiles, olderData } = this.#compose;
     const { runDirectory, options } = this.#plan;
     mkdirSync(runDirectory, { recursive: true });
     const { SystemTime: since } = (await this.#engine.info()) as { readonly SystemTime: string };
@@ -106,14 +120,48 @@ class ComposeCluster implements RunningCluster {
       const note = Object.keys(options).length > 0 ? '; options do not change its containers' : '';
       this.#notify(`joining the running Compose project '${project.name}'${note}`);
     } else {
+      if (otherFiles !== undefined)
+        this.#notify(
+          `not joining the running Compose project '${this.#compose.project}': it was started from ${otherFiles.join(', ') || 'other files'}`,
+        );
       this.#notify(`starting the Compose project '${this.#compose.project}' as '${project.name}'`);
-      await project.up(call, this.#stopping.signal);
+      const { builds } = definition!;
+      if (builds.length > 0) this.#notify(`building ${builds.map(({ service }) => service).join(', ')}`);
+      await project.up(call, builds, this.#stopping.signal);
     }
+    if (olderData !== undefined)
+      this.#notify(`keys are sent as text with a prefix of this run, to avoid older data: ${olderData}`);
+    await this.#identify(project);
     await this.#nodes.attach(project, since);
     await this.#clients.start();
     if (call !== undefined) await this.#bootstrap();
+    await this.#nodes.settle(project);
     this.#stopping.signal.throwIfAborted();
     if (nemesis !== 'none') await this.#attachNetwork();
+  }
+
+  /** Records the images of all services, and warns of joined containers that are older than their files. */
+  async #identify(project: Project): Promise<void> {
+    const label = [`${composeLabels.project}=${project.name}`, `${composeLabels.oneOff}=False`];
+    const listed = await this.#engine.listContainers({ all: true, filters: { label } });
+    const images = listed.map(({ Labels, ImageID }) => ({ name: Labels[composeLabels.service]!, digest: ImageID }));
+    const distinct = new Map(images.map((image) => [`${image.name} ${image.digest}`, image]));
+    this.#tested = [...distinct.keys()].sort().map((key) => distinct.get(key)!);
+    if (this.#compose.call !== undefined) return;
+    const containers = await Promise.all(listed.map(({ Id }) => this.#engine.getContainer(Id).inspect()));
+    for (const finding of await outOfDate(this.#engine, this.#compose, containers, this.#plan.storeDirectory))
+      this.#notify(
+        `warning: ${finding}. The verdict is about the running container; stop the project to test the current files`,
+      );
+  }
+
+  tested(): readonly { readonly name: string; readonly digest: string }[] {
+    return this.#tested;
+  }
+
+  /** Without the services that have turned out to run only once. */
+  get #liveNodes(): NodeName[] {
+    return this.#plan.nodes.filter((node) => !this.#nodes.hasCompleted(node));
   }
 
   #bootstrap(): Promise<void> {
@@ -131,13 +179,15 @@ class ComposeCluster implements RunningCluster {
   }
 
   async #attachNetwork(): Promise<void> {
-    const { nodes, seed, proxiesNodes = false } = this.#plan;
+    const { system, seed, proxiesNodes = false } = this.#plan;
+    const nodes = this.#liveNodes;
     const startOf = (node: NodeName): string => this.#nodes.get(node).inspection.State.StartedAt;
     const containers = new Map(nodes.map((node) => [node, this.#nodes.get(node).inspection.Id]));
     const starts = nodes.map(startOf);
     const network = await NetworkFaults.attach({
       ...{ engine: this.#engine, cluster: this.#clusterId, seed, containers, notify: this.#notify },
       usesProxies: proxiesNodes,
+      declared: routesOf(system.topology!, false),
       state: (node) => this.#nodes.get(node).state,
     });
     this.#network = network;
@@ -152,7 +202,7 @@ class ComposeCluster implements RunningCluster {
     const on = (action: 'kill' | 'pause' | 'resume') => async (node: NodeName) =>
       void (await this.#nodes.get(node)[action]());
     return {
-      nodes: this.#plan.nodes,
+      nodes: this.#liveNodes,
       ...this.#clients.capabilities,
       leader: () => this.#control.leader(),
       addressOf: (node) => this.#addressOf(node),
@@ -174,7 +224,7 @@ class ComposeCluster implements RunningCluster {
   /** Also waits a while for the node to respond, so that the next fault does not hit a cluster that is still short of it. */
   async #startNode(node: NodeName): Promise<void> {
     const container = this.#nodes.get(node);
-    if ((await container.refresh()) !== 'gone') return;
+    if ((await container.refresh()) !== 'gone' || this.#nodes.hasCompleted(node)) return;
     await container.start();
     const endNs = this.#time.nowNs() + startTimeoutMs * nsPerMs;
     const isStarting = (): boolean => container.state === 'running' && this.#time.nowNs() < endNs;
@@ -182,6 +232,7 @@ class ComposeCluster implements RunningCluster {
   }
 
   client(worker: number): Performer {
+    this.#nodes.beginLoad();
     return this.#clients.client(worker);
   }
 
@@ -190,7 +241,7 @@ class ComposeCluster implements RunningCluster {
   }
 
   status(node: NodeName, timeoutMs: number): Promise<NodeStatus | undefined> {
-    return this.#control.status(node, timeoutMs);
+    return this.#nodes.hasCompleted(node) ? Promise.resolve({ id: node }) : this.#control.status(node, timeoutMs);
   }
 
   crashes(): readonly Crash[] {

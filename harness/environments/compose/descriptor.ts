@@ -9,7 +9,8 @@ export const compose: EnvironmentDescriptor = {
   field: 'compose',
   resolve(system, options, nemesis) {
     const project = resolveCompose(system, options, nemesis);
-    return { system: withComposeRoles(system, project), compose: project };
+    const keyed = project.olderData === undefined ? (system.configured?.(options, '') ?? system) : system;
+    return { system: withComposeRoles(keyed, project), compose: project };
   },
   hasLinks: (system, options) => resolveCompose(system, options).nodes.length > 1,
   readyTimeoutMs: (system) => 1000 * (system.compose?.readyWithinSeconds ?? 60),

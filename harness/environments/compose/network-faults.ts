@@ -19,6 +19,8 @@ interface Options extends Omit<HelperOptions, 'image'> {
   /** The nodes' container ids. */
   readonly containers: ReadonlyMap<NodeName, string>;
   readonly usesProxies: boolean;
+  /** The pairs that are known to connect, though perhaps not yet. */
+  readonly declared?: readonly Link[];
   state(node: NodeName): ProcessState;
   notify(line: string): void;
 }
@@ -85,18 +87,21 @@ export class NetworkFaults {
     void this.#poll();
   }
 
-  /** The pairs that have been seen to connect. Until there is one, all pairs that could. */
+  /** The pairs that have connected or could. A link may be idle until the load reaches it. */
   get routes(): readonly Link[] {
     if (this.controls.length === 0) return [];
-    const used = this.#links.filter((link) => this.#usedRoutes.has(linkName(link)));
-    return used.length > 0 ? used : this.#links.filter(({ to }) => this.#nodes.get(to)!.sockets?.listening.length);
+    const known = new Set([...this.#usedRoutes.keys(), ...(this.#options.declared ?? []).map(linkName)]);
+    return this.#links.filter(
+      (link) => known.has(linkName(link)) || this.#nodes.get(link.to)!.sockets?.listening.length,
+    );
   }
 
   /** Reapplies the active faults to a node that has started again. A failure becomes the infrastructure error. */
   reattach(name: NodeName, container: string): Promise<void> {
     const reattach = async (): Promise<void> => {
       if (this.#closed !== undefined || this.obstacle !== undefined) return;
-      const node = this.#nodes.get(name)!;
+      const node = this.#nodes.get(name);
+      if (node === undefined) return;
       const network = await inspectNetwork(this.#options.engine, container);
       if (!network.isRunning) return;
       const previous = node.helper;

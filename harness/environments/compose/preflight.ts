@@ -41,8 +41,9 @@ export async function checkCompose(
     }
     what = 'Compose project';
     const engine = await reachEngine();
-    const { project, call, roles, nodes, clientsUse } = resolveCompose(system, options);
-    found(`'${project}' ${call ? 'is not running: a run starts a copy' : 'is running: a run joins it'}`, true);
+    const { project, call, roles, nodes, clientsUse, otherFiles } = resolveCompose(system, options);
+    const absent = otherFiles ? `is running from other files (${otherFiles.join(', ')})` : 'is not running';
+    found(`'${project}' ${call ? `${absent}: a run starts a copy` : 'is running: a run joins it'}`, true);
     what = 'nodes';
     found(roles.map((role) => `${role.name}: ${role.nodes.map(({ name }) => name).join(', ')}`).join('; '), true);
     const served = roles.find(({ name }) => name === clientsUse)!.nodes.map(({ name }) => name);

@@ -2,25 +2,32 @@
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
+import { setTimeout as wait } from 'node:timers/promises';
 import type Docker from 'dockerode';
 import type { NodeName, ProcessState } from '../../../nemesis/cluster.ts';
 import { roleOf, type StartedNode } from '../../../system-under-test/contract/topology.ts';
 import type { ResolvedCompose } from '../../config/compose-project.ts';
-import { tcpPorts } from '../../config/compose-services.ts';
+import { composeLabels, tcpPorts } from '../../config/compose-services.ts';
 import { files } from '../../store/names.ts';
 import { EnvironmentError, UsageError } from '../../support/errors.ts';
 import { oneLine } from '../../support/terminal.ts';
 import type { Time } from '../../support/time.ts';
 import type { ClusterPlan, Crash } from '../environment.ts';
+import { acceptsConnections } from '../local/node-process.ts';
 import { exitMessage, logTail } from '../node-log.ts';
 import { routeTo } from './client-route.ts';
 import { NodeContainer } from './node-container.ts';
 import { containerOf, type Project } from './project.ts';
+import { jobWaitMs, requiredUptimeMs } from './settling.ts';
 
 interface ProjectNodesOptions {
   readonly plan: ClusterPlan;
   readonly time: Time;
   readonly engine: Docker;
+  /** The time allowed for a node to start. */
+  readonly limitMs: number;
+  readonly signal: AbortSignal;
+  notify(line: string): void;
   restarted(node: NodeName, container: string): Promise<void>;
 }
 
@@ -31,15 +38,19 @@ interface ContainerEvent {
 
 type PlannedNode = ResolvedCompose['nodes'][number];
 
-/** A service that fails until its dependencies are up is often left to its restart policy. */
-const startAttempts = 100;
 const startPollMs = 100;
 
 export class ProjectNodes {
   readonly #options: ProjectNodesOptions;
   readonly #containers = new Map<NodeName, NodeContainer>();
   readonly #ports = new Map<NodeName, number>();
-  readonly #crashes: (() => Crash)[] = [];
+  readonly #completed = new Set<NodeName>();
+  /** For nodes that have been restarted: the longest time that they were seen to run before an exit. */
+  readonly #longestAttemptsMs = new Map<NodeName, number>();
+  #crashes: (() => Crash)[] = [];
+  #phase: 'starting' | 'settled' | 'load' = 'starting';
+  /** The engine's clock minus this host's. */
+  #clockOffsetMs = 0;
   #events: Readable | undefined;
   #isClosed = false;
   /** A failure of the engine, or an exit that is no evidence against the system. */
@@ -59,9 +70,16 @@ export class ProjectNodes {
     return this.#crashes.map((crash) => crash());
   }
 
+  /** Whether the node has turned out to be a one-shot service. */
+  hasCompleted(node: NodeName): boolean {
+    return this.#completed.has(node);
+  }
+
   /** Logs are copied from `since`, a time of the engine's clock. */
   async attach(project: Project, since: string): Promise<void> {
     const { plan, engine, restarted } = this.#options;
+    const { SystemTime } = (await engine.info()) as { readonly SystemTime: string };
+    this.#clockOffsetMs = Date.parse(SystemTime) - Date.now();
     const { nodes } = plan.compose!;
     for (const node of nodes) {
       const container = engine.getContainer(await containerOf(engine, project.name, node));
@@ -72,30 +90,131 @@ export class ProjectNodes {
       };
       this.#containers.set(node.name, new NodeContainer(options, await container.inspect()));
     }
-    for (const node of nodes) await this.#chooseRoute(node);
     await this.#watch();
-    for (const node of nodes) await this.#untilStarted(node);
+    for (const node of nodes) await this.#chooseRoute(node);
   }
 
-  async #untilStarted(node: PlannedNode): Promise<void> {
-    const container = this.get(node.name);
-    for (let attempt = 1; (await container.refresh()) === 'gone'; attempt++) {
-      const { Restarting, ExitCode } = container.inspection.State;
-      if (Restarting && attempt < startAttempts) {
-        await new Promise((resolve) => setTimeout(resolve, startPollMs));
-        continue;
+  /** Waits until the one-shot services have finished, and the nodes have stopped restarting. */
+  async settle(project: Project): Promise<void> {
+    const { plan, limitMs, notify } = this.#options;
+    const { nodes, jobs } = plan.compose!;
+    await Promise.all(jobs.map((service) => this.#untilFinished(project, service)));
+    const endMs = Date.now() + limitMs;
+    for (;;) {
+      const settled = await Promise.all(nodes.map((node) => this.#isSettled(node)));
+      const pending = nodes.filter((_, at) => !settled[at]);
+      if (pending.length === 0) break;
+      if (Date.now() > endMs) {
+        const failing = pending.find(({ name }) => this.get(name).state === 'gone');
+        if (failing !== undefined) throw await this.#startError(failing);
+        break;
       }
-      await container.close();
-      const log = this.#logOf(node.name);
-      throw new EnvironmentError(
-        this.#completion(node, ExitCode) ??
-          `node ${node.name} did not start: it terminated with exit code ${ExitCode}; its log ${log} ends with: ${oneLine(exitMessage(logTail(log)))}`,
-      );
+      await this.#pause();
+    }
+    this.#phase = 'settled';
+    for (const { name, service } of nodes)
+      if (this.#completed.has(name))
+        notify(`the service '${service}' exited with code 0: it runs only once, and gets no faults`);
+  }
+
+  /** An exit before the load is part of the startup if a restart policy handled it. */
+  beginLoad(): void {
+    if (this.#phase === 'load') return;
+    this.#phase = 'load';
+    const exited = this.crashes().map(({ node }) => node);
+    this.#crashes = this.#crashes.filter((_, at) => !this.#hasPolicy(exited[at]!));
+    const { plan, notify } = this.#options;
+    for (const [node, { inspection }] of this.#containers)
+      if (this.#hasPolicy(node) && (exited.includes(node) || (plan.compose!.call && inspection.RestartCount > 0)))
+        notify(`${node} exited during startup, and its restart policy restarted it; see ${this.#logOf(node)}`);
+  }
+
+  async #untilFinished(project: Project, service: string): Promise<void> {
+    const { engine, notify, limitMs } = this.#options;
+    const label = [
+      `${composeLabels.project}=${project.name}`,
+      `${composeLabels.service}=${service}`,
+      `${composeLabels.oneOff}=False`,
+    ];
+    for (const { Id } of await engine.listContainers({ all: true, filters: { label } })) {
+      let { State } = await engine.getContainer(Id).inspect();
+      while (State.Running && this.#msSince(State.StartedAt) < Math.min(jobWaitMs(service), limitMs)) {
+        await this.#pause();
+        ({ State } = await engine.getContainer(Id).inspect());
+      }
+      if (State.Running)
+        notify(`the one-shot service '${service}' is still running: the load begins without waiting for it`);
+      else if (State.ExitCode !== 0)
+        notify(`warning: the one-shot service '${service}' failed with exit code ${State.ExitCode}`);
     }
   }
 
-  async #chooseRoute(node: PlannedNode): Promise<void> {
-    await this.#untilStarted(node);
+  async #isSettled(node: PlannedNode): Promise<boolean> {
+    const { name, service } = node;
+    if (!(await this.#isUp(node))) return this.#completed.has(name);
+    const { topology } = this.#options.plan.system;
+    const role = roleOf(topology, name)!;
+    const { endpoint, inspection } = this.get(name);
+    const uptimeMs = this.#msSince(inspection.State.StartedAt);
+    const starting = {
+      ...{
+        service,
+        mayComplete: this.#mayComplete(name),
+        hasRestartPolicy: this.#hasPolicy(name),
+        servesClients: role.listens,
+      },
+      isAwaited: endpoint !== undefined && topology!.roles.some(({ dependsOn }) => dependsOn.includes(role.name)),
+      longestAttemptMs: inspection.RestartCount > 0 ? (this.#longestAttemptsMs.get(name) ?? 0) : undefined,
+    };
+    const isEnough = (acceptsConnections: boolean) => uptimeMs >= requiredUptimeMs({ ...starting, acceptsConnections });
+    return isEnough(false) || (isEnough(true) && endpoint !== undefined && (await acceptsConnections(endpoint)));
+  }
+
+  /** False if the node is waiting for its restart policy, or has completed. @throws EnvironmentError if it has failed */
+  async #isUp(node: PlannedNode): Promise<boolean> {
+    const { name } = node;
+    const container = this.get(name);
+    await container.refresh();
+    const { Running, Restarting, ExitCode, StartedAt, FinishedAt } = container.inspection.State;
+    if (Running && !Restarting) return true;
+    const ranMs = Date.parse(FinishedAt) - Date.parse(StartedAt);
+    if (Restarting) this.#longestAttemptsMs.set(name, Math.max(this.#longestAttemptsMs.get(name) ?? 0, ranMs));
+    else if (ExitCode === 0 && this.#mayComplete(name)) this.#complete(name);
+    else throw await this.#startError(node);
+    return false;
+  }
+
+  /** A service that fails until its dependencies are up is often left to its restart policy. */
+  async #untilStarted(node: PlannedNode, endMs: number): Promise<void> {
+    while (!(await this.#isUp(node)) && !this.#completed.has(node.name)) {
+      if (Date.now() > endMs) throw await this.#startError(node);
+      await this.#pause();
+    }
+  }
+
+  async #startError({ name }: PlannedNode): Promise<EnvironmentError> {
+    const container = this.get(name);
+    await container.close();
+    const { State, RestartCount } = container.inspection;
+    const log = this.#logOf(name);
+    const restarts = RestartCount > 0 ? ` after ${RestartCount} restarts` : '';
+    return new EnvironmentError(
+      `node ${name} did not start: it terminated with exit code ${State.ExitCode}${restarts}; its log ${log} ends with: ${oneLine(exitMessage(logTail(log)))}`,
+    );
+  }
+
+  async #pause(): Promise<void> {
+    await wait(startPollMs);
+    if (this.#options.signal.aborted) throw new EnvironmentError('interrupted while the nodes were starting');
+  }
+
+  #msSince(engineTime: string): number {
+    return Date.now() + this.#clockOffsetMs - Date.parse(engineTime);
+  }
+
+  async #chooseRoute(node: PlannedNode, endMs = Date.now() + this.#options.limitMs): Promise<void> {
+    await this.#untilStarted(node, endMs);
+    if (this.#completed.has(node.name)) return;
     const { system, compose } = this.#options.plan;
     const { listens, isReady, bootstrap } = roleOf(system.topology, node.name)!;
     const container = this.get(node.name);
@@ -103,7 +222,12 @@ export class ProjectNodes {
     const port = node.port ?? (exposed.length === 1 ? exposed[0] : undefined);
     if (port !== undefined) {
       this.#ports.set(node.name, port);
-      container.route = await routeTo(container.inspection, port);
+      const { inspection } = container;
+      container.route = await routeTo(inspection, port);
+      // A container that exits during the probe loses its address.
+      const hasExited = (await container.refresh()) === 'gone';
+      if (hasExited || container.inspection.State.StartedAt !== inspection.State.StartedAt)
+        return this.#chooseRoute(node, endMs);
     }
     if (container.route !== undefined || !(listens || isReady || (bootstrap && compose!.call))) return;
     throw new UsageError(
@@ -138,25 +262,47 @@ export class ProjectNodes {
     });
   }
 
-  #onExit(node: PlannedNode, exitCode: number, tail: () => string): void {
-    const completion = this.#completion(node, exitCode);
-    const atNs = this.#options.time.nowNs();
-    if (completion !== undefined) this.error ??= completion;
-    else this.#crashes.push(() => ({ node: node.name, atNs, how: `exit code ${exitCode}`, logTail: tail() }));
+  #onExit({ name, service }: PlannedNode, exitCode: number, tail: () => string): void {
+    const { time, notify } = this.#options;
+    const atNs = time.nowNs();
+    if (exitCode !== 0 || !this.#mayComplete(name))
+      return void this.#crashes.push(() => ({ node: name, atNs, how: `exit code ${exitCode}`, logTail: tail() }));
+    if (this.#completed.has(name)) return;
+    this.#complete(name);
+    if (this.#phase === 'starting') return;
+    // It may have changed the data under the clients, or been started twice by a fault.
+    const advice = `the service '${service}' exited with code 0 after the startup: if it runs only once, make another service depend on it with 'condition: service_completed_successfully', or list the other services in compose.services`;
+    this.error ??= advice;
+    notify(advice);
+  }
+
+  /** Its earlier failures were retries of its restart policy. */
+  #complete(name: NodeName): void {
+    this.#completed.add(name);
+    if (this.#phase === 'starting') this.#crashes = this.#crashes.filter((crash) => crash().node !== name);
+  }
+
+  #policyOf(name: NodeName): string {
+    return this.get(name).inspection.HostConfig.RestartPolicy?.Name || 'no';
+  }
+
+  #hasPolicy(name: NodeName): boolean {
+    return this.#policyOf(name) !== 'no';
   }
 
   /** A Compose file need not declare that a service runs only once. */
-  #completion({ name, service }: PlannedNode, exitCode: number): string | undefined {
+  #mayComplete(name: NodeName): boolean {
     const { topology, compose } = this.#options.plan.system;
-    const policy = this.get(name).inspection.HostConfig.RestartPolicy?.Name ?? '';
-    const mustRun = compose!.services || roleOf(topology, name)!.listens || /always|unless-stopped/.test(policy);
-    if (exitCode !== 0 || mustRun) return undefined;
-    return `the service '${service}' exited with code 0: if it runs only once, list the other services in compose.services`;
+    return !(
+      compose!.services ||
+      roleOf(topology, name)!.listens ||
+      /always|unless-stopped/.test(this.#policyOf(name))
+    );
   }
 
   /** A node that its policy is restarting may still become ready. */
   stateAtStart(node: NodeName): ProcessState {
-    return this.get(node).inspection.State.Running ? 'running' : 'gone';
+    return this.get(node).inspection.State.Running || this.#completed.has(node) ? 'running' : 'gone';
   }
 
   /** Peers get the container's name, which Docker's DNS resolves, because its address may change. */

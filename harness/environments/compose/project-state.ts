@@ -21,12 +21,21 @@ const stateSchema = z
     isOurs: z.boolean(),
     /** The process of `compose up`. */
     up: z.object({ pid: z.int().min(2), started: z.string() }).optional(),
+    /** The short ids of the images that the builds have created. */
+    layers: z.array(z.string().regex(/^[\da-f]{12}$/)).optional(),
+    /** Those of their containers. A current Compose leaves that of a failed step. */
+    buildContainers: z.array(z.string().regex(/^[\da-f]{12}$/)).optional(),
+    /** The user's image names that refer to the copy's images during its builds, with the ids that they had before. */
+    borrowedTags: z.array(z.object({ name: z.string(), previous: z.string().optional() })).optional(),
     /** The ids of the containers that the run has killed or paused. */
     stopped: z.array(z.string().regex(/^[\da-f]{64}$/)),
   })
   .refine(({ project, isOurs }) => !isOurs || /^faultline-[\da-f]{16}$/.test(project));
 
 export type ProjectState = z.infer<typeof stateSchema>;
+
+/** The Compose file that a run adds to the user's. */
+export const overridesPath = (statePath: string): string => statePath.replace(/\.json$/, '.yaml');
 
 export const currentEngine = (): string => configuredDockerHost() ?? '';
 

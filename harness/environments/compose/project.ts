@@ -2,8 +2,11 @@
 // Not execa: every run loads this file, and the watchdog must outlive the harness.
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
+import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import type Docker from 'dockerode';
+import type { Build } from '../../config/compose-builds.ts';
 import { type ComposeCall, composeError } from '../../config/compose-command.ts';
 import type { ResolvedCompose } from '../../config/compose-project.ts';
 import type { ComposeNode } from '../../config/compose-roles.ts';
@@ -11,7 +14,15 @@ import { composeLabels } from '../../config/compose-services.ts';
 import { EnvironmentError, UsageError } from '../../support/errors.ts';
 import { identify, send } from '../../support/process-table.ts';
 import { isOwnerAlive } from '../docker/labels.ts';
-import { currentEngine, projectStateFiles, readState, StateFile, uniqueProjectName } from './project-state.ts';
+import { buildImages, imageOverrides } from './copy-images.ts';
+import {
+  currentEngine,
+  overridesPath,
+  projectStateFiles,
+  readState,
+  StateFile,
+  uniqueProjectName,
+} from './project-state.ts';
 import { release } from './release.ts';
 
 const watchdog = fileURLToPath(new URL('./watchdog.ts', import.meta.url));
@@ -43,13 +54,29 @@ export class Project {
     return pid !== undefined && exitCode === null && signalCode === null;
   }
 
+  async up(call: ComposeCall, builds: readonly Build[], signal: AbortSignal): Promise<void> {
+    if (builds.length === 0) return this.#compose(call, ['up', '--detach'], signal);
+    const path = overridesPath(this.file.path);
+    writeFileSync(path, imageOverrides(this.name, builds), { mode: 0o600 });
+    const compose = (args: readonly string[], onLine?: (line: string) => void) =>
+      this.#compose(call, [`--file=${path}`, ...args], signal, onLine);
+    await buildImages({ engine: this.#engine, file: this.file, builds, compose });
+    await compose(['up', '--detach', '--no-build']);
+  }
+
   /** Compose gets its own process group, so that an abort also ends the plugins that it has started. */
-  async up({ program, arguments: args, directory, variables }: ComposeCall, signal: AbortSignal): Promise<void> {
+  async #compose(
+    { program, arguments: first, directory, variables }: ComposeCall,
+    args: readonly string[],
+    signal: AbortSignal,
+    onLine: (line: string) => void = () => undefined,
+  ): Promise<void> {
     signal.throwIfAborted();
-    const child = spawn(program, [...args, `--project-name=${this.name}`, 'up', '--detach'], {
+    const child = spawn(program, [...first, `--project-name=${this.name}`, ...args], {
       ...{ cwd: directory, env: { ...process.env, ...variables } },
-      ...{ detached: true, stdio: ['ignore', 'ignore', 'pipe'] },
+      ...{ detached: true, stdio: ['ignore', 'pipe', 'pipe'] },
     });
+    createInterface({ input: child.stdout! }).on('line', onLine);
     const abort = (): void => void (child.pid !== undefined && send(-child.pid, 'SIGKILL'));
     let stderr = '';
     child.stderr!.on('data', (chunk) => {

@@ -9,7 +9,7 @@ import { isAlive, send } from '../../support/process-table.ts';
 import { removeRunResources } from '../docker/containers.ts';
 import { isOwnerAlive, runOf } from '../docker/labels.ts';
 import { removeLeftoverRules } from './network-helper.ts';
-import { currentEngine, type ProjectState, projectStateFiles, readState } from './project-state.ts';
+import { currentEngine, overridesPath, type ProjectState, projectStateFiles, readState } from './project-state.ts';
 
 const retryMs = 250;
 const limitMs = 40_000;
@@ -40,7 +40,7 @@ export async function release(engine: Docker, path: string, state: ProjectState)
       await wait(retryMs);
     }
   }
-  for (const file of [path, `${path}.tmp`]) rmSync(file, { force: true });
+  for (const file of [overridesPath(path), `${path}.tmp`, path]) rmSync(file, { force: true });
 }
 
 async function revive(container: Docker.Container): Promise<void> {
@@ -50,7 +50,8 @@ async function revive(container: Docker.Container): Promise<void> {
 }
 
 /** Compose labels only what it creates, so a volume or network that existed before never has the unique name's label. */
-async function removeProject(engine: Docker, { project, owner }: ProjectState): Promise<void> {
+async function removeProject(engine: Docker, state: ProjectState): Promise<void> {
+  const { project, owner, layers = [], buildContainers = [] } = state;
   const filters = { label: [`${composeLabels.project}=${project}`] };
   const removeAll = (removals: readonly Promise<unknown>[]) =>
     settleAll(removals.map((removal) => removal.catch(ignoreStatus(404))));
@@ -60,10 +61,26 @@ async function removeProject(engine: Docker, { project, owner }: ProjectState): 
   await removeAll((await engine.listNetworks({ filters })).map(({ Id }) => engine.getNetwork(Id).remove()));
   const { Volumes } = await engine.listVolumes({ filters });
   await removeAll((Volumes ?? []).map(({ Name }) => engine.getVolume(Name).remove()));
+  await removeAll(buildContainers.map((id) => engine.getContainer(id).remove({ force: true })));
+  await restoreTags(engine, state);
   // By tag: the build cache may have returned an image that also has a tag of the user's.
   const images = await engine.listImages({ filters: { reference: [`${project}*`] } });
   const tags = images.flatMap(({ RepoTags }) => RepoTags ?? []).filter((tag) => tag.startsWith(project));
-  for (const tag of tags) await engine.getImage(tag).remove().catch(ignoreStatus(404));
+  // 409: a container of the user's runs the same image, or another image is built on it.
+  for (const tag of tags) await engine.getImage(tag).remove().catch(ignoreStatus(404, 409));
+  for (const id of layers.toReversed()) {
+    const layer = await engine.getImage(id).inspect().catch(ignoreStatus(404));
+    if (layer !== undefined && !layer.RepoTags?.length)
+      await engine.getImage(id).remove().catch(ignoreStatus(404, 409));
+  }
+}
+
+export async function restoreTags(engine: Docker, { borrowedTags = [] }: ProjectState): Promise<void> {
+  for (const { name, previous } of borrowedTags)
+    await (previous === undefined
+      ? engine.getImage(name).remove()
+      : engine.getImage(previous).tag({ repo: name })
+    ).catch(ignoreStatus(404));
 }
 
 async function settleAll(work: readonly Promise<unknown>[]): Promise<void> {

@@ -3,7 +3,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { proposeCompose, resolveCompose, withComposeRoles } from '../../../harness/config/compose-project.ts';
+import { faultSettingsFor } from '../../../harness/config/fault-settings.ts';
+import { plan } from '../../../harness/run/plan.ts';
 import { UsageError } from '../../../harness/support/errors.ts';
+import { parseLinkScope } from '../../../nemesis/faults/link-scope.ts';
 import { systems } from '../../../system-under-test/catalogue.ts';
 import type { ComposeProject } from '../../../system-under-test/contract/existing-cluster.ts';
 import type { System } from '../../../system-under-test/contract/system.ts';
@@ -31,23 +34,25 @@ afterEach(() => {
   rmSync(join(folder, '..'), { recursive: true });
 });
 
-function systemWith(services: object, more: ComposeProject = {}): System {
-  writeFileSync(join(folder, 'compose.yaml'), JSON.stringify({ services }));
+function systemWith(services: object, more: ComposeProject = {}, resources = {}): System {
+  writeFileSync(join(folder, 'compose.yaml'), JSON.stringify({ services, ...resources }));
   return { ...systems['raft-kv']!, compose: { file: 'compose.yaml', folder, ...more } };
 }
 
 const resolved = (services: object, more?: ComposeProject) => resolveCompose(systemWith(services, more), {});
 const served = { ports: ['127.0.0.1::80/tcp'] };
 
-function running(states: Record<string, string>, directory = folder): void {
+function running(states: Record<string, string>, directory = folder, files = 'compose.yaml'): void {
   const containers = Object.entries(states).map(([service, Status]) => ({
     State: { Status, ExitCode: 0 },
     HostConfig: { PortBindings: service === 'init' ? {} : { '80/tcp': [] } },
+    Mounts: [{ Name: 'orders', Source: '/var/orders', RW: true }],
     Config: {
       Labels: {
         'com.docker.compose.service': service,
         'com.docker.compose.container-number': '1',
         'com.docker.compose.project.working_dir': directory,
+        'com.docker.compose.project.config_files': files,
       },
     },
   }));
@@ -118,6 +123,88 @@ test('joins only a project that is wholly running from the same directory', () =
   expect(() => resolved(services)).toThrow('only partly running; not running: n2 (exited)');
   running({ n1: 'running' }, tmpdir());
   expect(resolved({ n1: served }).call).toBeDefined();
+});
+
+test.each([
+  ['compose.yaml', true],
+  ['deploy/compose.yaml', true],
+  ['../compose.yaml', true],
+  ['FOLDER/compose.yaml', true],
+  ['FOLDER/other.yaml', false],
+  ['compose.yaml,other.yaml', false],
+])('a project that was started from %s is joined: %s', (files, isJoined) => {
+  writeFileSync(join(folder, 'other.yaml'), '');
+  running({ n1: 'running' }, folder, files.replace('FOLDER', folder));
+  for (const project of [undefined, 'myshop'])
+    expect(resolved({ n1: served }, { project }).call === undefined).toBe(isJoined);
+});
+
+test('refuses a copy that would write to the volume of a project from other files', () => {
+  running({ n1: 'running' }, folder, 'other.yaml');
+  const system = systemWith(
+    { n1: { ...served, volumes: ['data:/data'] } },
+    {},
+    { volumes: { data: { name: 'orders' } } },
+  );
+  expect(() => resolveCompose(system, {})).toThrow("in both 'n1' mounts the volume 'orders'");
+});
+
+test.each<[object, object, string | undefined]>([
+  [{}, {}, undefined],
+  [{ volumes: ['/cache', 'data:/data:rw'] }, { volumes: { data: null } }, undefined],
+  [{ volumes: ['data:/data'] }, { name: 'copy', volumes: { data: { name: 'copy_data' } } }, undefined],
+  [{ volumes: ['FOLDER:/app:ro', 'FOLDER/compose.yaml:/app.yaml:rw', 'FOLDER:/etc/nginx'] }, {}, undefined],
+  [{ environment: { DB: 'postgres://me:secret@app:5432/shop', HOME_PAGE: 'https://example.com' } }, {}, undefined],
+  [{ volumes: ['FOLDER:/data:rw'] }, {}, "without ':ro'"],
+  [{ volumes: [{ type: 'bind', source: 'FOLDER/missing', target: '/data' }] }, {}, "missing without ':ro'"],
+  [{ volumes: ['data:/data'] }, { volumes: { data: { external: true } } }, "the volume 'data'"],
+  [{ volumes: ['data:/data'] }, { volumes: { data: { driver_opts: { device: '/srv' } } } }, "the volume '/srv'"],
+  [{}, { networks: { default: { name: 'office' } } }, "the network 'office'"],
+  [{ environment: { DB: 'postgres://me:secret@db.example.com/shop' } }, {}, 'outside the project in DB'],
+])('the keys in a copy with %j and %j get a prefix because of: %s', (service, resources, reason) => {
+  systemWith(
+    { app: { ...served, ...JSON.parse(JSON.stringify(service).replaceAll('FOLDER', folder)) } },
+    {},
+    resources,
+  );
+  const { compose, reference } = planned();
+  expect(compose!.olderData).toEqual(reason && expect.stringContaining(reason));
+  expect(reference.scope === '').toBe(reason === undefined);
+  expect(JSON.stringify(compose)).not.toContain('secret');
+});
+
+function planned() {
+  const operation = { request: { path: '/{{key}}' }, answers: [{ when: 'status = 200', ok: 'null' }] };
+  const operations = { read: operation, write: operation };
+  const definition = { name: 'shop', summary: 'a test', compose: { file: 'compose.yaml' }, operations };
+  writeFileSync(join(folder, 'system.yaml'), JSON.stringify(definition));
+  return plan({
+    ...{ system: join(folder, 'system.yaml'), workload: 'register', nemesis: 'none', environment: 'compose' },
+    ...{ nodes: 1, concurrency: '1n', rate: 10, timeLimit: '1s', seed: 1, bugs: [], options: {} },
+  });
+}
+
+test('faults accept the names of services with digits', () => {
+  const services = { neo4j: {}, 'api-v1': served, 'api-v2': { scale: 2 }, 'node1-db': {}, 'node2-db': {}, s3: {} };
+  const plain = systemWith(services, { clientsUse: 'api-v1' });
+  const compose = resolveCompose(plain, {});
+  const system = withComposeRoles(plain, compose);
+  const nodes = compose.nodes.map(({ name }) => name);
+  expect(nodes).toEqual(['apiV1', 'apiV2_1', 'apiV2_2', 'neo4j1', 'node1Db1', 'node2Db1', 's3']);
+  const { groups } = faultSettingsFor(system, nodes);
+  const nodesOf = (service: string) => compose.nodes.filter((node) => node.service === service).map(({ name }) => name);
+  const links = nodes.flatMap((from) => nodes.map((to) => ({ from, to })));
+  for (const a of Object.keys(services)) {
+    expect(system.health.roles![a]?.(new Map()) ?? groups![a]).toEqual(nodesOf(a));
+    for (const b of Object.keys(services).filter((other) => other !== a)) {
+      const chosen = links.filter(parseLinkScope(`${a}-${b}`, groups!)!.includes);
+      expect(new Set(chosen.map(({ from }) => from))).toEqual(new Set([...nodesOf(a), ...nodesOf(b)]));
+    }
+  }
+  expect(system.health.roles!.neoJ!(new Map())).toEqual(['neo4j1']);
+  expect(parseLinkScope('neoJ-s3', groups!)!.includes({ from: 's3', to: 'neo4j1' })).toBe(true);
+  for (const name of ['nodeDb', 'neo4j-', 'api-v3', 's3-neo4j-api-v1'])
+    expect(parseLinkScope(name, groups!)).toBeUndefined();
 });
 
 test('reports that Compose is missing', () => {

@@ -1,16 +1,18 @@
 import { randomBytes } from 'node:crypto';
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import type Docker from 'dockerode';
 import { execa } from 'execa';
 import { afterAll, afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { findCompose } from '../../../../harness/config/compose-command.ts';
+import { faultSettingsFor } from '../../../../harness/config/fault-settings.ts';
 import { composeEnvironment } from '../../../../harness/environments/compose/compose.ts';
 import { baseImage } from '../../../../harness/environments/docker/base-image.ts';
 import type { RunningCluster } from '../../../../harness/environments/environment.ts';
 import { plan } from '../../../../harness/run/plan.ts';
 import { root } from '../../../../harness/support/installation.ts';
+import { choose, parseNemesis } from '../../../../nemesis/nemeses.ts';
 import { engineFor } from '../docker/need-engine.ts';
 
 const image = `faultline-test-no-shell-${randomBytes(4).toString('hex')}`;
@@ -56,25 +58,26 @@ const node = { image, restart: 'always', ports: ['127.0.0.1::8000'] };
 
 function write(file: object, compose: object = { file: 'compose.yaml' }): void {
   writeFileSync(join(folder, 'compose.yaml'), JSON.stringify(file));
-  const operation = { request: { path: '/' }, answers: [{ when: 'status = 200', ok: 'null' }] };
+  const operation = { request: { path: '/keys/{{key}}' }, answers: [{ when: 'status = 200', ok: 'null' }] };
   const operations = { read: operation, write: operation, cas: operation };
   const system = { name: 'shell-less', summary: 'a test', compose, status: { request: { path: '/' } }, operations };
   writeFileSync(join(folder, 'system.yaml'), JSON.stringify(system));
 }
 
-async function start(): Promise<RunningCluster> {
+async function start(nemesis = 'none'): Promise<RunningCluster> {
   const planned = plan({
-    ...{ system: join(folder, 'system.yaml'), workload: 'register', nemesis: 'none', environment: 'compose' },
-    ...{ nodes: 5, concurrency: '1n', rate: 10, timeLimit: '1s', seed: 1, bugs: [], options: {} },
+    ...{ system: join(folder, 'system.yaml'), workload: 'register', nemesis, environment: 'compose' },
+    ...{ nodes: 5, concurrency: '1n', rate: 10, timeLimit: '10s', seed: 1, bugs: [], options: {} },
   });
   const where = { runDirectory: folder, storeDirectory: folder, clientProcesses: 0 };
-  const { system, nodes, options, bugs, seed } = planned;
-  const compose = { ...planned.compose!, nemesis: 'none' };
+  const { system, nodes, options, bugs, seed, compose } = planned;
   const running = await composeEnvironment((line) => notices.push(line)).start(
-    { system, nodes, options, bugs, seed, compose, ...where },
+    { system, nodes, options, bugs, seed, compose, proxiesNodes: nemesis !== 'none', ...where },
     new AbortController().signal,
   );
   cleanUps.push(() => running.stop());
+  const faults = parseNemesis(nemesis, faultSettingsFor(system, nodes));
+  expect(faults.kind === 'unknown' ? faults : choose(faults, running.cluster)).toMatchObject({ kind: 'chosen' });
   return running;
 }
 
@@ -151,6 +154,92 @@ describe.each(standalone.length > 0 ? standalone : [''])('with the Compose in %s
     expect(await resourcesOf(startedName())).toEqual([]);
     expect(await engine.getVolume(own).inspect()).toMatchObject({ Name: own });
     expect(stateFiles()).toEqual([]);
+  }, 180_000);
+
+  test('waits for retries and undeclared one-shot services, and disrupts a link that was idle', async () => {
+    if (directory !== '') vi.stubEnv('PATH', `${directory}${delimiter}${path}`);
+    const running = (code: string) => ({ image, entrypoint: ['/usr/local/bin/node', '-e', code] });
+    const serve = 'import("/server.mjs")';
+    const services = {
+      // Listens only once its dependent has failed against it.
+      neo4j: running(
+        `const s = http.createServer((q) => { q.socket.destroy(); s.close(() => ${serve}) }).listen(8000)`,
+      ),
+      'api-v1': {
+        ...running(`fetch("http://neo4j:8000").then(() => ${serve})`),
+        ...{ restart: 'on-failure', depends_on: ['neo4j'] },
+      },
+      'node1-db': { image, expose: [8000] },
+      seed: { ...running('setTimeout(() => console.log("seeded"), 1500)'), depends_on: ['api-v1'] },
+    };
+    write({ services }, { file: 'compose.yaml', clientsUse: 'api-v1', port: 8000 });
+    const cluster = await start('lost-reply:api-v1-node1-db,partition:neo4j,kill:node1-db');
+    await serves(cluster, 'apiV1');
+    const client = cluster.client(0);
+    await client.perform({ node: 'apiV1', operation: { f: 'read', key: 0 }, timeoutMs: slowly.timeout });
+    await client.close();
+    await expect.poll(() => logOf('apiV1'), slowly).toContain('/keys/0\n');
+    expect([cluster.crashes(), cluster.infrastructureError()]).toEqual([[], undefined]);
+    expect(cluster.cluster.nodes).toEqual(['neo4j1', 'apiV1', 'node1Db1']);
+    expect(await cluster.status('seed1', 1000)).toBeDefined();
+    expect(logOf('seed1')).toBe('seeded\n');
+    expect(notices.join()).toMatch(/'seed' exited with code 0: it runs only once.*apiV1 exited during startup/);
+    expect(notices.join()).not.toContain('prefix');
+
+    await request(cluster, 'apiV1', 'crash');
+    await expect.poll(() => cluster.crashes(), slowly).toMatchObject([{ node: 'apiV1', how: 'exit code 3' }]);
+  }, 180_000);
+
+  test('tests the named files and current sources, and leaves the images of the user as they were', async () => {
+    if (directory !== '') vi.stubEnv('PATH', `${directory}${delimiter}${path}`);
+    const setVersion = (version: string) => writeFileSync(join(folder, 'version'), `${version} ${own}`);
+    setVersion('old');
+    writeFileSync(
+      join(folder, 'Dockerfile'),
+      `FROM ${image} AS first\nCOPY version /\nFROM ${image}\nCOPY --from=first /version /\n`,
+    );
+    const code = 'console.log(fs.readFileSync("/version", "utf8")); import("/server.mjs")';
+    const app = { ...node, image: own, build: '.', entrypoint: ['/usr/local/bin/node', '-e', code] };
+    write({ version: '3.8', services: { app } }, { file: 'compose.yaml', project: own });
+    const untagged = async () => {
+      const all = await engine.listImages({ filters: { dangling: ['true'] } });
+      const base = (await engine.getImage(image).inspect()).Id;
+      return all
+        .filter(({ ParentId }) => ParentId === base)
+        .map(({ Id }) => Id)
+        .sort();
+    };
+    cleanUps.push(async () => {
+      for (const name of [own, ...(await untagged())]) await engine.getImage(name).remove();
+    });
+    await up();
+    const [{ Id: before }, stages] = [await engine.getImage(own).inspect(), await untagged()];
+
+    await (await start()).stop();
+    expect(notices.join()).toMatch(/^joining.*with a prefix.*already running$/);
+    setVersion('new');
+    const joined = await start();
+    expect(notices.join()).toContain(
+      `'app' may be out of date: ${join(folder, 'version')} changed after its image was built`,
+    );
+    expect(joined.tested!()).toEqual([{ name: 'app', digest: before }]);
+    await joined.stop();
+
+    write({ version: '3.8', services: { app } }, { file: 'other.yaml', project: own });
+    copyFileSync(join(folder, 'compose.yaml'), join(folder, 'other.yaml'));
+    const copy = await start();
+    expect(notices.join()).toContain(`not joining the running Compose project '${own}'`);
+    await expect.poll(() => logOf('app1'), slowly).toContain(`new ${own}`);
+    expect(copy.tested!()).toEqual([{ name: 'app', digest: (await containersOf(startedName()))[0]!.ImageID }]);
+    await copy.stop();
+    expect(await resourcesOf(startedName())).toEqual([]);
+    writeFileSync(
+      join(folder, 'Dockerfile'),
+      `FROM ${image}\nCOPY version /\nRUN ["/usr/local/bin/node", "/missing"]\n`,
+    );
+    await expect(start()).rejects.toThrow('Compose could not start the project');
+    expect([(await engine.getImage(own).inspect()).Id, await untagged()]).toEqual([before, stages]);
+    expect(await containersOf(own)).toMatchObject([{ State: 'running' }]);
   }, 180_000);
 });
 

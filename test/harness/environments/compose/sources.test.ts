@@ -1,0 +1,57 @@
+import { mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { buildsOf } from '../../../../harness/config/compose-builds.ts';
+import { changedSourceOf } from '../../../../harness/environments/compose/changed-files.ts';
+import { imageOverrides } from '../../../../harness/environments/compose/copy-images.ts';
+
+let context: string;
+beforeEach(() => {
+  context = mkdtempSync(join(tmpdir(), 'faultline-test-'));
+});
+afterEach(() => rmSync(context, { recursive: true }));
+
+function write(file: string, text: string, modifiedSeconds: number): void {
+  const path = join(context, file);
+  mkdirSync(dirname(path), { recursive: true });
+  writeFileSync(path, text);
+  utimesSync(path, modifiedSeconds, modifiedSeconds);
+}
+
+test.each([
+  ['COPY . .', '', 'src/a.js', true],
+  ['COPY . .', '', 'store/run/history.jsonl', false],
+  ['COPY src /app', '', 'README.md', false],
+  ['copy --chown=1 package*.json \\\n  ./src/ /app/', '', 'src/deep/a.js', true],
+  ['COPY package*.json /app/', '', 'package-lock.json', true],
+  ['ADD ["my app", "/app"]', '', 'my app/a.js', true],
+  ['COPY --from=first src /app', '', 'src/a.js', false],
+  ['COPY $DIRECTORY /app', '', 'src/a.js', true],
+  ['COPY . .', '**/*.log', 'src/a.log', false],
+  ['COPY . .', '*.log', 'src/a.log', true],
+  ['COPY . .', 'src/', 'src/a.js', false],
+  ['COPY . .', '*\n!src/a.js', 'src/a.js', true],
+  ['RUN true', '', 'Dockerfile', true],
+])('with %j and the ignore rules %j, a change of %s outdates the image: %s', (instruction, rules, file, outdates) => {
+  write('Dockerfile', `FROM scratch\n${instruction}\n`, 100);
+  write('.dockerignore', rules, 100);
+  const [build] = buildsOf([['app', { build: { context } }]]);
+  const changed = () => changedSourceOf(build!, 200_000, join(context, 'store'));
+  expect(changed()).toBeUndefined();
+  write(file, '', 300);
+  expect(changed()).toBe(outdates ? join(context, file) : undefined);
+});
+
+test('renames a built image for all services that run it, and builds bases first', () => {
+  const builds = buildsOf([
+    ['app', { image: 'shop', build: { dockerfile_inline: 'FROM shop-base:latest', tags: ['shop:1'] } }],
+    ['worker', { image: 'shop:latest', pull_policy: 'always' }],
+    ['db', { image: 'postgres' }],
+    ['base', { image: 'shop-base', build: { dockerfile_inline: 'FROM scratch' } }],
+  ]);
+  expect(builds.map(({ service, isBase }) => `${service} ${isBase}`)).toEqual(['base true', 'app false']);
+  expect(imageOverrides('copy', builds).replaceAll(/\s+/g, ' ')).toBe(
+    'services: "base": image: copy-1 "app": image: copy-2 build: { tags: !reset [] } "worker": image: copy-2 pull_policy: never ',
+  );
+});
