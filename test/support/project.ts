@@ -22,6 +22,7 @@ function temporaryDirectory(): string {
 export const notesProject = (script = 'dist/notes.mjs', extra = ''): Record<string, string> => ({
   'faultline.config.mjs': "export default { systems: ['notes.yaml'] };\n",
   'notes.yaml': `name: notes
+summary: registers in memory
 start: { command: [node, '${script}', '{{clientPort}}'], nodes: 1 }
 status: { request: { path: /up }, ready: status = 200 }
 operations:

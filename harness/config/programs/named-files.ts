@@ -44,6 +44,8 @@ const assignment = /^(\w+)=(.*)$/s;
 
 interface Scope {
   directory: string;
+  /** After a `cd` to a variable. No file is then taken for an output, because that would hide changes to it. */
+  isGuessed?: boolean;
   readonly variables: Record<string, string>;
   /** Of the script that is being read. */
   readonly scriptDirectory?: string;
@@ -68,15 +70,14 @@ class Search {
     const [first, ...args] = withoutWrappers(given, scope);
     if (first === undefined) return;
     const name = basename(first);
-    if (name === 'cd') scope.directory = this.#paths(args.at(-1) ?? '', scope).find(isDirectory) ?? scope.directory;
+    if (name === 'cd') this.#changeDirectory(args.at(-1) ?? '', scope);
     else if (packageManagers.test(name) || (javascript.test(name) && this.#namesScript(args, scope)))
       this.#packageScript(args, scope);
     else if (builders.test(name) || (name === 'dotnet' && /^(run|build)$/.test(args[0] ?? '')))
       this.#build(args, scope);
     else if (shells.test(name)) this.#shell(args, scope, isMain);
     else if (/^(cp|mv|ln|tee|touch)$/.test(name)) {
-      const target = resolve(scope.directory, args.at(-1) ?? '');
-      if (!isDirectory(target)) this.#add(target, 'output', scope);
+      this.#written(args.at(-1) ?? '', scope);
       this.arguments(args.slice(0, -1), scope);
     } else {
       if (javascript.test(name)) this.#javascript(args, scope);
@@ -101,6 +102,17 @@ class Search {
 
   #add(path: string, kind: Named['kind'], { directory }: Scope): void {
     this.found.push({ path, kind, directory });
+  }
+
+  #changeDirectory(word: string, scope: Scope): void {
+    const found = this.#paths(word, scope).find(isDirectory);
+    scope.isGuessed ||= found === undefined || word.includes('$');
+    scope.directory = found ?? scope.directory;
+  }
+
+  #written(word: string, scope: Scope): void {
+    const path = resolve(scope.directory, word);
+    if (!scope.isGuessed && !word.includes('$') && !isDirectory(path)) this.#add(path, 'output', scope);
   }
 
   /** A leading unknown variable may be the script's directory or the working directory. */
@@ -152,8 +164,7 @@ class Search {
       const [words, written] = [command.words, command.written].map((all) =>
         all.map((word) => expanded(word, scope.variables)),
       );
-      for (const path of written!.map((word) => resolve(scope.directory, word)))
-        if (!isDirectory(path)) this.#add(path, 'output', scope);
+      for (const word of written!) this.#written(word, scope);
       this.command(words!, scope, isMain && command === commands.at(-1));
     }
   }

@@ -18,7 +18,7 @@ export function simpleCommands(text: string): SimpleCommand[] {
     const { words, written } = commands.at(-1)!;
     if (/^[\n;&|()]$/.test(word)) commands.push({ words: [], written: [] });
     else if (!/^(#|<|\d*>)/.test(word)) (isTarget ? written : words).push(unquoted(word));
-    isTarget = /^\d*>/.test(word);
+    isTarget = /^\d*>[>|]?$/.test(word);
   }
   return commands.filter(({ words }) => words.length > 0);
 }

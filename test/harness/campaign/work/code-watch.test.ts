@@ -95,7 +95,7 @@ test('a change during the first job is not taken for its output', async () => {
 
 test('a client program is part of the code', async () => {
   const yaml =
-    'name: notes\nstart: { command: [kv] }\nclients: { command: [ruby, dist/client.rb], operations: [read] }\n';
+    'name: notes\nsummary: a store\nstart: { command: [kv] }\nclients: { command: [ruby, dist/client.rb], operations: [read] }\n';
   const { command, reused, directory } = project({ 'notes.yaml': yaml, 'dist/client.rb': '' });
   await command({});
   rmSync(join(directory, 'dist/client.rb'));

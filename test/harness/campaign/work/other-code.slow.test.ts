@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { inflateRawSync } from 'node:zlib';
 import { expect, onTestFinished, test } from 'vitest';
 import { faultline, type RunningCommand, start } from '../../../support/command-line.ts';
 import { notesProject, notesServer, writeProject } from '../../../support/project.ts';
@@ -66,5 +67,6 @@ test('a run records its programs, and says that one changed while it ran', async
   const { tested } = JSON.parse(readFileSync(join(dir, 'run.json'), 'utf8'));
   expect(tested).toMatchObject([{ name: 'dist/notes.mjs' }, { name: 'dist/notes.mjs, changed during the run' }]);
   expect(tested[0].digest).not.toBe(tested[1].digest);
-  expect(readFileSync(report, 'utf8')).toContain(`dist/notes.mjs (${tested[0].digest})`);
+  const [, packed] = /id="data">([^<]+)/.exec(readFileSync(report, 'utf8'))!;
+  expect(inflateRawSync(Buffer.from(packed!, 'base64')).toString()).toContain(JSON.stringify(tested));
 });

@@ -47,6 +47,10 @@ test.each<[string[], string[]]>([
   [['env', 'A=1', 'nice', '-n', '5', './target/release/server'], ['target/release/server']],
   [['sh', '-ec', 'cd dist && exec node "main.mjs" >> ../run.log'], main],
   [['bash', '-c', 'exec "$1"', 'name', 'target/release/server'], ['target/release/server']],
+  [
+    ['sh', '-c', 'ruby node.rb; cd "$DATA"; echo > node.rb'],
+    ['node.rb', 'peer.rb'],
+  ],
   [['npm', 'start', '--silent', '--', '8000'], main],
   [['node', '--run', 'serve'], main],
   [['npm', '--prefix', 'api', 'start'], ['api/index.js']],
