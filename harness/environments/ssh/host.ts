@@ -90,6 +90,12 @@ export class Host {
     return state as ProcessState;
   }
 
+  /** Checks, without harming the node, that a fault can be undone. Resolves to warnings. @throws EnvironmentError */
+  async requireUndoable(fault: 'kill' | 'pause'): Promise<string[]> {
+    const warnings = await this.session.request(fault === 'kill' ? 'restartable' : 'pausable');
+    return warnings.map((line) => `${this.session.name}: ${line}`);
+  }
+
   /** The end of what the node has logged since `open`. */
   async log(maxBytes: number): Promise<Buffer> {
     return Buffer.from((await this.session.request('log', maxBytes)).join(''), 'base64');

@@ -22,13 +22,19 @@ export async function checkSsh({ ssh }: System): Promise<readonly DoctorCheck[]>
   const fault = (what: string, obstacle: string | undefined): DoctorCheck =>
     obstacle === undefined ? { what, state: 'available', ok: true } : { what, state: obstacle, ok: undefined };
   const onAll = (work: (host: Host) => Promise<unknown>) => obstacleOf(Promise.all(hosts.map(work)));
+  const undoable = (what: 'kill' | 'pause'): Promise<DoctorCheck> =>
+    Promise.all(hosts.map((host) => host.requireUndoable(what))).then(
+      (warnings) => ({ what, state: ['available', ...warnings.flat()].join('; '), ok: true }),
+      (error: Error) => fault(what, error.message),
+    );
   try {
     const reached = await Promise.all(ssh.hosts.map((_, index) => check(index)));
     if (reached.some(({ ok }) => !ok)) return reached;
     const links = new HostLinks(hosts, ssh.port);
     return [
       ...reached,
-      fault('kill', await onAll((host) => host.session.request('restartable'))),
+      await undoable('kill'),
+      await undoable('pause'),
       fault('partitions', await links.firewallObstacle()),
       fault('slow links', await links.netemObstacle()),
       fault(

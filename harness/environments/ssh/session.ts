@@ -130,6 +130,7 @@ const leftovers: Readonly<Record<string, string>> = {
   shaped: 'slow links',
   epoch: 'a clock change',
   paused: 'a pause',
+  watchdogs: 'suspended watchdogs',
   killed: 'a kill',
 };
 

@@ -27,6 +27,8 @@ import { cleanHost } from './session.ts';
 
 const crashLogBytes = 16 * 1024;
 
+type ProcessObstacles = { killObstacle?: string; pauseObstacle?: string };
+
 export function sshEnvironment(notify: (line: string) => void): Environment {
   const time = realTime();
   return { name: 'ssh', time, start: (plan, signal) => startOrStop(new SshCluster(plan, time, notify), signal) };
@@ -84,7 +86,11 @@ class SshCluster implements RunningCluster {
     );
     const withSudo = hosts.filter(({ session }) => session.usesSudo).map(({ session }) => session.name);
     if (withSudo.length > 0) this.#notify(`using sudo on ${withSudo.join(', ')} to inject faults as root`);
-    this.#capabilities = { ...(await this.#linkCapabilities(hosts)), ...(await this.#clockCapability(hosts)) };
+    this.#capabilities = {
+      ...(await this.#processObstacles(hosts)),
+      ...(await this.#linkCapabilities(hosts)),
+      ...(await this.#clockCapability(hosts)),
+    };
     this.#recordInUse(hosts);
     await this.#clients.start();
   }
@@ -93,6 +99,21 @@ class SshCluster implements RunningCluster {
     const { journal } = this.#plan;
     this.#inUse = hosts;
     if (journal instanceof FaultJournal) journal.setHosts(hosts.map(({ destination }) => destination));
+  }
+
+  /** A host also repeats its check before each fault, since a node may have been restarted in another way. */
+  async #processObstacles(hosts: readonly Host[]): Promise<ProcessObstacles> {
+    const obstacles: ProcessObstacles = {};
+    for (const fault of ['kill', 'pause'] as const) {
+      const checks = hosts.map(async (host) => {
+        for (const warning of await host.requireUndoable(fault)) this.#notify(warning);
+      });
+      const obstacle = await obstacleOf(Promise.all(checks));
+      if (obstacle === undefined) continue;
+      this.#notify(`${fault} cannot be tested: ${obstacle}`);
+      obstacles[`${fault}Obstacle`] = obstacle;
+    }
+    return obstacles;
   }
 
   async #linkCapabilities(

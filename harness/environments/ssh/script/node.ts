@@ -44,137 +44,13 @@ require_harmless() {
     process_tree "$1" | awk -v own=$$ '$1 == own || $3 ~ /^(sshd|dropbear)/ { exit 1 }' ||
     fail "refusing to harm $kind '$name': it is process 1 or a kernel thread, or includes an SSH server"
 }
+refuse_kill() { fail "refusing to kill $kind '$name': $1."; }
 is() { case $("\${kind}_state") in "$1"*) ;; *) return 1 ;; esac; }
 is_not() { ! is "$1"; }
 await() {
-  deadline=$(($(seconds) + 15))
+  deadline=$(($(seconds) + \${wait_seconds:-15}))
   until "$@"; do [ "$(seconds)" -lt "$deadline" ] || return 1; sleep 0.05; done
 }
-
-# A child with its parent's name is a worker of the same node. The kernel keeps 15 bytes of a name.
-process_find() {
-  process_table | NAME=$name awk '{ name = $0; sub(/^[^ ]+ [^ ]+ [^ ]+ [^ ]+ /, "", name) }
-    name == substr(ENVIRON["NAME"], 1, 15) { parent[$1] = $2 }
-    END { for (pid in parent) if (!(parent[pid] in parent)) print pid }' | while read -r pid; do
-    [ \${#name} -lt 15 ] || tr '\0/' '\n\n' <"/proc/$pid/cmdline" | grep -qxF -e "$name" && echo "$pid"
-  done
-}
-process_state() {
-  known=$(saved incarnation)
-  state=$(pid_state "\${known%:*}")
-  if [ "\${state#* }" != "$known" ]; then
-    set -- $(process_find)
-    if [ $# = 1 ]; then state=$(pid_state "$1"); save incarnation "\${state#* }"; else state=gone; fi
-  fi
-  echo "$state"
-}
-process_id() { known=$(saved incarnation); echo "\${known%:*}"; }
-process_check() {
-  set -- $(process_find)
-  [ $# = 1 ] || fail "expected one process named '$name', found $#"
-  require_harmless "$1"
-  save incarnation "$(pid_state "$1" | cut -d ' ' -f 2)"
-  process_record "$1"
-  [ "$(as_reader readlink "/proc/$1/ns/pid")" = "$(readlink /proc/self/ns/pid)" ] ||
-    fail "process '$name' runs in a container: use ssh.container"
-  [ -n "$(saved log)" ] || save log "$(saved output2)"
-}
-as_owner() {
-  if [ -n "$(saved groups)" ]; then set -- --groups "$(saved groups)" -- "$@"; else set -- --clear-groups -- "$@"; fi
-  setpriv --reuid "$(saved uid)" --regid "$(saved gid)" "$@"
-}
-# Without CAP_SYS_PTRACE, only the owner can read most of /proc/PID.
-as_reader() { "$@" 2>/dev/null || as_owner "$@"; }
-status_field() { awk -v key="$2:" '$1 == key { print $2 }' "/proc/$1/status"; }
-# Lists are saved with one item on each line, and with the byte 1 for a newline within an item.
-process_record() {
-  save uid "$(status_field "$1" Uid)"
-  save gid "$(status_field "$1" Gid)"
-  save umask "$(status_field "$1" Umask)"
-  save groups "$(awk -v OFS=, '$1 == "Groups:" { $1 = ""; print substr($0, 2) }' "/proc/$1/status")"
-  save files "$(awk '/^Max open files/ { print $4 }' "/proc/$1/limits")"
-  as_reader readlink "/proc/$1/cwd" >"$dir/directory" || fail "cannot read the working directory of process '$name'"
-  as_reader cat "/proc/$1/environ" | tr '\n\0' '\1\n' | grep -a = >"$dir/environment"
-  tr '\n\0' '\1\n' <"/proc/$1/cmdline" >"$dir/command"
-  # A script gets its own name only if it is executed directly.
-  script=$(sed -n 2p "$dir/command")
-  if [ "\${script##*/}" = "$name" ] && [ "$(as_reader readlink "/proc/$1/exe" | sed 's,.*/,,')" != "$name" ]; then sed -i 1d "$dir/command"; fi
-  [ ! -s "$dir/start" ] || cp "$dir/start" "$dir/command"
-  for fd in 1 2; do
-    path=$(as_reader readlink "/proc/$1/fd/$fd")
-    [ -f "$path" ] || path=
-    save "output$fd" "$path"
-    save "inode$fd" "$(stat -c %d:%i -- "$path" 2>/dev/null)"
-  done
-}
-# Root opens the file, so it must still be the one that the process had open.
-process_output() {
-  if [ "$(stat -c %d:%i -- "$(saved "output$1")" 2>/dev/null || echo none)" = "$(saved "inode$1")" ]; then saved "output$1"; else echo /dev/null; fi
-}
-process_restartable() {
-  program=$(saved command)
-  search=$(sed -n 's/^PATH=//p' "$dir/environment")
-  (cd "$(saved directory)" && PATH=\${search:-/bin:/usr/bin} && [ -x "$(command -v -- "$program")" ]) ||
-    fail "process '$name' could not be restarted: expected a program, found '$program'. Set ssh.start."
-}
-process_kill() {
-  stop_tree "$(process_id)" "$dir/paused"
-  signal_listed KILL "$dir/paused"
-}
-process_start() {
-  is gone || return 0
-  [ -z "$(process_find)" ] || fail "expected at most one process named '$name', found several"
-  (
-    set --
-    for list in environment command; do
-      [ $list = environment ] || set -- "$@" "$(command -v setsid)" -f --
-      while IFS= read -r item || [ -n "$item" ]; do
-        case $item in *"$newline_mark"*) item=$(printf '%s.' "$item" | tr '\1' '\n'); item=\${item%.} ;; esac
-        set -- "$@" "$item"
-      done <"$dir/$list"
-    done
-    cd "$(saved directory)" || exit
-    umask "$(saved umask)"
-    ulimit -n "$(saved files)" 2>/dev/null
-    as_owner env -i -- "$@" </dev/null >>"$(process_output 1)" 2>>"$(process_output 2)" 9<&-
-  ) && await process_settled
-}
-# A daemon changes its process id while it starts.
-process_settled() { first=$(process_state); sleep 0.2; [ "$first" != gone ] && [ "$first" = "$(process_state)" ]; }
-process_pause() { stop_tree "$(process_id)" "$dir/paused"; }
-process_resume() { signal_listed CONT "$dir/paused"; }
-process_log() { :; }
-
-unit_property() { systemctl show --value -p "$1" -- "$name"; }
-unit_state() { main=$(unit_property MainPID) && pid_state "$main"; }
-unit_check() {
-  # systemctl expands patterns.
-  case $name in *[!A-Za-z0-9:_.@\\-]*) fail "expected the name of one unit, found '$name'" ;; esac
-  is running || fail "expected unit '$name' to be running, found it $(unit_property ActiveState)"
-  require_harmless "$(unit_property MainPID)"
-  [ "$(unit_property NeedDaemonReload)" != yes ] || fail "unit '$name' has changed on disk: run systemctl daemon-reload"
-  save name "$(unit_property Id)"
-}
-unit_restartable() { :; }
-# 'systemctl stop' would also prevent a restart, but lets the program shut down cleanly.
-unit_kill() {
-  mkdir -p -m 755 "$units/$name.d" &&
-    (umask 022; printf '[Service]\nRestart=no\nRestartForceExitStatus=\n' >"$units/$name.d/zz-faultline.conf") &&
-    systemctl daemon-reload && { systemctl kill --signal=KILL -- "$name" || is gone; }
-}
-unit_start() {
-  # Restoring Restart= while systemd is still stopping the unit would schedule a restart.
-  is_not gone || await unit_stopped
-  rm -f "$units/$name.d/zz-faultline.conf"
-  rmdir "$units/$name.d" 2>/dev/null
-  systemctl daemon-reload || return
-  systemctl reset-failed -- "$name" 2>/dev/null
-  systemctl start --no-block -- "$name" && await is_not gone
-}
-unit_stopped() { [ "$(unit_property ActiveState)" != deactivating ]; }
-unit_pause() { systemctl kill --signal=STOP -- "$name"; }
-unit_resume() { is gone || systemctl kill --signal=CONT -- "$name"; }
-unit_log() { journalctl --quiet --no-pager --output=short-iso-precise "--unit=$name" "--since=@$(saved since)"; }
 
 container_field() { docker container inspect --format "$1" -- "$name"; }
 container_state() {
@@ -188,7 +64,7 @@ container_check() {
 }
 container_restartable() {
   [ "$(container_field '{{.HostConfig.AutoRemove}}')" = false ] ||
-    fail "container '$name' could not be restarted: it was started with --rm"
+    refuse_kill 'it was started with --rm, so it could not be restarted'
 }
 # Docker does not apply the restart policy after 'docker kill'.
 container_kill() { docker kill -- "$name" >/dev/null; }
@@ -208,7 +84,7 @@ do_select() {
   do_state
 }
 do_restartable() { "\${kind}_restartable"; }
-do_state() { "\${kind}_state"; }
+do_state() { enable_watchdogs_if_safe; "\${kind}_state"; }
 do_kill() {
   if is_not gone; then
     [ "$kind" != process ] || { require_harmless "$(process_id)"; process_record "$(process_id)"; }
@@ -230,13 +106,15 @@ do_start() {
 do_pause() {
   if is running; then
     [ "$kind" != process ] || require_harmless "$(process_id)"
+    do_pausable
     : >>"$dir/paused"
-    "\${kind}_pause" && await is_not running || fail "cannot pause $kind '$name'"
+    suspend_watchdogs && "\${kind}_pause" && await is_not running || fail "cannot pause $kind '$name'"
   fi
   do_state
 }
 do_resume() {
   if [ -e "$dir/paused" ]; then
+    note_last_ping
     "\${kind}_resume" || fail "cannot resume $kind '$name'"
     rm -f "$dir/paused"
   fi

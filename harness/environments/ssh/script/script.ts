@@ -8,10 +8,15 @@
  * A worker process serves requests. Its parent never uses the connection, so it cannot block on it. The parent undoes
  * all faults when the worker exits, on a signal, or after 30 s without a heartbeat.
  */
+import { attributeFunctions } from './attributes.ts';
 import { clockFunctions } from './clock.ts';
 import { networkFunctions } from './network.ts';
 import { nodeFunctions } from './node.ts';
+import { processFunctions } from './process.ts';
 import { sh } from './sh.ts';
+import { supervisorFunctions } from './supervisor.ts';
+import { unitFunctions } from './unit.ts';
+import { watchdogFunctions } from './watchdog.ts';
 
 /** Replies with `SSH_CONNECTION`, which sudo would remove, and whether sudo is needed. It then waits for the script. */
 export const login = sh`if [ "$(id -u)" = 0 ]; then printf '\n%s root\n@faultline 0\n' "$SSH_CONNECTION"; else printf '\n%s sudo\n@faultline 0\n' "$SSH_CONNECTION"; exec sudo -n sh; fi
@@ -20,6 +25,7 @@ export const login = sh`if [ "$(id -u)" = 0 ]; then printf '\n%s root\n@faultlin
 const common = sh`
 newline_mark=$(printf '\001')
 fail() { printf '%s\n' "$1" >&2; exit 1; }
+warn() { printf '%s\n' "$1" >&2; }
 has() { command -v "$1" >/dev/null; }
 save() { printf '%s\n' "$2" >"$dir/$1"; }
 saved() { value=; { IFS= read -r value <"$dir/$1"; } 2>/dev/null; printf '%s\n' "$value"; }
@@ -30,7 +36,7 @@ load() { { IFS= read -r kind <"$dir/kind" && IFS= read -r name <"$dir/name"; } 2
 do_heal() {
   load
   result=0
-  for step in firewall:remove_rules shaped:unshape epoch:reset_clock paused:do_resume killed:do_start; do
+  for step in firewall:remove_rules shaped:unshape epoch:reset_clock paused:do_resume watchdogs:restore_watchdogs killed:do_start; do
     [ -e "$dir/\${step%:*}" ] || continue
     if ("\${step#*:}" >/dev/null); then echo "\${step%:*}"; else result=1; fi
   done
@@ -87,7 +93,17 @@ main() {
 `;
 
 /** Expects the variables `dir`, for its state, and `units`, for systemd's runtime settings. */
-export const functions = common + nodeFunctions + networkFunctions + clockFunctions;
+export const functions = [
+  common,
+  nodeFunctions,
+  processFunctions,
+  attributeFunctions,
+  supervisorFunctions,
+  unitFunctions,
+  watchdogFunctions,
+  networkFunctions,
+  clockFunctions,
+].join('');
 
 /** Only root can write to /run, and a reboot empties it, as it ends the faults. */
 export const script =

@@ -7,17 +7,23 @@ import { execa } from 'execa';
 import { baseImage, imageExists } from '../../../../harness/environments/docker/base-image.ts';
 import { labelsOf } from '../../../../harness/environments/docker/labels.ts';
 
-const docker = async (...args: string[]): Promise<string> => (await execa('docker', args)).stdout;
+export const docker = async (...args: string[]): Promise<string> => (await execa('docker', args)).stdout;
 
-async function hostImage(engine: Docker): Promise<string> {
+/** Builds an image with sshd, further Debian packages and the result of a shell command, unless it exists. */
+export async function hostImage(engine: Docker, packages: string, setUp: string): Promise<string> {
   const input = `FROM ${await baseImage(engine, () => undefined)}
-RUN apt-get update && apt-get install -y --no-install-recommends openssh-server nftables iptables iproute2 etcd-server sudo tini && rm -rf /var/lib/apt/lists/* && useradd --create-home --password '*' tester && useradd --password '*' store && echo 'tester ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/tester && mkdir -p /run/sshd
+RUN apt-get update && apt-get install -y --no-install-recommends openssh-server ${packages} && rm -rf /var/lib/apt/lists/* && ${setUp}
 `;
   const tag = `faultline-ssh-host:${createHash('sha256').update(input).digest('hex').slice(0, 12)}`;
   if (!(await imageExists(engine, tag))) await execa('docker', ['build', '--tag', tag, '-'], { input });
   return tag;
 }
 
+/** With these, `faultline clean` removes a container that a killed test has left. */
+export const labelOptions = (): string[] =>
+  Object.entries(labelsOf(`run-${randomUUID()}`)).map(([name, value]) => `--label=${name}=${value}`);
+
+const addUsers = `useradd --create-home --password '*' tester && useradd --password '*' store && echo 'tester ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/tester && mkdir -p /run/sshd`;
 const startSshd = `echo "$1" >/etc/ssh/keys; exec /usr/sbin/sshd -D -o AuthorizedKeysFile=/etc/ssh/keys`;
 const startEtcd = `install -d -o store /data; cd /data
 NOTE='two
@@ -28,13 +34,13 @@ lines $(reboot)' setsid -f setpriv --reuid store --regid store --clear-groups et
 export type TestHosts = Awaited<ReturnType<typeof startHosts>>;
 
 export async function startHosts(engine: Docker, directory: string, { count = 3, netAdmin = true } = {}) {
-  const image = await hostImage(engine);
+  const image = await hostImage(engine, 'nftables iptables iproute2 etcd-server sudo tini', addUsers);
   mkdirSync(directory, { recursive: true });
   const [key, knownHosts, config, system] = ['key', 'known_hosts', 'config', 'etcd.yaml'].map((name) =>
     join(directory, name),
   ) as [string, string, string, string];
   await execa('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-f', key]);
-  const labels = Object.entries(labelsOf(`run-${randomUUID()}`)).map(([name, value]) => `--label=${name}=${value}`);
+  const labels = labelOptions();
   const names = Array.from({ length: count }, (_, at) => `etcd${at + 1}`);
   const run = ['run', '--detach', ...labels, ...(netAdmin ? ['--cap-add=NET_ADMIN'] : []), '--entrypoint=tini', image];
   const publicKey = readFileSync(`${key}.pub`, 'utf8');

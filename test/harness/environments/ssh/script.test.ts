@@ -1,6 +1,6 @@
-/** The commands for systemd, Docker, netem and the clock, against fake programs. No real one is on the PATH. */
+/** The commands for Docker, netem and the clock, against fake programs. No real one is on the PATH. */
 import { execFileSync, spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
@@ -13,7 +13,7 @@ describe.runIf(process.platform === 'linux')('the script', () => {
   let tools: string[] | undefined;
   beforeEach(() => {
     root = mkdtempSync(join(tmpdir(), 'faultline-test-'));
-    for (const name of ['bin', 'state', 'units']) mkdirSync(join(root, name));
+    for (const name of ['bin', 'state']) mkdirSync(join(root, name));
     const find = 'for name in awk cat grep mkdir rm rmdir sed; do command -v $name; done';
     tools ??= execFileSync('sh', ['-c', find], { encoding: 'utf8' }).trim().split('\n');
     for (const path of tools) symlinkSync(path, join(root, 'bin', path.split('/').at(-1)!));
@@ -28,29 +28,10 @@ describe.runIf(process.platform === 'linux')('the script', () => {
       .split('\n')
       .filter((line) => pattern.test(line));
   function run(commands: string): string {
-    const input = `${functions}\ndir=state units=units; load\n${commands}`;
+    const input = `${functions}\ndir=state; load\n${commands}`;
     const { stdout, stderr } = spawnSync('/bin/sh', { input, cwd: root, env: { PATH: join(root, 'bin') } });
     return `${stdout}${stderr}`.trim();
   }
-
-  test('disables Restart= only while a unit is killed', () => {
-    fake(
-      'systemctl',
-      `case $* in *MainPID*) [ -e dead ] && echo 0 || echo ${process.pid} ;; *=KILL*) : >dead ;; start*) rm dead ;; esac`,
-    );
-    expect(run('save kind unit; save name db.service; load; do_kill')).toBe('gone');
-    expect(readFileSync(join(root, 'units/db.service.d/zz-faultline.conf'), 'utf8')).toContain('\nRestart=no\n');
-    expect(run('do_heal')).toBe('killed');
-    expect(existsSync(join(root, 'units/db.service.d'))).toBe(false);
-    expect(calls(/^systemctl (?!show)/)).toEqual([
-      'systemctl daemon-reload',
-      'systemctl kill --signal=KILL -- db.service',
-      'systemctl daemon-reload',
-      'systemctl reset-failed -- db.service',
-      'systemctl start --no-block -- db.service',
-    ]);
-    expect(run("name='db*'; unit_check")).toBe("expected the name of one unit, found 'db*'");
-  });
 
   test('pauses, kills and restarts a container', () => {
     fake(

@@ -70,6 +70,7 @@ test('injects faults, restarts a process as it was, and leaves nothing behind', 
   running = await start({ allowClockChanges: true });
   const { processes, clocks } = running.cluster;
   expect(notes).toContain('using sudo on etcd3 to inject faults as root');
+  expect(notes.filter((line) => /^etcd[12]: |cannot be tested: .*refusing/.test(line))).toEqual([]);
   expect(clocks).toBeUndefined();
   expect(ownJournals()).toHaveLength(1);
   await expectOneWayCut(running);
@@ -100,6 +101,15 @@ test('falls back to iptables, and reports a crash with its log', async () => {
   expect(await hosts.on(2, 'iptables -t mangle -S')).not.toContain('FAULTLINE');
   await hosts.on(2, 'nft flush ruleset'); // iptables leaves its empty built-in table
   await expectUnchanged();
+});
+
+test('reports at the start that a node could not be restarted', async () => {
+  running = await start({ hosts: ['etcd1'], start: ['missing'] });
+  const killObstacle =
+    "etcd1: refusing to kill process 'etcd': expected a program that restarts it, found 'missing'. Set ssh.start.";
+  expect(running.cluster).toMatchObject({ killObstacle });
+  expect(running.cluster).not.toHaveProperty('pauseObstacle');
+  expect(notes).toContain(`kill cannot be tested: ${killObstacle}`);
 });
 
 async function injectOnFirstHost(): Promise<Session> {
