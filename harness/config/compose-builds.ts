@@ -41,7 +41,7 @@ function readOrEmpty(path: string): string {
 }
 
 /** The whole context if the Dockerfile cannot be read, or if a source depends on a variable. */
-export function sourcesIn(dockerfile: string): string[] {
+function sourcesIn(dockerfile: string): string[] {
   const lines = dockerfile.replaceAll(/^\s*#.*\n/gm, '').replaceAll(/\\\s*\n/g, ' ');
   if (lines.trim() === '' || /--mount=\S*type=bind/.test(lines)) return ['.'];
   return [...lines.matchAll(/^\s*(?:COPY|ADD)\s+((?:--\S+\s+)*)(.+)/gim)].flatMap(([, flags, rest]) => {

@@ -61,7 +61,7 @@ interface Config extends Resources {
   readonly services?: Readonly<Record<string, ConfiguredService>>;
 }
 
-export interface ConfiguredProject {
+interface ConfiguredProject {
   readonly name: string;
   readonly services: readonly Service[];
   readonly builds: readonly Build[];

@@ -3,7 +3,7 @@
  * until its dependencies are up, so both show only after a while.
  */
 
-export interface Starting {
+interface Starting {
   readonly service: string;
   readonly acceptsConnections: boolean;
   /** It would be a one-shot service if it exited with code 0. */

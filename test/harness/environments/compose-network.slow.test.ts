@@ -164,7 +164,7 @@ test('proxies the connections between nodes', async () => {
   const before = await rulesOf('a');
   expect(await outcome(ab, { keep: true })).toBe('echo');
   const faults = await attach({ usesProxies: true });
-  expect([faults.obstacle, faults.routes]).toEqual([undefined, [ab]]);
+  expect([faults.obstacle, faults.routes]).toEqual([undefined, [ab, ba]]);
   expect(notices.join()).toContain('reset once');
   expect(await outcome(ab, { keep: true })).toBe('ECONNRESET');
   expect(await outcome(ab, { text: 'proxied' })).toBe('echo');
