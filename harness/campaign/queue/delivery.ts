@@ -1,11 +1,12 @@
 import { randomUUID } from 'node:crypto';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { gunzipSync } from 'node:zlib';
 import { monotonicMs } from '../../support/host.ts';
 import { oneLine } from '../../support/terminal.ts';
-import { unpackRun } from '../work/evidence.ts';
 import { describeUnit, keyOf, type WorkUnit } from '../work/unit.ts';
 import { sendAll, sendEvenIfFull } from './commands.ts';
 import { type Connection, messageOf } from './connection.ts';
@@ -49,7 +50,7 @@ export class Delivery {
 
   /** Never rejects. If the server refuses the violation, `confirm` sends it again. */
   async begin(): Promise<void> {
-    await this.#keep();
+    this.#keep();
     await this.#send().catch(this.#options.connection.warn);
   }
 
@@ -80,16 +81,20 @@ export class Delivery {
   abandon(why: string): void {
     if (this.#hasEnded) return;
     this.#hasEnded = true;
-    this.#report(`was not delivered: ${why}`);
+    this.#report(`was not confirmed: ${why}`);
   }
 
-  async #keep(): Promise<void> {
+  /** Synchronous, so that a worker that is stopping cannot exit in the middle of it. */
+  #keep(): void {
     const { finding } = this.#options;
     if (finding.kind !== 'run' || finding.run.evidence === undefined) return;
     try {
-      const store = await mkdtemp(join(tmpdir(), 'faultline-evidence-'));
-      const { result } = await unpackRun(finding.run, store);
-      this.#kept = { store, run: result.kind === 'summary' ? result.summary.dir : store };
+      const store = mkdtempSync(join(tmpdir(), 'faultline-evidence-'));
+      const run = join(store, finding.run.evidence.id);
+      mkdirSync(run, { recursive: true });
+      for (const { name, gzip } of finding.run.evidence.files)
+        writeFileSync(join(run, name), gunzipSync(Buffer.from(gzip, 'base64')));
+      this.#kept = { store, run };
       // Now, because a worker that is killed reports nothing.
       this.#report('is on its way to the submitter');
     } catch (error) {

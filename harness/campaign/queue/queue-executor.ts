@@ -184,16 +184,23 @@ class QueueExecutor implements Executor {
   async #awaitWorkers(limitMs: number): Promise<string | undefined> {
     const [{ redis, address, warn }, { signal, notify }] = [this.#connection, this.#options];
     // In this order, because a worker sends its violations before it stops listing the submission.
-    const look = async (): Promise<boolean> => {
-      await this.heartbeat();
-      const { isIdle } = this.#fleet;
-      await this.#exchange.readViolations();
-      return isIdle;
+    const look = async (): Promise<boolean | undefined> => {
+      const { isIdle } =
+        (await within(
+          settling.replyLimitMs,
+          this.heartbeat().then(() => this.#fleet),
+        )) ?? {};
+      if (isIdle === undefined) return undefined;
+      // Storing evidence may take a while.
+      return within(
+        signal.aborted ? settling.replyLimitMs : this.#outageLimitMs,
+        this.#exchange.readViolations().then(() => isIdle),
+      );
     };
     const startMs = monotonicMs();
     let [seenMs, isReported] = [startMs, false];
     while (!this.#isClosed && this.#exchange.pending.size === 0) {
-      const isIdle = redis.status === 'ready' ? await within(settling.replyLimitMs, look().catch(warn)) : undefined;
+      const isIdle = redis.status === 'ready' ? await look().catch(warn) : undefined;
       if (isIdle) break;
       if (signal.aborted) return `the command was ${signal.reason} before all workers had finished`;
       const [nowMs, { holders }] = [monotonicMs(), this.#fleet];

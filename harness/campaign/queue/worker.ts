@@ -39,7 +39,8 @@ export interface WorkerOptions {
 
 /** A worker whose jobs fail pauses, so that other workers get the next attempts. */
 const [firstPauseMs, maxPauseMs] = [250, 4000];
-const handBackLimitMs = 5000;
+/** How long a worker that is stopping waits for the server, and for the submitters of its violations. */
+const [handBackLimitMs, deliveryLimitMs] = [5000, 10_000];
 
 /** Executes the jobs of the queues for this process's code. It fetches them itself, because the queues share slots. */
 export class QueueWorker {
@@ -86,7 +87,8 @@ export class QueueWorker {
       await Promise.all(fetching);
       await Promise.all(this.#held);
     };
-    if (redis.status === 'ready' || this.#deliveries.size > 0) await within(handBackLimitMs, handBack().catch(warn));
+    if (this.#deliveries.size > 0) await within(deliveryLimitMs, handBack().catch(warn));
+    else if (redis.status === 'ready') await within(handBackLimitMs, handBack().catch(warn));
     for (const delivery of this.#deliveries) delivery.abandon(`the worker was ${signal.reason}`);
     // Last, because a submitter does not wait for a worker that has left.
     clearInterval(timer);

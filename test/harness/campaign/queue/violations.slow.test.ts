@@ -195,7 +195,7 @@ describe.skipIf(serverProgram === undefined).concurrent('a violation', () => {
     fleet.find();
     const [{ doubt }] = await Promise.all([executor.withdraw(), stop()]);
     expect(doubt).toContain(`cannot use ${fleet.server.url}`);
-    expect(fleet.lines).toContainEqual(expect.stringMatching(/was not delivered: .*; the evidence is in /));
+    expect(fleet.lines).toContainEqual(expect.stringMatching(/was not confirmed: .*; the evidence is in /));
     expect(hasHistory(fleet.kept())).toBe(true);
   });
 
