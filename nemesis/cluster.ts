@@ -295,6 +295,10 @@ export interface Cluster {
   addressOf?(node: NodeName): { readonly host: string; readonly port: number } | undefined;
   /** Why links cannot get faults, if the environment usually supports that. */
   readonly networkObstacle?: string;
+  /** Why nodes must not be killed, although `processes` is present. */
+  readonly killObstacle?: string;
+  /** Why nodes must not be paused, although `processes` is present. */
+  readonly pauseObstacle?: string;
   /** Cuts links between nodes. */
   readonly partitioning?: Partitioning;
   /** Kills, pauses and starts nodes. */

@@ -57,11 +57,13 @@ export function drawMinority(
   return { outage, nodes: lost.slice(0, intBetween(random, 1, maxLost)) };
 }
 
-function isPossible(outage: Outage, { nodes, processes, partitioning, disks, membership }: Cluster): boolean {
+function isPossible(outage: Outage, cluster: Cluster): boolean {
+  const { nodes, processes, partitioning, disks, membership } = cluster;
   switch (outage) {
     case 'dead':
+      return processes !== undefined && cluster.killObstacle === undefined;
     case 'stopped':
-      return processes !== undefined;
+      return processes !== undefined && cluster.pauseObstacle === undefined;
     case 'new':
       // One vote more or less changes the quorum only in a cluster of even size.
       return nodes.length % 2 === 0 && nodes.length > 2 && membership?.order !== undefined && disks !== undefined;

@@ -41,7 +41,8 @@ export interface Recording {
 /** `nowMs` counts from the start of the fault phase. */
 export function record(cluster: Cluster, nowMs: () => number): Recording {
   const log = new ActionLog(nowMs);
-  const { nodes, links, clients, leader: _, roles, addressOf, networkObstacle: __, ...capabilities } = cluster;
+  const { networkObstacle: _network, killObstacle, pauseObstacle, ...rest } = cluster;
+  const { nodes, links, clients, leader: _, roles, addressOf, ...capabilities } = rest;
   const names = [...recordedMethods, ...Object.keys(readOnlyMethods)] as readonly CapabilityMethod[];
   const wrapped = Object.entries(capabilities).map(([capability, methods]) => [
     capability,
@@ -60,6 +61,8 @@ export function record(cluster: Cluster, nowMs: () => number): Recording {
       ...(links === undefined ? {} : { links }),
       ...(roles === undefined ? {} : { roles }),
       ...(addressOf === undefined ? {} : { addressOf }),
+      ...(killObstacle === undefined ? {} : { killObstacle }),
+      ...(pauseObstacle === undefined ? {} : { pauseObstacle }),
       ...Object.fromEntries(wrapped),
     },
     actions: () => log.actions(),

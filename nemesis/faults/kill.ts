@@ -17,7 +17,8 @@ export const kill = (only?: TargetSet): Fault<KillTarget> => ({
   // Includes quick restarts: a node that returns within the same term can expose a forgotten vote.
   rhythm: { holdMs: [300, 3000], gapMs: [800, 2500] },
 
-  possible: (cluster) => cluster.processes !== undefined || 'the environment cannot kill and start nodes',
+  possible: ({ processes, killObstacle }) =>
+    killObstacle ?? (processes !== undefined || 'the environment cannot kill and start nodes'),
 
   aim: (context: TargetingContext) => chooseTargets(context, context.cluster.nodes, only),
 

@@ -26,7 +26,8 @@ export const pause = (only?: TargetSet): Fault<PauseTarget> => ({
   name: 'pause',
   summary: `pauses node processes and resumes them: ${targetSets.join(', ')}`,
   rhythm: defaultRhythm,
-  possible: (cluster) => cluster.processes !== undefined || 'the environment cannot pause nodes',
+  possible: ({ processes, pauseObstacle }) =>
+    pauseObstacle ?? (processes !== undefined || 'the environment cannot pause nodes'),
   aim(context: TargetingContext) {
     const target = chooseTargets(context, context.running, only);
     return target.nodes.length > 0 ? target : undefined;

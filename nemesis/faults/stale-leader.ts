@@ -52,10 +52,10 @@ export const staleLeader = (): Fault<StaleLeaderTarget> => ({
   rhythm: { holdMs: [2600, 3600], gapMs: [1400, 1800], rigid: true, exclusive: true },
   role: 'leader',
 
-  possible({ nodes, roles, partitioning, processes }) {
+  possible({ nodes, roles, partitioning, processes, pauseObstacle }) {
     if (roles?.names.includes('leader') !== true) return 'this system does not report its leader';
     if (partitioning === undefined || processes === undefined) return 'it needs both partitions and pauses';
-    return nodes.length >= 3 || `it needs 3 nodes, but there are ${nodes.length}`;
+    return pauseObstacle ?? (nodes.length >= 3 || `it needs 3 nodes, but there are ${nodes.length}`);
   },
 
   aim({ cluster, leader, random, draw }) {

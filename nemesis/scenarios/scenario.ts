@@ -55,6 +55,8 @@ export const faultOf = (scenario: Scenario): Fault<ScenarioTarget> => ({
   possible(cluster) {
     const lacking = scenario.needs.filter((capability) => cluster[capability] === undefined);
     if (lacking.length > 0) return `the environment lacks: ${lacking.join(', ')}`;
+    const obstacle = cluster.killObstacle ?? cluster.pauseObstacle;
+    if (obstacle !== undefined && scenario.needs.includes('processes')) return obstacle;
     if (scenario.needsReordering && cluster.linkQualities?.volley === undefined)
       return 'the links of this environment are byte streams, which never reorder messages; simulated links do';
     if (scenario.needs.includes('membership') && cluster.membership?.order === undefined)

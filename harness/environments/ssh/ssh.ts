@@ -27,7 +27,7 @@ import { cleanHost } from './session.ts';
 
 const crashLogBytes = 16 * 1024;
 
-type ProcessObstacles = { killObstacle?: string; pauseObstacle?: string };
+type ProcessObstacles = { -readonly [Name in 'killObstacle' | 'pauseObstacle']?: Cluster[Name] };
 
 export function sshEnvironment(notify: (line: string) => void): Environment {
   const time = realTime();
