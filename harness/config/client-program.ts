@@ -2,6 +2,7 @@
  * Clients in any language: one process per connection, which reads operations from stdin and writes results to stdout.
  */
 import { misspelledName } from '../../checkers/history/misspelling.ts';
+import type { System } from '../../system-under-test/contract/system.ts';
 import type { Awaitable, ClientAddress, SystemDefinition } from '../../system-under-test/define/definition.ts';
 import { didNotHappen } from '../../system-under-test/define/did-not-happen.ts';
 import type { DefinedOperations } from '../../system-under-test/define/operations.ts';
@@ -57,8 +58,11 @@ export const clientsByProgram = ({
   readonly operations: ClientProgramOptions['operations'];
   readonly directory?: string;
 }): ClientsByProgram => ({
-  connect: async ({ host, port }, attempt) =>
-    ClientProgram.start([...(await command()), host, String(port)], directory, attempt?.signal),
+  connect: Object.assign<ClientsByProgram['connect'], Pick<System, 'clientCommand'>>(
+    async ({ host, port }, attempt) =>
+      ClientProgram.start([...(await command()), host, String(port)], directory, attempt?.signal),
+    { clientCommand: async () => ({ words: await command(), directory }) },
+  ),
   close: (program) => program.end(),
   operations: Object.fromEntries(
     operations.map((operation) => [

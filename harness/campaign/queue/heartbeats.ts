@@ -50,8 +50,12 @@ export async function living<R extends Role>(redis: Redis, role: R): Promise<Hea
   return texts.flatMap((text) => parsed(schemas[role], text) ?? []).sort((a, b) => a.name.localeCompare(b.name));
 }
 
+const withoutLastWord = (code: string): string => code.slice(0, code.lastIndexOf(' '));
+
 /** Why a worker does not take some of a submitter's jobs. Both print it. */
 export function refusalOf(needed: readonly string[], offered: readonly string[]): string | undefined {
   const missing = needed.find((code) => !offered.includes(code));
-  return missing && `the jobs need ${missing}, but the worker has ${offered.at(-1)}`;
+  // A worker offers a version for each system, and the one for the same system differs only in its last word.
+  const comparable = offered.findLast((code) => withoutLastWord(code) === withoutLastWord(missing ?? ''));
+  return missing && `the jobs need ${missing}, but the worker has ${comparable ?? offered.at(-1)}`;
 }

@@ -188,8 +188,7 @@ function clientsIn(
     clientsOf({ command, operations: binding.clients!.operations, directory }),
     setting,
   ) as System;
-  const clientCommand = async () => ({ words: await command(), directory });
-  return { ...side, clientCommand, operations: hidingSecrets(side.operations, secrets) };
+  return { ...side, operations: hidingSecrets(side.operations, secrets) };
 }
 
 function operationsOf({ binding, compiled, secrets }: BoundFile, { scope }: Setting, surroundings: Context) {

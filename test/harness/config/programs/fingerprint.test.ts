@@ -1,7 +1,11 @@
 import { appendFileSync, mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { clientProgram } from '../../../../harness/config/client-program.ts';
+import { otherPrograms } from '../../../../harness/config/programs/commands.ts';
 import { differingPrograms, fingerprintOf } from '../../../../harness/config/programs/fingerprint.ts';
+import { defineSystem } from '../../../../system-under-test/define/define-system.ts';
+import { systemIn } from '../../../../system-under-test/define/system-in.ts';
 import { writeProject } from '../../../support/project.ts';
 
 const binary = '\x7fELF\0';
@@ -138,4 +142,10 @@ test('every byte of a large file counts', () => {
   const large = (start: string, end: string) =>
     programsIn(writeProject({ a: start + 'x'.repeat(2 ** 20) + end }), ['./a'])[0]!.digest;
   expect(new Set([binary, '#!/bin/cat\n'].flatMap((start) => [large(start, 'a'), large(start, 'b')])).size).toBe(4);
+});
+
+test('a system in TypeScript names its client program', async () => {
+  const clients = clientProgram({ command: ['python3', 'client.py'], operations: ['read'] });
+  const system = systemIn(defineSystem({ name: 'kv', start: () => ['kv'], ...clients }));
+  expect(await otherPrograms(system)).toMatchObject([{ words: ['python3', 'client.py'] }]);
 });
