@@ -1,4 +1,5 @@
 import { faultNameIn } from '../../../nemesis/fault-length.ts';
+import { faultKindNamed } from '../../../nemesis/faults/catalogue.ts';
 
 interface FaultRequest {
   /** The values of `--nemesis`. */
@@ -19,7 +20,8 @@ const spread = 0.2;
  */
 export function nemesisFor(request: FaultRequest, warn: (line: string) => void): string {
   const faults = [...new Set(request.faults)].filter((fault) => {
-    const needsPeers = request.nodes === 1 && ['partition', 'link'].includes(faultNameIn(fault));
+    const needs = faultKindNamed(faultNameIn(fault))?.needs;
+    const needsPeers = request.nodes === 1 && (needs === 'partitioning' || needs === 'linkQualities');
     if (needsPeers) warn(`--nemesis ${fault} is ignored: it needs at least 2 nodes, found 1`);
     return !needsPeers;
   });
