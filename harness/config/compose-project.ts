@@ -83,7 +83,8 @@ export function resolveCompose(
     }),
   );
   const jobs = all.filter((service) => service.isOneShot && !chosen.includes(service)).map(({ name }) => name);
-  const olderData = isRunning ? 'the project is already running' : shared[0]?.description;
+  const requested = given.prefixKeys === true ? 'compose.prefixKeys is set' : undefined;
+  const olderData = isRunning ? 'the project is already running' : (shared[0]?.description ?? requested);
   return {
     ...{ project, call: isRunning ? undefined : call, definition, otherFiles, olderData },
     ...{ jobs, nodes, roles, clientsUse: served.name, nemesis },

@@ -90,6 +90,8 @@ export interface RunningCluster {
   protocolErrors?(): readonly string[];
   /** Identifies what the nodes run, such as their images, where the harness cannot tell from their start commands. */
   tested?(): readonly { readonly name: string; readonly digest: string }[];
+  /** Doubts about what is tested, such as an outdated container. They are stored and shown with the verdict. */
+  notes?(): readonly string[];
   /** Describes a failure of the environment itself, such as dead link proxies. Undefined while it is healthy. */
   infrastructureError(): string | undefined;
   /** Stops everything that `start` created. Idempotent. Nothing is left behind once it resolves. */

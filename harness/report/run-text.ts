@@ -18,7 +18,7 @@ import { paragraphsOf } from './data/explanation.ts';
 import { checkersOf, describeSuccesses, formatOptions } from './data/header.ts';
 import { undecidedReasonsOf } from './data/undecided.ts';
 import { describeUnusualResponse, unusualResponseQuestion } from './data/unusual-responses.ts';
-import { checkerNotesOf, overloadOf } from './data/warnings.ts';
+import { notesOf, overloadOf } from './data/warnings.ts';
 import { describeIsolationLevels } from './levels.ts';
 import { latencyTable, operationsTable } from './run-tables.ts';
 import { wrapText, wrapWithPrefix } from './wrap.ts';
@@ -149,7 +149,7 @@ function otherFindingLines(verdict: VerdictRecord | undefined): string[] {
     ...violations.flatMap(({ checker, why }) => wrapWithPrefix('also       ', oneLine(`${checker}: ${why}`), width)),
     ...undecided.flatMap(({ checker, why }) => wrapWithPrefix('undecided  ', oneLine(`${checker}: ${why}`), width)),
     ...missing.flatMap(({ what }) => wrapWithPrefix('not shown  ', oneLine(what), width)),
-    ...[...oversized.map(({ what }) => what), ...checkerNotesOf(verdict)].flatMap((note) =>
+    ...[...oversized.map(({ what }) => what), ...notesOf(verdict)].flatMap((note) =>
       wrapWithPrefix('note       ', oneLine(note), width),
     ),
   ];

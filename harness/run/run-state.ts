@@ -100,6 +100,7 @@ export class RunState {
   /** See `RunningCluster`. */
   protocolErrors: readonly string[] = [];
   tested: readonly Tested[] = [];
+  environmentNotes: readonly string[] = [];
   messages: MessageCounts | undefined;
   /** A failure of the environment or host, not of the system under test. */
   infrastructureError: string | undefined;

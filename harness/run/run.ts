@@ -66,6 +66,7 @@ async function runPhases(options: RunOptions): Promise<RunState> {
   try {
     running = await environment.start(clusterPlan(options), options.signal);
     state.tested = running.tested?.() ?? [];
+    state.environmentNotes = running.notes?.() ?? [];
     const faults = schedule === undefined ? faultsOf(plan, running.cluster) : [];
 
     state.phase('ready');

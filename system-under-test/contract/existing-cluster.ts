@@ -1,8 +1,9 @@
 /** Clusters that are described elsewhere: in a Compose file, or as programs on hosts. */
 
 /**
- * A Compose project, for `--environment compose`. faultline joins it if it is running, and otherwise starts it. Each
- * option of the system is available to the Compose file as the variable `FAULTLINE_OPTION_NAME`.
+ * A Compose project, for `--environment compose`. faultline joins it if it is running from the same files, and
+ * otherwise starts a copy. Each option of the system is available to the Compose file as the variable
+ * `FAULTLINE_OPTION_NAME`.
  */
 export interface ComposeProject {
   /** The Compose file, or several that override each other. Without it, `project` must be running. */
@@ -17,6 +18,8 @@ export interface ComposeProject {
   readonly clientsUse?: string | undefined;
   /** The port inside its containers. Needed unless they publish exactly one. */
   readonly port?: number | undefined;
+  /** Gives keys a prefix of the run in a copy too. Set it if the services keep data outside the project. */
+  readonly prefixKeys?: boolean | undefined;
   /** How long the project may take to become ready, in seconds. Default: 60. */
   readonly readyWithinSeconds?: number | undefined;
 }

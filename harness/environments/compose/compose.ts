@@ -71,6 +71,7 @@ class ComposeCluster implements RunningCluster {
   #project: Project | undefined;
   #network: NetworkFaults | undefined;
   #tested: readonly { readonly name: string; readonly digest: string }[] = [];
+  #notes: readonly string[] = [];
   #starting: Promise<void> | undefined;
   #stopped: Promise<void> | undefined;
 
@@ -149,10 +150,15 @@ class ComposeCluster implements RunningCluster {
     this.#tested = [...distinct.keys()].sort().map((key) => distinct.get(key)!);
     if (this.#compose.call !== undefined) return;
     const containers = await Promise.all(listed.map(({ Id }) => this.#engine.getContainer(Id).inspect()));
-    for (const finding of await outOfDate(this.#engine, this.#compose, containers, this.#plan.storeDirectory))
-      this.#notify(
-        `warning: ${finding}. The verdict is about the running container; stop the project to test the current files`,
-      );
+    const findings = await outOfDate(this.#engine, this.#compose, containers, this.#plan.storeDirectory);
+    this.#notes = findings.map(
+      (finding) => `${finding}. The verdict is about the running container; stop the project to test the current files`,
+    );
+    for (const note of this.#notes) this.#notify(`warning: ${note}`);
+  }
+
+  notes(): readonly string[] {
+    return this.#notes;
   }
 
   tested(): readonly { readonly name: string; readonly digest: string }[] {

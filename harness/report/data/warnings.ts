@@ -19,9 +19,11 @@ export function overloadOf({ verdict, vacuity }: VerdictRecord): { what: string;
   );
 }
 
-/** What the checkers ignored or could not check. */
-export const checkerNotesOf = ({ findings }: VerdictRecord): string[] =>
-  findings.flatMap(({ checker, details }) => {
+/** The environment's doubts, and what the checkers ignored or could not check. */
+export const notesOf = ({ notes: ofEnvironment = [], findings }: VerdictRecord): string[] => [
+  ...ofEnvironment,
+  ...findings.flatMap(({ checker, details }) => {
     const { notes } = fieldsOf(details);
     return Array.isArray(notes) ? notes.map((note) => `${checker}: ${note}`) : [];
-  });
+  }),
+];

@@ -7,7 +7,7 @@ import { checkersOf, describeSuccesses } from '../data/header.ts';
 import type { Report } from '../data/report.ts';
 import { undecidedReasonsOf } from '../data/undecided.ts';
 import { describeUnusualResponse, unusualResponseQuestion } from '../data/unusual-responses.ts';
-import { checkerNotesOf, overloadOf } from '../data/warnings.ts';
+import { notesOf, overloadOf } from '../data/warnings.ts';
 import { Buttons } from './first-screen/buttons.tsx';
 import { subjectLine } from './first-screen/subject.ts';
 import { Violation } from './first-screen/violation.tsx';
@@ -18,7 +18,7 @@ export function Head({ report }: { readonly report: Report }) {
   const kind = verdict?.verdict ?? 'interrupted';
   const diagnosis = verdict?.diagnosis;
   const overload = verdict && overloadOf(verdict);
-  const remarks = [...problems, ...(verdict === undefined ? [] : checkerNotesOf(verdict))];
+  const remarks = [...problems, ...(verdict === undefined ? [] : notesOf(verdict))];
   return (
     <>
       <header class={`banner ${kind}`}>

@@ -112,7 +112,9 @@ export function checkRun(state: RunState): VerdictRecord {
   // Put the fields that listings need before the findings, which may be long, so that a listing can stop reading there.
   const { version, verdict: kind, why, ...rest } = verdict;
   const listed = errors.length > 0 && { errors: listedErrors(errors) };
-  return { version, verdict: kind, why, ...analysisOf(state, history, verdict), ...figures, ...listed, ...rest };
+  const notes = state.environmentNotes.length > 0 && { notes: [...state.environmentNotes] };
+  const analysis = analysisOf(state, history, verdict);
+  return { version, verdict: kind, why, ...analysis, ...figures, ...listed, ...notes, ...rest };
 }
 
 function loadOf(state: RunState): LoadStats {

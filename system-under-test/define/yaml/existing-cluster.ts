@@ -22,10 +22,11 @@ export const composeSchema = fields({
   services: z.array(word).min(1).optional().describe('the services that become nodes; default: all that keep running'),
   clientsUse: word.optional().describe('the service or role that clients connect to'),
   port: port.optional().describe('the port inside its containers; default: the only one that they publish'),
+  prefixKeys: z.boolean().optional().describe('gives keys a prefix in a copy too, for data outside the project'),
   readyWithinSeconds,
 })
   .refine(({ file, project }) => (file ?? project) !== undefined, 'expected file, project or both')
-  .describe('for --environment compose: a Compose project, which is joined if it is running and otherwise started');
+  .describe('for --environment compose: a Compose project, joined if it runs from these files, else started');
 
 const host = fields({
   ssh: word.describe('the destination for ssh'),

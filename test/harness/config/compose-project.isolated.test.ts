@@ -173,10 +173,17 @@ test.each<[object, object, string | undefined]>([
   expect(JSON.stringify(compose)).not.toContain('secret');
 });
 
-function planned() {
+test('prefixKeys gives the keys in a copy a prefix', () => {
+  systemWith({ app: served });
+  const { compose, reference } = planned({ prefixKeys: true });
+  expect(compose!.olderData).toBe('compose.prefixKeys is set');
+  expect(reference.scope).toBeTruthy();
+});
+
+function planned(more = {}) {
   const operation = { request: { path: '/{{key}}' }, answers: [{ when: 'status = 200', ok: 'null' }] };
   const operations = { read: operation, write: operation };
-  const definition = { name: 'shop', summary: 'a test', compose: { file: 'compose.yaml' }, operations };
+  const definition = { name: 'shop', summary: 'a test', compose: { file: 'compose.yaml', ...more }, operations };
   writeFileSync(join(folder, 'system.yaml'), JSON.stringify(definition));
   return plan({
     ...{ system: join(folder, 'system.yaml'), workload: 'register', nemesis: 'none', environment: 'compose' },

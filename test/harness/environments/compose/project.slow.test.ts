@@ -222,6 +222,7 @@ describe.each(standalone.length > 0 ? standalone : [''])('with the Compose in %s
     expect(notices.join()).toContain(
       `'app' may be out of date: ${join(folder, 'version')} changed after its image was built`,
     );
+    expect(joined.notes!()).toEqual([expect.stringContaining("'app' may be out of date")]);
     expect(joined.tested!()).toEqual([{ name: 'app', digest: before }]);
     await joined.stop();
 
