@@ -21,7 +21,7 @@ const fault = fc.record({
   lengthMs: fc.integer({ min: 2000, max: 3000 }),
   worker: fc.nat(1),
 });
-const numRuns = Number(process.env.FAULTLINE_SWEEP ?? 3);
+const numRuns = Number(process.env.FAULTLINE_SWEEP ?? 4);
 const schedules = fc
   .sample(fc.noBias(fc.array(fault, { minLength: 3, maxLength: 4 })), { seed: 1, numRuns })
   .map((faults, index) => ({ faults, index, frequency: index % 3 === 2 ? 'certain' : 'rare' }));
