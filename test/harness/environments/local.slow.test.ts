@@ -397,7 +397,7 @@ describe('a harness that is killed', () => {
     await until(() => alive(run).length === 0, 'the end of all processes');
     await until(() => readdirSync(live()).length === 0, 'the end of the register');
     expect(existsSync(run.dataDirectory!)).toBe(false);
-    expect(formatCleanResult(clean(live()))).toEqual(['nothing to clean']);
+    expect(formatCleanResult(clean(live()))).toEqual([]);
   });
 
   test('together with its supervisor leaves processes that clean finds and kills', async () => {
@@ -415,7 +415,7 @@ describe('a harness that is killed', () => {
     expect(cleaned.ended[0]!.processes.map(({ name }) => name).sort()).toEqual(['c1', 'n2']);
     await until(() => alive(run).length === 0, 'the end of the stopped');
     expect(existsSync(run.dataDirectory!)).toBe(false);
-    expect(formatCleanResult(clean(live()))).toEqual(['nothing to clean']);
+    expect(formatCleanResult(clean(live()))).toEqual([]);
   });
 });
 
@@ -459,7 +459,7 @@ describe('cleaning', () => {
   });
 
   test('finds nothing in an unused store', () =>
-    expect(formatCleanResult(clean(join(directory, 'nowhere')))).toEqual(['nothing to clean']));
+    expect(formatCleanResult(clean(join(directory, 'nowhere')))).toEqual([]));
 });
 
 test('a process is identified by its pid and start time', () => {
