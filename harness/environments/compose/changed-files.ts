@@ -28,10 +28,11 @@ function ignoreRules({ context, dockerfile }: Build): { readonly isException: bo
     .map((line) => ({ isException: line.startsWith('!'), pattern: patternOf(line.replace(/^!/, '')) }));
 }
 
-/** 0 if the file cannot be read. */
+/** 0 if the file cannot be read. `mv` and `cp -p` keep a file's modification time, but set its change time. */
 export function modifiedMs(path: string): number {
   try {
-    return statSync(path).mtimeMs;
+    const { mtimeMs, ctimeMs } = statSync(path);
+    return Math.max(mtimeMs, ctimeMs);
   } catch {
     return 0;
   }

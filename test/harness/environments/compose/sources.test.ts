@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
@@ -11,6 +11,9 @@ beforeEach(() => {
   context = mkdtempSync(join(tmpdir(), 'faultline-test-'));
 });
 afterEach(() => rmSync(context, { recursive: true }));
+
+/** In the future, because the change time of a file cannot be set. */
+const builtSeconds = Date.now() / 1000 + 86_400;
 
 function write(file: string, text: string, modifiedSeconds: number): void {
   const path = join(context, file);
@@ -37,10 +40,19 @@ test.each([
   write('Dockerfile', `FROM scratch\n${instruction}\n`, 100);
   write('.dockerignore', rules, 100);
   const [build] = buildsOf([['app', { build: { context } }]]);
-  const changed = () => changedSourceOf(build!, 200_000, join(context, 'store'));
+  const changed = () => changedSourceOf(build!, 1000 * builtSeconds, join(context, 'store'));
   expect(changed()).toBeUndefined();
-  write(file, '', 300);
+  write(file, '', builtSeconds + 1);
   expect(changed()).toBe(outdates ? join(context, file) : undefined);
+});
+
+test('a file that was replaced by an older one outdates the image', () => {
+  write('Dockerfile', 'FROM scratch\nCOPY src /app\n', 100);
+  const builtMs = statSync(join(context, 'Dockerfile')).ctimeMs;
+  const file = join(context, 'src/a.js');
+  do write('src/a.js', '', 100);
+  while (statSync(file).ctimeMs <= builtMs);
+  expect(changedSourceOf(buildsOf([['app', { build: { context } }]])[0]!, builtMs, join(context, 'store'))).toBe(file);
 });
 
 test('renames a built image for all services that run it, and builds bases first', () => {
