@@ -65,13 +65,15 @@ const matches = (text: string, pattern: RegExp): string[] => [
 const mentionsIn = perFile((path): Mentions => {
   const language = languageOf(path);
   const text = (language && language !== 'shell' && attempt(() => readFileSync(path, 'utf8'))) || '';
-  const paths = matches(text, /['"`]([\w@.-]{0,100}[./][\w@./-]{1,200})(?=['"`])/g);
+  // The second text has `'dist/main.js'` for `join(here, 'dist', 'main.js')`.
+  const texts = `${text}\n${text.replaceAll(/['"]\s{0,20}[,/]\s{0,20}['"]/g, '/')}`;
+  const paths = matches(texts, /['"`]([\w@.-]{0,100}[./][\w@./-]{1,200})(?=['"`])/g);
   if (language === 'python') return { language, paths, modules: pythonImports(text) };
   const imported = /\b(?:from|import|require|require_relative)[\s(]{0,20}['"`]([^'"`\s]{1,200})['"`]/g;
   return { language, paths, modules: matches(text, imported) };
 });
 
-function pythonImports(text: string): string[] {
+export function pythonImports(text: string): string[] {
   const statements = text.matchAll(/^[ \t]*(?:from[ \t]+([\w.]+)[ \t]+)?import[ \t]+(\([^)]*\)|.+)/gm);
   return [...statements].flatMap(([, from, names]) => {
     const prefix = from === undefined ? '' : from.replace(/\w$/, '$&.');

@@ -4,7 +4,7 @@ import { basename, delimiter, dirname, isAbsolute, join, relative, resolve, sep 
 import type { ProgramCommand } from '../../../system-under-test/contract/nodes.ts';
 import { firstLineOf } from '../../support/first-line.ts';
 import { attempt, isDirectory, isFile, isWithin } from './files.ts';
-import { isProgram, languageOf, moduleAt, pythonModulesAt } from './imports.ts';
+import { isProgram, languageOf, moduleAt, pythonImports, pythonModulesAt } from './imports.ts';
 import { expanded, simpleCommands } from './shell.ts';
 import { isCode, nearestWith } from './sources.ts';
 
@@ -34,7 +34,7 @@ const wrappers = oneOf(
   'exec env cross-env nice nohup setsid stdbuf taskset timeout time sudo npx bunx uv poetry pipenv bundle if then elif else while until do ! \\{',
 );
 const builders = oneOf(
-  'tsc esbuild swc babel webpack rollup rolldown tsup nest make cmake ninja go cargo rustc cc gcc g\\+\\+ clang clang\\+\\+ javac mvnw? gradlew? sbt lein mix zig swift stack cabal',
+  'tsc esbuild swc babel webpack rollup rolldown tsup nest cmake ninja go cargo rustc cc gcc g\\+\\+ clang clang\\+\\+ javac mvnw? gradlew? sbt lein mix zig swift stack cabal',
 );
 const buildFiles = ['package.json', 'go.mod', 'Cargo.toml', 'pom.xml', 'build.gradle', 'build.gradle.kts', 'Makefile'];
 const buildOutput = /^(.*?\/)?(dist|build|_build|out|target)(?=\/)/;
@@ -73,6 +73,7 @@ class Search {
     if (name === 'cd') this.#changeDirectory(args.at(-1) ?? '', scope);
     else if (packageManagers.test(name) || (javascript.test(name) && this.#namesScript(args, scope)))
       this.#packageScript(args, scope);
+    else if (name === 'make') this.#make(args, scope, isMain);
     else if (builders.test(name) || (name === 'dotnet' && /^(run|build)$/.test(args[0] ?? '')))
       this.#build(args, scope);
     else if (shells.test(name)) this.#shell(args, scope, isMain);
@@ -183,6 +184,11 @@ class Search {
   #javascript(args: readonly string[], scope: Scope): void {
     for (const [at, word] of args.entries()) {
       if (word.startsWith('-') || word === 'run') continue;
+      if (/^(-e|-p|--eval|--print)$/.test(args[at - 1] ?? '') && /['"`]/.test(word)) {
+        for (const [, name] of word.matchAll(/['"`](\.{0,2}\/[^'"`\s]+)['"`]/g))
+          this.#program(moduleAt(resolve(scope.directory, name!)), scope);
+        return;
+      }
       const paths = this.#paths(word, scope);
       const script = paths.map(moduleAt).find((path) => path !== undefined);
       this.#program(script ?? paths[0], scope);
@@ -190,13 +196,16 @@ class Search {
     }
   }
 
-  /** `python -m store.server`, `uvicorn store.server:app`. */
+  /** `python -m store.server`, `uvicorn store.server:app`, `python -c 'import store.server'`. */
   #python(args: readonly string[], scope: Scope): void {
     const searched = ['', 'src', ...(scope.variables.PYTHONPATH?.split(delimiter) ?? [])];
     for (const [at, word] of args.entries()) {
       const name = args[at - 1] === '-m' ? `${word}.__main__` : /^([\w.]+):[a-z_]/i.exec(word)?.[1];
-      for (const root of name === undefined ? [] : searched.map((one) => resolve(scope.directory, one)))
-        for (const path of pythonModulesAt(root, name!)) this.#program(path, { ...scope, directory: root });
+      const names = args[at - 1] === '-c' ? pythonImports(word.replaceAll(';', '\n')) : [];
+      if (name !== undefined) names.push(name);
+      for (const root of searched.map((one) => resolve(scope.directory, one)))
+        for (const path of names.flatMap((one) => pythonModulesAt(root, one)))
+          this.#program(path, { ...scope, directory: root });
     }
     this.#program(this.#paths(args.find((word) => !word.startsWith('-')) ?? '', scope).find(isFile), scope);
   }
@@ -222,6 +231,22 @@ class Search {
       this.#text(text, inner(), true);
       this.arguments(rest, inner());
     }
+  }
+
+  /** A target without prerequisites is a plain script, unless a variable such as `$(CC)` names a tool. It may run what was built earlier. */
+  #make(args: readonly string[], scope: Scope, isMain: boolean): void {
+    const makefile = join(scope.directory, 'Makefile');
+    const targets = args.filter((word) => !assignment.test(word) && !/^(-s|--silent)$/.test(word));
+    const rules = (attempt(() => readFileSync(makefile, 'utf8')) ?? '').matchAll(
+      /^([\w-]+):[ \t]*\r?\n((?:\t.*\r?\n)*\t.*)/gm,
+    );
+    const recipe = [...rules].find(([, target]) => target === targets.join(' '))?.[2];
+    const key = `${makefile}#${targets}`;
+    if (recipe !== undefined && !/^\t[@+-]*\$/m.test(recipe) && !this.#scripts.has(key)) {
+      this.#scripts.add(key);
+      this.#text(recipe.replaceAll(/^\t[@+-]*/gm, ''), { ...scope, variables: { ...scope.variables } }, isMain);
+    }
+    this.#build(args, scope);
   }
 
   #build(args: readonly string[], scope: Scope): void {

@@ -331,11 +331,10 @@ async function start(
   };
   const given = ((await command(context)) as readonly Json[]).flat();
   const [program, ...args] = given.filter((word) => word !== null).map(String);
-  return {
-    program: program!,
-    arguments: args,
-    environment: (await environment(context)) as Record<string, string>,
-  };
+  // A template that is a single expression keeps the type of its value.
+  const variables = Object.entries((await environment(context)) as Record<string, Json | undefined>);
+  const texts = variables.flatMap(([name, value]) => (value === undefined ? [] : [[name, String(value)]]));
+  return { program: program!, arguments: args, environment: Object.fromEntries(texts) };
 }
 
 const externalOf = ({ compiled, folder }: BoundFile, urls: readonly string[], surroundings: Context): External => ({

@@ -19,6 +19,7 @@ const files = {
   'dist/data.json': '{}',
   'dist/hook.cjs': '',
   'dist/unused.js': '',
+  'launch.cjs': "require(join(__dirname, 'dist', 'hook.cjs'));\n",
   'target/release/server': binary,
   'target/app.jar': 'PK',
   'target/classes/org/Main.class': 'class',
@@ -59,6 +60,12 @@ test.each<[string[], string[]]>([
   [['node', '--run', 'serve'], main],
   [['npm', '--prefix', 'api', 'start'], ['api/index.js']],
   [['npm', 'run', 'loop'], []],
+  [['node', '-e', 'require("./dist/b")'], main],
+  [
+    ['node', 'launch.cjs'],
+    ['launch.cjs', 'dist/hook.cjs'],
+  ],
+  [['python3', '-c', 'import sys; from store import __main__'], python],
   [
     ['bin/start', 'data'],
     ['bin/start', 'target/release/server'],
@@ -136,6 +143,17 @@ test('a package of the same repository is followed, and an installed one is not'
   const after = (name: string) => programsIn(writeProject({ [name]: 'changed' }, directory), ['node', 'main.js']);
   expect(after('node_modules/other/other.js')).toEqual(before);
   expect(after('packages/core/dist/core.js')).not.toEqual(before);
+});
+
+test.each([
+  ['run:\n\t@node dist/main.js $(PORT)\n', ['dist/main.js', 'sources in .']],
+  ['run:\r\n\techo\r\n\tnode dist/main.js\r\n', ['dist/main.js', 'sources in .']],
+  ['run: build\n\tnode dist/main.js\n', ['sources in .']],
+  ['run:\n\ttsc\n\tnode dist/main.js\n', ['sources in .']],
+  ['run:\n\t$(TSC)\n\tnode dist/main.js\n', ['sources in .']],
+])('make with %j depends on %j', (Makefile, names) => {
+  const directory = writeProject({ Makefile, 'dist/main.js': '' });
+  expect(programsIn(directory, ['make', 'run', 'PORT=1']).map(({ name }) => name)).toEqual(names);
 });
 
 test('every byte of a large file counts', () => {

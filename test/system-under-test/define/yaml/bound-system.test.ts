@@ -239,11 +239,11 @@ describe('a node', () => {
   test('is started by its command', async () => {
     const system = bound(`start:
   command: [it, '--me={{address}}:{{clientPort}}', '{{$join(nodes.peer, ",")}}', '{{directory}}']
-  environment: { NAME: '{{node}}' }\n${head}  read: { request: { path: / } }\n`);
+  environment: { NAME: '{{node}}', SIZE: '{{$count(nodes) * 0}}' }\n${head}  read: { request: { path: / } }\n`);
     expect(await system.processes!.command(launch)).toEqual({
       program: 'it',
       arguments: ['--me=10.0.0.2:80', '10.0.0.1:7,10.0.0.2:7', '/d'],
-      environment: { NAME: 'n2' },
+      environment: { NAME: 'n2', SIZE: '0' },
     });
     expect(system.processes!.fixedPorts).toBe('one');
   });
