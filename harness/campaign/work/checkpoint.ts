@@ -1,6 +1,7 @@
 /**
  * The finished units of a command that has not ended, in `store/.resume/KEY-ID.jsonl`. The first line is a header, and
- * each other line has one result or the state of the code. The file is removed when the command ends without an interruption.
+ * each other line has one result or the state of the code. The file is removed when the command ends without an
+ * interruption.
  */
 import { createHash, randomBytes } from 'node:crypto';
 import {

@@ -10,7 +10,8 @@ afterAll(() => folder.remove());
 
 function finishedIn(store: string): number {
   const directory = join(store, '.resume');
-  return readFileSync(join(directory, readdirSync(directory)[0]!), 'utf8').split('\n').length - 2;
+  const lines = readFileSync(join(directory, readdirSync(directory)[0]!), 'utf8').split('\n');
+  return lines.slice(0, -1).filter((line) => 'unit' in JSON.parse(line)).length;
 }
 
 const untilFinished = (store: string): Promise<void> =>
