@@ -94,7 +94,7 @@ export class Watcher {
   }
 }
 
-/** The fields that tell the kinds of message apart. */
+/** The fields that distinguish the kinds of message. */
 const kinds = ['created', 'events', 'progress', 'cancelled', 'ended'];
 
 function withOtherFields(parsed: WatcherMessage, given: Json): WatcherMessage {

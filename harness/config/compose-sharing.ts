@@ -71,7 +71,7 @@ function fixedName({ name: project, ...resources }: Resources, kind: 'volumes' |
 const storeUrl =
   /\b(?:postgres(?:ql)?|mysql|mariadb|mongodb(?:\+srv)?|rediss?|amqps?|nats)(?:\+\w+)?:\/\/(?:\S*@)?([\w.-]+)/;
 
-/** `resources` must come from a project name that the files cannot contain, so that derived names can be told from fixed ones. */
+/** `resources` must come from a project name that the files cannot contain, to distinguish derived names from fixed ones. */
 export function sharedBy(services: readonly (readonly [string, SharingService])[], resources: Resources): Shared[] {
   const aliasesOf = ({ networks = {} }: SharingService): string[] =>
     Object.values(networks).flatMap((network) => (network as { aliases?: string[] } | null)?.aliases ?? []);

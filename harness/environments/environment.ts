@@ -88,7 +88,7 @@ export interface RunningCluster {
   messageCounts?(): MessageCounts;
   /** Describes the messages of nodes that violated their protocol. */
   protocolErrors?(): readonly string[];
-  /** Identifies what the nodes run, such as their images, where the harness cannot tell from their start commands. */
+  /** Identifies what the nodes run, such as their images, if their start commands do not show it. */
   tested?(): readonly { readonly name: string; readonly digest: string }[];
   /** Doubts about what is tested, such as an outdated container. They are stored and shown with the verdict. */
   notes?(): readonly string[];

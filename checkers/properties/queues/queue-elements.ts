@@ -55,7 +55,7 @@ export class QueueElements {
   private readonly history: History;
   private readonly key: number;
   private readonly table = new ValueTable();
-  /** The value ids of the elements that are records, to tell them from deliveries. */
+  /** The value ids of the elements that are records, to distinguish them from deliveries. */
   private readonly enqueued = new Set<number>();
 
   constructor(

@@ -14,7 +14,7 @@ import { outputOf, placeOf } from '../common/operation-fields.ts';
 /** The operations that have failed if their `result` is false. For a dequeue, it means that the queue was empty. */
 export const refusable = ['enqueue', 'drain'];
 
-/** Null is no element, because a dequeue of it could not be told from an empty queue. @throws CannotCheck */
+/** Null is not an element, because dequeuing it would look like an empty queue. @throws CannotCheck */
 export function enqueuedBy(history: History, op: number): Value {
   const input = inputOf(history, op);
   const element = input === ABSENT ? null : history.values.get(input);

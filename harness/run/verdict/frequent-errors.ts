@@ -11,7 +11,7 @@ export function errorText(error: Value | undefined): string {
   return text.length <= maxErrorLength ? text : `${text.slice(0, maxErrorLength)}…`;
 }
 
-/** Errors that differ only in keys, ids and counts are alike. A status code near the start tells them apart. */
+/** Errors that differ only in keys, ids and counts are alike. A status code near the start distinguishes them. */
 const patternOf = (text: string): string =>
   `${/^\D{0,12}\b([1-5]\d\d)\b/.exec(text)?.[1]} ${text.replaceAll(/[\w.-]+/g, (word) => (/\d/.test(word) ? '#' : word))}`;
 
