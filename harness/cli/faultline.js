@@ -1,13 +1,10 @@
 #!/usr/bin/env node
 // Launches the CLI. An installed package runs its bundle, which needs Node 20.19 or later. A clone runs the TypeScript
 // sources, which need the pinned Node version. This file is plain JavaScript so that an old Node can load it.
+import { closeSync, existsSync } from 'node:fs';
 import module from 'node:module';
-
-// Unlike `import`, `require` does not load everything that a built-in module exports.
-const require = module.createRequire(import.meta.url);
-const { closeSync, existsSync } = require('node:fs');
-const { isatty } = require('node:tty');
-const { fileURLToPath } = require('node:url');
+import { isatty } from 'node:tty';
+import { fileURLToPath } from 'node:url';
 
 const at = (path) => fileURLToPath(new URL(path, import.meta.url));
 const sources = at('./main.ts');
@@ -22,7 +19,7 @@ process.once('exit', () => {
 });
 
 if (!existsSync(sources)) {
-  if (major > 20 || (major === 20 && minor >= 19)) await loadPackage();
+  if (major > 20 || (major === 20 && minor >= 19)) await load(at('../../dist/main.js'));
   else fail(`faultline needs Node 20.19 or later (this is ${process.version})`);
 } else if (major >= 24) {
   if (process.channel) {
@@ -34,7 +31,7 @@ if (!existsSync(sources)) {
   fail(`a clone of faultline needs Node 24 (this is ${process.version}): run npm ci in its directory first`);
 } else {
   // Not execa: any Node must be able to load this file.
-  const { spawn } = require('node:child_process');
+  const { spawn } = await import('node:child_process');
   // If this process is killed, the IPC channel closes and the child shuts down cleanly.
   const stdio = ['inherit', 'inherit', 'inherit', 'ipc'];
   const child = spawn(pinned, [fileURLToPath(import.meta.url), ...process.argv.slice(2)], { stdio });
@@ -42,12 +39,6 @@ if (!existsSync(sources)) {
   child.on('exit', (code, signal) => {
     process.exitCode = code ?? (signal === null ? 3 : 128);
   });
-}
-
-async function loadPackage() {
-  const quick = process.argv[2] === 'check' ? require('../../dist/quick-check.cjs') : undefined;
-  if (quick?.canCheckQuickly(process.argv.slice(2), process.cwd())) quick.checkQuickly();
-  else await load(at('../../dist/main.js'));
 }
 
 /** Type stripping and compilation take half the time of a short command. Node 20 has no compile cache. */

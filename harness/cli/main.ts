@@ -1,4 +1,4 @@
-import type { Argv } from 'yargs';
+import yargs, { type Argv } from 'yargs';
 import { configIn } from '../config/find.ts';
 import { isSimulated } from '../environments/simulated/is-simulated.ts';
 import { describeDiskError } from '../support/disk-errors.ts';
@@ -10,7 +10,6 @@ import { type CommandEntry, commands } from './commands.ts';
 import { Exit } from './exit.ts';
 import { commandUsage, mainUsage } from './help.ts';
 import { normaliseArguments } from './normalise-arguments.ts';
-import { parsePlainArguments } from './plain-arguments.ts';
 import { resolveRepeatedOptions } from './repeated-options.ts';
 
 class ParseError extends Error {}
@@ -21,27 +20,11 @@ const usagePlaceholder = '<usage>';
 const exit = new Exit(reportError);
 const given = process.argv.slice(2);
 const width = process.stdout.columns || 80;
-/** Not awaited here, because this module is also built as CommonJS. */
-export const finished = main();
-
-async function main(): Promise<void> {
-  try {
-    exit.finish(await (isMaelstromRun() ? runMaelstrom() : runCommand()));
-  } catch (error) {
-    exit.fail(error instanceof ParseError ? await adviceOn(error) : error);
-  }
-}
-
-/** The advice may come from another bundle, which has its own error classes. */
-async function adviceOn({ message }: ParseError): Promise<UsageError> {
-  const { explainUsageError } = await import('./advice.ts');
-  return new UsageError((await explainUsageError(given, message)).message);
-}
-
-async function runCommand(): Promise<number> {
-  const check = given[0] === 'check' ? commands.find(({ usage }) => usage.startsWith('check ')) : undefined;
-  const plain = check && parsePlainArguments(await check.load(), 'file', given.slice(1));
-  return check && plain ? execute(check, plain) : parseAndExecute();
+try {
+  exit.finish(await (isMaelstromRun() ? runMaelstrom() : runCommand()));
+} catch (error) {
+  const isParseError = error instanceof ParseError;
+  exit.fail(isParseError ? await (await import('./advice.ts')).explainUsageError(given, error.message) : error);
 }
 
 async function execute({ hasVerdict, load }: CommandEntry, args: Args): Promise<number> {
@@ -58,8 +41,7 @@ async function execute({ hasVerdict, load }: CommandEntry, args: Args): Promise<
   return run(settled);
 }
 
-async function parseAndExecute(): Promise<number> {
-  const { default: yargs } = await import('yargs');
+async function runCommand(): Promise<number> {
   // `--help` and `--version` run no command.
   let result: number = exitCodes.pass;
   let usageText = (): string => mainUsage(width);
@@ -81,7 +63,6 @@ async function parseAndExecute(): Promise<number> {
     .fail((message, error) => {
       throw error ?? new ParseError(message.replaceAll(/\s*\n\s*/g, ' '));
     });
-  skipHelpCache(parser);
   for (const entry of commands) {
     const { usage, load } = entry;
     const options = async (argv: Argv) => {
@@ -97,12 +78,6 @@ async function parseAndExecute(): Promise<number> {
     if (output !== '') console.log(output.replace(usagePlaceholder, usageText));
   });
   return result;
-}
-
-/** Before it runs a command, yargs formats its help, in case the command prints it. Ours never do. */
-function skipHelpCache(parser: Argv): void {
-  const internals = parser as unknown as { getInternalMethods(): { getUsageInstance(): object } };
-  Object.assign(internals.getInternalMethods().getUsageInstance(), { cacheHelpMessage: () => undefined });
 }
 
 /** Maelstrom's command line has its own syntax, so yargs only prints its help. */

@@ -10,7 +10,6 @@ import { loadBundle, pageNames } from '../report/bundle.ts';
 import { pageFile } from '../report/shipped-bundle.ts';
 import { root } from '../support/installation.ts';
 import { buildRecord, commitOfClone } from '../support/version.ts';
-import { writeCheckScript } from './check-script.ts';
 import { licensesOf } from './licenses.ts';
 import { bundlerOptions } from './options.ts';
 import { programs } from './programs.ts';
@@ -21,7 +20,6 @@ const bundle = await rolldown({
   ...bundlerOptions,
   input: {
     main: 'harness/cli/main.ts',
-    advice: 'harness/cli/advice.ts',
     index: 'harness/api/index.ts',
     vitest: 'harness/api/vitest.ts',
     checkers: 'checkers/index.ts',
@@ -30,7 +28,6 @@ const bundle = await rolldown({
 });
 rmSync(directory, { recursive: true, force: true });
 const { output } = await bundle.write({ dir: directory, format: 'esm', chunkFileNames: '[name]-[hash].js' });
-await writeCheckScript(directory);
 const modules = output.flatMap((file) => (file.type === 'chunk' ? file.moduleIds : []));
 writeFileSync(join(directory, 'licenses.txt'), licensesOf(modules));
 for (const page of pageNames) writeFileSync(join(directory, pageFile(page)), JSON.stringify(await loadBundle(page)));

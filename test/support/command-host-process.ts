@@ -21,6 +21,6 @@ process.on('message', async ({ directory, words }: CommandRequest) => {
   process.chdir(directory);
   process.argv.splice(2, Number.POSITIVE_INFINITY, ...words);
   // A new URL makes the module run again.
-  await (await import(`../../harness/cli/main.ts?${++commands}`)).finished;
+  await import(`../../harness/cli/main.ts?${++commands}`);
   process.send!({ code: Number(process.exitCode), ...output } satisfies CommandResult);
 });

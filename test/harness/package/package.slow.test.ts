@@ -1,14 +1,5 @@
 import { execFile, execFileSync } from 'node:child_process';
-import {
-  appendFileSync,
-  cpSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
+import { appendFileSync, cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
@@ -54,6 +45,9 @@ function stdoutOf(node: string, args: readonly string[], exitCode: number): Prom
   });
 }
 
+const call = (f: string, value: number) =>
+  ['invoke', 'ok'].map((type) => `${JSON.stringify({ process: 0, type, f, value })}\n`).join('');
+
 describe.concurrent.each(nodes)('a package that was installed in an empty directory, under %s', (node) => {
   const run = (...args: string[]) => stdoutOf(node, args, 0);
   const faultline = (...args: string[]) => run(launcher, ...args);
@@ -82,22 +76,12 @@ describe.concurrent.each(nodes)('a package that was installed in an empty direct
     expect(await summaryOf('2')).toMatchObject({ verdict: 'pass', digest: (await summaryOf('1')).digest });
   });
 
-  test('checks a file from its code cache as the whole CLI does, and recovers from a bad cache', async () => {
+  test('checks a compressed file, and explains a usage error', async () => {
     const file = `stale-${nodes.indexOf(node)}.jsonl.gz`;
-    const call = (f: string, value: number) =>
-      ['invoke', 'ok'].map((type) => `${JSON.stringify({ process: 0, type, f, value })}\n`).join('');
     writeFileSync(join(directory, file), gzipSync(call('write', 1) + call('write', 2) + call('read', 1)));
-    const check = async (...args: string[]) =>
-      (await stdoutOf(node, [launcher, 'check', '--model', 'register', ...args], 1)).replace(/[\d.]+ m?s\b/, '');
-    const expected = await check('--', file);
-    expect([await check(file), await check(file, '--junit', `${file}.xml`)]).toEqual([expected, expected]);
-    const caches = join(directory, 'node_modules/faultline/node_modules/.cache/faultline/compile');
-    const version = (await run('--version')).trim();
-    const cache = join(caches, readdirSync(caches).find((name) => name.includes(`.cjs-${version}-`))!);
-    writeFileSync(cache, 'not a cache');
-    expect(await check(file)).toBe(expected);
-    expect(statSync(cache).size).toBeGreaterThan(100_000);
-    await stdoutOf(node, [launcher, 'check', file, '--model', 'register', '--jsno'], 64);
+    const check = [launcher, 'check', file, '--model', 'register'];
+    expect(await stdoutOf(node, check, 1)).toMatch(/^violation/);
+    await expect(run(...check, '--jsno')).rejects.toThrow(/got 64[\s\S]*--json/);
   });
 
   test('is a library', async () => {
@@ -124,8 +108,6 @@ describe.concurrent('the installed package on Node 20, in threads and in command
 
   test('check --follow finds a violation that is appended while it waits', async () => {
     const path = join(directory, 'growing.jsonl');
-    const call = (f: string, value: number) =>
-      ['invoke', 'ok'].map((type) => `${JSON.stringify({ process: 0, type, f, value })}\n`).join('');
     writeFileSync(path, call('write', 1) + call('read', 1));
     const following = faultline(1, 'check', '--follow', path, '--model', 'register');
     const appending = setInterval(() => appendFileSync(path, call('read', 2)), 1000);
