@@ -1,9 +1,7 @@
-import type { ClientRequest, IncomingMessage } from 'node:http';
-import type { Duplex } from 'node:stream';
+import type { IncomingMessage } from 'node:http';
 import type { StreamMessage, StreamRequest, StreamResponse, Tls } from '../../system-under-test/contract/http.ts';
 import { bodyOf, checkSize, jsonLines, serverSentEvents } from './stream-formats.ts';
 import type { StreamOptions } from './transport.ts';
-import { handshake, sendJson, webSocketMessages } from './websocket.ts';
 
 interface Target {
   readonly host: string;
@@ -19,30 +17,16 @@ const keepAliveMs = 1000;
  * The names of the request's headers must be in lower case.
  */
 export async function openStream(
-  { host, port, tls }: Target,
+  target: Target,
   request: StreamRequest,
   { timeoutMs, signal }: StreamOptions,
 ): Promise<StreamResponse> {
   signal.throwIfAborted();
-  const { method, path, format, send = [] } = request;
-  const upgrade = format === 'websocket' ? handshake() : undefined;
-  const body = upgrade === undefined ? contentOf(request) : undefined;
-  const headers = {
-    ...(format === 'sse' && { accept: 'text/event-stream', 'cache-control': 'no-cache' }),
-    ...(body !== undefined && { 'content-length': Buffer.byteLength(body) }),
-    connection: 'keep-alive',
-    ...request.headers,
-    ...upgrade?.headers,
-  };
-  const options = { host: host.replace(/^\[(.*)\]$/, '$1'), port, method, path, headers, agent: false };
-  const outgoing = tls
-    ? process.getBuiltinModule('node:https').request({ ...options, ca: tls.ca, cert: tls.certificate, key: tls.key })
-    : process.getBuiltinModule('node:http').request(options);
-  let socket: Duplex | undefined;
+  const { format } = request;
+  const connection = new AbortController();
   const close = (): void => {
     signal.removeEventListener('abort', close);
-    outgoing.destroy();
-    socket?.destroy();
+    connection.abort();
   };
   signal.addEventListener('abort', close);
   let isLate = false;
@@ -51,17 +35,11 @@ export async function openStream(
     close();
   }, timeoutMs);
   try {
-    let response: IncomingMessage;
-    [response, socket] = await responseTo(outgoing, body);
+    const [response, messages] = await responseTo(target, request, connection.signal);
     response.socket.setKeepAlive(true, keepAliveMs);
     const head = { status: response.statusCode!, headers: response.headers as Record<string, string>, body: undefined };
-    if (socket !== undefined) {
-      if (upgrade === undefined || response.headers['sec-websocket-accept'] !== upgrade.accept)
-        throw new Error('bad-response: status 101 without the expected Sec-WebSocket-Accept');
-      for (const value of send) sendJson(socket, value);
-      return { ...head, messages: closing(webSocketMessages(socket), close) };
-    }
-    if (upgrade === undefined && head.status >= 200 && head.status < 300) {
+    if (messages !== undefined) return { ...head, messages: closing(messages, close) };
+    if (format !== 'websocket' && head.status >= 200 && head.status < 300) {
       const type = response.headers['content-type'];
       if (format === 'sse' && head.status !== 204 && !/^text\/event-stream\s*(;|$)/i.test(type ?? ''))
         throw new Error(`bad-response: expected the content type text/event-stream, got ${type ?? 'none'}`);
@@ -82,19 +60,36 @@ export async function openStream(
 const contentOf = ({ send, text, body }: StreamRequest): string | undefined =>
   send?.map((value) => `${JSON.stringify(value)}\n`).join('') ?? text ?? JSON.stringify(body);
 
-/** Includes the socket if the server switches protocols. */
-const responseTo = (outgoing: ClientRequest, body: string | undefined): Promise<[IncomingMessage, Duplex?]> =>
-  new Promise((resolve, reject) => {
-    outgoing.on('error', reject);
-    outgoing.on('response', (response) => resolve([response]));
-    outgoing.on('upgrade', (response, socket, early) => {
-      // The reader gets the error too, but may not have started.
-      socket.on('error', reject);
-      if (early.length > 0) socket.unshift(early);
-      resolve([response, socket]);
-    });
-    outgoing.end(body);
+/** Includes the messages if the server accepts a WebSocket. The signal closes the connection. */
+async function responseTo(
+  { host, port, tls }: Target,
+  request: StreamRequest,
+  signal: AbortSignal,
+): Promise<[IncomingMessage, AsyncIterable<StreamMessage>?]> {
+  const { method, path, format, send = [] } = request;
+  const address = host.replace(/^\[(.*)\]$/, '$1');
+  const options = { ca: tls?.ca, cert: tls?.certificate, key: tls?.key };
+  if (format === 'websocket') {
+    const { openWebSocket } = await import('./websocket.ts');
+    const origin = `${tls ? 'wss' : 'ws'}://${address.includes(':') ? `[${address}]` : address}:${port}`;
+    return openWebSocket(origin + path.replace(/^\/?/, '/'), { ...options, headers: request.headers }, send, signal);
+  }
+  const body = contentOf(request);
+  const headers = {
+    ...(format === 'sse' && { accept: 'text/event-stream', 'cache-control': 'no-cache' }),
+    ...(body !== undefined && { 'content-length': Buffer.byteLength(body) }),
+    connection: 'keep-alive',
+    ...request.headers,
+  };
+  const http = tls ? process.getBuiltinModule('node:https') : process.getBuiltinModule('node:http');
+  const outgoing = http.request({ ...options, host: address, port, method, path, headers, agent: false });
+  signal.addEventListener('abort', () => outgoing.destroy());
+  return new Promise((resolve, reject) => {
+    outgoing.on('error', reject).on('response', (response) => resolve([response]));
+    // After an unrequested upgrade, this is the only event.
+    outgoing.on('close', () => reject(new Error('reset'))).end(body);
   });
+}
 
 async function wholeText(response: IncomingMessage): Promise<string> {
   const chunks: Buffer[] = [];
@@ -124,6 +119,7 @@ const routineErrors: Readonly<Record<string, string>> = {
   ETIMEDOUT: 'timeout',
   EHOSTUNREACH: 'unreachable',
   ENETUNREACH: 'unreachable',
+  WS_ERR_UNSUPPORTED_MESSAGE_LENGTH: 'too-large',
 };
 
 /** Routine network errors get the names that they have for other requests. */

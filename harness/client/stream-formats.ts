@@ -56,7 +56,10 @@ export async function* jsonLines(chunks: AsyncIterable<Buffer>): AsyncGenerator<
   }
 }
 
-/** HTML Standard, 9.2.6, except that invalid UTF-8 is an error. `retry` is ignored: the caller reconnects. */
+/**
+ * HTML Standard, 9.2.6, except that invalid UTF-8 is an error. `retry` is ignored: the caller reconnects.
+ * eventsource-parser 3.1.1 would drop an `id` without data, and delay an event that ends with a carriage return.
+ */
 export async function* serverSentEvents(chunks: AsyncIterable<Buffer>): AsyncGenerator<StreamMessage> {
   let data: string[] = [];
   let [event, id, bytes, isFirst] = ['', '', 0, true];

@@ -1,9 +1,8 @@
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { temporaryBeside } from '../store/atomic-file.ts';
-import { withFileLock } from '../store/file-lock.ts';
+import { writeFileAtomic } from '../store/atomic-file.ts';
 
 /** A page's JavaScript and CSS, each self-contained. */
 export interface Bundle {
@@ -34,27 +33,19 @@ export const pageNames = Object.keys(pages) as PageName[];
 
 /**
  * Returns a page's bundle from the cache, which `npm ci` fills, or builds it. The cache is keyed by a digest of the
- * sources, so a report never embeds an outdated page.
+ * sources, so a report never embeds an outdated page. Concurrent builds are safe, so there is no lock.
  */
 export async function loadBundle(page: PageName, cache = join(caches, page)): Promise<Bundle> {
   const file = join(cache, `${await sourceDigest(page)}.json`);
-  if (!existsSync(file)) {
-    await mkdir(cache, { recursive: true });
-    await withFileLock(`${file}.lock`, async () => {
-      if (!existsSync(file)) await store(cache, file, await build(page));
-    });
-  }
-  return JSON.parse(await readFile(file, 'utf8')) as Bundle;
-}
-
-async function store(cache: string, file: string, bundle: Bundle): Promise<void> {
-  const temporary = temporaryBeside(file);
-  await writeFile(temporary, JSON.stringify(bundle));
-  await rename(temporary, file);
+  if (existsSync(file)) return JSON.parse(await readFile(file, 'utf8')) as Bundle;
+  const bundle = await build(page);
+  await mkdir(cache, { recursive: true });
+  await writeFileAtomic(file, JSON.stringify(bundle));
   for (const name of await readdir(cache)) {
-    // Remove outdated bundles only. Locks and temporary files belong to other processes.
+    // Remove outdated bundles only. Temporary files belong to other processes.
     if (name.endsWith('.json') && join(cache, name) !== file) await rm(join(cache, name), { force: true });
   }
+  return bundle;
 }
 
 /**

@@ -6,6 +6,7 @@ let counter = 0;
 /**
  * Writes a file atomically by syncing a temporary file and renaming it. Readers see the old or the new contents, never
  * a part, even after a crash. Concurrent writers are safe; the last rename wins.
+ * write-file-atomic 7.0.1 ignores a short write, so on a full disk it would install a truncated file.
  */
 export async function writeFileAtomic(path: string, contents: string | Uint8Array): Promise<void> {
   const temporary = temporaryBeside(path);

@@ -75,7 +75,7 @@ async function open(
 const ok = 'HTTP/1.1 200 OK\r\n\r\n';
 
 function upgrade(head: string): string {
-  const key = /sec-websocket-key: (\S+)/.exec(head)![1];
+  const key = /sec-websocket-key: (\S+)/i.exec(head)![1];
   const accept = createHash('sha1').update(`${key}258EAFA5-E914-47DA-95CA-C5AB0DC85B11`).digest('base64');
   return `HTTP/1.1 101 OK\r\nconnection: upgrade\r\nupgrade: websocket\r\nsec-websocket-accept: ${accept}\r\n\r\n`;
 }
@@ -102,6 +102,7 @@ describe('connections', () => {
     await expect(open({ format: 'sse' }, (socket) => socket.end(ok))).rejects.toThrow('text/event-stream, got none');
     const wrongKey = upgrade('sec-websocket-key: other');
     await expect(open({ format: 'websocket' }, (socket) => socket.end(wrongKey))).rejects.toThrow('Accept');
+    await expect(open({}, (socket) => socket.write(wrongKey))).rejects.toThrow('reset');
   });
 
   test.each(['json-lines', 'websocket'] as const)(
@@ -122,6 +123,20 @@ describe('connections', () => {
       await vi.waitFor(() => expect(server.destroyed).toBe(true), 30_000);
     },
   );
+
+  test('a WebSocket times out, ends at a close frame, and limits the size of a message', async () => {
+    await expect(open({ format: 'websocket' }, () => undefined, 50)).rejects.toThrow('timeout');
+    const headers = { 'Sec-WebSocket-Protocol': 'v2, v1' };
+    const receive = async (...frames: Buffer[]) => {
+      const { messages } = await open({ format: 'websocket', headers }, (socket, head) => {
+        const response = upgrade(head).replace('\r\n', '\r\nsec-websocket-protocol: v1\r\n');
+        socket.write(Buffer.concat([Buffer.from(response), ...frames]));
+      });
+      return all(messages);
+    };
+    expect(await receive(frame(0x82, '1'), frame(0x81, '2'), frame(0x88, ''))).toEqual([{ body: 1 }, { body: 2 }]);
+    await expect(receive(Buffer.of(0x81, 127, 0, 0, 0, 0, 2, 0, 0, 1))).rejects.toThrow('too-large');
+  });
 
   test('a WebSocket joins fragments, answers pings, and drops a truncated message', async () => {
     const horse = Buffer.from('"🐎"');
