@@ -141,7 +141,7 @@ async function decide(begun: RunningCheck, pace: TimeSlicer, call: CheckCall): P
     const why = describeError(error, begun.history);
     await help.dismiss(why);
     for (const attempt of begun.attempts) attempt.abandon(why);
-    explained = 0;
+    if (explained !== false) explained = 0;
   } finally {
     await help.dismiss('cancelled');
   }
@@ -209,7 +209,7 @@ class OnDemandWorkers {
 async function explain(
   begun: RunningCheck,
   pace: TimeSlicer,
-  explained: number | undefined,
+  explained: CheckOptions['explain'],
 ): Promise<LinearizabilityResult> {
   const options = explained === undefined ? begun.options : { ...begun.options, explain: explained };
   try {

@@ -34,6 +34,9 @@ export class LimitReached extends Error {
 const gaugeEveryMs = 2;
 const gaugeEveryCalls = 16;
 
+/** Reading the resident set size is slow, so it is skipped until the process could have reached the limit. */
+const maxGrowthBytesPerMs = 32 * 2 ** 20;
+
 /** Memory reserved for garbage, the young generation and untracked allocations: a share of the limit, with a cap. */
 const slackShare = 0.08;
 const maxSlackBytes = 64 * 2 ** 20;
@@ -56,6 +59,7 @@ export class Limits {
   private steps: number;
   private shareBytes = Number.POSITIVE_INFINITY;
   private gaugeAt = Number.NEGATIVE_INFINITY;
+  private residentAt = Number.NEGATIVE_INFINITY;
   private calls = 0;
 
   constructor(options: LimitOptions) {
@@ -121,7 +125,7 @@ export class Limits {
     if (this.steps <= 0) return 'out of steps';
     if (at !== undefined && at >= this.deadline) return 'out of time';
     if (this.options.cancelled?.()) return 'cancelled';
-    return this.gaugeIsDue(at) ? this.memoryExceeded() : undefined;
+    return this.gaugeIsDue(at) ? this.memoryExceeded(at) : undefined;
   }
 
   /** @throws LimitReached */
@@ -137,12 +141,16 @@ export class Limits {
     return true;
   }
 
-  private memoryExceeded(): string | undefined {
+  private memoryExceeded(at: number | undefined): string | undefined {
     const { memoryUsed, heapFull } = this.options;
     if (this.bytesAtStart > this.limitBytes) {
       return `out of memory: ${megabytes(this.bytesAtStart)} MB were in use before the check began, history included`;
     }
-    if (memoryUsed !== undefined && memoryUsed() > this.limitBytes) return 'out of memory';
+    if (memoryUsed !== undefined && (at === undefined || at >= this.residentAt)) {
+      const free = this.limitBytes - memoryUsed();
+      if (free < 0) return 'out of memory';
+      this.residentAt = (at ?? 0) + free / maxGrowthBytesPerMs;
+    }
     return heapFull?.() ? 'out of memory: the JavaScript heap is full' : undefined;
   }
 }

@@ -38,8 +38,12 @@ export interface LinearizabilityOptions extends LimitOptions {
   readonly vacuous?: 'undecided' | 'pass';
   /** Also return a linearization for each key. */
   readonly linearizations?: boolean;
-  /** How many violations are shrunk and explained in full; the others are explained in brief. Default: 20. */
-  readonly explain?: number;
+  /**
+   * How many violations are shrunk and explained in full; the others are explained in brief. Default: 20.
+   *
+   * `false` is the fastest: the verdict is the same, each violation has only one sentence, and `affected` is missing.
+   */
+  readonly explain?: number | false;
   /** The maximum number of operations that `affected` lists per kind of anomaly. Default: 10 000. */
   readonly affectedMax?: number;
   /** Decide every key by search, even if a faster procedure applies. Useful for comparing the two. */
@@ -196,7 +200,7 @@ export function* conclude(running: RunningCheck): InSteps<LinearizabilityResult>
   const violated = attempts.some(({ outcome }) => outcome?.kind === 'illegal');
   if (refusal !== undefined && !violated) return refusedResult(refusal);
   let perKey: KeyResult[] = [];
-  const first = options.explain === 0 ? undefined : yield* provenFirst(attempts, shared);
+  const first = options.explain === 0 || options.explain === false ? undefined : yield* provenFirst(attempts, shared);
   const explainer = new Explainer(shared, options);
   const firstResult = first && (yield* resultOf(first, explainer, options));
   const anomalies = new AnomalyCollector();
@@ -206,7 +210,8 @@ export function* conclude(running: RunningCheck): InSteps<LinearizabilityResult>
       firstResult !== undefined && attempt === first ? firstResult : yield* resultOf(attempt, explainer, options);
     const problem = result.kind === 'pass' ? unrecognized.get(attempt.subproblem.part.key) : undefined;
     perKey.push(problem === undefined ? result : asUndecided(result, problem));
-    if (result.kind === 'violation') anomalies.add(attempt.subproblem, result.explanation.operation);
+    if (result.kind === 'violation' && options.explain !== false)
+      anomalies.add(attempt.subproblem, result.explanation.operation);
   }
   const legal = perKey.every(({ kind }) => kind === 'pass');
   const vacuity = legal && options.vacuous !== 'pass' ? vacuityOf(history, model, attempts, shared) : undefined;

@@ -1,6 +1,7 @@
 import type { History } from '../history/history.ts';
 import type { AnyModel } from '../models/model.ts';
 import type { Part } from './part.ts';
+import type { ClassTable } from './search/class-table.ts';
 
 /** One part of a history, with the model and initial state against which it is checked. */
 export interface Subproblem {
@@ -9,6 +10,8 @@ export interface Subproblem {
   readonly model: AnyModel;
   /** The model's initial state, unless the caller supplied another. */
   readonly initial: unknown;
+  /** A table that the subproblems derived from this one may share. See `ClassTable.of`. */
+  readonly classes?: ClassTable;
 }
 
 /** The decision on a subproblem, with its evidence. Operations are identified by their number in the part. */

@@ -7,6 +7,8 @@ export type Progress = 'found' | 'none' | 'paused';
 /** Sentinel row: the process has no operations left. */
 const END = -1;
 
+const lastRank = 0x7fffffff;
+
 interface Frame {
   readonly depth: number;
   /** The processes whose next operation may be performed. */
@@ -21,7 +23,7 @@ interface Frame {
  * An indeterminate operation is the last of its process, so stopping before it omits it.
  *
  * A pure observer is applied as soon as it is at the front of its process and legal. It changes no state, so it can be
- * moved to the front of any completion. Moves that make a waiting operation legal are tried first.
+ * moved to the front of any completion.
  *
  * Time and memory O(n^p · states) for p processes: exponential only in their number.
  */
@@ -36,6 +38,8 @@ export class Interleaving {
   private readonly processes: number;
   private readonly fronts: Int32Array;
   private readonly states: Int32Array;
+  /** Scratch space of `moves`, by process. */
+  private readonly ranks: Int32Array;
   private readonly visited: TupleTable;
   private readonly frames: Frame[] = [];
   /** Pairs: the process that moved, and the state that its object was in. */
@@ -49,6 +53,7 @@ export class Interleaving {
     this.transitions = transitions;
     this.processes = programs.starts.length - 1;
     this.fronts = programs.starts.slice(0, this.processes);
+    this.ranks = new Int32Array(this.processes);
     this.states = new Int32Array(programs.objectCount).fill(transitions.initial);
     this.visited = new TupleTable(this.processes + programs.objectCount);
     this.remaining = programs.definite.reduce((sum, definite) => sum + definite, 0);
@@ -107,33 +112,37 @@ export class Interleaving {
     return fresh;
   }
 
-  /** The moves from here, the best last. */
+  /**
+   * The moves from here, the best last. Most histories are nearly linearizable, so the best move performs or unblocks
+   * the definite operation that was invoked first.
+   */
   private moves(): number[] {
-    const good: number[] = [];
-    const rest: number[] = [];
+    const { ops, classOf, objects, definite } = this.programs;
+    const { ranks, transitions } = this;
+    const legal: number[] = [];
+    const blocked: number[] = [];
     for (let process = 0; process < this.processes; process++) {
       const row = this.front(process);
       if (row === END) continue;
-      const next = this.nextState(row);
-      if (next !== REFUSED) (this.helps(row, next) ? good : rest).push(process);
+      if (this.nextState(row) !== REFUSED) legal.push(process);
+      else if (definite[row] === 1) blocked.push(row);
     }
-    return [...rest, ...good];
+    for (const process of legal) {
+      const moved = this.fronts[process]!;
+      const next = this.nextState(moved);
+      let first = definite[moved] === 1 ? ops[moved]! : lastRank;
+      for (const row of blocked) {
+        if (ops[row]! >= first || objects[row] !== objects[moved]) continue;
+        if (transitions.step(next, classOf[row]!) !== REFUSED) first = ops[row]!;
+      }
+      ranks[process] = first;
+    }
+    return legal.sort((a, b) => ranks[b]! - ranks[a]! || ops[this.fronts[b]!]! - ops[this.fronts[a]!]!);
   }
 
   private nextState(row: number): number {
     const { classOf, objects } = this.programs;
     return this.transitions.step(this.states[objects[row]!]!, classOf[row]!);
-  }
-
-  /** Whether `state` would unblock another process that is waiting on the same object. */
-  private helps(moved: number, state: number): boolean {
-    const { classOf, objects } = this.programs;
-    for (let process = 0; process < this.processes; process++) {
-      const row = this.front(process);
-      if (row === END || row === moved || objects[row] !== objects[moved]) continue;
-      if (this.nextState(row) === REFUSED && this.transitions.step(state, classOf[row]!) !== REFUSED) return true;
-    }
-    return false;
   }
 
   private nextMove(): boolean {

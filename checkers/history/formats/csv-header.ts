@@ -92,7 +92,7 @@ export function findHeader(prefix: string): Header | undefined {
   const declared = /^"?sep=(.)/i.exec(lines[0] ?? '')?.[1];
   for (const [at, line] of lines.entries()) {
     const separator = (declared === undefined ? separators : [declared, ...separators]).find(
-      (each) => line.length < 4096 && countColumns(line.split(each)) >= 3,
+      (each) => line.length < 4096 && line.includes(each) && countColumns(line.split(each)) >= 3,
     );
     if (separator !== undefined) return { line: at + 1, separator };
   }

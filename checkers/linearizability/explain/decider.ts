@@ -1,5 +1,6 @@
 import { stepsPerSlice } from '../attempt.ts';
 import { LimitReached, type Limits } from '../limits.ts';
+import { registerBeam } from '../monitors/register/beam.ts';
 import type { Decision, Procedure, Subproblem } from '../procedure.ts';
 import { ClassTable } from '../search/class-table.ts';
 import { allReductions, type Reductions } from '../search/reductions.ts';
@@ -20,8 +21,8 @@ export interface PreparedSearch {
 export function prepareSearch(
   subproblem: Subproblem,
   reductions: Reductions = allReductions,
+  classes: ClassTable = new ClassTable(subproblem.model, subproblem.history),
 ): PreparedSearch | undefined {
-  const classes = new ClassTable(subproblem.model, subproblem.history);
   const classOf = classes.classify(subproblem.part, reductions);
   if ('kind' in classOf) return undefined;
   const window = windowOf(subproblem.part, classOf);
@@ -134,7 +135,7 @@ export class Decider {
   }
 
   private *bySearch(subproblem: Subproblem): InSteps<boolean> {
-    const prepared = prepareSearch(subproblem);
+    const prepared = prepareSearch(subproblem, allReductions, ClassTable.of(subproblem));
     yield;
     return prepared !== undefined && (yield* this.search(prepared)).end === 'stuck';
   }
@@ -144,6 +145,8 @@ export class Decider {
     yield;
     try {
       for (const procedure of this.procedures) {
+        // On short shrink candidates the search is faster: the beam tries every subset of the indeterminate operations.
+        if (procedure === registerBeam && subproblem.classes !== undefined) continue;
         const decision = procedure.decide(subproblem, this.limits.checkpoint);
         yield;
         if (decision !== undefined) return decision;

@@ -95,7 +95,7 @@ const timeShare = 0.5;
 
 export interface ExplainOptions extends Pick<LimitOptions, 'cancelled'> {
   /** The number of parts to explain in full. Default: 20. */
-  readonly explain?: number;
+  readonly explain?: number | false;
 }
 
 /** How many parts of one check were explained in full, and how long that took. */
@@ -118,7 +118,8 @@ export function* explain(
   const spent = spentBy.get(shared) ?? { parts: 0, ms: 0 };
   spentBy.set(shared, spent);
   const { limits } = shared;
-  if (spent.parts++ >= max || limits.exceeded() !== undefined) return explainBriefly(attempt.subproblem, illegal);
+  if (spent.parts++ >= Number(max) || limits.exceeded() !== undefined)
+    return explainBriefly(attempt.subproblem, illegal);
   const startedMs = limits.now?.() ?? 0;
   const ms = Math.min(maxTotalMs - spent.ms, limits.msLeft * timeShare) / 3;
   const explained = yield* unlessCancelled(cancelled, explainFully(attempt, illegal, shared, ms));

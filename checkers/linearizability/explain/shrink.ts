@@ -1,4 +1,5 @@
 import type { Subproblem } from '../procedure.ts';
+import { ClassTable } from '../search/class-table.ts';
 import type { InSteps } from '../turns.ts';
 import type { Decider } from './decider.ts';
 import { classified, type Laws } from './laws/laws.ts';
@@ -29,6 +30,9 @@ const startDistance = 4;
 /** Truncation is tried again if more definite operations than this remain, or more than twice as many in total. */
 const maxSimpleSize = 3;
 
+/** Candidates share one class table, unless it might be so large that each test would pay for it. */
+const maxOpsForSharedClasses = 500;
+
 /**
  * Shrinks an illegal subproblem using only steps that never make a legal one illegal:
  * - an observer is removed, since it changed nothing;
@@ -49,7 +53,9 @@ export function* shrink(
   decider: Decider,
   { truncateAbove = 48 }: ShrinkOptions = {},
 ): InSteps<Shrunk> {
-  const shrinking = new Shrinker(subproblem, laws, decider);
+  const isShort = subproblem.part.ops.length <= maxOpsForSharedClasses;
+  const start = isShort ? { ...subproblem, classes: ClassTable.of(subproblem) } : subproblem;
+  const shrinking = new Shrinker(start, laws, decider);
   if (core.length > 0) yield* shrinking.keepCore(new Set(core));
   yield* shrinking.prune();
   if (shrinking.definite.length > truncateAbove) yield* shrinking.truncatePrefix(startDistance);

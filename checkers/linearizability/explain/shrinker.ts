@@ -44,6 +44,9 @@ export class Shrinker {
   anchor: number | undefined;
   facets: readonly string[] | undefined;
   private beforeTruncation: Subproblem | undefined;
+  /** The last classification, and the operations that could not be weakened one by one in its subproblem. */
+  private known: Classified | undefined;
+  private readonly needed = new Set<number>();
   private readonly original: Subproblem;
   private readonly laws: Laws;
   private readonly decider: Decider;
@@ -260,8 +263,11 @@ export class Shrinker {
   private *tryWeaken(some: readonly number[]): InSteps<boolean> {
     if (this.decider.exhausted) return false;
     const known = yield* this.classified();
+    if (known === undefined || some.some((op) => this.needed.has(op))) return false;
     const gone = new Set(some);
-    return known !== undefined && (yield* this.tryCandidate(weakenChosen(known, (op) => gone.has(op))));
+    if (yield* this.tryCandidate(weakenChosen(known, (op) => gone.has(op)))) return true;
+    if (some.length === 1) this.needed.add(some[0]!);
+    return false;
   }
 
   private *tryCandidate(candidate: Subproblem): InSteps<boolean> {
@@ -275,6 +281,9 @@ export class Shrinker {
   }
 
   private *classified(): InSteps<Classified | undefined> {
-    return yield* classifyAndYield(this.subproblem);
+    if (this.known?.subproblem === this.subproblem) return this.known;
+    this.needed.clear();
+    this.known = yield* classifyAndYield(this.subproblem);
+    return this.known;
   }
 }

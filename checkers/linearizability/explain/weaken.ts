@@ -33,7 +33,7 @@ export const definiteOf = (part: Part): number[] => Array.from(part.ops).filter(
 
 export const withFates = (subproblem: Subproblem, fateOf: (op: number, own: number) => number): Subproblem => ({
   ...subproblem,
-  part: weakened(subproblem.part, Uint8Array.from(subproblem.part.ops, fateOf)),
+  part: weakened(subproblem.part, new Uint8Array(subproblem.part.ops.map(fateOf))),
 });
 
 /** Makes the chosen operations (by number in the history) indeterminate, and drops those that are observers. */
@@ -51,9 +51,10 @@ export function weakenChosen(
 export function* withoutRedundant(subproblem: Subproblem, laws: Laws): InSteps<Subproblem> {
   const known = yield* classifyAndYield(subproblem);
   if (known === undefined) return subproblem;
-  const fate = Uint8Array.from(known.classOf, (opClass) => (opClass === DROPPED ? GONE : KEPT));
+  const fate = new Uint8Array(known.classOf.map((opClass) => (opClass === DROPPED ? GONE : KEPT)));
   for (const op of laws.redundant?.(known) ?? []) fate[op] = GONE;
   yield;
+  if (!fate.includes(GONE)) return subproblem;
   const part = weakened(subproblem.part, fate);
   yield;
   return { ...subproblem, part };

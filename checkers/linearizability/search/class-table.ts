@@ -49,6 +49,11 @@ export class ClassTable {
     this.recordings = new TupleTable(model.timed ? 6 : 5);
   }
 
+  /** The given table if it is for this model and history, or else a new one. */
+  static of({ model, history, classes }: { model: AnyModel; history: History; classes?: ClassTable }): ClassTable {
+    return classes?.model === model && classes.history === history ? classes : new ClassTable(model, history);
+  }
+
   /**
    * Returns the class of each operation of a part, or a refusal for an operation that the model does not recognize.
    * Indeterminate observers are dropped: they changed nothing and have no result, so any order that explains the other

@@ -5,6 +5,7 @@ import { noteUnansweredFinalReads } from '../../../checkers/framework/unanswered
 import type { History } from '../../../checkers/history/history.ts';
 import { headline } from '../../../checkers/linearizability/explain/headline.ts';
 import type { KeyResult } from '../../../checkers/linearizability/linearizability.ts';
+import { models } from '../../../checkers/models/models.ts';
 import { heapFull, monotonicMs, residentBytes } from '../../../checkers/parallel/runtime.ts';
 import type { IsolationResult } from '../../../checkers/transactions/checker.ts';
 import { guardModel } from '../../../checkers/user-model/guarded-model.ts';
@@ -49,11 +50,13 @@ export interface FileRequest {
   readonly path: string;
   readonly reading: ReadSettings;
   readonly properties: readonly PropertyCheck[];
+  /** Whether violations of linearizability are explained in full. Default: true. */
+  readonly explain?: boolean;
 }
 
 /** Reads a file and checks all requested properties. @throws UsageError if the file cannot be read or is malformed */
 export async function checkFile(
-  { file, path, reading: readOptions, properties }: FileRequest,
+  { file, path, reading: readOptions, properties, explain = true }: FileRequest,
   limits: FileLimits,
 ): Promise<CheckedFile> {
   const budget = new Budget(limits);
@@ -72,7 +75,7 @@ export async function checkFile(
   }
   const results: PropertyResult[] = [];
   for (const property of properties) {
-    const result = await checkProperty(property, history, budget);
+    const result = await checkProperty(property, history, budget, explain);
     results.push(property.kind === 'other' ? result : withFinalReadNotes(result, history));
   }
   const verdict = results.map((propertyResult) => propertyResult.verdict).reduce(graver, pass as Verdict);
@@ -90,10 +93,15 @@ function withFinalReadNotes(result: PropertyResult, history: History): PropertyR
 const prepared = (history: History, property: PropertyCheck): History =>
   ('prepare' in property ? property.prepare?.(history) : undefined) ?? history;
 
-async function checkProperty(property: PropertyCheck, history: History, budget: Budget): Promise<PropertyResult> {
+async function checkProperty(
+  property: PropertyCheck,
+  history: History,
+  budget: Budget,
+  explain: boolean,
+): Promise<PropertyResult> {
   switch (property.kind) {
     case 'linearizable':
-      return await linearizability(property, history, budget);
+      return await linearizability(property, history, budget, explain);
     case 'sequential':
       return await sequential(property, history, budget);
     case 'isolated':
@@ -137,10 +145,12 @@ async function linearizability(
   { checker, modelUrl }: Extract<PropertyCheck, { kind: 'linearizable' }>,
   history: History,
   budget: Budget,
+  explain: boolean,
 ): Promise<PropertyResult> {
   const { model, ...options } = checker.asks;
   const { verdict, perKey } = await check(model, history, {
     ...options,
+    ...(explain ? {} : { explain }),
     timeLimitMs: budget.msLeft,
     memoryLimitBytes: budget.limits.memoryBytes,
     signal: budget.limits.signal,
@@ -158,10 +168,14 @@ async function linearizability(
     history,
     perKey.filter((key) => key.kind === 'violation'),
   );
-  if (violated === undefined) return propertyResult;
+  if (violated === undefined || !explain) return propertyResult;
   const { staleButOrdered } = await import('../../../checkers/sequential/stale-but-ordered.ts');
   const limits = { now: monotonicMs, timeLimitMs: Math.min(budget.msLeft, maxWeakerCheckMs) };
-  const weakerCheck = budget.within(() => staleButOrdered(model, history, violated.key, { ...options, ...limits }));
+  const guard = models.get(model.name) === model ? 'sure to end' : 'guarded';
+  const weakerCheck = budget.within(
+    () => staleButOrdered(model, history, violated.key, { ...options, ...limits }),
+    guard,
+  );
   return weakerCheck.done && weakerCheck.result !== undefined
     ? { ...propertyResult, weaker: weakerCheck.result }
     : propertyResult;

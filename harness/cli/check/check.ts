@@ -41,6 +41,11 @@ export const check: Command = {
       .option('time-limit', { type: 'string', default: '60s', describe: 'time limit for each file, including reading' })
       .option('memory-limit', { type: 'string', default: '4G', describe: 'memory limit of the whole process' })
       .option('report', { type: 'string', describe: 'also write an HTML report to this file' })
+      .option('explain', {
+        type: 'boolean',
+        default: true,
+        describe: 'shrink and explain violations of linearizability; --no-explain gives the same verdict sooner',
+      })
       .option('per-key', { type: 'boolean', describe: 'also print the verdict for each key' })
       .option('json', { type: 'boolean', describe: 'print one JSON object per file' }),
   run: (args) => (flag(args, 'follow') ? follow(args) : checkFiles(args)),
@@ -198,5 +203,6 @@ async function requestOf(file: string, property: PropertyCheck | undefined, args
   if (path === standardInput && property === undefined && text(args, 'workload') === undefined)
     throw new UsageError('standard input requires --model; see faultline models');
   const properties = property === undefined ? await checksWithoutModel(path, args) : [property];
-  return { file: displayPath(file), path, reading: readingOf(args, property), properties };
+  const explain = args.explain !== false;
+  return { file: displayPath(file), path, reading: readingOf(args, property), properties, explain };
 }

@@ -26,6 +26,11 @@ const backwards = history([0, 'write', 'x', 1], [0, 'write', 'x', 2], [1, 'read'
 const blind = history([0, 'write', 'x', 1], [1, 'write', 'y', 1], [0, 'read', 'y', null], [1, 'read', 'x', null]);
 
 describe('sequential consistency', () => {
+  test('orders are tried in order of invocation', () => {
+    const writes = history([0, 'write', 'x', 1], [1, 'write', 'x', 2], [2, 'write', 'x', 3], [0, 'write', 'x', 4]);
+    expect(checkSequential(kv, writes, { vacuous: 'pass' }).order).toEqual([0, 1, 2, 3]);
+  });
+
   test('a stale read passes if there is an order in which it is not', () => {
     expect(checkSequential(kv, stale)).toMatchObject({ verdict: { kind: 'pass' }, order: [1, 0, 2], operations: 3 });
   });

@@ -21,7 +21,7 @@ export interface Classified {
 
 /** `undefined` if the model refuses an operation. */
 export function classified(subproblem: Subproblem, reductions: Reductions = allReductions): Classified | undefined {
-  const classes = new ClassTable(subproblem.model, subproblem.history);
+  const classes = ClassTable.of(subproblem);
   const classOf = classes.classify(subproblem.part, reductions);
   if ('kind' in classOf) return undefined;
   const { inputs, seen, observer } = classes;

@@ -33,6 +33,27 @@ const run = (...words: string[]) => host.run({ directory: store.path, words });
 const check = (events: readonly Event[], options: string) => run('check', file(events), ...options.split(' '));
 const [pass, violation, undecided, refused] = [0, 1, 2, 64];
 
+test('--no-explain gives the same verdict and names the key, without shrinking', async () => {
+  const onKey = (events: Event[]) =>
+    events.map(([process, type, f, value]): Event => [process, type, f, value, { key: 'x' }]);
+  // Unique values are decided by zones, and repeated ones by the search.
+  for (const written of [
+    [1, 2],
+    [1, 1, 2],
+  ]) {
+    const writes = written.flatMap((value) => call(0, 'write', value));
+    const reading = (seen: number) => onKey([...writes, ...call(1, 'read', null, seen)]);
+    const answer = async (seen: number, option: string) =>
+      JSON.parse((await check(reading(seen), `--model kv --json --per-key ${option}`)).stdout);
+    expect(await answer(2, '--no-explain')).toMatchObject({ verdict: 'pass' });
+    const [full, brief] = [await answer(1, '--explain'), await answer(1, '--no-explain')];
+    expect(full).toMatchObject({ verdict: 'violation', weaker: expect.any(String), perKey: [{ shrunk: {} }] });
+    expect(brief).toMatchObject({ verdict: 'violation', why: expect.stringContaining('"x"'), perKey: [{ key: 'x' }] });
+    expect(brief).not.toHaveProperty('weaker');
+    expect(brief.perKey[0]).not.toHaveProperty('shrunk');
+  }
+});
+
 describe('--rename and --ignore', () => {
   const history = (seen: number): Event[] => [
     [0, 'invoke', 'warm-up'],
