@@ -16,6 +16,8 @@ export interface HistoryOptions {
   readonly histories: string | undefined;
   /** A shell command, which gets the path of a history as its last argument. */
   readonly checker: string | undefined;
+  /** The histories that `deciding` measures, by name. Default: all. */
+  readonly rows: readonly string[] | undefined;
 }
 
 const tenKeys = { object: 'cell', model: 'kv', keys: 10, processes: 10, operations: 100_000 } as const;
@@ -26,17 +28,23 @@ const decidingRows: readonly Workload[] = [
   { ...tenKeys, name: 'ten-keys' },
   { ...tenKeys, ...withCas, name: 'ten-keys-cas' },
   { ...tenKeys, name: 'ten-keys-stale-read', lieAt: 0.95 },
+  { ...tenKeys, name: 'thousand-keys', keys: 1000 },
   { ...tenKeys, ...withCas, name: 'one-key-cas', keys: 1, operations: 10_000 },
 ];
 
 const nameOf = ({ name, operations }: Workload): string => `${name}-${operations}`;
 
 export async function compareDeciding(options: HistoryOptions): Promise<void> {
-  const { builds, rounds, checker, small } = options;
+  const { builds, rounds, checker, small, rows } = options;
   const sizes = decidingRows.flatMap((row) => (small ? [row] : [row, { ...row, operations: row.operations * 10 }]));
   const names = [...builds.map(({ name }) => name), ...(checker === undefined ? [] : ['other'])];
   const [deciding, whole] = [[], []] as [Record<string, string | number>[], Record<string, string | number>[]];
-  for (const [history, workload] of new Map(sizes.map((row) => [nameOf(row), row]))) {
+  const workloads = new Map(sizes.map((row) => [nameOf(row), row]));
+  const unknown = rows?.find((row) => !workloads.has(row));
+  if (unknown !== undefined)
+    throw new Error(`--row: expected one of ${[...workloads.keys()].join(', ')}, got ${unknown}`);
+  for (const [history, workload] of workloads) {
+    if (rows?.includes(history) === false) continue;
     const results = await withHistory(workload, options, (path) =>
       alternate(rounds, [
         ...builds.map((build) => () => check(build, path, options.scratch)),

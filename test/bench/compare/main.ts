@@ -7,28 +7,39 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import yargs from 'yargs';
 import { buildOfCommit, currentBuild } from './builds.ts';
+import { compareEtcd } from './etcd.ts';
 import { compareDeciding, compareReading } from './histories.ts';
 import { compareCampaign, compareSimulation } from './runs.ts';
 import { compareStartup } from './startup.ts';
 
-const partNames = ['deciding', 'reading', 'startup', 'simulation', 'campaign'] as const;
+const partNames = ['deciding', 'etcd', 'reading', 'startup', 'simulation', 'campaign'] as const;
 
 const options = yargs(process.argv.slice(2))
   .scriptName('npm run bench -- compare')
-  .command('$0 [parts..]', `the parts are ${partNames.join(', ')}; default: all but campaign. "small" shortens them`)
+  .command(
+    '$0 [parts..]',
+    `the parts are ${partNames.join(', ')}; default: all but campaign and etcd. "small" shortens them`,
+  )
   .positional('parts', { type: 'string', array: true, choices: [...partNames, 'small'] })
   .option('baseline', { type: 'string', array: true, nargs: 1, describe: 'a commit to compare with; may be repeated' })
   .option('histories', { type: 'string', describe: 'keep the generated histories in this directory' })
   .option('checker', {
     type: 'string',
-    describe: 'another checker: a shell command that takes a history file and may print {"verdict":…,"checkMs":…}',
+    describe: 'another checker: a shell command that takes history files and prints {"verdict":…,"checkMs":…} for each',
   })
+  .option('row', {
+    type: 'string',
+    array: true,
+    nargs: 1,
+    describe: 'for deciding: only this history; may be repeated',
+  })
+  .option('corpus', { type: 'string', describe: 'for etcd: the directory of verdicts.json; default: FAULTLINE_CORPUS' })
   .option('rounds', { type: 'number', default: 5, describe: 'report the median of this many runs' })
   .version(false)
   .strict()
   .parseSync();
 
-const { baseline = [], histories, checker, rounds } = options;
+const { baseline = [], histories, checker, rounds, row: rows, corpus = process.env.FAULTLINE_CORPUS } = options;
 const small = options.parts?.includes('small') === true;
 const named = partNames.filter((part) => options.parts?.includes(part));
 
@@ -38,13 +49,15 @@ for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exi
 
 const builds = [await currentBuild(scratch)];
 for (const revision of baseline) builds.push(await buildOfCommit(revision, scratch));
-const historyOptions = { builds, scratch, rounds, small, histories, checker };
+const historyOptions = { builds, scratch, rounds, small, histories, checker, rows };
 const parts: Record<(typeof partNames)[number], () => Promise<void>> = {
   deciding: () => compareDeciding(historyOptions),
+  etcd: () => compareEtcd(historyOptions, corpus),
   reading: () => compareReading(historyOptions),
   // Short runs vary more.
   startup: () => compareStartup(builds, scratch, 5 * rounds),
   simulation: () => compareSimulation(builds, scratch, rounds, small),
   campaign: () => compareCampaign(builds, scratch, small),
 };
-for (const part of named.length > 0 ? named : partNames.filter((name) => name !== 'campaign')) await parts[part]();
+for (const part of named.length > 0 ? named : partNames.filter((name) => name !== 'campaign' && name !== 'etcd'))
+  await parts[part]();

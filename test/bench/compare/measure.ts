@@ -5,6 +5,7 @@ import { median } from '../print.ts';
 export interface Measurement {
   readonly wallMs: number;
   readonly exitCode: number | null;
+  readonly stdout: string;
   /** The last line of output, if it is a JSON object. */
   readonly answer: Readonly<Record<string, unknown>>;
 }
@@ -16,7 +17,7 @@ export async function measure([program, ...args]: readonly string[], variables =
   const { status, stdout } = spawnSync(program!, args, { env, encoding: 'utf8', maxBuffer: 2 ** 28 });
   const wallMs = performance.now() - startMs;
   await setImmediate(); // handles Ctrl-C
-  return { wallMs, exitCode: status, answer: parseAnswer(stdout) };
+  return { wallMs, exitCode: status, stdout, answer: parseAnswer(stdout) };
 }
 
 function parseAnswer(output: string): Measurement['answer'] {

@@ -1,0 +1,62 @@
+/** Porcupine's benchmark: Jepsen's etcd logs, all in one new process per checker and round. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { print } from '../print.ts';
+import type { HistoryOptions } from './histories.ts';
+import { alternate, measure, medianOf, rounded } from './measure.ts';
+
+interface Answer {
+  readonly verdict: string;
+  readonly checkMs: number;
+}
+
+export async function compareEtcd({ builds, checker, rounds }: HistoryOptions, corpus: string | undefined) {
+  if (corpus === undefined) throw new Error('etcd requires --corpus or FAULTLINE_CORPUS');
+  const known: Record<string, { linearizable: boolean }> = JSON.parse(
+    readFileSync(join(corpus, 'verdicts.json'), 'utf8'),
+  );
+  const names = Object.keys(known).filter((name) => name.startsWith('etcd-logs/'));
+  if (names.length === 0) throw new Error(`expected files in etcd-logs/ in the verdicts.json of ${corpus}, found none`);
+  const check = ['check', '--model', 'cas-register', '--failed-cas', 'assert', '--json'];
+  const commands = new Map(builds.map(({ name, launcher }) => [name, [process.execPath, launcher, ...check]]));
+  commands.set('now --no-explain', [...commands.get('now')!, '--no-explain']);
+  if (checker !== undefined) commands.set('other', ['sh', '-c', `${checker} "$@"`, 'sh']);
+
+  async function run(contender: string, command: readonly string[]) {
+    const { stdout, wallMs } = await measure([...command, ...names.map((name) => join(corpus!, name))]);
+    const answers = stdout.split('\n').flatMap((line): Answer[] => (line === '' ? [] : [JSON.parse(line)]));
+    for (const [at, name] of names.entries()) {
+      const [expected, found] = [known[name]!.linearizable ? 'pass' : 'violation', answers[at]?.verdict];
+      if (found !== expected) throw new Error(`${contender}: expected ${expected} for ${name}, got ${found}`);
+    }
+    return { wallMs, checkMs: answers.reduce((sum, { checkMs }) => sum + checkMs, 0) };
+  }
+
+  const results = await alternate(
+    rounds,
+    Array.from(
+      commands,
+      ([name, command]) =>
+        () =>
+          run(name, command),
+    ),
+  );
+  const medians = Array.from(commands.keys(), (name, at) => ({
+    name,
+    checkMs: medianOf(results[at]!, ({ checkMs }) => checkMs),
+    wallMs: medianOf(results[at]!, ({ wallMs }) => wallMs),
+  }));
+  const other = medians.find(({ name }) => name === 'other');
+  print(
+    `${names.length} etcd histories in one process, ms; every verdict of every checker matches verdicts.json`,
+    medians.map(({ name, checkMs, wallMs }) => ({
+      checker: name,
+      checking: rounded(checkMs),
+      'whole process': rounded(wallMs),
+      ...(other && {
+        'other / checking': rounded(other.checkMs / checkMs),
+        'other / whole process': rounded(other.wallMs / wallMs),
+      }),
+    })),
+  );
+}
