@@ -1,7 +1,7 @@
-import { mkdir, readdir, readFile } from 'node:fs/promises';
+import { readdir } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { z } from 'zod';
-import { writeFileAtomic } from '../store/atomic-file.ts';
+import { readRecord, writeRecord } from './record-file.ts';
 
 /**
  * The campaign record, `store/campaigns/<id>/campaign.json`. It holds everything that the campaign's page and table
@@ -76,24 +76,27 @@ export const campaignsDirectoryName = 'campaigns';
 export const campaignDirectory = (store: string, id: string): string =>
   join(resolve(store), campaignsDirectoryName, id);
 
-export async function writeCampaignRecord(store: string, campaign: CampaignRecord): Promise<void> {
-  const directory = campaignDirectory(store, campaign.id);
-  await mkdir(directory, { recursive: true });
-  await writeFileAtomic(join(directory, 'campaign.json'), `${JSON.stringify(campaign, null, 2)}\n`);
-}
+/** Without `hasProjectCommits`, the commits of the runs are faultline's own, and are dropped. */
+const storedCampaign = campaignRecordSchema
+  .extend({ hasProjectCommits: z.boolean().optional() })
+  .transform(({ hasProjectCommits, ...campaign }) =>
+    hasProjectCommits ? campaign : { ...campaign, runs: campaign.runs.map(({ commit: _, ...run }) => run) },
+  );
+
+const pathOf = (store: string, id: string): string => join(campaignDirectory(store, id), 'campaign.json');
+
+export const writeCampaignRecord = (store: string, campaign: CampaignRecord): Promise<void> =>
+  writeRecord(pathOf(store, campaign.id), { ...campaign, hasProjectCommits: true }, 2);
+
+export const readCampaign = (store: string, id: string): Promise<CampaignRecord | undefined> =>
+  readRecord(pathOf(store, id), storedCampaign);
+
+/** Oldest first. */
+export const campaignIds = async (store: string): Promise<string[]> =>
+  (await readdir(join(store, campaignsDirectoryName)).catch(() => [])).sort();
 
 /** Reads the campaigns of a store, newest first, skipping unreadable ones. */
 export async function readCampaigns(store: string): Promise<CampaignRecord[]> {
-  const ids = await readdir(join(resolve(store), campaignsDirectoryName)).catch(() => []);
-  const read = await Promise.all(ids.map((id) => readCampaign(store, id)));
+  const read = await Promise.all((await campaignIds(store)).map((id) => readCampaign(store, id)));
   return read.filter((campaign) => campaign !== undefined).sort((a, b) => (a.id < b.id ? 1 : -1));
-}
-
-export async function readCampaign(store: string, id: string): Promise<CampaignRecord | undefined> {
-  try {
-    const text = await readFile(join(campaignDirectory(store, id), 'campaign.json'), 'utf8');
-    return campaignRecordSchema.parse(JSON.parse(text));
-  } catch {
-    return undefined;
-  }
 }

@@ -1,10 +1,9 @@
-import { mkdir, readdir, readFile } from 'node:fs/promises';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { z } from 'zod';
 import type { RunRequest } from '../run/plan.ts';
-import { writeFileAtomic } from '../store/atomic-file.ts';
 import { compactTime } from '../store/names.ts';
-import { campaignDirectory, campaignsDirectoryName } from './record.ts';
+import { campaignDirectory, campaignIds } from './record.ts';
+import { readRecord, writeRecord } from './record-file.ts';
 import type { Shard } from './shard.ts';
 import type { SeedReport } from './simulate/one-run.ts';
 import type { SeedsSummary } from './simulate/summary.ts';
@@ -34,7 +33,7 @@ const seedsRecordSchema = z.object({
 
 export type SeedsRecord = z.infer<typeof seedsRecordSchema>;
 
-const file = 'seeds.json';
+const pathOf = (store: string, id: string): string => join(campaignDirectory(store, id), 'seeds.json');
 
 interface SimulatedShard extends Pick<SeedsRecord, 'system' | 'question' | 'title' | 'from' | 'to'> {
   readonly startedAt: Date;
@@ -59,24 +58,13 @@ export async function writeShardRecord(store: string, simulated: SimulatedShard)
   });
 }
 
-export async function writeSeedsRecord(store: string, record: SeedsRecord): Promise<void> {
-  const directory = campaignDirectory(store, record.id);
-  await mkdir(directory, { recursive: true });
-  await writeFileAtomic(join(directory, file), `${JSON.stringify(record)}\n`);
-}
+export const writeSeedsRecord = (store: string, record: SeedsRecord): Promise<void> =>
+  writeRecord(pathOf(store, record.id), record);
 
 /** Reads the seed records of a store, skipping unreadable ones. */
 export async function readSeedsRecords(store: string): Promise<SeedsRecord[]> {
-  const ids = await readdir(join(resolve(store), campaignsDirectoryName)).catch(() => []);
   const read = await Promise.all(
-    ids.sort().map(async (id) => {
-      try {
-        const text = await readFile(join(campaignDirectory(store, id), file), 'utf8');
-        return seedsRecordSchema.parse(JSON.parse(text));
-      } catch {
-        return undefined;
-      }
-    }),
+    (await campaignIds(store)).map((id) => readRecord(pathOf(store, id), seedsRecordSchema)),
   );
   return read.filter((record) => record !== undefined);
 }

@@ -10,7 +10,7 @@ import { minCountsOf } from './verdict/min-counts.ts';
 
 /** Builds the run record (`run.json`). May be called at any point in the run. */
 export function recordOf(state: RunState): RunRecord {
-  const { plan, runDirectory, startedAt, faultline, campaign, loopLag, command } = state.options;
+  const { plan, runDirectory, startedAt, faultline, commit, campaign, loopLag, command } = state.options;
   const { workload } = plan.request;
   const { servedBy } = plan.system.health;
   const { topology } = plan.system;
@@ -21,6 +21,7 @@ export function recordOf(state: RunState): RunRecord {
   return {
     version: 1,
     faultline,
+    ...(commit === undefined ? {} : { commit }),
     system: plan.system.name,
     ...(tested.length > 0 && { tested }),
     ...(servedBy === undefined ? {} : { servedBy }),

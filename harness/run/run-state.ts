@@ -28,6 +28,7 @@ export interface RunOptions {
   readonly journal?: Journal;
   readonly startedAt: Date;
   readonly faultline: RunRecord['faultline'];
+  readonly commit?: string | undefined;
   /** The programs that have been started so far. */
   readonly programs?: () => readonly Tested[];
   /** See `RunRecord.campaign`. */

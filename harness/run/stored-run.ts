@@ -3,6 +3,7 @@ import { cpus } from 'node:os';
 import { join, relative, resolve } from 'node:path';
 import { performance } from 'node:perf_hooks';
 import { configPath } from '../config/in-use.ts';
+import { projectCommit } from '../config/project-commit.ts';
 import { createEnvironment, environmentNamed } from '../environments/catalogue.ts';
 import { FaultJournal } from '../environments/fault-journal.ts';
 import { writeReport } from '../report/write-report.ts';
@@ -119,6 +120,7 @@ async function execute(
   stopEarly: AbortSignal | undefined,
 ): Promise<RunOutcome> {
   let pendingWrite: Promise<void> | undefined;
+  const commit = await projectCommit();
   const programs = await TestedPrograms.of(plan, (line) => process.stderr.write(`${oneLine(line)}\n`));
   const environment = await createEnvironment(plan.environment);
   const work = runUnchecked({
@@ -132,7 +134,8 @@ async function execute(
     history,
     journal: await journalOf(plan, store, directory),
     startedAt: now(),
-    faultline: faultlineVersion(),
+    faultline: { version: faultlineVersion().version },
+    commit,
     ...(campaign === undefined ? {} : { campaign }),
     signal,
     ...(stopEarly === undefined ? {} : { stopEarly }),

@@ -1,7 +1,5 @@
-import { readdirSync } from 'node:fs';
-import { join } from 'node:path';
 import { headOf } from '../campaign/campaign-page.ts';
-import { readCampaign } from '../campaign/record.ts';
+import { campaignDirectory, campaignIds, readCampaign } from '../campaign/record.ts';
 import type { CampaignHead } from '../report/overview/updates.ts';
 import { lastChangeMs } from './last-change.ts';
 import type { RunIndex } from './run-index.ts';
@@ -28,9 +26,8 @@ export class CampaignIndex {
    * `RunIndex.refresh`.
    */
   async refresh(): Promise<void> {
-    const directory = join(this.#store, 'campaigns');
-    const changed = namesIn(directory).filter((id) => {
-      const changedMs = lastChangeMs(join(directory, id));
+    const changed = (await campaignIds(this.#store)).reverse().filter((id) => {
+      const changedMs = lastChangeMs(campaignDirectory(this.#store, id));
       const hasChanged = this.#changedMs.get(id) !== changedMs;
       this.#changedMs.set(id, changedMs);
       return hasChanged;
@@ -48,13 +45,5 @@ export class CampaignIndex {
       if (this.#runs.has(run.id)) continue;
       this.#runs.put({ ...run, id: run.id === '' ? `campaigns/${id}/${i}` : run.id, campaign: id, missing: true });
     }
-  }
-}
-
-function namesIn(path: string): string[] {
-  try {
-    return readdirSync(path).sort().reverse();
-  } catch {
-    return [];
   }
 }

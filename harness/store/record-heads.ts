@@ -5,7 +5,7 @@ import { files } from './names.ts';
 import { runRecordSchema, verdictRecordSchema } from './run-record.ts';
 
 const runHead = runRecordSchema.pick({
-  faultline: true,
+  commit: true,
   system: true,
   workload: true,
   nemesis: true,

@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -16,6 +17,16 @@ function temporaryDirectory(): string {
   const path = mkdtempSync(join(tmpdir(), 'faultline-project-'));
   onTestFinished(() => rmSync(path, { recursive: true, force: true, maxRetries: 3 }));
   return path;
+}
+
+/** Makes the directory a git repository with one empty commit, and returns that commit. */
+export function commitIn(directory: string): string {
+  const settings = ['user.name=a', 'user.email=a@example.com', 'commit.gpgsign=false'].flatMap((one) => ['-c', one]);
+  const git = (...args: string[]): string =>
+    execFileSync('git', [...settings, ...args], { cwd: directory, stdio: 'pipe', encoding: 'utf8' });
+  git('init');
+  git('commit', '--allow-empty', '-m', 'a');
+  return git('rev-parse', '--short', 'HEAD').trim();
 }
 
 /** A project whose system `notes` has one node, and keeps registers in memory. */

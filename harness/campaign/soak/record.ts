@@ -1,8 +1,8 @@
 /** The state of `simulate --for`, in `store/soaks/<id>.json`. Its size does not depend on the number of seeds. */
-import { mkdir, readdir, readFile } from 'node:fs/promises';
+import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { writeFileAtomic } from '../../store/atomic-file.ts';
+import { readRecord, writeRecord } from '../record-file.ts';
 import { noTotals, totalsSchema } from '../simulate/totals.ts';
 
 /** It holds only files, so no reader of the store takes it for a directory of runs. */
@@ -116,12 +116,11 @@ export const newSoakRecord = (head: Pick<SoakRecord, Head>): SoakRecord => ({
 
 export const soakPath = (store: string, id: string): string => join(store, soaksDirectoryName, `${id}.json`);
 
-/** Writes the record as it is at the time of the call. */
-export async function writeSoakRecord(store: string, record: SoakRecord): Promise<void> {
-  const text = `${JSON.stringify(record)}\n`;
-  await mkdir(join(store, soaksDirectoryName), { recursive: true });
-  await writeFileAtomic(soakPath(store, record.id), text);
-}
+export const writeSoakRecord = (store: string, record: SoakRecord): Promise<void> =>
+  writeRecord(soakPath(store, record.id), record);
+
+export const readSoakRecord = (store: string, id: string): Promise<SoakRecord | undefined> =>
+  readRecord(soakPath(store, id), soakRecordSchema);
 
 /** Newest first. */
 export async function soakIds(store: string): Promise<string[]> {
@@ -130,15 +129,6 @@ export async function soakIds(store: string): Promise<string[]> {
     .flatMap((name) => /^([^.].*)\.json$/.exec(name)?.[1] ?? [])
     .sort()
     .reverse();
-}
-
-/** Undefined if the record is missing or unreadable. */
-export async function readSoakRecord(store: string, id: string): Promise<SoakRecord | undefined> {
-  try {
-    return soakRecordSchema.parse(JSON.parse(await readFile(soakPath(store, id), 'utf8')));
-  } catch {
-    return undefined;
-  }
 }
 
 /** A record is written every few seconds, so its submitter is probably gone after this much silence. */

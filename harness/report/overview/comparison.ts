@@ -48,7 +48,7 @@ const plan = ({ run }: RunDetails): Properties =>
         system: run.system,
         workload: run.workload,
         faults: run.nemesis,
-        commit: run.faultline.commit,
+        commit: run.commit,
         'planted bugs': run.bugs.join(', '),
         environment: run.environment,
         nodes: String(run.nodes.length),

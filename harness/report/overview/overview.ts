@@ -21,7 +21,7 @@ export interface RunDot {
   /** The fault that is significantly associated with the failure, if any. */
   readonly fault?: string;
   readonly operations: number;
-  /** The commit of faultline, or of the tested system's directory if that is a repository. */
+  /** The commit of the user's project. */
   readonly commit?: string;
   /** The id of the campaign that ran it. */
   readonly campaign?: string;

@@ -7,13 +7,13 @@ type VerdictSummary = Pick<RunSummary, 'verdict' | 'why' | 'diagnosis'>;
 
 /** A stored run as a dot; `id` is its directory, relative to the store. */
 export function dotOf(id: string, run: RunHead, verdict: VerdictSummary | undefined): RunDot {
-  const { system, workload, nemesis, environment, bugs, seed, startedAt, campaign, faultline, command } = run;
+  const { system, workload, nemesis, environment, bugs, seed, startedAt, campaign, commit, command } = run;
   const { ok, failed, unknown } = totalOf(run);
   return {
     ...{ id, system, workload, nemesis, environment, bugs, seed, startedAt, command },
     ...outcomeOf(verdict),
     operations: ok + failed + unknown,
-    ...(faultline.commit === undefined ? {} : { commit: faultline.commit }),
+    ...(commit === undefined ? {} : { commit }),
     ...(campaign === undefined ? {} : { campaign }),
   };
 }

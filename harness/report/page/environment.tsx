@@ -6,7 +6,8 @@ export function Environment({ report }: { readonly report: Report }) {
   const { run } = report;
   if (run === undefined) return null;
   const facts: readonly (readonly [string, string | undefined])[] = [
-    ['faultline', [run.faultline.version, run.faultline.commit].filter(Boolean).join(' at ')],
+    ['faultline', run.faultline.version],
+    ['commit', run.commit],
     ['tested', run.tested?.map(({ name, digest }) => `${name} (${digest})`).join(' · ')],
     ['environment', run.environment],
     ['nodes', run.nodes.join(', ')],
