@@ -9,7 +9,6 @@ import type { System } from '../../system-under-test/contract/system.ts';
 import type { ClientDefinition } from '../../system-under-test/define/client-side.ts';
 import { boundSystem } from '../../system-under-test/define/yaml/bound-system.ts';
 import { FileError, LocatedYaml } from '../../system-under-test/define/yaml/located-yaml.ts';
-import { sendOnce } from '../client/send-once.ts';
 import { UsageError, unknownName } from '../support/errors.ts';
 import { defaultExportOf, isModulePath } from '../support/module-file.ts';
 import { readTextFile } from '../support/text-file.ts';
@@ -100,7 +99,6 @@ function systemIn(path: string, runSecret = freshSecret()): System {
       folder,
       secretOf: (name) => process.env[name],
       runSecret,
-      send: sendOnce,
       textOf: (file) => readTextFile(resolve(folder, file), 'file'),
       clientsOf: (program) => clientsByProgram(program) as ClientDefinition<unknown>,
     });

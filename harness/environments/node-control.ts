@@ -15,6 +15,7 @@ import { NoResponse } from '../../system-under-test/contract/operation.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
 import { type Endpoint, type Role, roleOf } from '../../system-under-test/contract/topology.ts';
 import { RequestContext } from '../client/request-context.ts';
+import { sendOnce } from '../client/send-once.ts';
 import { TimeLimit } from '../client/time-limit.ts';
 import type { Transport } from '../client/transport.ts';
 import { nsPerMs, type Time } from '../support/time.ts';
@@ -119,7 +120,7 @@ export class NodeControl {
     if (isReady === undefined) return !listens || acceptsConnections(endpoint, timeoutMs);
     const limit = new TimeLimit(this.#env.time);
     try {
-      return await limit.within(timeoutMs, isReady(node, endpoint));
+      return await limit.within(timeoutMs, isReady(node, endpoint, sendOnce));
     } catch {
       return false;
     } finally {

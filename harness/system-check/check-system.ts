@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import type { System } from '../../system-under-test/contract/system.ts';
 import { clientNodes, managedNodes, type Role, roleOf } from '../../system-under-test/contract/topology.ts';
 import { RequestContext } from '../client/request-context.ts';
+import { sendOnce } from '../client/send-once.ts';
 import { TimeLimit } from '../client/time-limit.ts';
 import { environmentNamed, outlivesRun, readyTimeoutMs } from '../environments/catalogue.ts';
 import type { ClusterPlan, Environment, RunningCluster } from '../environments/environment.ts';
@@ -260,7 +261,7 @@ async function failsRoleCheck(
   if (isReady === undefined) return false;
   const limit = new TimeLimit(time);
   try {
-    return !(await limit.within(1000, isReady(node, endpoint)));
+    return !(await limit.within(1000, isReady(node, endpoint, sendOnce)));
   } catch {
     return true;
   } finally {

@@ -1,9 +1,13 @@
 /** Systems whose nodes run different programs, such as app servers and their database. */
+import type { HttpRequest, HttpResponse } from './http.ts';
 
 export interface Endpoint {
   readonly host: string;
   readonly port: number;
 }
+
+/** Sends one request. Resolves to undefined if there is no response. */
+export type Send = (endpoint: Endpoint, request: HttpRequest) => Promise<HttpResponse | undefined>;
 
 /** A node that has started: its address for peers, and its endpoint for clients. */
 export interface StartedNode extends Endpoint {
@@ -30,7 +34,7 @@ export interface Role {
   /** Present for a service that the harness neither starts nor stops. Only its links get faults. */
   endpoint?(): Promise<Endpoint>;
   /** Replaces the default readiness check, which is that the port accepts connections. */
-  isReady?(node: string, endpoint: Endpoint): Promise<boolean>;
+  isReady?(node: string, endpoint: Endpoint, send: Send): Promise<boolean>;
   bootstrap?(nodes: readonly StartedNode[]): Promise<void>;
 }
 

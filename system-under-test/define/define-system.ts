@@ -1,13 +1,14 @@
 import { type External, type HookName, hookNames } from '../contract/external.ts';
 import type { System } from '../contract/system.ts';
+import { assemble, type ClientParts } from './assemble.ts';
 import { clientSide } from './client-side.ts';
 import type { ClientSlot } from './client-slot.ts';
 import type { Setting } from './defined-operation.ts';
-import { definedTopology, processesOf, withOptions } from './defined-processes.ts';
 import type { DefinedSystem } from './defined-system.ts';
 import type { Awaitable, ExternalNodes, SystemDefinition } from './definition.ts';
-import { echoProbe, healthWithRoles } from './roles.ts';
-import { requireDefinition } from './validate-definition.ts';
+import { echoProbe } from './roles.ts';
+import type { Field, Source } from './source.ts';
+import { validDefinition } from './validate-definition.ts';
 
 /**
  * Defines a system to test: how its nodes start, how clients connect, and which operations they support.
@@ -36,38 +37,23 @@ export function defineSystem<Client, Role extends string = string>(
   given: SystemDefinition<Client, Role>,
 ): DefinedSystem {
   const definition = given as SystemDefinition<Client>;
-  requireDefinition(definition);
-  const { options = {} } = definition;
-  const defaults = Object.entries(options).map(([name, option]) => [name, option.default]);
-  return systemOf(definition, { options: Object.fromEntries(defaults), scope: '' }) as unknown as DefinedSystem;
+  const source = sourceOf(definition?.name);
+  const clients = () => (setting: Setting) => clientsOf(definition, setting);
+  return assemble(validDefinition(definition, source), source, {}, clients) as unknown as DefinedSystem;
 }
 
-function systemOf<Client>(definition: SystemDefinition<Client>, setting: Setting): System<ClientSlot<Client>> {
-  const { name, summary = 'defined in TypeScript', setUp, isolation, bootstrap } = definition;
-  const { options } = setting;
-  const client = clientSide(definition, setting);
-  const health = definition.onlyLeaderServes
-    ? { ...client.health, servedBy: 'leader', hasLeader: true as const }
-    : client.health;
-  const topology = definedTopology(definition, options);
-  const inFolder = definition.directory === undefined ? {} : { folder: definition.directory };
+const sourceOf = (name: string): Source => ({
+  placeOf: (field) => [name, ...definitionFieldOf(field)].join('.'),
+  error: (field, what, options) => new TypeError(`defineSystem, '${name}': ${field.join('.')}: ${what}`, options),
+});
+
+function clientsOf<Client>(definition: SystemDefinition<Client>, setting: Setting): ClientParts {
+  const { setUp, onlyLeaderServes, external } = definition;
+  const client = clientSide(definition, setting) as ClientParts;
   return {
-    name,
-    summary,
     ...client,
-    health: topology === undefined ? health : healthWithRoles(health, topology),
-    ...(topology && { topology }),
-    ...(bootstrap && { bootstrap: withOptions(bootstrap, options) }),
-    options: definition.options ?? {},
-    bugs: [],
-    ...(isolation && { isolation: typeof isolation === 'function' ? isolation(options) : isolation }),
-    ...(definition.jobs && { jobs: definition.jobs }),
-    ...(definition.watch && { watch: definition.watch }),
-    ...((definition.start ?? topology) && { processes: processesOf(definition, topology, options) }),
-    ...(definition.external && { external: externalOf(definition.external) }),
-    ...(definition.compose && { compose: { ...definition.compose, ...inFolder } }),
-    ...(definition.ssh && { ssh: { ...definition.ssh, ...inFolder } }),
-    placeOf: (field) => [name, ...definitionFieldOf(field)].join('.'),
+    ...(onlyLeaderServes && { health: { ...client.health, servedBy: 'leader', hasLeader: true } }),
+    ...(external && { external: externalOf(external) }),
     ...(setUp && {
       async setUp({ connection }) {
         const slot = (await connection()) as ClientSlot<Client>;
@@ -76,7 +62,6 @@ function systemOf<Client>(definition: SystemDefinition<Client>, setting: Setting
       },
     }),
     ...probeOf(definition),
-    configured: (given, scope = '') => systemOf(definition, { options: { ...options, ...given }, scope }),
   };
 }
 
@@ -84,7 +69,9 @@ function systemOf<Client>(definition: SystemDefinition<Client>, setting: Setting
  * Maps a field path of a YAML system file to its counterpart in a TypeScript definition, where each part is one
  * function.
  */
-const definitionFieldOf = ([part, operation]: readonly string[]): readonly string[] => {
+const definitionFieldOf = (field: Field): Field => {
+  const [part, operation] = field;
+  if (part === 'roles') return field;
   if ((part === 'operations' || part === 'ownOperations') && operation !== undefined) return [part, operation];
   return part === undefined ? [] : [part === 'setup' ? 'setUp' : part];
 };

@@ -1,71 +1,134 @@
-/** The parts of a TypeScript definition that start its nodes. */
+/** The parts of a definition that start its nodes. A function and a template can take each other's place. */
+import type { Json } from '../contract/json.ts';
 import type { Command, NodeLaunch, NodeProcesses } from '../contract/nodes.ts';
-import { peerPortName, roleOf, type StartedNode, type Topology } from '../contract/topology.ts';
-import type { Bootstrap, Launch, RoleDefinition, RoleLaunch, StartCommand, SystemDefinition } from './definition.ts';
-import { type DeclaredRole, launchInRole, parseEndpoint, RoleError, topologyOf } from './roles.ts';
+import { peerPortName, type Role, roleOf, type StartedNode, type Topology } from '../contract/topology.ts';
+import { type Compiler, type Context, responseVariables } from './compiler.ts';
+import type { Bootstrap, Launch, RoleLaunch, StartCommand } from './definition.ts';
+import { launchInRole, parseEndpoint } from './roles.ts';
+import type { Field } from './source.ts';
 import { guarded } from './uncaught-errors.ts';
+import type { Definition, ValidRole } from './validate-definition.ts';
 
-type Options = Readonly<Record<string, string>>;
+/** The variables that every template can use. */
+export interface Globals extends Context {
+  readonly options: Readonly<Record<string, string>>;
+}
+
+type Starter = (launch: NodeLaunch, globals: Globals) => Promise<Command>;
+type RoleHooks = Pick<Role, 'endpoint' | 'isReady' | 'bootstrap'>;
 
 /** Runs user code. Uncaught errors of its client libraries reject the call instead of ending the harness. */
 const userCall = <T>(work: () => T | PromiseLike<T>): Promise<T> =>
   new Promise((resolve, reject) => void guarded(reject, async () => work()).then(resolve, reject));
 
 export const withOptions =
-  (bootstrap: Bootstrap, options: Options) =>
+  (bootstrap: Bootstrap, { options }: Globals) =>
   async (nodes: readonly StartedNode[]): Promise<void> => {
     await userCall(() => bootstrap({ nodes: nodes as [StartedNode], options }));
   };
 
-/** @throws TypeError if the roles are invalid */
-export function definedTopology<Client>(
-  { name, roles, clientsUse }: SystemDefinition<Client>,
-  options: Options,
-): Topology | undefined {
-  if (roles === undefined) return undefined;
-  try {
-    const declared = Object.entries(roles).map(([role, given]) => [role, declaredRole(role, given, options)]);
-    return topologyOf(Object.fromEntries(declared), clientsUse);
-  } catch (error) {
-    if (!(error instanceof RoleError)) throw error;
-    throw new TypeError(`defineSystem, '${name}': ${error.field.join('.')}: ${error.message}`, { cause: error });
-  }
-}
+const launchNames = 'node nodes joins host address clientPort peerPort directory cluster'.split(' ');
 
-function declaredRole(name: string, role: RoleDefinition, options: Options): DeclaredRole {
-  const { count, dependsOn, ports, peers, user, address, ready, bootstrap } = role;
-  if (typeof address === 'string') parseEndpoint(address, name);
-  return {
-    ...{ count, dependsOn, ports, peers },
-    ...(user === undefined ? {} : { user }),
-    ...(address !== undefined && {
-      endpoint: async () => parseEndpoint(typeof address === 'function' ? await address() : address, name),
-    }),
-    ...(ready && { isReady: (node, { host, port }) => userCall(() => ready({ node, host, port, options })) }),
-    ...(bootstrap && { bootstrap: withOptions(bootstrap, options) }),
-  };
-}
-
-export function processesOf<Client>(
-  { start, roles, ports = 1, readyWithinMs, nodes, directory, install }: SystemDefinition<Client>,
-  topology: Topology | undefined,
-  options: Options,
-): NodeProcesses {
-  return {
-    fixedPorts: ports === 1 ? 'one' : 'two',
-    ...(topology?.roles.some(({ hasPeerPort }) => hasPeerPort) && { furtherPorts: [peerPortName] }),
+/** Compiles the templates once. The result applies the options of a run. */
+export function compileProcesses(
+  definition: Definition,
+  declared: Topology | undefined,
+  compiler: Compiler,
+): (globals: Globals) => { readonly processes?: NodeProcesses; readonly topology?: Topology } {
+  const { start, roles = {}, ports = 1, readyWithinMs, nodes, directory, install } = definition;
+  const common = {
+    fixedPorts: ports === 1 ? ('one' as const) : ('two' as const),
+    ...(declared?.roles.some(({ hasPeerPort }) => hasPeerPort) && { furtherPorts: [peerPortName] }),
     ...(readyWithinMs === undefined ? {} : { readyWithinMs }),
     ...(nodes === undefined ? {} : { maxNodes: nodes }),
     ...(directory === undefined ? {} : { folder: directory }),
     ...(install === undefined ? {} : { install }),
-    async command(launch) {
-      const role = roleOf(topology, launch.id);
-      if (role === undefined) return commandOf(await start!(launchOf(launch, options)));
-      const addresses = launch.dependencies as RoleLaunch['addresses'];
-      return commandOf(
-        await roles![role.name]!.start!({ ...launchOf(launchInRole(launch, role), options), addresses }),
-      );
+  };
+  if (declared === undefined) {
+    if (start === undefined) return () => ({});
+    const named = typeof start === 'function' ? [] : start.ports.map((name) => `ports.${name}`);
+    const given = typeof start === 'function' ? { start } : start;
+    const command = starterOf(['start'], given, ['package', ...named], compiler);
+    return (globals) => ({ processes: { ...common, command: (launch) => command(launch, globals) } });
+  }
+  const compiled = new Map(Object.entries(roles).map(([name, role]) => [name, compileRole(name, role, compiler)]));
+  return (globals) => ({
+    topology: {
+      ...declared,
+      roles: declared.roles.map((role) => ({ ...role, ...compiled.get(role.name)!.hooks(globals) })),
     },
+    processes: {
+      ...common,
+      command(launch) {
+        const role = roleOf(declared, launch.id)!;
+        return compiled.get(role.name)!.start(launchInRole(launch, role), globals);
+      },
+    },
+  });
+}
+
+function compileRole(
+  name: string,
+  role: ValidRole,
+  compiler: Compiler,
+): { readonly start: Starter; readonly hooks: (globals: Globals) => RoleHooks } {
+  const field = ['roles', name];
+  const { dependsOn = [], address, bootstrap } = role;
+  const known = dependsOn.map((other) => `addresses.${other}`);
+  const start = starterOf(field, role, known, compiler);
+  const addressIn = typeof address === 'string' ? compiler.template([...field, 'address'], address, []) : address;
+  const isReady = readyCheckOf([...field, 'ready'], role, compiler);
+  const hooks = (globals: Globals): RoleHooks => ({
+    ...(addressIn && {
+      async endpoint() {
+        try {
+          return parseEndpoint(await addressIn(globals), name);
+        } catch (error) {
+          throw new Error(`${compiler.placeOf([...field, 'address'])}: ${(error as Error).message}`, { cause: error });
+        }
+      },
+    }),
+    ...(isReady && { isReady: isReady(globals) }),
+    ...(bootstrap && { bootstrap: withOptions(bootstrap, globals) }),
+  });
+  return { start, hooks };
+}
+
+function readyCheckOf(
+  field: Field,
+  { ready }: ValidRole,
+  compiler: Compiler,
+): ((globals: Globals) => NonNullable<Role['isReady']>) | undefined {
+  if (ready === undefined) return undefined;
+  if (typeof ready === 'function')
+    return ({ options }) =>
+      (node, { host, port }) =>
+        userCall(() => ready({ node, host, port, options }));
+  // Without the top-level headers, which may hold credentials that are meant for another role.
+  const request = compiler.request([...field, 'request'], ready.request, []);
+  const when = compiler.onResponse([...field, 'when'], ready.when);
+  return (globals) => async (_, endpoint, send) => {
+    const response = await send(endpoint, await request(globals));
+    return response !== undefined && (await when({ ...responseVariables(response), ...globals })) === true;
+  };
+}
+
+function starterOf(
+  field: Field,
+  { start, command = [], environment = {} }: Pick<ValidRole, 'start' | 'command' | 'environment'>,
+  names: readonly string[],
+  compiler: Compiler,
+): Starter {
+  if (start !== undefined) return async (launch, { options }) => commandOf(await start(launchOf(launch, options)));
+  const known = [...launchNames, ...names];
+  const words = compiler.template([...field, 'command'], command, known);
+  const variables = compiler.template([...field, 'environment'], environment, known);
+  return async (launch, globals) => {
+    const context = { ...variablesOf(launch), ...globals };
+    // A template that is a single expression keeps the type of its value, which may be a list or absent.
+    const command = ((await words(context)) as readonly Json[]).flat().filter((word) => word !== null);
+    const given = Object.entries((await variables(context)) as object).filter(([, value]) => value !== undefined);
+    return commandOf({ command: command.map(String), environment: Object.fromEntries(given) });
   };
 }
 
@@ -76,12 +139,25 @@ function commandOf(given: StartCommand): Command {
   return { program: program!, arguments: args, environment: Object.fromEntries(variables) };
 }
 
-function launchOf(launch: NodeLaunch, options: Options): Launch {
-  const { id, host, clientPort, peerPort, dataDirectory, members, peers, cluster } = launch;
+function launchOf(launch: NodeLaunch, options: Globals['options']): RoleLaunch {
+  const { id, host, clientPort, peerPort, dataDirectory, members, peers, cluster, dependencies = {} } = launch;
   const nodes = members.map((name) => ({ name, address: peers[name]! })) as unknown as Launch['nodes'];
   return {
     ...{ node: id, host, port: clientPort, peerPort, directory: dataDirectory, cluster, options, nodes },
     address: peers[id]!,
     peers: nodes.filter(({ name }) => name !== id).map(({ address }) => address),
+    addresses: dependencies as RoleLaunch['addresses'],
+  };
+}
+
+function variablesOf(launch: NodeLaunch): Context {
+  const { id, generation, members, peers, host, clientPort, peerPort, ports, addresses } = launch;
+  return {
+    ...{ node: id, host, clientPort, peerPort, ports, cluster: launch.cluster, directory: launch.dataDirectory },
+    address: peers[id]!.replace(/:\d+$/, ''),
+    nodes: members.map((name) => ({ name, peer: peers[name]!, addresses: addresses[name] ?? {} })),
+    joins: generation > 1,
+    package: launch.packageFolder,
+    addresses: launch.dependencies,
   };
 }

@@ -50,7 +50,7 @@ export type Bootstrap = (cluster: {
 }) => unknown;
 
 /**
- * One kind of node in a system, such as its database. It has either `start` or `address`.
+ * One kind of node in a system, such as its database. It has one of `start`, `command` and `address`.
  *
  * @example
  * import type { RoleDefinition } from 'faultline';
@@ -65,6 +65,10 @@ export type Bootstrap = (cluster: {
 export interface RoleDefinition<Role extends string = string> {
   /** Returns the command that starts one node of this role. */
   readonly start?: (launch: RoleLaunch<Role>) => Awaitable<StartCommand>;
+  /** In place of `start`: the program and its arguments, with `{{templates}}` as in a system file. */
+  readonly command?: readonly string[];
+  /** With `command`: environment variables, with `{{templates}}`. */
+  readonly environment?: Readonly<Record<string, string>>;
   /**
    * `host:port` of a service that is already running, or a function that returns it. faultline injects faults into the
    * links to it, and never starts, stops or changes it.

@@ -5,7 +5,9 @@ import type { System } from '../contract/system.ts';
 import { clientNodes, type Endpoint, peerPortName, type Role, type Topology } from '../contract/topology.ts';
 
 /** A role as declared. */
-export interface DeclaredRole extends Pick<Role, 'user' | 'endpoint' | 'isReady' | 'bootstrap'> {
+interface DeclaredRole {
+  readonly address?: unknown;
+  readonly user?: string | undefined;
   readonly count?: number | undefined;
   readonly dependsOn?: readonly string[] | undefined;
   readonly ports?: number | undefined;
@@ -30,7 +32,7 @@ const reservedNames = 'one minority majority leader all clients halves bridge de
 export function topologyOf(declared: Readonly<Record<string, DeclaredRole>>, clientsUse: unknown): Topology {
   const names = Object.keys(declared);
   for (const name of names) requireRole(name, declared[name]!, names, declared);
-  const served = names.filter((name) => declared[name]!.endpoint === undefined && declared[name]!.ports !== 0);
+  const served = names.filter((name) => declared[name]!.address === undefined && declared[name]!.ports !== 0);
   if (typeof clientsUse !== 'string' || !served.includes(clientsUse))
     throw new RoleError(
       ['clientsUse'],
@@ -39,16 +41,24 @@ export function topologyOf(declared: Readonly<Record<string, DeclaredRole>>, cli
   const total = names.reduce((sum, name) => sum + (declared[name]!.count ?? 1), 0);
   if (total > maxNodes) throw new RoleError(['roles'], `expected at most ${maxNodes} nodes in all, got ${total}`);
   const roles = inDependencyOrder(declared).map((name): Role => {
-    const { count = 1, dependsOn = [], ports, peers = false, ...hooks } = declared[name]!;
+    const { count = 1, dependsOn = [], ports, peers = false, user } = declared[name]!;
     const nodes = Array.from({ length: count }, (_, at) => `${name}${at + 1}`);
-    return { ...hooks, name, nodes, dependsOn, listens: ports !== 0, hasPeerPort: ports === 2, hasPeers: peers };
+    return {
+      ...(user === undefined ? {} : { user }),
+      name,
+      nodes,
+      dependsOn,
+      listens: ports !== 0,
+      hasPeerPort: ports === 2,
+      hasPeers: peers,
+    };
   });
   return { roles, clientsUse };
 }
 
 function requireRole(
   name: string,
-  { count = 1, dependsOn = [], ports = 1, peers, endpoint }: DeclaredRole,
+  { count = 1, dependsOn = [], ports, peers, address }: DeclaredRole,
   names: readonly string[],
   declared: Readonly<Record<string, DeclaredRole>>,
 ): void {
@@ -57,11 +67,8 @@ function requireRole(
   };
   if (!/^[a-z][a-zA-Z]*$/.test(name)) fail([], `expected a name of letters only, such as db, got '${name}'`);
   if (reservedNames.includes(name)) fail([], `'${name}' has another meaning in --nemesis; choose another name`);
-  if (!(Number.isInteger(count) && count >= 1)) fail(['count'], `expected an integer of at least 1, got ${count}`);
-  if (![0, 1, 2].includes(ports)) fail(['ports'], `expected 0, 1 or 2, got ${ports}`);
   if (ports === 0 && peers) fail(['peers'], 'nodes without a port cannot connect to each other');
-  if (!Array.isArray(dependsOn)) fail(['dependsOn'], `expected a list of roles, got ${JSON.stringify(dependsOn)}`);
-  if (endpoint !== undefined && (count > 1 || dependsOn.length > 0))
+  if (address !== undefined && (count > 1 || dependsOn.length > 0))
     fail([], 'a role with an address is one service that faultline does not start: remove count and dependsOn');
   for (const other of dependsOn) {
     if (!names.includes(other)) fail(['dependsOn'], `expected one of ${names.join(', ')}, got '${other}'`);

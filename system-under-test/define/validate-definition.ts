@@ -1,8 +1,40 @@
-import type { ExternalNodes, SystemDefinition } from './definition.ts';
+import { z } from 'zod';
+import type { Topology } from '../contract/topology.ts';
+import { commonFields, roleFields } from './common-fields.ts';
+import type { ExternalNodes, RoleDefinition, SystemDefinition } from './definition.ts';
 import { operationForms } from './operation-forms.ts';
+import { parseEndpoint, RoleError, topologyOf } from './roles.ts';
+import { fields as mapping, parse, type Source } from './source.ts';
 import { warnOnce } from './warn-once.ts';
-import { watchGuarantees } from './watch-guarantees.ts';
-import { composeSchema, sshSchema } from './yaml/existing-cluster.ts';
+
+const code = <Name extends keyof RoleDefinition>() =>
+  z.custom<Extract<RoleDefinition[Name], CallableFunction>>(
+    (given) => typeof given === 'function',
+    'expected a function',
+  );
+
+const role = mapping({
+  start: code<'start'>().optional(),
+  ...roleFields,
+  address: z.union([roleFields.address, code<'address'>()]).optional(),
+  ready: z.union([roleFields.ready, code<'ready'>()]).optional(),
+  bootstrap: code<'bootstrap'>().optional(),
+});
+
+const definitionSchema = z.object({ ...commonFields, roles: z.record(z.string(), role).optional() });
+
+export type ValidRole = z.output<typeof role>;
+
+type ClientField = 'connect' | 'close' | 'status' | 'setUp' | 'operations' | 'ownOperations' | 'onlyLeaderServes';
+
+/** A valid definition without its clients. A system file compiles to this too. */
+export type Definition = Omit<SystemDefinition<unknown>, ClientField | 'summary' | 'start' | 'roles' | 'external'> & {
+  readonly summary: string;
+  readonly start?:
+    | SystemDefinition<unknown>['start']
+    | (Pick<ValidRole, 'command' | 'environment'> & { readonly ports: readonly string[] });
+  readonly roles?: Readonly<Record<string, ValidRole>>;
+};
 
 const fields = {
   name: "a name for --system, as in 'my-store'",
@@ -23,7 +55,7 @@ const optionalFields = {
 const withoutStart = ['roles', 'compose', 'ssh', 'external'];
 
 /** Validates at run time, for callers without type checking. @throws TypeError */
-export function requireDefinition<Client>(definition: SystemDefinition<Client>): void {
+export function validDefinition<Client>(definition: SystemDefinition<Client>, source: Source): Definition {
   const given = definition as unknown as Readonly<Record<string, unknown>>;
   const system = typeof given?.name === 'string' ? `defineSystem, '${given.name}'` : 'defineSystem';
   for (const field of Object.keys(fields) as (keyof typeof fields)[]) {
@@ -43,11 +75,6 @@ export function requireDefinition<Client>(definition: SystemDefinition<Client>):
   if (definition.nodes !== undefined && !(Number.isInteger(definition.nodes) && definition.nodes >= 1))
     throw new TypeError(`${system}: 'nodes' must be a whole number, as in nodes: 1 for a standalone server`);
   requireExternal(definition.external, system);
-  for (const [field, schema] of Object.entries({ compose: composeSchema, ssh: sshSchema, watch: watchGuarantees })) {
-    const [issue] = schema.optional().safeParse(given[field]).error?.issues ?? [];
-    if (issue !== undefined) throw new TypeError(`${system}: ${[field, ...issue.path].join('.')}: ${issue.message}`);
-  }
-  requireRoles(definition, system);
   for (const [name, call] of Object.entries(definition.operations)) {
     if (!Object.hasOwn(operationForms, name))
       throw new TypeError(`${system}: unknown operation '${name}'; known: ${Object.keys(operationForms).join(', ')}`);
@@ -58,28 +85,45 @@ export function requireDefinition<Client>(definition: SystemDefinition<Client>):
     if (Object.hasOwn(definition.operations, name))
       warnOnce(`${system}: '${name}' is in both 'operations' and 'ownOperations'; remove one of the two`);
   }
+  const { summary = 'defined in TypeScript' } = definition;
+  return { ...definition, summary, ...parse(source, definitionSchema, definition) } as Definition;
 }
 
-function requireRoles<Client>(definition: SystemDefinition<Client>, system: string): void {
-  const { roles } = definition;
+const notWithRoles = ['start', 'nodes', 'ports', 'bootstrap', 'external', 'ssh', 'probe'];
+
+/** The roles, without the parts that depend on the options of a run. @throws the source's error */
+export function declaredTopology(definition: Definition, source: Source): Topology | undefined {
+  const { roles, clientsUse } = definition;
   if (roles === undefined) {
-    if (definition.clientsUse !== undefined) throw new TypeError(`${system}: 'clientsUse' needs 'roles'`);
-    return;
+    if (clientsUse === undefined) return undefined;
+    throw source.error(['clientsUse'], "this field needs 'roles'");
   }
-  const misplaced = (['start', 'nodes', 'ports', 'bootstrap', 'external', 'ssh', 'probe'] as const).find(
-    (field) => field in definition,
-  );
-  if (misplaced !== undefined) throw new TypeError(`${system}: '${misplaced}' cannot be combined with 'roles'`);
-  for (const [name, role] of Object.entries(roles)) {
-    if ((typeof role?.start === 'function') === (role?.address !== undefined))
-      throw new TypeError(`${system}: role '${name}' needs either a function 'start' or an 'address'`);
-    const unknown = Object.keys(role).find((field) => !roleFields.includes(field));
-    if (unknown !== undefined)
-      throw new TypeError(`${system}: role '${name}': expected one of ${roleFields.join(', ')}, got '${unknown}'`);
+  const misplaced = notWithRoles.find((field) => definition[field as keyof Definition] !== undefined);
+  if (misplaced !== undefined)
+    throw source.error([misplaced], "this field cannot be combined with 'roles'; remove one of the two");
+  try {
+    for (const [name, role] of Object.entries(roles)) requireStart(name, role);
+    return topologyOf(roles, clientsUse);
+  } catch (error) {
+    throw error instanceof RoleError ? source.error(error.field, error.message, { cause: error }) : error;
   }
 }
 
-const roleFields = ['start', 'address', 'count', 'dependsOn', 'ports', 'peers', 'user', 'ready', 'bootstrap'];
+/** @throws RoleError */
+function requireStart(name: string, role: ValidRole): void {
+  const { start, address, ready, ports } = role;
+  const [first, second] = (['start', 'command', 'environment'] as const).filter((field) => role[field] !== undefined);
+  const invalid = (field: string, message: string): RoleError => new RoleError(['roles', name, field], message);
+  if (address !== undefined && first !== undefined)
+    throw invalid(first, "faultline does not start a role with an 'address'; remove one of the two");
+  if (start !== undefined && second !== undefined)
+    throw invalid(second, "this field cannot be combined with 'start', which returns the command and its environment");
+  if ((address ?? start ?? role.command) === undefined)
+    throw new RoleError(['roles', name], "expected either 'command' or 'address' (or in TypeScript, 'start')");
+  if (typeof ready === 'object' && ports === 0)
+    throw invalid('ready', 'a node without a port cannot receive a request');
+  if (typeof address === 'string' && !address.includes('{{')) parseEndpoint(address, name);
+}
 
 const hookGroups = [
   ['kill', 'start', 'pause', 'resume'],

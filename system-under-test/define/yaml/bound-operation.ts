@@ -11,9 +11,9 @@ import {
   operationName,
   type Seen,
 } from '../../contract/operation.ts';
+import { type Context, MissingValueError, responseVariables } from '../compiler.ts';
 import { argumentsOf, formOf, type OperationName, parseResult } from '../operation-forms.ts';
 import type { CompiledStep, Reading } from './compiled-binding.ts';
-import { type Context, MissingValueError } from './compiler.ts';
 import type { NumericStrings } from './numeric-strings.ts';
 
 /** An operation's arguments and result, independent of the requests that implement it. */
@@ -189,13 +189,6 @@ const describeContent = ({ status, text, unframed }: HttpResponse): string =>
   unframed
     ? `HTTP ${status}, whose body is delimited by connection close and may be truncated: the server should send Content-Length`
     : `HTTP ${status}, whose body is not JSON: ${excerpt(text ?? 'invalid UTF-8')}`;
-
-/** The variables through which expressions access a response. */
-export const responseVariables = ({ status, headers = {}, body, text }: HttpResponse) => ({
-  status,
-  headers,
-  body: body ?? text,
-});
 
 export const excerpt = (value: unknown): string => {
   const text = typeof value === 'string' ? value : (JSON.stringify(value) ?? 'nothing');

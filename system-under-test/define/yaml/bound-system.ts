@@ -2,10 +2,9 @@ import type { NodeClocks } from '../../contract/clocks-and-disks.ts';
 import type { External, HookName } from '../../contract/external.ts';
 import type { Health } from '../../contract/health.ts';
 import type { HttpRequest, Tls } from '../../contract/http.ts';
-import type { JobGuarantees } from '../../contract/jobs.ts';
 import { fieldsIn, type Json } from '../../contract/json.ts';
 import type { Candidate, Members } from '../../contract/members.ts';
-import type { Command, NodeLaunch, NodeProcesses } from '../../contract/nodes.ts';
+import type { NodeProcesses } from '../../contract/nodes.ts';
 import {
   type ErrorDetails,
   type NodeContext,
@@ -14,21 +13,19 @@ import {
   type Perform,
 } from '../../contract/operation.ts';
 import type { System } from '../../contract/system.ts';
-import { peerPortName, roleOf, type Topology } from '../../contract/topology.ts';
-import type { WatchGuarantees } from '../../contract/watch.ts';
 import { perform as performOverApi } from '../../kit/client/api-client.ts';
 import { leaderRole, withoutLeader } from '../../kit/client/consensus-health.ts';
 import { httpProbe } from '../../kit/client/http-probe.ts';
+import { assemble, type ClientParts } from '../assemble.ts';
 import { type ClientDefinition, clientSide } from '../client-side.ts';
+import { type Context, type Program, responseVariables } from '../compiler.ts';
 import type { Setting } from '../defined-operation.ts';
 import { type OperationName, parseResult } from '../operation-forms.ts';
-import { echoProbe, healthWithRoles, launchInRole } from '../roles.ts';
 import { scoped, unscoped } from '../scoped.ts';
-import { BoundOperation, customSignature, excerpt, responseVariables, signatureOf } from './bound-operation.ts';
-import { boundTopology, declaredTopology, type Send } from './bound-roles.ts';
+import type { Definition } from '../validate-definition.ts';
+import { BoundOperation, customSignature, excerpt, signatureOf } from './bound-operation.ts';
 import { boundWatch } from './bound-watch.ts';
-import { type CompiledBinding, type CompiledStart, compileBinding } from './compiled-binding.ts';
-import type { Context, Program } from './compiler.ts';
+import { type CompiledBinding, compileBinding } from './compiled-binding.ts';
 import { type Binding, bindingSchema, usesRunSecret } from './format.ts';
 import type { LocatedYaml } from './located-yaml.ts';
 import { NumericStrings } from './numeric-strings.ts';
@@ -42,8 +39,6 @@ export interface SystemFileContext {
   readonly runSecret?: string;
   /** Reads a file by its path relative to that directory. */
   readonly textOf: (path: string) => string;
-  /** Sends the `ready` request of a role. */
-  readonly send?: Send;
   /** Creates the client definition for a client program. */
   readonly clientsOf?: (program: ClientProgram) => ClientDefinition<unknown>;
 }
@@ -59,10 +54,9 @@ export interface ClientProgram {
  * @throws FileError for the first error in the file, or for a secret that is not set
  */
 export function boundSystem(yaml: LocatedYaml, fileContext: SystemFileContext): System {
-  const { folder, secretOf, runSecret, textOf, clientsOf, send } = fileContext;
+  const { folder, secretOf, runSecret, textOf, clientsOf } = fileContext;
   const binding = yaml.as(bindingSchema);
   if (binding.clients !== undefined) rejectHttpFields(yaml);
-  const topology = declaredTopology(yaml, binding);
   const secrets = Object.fromEntries(
     binding.secrets.map((name, at) => {
       const value = secretOf(name);
@@ -75,7 +69,6 @@ export function boundSystem(yaml: LocatedYaml, fileContext: SystemFileContext): 
     if (runSecret === undefined) throw new Error('the file uses secrets.run, but the caller provided no runSecret');
     secrets.run = runSecret;
   }
-  const defaults = Object.fromEntries(Object.entries(binding.options).map(([name, given]) => [name, given.default]));
   const tls = Object.entries(binding.tls ?? {}).map(([name, path]) => {
     try {
       return [name, textOf(path!)];
@@ -83,28 +76,40 @@ export function boundSystem(yaml: LocatedYaml, fileContext: SystemFileContext): 
       throw yaml.error(['tls', name], (error as Error).message, { cause: error });
     }
   });
-  const file: BoundFile = {
-    binding,
-    compiled: compileBinding(yaml, binding),
-    topology,
-    send,
-    folder,
-    secrets,
-    ...(binding.tls === undefined ? {} : { tls: Object.fromEntries(tls) }),
-    ...(clientsOf === undefined ? {} : { clientsOf }),
-  };
-  return systemOf(file, { options: defaults, scope: '' });
+  const file = { binding, folder, secrets, clientsOf, tls: binding.tls && Object.fromEntries(tls) };
+  return assemble(definitionOf(yaml, binding, folder), yaml, secrets, (compiler) => {
+    const compiled = compileBinding(yaml, binding, compiler);
+    return (setting, globals) => partsOf({ ...file, compiled }, setting, globals);
+  });
+}
+
+/** Fields with the same name and meaning as in TypeScript pass through. @throws FileError */
+function definitionOf(yaml: LocatedYaml, binding: Binding, directory: string): Definition {
+  const { start, roles } = binding;
+  const misplaced = (['install', 'readyWithin'] as const).find((name) => binding[name] !== undefined);
+  if (roles === undefined && misplaced !== undefined)
+    throw yaml.error([misplaced], `this field needs 'roles'; without roles, use 'start.${misplaced}'`);
+  const unsupported = (['members', 'clock'] as const).find((name) => roles && binding[name]);
+  if (unsupported !== undefined)
+    throw yaml.error([unsupported], "this field cannot be combined with 'roles'; remove one of the two");
+  const { install = '', readyWithin } = start ?? binding;
+  return {
+    ...binding,
+    ...{ directory, install },
+    ...(start && { nodes: start.nodes, ports: /\bpeerPort\b/.test(JSON.stringify(start)) ? 2 : 1 }),
+    ...(readyWithin && {
+      readyWithinMs: Number.parseInt(readyWithin, 10) * (readyWithin.endsWith('m') ? 60_000 : 1000),
+    }),
+  } as Definition;
 }
 
 interface BoundFile {
   readonly binding: Binding;
   readonly compiled: CompiledBinding;
-  readonly topology: Topology | undefined;
-  readonly send: Send | undefined;
   readonly folder: string;
   readonly secrets: Readonly<Record<string, string>>;
-  readonly tls?: Tls;
-  readonly clientsOf?: SystemFileContext['clientsOf'];
+  readonly tls: Tls | undefined;
+  readonly clientsOf: SystemFileContext['clientsOf'];
 }
 
 const httpOnlyFields = [
@@ -130,60 +135,39 @@ function rejectHttpFields(yaml: LocatedYaml): void {
     );
 }
 
-function systemOf(file: BoundFile, setting: Setting): System {
+function partsOf(file: BoundFile, setting: Setting, globals: Context): ClientParts {
   const { binding, compiled, tls } = file;
   const { members, clock } = compiled;
-  const { options } = setting;
-  const surroundings = { options, secrets: file.secrets };
-  const topology = file.topology && boundTopology(file.topology, compiled, surroundings, file.send);
-  const clients = clientsIn(file, setting, surroundings);
   return {
-    name: binding.name,
-    summary: binding.summary,
-    ...(binding.isolation === undefined ? {} : { isolation: binding.isolation }),
-    ...(binding.jobs === undefined ? {} : { jobs: binding.jobs as JobGuarantees }),
-    ...(binding.watch === undefined ? {} : { watch: binding.watch as WatchGuarantees }),
-    ...clients,
-    options: binding.options as System['options'],
-    bugs: [],
-    ...(compiled.start === undefined ? {} : { processes: processesOf(file, compiled.start, surroundings) }),
-    ...(binding.external === undefined ? {} : { external: externalOf(file, binding.external.urls, surroundings) }),
-    ...(binding.compose && { compose: { ...binding.compose, folder: file.folder } }),
-    ...(binding.ssh && { ssh: { ...binding.ssh, folder: file.folder } }),
-    ...(compiled.setup.length === 0 ? {} : { setUp: (context) => setUp(compiled.setup, surroundings, context) }),
-    ...(members === undefined ? {} : { members: membersOf(members, surroundings) }),
-    ...(clock === undefined ? {} : { clocks: clocksOf(clock, surroundings) }),
+    ...clientsIn(file, setting, globals),
+    processes: processesOf(file, globals),
+    ...(binding.external === undefined ? {} : { external: externalOf(file, binding.external.urls, globals) }),
+    ...(compiled.setup.length === 0 ? {} : { setUp: (context) => setUp(compiled.setup, globals, context) }),
+    ...(members === undefined ? {} : { members: membersOf(members, globals) }),
+    ...(clock === undefined ? {} : { clocks: clocksOf(clock, globals) }),
     linkProbe(nonce) {
       const { probe } = binding;
       if (probe !== undefined) return { request: probe.send, reply: probe.expect };
       const reply = binding.clients === undefined ? 'HTTP/1.' : '';
       return { request: httpProbe(nonce), reply };
     },
-    ...(topology && {
-      topology,
-      health: healthWithRoles(clients.health, topology),
-      processes: processesOfRoles(file, topology, surroundings),
-      ...echoProbe,
-    }),
     ...(tls === undefined ? {} : { tls }),
     ...(usesRunSecret(binding) ? { runSecret: file.secrets.run! } : {}),
     redact: (text) => redacted(text, file.secrets),
-    configured: (given, scope = '') => systemOf(file, { options: { ...options, ...given }, scope }),
-    placeOf: (field) => compiled.placeOf(field),
   };
 }
 
 function clientsIn(
   file: BoundFile,
   setting: Setting,
-  surroundings: Context,
+  globals: Context,
 ): Pick<System, 'operations' | 'health' | 'connections' | 'clientCommand'> {
   const { binding, compiled, folder: directory, clientsOf, secrets } = file;
   const { clients } = compiled;
   if (clients === undefined)
-    return { operations: operationsOf(file, setting, surroundings), health: healthOf(file, surroundings) };
+    return { operations: operationsOf(file, setting, globals), health: healthOf(file, globals) };
   if (clientsOf === undefined) throw new Error('the file uses clients, but the caller provided no clientsOf');
-  const command = async () => ((await clients(surroundings)) as readonly Json[]).flat().map(String);
+  const command = async () => ((await clients(globals)) as readonly Json[]).flat().map(String);
   const side = clientSide(
     clientsOf({ command, operations: binding.clients!.operations, directory }),
     setting,
@@ -191,21 +175,21 @@ function clientsIn(
   return { ...side, operations: hidingSecrets(side.operations, secrets) };
 }
 
-function operationsOf({ binding, compiled, secrets }: BoundFile, { scope }: Setting, surroundings: Context) {
+function operationsOf({ binding, compiled, secrets }: BoundFile, { scope }: Setting, globals: Context) {
   const texts = new NumericStrings();
   const all = [
     ...Array.from(compiled.operations, ([name, steps]) => [name, steps, signatureOf(name)] as const),
     ...Array.from(compiled.ownOperations, ([name, steps]) => [name, steps, customSignature] as const),
   ];
   const own = all.map(([name, steps, meaning]) => {
-    const bound = new BoundOperation(meaning, steps, surroundings, texts);
+    const bound = new BoundOperation(meaning, steps, globals, texts);
     const perform: Perform = async (operation, context) =>
       unscoped(await bound.perform(operation, scoped(operation, scope), context), operation, scope);
     return [name, perform] as const;
   }) satisfies readonly (readonly [string, Perform])[];
   const served = binding.serves.map((name) => {
     const perform: Perform = async (operation, context) => {
-      const headers = await compiled.headers(surroundings);
+      const headers = await compiled.headers(globals);
       // The shared client decodes only the fields that the reference systems return.
       let returned: Json | undefined;
       const http: OperationContext['http'] = async (request) => {
@@ -218,7 +202,7 @@ function operationsOf({ binding, compiled, secrets }: BoundFile, { scope }: Sett
     };
     return [name, perform] as const;
   });
-  const watch = compiled.watch && { 'feed-watch': boundWatch(compiled.watch, surroundings, scope) };
+  const watch = compiled.watch && { 'feed-watch': boundWatch(compiled.watch, globals, scope) };
   return hidingSecrets({ ...Object.fromEntries([...served, ...own]), ...watch }, secrets);
 }
 
@@ -252,13 +236,13 @@ const redacted = (text: string, secrets: BoundFile['secrets']): string =>
     .flatMap((secret) => [secret, JSON.stringify(secret).slice(1, -1)])
     .reduce((left, secret) => left.replaceAll(secret, '***'), text);
 
-function healthOf({ binding, compiled }: BoundFile, surroundings: Context): Health {
+function healthOf({ binding, compiled }: BoundFile, globals: Context): Health {
   const knowsLeaders = binding.status?.leads !== undefined;
   const { request, read } = compiled.status;
   return {
     async status(context) {
-      const response = await context.http(await request(surroundings));
-      const { ready, leads, term } = (await read({ ...responseVariables(response), ...surroundings })) as Context;
+      const response = await context.http(await request(globals));
+      const { ready, leads, term } = (await read({ ...responseVariables(response), ...globals })) as Context;
       if (ready !== true) return undefined;
       return {
         id: context.node,
@@ -273,98 +257,44 @@ function healthOf({ binding, compiled }: BoundFile, surroundings: Context): Heal
   };
 }
 
-function processesOf({ binding, compiled, folder }: BoundFile, programs: CompiledStart, surroundings: Context) {
-  const { memory, install = '', ports = [], direct, readyWithin } = binding.start ?? {};
-  const { npm } = compiled;
-  const processes: NodeProcesses = {
-    folder,
-    install,
-    fixedPorts: /\bpeerPort\b/.test(JSON.stringify(binding.start ?? '')) ? 'two' : 'one',
+function processesOf({ binding, compiled: { npm } }: BoundFile, globals: Context): Partial<NodeProcesses> {
+  const { memory, ports = [], direct } = binding.start ?? {};
+  return {
     ...(ports.length === 0 ? {} : { furtherPorts: ports }),
     ...(direct ? { direct } : {}),
-    ...(binding.start?.nodes === undefined ? {} : { maxNodes: binding.start.nodes }),
-    ...readyTimeoutOf(readyWithin),
-    ...(memory === undefined
-      ? {}
-      : { memoryBytes: Number.parseInt(memory, 10) * (memory.endsWith('G') ? 2 ** 30 : 2 ** 20) }),
-    ...(npm === undefined ? {} : { npmPackage: async () => String(await npm(surroundings)) }),
-    command: (launch) => start(programs, launch, surroundings),
+    ...(memory && { memoryBytes: Number.parseInt(memory, 10) * (memory.endsWith('G') ? 2 ** 30 : 2 ** 20) }),
+    ...(npm && { npmPackage: async () => String(await npm(globals)) }),
   };
-  return processes;
 }
 
-const processesOfRoles = (
-  { binding, compiled, folder }: BoundFile,
-  topology: Topology,
-  surroundings: Context,
-): NodeProcesses => ({
-  folder,
-  install: binding.install ?? '',
-  fixedPorts: 'one',
-  ...(topology.roles.some(({ hasPeerPort }) => hasPeerPort) && { furtherPorts: [peerPortName] }),
-  ...readyTimeoutOf(binding.readyWithin),
-  command(launch) {
-    const role = roleOf(topology, launch.id)!;
-    const context = { ...surroundings, addresses: launch.dependencies };
-    return start(compiled.roles[role.name]!.start!, launchInRole(launch, role), context);
-  },
-});
-
-const readyTimeoutOf = (duration: string | undefined): Pick<NodeProcesses, 'readyWithinMs'> =>
-  duration === undefined
-    ? {}
-    : { readyWithinMs: Number.parseInt(duration, 10) * (duration.endsWith('m') ? 60_000 : 1000) };
-
-async function start(
-  { command, environment }: CompiledStart,
-  launch: NodeLaunch,
-  surroundings: Context,
-): Promise<Command> {
-  const { id, generation, members, peers, host, clientPort, peerPort, ports, addresses } = launch;
-  const context = {
-    ...{ node: id, host, clientPort, peerPort, ports, cluster: launch.cluster, directory: launch.dataDirectory },
-    address: peers[id]!.replace(/:\d+$/, ''),
-    nodes: members.map((name) => ({ name, peer: peers[name]!, addresses: addresses[name] ?? {} })),
-    joins: generation > 1,
-    ...(launch.packageFolder === undefined ? {} : { package: launch.packageFolder }),
-    ...surroundings,
-  };
-  const given = ((await command(context)) as readonly Json[]).flat();
-  const [program, ...args] = given.filter((word) => word !== null).map(String);
-  // A template that is a single expression keeps the type of its value.
-  const variables = Object.entries((await environment(context)) as Record<string, Json | undefined>);
-  const texts = variables.flatMap(([name, value]) => (value === undefined ? [] : [[name, String(value)]]));
-  return { program: program!, arguments: args, environment: Object.fromEntries(texts) };
-}
-
-const externalOf = ({ compiled, folder }: BoundFile, urls: readonly string[], surroundings: Context): External => ({
+const externalOf = ({ compiled, folder }: BoundFile, urls: readonly string[], globals: Context): External => ({
   ...{ urls, folder },
   hooks: Object.keys(compiled.hooks) as HookName[],
-  hook: async (name, about) => String(await compiled.hooks[name]!({ ...about, ...surroundings })),
+  hook: async (name, about) => String(await compiled.hooks[name]!({ ...about, ...globals })),
 });
 
 /** Status 409 counts as success, because the resource already exists. */
-async function setUp(requests: CompiledBinding['setup'], surroundings: Context, { http }: NodeContext): Promise<void> {
-  for (const request of await Promise.all(requests.map((one) => one(surroundings)))) {
+async function setUp(requests: CompiledBinding['setup'], globals: Context, { http }: NodeContext): Promise<void> {
+  for (const request of await Promise.all(requests.map((one) => one(globals)))) {
     const { status, body, text } = await http(request);
     if (status < 400 || status === 409) continue;
     throw new Error(`${request.method} ${request.path}: HTTP ${status} ${JSON.stringify(body ?? text)}`);
   }
 }
 
-function membersOf(compiled: NonNullable<CompiledBinding['members']>, surroundings: Context): Members {
+function membersOf(compiled: NonNullable<CompiledBinding['members']>, globals: Context): Members {
   const { request, voters, remove, add, transfer } = compiled;
   const sendMemberChange =
     (buildRequest: Program<HttpRequest>) => async (leader: NodeContext, candidate: Candidate) => {
       const { node, peer, name } = candidate;
-      const built = await buildRequest({ node, peer, member: name, ...surroundings });
+      const built = await buildRequest({ node, peer, member: name, ...globals });
       const { status, body } = await leader.http(built);
       if (status !== 200) throw new Error(`${built.path} to ${leader.node}: ${status} ${JSON.stringify(body)}`);
     };
   return {
     async list(leader, _, peers) {
-      const response = await leader.http(await request(surroundings));
-      const given = await voters({ ...responseVariables(response), ...surroundings });
+      const response = await leader.http(await request(globals));
+      const given = await voters({ ...responseVariables(response), ...globals });
       if (typeof given !== 'object' || given === null || Array.isArray(given))
         throw new Error(`expected the members as an object, got ${excerpt(given)}`);
       const names = given as Readonly<Record<string, Json>>;
@@ -379,13 +309,10 @@ function membersOf(compiled: NonNullable<CompiledBinding['members']>, surroundin
   };
 }
 
-const clocksOf = (
-  { request, milliseconds }: NonNullable<CompiledBinding['clock']>,
-  surroundings: Context,
-): NodeClocks => ({
+const clocksOf = ({ request, milliseconds }: NonNullable<CompiledBinding['clock']>, globals: Context): NodeClocks => ({
   async read({ http }) {
-    const response = await http(await request(surroundings));
-    const given = await milliseconds({ ...responseVariables(response), ...surroundings });
+    const response = await http(await request(globals));
+    const given = await milliseconds({ ...responseVariables(response), ...globals });
     if (typeof given === 'number') return { wallMs: given };
     throw new Error(`expected the time as a number, got ${excerpt(given)}`);
   },

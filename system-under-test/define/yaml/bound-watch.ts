@@ -2,11 +2,11 @@ import type { StreamMessage } from '../../contract/http.ts';
 import { isList, type Json } from '../../contract/json.ts';
 import { isNestedTooDeeply, maxNesting } from '../../contract/nesting.ts';
 import { OperationError, type Perform } from '../../contract/operation.ts';
+import { type Context, responseVariables } from '../compiler.ts';
 import { argumentsOf } from '../operation-forms.ts';
 import { scoped, unscopedMessage } from '../scoped.ts';
-import { excerpt, responseVariables } from './bound-operation.ts';
+import { excerpt } from './bound-operation.ts';
 import type { CompiledWatch, WatchRule } from './compiled-watch.ts';
-import type { Context } from './compiler.ts';
 
 /**
  * The `feed-watch` of a system file. A message that the rules cannot interpret ends the subscription, because skipping

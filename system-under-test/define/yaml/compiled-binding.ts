@@ -2,33 +2,15 @@ import type { HookName } from '../../contract/external.ts';
 import type { HttpRequest } from '../../contract/http.ts';
 import type { Json } from '../../contract/json.ts';
 import type { Origin } from '../../contract/operation.ts';
+import type { Expression, RequestTemplate } from '../common-fields.ts';
+import { type Compiler, EvaluationError, type Program, program, readsFieldsOf, responseNames } from '../compiler.ts';
 import { formOf, type OperationName, ownArguments } from '../operation-forms.ts';
+import type { Field } from '../source.ts';
 import { type CompiledWatch, compileWatch } from './compiled-watch.ts';
-import { Compiler, EvaluationError, inText, type Program, program, readsFieldsOf } from './compiler.ts';
-import {
-  type Binding,
-  type BoundRequest,
-  type BoundRole,
-  type Expression,
-  type Rule,
-  type Step,
-  usesRunSecret,
-} from './format.ts';
+import type { Binding, Rule, Step } from './format.ts';
 import type { LocatedYaml } from './located-yaml.ts';
 
-type Field = readonly PropertyKey[];
-
-const launchNames = [
-  ...['node', 'nodes', 'joins', 'host', 'address', 'clientPort', 'peerPort', 'directory', 'cluster', 'package'],
-];
-const responseNames = ['status', 'headers', 'body'];
 const memberChangeNames = ['node', 'peer', 'member'];
-/** Operation arguments that a client may omit. */
-const optionalArguments = ['waitMs'];
-
-/** Header names are case-insensitive, so an `If-Match` in one place must override an `if-match` in another. */
-const inLowerCase = (headers: Readonly<Record<string, string>>): Readonly<Record<string, string>> =>
-  Object.fromEntries(Object.entries(headers).map(([name, value]) => [name.toLowerCase(), value]));
 
 export interface CompiledStep {
   readonly request: Program<HttpRequest>;
@@ -65,23 +47,9 @@ export type Reading =
     }
   | undefined;
 
-export interface CompiledStart {
-  readonly command: Program<Json>;
-  readonly environment: Program<Json>;
-}
-
-export interface CompiledRole {
-  readonly start: CompiledStart | undefined;
-  readonly address: Program<Json> | undefined;
-  readonly ready: { readonly request: Program<HttpRequest>; readonly when: Program<unknown> } | undefined;
-}
-
-/** The compiled expressions of a system file, and the locations of its fields. */
+/** The compiled expressions of the fields that only system files have. */
 export interface CompiledBinding {
   readonly hooks: Readonly<Partial<Record<HookName, Program<Json>>>>;
-  readonly placeOf: (field: Field) => string;
-  readonly start: CompiledStart | undefined;
-  readonly roles: Readonly<Record<string, CompiledRole>>;
   readonly npm: Program<Json> | undefined;
   /** Program and arguments of a client. */
   readonly clients: Program<Json> | undefined;
@@ -101,69 +69,19 @@ export interface CompiledBinding {
 }
 
 /** @throws FileError for the first invalid expression */
-export function compileBinding(yaml: LocatedYaml, binding: Binding): CompiledBinding {
-  const compiler = new Compiler(yaml, [
-    ...Object.keys(binding.options).map((name) => `options.${name}`),
-    ...binding.secrets.map((name) => `secrets.${name}`),
-    ...(usesRunSecret(binding) ? ['secrets.run'] : []),
-  ]);
-  const requestAt = (
-    field: Field,
-    given: BoundRequest,
-    known: readonly string[],
-    shared = binding.headers,
-  ): Program<HttpRequest> => {
-    const { method, ...rest } = given;
-    const headers = { ...inLowerCase(shared), ...inLowerCase(rest.headers ?? {}) };
-    const all = { ...rest, ...(Object.keys(headers).length === 0 ? {} : { headers }) };
-    const fill = compiler.template(field, all as Json, known, optionalArguments);
-    return async (context) => {
-      const filled = (await fill(context)) as unknown as Omit<HttpRequest, 'method'>;
-      // A template that is a single expression can produce a value of any type.
-      return { method, ...filled, ...(filled.text === undefined ? {} : { text: inText(filled.text) }) };
-    };
-  };
+export function compileBinding(yaml: LocatedYaml, binding: Binding, compiler: Compiler): CompiledBinding {
+  const requestAt = (field: Field, given: RequestTemplate, known: readonly string[]): Program<HttpRequest> =>
+    compiler.request(field, given, known, binding.headers);
   const { status, start, members, clock } = binding;
   const { 'feed-watch': watch, ...operations } = binding.operations;
-  const known = [...launchNames, ...(start?.ports ?? []).map((name) => `ports.${name}`)];
-  const readAt = (field: Field, given: Expression): Program<unknown> =>
-    program(compiler.source(field, given, responseNames));
-  const memberChangeAt = (name: 'remove' | 'add' | 'transfer', given: BoundRequest): Program<HttpRequest> =>
+  const memberChangeAt = (name: 'remove' | 'add' | 'transfer', given: RequestTemplate): Program<HttpRequest> =>
     requestAt(['members', name], given, memberChangeNames);
-  const startAt = (
-    field: Field,
-    command: readonly string[],
-    environment: Json,
-    names: readonly string[],
-  ): CompiledStart => ({
-    command: compiler.template([...field, 'command'], command, names),
-    environment: compiler.template([...field, 'environment'], environment, names),
-  });
-  const roleAt = (
-    field: Field,
-    { command, environment = {}, dependsOn = [], address, ready }: BoundRole,
-  ): CompiledRole => {
-    const names = [
-      ...launchNames.filter((name) => name !== 'package'),
-      ...dependsOn.map((name) => `addresses.${name}`),
-    ];
-    return {
-      start: command && startAt(field, command, environment, names),
-      address: address === undefined ? undefined : compiler.template([...field, 'address'], address, []),
-      ready: ready && {
-        // The top-level headers may hold credentials that are meant for another role.
-        request: requestAt([...field, 'ready', 'request'], ready.request, [], {}),
-        when: readAt([...field, 'ready', 'when'], ready.when),
-      },
-    };
-  };
   const { request = { method: 'GET' as const, path: '/' }, ready = true, leads, term } = status ?? {};
   const statusFields = { ready, ...(leads === undefined ? {} : { leads }), ...(term === undefined ? {} : { term }) };
   const statusSources = Object.entries(statusFields).map(
     ([name, given]) => `"${name}": ${compiler.source(['status', name], given, responseNames)}`,
   );
   return {
-    placeOf: (field) => yaml.placeOf(field),
     hooks: Object.fromEntries(
       Object.entries(binding.external?.hooks ?? {}).flatMap(([name, command]) => {
         const onLink = ['cut', 'heal', 'mend', 'probe'].includes(name);
@@ -173,24 +91,20 @@ export function compileBinding(yaml: LocatedYaml, binding: Binding): CompiledBin
         return command === undefined ? [] : [[hook, compiler.template(['external', 'hooks', name], command, known)]];
       }),
     ),
-    start: start && startAt(['start'], start.command, start.environment, known),
-    roles: Object.fromEntries(
-      Object.entries(binding.roles ?? {}).map(([name, role]) => [name, roleAt(['roles', name], role)]),
-    ),
     npm: start?.npm === undefined ? undefined : compiler.template(['start', 'npm'], start.npm, []),
     clients: binding.clients && compiler.template(['clients', 'command'], binding.clients.command, []),
     headers: compiler.template(['headers'], binding.headers, []) as Program<unknown> as CompiledBinding['headers'],
     status: { request: requestAt(['status', 'request'], request, []), read: program(`{${statusSources.join(', ')}}`) },
     members: members && {
       request: requestAt(['members', 'request'], members.request, []),
-      voters: readAt(['members', 'voters'], members.voters),
+      voters: compiler.onResponse(['members', 'voters'], members.voters),
       remove: memberChangeAt('remove', members.remove),
       add: memberChangeAt('add', members.add),
       ...(members.transfer === undefined ? {} : { transfer: memberChangeAt('transfer', members.transfer) }),
     },
     clock: clock && {
       request: requestAt(['clock', 'request'], clock.request, []),
-      milliseconds: readAt(['clock', 'milliseconds'], clock.milliseconds),
+      milliseconds: compiler.onResponse(['clock', 'milliseconds'], clock.milliseconds),
     },
     setup: binding.setup.map((request, at) => requestAt(['setup', at], request, [])),
     operations: new Map(

@@ -1,8 +1,9 @@
 import type { HttpRequest, StreamRequest } from '../../contract/http.ts';
 import type { Json } from '../../contract/json.ts';
+import type { RequestTemplate } from '../common-fields.ts';
+import { type Compiler, type Program, program } from '../compiler.ts';
 import { formOf } from '../operation-forms.ts';
-import { type Compiler, type Program, program } from './compiler.ts';
-import { type BoundRequest, type BoundWatch, messageOutcomes } from './format.ts';
+import { type BoundWatch, messageOutcomes } from './format.ts';
 import type { LocatedYaml } from './located-yaml.ts';
 
 export interface WatchRule {
@@ -22,7 +23,7 @@ export interface CompiledWatch {
 
 type RequestCompiler = (
   field: readonly PropertyKey[],
-  given: BoundRequest,
+  given: RequestTemplate,
   known: readonly string[],
 ) => Program<HttpRequest>;
 

@@ -5,26 +5,20 @@
 
 import { z } from 'zod';
 import type { HookName } from '../../contract/external.ts';
-import { methods, streamFormats } from '../../contract/http.ts';
+import { streamFormats } from '../../contract/http.ts';
 import type { Json } from '../../contract/json.ts';
+import {
+  commonFields,
+  expression,
+  install,
+  nodeCommand,
+  request,
+  roleFields,
+  template,
+  templates,
+} from '../common-fields.ts';
 import { type OperationName, operationForms } from '../operation-forms.ts';
-import { watchGuarantees } from '../watch-guarantees.ts';
-import { composeSchema, sshSchema } from './existing-cluster.ts';
-import { fields } from './located-yaml.ts';
-
-/** A JSONata expression. Numbers, true, false and null are literals. */
-const expression = z.union([z.string(), z.number(), z.boolean(), z.null()]);
-/** Text in which every `{{JSONata}}` is replaced by its value. */
-const template = z.string();
-const templates = z.record(z.string(), template);
-
-const request = fields({
-  method: z.enum(methods).default('GET'),
-  path: template.regex(/^\//, 'a path must start with /').describe('including the query'),
-  headers: templates.optional(),
-  body: z.json().optional().describe('sent as JSON; a value that is a single {{expression}} keeps its type'),
-  text: template.optional().describe('sent unchanged, instead of a body'),
-}).refine(({ body, text }) => body === undefined || text === undefined, 'expected either body or text, not both');
+import { fields } from '../source.ts';
 
 const memberChange = (summary: string) => request.describe(`${summary}; it can use node, peer and member`);
 
@@ -135,40 +129,11 @@ const option = fields({
   values: z.array(z.string()).min(1).optional().describe('allowed values; default: any whole number of at least 1'),
 });
 
-const nodeCommand = z
-  .array(template)
-  .min(1)
-  .describe('program and arguments of one node; an expression may return a list of arguments, or none');
-
 const readyWithin = z
   .string()
   .regex(/^[1-9]\d*[sm]$/, 'expected a duration in seconds or minutes, as in 90s')
   .optional()
   .describe('how long a cluster may take to start, and to recover from faults, such as 90s; default: 15s');
-
-const install = z.string().optional().describe('shell command that installs the program in a Debian container');
-
-const role = fields({
-  command: nodeCommand.optional(),
-  environment: templates.optional().describe('environment variables of the node'),
-  count: z.int().min(1).optional().describe('number of nodes, named after the role, as in app1 and app2; default: 1'),
-  dependsOn: z
-    .array(z.string())
-    .optional()
-    .describe('roles that these nodes connect to, at {{addresses.ROLE[0]}}; they start first and must be ready'),
-  ports: z.literal([0, 1, 2]).optional().describe('0 for workers, 2 for a separate peerPort; default: 1'),
-  peers: z.boolean().optional().describe('these nodes connect to each other, so those links get faults too'),
-  user: z.string().optional().describe('operating-system user of local processes, if faultline runs as root'),
-  address: template
-    .optional()
-    .describe('instead of command: host:port of a service that is already running; it can use options and secrets'),
-  ready: fields({
-    request: request.describe('sent over plain HTTP, without the top-level headers'),
-    when: expression.default('status = 200').describe('condition on status, headers and body'),
-  })
-    .optional()
-    .describe('whether a node is ready; default: its port accepts connections'),
-});
 
 export const bindingSchema = fields({
   $schema: z.string().optional(),
@@ -183,17 +148,7 @@ export const bindingSchema = fields({
     .string()
     .optional()
     .describe('the isolation level that the system guarantees; default: strict-serializable'),
-  jobs: fields({
-    effects: z
-      .enum(['at-least-once', 'at-most-once', 'exactly-once'])
-      .optional()
-      .describe('how often the effect of an accepted job is committed; default: at-least-once'),
-    mayRerun: z.boolean().optional().describe('whether a job may be executed again; default: true'),
-    mayOverlap: z.boolean().optional().describe('whether two executions of one job may overlap; default: true'),
-  })
-    .optional()
-    .describe('for the job-queue workload: what the queue guarantees'),
-  watch: watchGuarantees.optional().describe('for the watch workload: what the change feed guarantees'),
+  ...commonFields,
   options: z.record(z.string(), option).default({}).describe('set with --option NAME=VALUE, used as options.NAME'),
   secrets: z
     .array(z.string())
@@ -241,11 +196,9 @@ export const bindingSchema = fields({
     install,
   }).optional(),
   roles: z
-    .record(z.string(), role)
+    .record(z.string(), fields(roleFields))
     .optional()
     .describe('instead of start, for nodes that run different programs, such as app servers and their database'),
-  clientsUse: z.string().optional().describe('with roles: the role that status, setup and the operations concern'),
-  install: install.describe('with roles: shell command that installs their programs in a Debian container'),
   readyWithin: readyWithin.describe(
     'with roles: how long they may take to start, and to recover from faults, such as 90s; default: 15s',
   ),
@@ -277,8 +230,6 @@ export const bindingSchema = fields({
     .describe(
       'nodes that are already running, and the shell commands that inject faults, run in the directory of this file',
     ),
-  compose: composeSchema.optional(),
-  ssh: sshSchema.optional(),
   tls: fields({ ca: z.string().optional(), certificate: z.string().optional(), key: z.string().optional() })
     .optional()
     .describe('for HTTPS: paths of PEM files, relative to this file'),
@@ -359,12 +310,9 @@ export const usesRunSecret = (binding: Binding): boolean =>
   !binding.secrets.includes('run') && /\bsecrets\.run\b/.test(JSON.stringify(binding));
 
 export type Binding = z.output<typeof bindingSchema>;
-export type BoundRequest = z.output<typeof request>;
-export type BoundRole = z.output<typeof role>;
 export type BoundWatch = z.output<typeof watch>;
 export type Rule = z.output<typeof rule>;
 export type Step = z.output<typeof step>;
-export type Expression = z.output<typeof expression>;
 
 /** The JSON Schema that editors use to complete and validate system files. */
 export const jsonSchema = (): Json => z.toJSONSchema(bindingSchema, { io: 'input', reused: 'ref' }) as unknown as Json;

@@ -10,7 +10,8 @@ import {
   parseDocument,
   visit,
 } from 'yaml';
-import { z } from 'zod';
+import type { z } from 'zod';
+import { type Field, parse, type Source } from '../source.ts';
 
 /** An error in a user's file. The message is one line: the location, the problem and what was expected. */
 export class FileError extends Error {}
@@ -27,7 +28,7 @@ const quoteTemplates = "put quotes around a value that contains {{ }}, as in '{{
 const noBreakSpace = 'a no-break space, as in text copied from a web page; use an ordinary one';
 
 /** A parsed YAML or JSON file that keeps the location of each field for error messages. */
-export class LocatedYaml {
+export class LocatedYaml implements Source {
   readonly path: string;
   readonly content: unknown;
   readonly #document: Document;
@@ -67,7 +68,7 @@ export class LocatedYaml {
   }
 
   /** The `file:line:column` of the field, or of its nearest ancestor that is present in the file. */
-  placeOf(field: readonly PropertyKey[]): string {
+  placeOf(field: Field): string {
     let nearest = 0;
     let within: unknown = this.#document.contents;
     for (const name of field) {
@@ -82,17 +83,14 @@ export class LocatedYaml {
     return `${this.path}:${line}:${col}`;
   }
 
-  error(field: readonly PropertyKey[], what: string, options?: ErrorOptions): FileError {
+  error(field: Field, what: string, options?: ErrorOptions): FileError {
     const name = field.length === 0 ? '' : `field '${field.join('.')}': `;
     return new FileError(`${this.placeOf(field)}: ${name}${what}`, options);
   }
 
   /** @throws FileError for the first mismatch with `schema` */
   as<Schema extends z.ZodType>(schema: Schema): z.output<Schema> {
-    const parsed = schema.safeParse(this.content, { error: missingField });
-    if (parsed.success) return parsed.data;
-    const { path, message } = deepest(parsed.error.issues[0]!);
-    throw this.error(path, message);
+    return parse(this, schema, this.content);
   }
 }
 
@@ -168,40 +166,4 @@ function contentOf(document: Document, path: string): unknown {
       cause: error,
     });
   }
-}
-
-const typeNames: Readonly<Record<string, string>> = {
-  string: 'text',
-  number: 'a number',
-  boolean: 'true or false',
-  array: 'a list',
-  object: 'a mapping',
-  record: 'a mapping',
-};
-
-const missingField: z.core.$ZodErrorMap = (issue) =>
-  issue.code === 'invalid_type' && issue.input === undefined
-    ? `this required field is missing; expected ${typeNames[issue.expected] ?? 'a value'}`
-    : undefined;
-
-/** A strict object schema whose error for an unknown field lists the known ones. */
-export const fields = <Shape extends z.core.$ZodLooseShape>(shape: Shape) =>
-  z.strictObject(shape, {
-    error: ({ code }) =>
-      code === 'unrecognized_keys' ? `unknown field; known: ${Object.keys(shape).join(', ')}` : undefined,
-  });
-
-interface FieldIssue {
-  readonly path: readonly PropertyKey[];
-  readonly message: string;
-}
-
-/** For a union, reports the alternative that matches best, which is the one whose error lies deepest. */
-function deepest(issue: z.core.$ZodIssue): FieldIssue {
-  if (issue.code === 'unrecognized_keys') return { path: [...issue.path, issue.keys[0]!], message: issue.message };
-  if (issue.code !== 'invalid_union') return issue;
-  const inner = issue.errors
-    .flatMap((issues) => issues.slice(0, 1).map(deepest))
-    .sort((a, b) => b.path.length - a.path.length)[0];
-  return inner === undefined ? issue : { path: [...issue.path, ...inner.path], message: inner.message };
 }

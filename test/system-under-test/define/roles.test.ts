@@ -41,8 +41,8 @@ test.each([
   [{ app: { start, count: 10 } }, /at most 9 nodes/],
   [{ app: { start }, db2: { start } }, /letters only/],
   [{ app: { start }, leader: { start } }, /another meaning/],
-  [{ app: { start, depends: [] } }, /role 'app': .* got 'depends'/],
-  [{ app: { start }, db: {} }, /role 'db' needs either/],
+  [{ app: { start, depends: [] } }, /roles\.app\.depends: unknown field/],
+  [{ app: { start }, db: {} }, /roles\.db: expected either 'command' or 'address'/],
   [{ app: { start }, db: { address: 'postgres://me:secret@db:5432' } }, /^(?!.*secret).*expected host:port/],
 ])('invalid roles %j are refused', (roles, message) => expect(() => define({ roles })).toThrow(message));
 

@@ -1,4 +1,3 @@
-import { sendOnce } from '../../../harness/client/send-once.ts';
 import type { System } from '../../../system-under-test/contract/system.ts';
 import { boundSystem } from '../../../system-under-test/define/yaml/bound-system.ts';
 import { LocatedYaml } from '../../../system-under-test/define/yaml/located-yaml.ts';
@@ -8,7 +7,6 @@ export const bound = (source: string, secrets: Readonly<Record<string, string>> 
   boundSystem(LocatedYaml.parse(source, 'it.yaml'), {
     folder: '/',
     secretOf: (name) => secrets[name],
-    send: sendOnce,
     runSecret: 'generated',
     textOf: (path) => `content of ${path}`,
   });

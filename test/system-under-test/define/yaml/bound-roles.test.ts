@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
+import { sendOnce } from '../../../../harness/client/send-once.ts';
 import type { NodeLaunch } from '../../../../system-under-test/contract/nodes.ts';
 import { bound } from '../../plug-in/bound.ts';
 
@@ -60,7 +61,7 @@ test('ready evaluates its condition with the options of the run, and omits the t
     ),
   );
   const endpoint = { host: '127.0.0.1', port: (server.address() as AddressInfo).port };
-  const isReady = (n: string) => system.configured!({ n }).topology!.roles[1]!.isReady!('db1', endpoint);
+  const isReady = (n: string) => system.configured!({ n }).topology!.roles[1]!.isReady!('db1', endpoint, sendOnce);
   expect([await isReady('1'), await isReady('2')]).toEqual([false, true]);
 });
 

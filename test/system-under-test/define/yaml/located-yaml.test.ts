@@ -1,11 +1,7 @@
 import { expect, test } from 'vitest';
 import { z } from 'zod';
-import {
-  FileError,
-  fields,
-  LocatedYaml,
-  maxYamlLength,
-} from '../../../../system-under-test/define/yaml/located-yaml.ts';
+import { fields } from '../../../../system-under-test/define/source.ts';
+import { FileError, LocatedYaml, maxYamlLength } from '../../../../system-under-test/define/yaml/located-yaml.ts';
 
 const parse = (source: string): LocatedYaml => LocatedYaml.parse(source, 'f.yaml');
 const nested = (levels: number): string => '['.repeat(levels) + ']'.repeat(levels);

@@ -1,11 +1,11 @@
 import jsonata from 'jsonata';
-import type { Json } from '../../contract/json.ts';
-import type { MicroOperation } from '../../kit/service/command.ts';
-import type { Expression } from './format.ts';
-import type { LocatedYaml } from './located-yaml.ts';
+import type { HttpRequest, HttpResponse } from '../contract/http.ts';
+import type { Json } from '../contract/json.ts';
+import type { MicroOperation } from '../kit/service/command.ts';
+import type { Expression, RequestTemplate } from './common-fields.ts';
+import type { Field, Source } from './source.ts';
 import { transact } from './transact.ts';
 
-type Field = readonly PropertyKey[];
 export type Context = Readonly<Record<string, unknown>>;
 /**
  * Thrown if a request cannot be built, so nothing was sent. The message has the reason and the location in the file.
@@ -15,15 +15,19 @@ export class MissingValueError extends Error {}
 /** @throws Error if the expressions cannot be evaluated in this context */
 export type Program<Value> = (context: Context) => Promise<Value>;
 
-/** Compiles the expressions and templates of one file, and reports errors with their location at compile time. */
+/** Compiles the expressions and templates of one definition, and reports errors with their location at compile time. */
 export class Compiler {
-  readonly #yaml: LocatedYaml;
+  readonly #source: Source;
   /** The names available to every expression. A dotted name such as `options.reads` allows only that field. */
   readonly #globalNames: readonly string[];
 
-  constructor(yaml: LocatedYaml, globalNames: readonly string[]) {
-    this.#yaml = yaml;
+  constructor(source: Source, globalNames: readonly string[]) {
+    this.#source = source;
     this.#globalNames = globalNames;
+  }
+
+  placeOf(field: Field): string {
+    return this.#source.placeOf(field);
   }
 
   /** The expression as JSONata, in parentheses. @throws FileError */
@@ -35,13 +39,13 @@ export class Compiler {
       tree = jsonata(given).ast();
     } catch (error) {
       const reason = comparisonHint(given) ?? reasonOf(error);
-      throw this.#yaml.error(field, `'${given}' is not valid JSONata: ${reason}`, { cause: error });
+      throw this.#source.error(field, `'${given}' is not valid JSONata: ${reason}`, { cause: error });
     }
     const isKnown = (name: string): boolean =>
       names.some((one) => one === name || one.startsWith(`${name}.`) || name.startsWith(`${one}.`));
     const unknownName = referencedNames(tree).find((name) => !isKnown(name));
     if (unknownName !== undefined)
-      throw this.#yaml.error(field, `'${given}': unknown name '${unknownName}'; available here: ${names.join(', ')}`);
+      throw this.#source.error(field, `'${given}': unknown name '${unknownName}'; available here: ${names.join(', ')}`);
     return `(${withHeadersInLowerCase(given)})`;
   }
 
@@ -60,7 +64,7 @@ export class Compiler {
     const whole = (values: readonly (Json | undefined)[]): readonly (Json | undefined)[] => {
       const at = values.findIndex((value, slot) => value === undefined && isNeeded[slot]);
       if (at === -1) return values;
-      throw new MissingValueError(`${this.#yaml.placeOf(places[at]!)}: {{${slots[at]!.slice(1, -1)}}} has no value`);
+      throw new MissingValueError(`${this.#source.placeOf(places[at]!)}: {{${slots[at]!.slice(1, -1)}}} has no value`);
     };
     if (slots.length === 0) {
       const constant = build([]) as Json;
@@ -74,6 +78,24 @@ export class Compiler {
     return async (context) => {
       const values = (await all(context)) as Readonly<Record<number, Json>>;
       return build(whole(slots.map((_, at) => values[at]))) as Json;
+    };
+  }
+
+  /** Compiles an expression on a response. */
+  onResponse(field: Field, given: Expression): Program<unknown> {
+    return program(this.source(field, given, responseNames));
+  }
+
+  /** The request's own headers override the `shared` ones. */
+  request(field: Field, given: RequestTemplate, known: readonly string[], shared: Headers = {}): Program<HttpRequest> {
+    const { method, ...rest } = given;
+    const headers = { ...inLowerCase(shared), ...inLowerCase(rest.headers ?? {}) };
+    const all = { ...rest, ...(Object.keys(headers).length === 0 ? {} : { headers }) };
+    const fill = this.template(field, all as Json, known, optionalArguments);
+    return async (context) => {
+      const filled = (await fill(context)) as unknown as Omit<HttpRequest, 'method'>;
+      // A template that is a single expression can produce a value of any type.
+      return { method, ...filled, ...(filled.text === undefined ? {} : { text: inText(filled.text) }) };
     };
   }
 
@@ -106,6 +128,24 @@ export class Compiler {
   }
 }
 
+export const responseNames = ['status', 'headers', 'body'];
+
+/** The variables through which expressions access a response. */
+export const responseVariables = ({ status, headers = {}, body, text }: HttpResponse) => ({
+  status,
+  headers,
+  body: body ?? text,
+});
+
+/** Operation arguments that a client may omit. */
+const optionalArguments = ['waitMs'];
+
+type Headers = Readonly<Record<string, string>>;
+
+/** Header names are case-insensitive, so an `If-Match` in one place must override an `if-match` in another. */
+const inLowerCase = (headers: Headers): Headers =>
+  Object.fromEntries(Object.entries(headers).map(([name, value]) => [name.toLowerCase(), value]));
+
 /** Recognises the equality operators of other languages, outside of quotes. */
 function comparisonHint(expression: string): string | undefined {
   const [operator] = /[!=]==|==/.exec(expression.replaceAll(/"[^"]*"|'[^']*'|`[^`]*`/g, '""')) ?? [];
@@ -122,7 +162,7 @@ const withHeadersInLowerCase = (expression: string): string =>
 type Part = (values: readonly (Json | undefined)[]) => Json | undefined;
 
 /** Returns a string unchanged, and any other value as JSON. */
-export const inText = (value: Json | undefined): string =>
+const inText = (value: Json | undefined): string =>
   typeof value === 'string' ? value : value === undefined ? '' : JSON.stringify(value);
 
 /**

@@ -1,6 +1,6 @@
 /** The schemas of the fields `compose` and `ssh`, which YAML files and TypeScript definitions share. */
 import { z } from 'zod';
-import { fields } from './located-yaml.ts';
+import { fields } from './source.ts';
 
 const port = z.int().min(1).max(65_535);
 const readyWithinSeconds = z

@@ -1,7 +1,7 @@
-import type { Json } from '../../contract/json.ts';
-import type { MicroOperation } from '../../kit/service/command.ts';
-import { Keys } from '../../kit/service/keys.ts';
-import { rules } from '../../kit/service/rules.ts';
+import type { Json } from '../contract/json.ts';
+import type { MicroOperation } from '../kit/service/command.ts';
+import { Keys } from '../kit/service/keys.ts';
+import { rules } from '../kit/service/rules.ts';
 
 export interface Transacted {
   /** The micro-operations, with the values that the reads returned. */

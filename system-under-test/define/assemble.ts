@@ -1,0 +1,55 @@
+/** Builds a `System` from a definition, whether it was written in TypeScript or compiled from YAML. */
+import type { NodeProcesses } from '../contract/nodes.ts';
+import type { System } from '../contract/system.ts';
+import { Compiler } from './compiler.ts';
+import type { Setting } from './defined-operation.ts';
+import { compileProcesses, type Globals, withOptions } from './defined-processes.ts';
+import { echoProbe, healthWithRoles } from './roles.ts';
+import type { Source } from './source.ts';
+import { type Definition, declaredTopology } from './validate-definition.ts';
+
+/** The parts of a system that work through its clients, which are functions in TypeScript and requests in YAML. */
+export type ClientParts = Pick<System, 'operations' | 'health'> &
+  Partial<Omit<System, 'processes'>> & { readonly processes?: Partial<NodeProcesses> };
+
+/** @throws the source's error for the first invalid role or template */
+export function assemble(
+  definition: Definition,
+  source: Source,
+  secrets: Readonly<Record<string, string>>,
+  compileClients: (compiler: Compiler) => (setting: Setting, globals: Globals) => ClientParts,
+): System {
+  const { name, summary, options = {}, isolation, jobs, watch, compose, ssh, bootstrap, directory } = definition;
+  // Roles come first, so that a misspelt dependency is not reported as an unknown name in a template.
+  const declared = declaredTopology(definition, source);
+  const compiler = new Compiler(source, [
+    ...Object.keys(options).map((option) => `options.${option}`),
+    ...Object.keys(secrets).map((secret) => `secrets.${secret}`),
+  ]);
+  const processesFor = compileProcesses(definition, declared, compiler);
+  const clientsFor = compileClients(compiler);
+  const inFolder = directory === undefined ? {} : { folder: directory };
+
+  function systemOf(setting: Setting): System {
+    const globals = { options: setting.options, secrets };
+    const { processes, topology } = processesFor(globals);
+    const { processes: more, ...clients } = clientsFor(setting, globals);
+    return {
+      ...{ name, summary, options, bugs: [] },
+      ...clients,
+      ...(processes && { processes: { ...processes, ...more } }),
+      ...(topology && { topology, health: healthWithRoles(clients.health, topology), ...echoProbe }),
+      ...(bootstrap && { bootstrap: withOptions(bootstrap, globals) }),
+      ...(isolation && { isolation: typeof isolation === 'function' ? isolation(setting.options) : isolation }),
+      ...(jobs && { jobs }),
+      ...(watch && { watch }),
+      ...(compose && { compose: { ...compose, ...inFolder } }),
+      ...(ssh && { ssh: { ...ssh, ...inFolder } }),
+      placeOf: (field) => source.placeOf(field),
+      configured: (given, scope = '') => systemOf({ options: { ...setting.options, ...given }, scope }),
+    };
+  }
+
+  const defaults = Object.entries(options).map(([option, declaration]) => [option, declaration.default]);
+  return systemOf({ options: Object.fromEntries(defaults), scope: '' });
+}

@@ -1,0 +1,89 @@
+/** The schemas of the fields that system files and TypeScript definitions share. */
+import { z } from 'zod';
+import { methods } from '../contract/http.ts';
+import { defaultWatchWithinMs, maxWatchWithinMs } from '../contract/watch.ts';
+import { composeSchema, sshSchema } from './existing-cluster.ts';
+import { fields } from './source.ts';
+
+/** A JSONata expression. Numbers, true, false and null are literals. */
+export const expression = z.union([z.string(), z.number(), z.boolean(), z.null()]);
+/** Text in which every `{{JSONata}}` is replaced by its value. */
+export const template = z.string();
+export const templates = z.record(z.string(), template);
+
+export const request = fields({
+  method: z.enum(methods).default('GET'),
+  path: template.regex(/^\//, 'a path must start with /').describe('including the query'),
+  headers: templates.optional(),
+  body: z.json().optional().describe('sent as JSON; a value that is a single {{expression}} keeps its type'),
+  text: template.optional().describe('sent unchanged, instead of a body'),
+}).refine(({ body, text }) => body === undefined || text === undefined, 'expected either body or text, not both');
+
+export const nodeCommand = z
+  .array(template)
+  .min(1)
+  .describe('program and arguments of one node; an expression may return a list of arguments, or none');
+
+export const install = z.string().optional().describe('shell command that installs the program in a Debian container');
+
+export const roleFields = {
+  command: nodeCommand.optional(),
+  environment: templates.optional().describe('environment variables of the node'),
+  count: z.int().min(1).optional().describe('number of nodes, named after the role, as in app1 and app2; default: 1'),
+  dependsOn: z
+    .array(z.string())
+    .optional()
+    .describe('roles that these nodes connect to, at {{addresses.ROLE[0]}}; they start first and must be ready'),
+  ports: z.literal([0, 1, 2]).optional().describe('0 for workers, 2 for a separate peerPort; default: 1'),
+  peers: z.boolean().optional().describe('these nodes connect to each other, so those links get faults too'),
+  user: z.string().optional().describe('operating-system user of local processes, if faultline runs as root'),
+  address: template
+    .optional()
+    .describe('instead of command: host:port of a service that is already running; it can use options and secrets'),
+  ready: fields({
+    request: request.describe('sent over plain HTTP, without the top-level headers'),
+    when: expression.default('status = 200').describe('condition on status, headers and body'),
+  })
+    .optional()
+    .describe('whether a node is ready; default: its port accepts connections'),
+};
+
+const flag = (description: string) => z.boolean().optional().describe(description);
+
+const watchGuarantees = z.strictObject({
+  order: z
+    .enum(['total', 'per-key'])
+    .optional()
+    .describe('whether all events arrive in the order of their positions, or only those of one key; default: total'),
+  duplicates: flag('whether a subscription may deliver an event again; default: false'),
+  latestOnly: flag('whether a change may be skipped if a later change of its key is delivered; default: false'),
+  atomic: flag('whether the events of one batch arrive in one message; default: true'),
+  resumable: flag('whether a subscription can start after a given position; default: true'),
+  withinMs: z
+    .number()
+    .positive()
+    .max(maxWatchWithinMs)
+    .optional()
+    .describe(`how soon a write reaches every watcher once all faults are healed; default: ${defaultWatchWithinMs}`),
+});
+
+export const commonFields = {
+  jobs: fields({
+    effects: z
+      .enum(['at-least-once', 'at-most-once', 'exactly-once'])
+      .optional()
+      .describe('how often the effect of an accepted job is committed; default: at-least-once'),
+    mayRerun: z.boolean().optional().describe('whether a job may be executed again; default: true'),
+    mayOverlap: z.boolean().optional().describe('whether two executions of one job may overlap; default: true'),
+  })
+    .optional()
+    .describe('for the job-queue workload: what the queue guarantees'),
+  watch: watchGuarantees.optional().describe('for the watch workload: what the change feed guarantees'),
+  clientsUse: z.string().optional().describe('with roles: the role that status, setup and the operations concern'),
+  install: install.describe('with roles: shell command that installs their programs in a Debian container'),
+  compose: composeSchema.optional(),
+  ssh: sshSchema.optional(),
+};
+
+export type Expression = z.output<typeof expression>;
+export type RequestTemplate = z.output<typeof request>;
