@@ -14,7 +14,15 @@ export interface ComposeCall {
 
 const timeoutMs = 60_000;
 
-export const runSync = (program: string, args: readonly string[], call?: ComposeCall) =>
+/** Not Node's own type, which the package's declarations would then require. */
+interface Exited {
+  readonly status: number | null;
+  readonly stdout: string;
+  readonly stderr: string;
+  readonly error?: Error | undefined;
+}
+
+export const runSync = (program: string, args: readonly string[], call?: ComposeCall): Exited =>
   spawnSync(program, args, {
     ...{ encoding: 'utf8', timeout: timeoutMs, maxBuffer: 2 ** 27 },
     ...(call && { cwd: call.directory, env: { ...process.env, ...call.variables } }),

@@ -49,9 +49,6 @@ export function defineFault(definition: FaultDefinition): DefinedFault {
   return own as unknown as DefinedFault;
 }
 
-/** Returns the internal representation behind the opaque public type. */
-export const faultIn = (defined: DefinedFault): OwnFault => defined as unknown as OwnFault;
-
 type Target = { readonly crowd: TargetSet; readonly nodes: readonly NodeName[] };
 type Call<Result> = (node: FaultNode, context: FaultContext) => Awaitable<Result>;
 

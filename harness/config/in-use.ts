@@ -6,7 +6,7 @@ import { systemIn } from '../../system-under-test/define/system-in.ts';
 import { registerUserWorkloads } from '../workloads/catalogue.ts';
 import type { Workload } from '../workloads/workload.ts';
 import { builtInSystems } from './built-in-systems.ts';
-import { faultIn } from './define-fault.ts';
+import { faultIn } from './fault-in.ts';
 import { configIn } from './find.ts';
 import { type LoadApi, type LoadedConfig, loadConfig } from './load.ts';
 import { requireOwnName } from './validate-config.ts';

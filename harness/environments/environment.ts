@@ -13,7 +13,7 @@ import type { ResolvedCompose } from '../config/compose-project.ts';
 import type { SystemReference } from '../config/systems.ts';
 import type { MessageCounts } from '../store/run-record.ts';
 import type { Time } from '../support/time.ts';
-import type { MaelstromProtocol } from '../workloads/maelstrom/protocol.ts';
+import type { MaelstromProtocol } from '../workloads/maelstrom/rpc.ts';
 
 export interface ClusterPlan {
   readonly system: System;

@@ -4,7 +4,7 @@ import type { ObjectKind } from '../../system-under-test/contract/operation.ts';
 import type { OptionDeclaration } from '../../system-under-test/contract/options.ts';
 import type { WatchGuarantees } from '../../system-under-test/contract/watch.ts';
 import type { ClientOperation, Completed, Generator } from './generator/generator.ts';
-import type { MaelstromProtocol } from './maelstrom/protocol.ts';
+import type { MaelstromProtocol } from './maelstrom/rpc.ts';
 
 export interface Generators {
   load?(series?: string, nodes?: readonly string[]): Generator;

@@ -1,8 +1,8 @@
-import type { z } from 'zod';
 import type { MessageBody } from '../../../system-under-test/contract/maelstrom.ts';
 import { OperationError } from '../../../system-under-test/contract/operation.ts';
 import type { Time } from '../../support/time.ts';
 import { errorCodes, RpcError } from '../../workloads/maelstrom/protocol.ts';
+import type { ReplySchema } from '../../workloads/maelstrom/rpc.ts';
 import { excerpt, type Message, messageOf, replyBodyOf } from './message.ts';
 
 interface PendingRequest {
@@ -28,7 +28,7 @@ export class RpcClient {
   }
 
   /** See `Rpc`. */
-  async call<Reply>(node: string, request: MessageBody, schema: z.ZodType<Reply>, timeoutMs: number): Promise<Reply> {
+  async call<Reply>(node: string, request: MessageBody, schema: ReplySchema<Reply>, timeoutMs: number): Promise<Reply> {
     const reply = await this.#exchange(node, request, timeoutMs);
     const { body } = reply;
     const { type, code, text } = body;

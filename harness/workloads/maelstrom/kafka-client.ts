@@ -3,7 +3,8 @@ import type { Json } from '../../../system-under-test/contract/json.ts';
 import { OperationError, type Seen } from '../../../system-under-test/contract/operation.ts';
 import type { Completed } from '../generator/generator.ts';
 import { anyValue } from './fields.ts';
-import { emptyReply, type MaelstromProtocol, type Rpc, readOnly, replyWith } from './protocol.ts';
+import { emptyReply, readOnly, replyWith } from './protocol.ts';
+import type { MaelstromProtocol, Rpc } from './rpc.ts';
 
 type Offsets = Readonly<Record<string, number>>;
 type Records = Readonly<Record<string, readonly (readonly [offset: number, element: Json])[]>>;

@@ -7,7 +7,8 @@ import { list, perKey } from '../generator/combinators.ts';
 import type { ClientOperation, Generator } from '../generator/generator.ts';
 import type { Workload } from '../workload.ts';
 import { anyValue } from './fields.ts';
-import { emptyReply, errorCodes, type Rpc, RpcError, readOnly, replyWith } from './protocol.ts';
+import { emptyReply, errorCodes, RpcError, readOnly, replyWith } from './protocol.ts';
+import type { Rpc } from './rpc.ts';
 import { maelstromDefaults } from './settings.ts';
 
 const activeKeys = 2;

@@ -1,27 +1,6 @@
-/** How a workload's operations become messages to Maelstrom nodes. */
+/** The replies and errors of Maelstrom's protocol. */
 import { z } from 'zod';
-import type { MessageBody } from '../../../system-under-test/contract/maelstrom.ts';
-import {
-  didNotHappen,
-  type Operation,
-  OperationError,
-  type Seen,
-} from '../../../system-under-test/contract/operation.ts';
-
-export interface MaelstromProtocol {
-  /** A request that each node gets after `init`, also when it restarts. Its reply has no fields. */
-  setUp?(nodes: readonly string[]): MessageBody;
-  /** Creates one client, which may keep state. It is replaced after an indeterminate operation. */
-  client(): (operation: Operation, rpc: Rpc) => Promise<Seen>;
-}
-
-/**
- * Sends a request to the operation's node, and resolves to the body of its `_ok` reply. Integers beyond 2^53, and
- * floats such as `1.0`, arrive as strings.
- *
- * @throws RpcError for an `error` reply or a timeout; OperationError with `brokenContract` if the reply does not fit
- */
-export type Rpc = <Reply>(request: MessageBody, reply: z.ZodType<Reply>) => Promise<Reply>;
+import { didNotHappen, OperationError } from '../../../system-under-test/contract/operation.ts';
 
 const messageId = z.custom(
   (id) => Number.isInteger(id) || (typeof id === 'string' && /^-?\d{16,}$/.test(id)),

@@ -10,7 +10,8 @@ import { type TransactionShape, transactions } from '../generator/transactions.t
 import type { Workload } from '../workload.ts';
 import { anyValue } from './fields.ts';
 import { batchesOf, firstKeyOf, keysPerRequest } from './keys.ts';
-import { type MaelstromProtocol, replyWith } from './protocol.ts';
+import { replyWith } from './protocol.ts';
+import type { MaelstromProtocol } from './rpc.ts';
 import { maelstromDefaults } from './settings.ts';
 
 type Step = readonly [f: string, key: Json, value: Json];

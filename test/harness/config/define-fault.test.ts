@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
-import { defineFault, faultIn } from '../../../harness/config/define-fault.ts';
+import { defineFault } from '../../../harness/config/define-fault.ts';
 import type { FaultDefinition } from '../../../harness/config/fault-definition.ts';
+import { faultIn } from '../../../harness/config/fault-in.ts';
 import type { Evidence, Fault, Stage } from '../../../nemesis/fault.ts';
 import { defaultFaultSettings } from '../../../nemesis/nemeses.ts';
 import { stream } from '../../../nemesis/random.ts';
