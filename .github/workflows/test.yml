@@ -40,5 +40,9 @@ jobs:
       options: --privileged --init --volume /var/lib/docker
     steps:
       - uses: actions/checkout@v5
+      # The package is tested on the oldest Node 20 on the PATH.
+      - uses: actions/setup-node@v5
+        with:
+          node-version: "20.19"
       - run: git config --global --add safe.directory "$PWD"
       - run: .ci/run

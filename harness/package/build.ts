@@ -2,34 +2,56 @@
  * npm's `prepare` script. Builds `dist`, which the package ships instead of the sources, since Node does not strip
  * types under `node_modules`. A clone needs only the report page from it.
  */
-import { rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { execa } from 'execa';
+import { globSync, mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { rolldown } from 'rolldown';
 import { loadBundle, pageNames } from '../report/bundle.ts';
 import { pageFile } from '../report/shipped-bundle.ts';
 import { root } from '../support/installation.ts';
 import { buildRecord, commitOfClone } from '../support/version.ts';
+import { writeDeclarations } from './declarations.ts';
 import { licensesOf } from './licenses.ts';
 import { bundlerOptions } from './options.ts';
 import { programs } from './programs.ts';
 
 const directory = join(root, 'dist');
+/** Written after a complete build. `npm ci` removes it, so a release is always built again. */
+const stamp = join(root, 'node_modules/.cache/faultline/built');
 
-const bundle = await rolldown({
-  ...bundlerOptions,
-  input: {
-    main: 'harness/cli/main.ts',
-    index: 'harness/api/index.ts',
-    vitest: 'harness/api/vitest.ts',
-    checkers: 'checkers/index.ts',
-    ...programs(),
-  },
-});
-rmSync(directory, { recursive: true, force: true });
-const { output } = await bundle.write({ dir: directory, format: 'esm', chunkFileNames: '[name]-[hash].js' });
-const modules = output.flatMap((file) => (file.type === 'chunk' ? file.moduleIds : []));
-writeFileSync(join(directory, 'licenses.txt'), licensesOf(modules));
-for (const page of pageNames) writeFileSync(join(directory, pageFile(page)), JSON.stringify(await loadBundle(page)));
+// For an install from git, npm runs this script twice.
+if (!isBuilt()) await build();
 writeFileSync(join(directory, buildRecord), JSON.stringify({ commit: commitOfClone() }));
-await execa(join(root, 'node_modules/.bin/tsc'), ['-p', import.meta.dirname], { cwd: root, stdio: 'inherit' });
+
+function isBuilt(): boolean {
+  const changedMs = (path: string) => statSync(path, { throwIfNoEntry: false })?.ctimeMs;
+  const builtMs = changedMs(stamp);
+  if (builtMs === undefined || changedMs(join(directory, buildRecord)) === undefined) return false;
+  const sources = globSync(['*.json', '{checkers,harness,nemesis,system-under-test}/**'], { cwd: root });
+  return sources.every((path) => (changedMs(join(root, path)) ?? builtMs) < builtMs);
+}
+
+async function build(): Promise<void> {
+  const bundle = await rolldown({
+    ...bundlerOptions,
+    input: {
+      main: 'harness/cli/main.ts',
+      index: 'harness/api/index.ts',
+      vitest: 'harness/api/vitest.ts',
+      checkers: 'checkers/index.ts',
+      ...programs(),
+    },
+  });
+  rmSync(directory, { recursive: true, force: true });
+  const { output } = await bundle.write({ dir: directory, format: 'esm', chunkFileNames: '[name]-[hash].js' });
+  const modules = output.flatMap((file) => (file.type === 'chunk' ? file.moduleIds : []));
+  for (const page of pageNames) {
+    const { js, css, modules: ofPage } = await loadBundle(page);
+    writeFileSync(join(directory, pageFile(page)), JSON.stringify({ js, css }));
+    modules.push(...ofPage.map((file) => join(root, file)));
+  }
+  // The bundler adds its own helper functions.
+  writeFileSync(join(directory, 'licenses.txt'), licensesOf([...modules, join(root, 'node_modules/rolldown')]));
+  await writeDeclarations();
+  mkdirSync(dirname(stamp), { recursive: true });
+  writeFileSync(stamp, '');
+}

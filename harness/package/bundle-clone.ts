@@ -15,6 +15,8 @@ const sourcePaths: Plugin = {
 
 const bundle = await rolldown({
   ...bundlerOptions,
+  // A clone has Dockerode installed, and bundling it takes time.
+  external: [...(bundlerOptions.external as string[]), 'dockerode'],
   plugins: [bundlerOptions.plugins, sourcePaths],
   input: { main: 'harness/cli/main.ts', ...programs() },
 });

@@ -7,10 +7,13 @@ import { withBundledPrograms } from './programs.ts';
 export const bundlerOptions: InputOptions = {
   cwd: root,
   platform: 'node',
-  // These packages start their own processes, are optional, or few commands need them.
-  external: ['bullmq', 'dockerode', 'fast-check', 'ioredis', 'jiti', 'tinypool', 'vite', 'vitest'],
+  // These packages start their own processes, are optional, or few commands need them. ssh2, which Dockerode imports,
+  // works without its two native addons.
+  external: ['bullmq', 'fast-check', 'ioredis', 'jiti', 'tinypool', 'vite', 'vitest', 'cpu-features', /\.node$/],
   transform: {
     target: 'node20',
+    // ssh2 reads it on import.
+    define: { __dirname: 'import.meta.dirname' },
     // Node 20 lacks them.
     inject: {
       'Map.groupBy': [join(import.meta.dirname, 'group-by.ts'), 'mapGroupBy'],

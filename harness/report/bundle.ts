@@ -1,13 +1,18 @@
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile, rm } from 'node:fs/promises';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import { writeFileAtomic } from '../store/atomic-file.ts';
 
 /** A page's JavaScript and CSS, each self-contained. */
 export interface Bundle {
   readonly js: string;
   readonly css: string;
+}
+
+interface BuiltBundle extends Bundle {
+  /** The bundled files, whose licenses the package must include. */
+  readonly modules: readonly string[];
 }
 
 const here = import.meta.dirname;
@@ -35,9 +40,9 @@ export const pageNames = Object.keys(pages) as PageName[];
  * Returns a page's bundle from the cache, which `npm ci` fills, or builds it. The cache is keyed by a digest of the
  * sources, so a report never embeds an outdated page. Concurrent builds are safe, so there is no lock.
  */
-export async function loadBundle(page: PageName, cache = join(caches, page)): Promise<Bundle> {
+export async function loadBundle(page: PageName, cache = join(caches, page)): Promise<BuiltBundle> {
   const file = join(cache, `${await sourceDigest(page)}.json`);
-  if (existsSync(file)) return JSON.parse(await readFile(file, 'utf8')) as Bundle;
+  if (existsSync(file)) return JSON.parse(await readFile(file, 'utf8')) as BuiltBundle;
   const bundle = await build(page);
   await mkdir(cache, { recursive: true });
   await writeFileAtomic(file, JSON.stringify(bundle));
@@ -65,7 +70,7 @@ async function sourceDigest(page: PageName): Promise<string> {
   return digest.digest('hex').slice(0, 16);
 }
 
-async function build(page: PageName): Promise<Bundle> {
+async function build(page: PageName): Promise<BuiltBundle> {
   const [directory] = pages[page];
   const vite = await import('vite').catch((cause: unknown) => {
     throw new Error('building the report page requires vite: run `npm ci` with development dependencies', { cause });
@@ -82,9 +87,9 @@ async function build(page: PageName): Promise<Bundle> {
     },
   });
   const outputs = [result].flat().flatMap((built) => ('output' in built ? built.output : []));
-  const code = outputs.find((output) => output.type === 'chunk')?.code;
+  const script = outputs.find((output) => output.type === 'chunk');
   const style = outputs.find((output) => output.type === 'asset' && output.fileName.endsWith('.css'));
-  if (code === undefined || style?.type !== 'asset')
+  if (script === undefined || style?.type !== 'asset')
     throw new Error(`vite built no script or no style for the ${page} page`);
-  return { js: code, css: String(style.source) };
+  return { js: script.code, css: String(style.source), modules: script.moduleIds.map((file) => relative(root, file)) };
 }

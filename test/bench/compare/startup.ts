@@ -1,12 +1,12 @@
 /** `faultline check` on six lines, beside a Node process that does nothing. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { root } from '../../../harness/support/installation.ts';
+import { node20, noNode20 } from '../../support/oldest-node.ts';
 import { print } from '../print.ts';
 import type { Build } from './builds.ts';
 import { alternate, measure, medianOf, rounded } from './measure.ts';
 
-const nodes = { 20: join(root, 'test/harness/package/node20/node_modules/.bin/node'), 24: process.execPath };
+const nodes = { ...(node20 && { 20: node20 }), 24: process.execPath };
 
 const historyThatReads = (value: number): string =>
   [
@@ -23,6 +23,7 @@ const historyThatReads = (value: number): string =>
 export async function compareStartup(builds: readonly Build[], scratch: string, rounds: number): Promise<void> {
   const [empty, path] = [join(scratch, 'empty.js'), join(scratch, 'tiny.jsonl')];
   writeFileSync(empty, '');
+  if (node20 === undefined) console.warn(`skipped: ${noNode20}`);
   const rows = [];
   for (const [version, node] of Object.entries(nodes)) {
     for (const [verdict, value, exitCode] of [['pass', 2, 0] as const, ['violation', 1, 1] as const]) {

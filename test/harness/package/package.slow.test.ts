@@ -1,17 +1,19 @@
 import { execFile, execFileSync } from 'node:child_process';
-import { appendFileSync, cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, cpSync, globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { execa } from 'execa';
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { node20 as installedNode20, needsNode20 } from '../../support/oldest-node.ts';
 import { needs } from '../../system-under-test/plug-in/need-program.ts';
 import { pack, userPath } from './tarball.ts';
 
 const root = join(import.meta.dirname, '../../..');
 const ours = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
 
-/** The oldest Node that the package supports; `node20/package.json` pins it. */
-const node20 = join(import.meta.dirname, 'node20/node_modules/.bin/node');
+const node20 = installedNode20 ?? 'Node 20';
 const nodes = [process.execPath, node20];
 
 let directory: string;
@@ -49,6 +51,7 @@ const call = (f: string, value: number) =>
   ['invoke', 'ok'].map((type) => `${JSON.stringify({ process: 0, type, f, value })}\n`).join('');
 
 describe.concurrent.each(nodes)('a package that was installed in an empty directory, under %s', (node) => {
+  if (node === node20) beforeEach(needsNode20);
   const run = (...args: string[]) => stdoutOf(node, args, 0);
   const faultline = (...args: string[]) => run(launcher, ...args);
 
@@ -84,6 +87,20 @@ describe.concurrent.each(nodes)('a package that was installed in an empty direct
     await expect(run(...check, '--jsno')).rejects.toThrow(/got 64[\s\S]*--json/);
   });
 
+  test('reaches a Docker engine with the bundled client', async () => {
+    const socket = join(directory, `docker-${nodes.indexOf(node)}.sock`);
+    const paths: string[] = [];
+    const engine = createServer((request, response) => {
+      paths.push(request.url!);
+      response.writeHead(500).end('mock engine');
+    }).listen(socket);
+    const env = { PATH: userPath, DOCKER_HOST: `unix://${socket}` };
+    const { stderr } = await execa(node, [launcher, 'docker', 'build'], { cwd: directory, env, reject: false });
+    engine.close();
+    expect(paths, stderr).toEqual(['/_ping']);
+    expect(stderr).toContain('mock engine');
+  });
+
   test('is a library', async () => {
     writeFileSync(join(directory, 'use.js'), `${library}\nconsole.log(kind);\n`);
     expect(await run('use.js')).toBe('violation\n');
@@ -91,6 +108,7 @@ describe.concurrent.each(nodes)('a package that was installed in an empty direct
 });
 
 describe.concurrent('the installed package on Node 20, in threads and in commands that keep running', () => {
+  beforeEach(needsNode20);
   const faultline = (exitCode: number, ...args: string[]) => stdoutOf(node20, [launcher, ...args], exitCode);
 
   test('this Node is of the oldest major version that the package supports', async () => {
@@ -149,34 +167,51 @@ const limits = { timeLimitMs: 10_000, memoryLimitBytes: 2 ** 30 };
 const { kind } = (await check(models.get('register'), read.history, limits)).verdict;
 `;
 
-test('the library has types', () => {
-  const typed = library.replace("get('register')", "get('register')!");
-  writeFileSync(
-    join(directory, 'right.ts'),
-    `${typed}\nexport const known: 'pass' | 'violation' | 'undecided' = kind;\n`,
+/** The compiler's output for a strict project without `skipLibCheck`. */
+async function compile(name: string, source: string, ...args: string[]): Promise<string> {
+  writeFileSync(join(directory, name), source);
+  const options = '--ignoreConfig --noEmit --strict --module nodenext --lib es2024,dom'.split(' ');
+  const tsc = join(root, 'node_modules/.bin/tsc');
+  return (await execa(tsc, [...options, ...args, name], { cwd: directory, reject: false })).stdout;
+}
+
+const exportsOf = (...entries: string[]) =>
+  entries.map((entry, at) => `export * as entry${at} from '${entry}';\n`).join('');
+
+test('the types compile without other packages', async () => {
+  const typed = exportsOf('faultline', 'faultline/checkers') + library.replace("get('register')", "get('register')!");
+  expect(await compile('right.ts', `${typed}\nexport const known: 'pass' | 'violation' | 'undecided' = kind;`)).toBe(
+    '',
   );
-  writeFileSync(join(directory, 'wrong.ts'), `${typed}\nexport const known: number = kind;\n`);
-  const complaints = (file: string): string => {
-    const options = [
-      '--ignoreConfig',
-      '--noEmit',
-      '--strict',
-      '--module',
-      'nodenext',
-      '--lib',
-      'es2024,dom',
-      '--types',
-      '',
-      file,
-    ];
-    try {
-      return execFileSync(join(root, 'node_modules/.bin/tsc'), options, { cwd: directory, encoding: 'utf8' });
-    } catch (error) {
-      return (error as { stdout: string }).stdout;
-    }
-  };
-  expect(complaints('right.ts')).toBe('');
-  expect(complaints('wrong.ts')).toMatch(/wrong\.ts.*not assignable to type 'number'/);
+  expect(await compile('wrong.ts', `${typed}\nexport const known: number = kind;`)).toMatch(
+    /wrong\.ts.*not assignable to type 'number'/,
+  );
+});
+
+test('only reachable declarations are shipped', async () => {
+  const source = exportsOf('faultline', 'faultline/checkers', 'faultline/vitest');
+  const reachable = await compile('all.ts', source, '--listFilesOnly');
+  const shipped = globSync('node_modules/faultline/dist/**/*.d.ts', { cwd: directory });
+  expect(shipped).not.toEqual([]);
+  expect(shipped.filter((file) => !reachable.includes(file))).toEqual([]);
+});
+
+test('no installed package has an install script', () => {
+  expect(readFileSync(join(directory, 'package-lock.json'), 'utf8')).not.toContain('hasInstallScript');
+});
+
+test('every embedded package has its license', () => {
+  const dist = join(directory, 'node_modules/faultline/dist');
+  const namesIn = (files: string, pattern: RegExp) =>
+    globSync(files).flatMap((file) => [...readFileSync(file, 'utf8').matchAll(pattern)].map(([, name]) => name!));
+  // The bundler marks where each module starts. The pages are minified, so their imports are read instead.
+  const embedded = [
+    ...namesIn(`${dist}/*.js`, /^\/\/ \S*node_modules\/((?:@[^/]+\/)?[^/]+)/gm),
+    ...namesIn(`${root}/harness/report/**/page/**/*.{ts,tsx}`, /^import (?!type )[^;']*'((?:@[^/]+\/)?\w[^/']*)/gm),
+  ];
+  expect(embedded).toEqual(expect.arrayContaining(['preact', 'uplot', 'yargs', 'dockerode']));
+  const licensed = namesIn(`${dist}/licenses.txt`, /^(\S+) \d\S*, (?!undefined).+\n\n./gm);
+  expect([...new Set(embedded)].filter((name) => !licensed.includes(name))).toEqual([]);
 });
 
 /** Each example's directory, extra arguments, required programs and expected output. */
@@ -198,7 +233,12 @@ describe.concurrent('an example, copied out of the package and run by the comman
 
   beforeAll(() => {
     const { redis, vitest } = ours.devDependencies;
-    install(`redis@${redis}`, `vitest@${vitest}`, `fast-check@${ours.dependencies['fast-check']}`);
+    install(
+      `@types/node@${ours.devDependencies['@types/node']}`,
+      `redis@${redis}`,
+      `vitest@${vitest}`,
+      `fast-check@${ours.dependencies['fast-check']}`,
+    );
     cpSync(join(directory, 'node_modules/faultline/examples'), join(directory, 'examples'), { recursive: true });
     const rows = readFileSync(join(directory, 'examples/README.md'), 'utf8').matchAll(/^\| \[(.*?)\].*\| `(.*)` \|$/gm);
     for (const [, example, command] of rows) commands.set(example!, command!);
@@ -218,6 +258,12 @@ describe.concurrent('an example, copied out of the package and run by the comman
     const output = await outputOf(command, example);
     // Retry once if the host was too busy for a conclusive run.
     expect(/^undecided/m.test(output) ? await outputOf(command, example) : output).toMatch(printed);
+  });
+
+  test("the matchers' types compile", async () => {
+    const source = `import 'faultline/vitest';\nimport { expect } from 'vitest';\nexpect([]).toBeLinearizable('register');`;
+    // Vitest's own declarations need those of Node.
+    expect(await compile('matchers.ts', source, '--types', 'node')).toBe('');
   });
 
   test('the page lists no other examples', () => {
