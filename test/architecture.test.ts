@@ -105,6 +105,11 @@ describe('the architecture', () => {
     );
   });
 
+  test('vitest retries no test, since that could hide a false violation: see support/retry.ts', () => {
+    const all = [...sources('test'), ...sources('examples', /\.test\.ts$/), 'vitest.config.ts', 'package.json'];
+    expect(all.filter((file) => /[{,]\s*retry *:|-[-]retry/.test(read(file)))).toEqual([]);
+  });
+
   test('restricted packages are imported only by the listed files', () => {
     expect(files.flatMap((file) => wrongPackages(file, read(file)))).toEqual([]);
   });

@@ -4,9 +4,9 @@ import { delimiter, dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { exitCodes } from '../../harness/support/exit-codes.ts';
 import { pack, userPath } from '../harness/package/tarball.ts';
 import { temporaryStore } from '../support/command-line.ts';
+import { retryInconclusive } from '../support/retry.ts';
 import { blocksOf, pages, promisedExitCode } from './commands.ts';
 
 const project = temporaryStore();
@@ -28,11 +28,7 @@ async function run(line: string): Promise<string> {
     npm_config_prefer_offline: 'true',
   };
   const attempt = () => execa('sh', ['-c', line], { cwd: project.path, env, all: true, reject: false });
-  let result = await attempt();
-  // On a busy machine, a run on real processes may prove too little, or miss a bug. A violation is never retried.
-  const isMiss = () =>
-    result.exitCode === exitCodes.undecided || (result.exitCode === 0 && promisedExitCode(line) !== 0);
-  for (let retry = 0; retry < 2 && isMiss(); retry++) result = await attempt();
+  const result = await retryInconclusive(attempt, { expected: promisedExitCode(line), attempts: 3 });
   expect(result.exitCode, `${line}\n${result.all}`).toBe(promisedExitCode(line));
   executed.push(line.replace(/\s+#.*/, ''));
   return result.all;

@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { RunSummary } from '../../harness/store/run-summary.ts';
+import { retryInconclusive } from './retry.ts';
 
 const main = join(import.meta.dirname, '../../harness/cli/faultline.js');
 
@@ -70,8 +71,7 @@ export async function summaryOfRun(...args: string[]): Promise<RunSummary> {
     if (stdout === '') throw new Error(stderr);
     return JSON.parse(stdout) as RunSummary;
   };
-  const first = await run();
-  return first.verdict === 'undecided' ? run('--time-limit', '20s') : first;
+  return retryInconclusive((isRetry) => (isRetry ? run('--time-limit', '20s') : run()));
 }
 
 /** Creates a temporary store, which `remove` deletes. */

@@ -11,6 +11,7 @@ import { freePorts } from '../../../harness/environments/network/free-ports.ts';
 import type { RunRecord } from '../../../harness/store/run-record.ts';
 import { defineSystem } from '../../../system-under-test/define/define-system.ts';
 import { temporaryStore } from '../../support/command-line.ts';
+import { retryInconclusive } from '../../support/retry.ts';
 import { engineFor } from './docker/need-engine.ts';
 import { counters } from './roles/counters.ts';
 
@@ -22,10 +23,8 @@ const runOnce = (options: Options) =>
   run({ workload: 'counter', rate: 40, timeLimit: '6s', store: store.path, ...options });
 
 /** A busy machine may prove too little, so an undecided run gets a second chance with more time. */
-async function decided(options: Options) {
-  const first = await runOnce(options);
-  return first.verdict === 'undecided' ? runOnce({ ...options, timeLimit: '15s' }) : first;
-}
+const decided = (options: Options) =>
+  retryInconclusive((isRetry) => runOnce(isRetry ? { ...options, timeLimit: '15s' } : options));
 
 const stored = (directory: string, file: string) => JSON.parse(readFileSync(join(directory, file), 'utf8'));
 const targetsOf = ({ dir }: { dir: string }, name: string): unknown[] => {

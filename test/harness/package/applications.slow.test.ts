@@ -7,6 +7,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { exitCodes } from '../../../harness/support/exit-codes.ts';
 import { blocksOf, promisedExitCode } from '../../docs/commands.ts';
 import { temporaryStore } from '../../support/command-line.ts';
+import { retryInconclusive } from '../../support/retry.ts';
 import { needs } from '../../system-under-test/plug-in/need-program.ts';
 import { pack, userPath } from './tarball.ts';
 
@@ -23,7 +24,6 @@ beforeAll(async () => {
 afterAll(directory.remove);
 
 const env = { PATH: [dirname(process.execPath), userPath].join(delimiter) };
-const maxAttempts = 3;
 
 async function followReadme(example: string): Promise<void> {
   const cwd = join(directory.path, example);
@@ -34,16 +34,13 @@ async function followReadme(example: string): Promise<void> {
   for (const line of lines) {
     const run = (command: string) => execa('sh', ['-c', command], { cwd, env, all: true, reject: false });
     const promised = promisedExitCode(line);
-    let result = await run(
-      line.includes(' simulate ')
-        ? `${line.replace(/#.*/, '')} --no-shrink`
-        : line.replace(/--time-limit \S+/, '--time-limit 10s'),
-    );
-    // A short run may miss a bug or prove too little. A violation or an error of the fixed version is never retried.
-    for (let attempt = 1; attempt < maxAttempts && result.exitCode !== promised; attempt++) {
-      if (result.exitCode !== exitCodes.undecided && result.exitCode !== exitCodes.pass) break;
-      result = await run(line);
-    }
+    const short = line.includes(' simulate ')
+      ? `${line.replace(/#.*/, '')} --no-shrink`
+      : line.replace(/--time-limit \S+/, '--time-limit 10s');
+    const result = await retryInconclusive((isRetry) => run(isRetry ? line : short), {
+      expected: promised,
+      attempts: 3,
+    });
     expect(result.exitCode, `${line}\n${result.all}`).toBe(promised);
   }
 }

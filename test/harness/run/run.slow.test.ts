@@ -4,6 +4,7 @@ import { afterAll, describe, expect, test, vi } from 'vitest';
 import { readLive } from '../../../harness/environments/local/live-registry.ts';
 import type { RunSummary } from '../../../harness/store/run-summary.ts';
 import { faultline, isAlive, start, temporaryStore } from '../../support/command-line.ts';
+import { retryInconclusive } from '../../support/retry.ts';
 
 /** End-to-end tests through the CLI, with real servers and real faults. */
 const store = temporaryStore();
@@ -19,12 +20,9 @@ const summaryOf = (stdout: string) => JSON.parse(stdout) as RunSummary;
 const live = () => readLive(join(store.path, '.live')).flatMap((file) => (file.kind === 'run' ? [file.run] : []));
 
 describe('a run', () => {
-  // A busy host may fail to prove the faults, which makes the run undecided, so retry once.
-  test('passes on the correct build, is stored, and can be checked again from its file', {
-    retry: 1,
-  }, async () => {
+  test('passes on the correct build, is stored, and can be checked again from its file', async () => {
     const args = run('--workload', 'set', '--nemesis', 'kill', '--time-limit', '6s', '--seed', '11', '--json');
-    const { code, stdout, stderr } = await faultline(...args);
+    const { code, stdout, stderr } = await retryInconclusive(() => faultline(...args));
     expect(stderr).toBe('');
     const summary = summaryOf(stdout);
     expect(summary).toMatchObject({ verdict: 'pass', system: 'raft-kv', workload: 'set', nemesis: 'kill', seed: 11 });

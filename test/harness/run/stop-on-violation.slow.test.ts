@@ -5,6 +5,7 @@ import { files } from '../../../harness/store/names.ts';
 import { parseRunRecord, parseVerdictRecord } from '../../../harness/store/run-record.ts';
 import type { RunSummary } from '../../../harness/store/run-summary.ts';
 import { faultline, temporaryStore } from '../../support/command-line.ts';
+import { retryInconclusive } from '../../support/retry.ts';
 
 /** End-to-end tests through the CLI, with real servers and real faults. */
 const store = temporaryStore();
@@ -38,8 +39,8 @@ test('a run stops early at a violation and is checked and reported as usual', as
   expect(existsSync(join(dir, files.report))).toBe(true);
 });
 
-test('a run without a violation runs to completion', { retry: 1 }, async () => {
-  const { code, stdout } = await run('--workload', 'register', '--time-limit', '6s', '--json');
+test('a run without a violation runs to completion', async () => {
+  const { code, stdout } = await retryInconclusive(() => run('--workload', 'register', '--time-limit', '6s', '--json'));
   expect({ code, verdict: (JSON.parse(stdout) as RunSummary).verdict }).toEqual({ code: 0, verdict: 'pass' });
 });
 

@@ -12,6 +12,7 @@ import { faultlineVersion } from '../../../../harness/support/version.ts';
 import { systems } from '../../../../system-under-test/catalogue.ts';
 import type { System } from '../../../../system-under-test/contract/system.ts';
 import { temporaryStore } from '../../../support/command-line.ts';
+import { retryInconclusive } from '../../../support/retry.ts';
 
 /** Vacuous runs on real processes, each with one essential part disabled. */
 const store = temporaryStore();
@@ -93,8 +94,10 @@ test('a partition that has no effect is undecided and reported as such', async (
   expect(exitCodes[verdict.verdict]).toBe(2);
 });
 
-test('the same run with proxies that do cut passes', { retry: 1 }, async () => {
-  const { verdict } = await execute(planned('partition'), localEnvironment());
+test('the same run with proxies that do cut passes', async () => {
+  const verdict = await retryInconclusive(
+    async () => (await execute(planned('partition'), localEnvironment())).verdict,
+  );
   expect(verdict).toMatchObject({ verdict: 'pass' });
 });
 
