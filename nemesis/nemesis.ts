@@ -77,9 +77,9 @@ export interface NemesisReport {
 /** The fraction of a turn for which the fault is held after its injection has been verified. */
 const minHoldFraction = 0.6;
 const maxSoloAttempts = 3;
-/** Between a heal and the next gentle turn. */
+/** Between a heal and the next injection of the solo phase, in which each fault runs alone (see schedule.ts). */
 const restMs = 50;
-/** A gentle turn is extended by at most this long until the workload has overlapped with the fault. */
+/** In the solo phase, a fault is held at most this much longer, until the workload has overlapped with it. */
 const overlapTimeoutMs = 5000;
 const overlapPollMs = 50;
 /** A turn without a target retries at this interval until it ends. */
@@ -171,7 +171,7 @@ interface FaultTrack {
 async function takeTurn(track: FaultTrack, { atMs, forMs, gentle }: Turn): Promise<void> {
   const { fault, context } = track;
   const dueMs = context.startMs + atMs;
-  // Gentle turns wait for each other, and keep their full duration if they start late. So do exclusive turns, unless
+  // Solo turns wait for each other, and keep their full duration if they start late. So do exclusive turns, unless
   // more than half of their time has passed.
   const waits = gentle || (fault.rhythm.exclusive === true && context.time.nowMs() < dueMs + forMs / 2);
   const fromMs = waits ? Math.max(dueMs, context.time.nowMs() + restMs) : dueMs;

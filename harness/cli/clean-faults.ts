@@ -28,7 +28,7 @@ export async function cleanFaults(store: string): Promise<CleanedFaults> {
   let isHealed = true;
   for (const stored of storedJournals()) {
     if ('refusal' in stored) {
-      warnings.push(`a record of active faults was ignored: ${stored.refusal}`);
+      warnings.push(`cannot read a record of active faults, so they were not healed: ${stored.refusal}`);
       isHealed = false;
       continue;
     }
@@ -79,7 +79,7 @@ async function cleanHosts(
     if (result.status === 'rejected') report(`could not heal ${(result.reason as Error).message}`);
     else
       report(
-        `${hosts[at]!.ssh} ${result.value.length > 0 ? `had ${result.value.join(', ')}: healed` : 'has healed itself'}`,
+        `${hosts[at]!.ssh} ${result.value.length > 0 ? `had ${result.value.join(', ')}: healed` : 'has no active faults'}`,
       );
   }
   const remaining = hosts.filter((_, at) => results[at]!.status === 'rejected');
@@ -111,7 +111,9 @@ async function healExternal(record: JournalRecord, journal: FaultJournal): Promi
     system.external && addressesOf(system.external).join(', '),
   ];
   if (recorded !== current)
-    throw new Error(`expected ${record.system} to name the nodes ${recorded}, found ${current ?? 'none'}`);
+    throw new Error(
+      `the run used the nodes ${recorded}, but the definition of ${record.system} now lists ${current ?? 'none'}`,
+    );
   const environment = externalEnvironment();
   const directory = mkdtempSync(join(tmpdir(), 'faultline-clean-'));
   try {

@@ -52,12 +52,12 @@ export function precedingFaultsOf({
     const returned = formatList(outages.flatMap((episode) => describeFaultEnd(episode, nodes, 'then') ?? []));
     return {
       episodes: outages,
-      sentence: `It happened when ${returned} at ${formatTime(Math.max(...outages.map(({ lastNs }) => lastNs)))}.`,
+      sentence: `The election happened when ${returned} at ${formatTime(Math.max(...outages.map(({ lastNs }) => lastNs)))}.`,
     };
   }
   if (failure.kind === 'malformed answer') return { episodes: [], sentence: 'The time was not recorded.' };
   if (faultsUnknown || (episodes.length === 0 && unrecordedOf({ notes }, episodes).length > 0))
-    return { episodes: [], sentence: 'It was detected at the end of the run.' };
+    return { episodes: [], sentence: 'The failure was detected at the end of the run.' };
   if (episodes.length === 0) return { episodes: [], sentence: 'No fault was active in this run.' };
   const named = nodes.filter((node) => new RegExp(`\\b${node}\\b`).test(why));
   const before = episodes.filter(
@@ -67,7 +67,7 @@ export function precedingFaultsOf({
   const last = new Set(subjects.map((node) => before.findLast((episode) => episode.nodes.includes(node))));
   const lastFaults = before.filter((episode) => last.has(episode));
   if (failure.kind !== 'no recovery' || lastFaults.length === 0)
-    return { episodes: [], sentence: 'It was detected at the end of the run; no fault stands out.' };
+    return { episodes: [], sentence: 'The failure was detected at the end of the run; no fault stands out.' };
   const descriptions = lastFaults.map(
     (episode) => `${describeFault(episode, nodes, 'then')} at ${formatTime(episode.fromNs)}${scenarioSuffix(episode)}`,
   );

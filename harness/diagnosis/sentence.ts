@@ -50,7 +50,7 @@ function subjectOf(failure: Failure, pattern: Pattern | undefined): string {
   const all = failure.affected.length;
   const was = happened(failure, pattern);
   const fitting = pattern?.fitting ?? all;
-  if (all === 1) return `It was${was}`;
+  if (all === 1) return `The ${failure.affected[0]!.operation === undefined ? 'failure' : 'operation'} was${was}`;
   const them = failure.noun === undefined ? '' : ` ${failure.noun}`;
   if (fitting < all) return `${count(fitting)} of ${count(all)}${them} were${was}`;
   return `${all === 2 ? 'Both' : `All ${count(all)}`}${them} were${was}`;

@@ -1,10 +1,10 @@
 /** Why a part is not linearizable. Operations, and the values that they write, are named by their number in the part. */
 export type Conflict =
-  /** A read found, or an exchange that took effect started from, a value that nothing can have written. */
+  /** A read found, or a compare-and-set that took effect started from, a value that nothing can have written. */
   | { readonly kind: 'unwritten'; readonly op: number }
-  /** Two exchanges that took effect started from one value, which was written once. */
+  /** Two compare-and-sets that took effect started from one value, which was written once. */
   | { readonly kind: 'twice'; readonly first: number; readonly second: number }
-  /** An exchange that took effect started from its own value, directly or through other exchanges. */
+  /** A compare-and-set that took effect started from its own value, directly or through other compare-and-sets. */
   | { readonly kind: 'cycle'; readonly op: number }
   /** A read returned before the writer of its value was invoked. */
   | { readonly kind: 'early'; readonly op: number }

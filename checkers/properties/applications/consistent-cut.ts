@@ -246,7 +246,7 @@ function paymentsIn(history: History, budget: Budget, skipped: Skipped, notes: N
   for (let op = 0; op < history.length; op++) {
     budget.step();
     if (history.f[op] !== transfer || history.outcome[op] !== OK) continue;
-    // Snapshots may contain payments that no client reported, so a malformed one explains no breach.
+    // Snapshots may contain payments that no client reported, so skipping a malformed one causes no false violation.
     const payment = skipped.key(() => parsePayment(history, op, notes));
     if (payment !== undefined) payments.push(payment);
   }

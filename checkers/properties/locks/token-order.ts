@@ -129,7 +129,7 @@ function recordGrant(
   locks: Map<number, Tokens>,
   { violations, skipped, notes }: Findings,
 ): number {
-  // No grant can put two others in order, so a malformed token explains no breach.
+  // No grant can put two others in order, so skipping a malformed token causes no false violation.
   const token = skipped.key(() => grantedToken(history, op, notes));
   if (token === undefined) return 0;
   const key = history.key[op]!;

@@ -64,7 +64,10 @@ function stalled({ why, details }: Finding): Failure {
     case 'no recovery':
       return runFailure(problem, 'The cluster did not recover after all faults were healed', 'stalls');
     default:
-      return { ...runFailure('no progress', why, 'stalls'), sentence: 'It was detected at the end of the run.' };
+      return {
+        ...runFailure('no progress', why, 'stalls'),
+        sentence: 'The failure was detected at the end of the run.',
+      };
   }
 }
 

@@ -31,17 +31,17 @@ const recordedRun = { nodes: ['n1', 'n2', 'n3'], phases: [], concurrency: 3 };
 const n1 = { target: { nodes: ['n1'] } };
 
 test('claims that no fault was active only if that is known', () => {
-  expect(sentenceWith([], recordedRun)).toBe('It was answered by n3 at 9.100 s; no fault was active.');
-  expect(sentenceWith([])).toBe('It was answered by n3 at 9.100 s.');
-  expect(sentenceWith(note('start', 'isolated n1', 1))).toBe('It was answered by n3 at 9.100 s.');
+  expect(sentenceWith([], recordedRun)).toBe('The operation was answered by n3 at 9.100 s; no fault was active.');
+  expect(sentenceWith([])).toBe('The operation was answered by n3 at 9.100 s.');
+  expect(sentenceWith(note('start', 'isolated n1', 1))).toBe('The operation was answered by n3 at 9.100 s.');
   expect(sentenceWith([...note('figure-8-start', {}, 1), ...note('figure-8-stop', {}, 2)])).toBe(
-    'It was answered by n3 at 9.100 s.',
+    'The operation was answered by n3 at 9.100 s.',
   );
 });
 
 test('a fault that had already ended is reported as ended', () => {
   const killed = [...note('kill-start', n1, 1), ...note('kill-stop', n1, 2)];
   expect(sentenceWith(killed)).toBe(
-    'It was answered by n3 at 9.100 s, when no fault was active; the last ended at 2.000 s, when n1 was restarted.',
+    'The operation was answered by n3 at 9.100 s, when no fault was active; the last ended at 2.000 s, when n1 was restarted.',
   );
 });

@@ -42,7 +42,8 @@ export function inArrivalOrder(windows: Windows, length: number): Int32Array {
     releaseEnqueues();
     releaseDequeues();
     const element = ready.pop();
-    if (element === undefined) throw new Error('a queue without a forbidden pattern has no order');
+    if (element === undefined)
+      throw new Error(`bug in the queue checker: expected an order of all ${count} elements, found one of ${placed}`);
     order[placed] = element;
     done[element] = 1;
   }
