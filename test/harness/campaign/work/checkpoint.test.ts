@@ -1,4 +1,4 @@
-import { appendFileSync, existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { appendFileSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { Checkpoint } from '../../../../harness/campaign/work/checkpoint.ts';
@@ -34,17 +34,31 @@ test('a checkpoint survives a torn line and a second interruption, and only fits
   expect(readdirSync(options.store)).toEqual([]);
 });
 
-test('a checkpoint without the state of its code opens, and its version decides', async () => {
-  const options = optionsIn('earlier');
-  new Checkpoint(options).save();
-  const directory = join(options.store, '.resume');
-  const lines = [
-    { version: 1, id: 'old', startedAt: '2026-01-01T00:00:00.000Z', code: 'a', choices: {} },
-    { unit: 'u1', elapsedMs: 5, result: 1 },
-  ];
-  writeFileSync(join(directory, readdirSync(directory)[0]!), lines.map((line) => JSON.stringify(line)).join('\n'));
-  expect((await Checkpoint.resume(options))!.earlier).toEqual(new Map([['u1', 1]]));
-  await expect(Checkpoint.resume(optionsIn('earlier', 'b'))).rejects.toThrow('was done with a, but this is b');
+test('a checkpoint of release 0.1.0 opens whole, and its version decides', async () => {
+  const text = readFileSync(new URL('./stored-checkpoint.jsonl', import.meta.url), 'utf8');
+  const [header, ...entries] = text
+    .trim()
+    .split('\n')
+    .map((line) => JSON.parse(line));
+  const given = {
+    workload: 'set',
+    nemesis: 'kill',
+    nodes: 3,
+    timeLimit: '2s',
+    system: 'raft-kv',
+    bugs: [],
+    options: {},
+  };
+  const settings = ['simulate', JSON.stringify([false, given, 50]), 1];
+  const options = optionsIn('stored', header.code, settings);
+  mkdirSync(join(options.store, '.resume'), { recursive: true });
+  writeFileSync(join(options.store, '.resume', `cccc4a4a8c388ce1-${header.id}.jsonl`), text);
+  const { id, startedAt, earlierMs, earlier } = (await Checkpoint.resume(options))!;
+  expect([id, startedAt.toISOString(), earlierMs, earlier.size]).toEqual([header.id, header.startedAt, 9668, 2]);
+  expect(earlier).toEqual(new Map(entries.map(({ unit, result }) => [unit, result])));
+  await expect(Checkpoint.resume(optionsIn('stored', 'b', settings))).rejects.toThrow(
+    'was done with faultline 0.1.0 (3433437), but this is b',
+  );
 });
 
 test('a store that only the checkpoint needed is removed with it', () => {
