@@ -1,7 +1,6 @@
 /** Where and how `simulate`, `campaign` and `scorecard` execute their units: on this machine or on a queue, new or resumed. */
 import { resolve } from 'node:path';
 import type { Argv } from 'yargs';
-import { storingSoakCode } from '../campaign/soak/code.ts';
 import { Checkpoint, type CheckpointOptions } from '../campaign/work/checkpoint.ts';
 import type { CodeWatch } from '../campaign/work/code-watch.ts';
 import { commandCode } from '../campaign/work/command-code.ts';
@@ -38,7 +37,8 @@ export function queueUrl(args: Args): string | undefined {
 /** `settings` name the command and determine its units. @throws UsageError */
 export async function openCheckpoint(args: Args, settings: unknown, systems: () => string[]): Promise<Checkpoint> {
   const store = resolve(text(args, 'store')!);
-  const options = { store, settings, code: commandCode(systems(), logToStderr), notify: logToStderr };
+  const onUnwritable = (why: string): void => logToStderr(`--resume will not be possible: ${why}`);
+  const options = { store, settings, code: commandCode(systems(), logToStderr), onUnwritable };
   const checkpoint = (flag(args, 'resume') ? await resume(args, options) : undefined) ?? new Checkpoint(options);
   await checkpoint.findStale(() => commandCode(systems(), () => undefined));
   return checkpoint;
@@ -54,21 +54,8 @@ async function resume(args: Args, options: CheckpointOptions): Promise<Checkpoin
   return resumed;
 }
 
-/** The executor of a soak, which has a record instead of a checkpoint. */
-export async function openExecutor(
-  args: Args,
-  id: string,
-  local: Omit<LocalExecutorOptions, 'store'>,
-  signal: AbortSignal,
-): Promise<Executor> {
-  const systems = [text(args, 'system')!, text(args, 'workload') ?? ''];
-  const { watch } = commandCode(systems, logToStderr);
-  const executor = await selectedExecutor(args, id, local, signal, watch);
-  return storingSoakCode(executor, { store: resolve(text(args, 'store')!), id, systems }, watch, logToStderr);
-}
-
 /** `submission` identifies the command on a queue. */
-async function selectedExecutor(
+export async function selectedExecutor(
   args: Args,
   submission: string,
   local: Omit<LocalExecutorOptions, 'store'>,

@@ -6,10 +6,11 @@ import { shrinkProgram, threadProgram } from '../api/thread-program.ts';
 import { fetchPackages } from '../campaign/simulate/prepare.ts';
 import { seedRange } from '../campaign/simulate/seeds.ts';
 import { isActive, newSoakRecord, type SoakRecord, writeSoakRecord } from '../campaign/soak/record.ts';
-import { resumableSoak } from '../campaign/soak/resume.ts';
+import { resumableSoak, soakCheckpoint } from '../campaign/soak/resume.ts';
 import { removeExample, shrinkInThread } from '../campaign/soak/shrink-example.ts';
-import { soak } from '../campaign/soak/soak.ts';
+import { type SoakOptions, soak } from '../campaign/soak/soak.ts';
 import { formatProgress, formatSoak, nameOfGroup, resultsOfSoak, soakJson } from '../campaign/soak/summary.ts';
+import type { Checkpoint } from '../campaign/work/checkpoint.ts';
 import { codeVersion } from '../campaign/work/code-version.ts';
 import { threadProgramFor } from '../campaign/work/local-executor.ts';
 import { clockTime } from '../report/overview/soak.ts';
@@ -26,7 +27,7 @@ import { printable } from '../support/terminal.ts';
 import { durationMs } from '../support/units.ts';
 import { CiReporter } from './ci-reporter.ts';
 import { type Args, flag, logToStderr, text } from './command.ts';
-import { formatMachineFailures, openExecutor, queueUrl } from './execution.ts';
+import { formatMachineFailures, queueUrl, selectedExecutor } from './execution.ts';
 
 interface SoakSettings {
   readonly requestOf: (seed: number) => RunRequest;
@@ -47,14 +48,14 @@ export async function runSoak(args: Args, settings: SoakSettings): Promise<numbe
   const json = flag(args, 'json');
   const ci = new CiReporter(args);
   const store = resolve(text(args, 'store')!);
-  const record = await openRecord(args, settings, store);
+  const [record, checkpoint] = await openSoak(args, settings, store);
   const first = plan(requestOf(record.firstSeed)); // validates the request before any work starts
   requireWritable(store);
   const interrupt = onInterrupt();
   const { signal } = interrupt;
   await fetchPackages(first, logToStderr, signal);
   const local = { jobs, threadProgram: threadProgramFor(record.system, jobs, threadProgram) };
-  await using executor = await openExecutor(args, record.id, local, signal);
+  await using executor = await selectedExecutor(args, record.id, local, signal, checkpoint.code.watch);
   const left = clockTime(record.durationMs - record.elapsedMs);
   logToStderr(
     record.nextSeed === record.firstSeed
@@ -66,7 +67,7 @@ export async function runSoak(args: Args, settings: SoakSettings): Promise<numbe
     isLocal: queueUrl(args) === undefined,
     shrink: flag(args, 'shrink') ? shrinkInThread(shrinkProgram, store) : undefined,
     time: realTime(),
-    save: saver(store, !json),
+    save: saver(store, checkpoint, !json),
     onGroup(group) {
       if (!json) logToStderr(`seed ${group.example.seed}: new kind of failure: ${nameOfGroup(group)}`);
     },
@@ -85,38 +86,36 @@ export async function runSoak(args: Args, settings: SoakSettings): Promise<numbe
 }
 
 /** @throws UsageError */
-async function openRecord(args: Args, { title, question }: SoakSettings, store: string): Promise<SoakRecord> {
+async function openSoak(
+  args: Args,
+  { title, question }: SoakSettings,
+  store: string,
+): Promise<[SoakRecord, Checkpoint]> {
   const [seeds, system, startedAt] = [text(args, 'seeds'), text(args, 'system')!, now()];
   if (seeds !== undefined && !/^\d+$/.test(seeds))
     throw new UsageError(`--seeds: with --for, expected only the first seed, such as 1, got '${seeds}'`);
   if (text(args, 'shard') !== undefined)
     throw new UsageError('--shard does not apply with --for: omit --seeds, and each machine starts at a fresh seed');
   const given = seeds === undefined ? undefined : seedRange(seeds, '--seeds').from;
+  const systems = [system, text(args, 'workload') ?? ''];
   const head = {
     id: `${compactTime(startedAt)}-${randomBytes(4).toString('hex')}`,
-    ...{
-      system,
-      title,
-      question: JSON.stringify([question, given]),
-      code: codeVersion([system, text(args, 'workload') ?? '']),
-    },
+    ...{ system, title, question: JSON.stringify([question, given]), code: codeVersion(systems) },
     submitter: { host: hostname(), pid: process.pid },
     startedAt: startedAt.toISOString(),
     durationMs: durationMs(text(args, 'for')!, '--for'),
     firstSeed: given ?? freshSeed(),
   };
-  if (!flag(args, 'resume')) return newSoakRecord(head);
-  const resumed = await resumableSoak(store, head, startedAt, logToStderr);
-  if (resumed !== undefined) return { ...resumed, durationMs: head.durationMs };
-  logToStderr(`--resume: ${text(args, 'store')} has no unfinished soak with these options; starting a new one`);
-  return newSoakRecord(head);
+  if (flag(args, 'resume')) {
+    const resumed = await resumableSoak(store, head, systems, startedAt, logToStderr);
+    if (resumed !== undefined) return [{ ...resumed[0], durationMs: head.durationMs }, resumed[1]];
+    logToStderr(`--resume: ${text(args, 'store')} has no unfinished soak with these options; starting a new one`);
+  }
+  return [newSoakRecord(head), await soakCheckpoint(store, head.id, systems, logToStderr)];
 }
 
 /** A store that cannot be written does not end the soak: the summary still has the seeds of its failures. */
-function saver(
-  store: string,
-  showsProgress: boolean,
-): (record: SoakRecord, replaced: readonly string[]) => Promise<void> {
+function saver(store: string, checkpoint: Checkpoint, showsProgress: boolean): SoakOptions['save'] {
   const obsolete: string[] = [];
   let printedMs = monotonicMs();
   let isFailing = false;
@@ -127,8 +126,11 @@ function saver(
       logToStderr(formatProgress(record));
     }
     obsolete.push(...replaced);
+    checkpoint.save(); // before the results that it applies to
+    const saved = { ...record, updatedAt: now().toISOString() };
     try {
-      await writeSoakRecord(store, { ...record, updatedAt: now().toISOString() });
+      await writeSoakRecord(store, saved);
+      if (saved.state === 'ended') checkpoint.remove();
       for (const run of obsolete.splice(0)) removeExample(store, run);
       isFailing = false;
     } catch (error) {

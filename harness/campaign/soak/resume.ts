@@ -1,17 +1,26 @@
+import type { Notify } from '../../environments/descriptor.ts';
 import { UsageError } from '../../support/errors.ts';
 import { oneLine } from '../../support/terminal.ts';
+import { Checkpoint } from '../work/checkpoint.ts';
 import { describeFiles } from '../work/code-watch.ts';
 import { commandCode, requireSameCode } from '../work/command-code.ts';
-import { readSoakCode } from './code.ts';
 import { isActive, isSilent, readSoakRecord, type SoakRecord, soakIds, soakPath } from './record.ts';
+
+/** Holds the state of a soak's code, which is too large to be rewritten with the record. `systems` as for `commandCode`. */
+export async function soakCheckpoint(store: string, id: string, systems: readonly string[], notify: Notify) {
+  const onUnwritable = (why: string): void => notify(`--resume will not notice changed programs: ${why}`);
+  const options = { store, settings: ['soak', id], code: commandCode(systems, notify), onUnwritable };
+  return (await Checkpoint.open(options)) ?? new Checkpoint(options);
+}
 
 /** The newest unfinished soak with the same settings. @throws UsageError if it has other code, or is still running */
 export async function resumableSoak(
   store: string,
   { question, code, submitter }: Pick<SoakRecord, 'question' | 'code' | 'submitter'>,
+  systems: readonly string[],
   now: Date,
-  notify: (line: string) => void,
-): Promise<SoakRecord | undefined> {
+  notify: Notify,
+): Promise<[SoakRecord, Checkpoint] | undefined> {
   let hasLaterEnded = false;
   for (const id of await soakIds(store)) {
     const record = await readSoakRecord(store, id);
@@ -19,8 +28,14 @@ export async function resumableSoak(
     if (record?.question !== question) continue;
     hasLaterEnded ||= record.state === 'ended';
     if (record.state === 'ended') continue;
+    let checkpoint: Checkpoint;
     try {
-      await requireCodeOf(store, record, code, notify);
+      checkpoint = await soakCheckpoint(store, id, systems, notify);
+      const { codeState: state, changed = [] } = checkpoint.earlierCode ?? {};
+      const why = `${describeFiles(changed)} changed while soak ${id} was running`;
+      if (changed.length > 0) throw new UsageError(oneLine(`--resume: ${why}; omit --resume to start again`));
+      const current = { ...checkpoint.code, version: () => code };
+      await requireSameCode(current, { version: record.code, state }, `soak ${id} ran with`);
     } catch (error) {
       // The user has already started again, as the error advises.
       if (hasLaterEnded && error instanceof UsageError) continue;
@@ -29,19 +44,9 @@ export async function resumableSoak(
     const { host, pid } = record.submitter;
     if (isActive(record) && !isSilent(record, now) && host === submitter.host && pid !== submitter.pid && exists(pid))
       throw new UsageError(`--resume: soak ${id} is still running, in process ${pid}; stop it first`);
-    return { ...record, submitter };
+    return [{ ...record, submitter }, checkpoint];
   }
   return undefined;
-}
-
-async function requireCodeOf(store: string, { id, code }: SoakRecord, current: string, notify: (line: string) => void) {
-  const { systems = [], state, changed = [] } = readSoakCode(store, id) ?? {};
-  if (changed.length > 0)
-    throw new UsageError(
-      oneLine(`--resume: ${describeFiles(changed)} changed while soak ${id} was running; omit --resume to start again`),
-    );
-  const { watch } = commandCode(systems, notify);
-  await requireSameCode({ version: () => current, watch }, { version: code, state }, `soak ${id} ran with`);
 }
 
 function exists(pid: number): boolean {

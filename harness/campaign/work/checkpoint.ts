@@ -1,7 +1,7 @@
 /**
  * The finished units of a command that has not ended, in `store/.resume/KEY-ID.jsonl`. The first line is a header, and
  * each other line has one result or the state of the code. The file is removed when the command ends without an
- * interruption.
+ * interruption. A soak counts its results in its record, so its checkpoint has only the state of the code.
  */
 import { createHash, randomBytes } from 'node:crypto';
 import {
@@ -22,7 +22,7 @@ import { compactTime } from '../../store/names.ts';
 import { describeDiskError } from '../../support/disk-errors.ts';
 import { UsageError } from '../../support/errors.ts';
 import { monotonicMs, now } from '../../support/host.ts';
-import { type CodeState, codeState } from './code-watch.ts';
+import { codeState } from './code-watch.ts';
 import { type CommandCode, requireSameCode } from './command-code.ts';
 
 const header = z.object({
@@ -39,7 +39,7 @@ const header = z.object({
 const entry = z.object({ unit: z.string(), elapsedMs: z.number(), result: z.unknown() });
 
 /** Precedes the results that it applies to. The last one counts. */
-const stateLine = z.object({ codeState });
+const stateLine = z.object({ codeState, changed: z.array(z.string()).default([]) });
 
 export type CheckpointHeader = z.infer<typeof header>;
 
@@ -48,7 +48,7 @@ export interface CheckpointOptions {
   /** The command and those of its settings that determine its units. */
   readonly settings: unknown;
   readonly code: CommandCode;
-  notify(line: string): void;
+  onUnwritable(why: string): void;
 }
 
 /** Most commands end sooner, and then leave nothing in the store. */
@@ -62,16 +62,18 @@ export class Checkpoint {
   /** The results from before the interruption, by unit id. */
   readonly earlier = new Map<string, unknown>();
   readonly code: CommandCode;
+  /** The code before the interruption. For `changed`, see `CodeWatch`. */
+  earlierCode: z.infer<typeof stateLine> | undefined;
   #earlierMs = 0;
-  #earlierState: CodeState | undefined;
-  #savedRevision: number | undefined;
+  #savedRevision: string | undefined;
+  readonly #earlierVersion: string;
   /** Checkpoints of the same command that can no longer be resumed. */
   readonly #stale: string[] = [];
   readonly #options: CheckpointOptions;
   readonly #path: string;
   readonly #openedMs = monotonicMs();
   #unwritten = '';
-  #state: 'new' | 'stored' | 'failed' = 'new';
+  #state: 'new' | 'stored' | 'failed';
   /** The outermost directory that was created for the file. */
   #created: string | undefined;
 
@@ -81,41 +83,35 @@ export class Checkpoint {
     this.startedAt = resumed === undefined ? now() : new Date(resumed.startedAt);
     this.id = resumed?.id ?? `${compactTime(this.startedAt)}-${randomBytes(4).toString('hex')}`;
     this.choices = resumed?.choices ?? {};
+    this.#earlierVersion = resumed?.code ?? '';
+    this.#state = resumed === undefined ? 'new' : 'stored';
     this.#path = join(directoryOf(options.store), `${keyOf(options.settings)}-${this.id}.jsonl`);
   }
 
   /** Opens the newest checkpoint with these settings, if there is one. @throws UsageError if the code has changed */
-  static async resume(options: CheckpointOptions): Promise<Checkpoint | undefined> {
-    const path = pathsOf(options).at(-1);
-    return path === undefined ? undefined : Checkpoint.#open(path, options);
+  static async resume(options: CheckpointOptions, path?: string): Promise<Checkpoint | undefined> {
+    const checkpoint = await Checkpoint.open(options, path);
+    if (checkpoint === undefined) return undefined;
+    const earlier = { version: checkpoint.#earlierVersion, state: checkpoint.earlierCode?.codeState };
+    await requireSameCode(options.code, earlier, 'the finished work was done with');
+    return checkpoint;
   }
 
-  static async #open(path: string, options: CheckpointOptions): Promise<Checkpoint | undefined> {
+  /** Like `resume`, but the caller compares the code. */
+  static async open(options: CheckpointOptions, path = pathsOf(options).at(-1)): Promise<Checkpoint | undefined> {
+    if (path === undefined) return undefined;
     let checkpoint: Checkpoint | undefined;
-    let version = '';
     for await (const line of createInterface({ input: createReadStream(path) })) {
       if (checkpoint !== undefined) checkpoint.#load(line);
-      else {
-        const first = parsedHeader(line, path);
-        [checkpoint, version] = [new Checkpoint(options, first), first.code];
-      }
+      else checkpoint = new Checkpoint(options, parsedHeader(line, path));
     }
-    if (checkpoint === undefined) return undefined;
-    await requireSameCode(
-      options.code,
-      { version, state: checkpoint.#earlierState },
-      'the finished work was done with',
-    );
-    checkpoint.#state = 'stored';
     return checkpoint;
   }
 
   /** Finds the checkpoints that would refuse every later `--resume` of this command. `remove` removes them too. */
   async findStale(newCode: () => CommandCode): Promise<void> {
     for (const path of pathsOf(this.#options).filter((one) => one !== this.#path)) {
-      const error = await Checkpoint.#open(path, { ...this.#options, code: newCode() }).catch(
-        (thrown: unknown) => thrown,
-      );
+      const error = await Checkpoint.resume({ ...this.#options, code: newCode() }, path).catch((thrown) => thrown);
       if (error instanceof UsageError) this.#stale.push(path);
     }
   }
@@ -148,7 +144,7 @@ export class Checkpoint {
       } else if (this.#state === 'stored') appendToExisting(this.#path, this.#stateLine() + this.#unwritten);
     } catch (error) {
       this.#state = 'failed';
-      this.#options.notify(`--resume will not be possible: ${describeDiskError(error) ?? (error as Error).message}`);
+      this.#options.onUnwritable(describeDiskError(error) ?? (error as Error).message);
     }
     this.#unwritten = '';
     return this.#state === 'stored';
@@ -167,18 +163,19 @@ export class Checkpoint {
 
   #stateLine(): string {
     const { watch } = this.code;
-    if (this.#savedRevision === watch.revision) return '';
+    const revision = `${watch.revision} ${watch.changed.length}`;
+    if (this.#savedRevision === revision) return '';
     // The last line of a resumed file may have been cut short.
     const start = this.#state === 'stored' && this.#savedRevision === undefined ? '\n' : '';
-    this.#savedRevision = watch.revision;
-    return `${start}${JSON.stringify({ codeState: watch.state })}\n`;
+    this.#savedRevision = revision;
+    return `${start}${JSON.stringify({ codeState: watch.state, changed: watch.changed })}\n`;
   }
 
   #load(line: string): void {
     const json = jsonIn(line);
     const { data } = entry.safeParse(json);
     if (data === undefined) {
-      this.#earlierState = stateLine.safeParse(json).data?.codeState ?? this.#earlierState;
+      this.earlierCode = stateLine.safeParse(json).data ?? this.earlierCode;
       return;
     }
     this.earlier.set(data.unit, data.result);

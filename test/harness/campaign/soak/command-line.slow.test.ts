@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { runsIn } from '../../../../harness/campaign/merge-runs.ts';
@@ -27,6 +27,7 @@ test('a soak finds a planted bug, and stores its shrunk example', async () => {
   expect(diagnosis.kind).toBe('lost write');
   expect(readFileSync(junit, 'utf8')).toContain('name="set kill ack-before-fsync: lost write (set, set-full)"');
   expect(await readSoakRecord(directory.path, id)).toMatchObject({ workers: [{ slots: 1, finished: summary.seeds }] });
+  expect(existsSync(join(directory.path, '.resume'))).toBe(false);
 }, 180_000);
 
 test.each([

@@ -38,9 +38,9 @@ test('a record that names a run outside the store is not read', async () => {
 test('resuming needs the same settings and code, and a soak that has stopped but not ended', async () => {
   const submitter = { host: 'build-1', pid: process.pid };
   const resume = (store: string, changes = {}) =>
-    resumableSoak(store, { ...stored, submitter, ...changes }, new Date(stored.updatedAt), () => undefined);
+    resumableSoak(store, { ...stored, submitter, ...changes }, [], new Date(stored.updatedAt), () => undefined);
   const store = await storeWith('interrupted', { state: 'interrupted' });
-  expect(await resume(store)).toMatchObject({ nextSeed: stored.nextSeed, submitter });
+  expect((await resume(store))?.[0]).toMatchObject({ nextSeed: stored.nextSeed, submitter });
   expect(await resume(store, { question: 'other' })).toBeUndefined();
   await expect(resume(store, { code: 'faultline 9' })).rejects.toThrow(/0\.1\.0 .* but this is faultline 9/);
   expect(await resume(await storeWith('ended', { state: 'ended' }))).toBeUndefined();

@@ -11,7 +11,7 @@ afterAll(() => folder.remove());
 const notes: string[] = [];
 const optionsIn = (name: string, code = 'a', settings: unknown = 1) => ({
   ...{ store: join(folder.path, name), settings, code: { ...commandCode([], () => undefined), version: () => code } },
-  notify: (line: string) => void notes.push(line),
+  onUnwritable: (why: string) => void notes.push(why),
 });
 
 test('a checkpoint survives a torn line and a second interruption, and only fits its own command', async () => {
@@ -74,5 +74,5 @@ test('a store that cannot be written is reported once', () => {
   writeFileSync(join(options.store, '.resume'), '');
   const checkpoint = new Checkpoint(options);
   expect([checkpoint.save(), checkpoint.save()]).toEqual([false, false]);
-  expect(notes).toEqual([expect.stringContaining('--resume will not be possible')]);
+  expect(notes).toEqual([expect.stringContaining('.resume')]);
 });

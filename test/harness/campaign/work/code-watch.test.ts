@@ -1,9 +1,8 @@
-import { readdirSync, rmSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { storingSoakCode } from '../../../../harness/campaign/soak/code.ts';
 import { writeSoakRecord } from '../../../../harness/campaign/soak/record.ts';
-import { resumableSoak } from '../../../../harness/campaign/soak/resume.ts';
+import { resumableSoak, soakCheckpoint } from '../../../../harness/campaign/soak/resume.ts';
 import { Checkpoint } from '../../../../harness/campaign/work/checkpoint.ts';
 import { commandCode } from '../../../../harness/campaign/work/command-code.ts';
 import { resumingExecutor } from '../../../../harness/campaign/work/resuming-executor.ts';
@@ -34,7 +33,7 @@ function project(files: Files = {}) {
     };
     return { run: execute, simulate: execute, [Symbol.asyncDispose]: async () => undefined } as unknown as Executor;
   }
-  const options = () => ({ store, settings: 1, code: newCode(), notify });
+  const options = () => ({ store, settings: 1, code: newCode(), onUnwritable: notify });
   async function command(...jobs: Files[]): Promise<Checkpoint> {
     const checkpoint = new Checkpoint(options());
     await checkpoint.findStale(newCode);
@@ -50,15 +49,17 @@ function project(files: Files = {}) {
     ...changes,
   });
   async function soak(job: Files, changes = {}): Promise<void> {
-    const [record, { watch }] = [soakWith(changes), newCode()];
-    const local = watchingLocally(writing([job]), watch, notify);
-    await using executor = storingSoakCode(local, { store, id: record.id, systems: [system] }, watch, notify);
+    const record = soakWith(changes);
+    const checkpoint = await soakCheckpoint(store, record.id, [system], notify);
+    await using executor = watchingLocally(writing([job]), checkpoint.code.watch, notify);
+    checkpoint.save();
     await executor.simulate({ kind: 'seed', request: { ...request, environment: 'simulated' } }, signal);
+    checkpoint.save();
     await writeSoakRecord(store, record);
   }
-  const resumeSoak = () => resumableSoak(store, soakWith({}), new Date(0), notify);
+  const resumeSoak = () => resumableSoak(store, soakWith({}), [system], new Date(0), notify);
   const reused = async () => (await Checkpoint.resume(options()))?.earlier.size;
-  return { directory, store, lines, write, command, reused, soak, resumeSoak };
+  return { directory, lines, write, command, reused, soak, resumeSoak };
 }
 
 test.each<[string, Files]>([
@@ -127,14 +128,13 @@ test('a complete command removes the checkpoints of other code, and keeps those 
 });
 
 test('a soak is not resumed with another program, and a later complete soak ends the refusals', async () => {
-  const { soak, resumeSoak, write, store } = project();
+  const { soak, resumeSoak, write } = project();
   await soak({});
   expect(await resumeSoak()).toBeDefined();
   write(forgetful);
   await expect(resumeSoak()).rejects.toThrow('ran with other code: dist/notes.mjs changed');
   await soak({}, { id: '29990101T000000.000Z-1', state: 'ended' });
   expect(await resumeSoak()).toBeUndefined();
-  expect(readdirSync(join(store, '.resume'))).toHaveLength(1);
 });
 
 test('a soak that has counted seeds of two versions is never resumed', async () => {
