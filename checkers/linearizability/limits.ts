@@ -34,9 +34,6 @@ export class LimitReached extends Error {
 const gaugeEveryMs = 2;
 const gaugeEveryCalls = 16;
 
-/** Reading the resident set size is slow, so it is skipped until the process could have reached the limit. */
-const maxGrowthBytesPerMs = 32 * 2 ** 20;
-
 /** Memory reserved for garbage, the young generation and untracked allocations: a share of the limit, with a cap. */
 const slackShare = 0.08;
 const maxSlackBytes = 64 * 2 ** 20;
@@ -59,7 +56,6 @@ export class Limits {
   private steps: number;
   private shareBytes = Number.POSITIVE_INFINITY;
   private gaugeAt = Number.NEGATIVE_INFINITY;
-  private residentAt = Number.NEGATIVE_INFINITY;
   private calls = 0;
 
   constructor(options: LimitOptions) {
@@ -125,7 +121,7 @@ export class Limits {
     if (this.steps <= 0) return 'out of steps';
     if (at !== undefined && at >= this.deadline) return 'out of time';
     if (this.options.cancelled?.()) return 'cancelled';
-    return this.gaugeIsDue(at) ? this.memoryExceeded(at) : undefined;
+    return this.gaugeIsDue(at) ? this.memoryExceeded() : undefined;
   }
 
   /** @throws LimitReached */
@@ -141,16 +137,12 @@ export class Limits {
     return true;
   }
 
-  private memoryExceeded(at: number | undefined): string | undefined {
+  private memoryExceeded(): string | undefined {
     const { memoryUsed, heapFull } = this.options;
     if (this.bytesAtStart > this.limitBytes) {
       return `out of memory: ${megabytes(this.bytesAtStart)} MB were in use before the check began, history included`;
     }
-    if (memoryUsed !== undefined && (at === undefined || at >= this.residentAt)) {
-      const free = this.limitBytes - memoryUsed();
-      if (free < 0) return 'out of memory';
-      this.residentAt = (at ?? 0) + free / maxGrowthBytesPerMs;
-    }
+    if (memoryUsed !== undefined && memoryUsed() > this.limitBytes) return 'out of memory';
     return heapFull?.() ? 'out of memory: the JavaScript heap is full' : undefined;
   }
 }

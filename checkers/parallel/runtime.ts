@@ -30,14 +30,27 @@ export function heapFull(): boolean {
 /** The minimum interval between forced garbage collections, each of which takes up to a second. */
 const collectEveryMs = 500;
 
+/** Far more than a process can touch. */
+const maxGrowthBytesPerMs = 32 * 2 ** 20;
+const lastReading = { bytes: 0, atMs: Number.NEGATIVE_INFINITY };
+
+/** Reading is slow, so a reading far below the limit is reused until it could be off by an eighth of the limit. */
+function recentResidentBytes(limitBytes: number): number {
+  const nowMs = monotonicMs();
+  const maxAgeMs = Math.min(limitBytes / 8 / maxGrowthBytesPerMs, 16);
+  if (lastReading.bytes > limitBytes / 4 || nowMs - lastReading.atMs > maxAgeMs)
+    Object.assign(lastReading, { bytes: process.memoryUsage.rss(), atMs: nowMs });
+  return lastReading.bytes;
+}
+
 /**
- * Returns a gauge of the process's resident set size in bytes (about 10 µs per call). Above the limit it collects
+ * Returns a gauge of the process's resident set size in bytes. Above the limit it collects
  * garbage before reporting, because V8 is slow to release abandoned tables.
  */
 export function residentBytes(limitBytes: number): (collectFirst?: boolean) => number {
   let collectedAtMs = Number.NEGATIVE_INFINITY;
   return (collectFirst = false) => {
-    const resident = process.memoryUsage.rss();
+    const resident = recentResidentBytes(limitBytes);
     if (resident <= limitBytes && !collectFirst) return resident;
     if (monotonicMs() - collectedAtMs < collectEveryMs) return resident;
     collectGarbage();

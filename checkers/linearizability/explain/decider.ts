@@ -62,6 +62,8 @@ const stepsPerOperation = 32;
 export class Decider {
   /** The number of subproblems tested. */
   tests = 0;
+  /** The number of those that were proven legal. */
+  legal = 0;
   readonly limits: Limits;
   private readonly original: Subproblem;
   private readonly procedures: readonly Procedure[];
@@ -100,8 +102,10 @@ export class Decider {
     this.steps -= subproblem.part.ops.length;
     const decision = yield* this.byProcedure(subproblem);
     if (decision === 'limit') return undefined;
-    if (decision !== undefined) return decision.kind === 'illegal' ? decision.core : undefined;
-    return (yield* this.bySearch(subproblem)) ? [] : undefined;
+    if (decision?.kind === 'illegal') return decision.core;
+    const end = decision === undefined ? yield* this.bySearch(subproblem) : 'linearizable';
+    if (end === 'linearizable') this.legal++;
+    return end === 'stuck' ? [] : undefined;
   }
 
   *search(prepared: PreparedSearch, { end, reductions, budget }: SearchOptions = {}): InSteps<SearchResult> {
@@ -134,10 +138,10 @@ export class Decider {
     return Array.from(found.search.linearization, (op) => ops[prepared.window.ops[op]!]!);
   }
 
-  private *bySearch(subproblem: Subproblem): InSteps<boolean> {
+  private *bySearch(subproblem: Subproblem): InSteps<SearchResult['end']> {
     const prepared = prepareSearch(subproblem, allReductions, ClassTable.of(subproblem));
     yield;
-    return prepared !== undefined && (yield* this.search(prepared)).end === 'stuck';
+    return prepared && (yield* this.search(prepared)).end;
   }
 
   private *byProcedure(subproblem: Subproblem): InSteps<Decision | 'limit' | undefined> {

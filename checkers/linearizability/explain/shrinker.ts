@@ -44,9 +44,10 @@ export class Shrinker {
   anchor: number | undefined;
   facets: readonly string[] | undefined;
   private beforeTruncation: Subproblem | undefined;
-  /** The last classification, and the operations that could not be weakened one by one in its subproblem. */
   private known: Classified | undefined;
+  /** Weakening one of these makes `neededIn` legal, and therefore also any subproblem that is weaker still. */
   private readonly needed = new Set<number>();
+  private neededIn: Subproblem | undefined;
   private readonly original: Subproblem;
   private readonly laws: Laws;
   private readonly decider: Decider;
@@ -262,12 +263,16 @@ export class Shrinker {
   /** Tries to make some definite operations indeterminate, dropping those that are observers. */
   private *tryWeaken(some: readonly number[]): InSteps<boolean> {
     if (this.decider.exhausted) return false;
+    if (this.neededIn !== this.subproblem) this.needed.clear();
+    if (some.some((op) => this.needed.has(op))) return false;
     const known = yield* this.classified();
-    if (known === undefined || some.some((op) => this.needed.has(op))) return false;
+    if (known === undefined) return false;
     const gone = new Set(some);
-    if (yield* this.tryCandidate(weakenChosen(known, (op) => gone.has(op)))) return true;
-    if (some.length === 1) this.needed.add(some[0]!);
-    return false;
+    const { legal } = this.decider;
+    const isTaken = yield* this.tryCandidate(weakenChosen(known, (op) => gone.has(op)));
+    if (some.length === 1 && this.decider.legal > legal) this.needed.add(some[0]!);
+    this.neededIn = this.subproblem;
+    return isTaken;
   }
 
   private *tryCandidate(candidate: Subproblem): InSteps<boolean> {
@@ -282,7 +287,6 @@ export class Shrinker {
 
   private *classified(): InSteps<Classified | undefined> {
     if (this.known?.subproblem === this.subproblem) return this.known;
-    this.needed.clear();
     this.known = yield* classifyAndYield(this.subproblem);
     return this.known;
   }

@@ -1,6 +1,8 @@
 import { freeColumn, growColumn } from './columns.ts';
 
-const initialCapacity = 16;
+/** Most tables of a short search stay empty, and V8 allocates typed arrays of up to 64 bytes much faster. */
+const initialCapacity = 2;
+const minGrownCapacity = 32;
 
 /**
  * Interns tuples of `width` 32-bit integers, numbering them 0, 1, 2, ... in order of insertion. Lookups are exact:
@@ -82,7 +84,7 @@ export class TupleTable {
   }
 
   private grow(): void {
-    const capacity = this.slots.length;
+    const capacity = Math.max(minGrownCapacity, this.slots.length);
     freeColumn(this.slots);
     this.slots = new Int32Array(2 * capacity);
     this.cells = growColumn(this.cells, capacity * this.width);

@@ -106,7 +106,10 @@ export class WantedValues {
   candidates(): readonly number[] {
     if (this.escape) return this.all;
     if (this.writers.size === 0) return [];
-    return Array.from(this.list.subarray(0, this.count), (value) => this.writers.get(value) ?? []).flat();
+    const found: number[] = [];
+    for (let at = 0; at < this.count; at++)
+      for (const group of this.writers.get(this.list[at]!) ?? []) found.push(group);
+    return found;
   }
 
   private addNeedsOf(op: number, state: number): void {

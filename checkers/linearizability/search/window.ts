@@ -69,5 +69,5 @@ function colouring(
     else if (definite[ops[op]!] === 0) slots[op] = -unknown.push(op);
     else slots[op] = free.pop() ?? width++;
   }
-  return { slots, width, unknown: Int32Array.from(unknown) };
+  return { slots, width, unknown: new Int32Array(unknown) };
 }

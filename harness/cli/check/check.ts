@@ -185,12 +185,14 @@ function printHints({ file, verdict, history }: CheckedFile, reading: ReadSettin
 async function withLimits<Result>(args: Args, work: (limits: FileLimits) => Promise<Result>): Promise<Result> {
   const interrupt = onInterrupt();
   const stop = new AbortController();
+  // Checkers poll `aborted`, which is slow on a signal from `AbortSignal.any`.
+  interrupt.signal.addEventListener('abort', () => stop.abort(interrupt.signal.reason));
   try {
     return await work({
       sinceMs: monotonicMs(),
       timeMs: durationMs(text(args, 'time-limit')!, '--time-limit'),
       memoryBytes: sizeBytes(text(args, 'memory-limit')!, '--memory-limit'),
-      signal: AbortSignal.any([interrupt.signal, stop.signal]),
+      signal: stop.signal,
       onSigint: () => stop.abort(),
     });
   } finally {
