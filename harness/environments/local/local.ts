@@ -47,7 +47,6 @@ import { withPackage } from './npm-package.ts';
 import { userIdsOf } from './os-user.ts';
 import { startNode } from './start-child.ts';
 import { SupervisorHandle } from './supervisor-handle.ts';
-import type { LinkCount } from './supervisor-protocol.ts';
 
 const host = '127.0.0.1';
 const readyCheckTimeoutMs = 2000;
@@ -242,11 +241,6 @@ export class LocalCluster implements RunningCluster {
     return exitStatus === undefined
       ? undefined
       : `the run's supervisor, which hosts all links between nodes, terminated with ${exitStatus}`;
-  }
-
-  /** Traffic counters for each link. */
-  linkCounts(): Promise<readonly LinkCount[]> {
-    return this.#requireSupervisor().count();
   }
 
   stop(): Promise<void> {

@@ -10,7 +10,6 @@ import type { ProxyControl } from '../network/proxy-control.ts';
 import { describeExit, waitForExit } from './child.ts';
 import { startIpcChild } from './start-child.ts';
 import type {
-  LinkCount,
   SupervisorConfig,
   SupervisorReady,
   SupervisorRequest,
@@ -128,11 +127,6 @@ export class SupervisorHandle implements Links {
 
   async unregister(pid: number): Promise<void> {
     await this.#request({ do: 'release', pid });
-  }
-
-  async count(): Promise<readonly LinkCount[]> {
-    const response = await this.#request({ do: 'count' });
-    return response.counts ?? [];
   }
 
   /** Resolves once the supervisor has exited, or immediately if it already has. */

@@ -1,7 +1,6 @@
 /** The IPC protocol between the harness and its supervisor. Every request gets a response. */
 import type { Link, LinkQuality } from '../../../nemesis/cluster.ts';
 import type { Address } from '../../client/http-transport.ts';
-import type { LinkCounters } from '../network/link-proxy.ts';
 import type { ProxyReport, ProxyRequest } from '../network/proxy-control.ts';
 
 /** Passed to the supervisor as JSON, in its only argument. */
@@ -41,12 +40,9 @@ export type SupervisorRequest =
   /** Registers a process to be killed when the harness exits. */
   | { readonly do: 'guard'; readonly name: string; readonly pid: number }
   | { readonly do: 'release'; readonly pid: number }
-  | { readonly do: 'count' }
   | { readonly do: 'control'; readonly request: ProxyRequest }
   /** The run is over: kill the remaining processes and exit. The harness removes the data. */
   | { readonly do: 'dismiss' };
-
-export type LinkCount = Link & LinkCounters;
 
 export interface SupervisorCall {
   readonly id: number;
@@ -54,5 +50,5 @@ export interface SupervisorCall {
 }
 
 export type SupervisorResponse =
-  | { readonly id: number; readonly ok: true; readonly counts?: readonly LinkCount[]; readonly report?: ProxyReport }
+  | { readonly id: number; readonly ok: true; readonly report?: ProxyReport }
   | { readonly id: number; readonly ok: false; readonly error: string };

@@ -14,7 +14,6 @@ import { controlProxies, type ProxyReport, type ProxyRequest } from '../network/
 import { canIdentifySocketOwners, SocketOwners } from '../network/socket-owners.ts';
 import { cleanUpRun, identityOf, killRunProcesses, type LiveRun, writeLive } from './live-registry.ts';
 import type {
-  LinkCount,
   SupervisorCall,
   SupervisorConfig,
   SupervisorReady,
@@ -82,21 +81,21 @@ class Supervisor {
     return controlProxies([...this.#proxies.values()], request);
   }
 
-  perform(request: Exclude<SupervisorRequest, { do: 'control' }>): readonly LinkCount[] | undefined {
+  perform(request: Exclude<SupervisorRequest, { do: 'control' }>): void {
     switch (request.do) {
       case 'cut': {
         const cut = new Set(request.links.map(linkName));
         for (const [name, { proxy }] of this.#proxies) proxy.cut(cut.has(name));
         for (const { node, gate } of this.#gates)
           gate.cut(request.links.some(({ from, to }) => from === node || to === node));
-        return undefined;
+        return;
       }
       case 'shape':
         for (const link of request.links) this.#proxyOf(link).shape(request.quality);
-        return undefined;
+        return;
       case 'unshape':
         for (const { proxy } of this.#proxies.values()) proxy.shape({});
-        return undefined;
+        return;
       case 'aim': {
         const probed =
           request.target && this.#echoPort !== undefined
@@ -106,11 +105,11 @@ class Supervisor {
           if (link.to === request.node) proxy.setTarget(probed ?? undefined);
         for (const { node, port, gate } of this.#gates)
           if (node === request.node) gate.setTarget(request.target === null ? undefined : { ...request.target, port });
-        return undefined;
+        return;
       }
       case 'await':
         this.#socketOwners.setStarting(request.name, request.isStarting);
-        return undefined;
+        return;
       case 'guard': {
         try {
           this.#record([...this.#run.processes, { name: request.name, ...identityOf(request.pid) }]);
@@ -118,19 +117,17 @@ class Supervisor {
           // Stop waiting for the process even if it has already exited.
           this.#socketOwners.setStarting(request.name, false);
         }
-        return undefined;
+        return;
       }
       case 'release':
         this.#record(this.#run.processes.filter(({ pid }) => pid !== request.pid));
-        return undefined;
-      case 'count':
-        return [...this.#proxies.values()].map(({ link, proxy }) => ({ ...link, ...proxy.counters }));
+        return;
       case 'dismiss':
         killRunProcesses(this.#run);
         rmSync(this.#config.livePath, { force: true });
-        return undefined;
+        return;
       default:
-        return request satisfies never;
+        request satisfies never;
     }
   }
 
@@ -154,8 +151,8 @@ class Supervisor {
 function handleCall({ id, request }: SupervisorCall, supervisor: Supervisor): SupervisorResponse {
   try {
     if (request.do === 'control') return { id, ok: true, report: supervisor.control(request.request) };
-    const counts = supervisor.perform(request);
-    return { id, ok: true, ...(counts === undefined ? {} : { counts }) };
+    supervisor.perform(request);
+    return { id, ok: true };
   } catch (error) {
     return { id, ok: false, error: error instanceof Error ? error.message : String(error) };
   }

@@ -23,7 +23,7 @@ const maxQueueBytes = 256 * 1024;
 /** Servers may send preliminary messages. This leaves time for the actual reply before disconnecting. */
 const disconnectDelayMs = 100;
 
-export interface LinkCounters {
+interface LinkCounters {
   readonly connections: number;
   readonly forwardedBytes: number;
   /** Bytes currently buffered in the proxy, excluding kernel buffers. */
