@@ -134,7 +134,7 @@ async function execute(
     history,
     journal: await journalOf(plan, store, directory),
     startedAt: now(),
-    faultline: { version: faultlineVersion().version },
+    faultline: faultlineVersion(),
     commit,
     ...(campaign === undefined ? {} : { campaign }),
     signal,

@@ -77,7 +77,6 @@ const tested = z.object({ name: z.string(), digest: z.string() });
 
 export const runRecordSchema = z.object({
   version: z.literal(1),
-  /** Only older records have faultline's `commit`. */
   faultline: z.object({ version: z.string(), commit: z.string().exactOptional() }),
   /** See `projectCommit`. */
   commit: z.string().exactOptional(),
