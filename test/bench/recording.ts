@@ -18,8 +18,7 @@ import { nsPerSecond, type Time } from '../../harness/support/time.ts';
 import { each, until } from '../../harness/workloads/generator/combinators.ts';
 import type { Perform } from '../../system-under-test/contract/operation.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
-import { boundSystem } from '../../system-under-test/define/yaml/bound-system.ts';
-import { LocatedYaml } from '../../system-under-test/define/yaml/located-yaml.ts';
+import { bound as systemFrom } from '../system-under-test/plug-in/bound.ts';
 import { median, print } from './print.ts';
 
 const seconds = 3;
@@ -39,9 +38,8 @@ const nothing: System = {
 };
 
 /** The same system, defined in YAML. */
-const bound = boundSystem(
-  LocatedYaml.parse(
-    `name: nothing
+const bound = systemFrom(
+  `name: nothing
 summary: answers everything with null
 operations:
   read:
@@ -51,9 +49,6 @@ operations:
     request: { method: POST, path: /v1/write, body: { key: '{{key}}', value: '{{value}}' } }
     answers: [{ when: status = 200, ok: true }]
 `,
-    'nothing.yaml',
-  ),
-  { folder: '/', secretOf: () => undefined, textOf: () => '' },
 );
 
 await benchRecording();

@@ -36,11 +36,11 @@ export interface SystemFileContext {
   /** The value of an environment variable. */
   readonly secretOf: (name: string) => string | undefined;
   /** The value of `secrets.run`. */
-  readonly runSecret?: string;
+  readonly runSecret: string;
   /** Reads a file by its path relative to that directory. */
   readonly textOf: (path: string) => string;
   /** Creates the client definition for a client program. */
-  readonly clientsOf?: (program: ClientProgram) => ClientDefinition<unknown>;
+  readonly clientsOf: (program: ClientProgram) => ClientDefinition<unknown>;
 }
 
 export interface ClientProgram {
@@ -65,10 +65,7 @@ export function boundSystem(yaml: LocatedYaml, fileContext: SystemFileContext): 
       return [name, value];
     }),
   );
-  if (usesRunSecret(binding)) {
-    if (runSecret === undefined) throw new Error('the file uses secrets.run, but the caller provided no runSecret');
-    secrets.run = runSecret;
-  }
+  if (usesRunSecret(binding)) secrets.run = runSecret;
   const tls = Object.entries(binding.tls ?? {}).map(([name, path]) => {
     try {
       return [name, textOf(path!)];
@@ -166,7 +163,6 @@ function clientsIn(
   const { clients } = compiled;
   if (clients === undefined)
     return { operations: operationsOf(file, setting, globals), health: healthOf(file, globals) };
-  if (clientsOf === undefined) throw new Error('the file uses clients, but the caller provided no clientsOf');
   const command = async () => ((await clients(globals)) as readonly Json[]).flat().map(String);
   const side = clientSide(
     clientsOf({ command, operations: binding.clients!.operations, directory }),
@@ -289,7 +285,10 @@ function membersOf(compiled: NonNullable<CompiledBinding['members']>, globals: C
       const { node, peer, name } = candidate;
       const built = await buildRequest({ node, peer, member: name, ...globals });
       const { status, body } = await leader.http(built);
-      if (status !== 200) throw new Error(`${built.path} to ${leader.node}: ${status} ${JSON.stringify(body)}`);
+      if (status !== 200)
+        throw new Error(
+          `${built.method} ${built.path} on ${leader.node}: expected HTTP 200, got ${status} ${excerpt(body)}`,
+        );
     };
   return {
     async list(leader, _, peers) {

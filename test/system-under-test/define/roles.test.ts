@@ -42,9 +42,21 @@ test.each([
   [{ app: { start }, db2: { start } }, /letters only/],
   [{ app: { start }, leader: { start } }, /another meaning/],
   [{ app: { start, depends: [] } }, /roles\.app\.depends: unknown field/],
+  [{ app: { start, command: ['app'] } }, /roles\.app\.command: .*combined with 'start'/],
+  [{ app: { command: ['{{prot}}'] } }, /roles\.app\.command\.0: .*unknown name 'prot'/],
   [{ app: { start }, db: {} }, /roles\.db: expected either 'command' or 'address'/],
   [{ app: { start }, db: { address: 'postgres://me:secret@db:5432' } }, /^(?!.*secret).*expected host:port/],
 ])('invalid roles %j are refused', (roles, message) => expect(() => define({ roles })).toThrow(message));
+
+test('a role can start from templates, as in a system file', async () => {
+  const app = { dependsOn: ['db'], command: ['app', '{{clientPort}}'], environment: { DB: '{{addresses.db[0]}}' } };
+  const launch = { id: 'app1', clientPort: 80, peers: { app1: 'h:80' }, addresses: {}, dependencies: { db: ['h:5'] } };
+  expect(await define({ roles: { app, db: { start } } }).processes!.command(launch as never)).toEqual({
+    program: 'app',
+    arguments: ['80'],
+    environment: { DB: 'h:5' },
+  });
+});
 
 test('a probe may contain any byte, and a string is sent as UTF-8', () => {
   const sent = (send: unknown) => {

@@ -1,3 +1,4 @@
+import { clientsByProgram } from '../../../harness/config/client-program.ts';
 import type { System } from '../../../system-under-test/contract/system.ts';
 import { boundSystem } from '../../../system-under-test/define/yaml/bound-system.ts';
 import { LocatedYaml } from '../../../system-under-test/define/yaml/located-yaml.ts';
@@ -8,6 +9,7 @@ export const bound = (source: string, secrets: Readonly<Record<string, string>> 
     folder: '/',
     secretOf: (name) => secrets[name],
     runSecret: 'generated',
+    clientsOf: (program) => clientsByProgram(program) as never,
     textOf: (path) => `content of ${path}`,
   });
 
