@@ -67,14 +67,14 @@ export class Oracle {
   acceptsSentence(sentence: string): boolean {
     const text = sentence.replace(/ \(\d+% of all operations .*\)$/, '').replace(/(; none (before|after))?\.$/, '');
     const [, subject = '', claim = ''] = parse(
-      /^(It|Both|All \d+|\d+ of \d+|The first|The last) (?:was|were) (?:answered |acknowledged )?(.*)$/,
+      /^(The operation|The failure|Both|All \d+|\d+ of \d+|The first|The last) (?:was|were) (?:answered |acknowledged )?(.*)$/,
       text,
     );
     const all = this.#truth.wrong.map((index) => this.#operation(index)).sort((a, b) => a.endMs - b.endMs);
     const fits = this.#circumstance(claim.replace(/ \((?:[a-z\d-]+|liveness test)\)/g, ''));
     if (subject === 'The first') return fits(all[0]!);
     if (subject === 'The last') return fits(all.at(-1)!);
-    const numbers = subject === 'It' ? [1] : subject === 'Both' ? [2] : subject.match(/\d+/g)!.map(Number);
+    const numbers = subject.startsWith('The ') ? [1] : subject === 'Both' ? [2] : subject.match(/\d+/g)!.map(Number);
     return numbers.at(-1) === all.length && all.filter(fits).length >= numbers[0]!;
   }
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { retryInconclusive } from './retry.ts';
+import { retryInconclusive } from './support/retry.ts';
 
 test.each([
   [['violation', 'pass'], 'pass', 1],
