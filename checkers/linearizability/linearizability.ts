@@ -42,6 +42,7 @@ export interface LinearizabilityOptions extends LimitOptions {
    * How many violations are shrunk and explained in full; the others are explained in brief. Default: 20.
    *
    * `false` is the fastest: the verdict is the same, each violation has only one sentence, and `affected` is missing.
+   * The `operation` of a brief explanation may be later than the first one that no order explains.
    */
   readonly explain?: number | false;
   /** The maximum number of operations that `affected` lists per kind of anomaly. Default: 10 000. */

@@ -30,7 +30,7 @@ export async function explainUsageError(given: readonly string[], message: strin
       commands.map(({ usage }) => nameIn(usage)),
     );
   const help = await (await entry.load()).options(yargs([])).getHelp();
-  const known = [...help.matchAll(/^ +(?:-\w, )?(--[\w-]+)/gm)].map((match) => match[1]!);
+  const known = [...[...help.matchAll(/^ +(?:-\w, )?(--[\w-]+)/gm)].map((match) => match[1]!), '--config'];
   const unknownOption = optionsIn(given).find((name) => !known.includes(name.replace(/^--no-/, '--')));
   if (unknownOption !== undefined) {
     const instead = misplacedOptionHints[`${command} ${unknownOption}`];

@@ -28,6 +28,8 @@ export interface PropertyResult {
   readonly weaker?: string;
   /** Transaction checks only. */
   readonly isolation?: IsolationResult;
+  /** With `--no-explain`: the violation was neither located exactly nor shrunk. */
+  readonly unexplained?: true;
   /** The checker is the user's, whatever its name. */
   readonly own?: true;
   /** For linearizability and transactions, only notes. */
@@ -141,6 +143,8 @@ async function isolated(
   };
 }
 
+const unexplainedNote = 'the cause may be earlier than the named operation; check without --no-explain to find it';
+
 async function linearizability(
   { checker, modelUrl }: Extract<PropertyCheck, { kind: 'linearizable' }>,
   history: History,
@@ -168,7 +172,8 @@ async function linearizability(
     history,
     perKey.filter((key) => key.kind === 'violation'),
   );
-  if (violated === undefined || !explain) return propertyResult;
+  if (violated === undefined) return propertyResult;
+  if (!explain) return { ...propertyResult, unexplained: true, details: { notes: [unexplainedNote] } };
   const { staleButOrdered } = await import('../../../checkers/sequential/stale-but-ordered.ts');
   const limits = { now: monotonicMs, timeLimitMs: Math.min(budget.msLeft, maxWeakerCheckMs) };
   const guard = models.get(model.name) === model ? 'sure to end' : 'guarded';

@@ -66,9 +66,10 @@ async function checkFiles(args: Args): Promise<number> {
   await withLimits(args, async (limits) => {
     // Process startup counts against the first file's time limit.
     let sinceMs = 0;
-    for (const { file, fileArgs, property, reading } of plans) {
+    for (const [at, { file, fileArgs, property, reading }] of plans.entries()) {
       // After Ctrl-C the current file is undecided and the remaining files are skipped.
       if (limits.signal.aborted) {
+        logToStderr(`faultline: interrupted: ${plans.length - at} of ${plans.length} files were not checked`);
         ended.push('undecided');
         return;
       }

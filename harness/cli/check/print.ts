@@ -142,11 +142,12 @@ type Violated = PropertyResult & { readonly verdict: Violation };
 
 const isViolated = (answer: PropertyResult): answer is Violated => answer.verdict.kind === 'violation';
 
-function resultLines({ verdict, perKey, weaker, isolation }: Violated, history: History): string[] {
+function resultLines({ verdict, perKey, weaker, isolation, unexplained }: Violated, history: History): string[] {
   if (isolation !== undefined) return isolationLines(verdict.why, isolation, history);
   const violated = violationsOf(perKey);
   const primary = headline(history, violated);
   if (primary === undefined) return reasonLines(verdict, history);
+  if (unexplained) return wrapped(verdict.why);
   const { explanation } = primary;
   const ops = listedOperations(explanation);
   const others = violated.length - 1;

@@ -43,6 +43,7 @@ describe('invalid arguments are rejected before anything starts', () => {
     [run('--nemesis', 'partitoin'), /unknown fault 'partitoin': did you mean 'partition'/],
     [run('--nodes', '0'), /--nodes: 0 must be a whole number from 1 to 9/],
     [run('--nodes', 'three'), /--nodes: expected a number/],
+    [run('--config', 'it.ts', '--nods', '3'), /unknown option of run '--nods'/],
     [run('--nods', '3'), /unknown option of run '--nods': did you mean '--nodes'/],
     [['run', '--system', 'raft-kv', '--seeds', '10'], /run has no --seeds: .*faultline simulate --seeds 1\.\.100/],
     [['run', 'raft-kv', 'register'], /: faultline run --system raft-kv --workload register$/m],

@@ -49,6 +49,7 @@ test('--no-explain gives the same verdict and names the key, without shrinking',
     const [full, brief] = [await answer(1, '--explain'), await answer(1, '--no-explain')];
     expect(full).toMatchObject({ verdict: 'violation', weaker: expect.any(String), perKey: [{ shrunk: {} }] });
     expect(brief).toMatchObject({ verdict: 'violation', why: expect.stringContaining('"x"'), perKey: [{ key: 'x' }] });
+    expect(brief.notes).toEqual([expect.stringContaining('without --no-explain')]);
     expect(brief).not.toHaveProperty('weaker');
     expect(brief.perKey[0]).not.toHaveProperty('shrunk');
   }

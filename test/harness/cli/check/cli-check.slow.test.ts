@@ -220,8 +220,9 @@ describe('limits', () => {
     const started = start(['check', raised, raised, '--model', join(models, 'endless.ts'), '--json']);
     await started.said('stepping');
     started.child.kill('SIGINT');
-    const { stdout, code } = await started.ended;
+    const { stdout, stderr, code } = await started.ended;
     expect(lines(stdout)).toMatchObject([{ verdict: 'undecided', why: 'cancelled' }]);
+    expect(stderr).toContain('1 of 2 files were not checked');
     expect(code).toBe(2);
   });
 });
