@@ -1,29 +1,35 @@
 import { defineConfig } from 'vitest/config';
 
 const slow = 'test/**/*.slow.test.ts';
+const long = 'test/**/*.long.test.ts';
 /** These measure memory, or change state that a process has only once. */
 const isolated = ['test/**/*.isolated.test.ts', 'examples/**/*.test.ts'];
+
+/** Sharing processes saves the startup, imports and compilation for each file. */
+const sharing = {
+  isolate: false,
+  // Node's own loader runs the sources about a quarter faster than Vite's, which wraps every import in a getter.
+  experimental: { viteModuleRunner: false },
+};
 
 export default defineConfig({
   // The examples import faultline by its name.
   resolve: { tsconfigPaths: true },
   test: {
-    // The file name chooses the project. `npm test` runs the first two, and `npm run test:slow` the third.
+    // The file name chooses the project. `npm test` runs the first two, and `npm run test:slow` the others.
     projects: [
       { extends: true, test: { name: 'isolated', include: isolated } },
       {
         extends: true,
-        // Sharing processes saves the startup, imports and compilation for each file.
         test: {
           name: 'shared',
           include: ['test/**/*.test.ts'],
-          exclude: [slow, ...isolated, '**/node_modules/**'],
-          isolate: false,
-          // Node's own loader runs the sources about a quarter faster than Vite's, which wraps every import in a getter.
-          experimental: { viteModuleRunner: false },
+          exclude: [slow, long, ...isolated, '**/node_modules/**'],
+          ...sharing,
         },
       },
       { extends: true, test: { name: 'slow', include: [slow] } },
+      { extends: true, test: { name: 'slow-shared', include: [long], ...sharing } },
     ],
     // Only catches hangs: on a busy machine a real cluster can take ten times as long as usual.
     testTimeout: 240_000,

@@ -90,7 +90,7 @@ const claims: readonly [RegExp, (example: Case, ...text: string[]) => boolean][]
   ],
   [sentence('So VALUE had already been replaced'), ({ explanation }, value) => !explanation.states.includes(value!)],
   [
-    // earliest.test.ts verifies that the history was legal before this point.
+    // earliest.long.test.ts verifies that the history was legal before this point.
     sentence('OP would explain that with a different result'),
     ({ at, explanation, all }, a) =>
       at(a!).outcome === 'ok' && explanation.involved.some((own) => inOrder(all)[own] === at(a!)),
