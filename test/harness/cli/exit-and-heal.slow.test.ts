@@ -202,7 +202,7 @@ describe('faults on an external node', () => {
     expect(await start('clean').ended).toEqual({ code: 3, output: expect.stringContaining('writable by other users') });
     chmodSync(journal, 0o600);
     config(system(port).replace('127.0.0.1', 'localhost'));
-    expect(await start('clean').ended).toEqual({ code: 3, output: expect.stringContaining('found localhost') });
+    expect(await start('clean').ended).toEqual({ code: 3, output: expect.stringContaining('lists localhost') });
     expect(existsSync(at('marked'))).toBe(true);
 
     config(system(port));

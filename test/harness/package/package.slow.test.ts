@@ -6,6 +6,7 @@ import { delimiter, dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { execa } from 'execa';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { retryInconclusive } from '../../support/retry.ts';
 import { node20 as installedNode20, needsNode20 } from '../../support/oldest-node.ts';
 import { needs } from '../../system-under-test/plug-in/need-program.ts';
 import { pack, userPath } from './tarball.ts';
@@ -255,9 +256,11 @@ describe.concurrent('an example, copied out of the package and run by the comman
   test.for(examples)('%s %s', { timeout: 180_000 }, async ([example, option, programs, printed], context) => {
     for (const program of programs) needs(program)(context);
     const command = `${commands.get(example)} ${option}`;
-    const output = await outputOf(command, example);
-    // Retry once if the host was too busy for a conclusive run.
-    expect(/^undecided/m.test(output) ? await outputOf(command, example) : output).toMatch(printed);
+    const { output } = await retryInconclusive(async () => {
+      const output = await outputOf(command, example);
+      return { output, verdict: /^undecided/m.test(output) && !/^violation/m.test(output) ? 'undecided' : undefined };
+    });
+    expect(output).toMatch(printed);
   });
 
   test("the matchers' types compile", async () => {
