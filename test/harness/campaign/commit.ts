@@ -13,6 +13,7 @@ export async function commitsOfCampaign(launcher: string, project: string): Prom
   await execa(process.execPath, [launcher, 'campaign', 'commits.yaml', '--store', store], { cwd: project });
   const { id, runs } = (await readCampaigns(store))[0]!;
   const [, packed] = /id="data">([^<]+)/.exec(readFileSync(join(store, 'campaigns', id, 'report.html'), 'utf8'))!;
-  const texts = [inflateRawSync(Buffer.from(packed!, 'base64')), readFileSync(join(store, runs[0]!.id, 'run.json'))];
-  return [...texts.join().matchAll(/"commit": ?"(\w+)"/g)].map(([, commit]) => commit!);
+  const page = inflateRawSync(Buffer.from(packed!, 'base64')).toString();
+  const record = JSON.parse(readFileSync(join(store, runs[0]!.id, 'run.json'), 'utf8'));
+  return [...page.matchAll(/"commit": ?"(\w+)"/g)].map(([, commit]) => commit!).concat(record.commit ?? []);
 }
