@@ -6,8 +6,8 @@ import { delimiter, dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { execa } from 'execa';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import { retryInconclusive } from '../../support/retry.ts';
 import { node20 as installedNode20, needsNode20 } from '../../support/oldest-node.ts';
+import { retryInconclusive } from '../../support/retry.ts';
 import { needs } from '../../system-under-test/plug-in/need-program.ts';
 import { pack, userPath } from './tarball.ts';
 
