@@ -292,7 +292,7 @@ test.each<[string, string, Node]>([
   ['the child of a plain shell', `setsid -f sh -c 'cd /tmp && register 8000; :'`, register],
   [
     'a process with an old env',
-    `setsid -f env --ignore-signal=HUP --block-signal=USR2 register 8000; ${oldEnv}`,
+    `setsid -f env --ignore-signal=HUP --block-signal=USR2 register 8000; ${listening}; ${oldEnv}`,
     register,
   ],
 ])('restarts %s', async (_, command, node) => {
