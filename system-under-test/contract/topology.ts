@@ -1,5 +1,6 @@
 /** Systems whose nodes run different programs, such as app servers and their database. */
 import type { HttpRequest, HttpResponse } from './http.ts';
+import type { Database, MockCall } from './role-state.ts';
 
 export interface Endpoint {
   readonly host: string;
@@ -36,6 +37,13 @@ export interface Role {
   /** Replaces the default readiness check, which is that the port accepts connections. */
   isReady?(node: string, endpoint: Endpoint, send: Send): Promise<boolean>;
   bootstrap?(nodes: readonly StartedNode[]): Promise<void>;
+  /** Present for a `service`. */
+  connect?(endpoint: Endpoint): Promise<Database>;
+  /**
+   * Present for a mock: the calls that had an effect, oldest first. Repeats of an idempotency key are left out. Rejects
+   * if the mock does not respond.
+   */
+  recordedCalls?(endpoint: Endpoint, send: Send): Promise<readonly MockCall[]>;
 }
 
 /** The name in `NodeProcesses.furtherPorts` of a role's second port. */
