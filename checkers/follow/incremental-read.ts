@@ -1,11 +1,11 @@
 import type { LooseEvent } from '../history/event.ts';
-import { isNemesis } from '../history/event.ts';
 import type { ReadOptions } from '../history/format.ts';
 import type { EventScan } from '../history/formats/event-scan.ts';
 import type { EventSink } from '../history/formats/jsonl.ts';
 import { JsonBytesReader, type ScanSink } from '../history/formats/jsonl-bytes.ts';
 import { scannedEvent } from '../history/formats/scanned-event.ts';
 import type { History } from '../history/history.ts';
+import { isNamedEvent } from '../history/named-events.ts';
 import { normalize } from '../history/normalize.ts';
 import type { ProcessId } from '../history/operation.ts';
 import { Pairing } from '../history/pairing.ts';
@@ -91,7 +91,7 @@ export class IncrementalRead implements EventSink, ScanSink {
     // Like a nemesis event, an ignored event has an index but is not an operation.
     if (isNew) order.note(renamed ?? { ...event, process: 'nemesis' });
     if (renamed === undefined) return;
-    if (!isNemesis(event.process)) {
+    if (!isNamedEvent(event)) {
       if (isNew) {
         keys.note(event, seen);
         irregularities.note(renamed);

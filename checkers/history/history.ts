@@ -76,7 +76,7 @@ export interface History {
   readonly keys: ValueTable;
   /** All values. */
   readonly values: ValueTable;
-  /** The nemesis events, in order. */
+  /** The events of the nemesis and the evaluations of invariants, in order. */
   readonly named: readonly NamedEvent[];
   /** The `info` events of clients, in order. Checkers do not need them. */
   readonly givenUp: GivenUp;
@@ -109,7 +109,7 @@ export interface GivenUp {
   readonly ns: Float64Array;
 }
 
-/** The start or end of a fault, with its position among all events. */
+/** The start or end of a fault, or an evaluation of an invariant, with its position among all events. */
 export type NamedEvent = HistoryEvent & { readonly position: number };
 
 /** One operation. Fields are missing if the file does not have them. */

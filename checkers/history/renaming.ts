@@ -1,5 +1,6 @@
-import { isNemesis, type LooseEvent } from './event.ts';
+import type { LooseEvent } from './event.ts';
 import type { EventScan } from './formats/event-scan.ts';
+import { isNamedEvent } from './named-events.ts';
 import type { PairingOptions } from './pairing-options.ts';
 import type { Problem } from './problem.ts';
 
@@ -26,7 +27,7 @@ export class Renaming {
 
   /** The event under its new name, or `undefined` if it is ignored. Faults are left alone. */
   apply(event: LooseEvent): LooseEvent | undefined {
-    if (this.rules.size === 0 || isNemesis(event.process)) return event;
+    if (this.rules.size === 0 || isNamedEvent(event)) return event;
     const f = this.rules.get(event.f);
     if (f === undefined) return event;
     this.unused.delete(event.f);

@@ -1,12 +1,12 @@
 import { isConcatenated, isLoggedOnCompletion, sortByTime } from './by-time.ts';
 import { clampTimes } from './clamp.ts';
 import type { Columns } from './columns.ts';
-import { isNemesis } from './event.ts';
 import { EventMatcher, type PairingMismatch } from './event-matcher.ts';
 import { type BareEvent, EventRows } from './event-rows.ts';
 import { events } from './events.ts';
 import type { EventScan } from './formats/event-scan.ts';
 import type { History } from './history.ts';
+import { isNamedEvent } from './named-events.ts';
 import { Offsets } from './offsets.ts';
 import type { HistoryEvent } from './operation.ts';
 import type { PairingOptions } from './pairing-options.ts';
@@ -60,7 +60,7 @@ export class SequentialPairing {
       return { what: `index ${event.index} comes after ${this.nextIndex - 1}`, right: 'indexes must increase' };
     }
     const complete = this.complete(event);
-    if (isNemesis(event.process)) this.pairs.note(complete);
+    if (isNamedEvent(event)) this.pairs.note(complete);
     else {
       const mismatch = this.pairs.take(complete);
       if (mismatch !== undefined) return mismatch;

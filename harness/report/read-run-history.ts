@@ -1,6 +1,7 @@
 import { createReadStream } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { type History, HistoryBuilder } from '../../checkers/history/history.ts';
+import { isNamedEvent } from '../../checkers/history/named-events.ts';
 import type { HistoryEvent } from '../../checkers/history/operation.ts';
 import { files } from '../store/names.ts';
 import { readHistoryFile } from '../store/read-history-file.ts';
@@ -41,7 +42,7 @@ async function readLeniently(path: string): Promise<RunHistory> {
     if (text.trim() === '') continue;
     const event = eventOf(text);
     if (event === undefined) malformed.push(line);
-    else if (event.process === 'nemesis') builder.note(event);
+    else if (isNamedEvent(event)) builder.note(event);
     else if (event.type === 'invoke') open.set(event.process, builder.invoke(event));
     else if (open.has(event.process)) {
       builder.complete(open.get(event.process)!, event);
