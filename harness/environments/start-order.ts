@@ -15,6 +15,8 @@ export interface StartOrderOptions {
   readonly plan: ClusterPlan;
   readonly time: Time;
   start(nodes: readonly NodeName[]): Promise<unknown>;
+  /** Runs a role with `once` to completion. Absent if the environment has refused such roles. */
+  runOnce?(role: Role): Promise<void>;
   state(node: NodeName): ProcessState;
   isReady(node: NodeName): Promise<boolean>;
   describe(node: NodeName): StartedNode;
@@ -24,30 +26,38 @@ export interface StartOrderOptions {
   readonly signal: AbortSignal;
 }
 
-type Group = Pick<Role, 'nodes' | 'bootstrap'> & { readonly isNeeded: boolean };
+type Member = Pick<Role, 'nodes' | 'bootstrap'> & { readonly isNeeded: boolean };
 
 /** @throws EnvironmentError if a bootstrap keeps failing, or a dependency does not become ready */
 export async function startInOrder(options: StartOrderOptions): Promise<void> {
-  for (const { nodes, bootstrap, isNeeded } of groupsOf(options.plan)) {
-    await options.start(nodes);
+  const { system, nodes } = options.plan;
+  const { topology, bootstrap } = system;
+  if (topology === undefined)
+    return startTogether(options, [{ nodes, isNeeded: false, ...(bootstrap && { bootstrap }) }]);
+  const { roles, onceRoles = [], startOrder = roles.map(({ name }) => [name]) } = topology;
+  for (const [at, names] of startOrder.entries()) {
+    const once = onceRoles.find(({ name }) => names.includes(name));
+    if (once !== undefined) await options.runOnce!(once);
+    const later = startOrder.slice(at + 1).flat();
+    const needed = [...roles, ...onceRoles].flatMap(({ name, dependsOn }) => (later.includes(name) ? dependsOn : []));
+    const members = roles
+      .filter(({ name, endpoint }) => names.includes(name) && endpoint === undefined)
+      .map((role) => ({ ...role, isNeeded: needed.includes(role.name) }));
+    if (members.length > 0) await startTogether(options, members);
+  }
+}
+
+async function startTogether(options: StartOrderOptions, members: readonly Member[]): Promise<void> {
+  await options.start(members.flatMap(({ nodes }) => nodes));
+  for (const { nodes, bootstrap } of members)
     if (bootstrap !== undefined)
       await retry(options, nodes, `the bootstrap of ${nodes.join(', ')} failed`, () =>
         bootstrap(nodes.map(options.describe)),
       );
-    if (!isNeeded) continue;
-    for (const node of nodes)
-      await retry(options, [node], `${node} was not ready`, async () => {
-        if (!(await options.isReady(node))) throw new Error('its readiness check failed');
-      });
-  }
-}
-
-function groupsOf({ system: { topology, bootstrap }, nodes }: ClusterPlan): Group[] {
-  if (topology === undefined) return [{ nodes, isNeeded: false, ...(bootstrap && { bootstrap }) }];
-  const needed = topology.roles.flatMap(({ dependsOn }) => dependsOn);
-  return topology.roles
-    .filter(({ endpoint }) => endpoint === undefined)
-    .map((role) => ({ ...role, isNeeded: needed.includes(role.name) }));
+  for (const node of members.flatMap(({ nodes, isNeeded }) => (isNeeded ? nodes : [])))
+    await retry(options, [node], `${node} was not ready`, async () => {
+      if (!(await options.isReady(node))) throw new Error('its readiness check failed');
+    });
 }
 
 /** `attempt` may be user code that never returns. */

@@ -50,14 +50,26 @@ export interface Role {
 export const peerPortName = 'peer';
 
 export interface Topology {
-  /** Each role follows those that it depends on. */
+  /** The roles that run throughout, in the order in which they start. */
   readonly roles: readonly Role[];
+  /** The roles that run to completion during the start. They are not part of the cluster, so no `dependsOn` has them. */
+  readonly onceRoles?: readonly Role[];
+  /**
+   * The names of the roles of both kinds, in groups that start together: a cycle is one group. Default: each of `roles`
+   * by itself.
+   */
+  readonly startOrder?: readonly (readonly string[])[];
   /** The role that clients connect to. */
   readonly clientsUse: string;
 }
 
-export const roleOf = (topology: Topology | undefined, node: string): Role | undefined =>
-  topology?.roles.find(({ nodes }) => nodes.includes(node));
+export function roleOf(topology: Topology | undefined, node: string): Role | undefined {
+  const hasNode = ({ nodes }: Role): boolean => nodes.includes(node);
+  return topology?.roles.find(hasNode) ?? topology?.onceRoles?.find(hasNode);
+}
+
+export const onceNodes = (topology: Topology | undefined): string[] =>
+  topology?.onceRoles?.flatMap(({ nodes }) => nodes) ?? [];
 
 const nodesIn = ({ roles }: Topology, names: readonly string[]): string[] =>
   roles.filter(({ name }) => names.includes(name)).flatMap(({ nodes }) => nodes);

@@ -34,6 +34,10 @@ export const roleFields = {
     .array(z.string())
     .optional()
     .describe('roles that these nodes connect to, at {{addresses.ROLE[0]}}; they start first and must be ready'),
+  once: z
+    .boolean()
+    .optional()
+    .describe('the command runs to completion before the roles that depend on it start, as a migration does'),
   ports: z.literal([0, 1, 2]).optional().describe('0 for workers, 2 for a separate peerPort; default: 1'),
   peers: z.boolean().optional().describe('these nodes connect to each other, so those links get faults too'),
   user: z.string().optional().describe('operating-system user of local processes, if faultline runs as root'),
@@ -75,6 +79,9 @@ export const commonFields = {
       .describe('how often the effect of an accepted job is committed; default: at-least-once'),
     mayRerun: z.boolean().optional().describe('whether a job may be executed again; default: true'),
     mayOverlap: z.boolean().optional().describe('whether two executions of one job may overlap; default: true'),
+    within: duration
+      .optional()
+      .describe('how soon every accepted job finishes once the faults have ended, such as 10s; default: no deadline'),
   })
     .optional()
     .describe('for the job-queue workload: what the queue guarantees'),

@@ -76,8 +76,10 @@ export interface RoleDefinition<Role extends string = string> {
   readonly address?: string | (() => Awaitable<string>);
   /** The number of nodes, which are named after the role: `app1`, `app2`. Default: 1. */
   readonly count?: number;
-  /** The roles that these nodes connect to. They are started first, and must be ready. */
+  /** The roles that these nodes connect to. They are started first, and must be ready. A cycle starts together. */
   readonly dependsOn?: readonly Role[];
+  /** True for a migration or a seed script: it must exit with 0 before its dependents start, and gets no faults. */
+  readonly once?: boolean;
   /** `0` for workers that do not listen, `2` for a second port for peer traffic. Default: 1. */
   readonly ports?: 0 | 1 | 2;
   /** True if these nodes connect to each other. Those links then get faults too. */

@@ -12,6 +12,9 @@ interface DeclaredRole {
   readonly dependsOn?: readonly string[] | undefined;
   readonly ports?: number | undefined;
   readonly peers?: boolean | undefined;
+  readonly once?: boolean | undefined;
+  readonly ready?: unknown;
+  readonly bootstrap?: unknown;
 }
 
 /** `field` is the path of the invalid field in the definition. */
@@ -25,6 +28,7 @@ export class RoleError extends TypeError {
 }
 
 const maxNodes = 9;
+const notWithOnce = ['address', 'count', 'peers', 'ready', 'bootstrap'] as const;
 /** These have a meaning of their own after the name of a fault. `c1` is a client process. */
 const reservedNames = 'one minority majority leader all clients halves bridge delay hang reset c'.split(' ');
 
@@ -32,28 +36,33 @@ const reservedNames = 'one minority majority leader all clients halves bridge de
 export function topologyOf(declared: Readonly<Record<string, DeclaredRole>>, clientsUse: unknown): Topology {
   const names = Object.keys(declared);
   for (const name of names) requireRole(name, declared[name]!, names, declared);
-  const served = names.filter((name) => declared[name]!.address === undefined && declared[name]!.ports !== 0);
+  const isOnce = (name: string): boolean => declared[name]!.once === true;
+  for (const name of names.filter(isOnce)) requireOnce(name, declared);
+  const lasting = names.filter((name) => !isOnce(name));
+  const served = lasting.filter((name) => declared[name]!.address === undefined && declared[name]!.ports !== 0);
   if (typeof clientsUse !== 'string' || !served.includes(clientsUse))
     throw new RoleError(
       ['clientsUse'],
       `expected a role that faultline starts and that has a port (${served.join(', ') || 'there is none'}), got ${JSON.stringify(clientsUse)}`,
     );
-  const total = names.reduce((sum, name) => sum + (declared[name]!.count ?? 1), 0);
+  const total = lasting.reduce((sum, name) => sum + (declared[name]!.count ?? 1), 0);
   if (total > maxNodes) throw new RoleError(['roles'], `expected at most ${maxNodes} nodes in all, got ${total}`);
-  const roles = inDependencyOrder(declared).map((name): Role => {
+  const startOrder = startOrderOf(declared);
+  const all = startOrder.flat().map((name): Role => {
     const { count = 1, dependsOn = [], ports, peers = false, user } = declared[name]!;
     const nodes = Array.from({ length: count }, (_, at) => `${name}${at + 1}`);
     return {
       ...(user === undefined ? {} : { user }),
       name,
       nodes,
-      dependsOn,
-      listens: ports !== 0,
+      dependsOn: dependsOn.filter((other) => !isOnce(other)),
+      listens: ports !== 0 && !isOnce(name),
       hasPeerPort: ports === 2,
       hasPeers: peers,
     };
   });
-  return { roles, clientsUse };
+  const onceRoles = all.filter(({ name }) => isOnce(name));
+  return { roles: all.filter(({ name }) => !isOnce(name)), onceRoles, startOrder, clientsUse };
 }
 
 function requireRole(
@@ -72,20 +81,54 @@ function requireRole(
     fail([], 'a role with an address is one service that faultline does not start: remove count and dependsOn');
   for (const other of dependsOn) {
     if (!names.includes(other)) fail(['dependsOn'], `expected one of ${names.join(', ')}, got '${other}'`);
-    if (declared[other]!.ports === 0) fail(['dependsOn'], `'${other}' has no port to connect to`);
+    if (other === name)
+      fail(['dependsOn'], "a role cannot depend on itself; if its nodes connect to each other, set 'peers'");
+    if (declared[other]!.ports === 0 && !declared[other]!.once)
+      fail(['dependsOn'], `'${other}' has no port to connect to`);
   }
 }
 
-function inDependencyOrder(declared: Readonly<Record<string, DeclaredRole>>): string[] {
-  const ordered = new Set<string>();
-  const visit = (name: string, path: readonly string[]): void => {
-    if (path.includes(name))
-      throw new RoleError(['roles', name, 'dependsOn'], `circular dependency: ${[...path, name].join(' → ')}`);
-    for (const other of declared[name]!.dependsOn ?? []) visit(other, [...path, name]);
-    ordered.add(name);
+/** The roles that `name` depends on, directly or not, each with a shortest chain that leads to it. */
+function chainsFrom(name: string, dependenciesOf: (role: string) => readonly string[]): Map<string, string[]> {
+  const chains = new Map(dependenciesOf(name).map((other) => [other, [name, other]]));
+  for (const [role, chain] of chains)
+    for (const other of dependenciesOf(role)) if (!chains.has(other)) chains.set(other, [...chain, other]);
+  return chains;
+}
+
+/** Groups the roles that depend on each other. Each group follows its dependencies. */
+function startOrderOf(declared: Readonly<Record<string, DeclaredRole>>): string[][] {
+  const names = Object.keys(declared);
+  const awaited = (name: string): readonly string[] => declared[name]!.dependsOn ?? [];
+  const reached = new Map(names.map((name) => [name, chainsFrom(name, awaited)]));
+  const groups: string[][] = [];
+  const visited = new Set<string>();
+  const visit = (name: string): void => {
+    if (visited.has(name)) return;
+    const group = names.filter((one) => one === name || (reached.get(name)!.has(one) && reached.get(one)!.has(name)));
+    for (const one of group) visited.add(one);
+    group.flatMap(awaited).forEach(visit);
+    groups.push(group);
   };
-  for (const name of Object.keys(declared)) visit(name, []);
-  return [...ordered];
+  names.forEach(visit);
+  return groups;
+}
+
+/** @throws RoleError */
+function requireOnce(name: string, declared: Readonly<Record<string, DeclaredRole>>): void {
+  const role = declared[name]!;
+  const misplaced = notWithOnce.find((field) => role[field] !== undefined) ?? (role.ports ? 'ports' : undefined);
+  if (misplaced !== undefined)
+    throw new RoleError(
+      ['roles', name, misplaced],
+      "this field cannot be combined with 'once', which runs one process without a port until it exits",
+    );
+  const cycle = chainsFrom(name, (one) => declared[one]!.dependsOn ?? []).get(name);
+  if (cycle !== undefined)
+    throw new RoleError(
+      ['roles', name, 'dependsOn'],
+      `circular dependency: ${cycle.join(' → ')}; a role with 'once' must finish before its dependents start`,
+    );
 }
 
 /** Adds the fixed roles to those of `health`, whose checks concern only the nodes that clients use. */

@@ -86,6 +86,11 @@ export function dockerEnvironment(notify: (line: string) => void): Environment {
         throw new UsageError(
           `containers cannot reach ${service}, which faultline does not start: use --environment local`,
         );
+      const [once] = requested.system.topology?.onceRoles ?? [];
+      if (once !== undefined)
+        throw new UsageError(
+          `role '${once.name}' has 'once', which needs --environment local; in containers, use a Compose project`,
+        );
       await assertPortsAvailable(requested);
       const plan = await withPackage(requested, notify, signal);
       const engine = await reachEngine();

@@ -11,8 +11,10 @@ import { allLinks } from '../../../nemesis/faults/partition-shapes.ts';
 import type { NodeStatus } from '../../../system-under-test/contract/health.ts';
 import type { NodeLaunch } from '../../../system-under-test/contract/nodes.ts';
 import {
+  dependenciesOf,
   dependencyAddresses,
   type Endpoint,
+  onceNodes,
   roleOf,
   routesOf,
   unmanagedNodes,
@@ -44,6 +46,7 @@ import { assertFaultsCanReach } from './fault-reachability.ts';
 import { liveDirectoryOf, livePath, markData, removeData } from './live-registry.ts';
 import { acceptsConnections, NodeProcess } from './node-process.ts';
 import { withPackage } from './npm-package.ts';
+import { runOnceRole } from './once-role.ts';
 import { userIdsOf } from './os-user.ts';
 import { startNode } from './start-child.ts';
 import { SupervisorHandle } from './supervisor-handle.ts';
@@ -118,7 +121,9 @@ export class LocalCluster implements RunningCluster {
     this.dataDirectory = mkdtempSync(join(tmpdir(), 'faultline-'));
     markData(this.dataDirectory, this.#clusterId);
     mkdirSync(plan.runDirectory, { recursive: true });
-    this.#nodes = new Map(plan.nodes.map((name, index) => [name, this.#node(name, index)]));
+    this.#nodes = new Map(
+      [...plan.nodes, ...onceNodes(plan.system.topology)].map((name, index) => [name, this.#node(name, index)]),
+    );
     this.#control = new NodeControl({
       system: plan.system,
       cluster: this.#clusterId,
@@ -152,13 +157,19 @@ export class LocalCluster implements RunningCluster {
     await this.#choosePorts();
     const portOf = (node: NodeName): number => services.get(node)?.port ?? this.#ports.get(node)!.clientPort;
     const dependencies = system.topology === undefined ? [] : routesOf(system.topology, false);
+    const ofOnceRoles = onceNodes(system.topology).flatMap((from) =>
+      dependenciesOf(system.topology!, from).map((to) => ({ from, to })),
+    );
     this.#supervisor = await SupervisorHandle.start(
       {
         cluster: this.#clusterId,
         seed,
         host,
-        links: allLinks([...nodes, ...services.keys()]),
-        privateGates: dependencies.map((route) => ({ ...route, port: portOf(route.to) })),
+        links: [
+          ...allLinks([...nodes, ...services.keys()]),
+          ...ofOnceRoles.flatMap(({ from, to }) => allLinks([from, to])),
+        ],
+        privateGates: [...dependencies, ...ofOnceRoles].map((route) => ({ ...route, port: portOf(route.to) })),
         probesEcho: system.probesEcho === true,
         gates: [...this.#ports].flatMap(([node, ports]) => peerPortsOf(ports).map((port) => ({ node, port }))),
         livePath: this.#livePath,
@@ -183,6 +194,11 @@ export class LocalCluster implements RunningCluster {
       plan: this.#plan,
       time: this.#time,
       start: (group) => Promise.all(group.map((node) => this.#nodeOf(node).start())),
+      runOnce: (role) =>
+        runOnceRole(role, this.#nodeOf(role.nodes[0]!), {
+          ...{ plan: this.#plan, time: this.#time },
+          ...{ notify: this.#notify, signal: this.#stopping.signal },
+        }),
       state: (node) => this.#nodeOf(node).state,
       isReady: async (node) => (await this.status(node, readyCheckTimeoutMs)) !== undefined,
       describe: (name) => ({
@@ -251,7 +267,8 @@ export class LocalCluster implements RunningCluster {
   async #tearDown(): Promise<void> {
     this.#stopping.abort('stopped');
     // Dependents stop first, so that a database can shut down cleanly. A killed PostgreSQL leaks its shared memory.
-    for (const { nodes } of this.#plan.system.topology?.roles.toReversed() ?? [])
+    const { roles = [], onceRoles = [] } = this.#plan.system.topology ?? {};
+    for (const { nodes } of [...roles, ...onceRoles].toReversed())
       await Promise.all(nodes.map((node) => this.#nodes.get(node)?.halt(true)));
     await Promise.all([...this.#nodes.values()].map((node) => node.halt()));
     // A start in progress settles soon, since the nodes are halted. Wait for it, so that what it created is stopped
@@ -324,7 +341,8 @@ export class LocalCluster implements RunningCluster {
           id: name,
           generation,
           members: this.#members.get(name) ?? nodes,
-          peers: this.#peersOf(name),
+          // A role with `once` has no port.
+          peers: { ...this.#peersOf(name), ...(!nodes.includes(name) && { [name]: `${host}:0` }) },
           host,
           clientPort: basePort === undefined ? 0 : basePort + index,
           ...{ peerPort: 0, ports: {} },

@@ -126,6 +126,27 @@ export class NodeProcess {
     });
   }
 
+  /** Runs a process that is expected to exit. Resolves to the reason for its failure, or undefined on success. */
+  async runToCompletion(): Promise<string | undefined> {
+    // execa's child is a thenable, so it is wrapped.
+    const { child } = await this.exclusively(async () => {
+      const command = await this.#options.command(this.#incarnation++, this.#generation);
+      if (this.#halted) return {};
+      const spawned = this.#spawn(command);
+      this.#expectedToExit = spawned;
+      if (spawned.pid === undefined) await wait(0); // for the spawn error
+      // A process that has already exited cannot be registered.
+      await this.#options.onSpawn(spawned.pid).catch((error) => {
+        if (this.state !== 'gone') throw error;
+      });
+      return { child: spawned };
+    });
+    if (child === undefined) return 'it was stopped';
+    await this.#waitForTreeExit(child);
+    if (child.pid === undefined) return this.#spawnError ?? 'it could not be started';
+    return child.exitCode === 0 ? undefined : `it terminated with ${describeExit(child)}`;
+  }
+
   kill(): Promise<void> {
     return this.killAnd(async () => undefined);
   }

@@ -36,7 +36,7 @@ test('every role follows its dependencies, whatever the order of declaration', (
 
 test.each([
   [{ app: { start, dependsOn: ['bd'] }, db: { start } }, /roles\.app\.dependsOn: expected one of app, db, got 'bd'/],
-  [{ app: { start, dependsOn: ['db'] }, db: { start, dependsOn: ['app'] } }, /app → db → app/],
+  [{ app: { start, dependsOn: ['db'] }, db: { start, once: true, dependsOn: ['app'] } }, /db → app → db/],
   [{ app: { start, ports: 0 } }, /clientsUse: expected a role .* has a port/],
   [{ app: { start, count: 10 } }, /at most 9 nodes/],
   [{ app: { start }, db2: { start } }, /letters only/],

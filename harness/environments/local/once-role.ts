@@ -1,0 +1,48 @@
+/** Runs a role with `once`, such as a migration, to completion. */
+import { join } from 'node:path';
+import type { Role } from '../../../system-under-test/contract/topology.ts';
+import { files } from '../../store/names.ts';
+import { EnvironmentError } from '../../support/errors.ts';
+import { oneLine } from '../../support/terminal.ts';
+import { sleep, type Time } from '../../support/time.ts';
+import type { ClusterPlan } from '../environment.ts';
+import { exitMessage, logTail } from '../node-log.ts';
+import type { NodeProcess } from './node-process.ts';
+
+const minTimeoutMs = 120_000;
+const notifyAfterMs = 10_000;
+
+export interface OnceOptions {
+  readonly plan: Pick<ClusterPlan, 'system' | 'runDirectory'>;
+  readonly time: Time;
+  notify(line: string): void;
+  /** Aborted when the cluster is stopped, which also ends the process. */
+  readonly signal: AbortSignal;
+}
+
+/** @throws EnvironmentError unless the process exits with 0 in time */
+export async function runOnceRole(
+  { name }: Pick<Role, 'name'>,
+  node: Pick<NodeProcess, 'name' | 'runToCompletion'>,
+  { plan, time, notify, signal }: OnceOptions,
+): Promise<void> {
+  const limitMs = Math.max(minTimeoutMs, plan.system.processes?.readyWithinMs ?? 0);
+  const logPath = join(plan.runDirectory, files.nodeLog(node.name));
+  const finished = new AbortController();
+  const reminder = time.after(notifyAfterMs, () =>
+    notify(`waiting up to ${limitMs / 1000} s for role '${name}' to exit; its log is ${logPath}`),
+  );
+  const timedOut = sleep(time, limitMs, finished.signal).then(
+    () =>
+      `it did not exit within ${limitMs / 1000} s. A role with 'once' must exit when its work is done, so close its connections; if it needs more time, raise readyWithin`,
+  );
+  const failure = await Promise.race([node.runToCompletion(), timedOut]).finally(() => {
+    reminder.cancel();
+    finished.abort('finished');
+  });
+  if (signal.aborted) throw new EnvironmentError(`interrupted while role '${name}' was running`);
+  if (failure === undefined) return;
+  const message = oneLine(exitMessage(logTail(logPath)));
+  const log = message === '' ? 'is empty' : `ends with: ${message}`;
+  throw new EnvironmentError(`role '${name}' failed: ${failure}; its log ${logPath} ${log}`);
+}
