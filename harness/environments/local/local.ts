@@ -87,6 +87,7 @@ export class LocalCluster implements RunningCluster {
   readonly #plan: ClusterPlan;
   readonly #time: Time;
   readonly #keepData: boolean;
+  readonly #notify: (line: string) => void;
   readonly #clusterId = `run-${randomUUID()}`;
   readonly #processScanner = new ProcessScanner(this.#clusterId);
   readonly #nodes: ReadonlyMap<NodeName, NodeProcess>;
@@ -112,10 +113,11 @@ export class LocalCluster implements RunningCluster {
   #stopped: Promise<void> | undefined;
 
   /** Does not start any process. */
-  constructor(plan: ClusterPlan, time: Time, { keepData = false }: LocalOptions) {
+  constructor(plan: ClusterPlan, time: Time, { keepData = false, notify = () => undefined }: LocalOptions) {
     this.#plan = plan;
     this.#time = time;
     this.#keepData = keepData;
+    this.#notify = notify;
     this.#headers = { 'x-faultline-cluster': this.#clusterId };
     this.#livePath = livePath(liveDirectoryOf(plan.storeDirectory), this.#clusterId);
     this.dataDirectory = mkdtempSync(join(tmpdir(), 'faultline-'));
