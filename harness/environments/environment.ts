@@ -14,6 +14,7 @@ import type { SystemReference } from '../config/systems.ts';
 import type { MessageCounts } from '../store/run-record.ts';
 import type { Time } from '../support/time.ts';
 import type { MaelstromProtocol } from '../workloads/maelstrom/rpc.ts';
+import type { AssertionReport } from './assertions/tally.ts';
 
 export interface ClusterPlan {
   readonly system: System;
@@ -92,6 +93,8 @@ export interface RunningCluster {
   tested?(): readonly { readonly name: string; readonly digest: string }[];
   /** Doubts about what is tested, such as an outdated container. They are stored and shown with the verdict. */
   notes?(): readonly string[];
+  /** What the assertions inside the nodes reported. Complete after `stop`. */
+  assertions?(): AssertionReport;
   /** Describes a failure of the environment itself, such as dead link proxies. Undefined while it is healthy. */
   infrastructureError(): string | undefined;
   /** Stops everything that `start` created. Idempotent. Nothing is left behind once it resolves. */

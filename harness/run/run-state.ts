@@ -2,12 +2,14 @@ import type { HistoryEvent, Value } from '../../checkers/history/operation.ts';
 import type { Journal } from '../../nemesis/journal.ts';
 import type { NemesisReport } from '../../nemesis/nemesis.ts';
 import type { Statuses } from '../../system-under-test/contract/health.ts';
+import type { AssertionReport } from '../environments/assertions/tally.ts';
 import type { Crash, Environment } from '../environments/environment.ts';
 import type { ScheduleRecording } from '../schedule/recording.ts';
 import type { Schedule } from '../schedule/schedule.ts';
 import type { ClockSample, MessageCounts, RunRecord, ScheduleStep, Tested } from '../store/run-record.ts';
 import type { Clients } from './clients.ts';
 import type { HostLoad, HostUsage } from './host-load.ts';
+import type { InvariantChecks } from './invariant-checks.ts';
 import { disrupted, type LivenessFailure, type LivenessResult, stalled } from './liveness.ts';
 import type { RunPlan } from './plan.ts';
 import { type HistorySink, Recorder } from './recorder.ts';
@@ -73,6 +75,8 @@ export class RunState {
   notReady: string | undefined;
 
   clients: Clients | undefined;
+  /** Only for the requests of an application. */
+  invariants: InvariantChecks | undefined;
   /** Set when the load starts. */
   recording: ScheduleRecording | undefined;
   plannedFaults: PlannedFaults = { names: [], steps: [] };
@@ -103,6 +107,7 @@ export class RunState {
   tested: readonly Tested[] = [];
   environmentNotes: readonly string[] = [];
   messages: MessageCounts | undefined;
+  assertions: AssertionReport | undefined;
   /** A failure of the environment or host, not of the system under test. */
   infrastructureError: string | undefined;
 
@@ -183,5 +188,5 @@ const noKeys: readonly Value[] = [];
 /** The keys that an operation touches. A transaction without a key lists them in its steps. */
 export function keysOf({ f, key, value }: Pick<HistoryEvent, 'f' | 'key' | 'value'>): readonly Value[] {
   if (key !== undefined) return [key];
-  return f === 'txn' ? (value as readonly (readonly Value[])[]).map((step) => step[1]!) : noKeys;
+  return f === 'txn' && Array.isArray(value) ? (value as readonly (readonly Value[])[]).map((step) => step[1]!) : noKeys;
 }

@@ -2,6 +2,7 @@ import type { History } from '../../../checkers/history/history.ts';
 import type { Finding } from '../../store/run-record.ts';
 import type { Affected, Failure } from '../failure.ts';
 import { formatList } from '../grammar.ts';
+import { assertionFailure } from './assertions.ts';
 import { buildFailure, counted, truncateHeadline } from './build-failure.ts';
 import { Evidence } from './evidence.ts';
 import { fieldsOf, recordsIn } from './fields.ts';
@@ -14,6 +15,7 @@ import { rankOf } from './rank.ts';
  */
 export const runCheckExplainers: Readonly<Record<string, (finding: Finding, history: History) => Failure>> = {
   'nodes stayed up': crashed,
+  'assertions hold': assertionFailure,
   'replicas agree': diverged,
   'makes progress': stalled,
   'answers are well-formed': malformed,

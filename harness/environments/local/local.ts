@@ -27,6 +27,8 @@ import { EnvironmentError } from '../../support/errors.ts';
 import { environmentMarkerOf, ProcessScanner } from '../../support/process-scan.ts';
 import { realTime } from '../../support/real-time.ts';
 import type { Time } from '../../support/time.ts';
+import { LocalAssertions } from '../assertions/local-assertions.ts';
+import type { AssertionReport } from '../assertions/tally.ts';
 import type { ClusterPlan, Crash, Environment, RunningCluster } from '../environment.ts';
 import { assertPortsAvailable, freePorts } from '../network/free-ports.ts';
 import { linkCapabilities } from '../network/link-capabilities.ts';
@@ -93,6 +95,7 @@ export class LocalCluster implements RunningCluster {
   readonly #nodes: ReadonlyMap<NodeName, NodeProcess>;
   readonly #headers: Readonly<Record<string, string>>;
   readonly #control: NodeControl;
+  readonly #assertions: LocalAssertions;
   readonly #crashes: Crash[] = [];
   /** The originals of logs in which a bit was flipped. These nodes are expected to exit. */
   readonly #flipped = new Map<NodeName, Buffer>();
@@ -122,6 +125,7 @@ export class LocalCluster implements RunningCluster {
     this.#livePath = livePath(liveDirectoryOf(plan.storeDirectory), this.#clusterId);
     this.dataDirectory = mkdtempSync(join(tmpdir(), 'faultline-'));
     markData(this.dataDirectory, this.#clusterId);
+    this.#assertions = new LocalAssertions(plan, time, this.dataDirectory);
     mkdirSync(plan.runDirectory, { recursive: true });
     this.#nodes = new Map(
       [...plan.nodes, ...onceNodes(plan.system.topology)].map((name, index) => [name, this.#node(name, index)]),
@@ -254,6 +258,10 @@ export class LocalCluster implements RunningCluster {
     return [...this.#crashes];
   }
 
+  assertions(): AssertionReport {
+    return this.#assertions.report;
+  }
+
   infrastructureError(): string | undefined {
     const exitStatus = this.#stopped === undefined ? this.#supervisor?.exitStatus : undefined;
     return exitStatus === undefined
@@ -276,6 +284,7 @@ export class LocalCluster implements RunningCluster {
     // A start in progress settles soon, since the nodes are halted. Wait for it, so that what it created is stopped
     // too.
     await this.#starting?.catch(() => undefined);
+    this.#assertions.close();
     await Promise.all([this.#clients?.end(), this.#control.close()]);
     await this.#supervisor?.shutDown();
     // A supervisor that died early has not removed the registry entry.
@@ -363,7 +372,8 @@ export class LocalCluster implements RunningCluster {
           bugs,
           testHooks: system.disks !== undefined || system.clocks?.hooks !== undefined,
         });
-        return { ...command, environment: { ...command.environment, ...environmentMarkerOf(this.#clusterId, name) } };
+        const environment = { ...command.environment, ...(await this.#assertions.environmentFor(name, command)) };
+        return { ...command, environment: { ...environment, ...environmentMarkerOf(this.#clusterId, name) } };
       },
       onStarting: async () => {
         await this.#requireSupervisor().setStarting(name, true);

@@ -14,6 +14,7 @@ import { isOwnChecker } from '../../workloads/own-checkers.ts';
 import { defaults } from '../plan.ts';
 import { faultsIn, opsPerSecond, recordOf } from '../record-run.ts';
 import type { RunState } from '../run-state.ts';
+import { assertionCheckers, assertionsChecker } from './assertions.ts';
 import { claimsOf } from './claimed-faults.ts';
 import { coverageChecks, mayFailIn } from './coverage.ts';
 import { figuresOf, limitsChecker, withinLimits } from './figures.ts';
@@ -22,6 +23,7 @@ import { frequentErrors, listedErrors } from './frequent-errors.ts';
 import { latenciesOf } from './latencies.ts';
 import { minCountsOf } from './min-counts.ts';
 import { overloadCheck } from './overload.ts';
+import { requestCoverage } from './request-coverage.ts';
 import { type LoadStats, weaknesses } from './weak-evidence.ts';
 import {
   crashChecker,
@@ -36,7 +38,7 @@ import {
 
 export { crashChecker, livenessChecker };
 
-const stateCheckers = [replicasChecker, crashChecker];
+const stateCheckers = [replicasChecker, crashChecker, assertionsChecker];
 
 /** True if the checker's finding comes from the harness's own observations instead of the history. */
 export const isWitness = (checker: string): boolean =>
@@ -83,6 +85,7 @@ export function checkRun(state: RunState): VerdictRecord {
       unrecognisedResponses: state.clients?.unrecognisedResponses,
       interrupted: endedEarly,
     }),
+    ...(plan.workload.object === 'request' ? requestCoverage(history, plan.workload.operations) : []),
     ...weaknesses(loadOf(state)),
   ];
   const protocolErrors = [
@@ -94,6 +97,7 @@ export function checkRun(state: RunState): VerdictRecord {
     // This comes first, because it usually explains why a checker could not decide.
     ...finalCheckers(notRecovered === undefined && notLive === undefined ? failedFinal : undefined),
     ...ofWorkload,
+    ...assertionCheckers(state.assertions?.results ?? []),
     ...(state.divergence !== undefined || hasComparableReplicas([...state.statuses.values()])
       ? [replicasAgree(state.divergence, state.statuses)]
       : []),

@@ -4,10 +4,12 @@ import { pass, undecided, type Verdict, violation } from '../../../checkers/verd
 import { fieldsOf } from '../../diagnosis/failures/fields.ts';
 import type { Finding, RunRecord, VerdictRecord } from '../../store/run-record.ts';
 import type { Workload } from '../../workloads/workload.ts';
+import { assertionsChecker } from './assertions.ts';
 import { isWitness, missingCoverage } from './check-run.ts';
 import { claimsOf } from './claimed-faults.ts';
 import { coverageChecks, mayFailIn } from './coverage.ts';
 import { failedFinalOperations } from './final-operations.ts';
+import { requestCoverage } from './request-coverage.ts';
 
 /** The stored records of a run, and its workload. */
 export interface StoredEvidence {
@@ -23,7 +25,7 @@ export interface StoredEvidence {
  */
 export function storedEvidence(stored: StoredEvidence): Checker[] {
   const seen = (stored.verdict?.findings ?? []).filter(
-    ({ checker, verdict }) => isWitness(checker) && verdict !== 'pass',
+    ({ checker, verdict }) => isWitness(checker) && (verdict !== 'pass' || checker === assertionsChecker),
   );
   return [
     ...seen.map((finding): Checker => ({ name: finding.checker, check: () => storedFinding(finding) })),
@@ -37,7 +39,7 @@ export function storedEvidence(stored: StoredEvidence): Checker[] {
 const storedFinding = ({ checker, verdict, why, operations, details }: Finding) => ({
   checker,
   ...(details !== undefined && { details: fieldsOf(details) }),
-  verdict: verdict === 'violation' ? violation(why, operations) : undecided(why),
+  verdict: verdict === 'violation' ? violation(why, operations) : verdict === 'pass' ? pass : undecided(why),
 });
 
 function coverageVerdict({ run, verdict, workload }: StoredEvidence, history: History): Verdict {
@@ -57,6 +59,8 @@ function coverageVerdict({ run, verdict, workload }: StoredEvidence, history: Hi
     unrecognisedResponses: missing('understood'),
     interrupted: unfinished ?? missing('completed'),
   });
+  // Only the run knew the names of the requests.
+  if (workload.object === 'request') checks.push(...(verdict?.vacuity.filter(({ name }) => name.startsWith('enough ')) ?? []), ...requestCoverage(history, []));
   const why = missingCoverage(checks) ?? failedFinalOperations(history, workload);
   return why === undefined ? pass : undecided(why);
 }
