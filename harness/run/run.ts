@@ -207,7 +207,11 @@ async function finalOperations(state: RunState, clients: Clients): Promise<void>
   const { plan, environment } = state.options;
   const { time } = environment;
   const late = new AbortController();
-  const { settleMs } = plan.workload;
+  const { settleMs, finalDeadlineMs } = plan.workload;
+  const limitMs = finalLimitMs + (finalDeadlineMs ?? 0);
+  // A deadline counts from the end of the faults, so the history must show if they have not ended.
+  if (finalDeadlineMs !== undefined && state.notRecovered?.startsWith('healing failed'))
+    state.recorder.note('heal-failed', state.notRecovered);
   if (
     settleMs !== undefined &&
     plan.system.simulation === undefined &&
@@ -220,7 +224,7 @@ async function finalOperations(state: RunState, clients: Clients): Promise<void>
   let timer = scheduleCheck(finalIdleTimeoutMs);
   function checkDeadline(): void {
     const idleMs = (state.nowNs - Math.max(startNs, state.succeededNs)) / nsPerMs;
-    const leftMs = finalLimitMs - (state.nowNs - startNs) / nsPerMs;
+    const leftMs = limitMs - (state.nowNs - startNs) / nsPerMs;
     if (idleMs < finalIdleTimeoutMs && leftMs > 0) timer = scheduleCheck(Math.min(finalIdleTimeoutMs - idleMs, leftMs));
     else late.abort();
   }
@@ -231,9 +235,9 @@ async function finalOperations(state: RunState, clients: Clients): Promise<void>
   );
   timer.cancel();
   if (!late.signal.aborted) return;
-  const isOver = (state.nowNs - startNs) / nsPerMs >= finalLimitMs;
+  const isOver = (state.nowNs - startNs) / nsPerMs >= limitMs;
   state.finalTimeout = isOver
-    ? `the final operations did not finish within ${finalLimitMs / 1000} s`
+    ? `the final operations did not finish within ${limitMs / 1000} s`
     : `no final operation succeeded for ${finalIdleTimeoutMs / 1000} s`;
   state.notRecovered ??= state.finalTimeout;
 }

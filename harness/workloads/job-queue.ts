@@ -1,5 +1,6 @@
 import type { Value } from '../../checkers/history/operation.ts';
 import { jobQueue } from '../../checkers/index.ts';
+import { parseDurationMs } from '../../system-under-test/contract/duration.ts';
 import { type JobGuarantees, jobGuaranteesError } from '../../system-under-test/contract/jobs.ts';
 import { fieldsIn, type Json } from '../../system-under-test/contract/json.ts';
 import { UsageError } from '../support/errors.ts';
@@ -19,6 +20,8 @@ const maxPolls = 30;
 const maxFinalJobs = 5000;
 const finalWaitMs = 20_000;
 const finalPollMs = 250;
+/** Reads continue for this long after a deadline, because one that fails proves nothing. */
+const afterDeadlineMs = 2000;
 
 /** A job is submitted only once, because a queue need not deduplicate submissions. */
 export const jobQueueWorkload: Workload = {
@@ -41,9 +44,18 @@ export const jobQueueWorkload: Workload = {
         };
       },
     }),
-  final: (_nodes, keys) => finalStatuses([...new Set(keys)].slice(-maxFinalJobs)),
+  final: (_nodes, keys) => finalStatuses(finalJobs(keys), ({ nowMs }) => nowMs >= finalWaitMs),
+  configured(_options, { jobs }) {
+    const withinMs = parseDurationMs(jobs?.within);
+    if (withinMs === undefined || this.final !== jobQueueWorkload.final) return {};
+    const isOver: IsOver = ({ roundStartMs }) => roundStartMs >= withinMs + afterDeadlineMs;
+    // The newest jobs come first: the load has not seen them finish, so they need a read before the deadline.
+    return { final: (_nodes, keys) => finalStatuses(finalJobs(keys).reverse(), isOver) };
+  },
   checkers: () => [jobQueue()],
 };
+
+const finalJobs = (keys: readonly Value[]): Value[] => [...new Set(keys)].slice(-maxFinalJobs);
 
 const statusOf = (key: Value): ClientOperation => ({ f: 'job-status', key });
 
@@ -59,20 +71,24 @@ const polling = (key: Value, polls: number, afterMs: number): Round => ({
   },
 });
 
+/** Whether the round of reads that has just ended is the last. Times count from the start of the first round. */
+type IsOver = (times: { readonly roundStartMs: number; readonly nowMs: number }) => boolean;
+
 /** Reads each job until it is finished. The checker needs a second read of a job that finished without an effect. */
-function finalStatuses(keys: readonly Value[]): Generator {
+function finalStatuses(keys: readonly Value[], isOver: IsOver): Generator {
   const reads = keys.map(statusOf);
-  const round = (inner: Generator, pending: Pending, endNs?: number, startNs?: number): Generator => ({
+  const round = (inner: Generator, pending: Pending, firstNs?: number, startNs?: number): Generator => ({
     next(context) {
       const { nowNs } = context;
-      const [end, start] = [endNs ?? nowNs + finalWaitMs * nsPerMs, startNs ?? nowNs];
+      const [first, start] = [firstNs ?? nowNs, startNs ?? nowNs];
       if (nowNs < start) return { kind: 'wait', untilNs: start, rest: this };
       const next = inner.next(context);
-      if (next.kind !== 'done') return { ...next, rest: round(next.rest, pending, end, start) };
-      if (pending.again.length === 0 || nowNs >= end) return next;
-      return round(once(pending.again), { ...pending, again: [] }, end, nowNs + finalPollMs * nsPerMs).next(context);
+      if (next.kind !== 'done') return { ...next, rest: round(next.rest, pending, first, start) };
+      const times = { roundStartMs: (start - first) / nsPerMs, nowMs: (nowNs - first) / nsPerMs };
+      if (pending.again.length === 0 || isOver(times)) return next;
+      return round(once(pending.again), { ...pending, again: [] }, first, nowNs + finalPollMs * nsPerMs).next(context);
     },
-    update: (completed) => round(inner.update(completed), withStatus(pending, completed), endNs, startNs),
+    update: (completed) => round(inner.update(completed), withStatus(pending, completed), firstNs, startNs),
   });
   return round(once(reads), { again: [], withoutEffect: [] });
 }
@@ -99,10 +115,12 @@ export function withJobGuarantees(workload: Workload, guarantees: JobGuarantees)
   const error = jobGuaranteesError(guarantees);
   if (error !== undefined) throw new UsageError(`in the definition of the system: ${error}`);
   const { effects = 'at-least-once', mayRerun = true, mayOverlap = true } = guarantees;
+  const withinMs = parseDurationMs(guarantees.within);
+  const value = { effects, mayRerun, mayOverlap, ...(withinMs !== undefined && { withinMs }) };
   const originals = new WeakMap<ClientOperation, ClientOperation>();
   const declared = (operation: ClientOperation): ClientOperation => {
     if (operation.f !== 'job-submit') return operation;
-    const submission = { ...operation, value: { effects, mayRerun, mayOverlap } };
+    const submission = { ...operation, value };
     originals.set(submission, operation);
     return submission;
   };
@@ -118,6 +136,7 @@ export function withJobGuarantees(workload: Workload, guarantees: JobGuarantees)
   });
   return {
     ...workload,
+    ...(withinMs !== undefined && { finalDeadlineMs: withinMs }),
     load: (series, nodes) => declaring(workload.load(series, nodes)),
     final: (nodes, keys) => declaring(workload.final(nodes, keys)),
   };

@@ -4,6 +4,7 @@ import { UsageError, unknownName } from '../support/errors.ts';
 import { defaultExportOf } from '../support/module-file.ts';
 import { list } from './generator/combinators.ts';
 import { validated, warnedIfEmpty } from './generator/validated.ts';
+import { jobQueueWorkload } from './job-queue.ts';
 import { multiRegister } from './multi-register.ts';
 import { describe, guardedCheckers } from './own-checkers.ts';
 import { watchWorkload } from './watch/watch.ts';
@@ -32,10 +33,11 @@ export function parseWorkload(definition: unknown, subject: string): Workload {
   const given = Object.entries(definition as object).filter(([, value]) => value !== undefined);
   const workload: Workload = { ...defaults, ...(Object.fromEntries(given) as WorkloadDefinition) };
   const { name, checkers } = workload;
+  const original = [watchWorkload, jobQueueWorkload].find(({ configured }) => configured === workload.configured);
   return {
     ...workload,
     isOwn: true,
-    ...(workload.configured === watchWorkload.configured && { configured: keepingReplacements(workload) }),
+    ...(original && { configured: keepingReplacements(workload, original) }),
     load: (series, nodes) => validated(workload.load(series, nodes), `workload '${name}': load`, nodes),
     final(nodes, keys) {
       const operations = validated(workload.final(nodes, keys), `workload '${name}': final`, nodes);
@@ -47,17 +49,17 @@ export function parseWorkload(definition: unknown, subject: string): Workload {
   };
 }
 
-/** The options of `watch` select its generators, which must not override those that a copy of it has replaced. */
+/** The generators that a built-in workload configures must not override those that a copy of it has replaced. */
 const keepingReplacements =
-  (copy: Workload): NonNullable<Workload['configured']> =>
+  (copy: Workload, original: Workload): NonNullable<Workload['configured']> =>
   (options, system) =>
     Object.fromEntries(
-      Object.entries(watchWorkload.configured!(options, system)).filter(
-        ([field]) => copy[field as keyof Generators] === watchWorkload[field as keyof Generators],
+      Object.entries(original.configured!(options, system)).filter(
+        ([field]) => copy[field as keyof Generators] === original[field as keyof Generators],
       ),
     );
 
-type Field = Exclude<keyof Workload, 'isOwn'>;
+type Field = Exclude<keyof Workload, 'isOwn' | 'finalDeadlineMs'>;
 type Rule = readonly [expected: string, isValid: (value: unknown) => boolean];
 
 const text: Rule = ['a string', (value) => typeof value === 'string'];

@@ -1,5 +1,6 @@
 import type { Checker } from '../../checkers/checker.ts';
 import type { Value } from '../../checkers/history/operation.ts';
+import type { JobGuarantees } from '../../system-under-test/contract/jobs.ts';
 import type { ObjectKind } from '../../system-under-test/contract/operation.ts';
 import type { OptionDeclaration } from '../../system-under-test/contract/options.ts';
 import type { WatchGuarantees } from '../../system-under-test/contract/watch.ts';
@@ -26,7 +27,10 @@ export interface Workload {
   /** Settings that `--option` can change, by name. The system's options take precedence. @internal */
   readonly options?: Readonly<Record<string, OptionDeclaration>>;
   /** Returns the members that differ for these options, and for what the system guarantees. @internal */
-  configured?(options: Readonly<Record<string, string>>, system: { readonly watch?: WatchGuarantees }): Generators;
+  configured?(
+    options: Readonly<Record<string, string>>,
+    system: { readonly watch?: WatchGuarantees; readonly jobs?: JobGuarantees },
+  ): Generators;
   /** Not every system with these operations guarantees the property, so campaigns and swarms run it only on request. */
   readonly onRequest?: true;
   /** The kind of object that the operations act on, if their names are ambiguous. */
@@ -62,6 +66,8 @@ export interface Workload {
    * apply to the reference systems, which report when they have converged.
    */
   readonly settleMs?: number;
+  /** The final operations wait for a deadline of this many milliseconds, so their time limit is longer. @internal */
+  readonly finalDeadlineMs?: number;
   /** The final operations only add load, so that a shorter replay can leave them out. */
   readonly finalIsLoad?: true;
   /** Changes a recorded operation for a replay if it depends on an earlier response, such as the token of a lock. */

@@ -1,5 +1,6 @@
 /** The schemas of the fields that system files and TypeScript definitions share. */
 import { z } from 'zod';
+import { durationPattern, expectedDuration } from '../contract/duration.ts';
 import { methods } from '../contract/http.ts';
 import { defaultWatchWithinMs, maxWatchWithinMs } from '../contract/watch.ts';
 import { composeSchema, sshSchema } from './existing-cluster.ts';
@@ -10,6 +11,9 @@ export const expression = z.union([z.string(), z.number(), z.boolean(), z.null()
 /** Text in which every `{{JSONata}}` is replaced by its value. */
 export const template = z.string();
 export const templates = z.record(z.string(), template);
+
+/** `parseDurationMs` converts it. */
+export const duration = z.string(expectedDuration).regex(durationPattern, expectedDuration);
 
 export const request = fields({
   method: z.enum(methods).default('GET'),

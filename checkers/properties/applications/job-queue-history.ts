@@ -14,9 +14,10 @@ interface Guarantees {
   readonly effects: (typeof deliveries)[number] | undefined;
   readonly mayRerun: boolean;
   readonly mayOverlap: boolean;
+  readonly withinMs?: number | undefined;
 }
 
-const guaranteeNames = ['effects', 'mayRerun', 'mayOverlap'];
+const guaranteeNames = ['effects', 'mayRerun', 'mayOverlap', 'withinMs'];
 const statusFields = ['finished', 'effects', 'executions'];
 const executionFields = ['worker', 'startedMs', 'endedMs'];
 
@@ -52,6 +53,10 @@ export function parseJob(history: History, operations: KeyOperations, skipped: S
   return { key, guarantees, submissions: writes, accepted: firstCompleted(history, succeeded)?.op, statuses };
 }
 
+/** Before the queue has accepted a job, it does not know it, and may report it as finished. */
+export const statusesAfterAcceptance = ({ accepted, statuses }: QueuedJob, history: History): readonly JobStatus[] =>
+  accepted === undefined ? [] : statuses.filter(({ op }) => history.precedes(accepted, op));
+
 /** No history violates these, except by a phantom job. */
 const noGuarantees: Guarantees = { effects: undefined, mayRerun: true, mayOverlap: true };
 
@@ -78,17 +83,21 @@ function parseGuarantees(history: History, op: number, skipped: Skipped, notes: 
     const { [name]: given = true } = value;
     return typeof given === 'boolean' ? given : (refuse(`true or false as "${name}"`, given) ?? true);
   };
-  const flags = { mayRerun: flag('mayRerun'), mayOverlap: flag('mayOverlap') };
+  const deadline = (given: Value | undefined): number | undefined =>
+    given === undefined || (typeof given === 'number' && given > 0)
+      ? given
+      : refuse('a positive number as "withinMs"', given);
+  const others = { mayRerun: flag('mayRerun'), mayOverlap: flag('mayOverlap'), withinMs: deadline(value.withinMs) };
   if (value.effects !== undefined) {
     const effects = deliveries.find((delivery) => delivery === value.effects);
-    return { effects: effects ?? refuse(`one of ${deliveries.join(', ')} as "effects"`, value.effects), ...flags };
+    return { effects: effects ?? refuse(`one of ${deliveries.join(', ')} as "effects"`, value.effects), ...others };
   }
-  if (unknown !== undefined) return { effects: undefined, ...flags };
+  if (unknown !== undefined) return { effects: undefined, ...others };
   notes.add('default', () => [
     'job-submit declares no "effects", so at-least-once was checked, which allows duplicates',
     op,
   ]);
-  return { effects: 'at-least-once', ...flags };
+  return { effects: 'at-least-once', ...others };
 }
 
 function parseStatus(history: History, op: number, notes: Notes): JobStatus {

@@ -5,7 +5,8 @@ import { type PropertySpec, property } from '../../framework/property.ts';
 import type { History } from '../../history/history.ts';
 import { pass, undecided } from '../../verdict.ts';
 import { isReadAfter, lastPossibleWrite } from '../common/final-reads.ts';
-import { type Execution, type JobStatus, parseJob, type QueuedJob } from './job-queue-history.ts';
+import { Deadlines } from './job-queue-deadlines.ts';
+import { type Execution, parseJob, type QueuedJob, statusesAfterAcceptance } from './job-queue-history.ts';
 import { firstCompleted, invokedBefore, operationsByKey, possibleWriteCounter } from './keyed-operations.ts';
 import { reviewOperations } from './unread-input.ts';
 
@@ -41,6 +42,12 @@ const spec: PropertySpec = {
       headline: 'Job {key} ran although its submission failed',
       what: 'jobs that were never accepted',
     },
+    'stuck-job': {
+      kind: 'stuck job',
+      headline: 'Job {key} was still unfinished[ {within}] after the faults ended',
+      what: 'jobs that missed their deadline',
+      moment: 'acknowledged',
+    },
     overlap: {
       kind: 'overlapping executions',
       headline: 'Two executions of job {key} overlapped',
@@ -54,15 +61,18 @@ const spec: PropertySpec = {
  * Checks that every accepted job finishes, and that its effect is committed as often as the queue guarantees.
  *
  * `job-submit` has the job as its key, and the guarantees as its value: `effects` (`at-least-once` by default,
- * `at-most-once` or `exactly-once`), `mayRerun` and `mayOverlap` (both true by default). `job-status` returns `finished`,
- * the number of committed `effects`, and optionally the `executions`, each with `worker`, `startedMs` and `endedMs`. A job
- * is finished if the queue will not run it again, which includes a job that the queue does not know.
+ * `at-most-once` or `exactly-once`), `mayRerun` and `mayOverlap` (both true by default), and optionally `withinMs`.
+ * `job-status` returns `finished`, the number of committed `effects`, and optionally the `executions`, each with `worker`,
+ * `startedMs` and `endedMs`. A job is finished if the queue will not run it again, which includes a job that the queue
+ * does not know.
  *
  * Violations: more effects or executions than guaranteed; overlapping executions, if they are ruled out; an effect of a
  * job whose submission definitely failed; unless `at-most-once`, an accepted job that is finished without an effect. That
  * takes two consecutive reads, because one may count the effects just before the job finishes.
  *
- * An accepted job that is unfinished when last read prevents a pass, because it may still finish.
+ * An accepted job that is unfinished when last read prevents a pass, because it may still finish. With `withinMs`, it
+ * is a violation if that read began more than `withinMs` after the first operation of the phase `final`, and a pass needs
+ * a read that shows the job as finished by then.
  *
  * Does not detect: an overlap with an execution that has no recorded end.
  *
@@ -84,17 +94,18 @@ export const jobQueue = (...none: []): Checker =>
   property(withoutOptions(spec, none), (history, budget, { violations, skipped }) => {
     const notes = reviewOperations(history, spec, skipped);
     const jobs = operationsByKey(history, names, budget, skipped).map((key) => parseJob(history, key, skipped, notes));
+    const deadlines = new Deadlines(history);
     for (const job of jobs) {
       budget.step();
-      const found = excess(job, history) ?? missingEffect(job, history);
+      const found = excess(job, history) ?? missingEffect(job, history) ?? stuck(job, deadlines);
       if (found === undefined) {
         noteUnchecked(job, history, notes);
         continue;
       }
-      const { kind, why, reads } = found;
+      const { kind, reads, ...explanation } = found;
       const exposing = reads.at(-1)!;
       const operations = [...invokedBefore(history, job.submissions, exposing), ...reads];
-      violations.add(kind, exposing, () => ({ why, operations }));
+      violations.add(kind, exposing, () => ({ ...explanation, operations }));
     }
     const accepted = jobs.filter((job) => job.accepted !== undefined);
     const details = {
@@ -106,7 +117,7 @@ export const jobQueue = (...none: []): Checker =>
     };
     if (violations.any) return { verdict: violations.verdict(history), details };
     if (accepted.length === 0) return { verdict: undecided('no job was accepted'), details };
-    const [doubt, ...others] = accepted.flatMap((job) => doubtAbout(job, history) ?? []);
+    const [doubt, ...others] = accepted.flatMap((job) => doubtAbout(job, history) ?? deadlines.doubtAbout(job) ?? []);
     if (doubt !== undefined)
       return { verdict: undecided(others.length === 0 ? doubt : `${doubt} (and ${others.length} more)`), details };
     const hasEffect = jobs.some(({ statuses }) => statuses.some(({ effects }) => effects > 0));
@@ -118,6 +129,7 @@ interface Found {
   readonly kind: string;
   readonly why: string;
   readonly reads: readonly number[];
+  readonly fields?: Readonly<Record<string, string>>;
 }
 
 const times = (count: number): string => (count === 2 ? 'twice' : `${count} times`);
@@ -158,10 +170,6 @@ function overlapIn(executions: readonly Execution[]): readonly string[] | undefi
   return undefined;
 }
 
-/** Before the queue has accepted a job, it does not know it, and may report it as finished. */
-const statusesAfterAcceptance = ({ accepted, statuses }: QueuedJob, history: History): readonly JobStatus[] =>
-  accepted === undefined ? [] : statuses.filter(({ op }) => history.precedes(accepted, op));
-
 function missingEffect(job: QueuedJob, history: History): Found | undefined {
   if (job.guarantees.effects === undefined || job.guarantees.effects === 'at-most-once') return undefined;
   const finished = statusesAfterAcceptance(job, history).filter((status) => status.finished);
@@ -174,6 +182,14 @@ function missingEffect(job: QueuedJob, history: History): Found | undefined {
     : { kind: 'missing-effect', why: `job ${job.key} was accepted and is finished, but has no effect`, reads };
 }
 
+function stuck(job: QueuedJob, deadlines: Deadlines): Found | undefined {
+  const read = deadlines.missedAt(job);
+  if (read === undefined) return undefined;
+  const within = `${job.guarantees.withinMs! / 1000} s`;
+  const why = `job ${job.key} was accepted, but was still unfinished ${within} after the faults ended`;
+  return { kind: 'stuck-job', why, reads: [read], fields: { within } };
+}
+
 /** Why an accepted job prevents a pass, if it does. */
 function doubtAbout(job: QueuedJob, history: History): string | undefined {
   const { key, guarantees } = job;
@@ -183,7 +199,13 @@ function doubtAbout(job: QueuedJob, history: History): string | undefined {
   if (!isReadAfter(history, submission, last.op))
     return `the status of job ${key} was not read after its submission at index ${history.index(submission)}`;
   const where = `(index ${history.index(last.op)})`;
-  if (!last.finished) return `job ${key} was accepted, but had not finished when it was last read ${where}`;
+  if (!last.finished) {
+    const advice =
+      guarantees.withinMs === undefined
+        ? '; to make that a violation, declare a deadline in jobs.within'
+        : ', and that read does not prove a missed deadline';
+    return `job ${key} was accepted, but had not finished when it was last read ${where}${advice}`;
+  }
   if (last.effects === 0 && guarantees.effects !== 'at-most-once')
     return `job ${key} was finished without an effect ${where}, but no later read confirms that`;
   if (last.executions === undefined && !(guarantees.mayRerun && guarantees.mayOverlap))

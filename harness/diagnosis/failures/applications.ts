@@ -4,7 +4,7 @@ import { LostReplies } from '../lost-replies.ts';
 import { momentOf } from '../operation-index.ts';
 import { buildFailure, formatValue, inFigures } from './build-failure.ts';
 import type { Evidence } from './evidence.ts';
-import { fieldsOf, recordsIn } from './fields.ts';
+import { type Fields, fieldsOf, recordsIn } from './fields.ts';
 import { fill } from './properties.ts';
 
 interface Subject {
@@ -30,6 +30,7 @@ interface Case {
   readonly exposing: number;
   readonly sent: readonly number[];
   readonly cited: readonly number[] | undefined;
+  readonly fields: Fields | undefined;
 }
 
 /** The headline names a key, so the counterexample does not follow `evidence.focus`. */
@@ -47,13 +48,14 @@ function keyFailure(subject: Subject, evidence: Evidence): Failure | undefined {
     exposing,
     sent,
     cited = [],
+    fields,
   } = examples.find((one) => one.sent.some(isInterrupted)) ?? examples[0] ?? cases[0]!;
   const shown = sent
     .toSorted((a, b) => relevance(history, b, lost) - relevance(history, a, lost))
     .slice(0, maxRequestsShown);
   const { key = null, output } = history.operation(exposing);
   const effects = Array.isArray(output) ? output.length : Number(fieldsOf(output).effects);
-  const headline = fill(declared.headline, { key: formatValue(key), times: times(effects) });
+  const headline = fill(declared.headline, { ...fields, key: formatValue(key), times: times(effects) });
   const others = cases.length - 1;
   const failure = buildFailure(history, {
     kind,
@@ -83,11 +85,10 @@ function casesOf(evidence: Evidence, kind: string, request: string): readonly Ca
     if (exposing !== undefined && !history.precedes(exposing, op)) sentByKey.get(history.key[op]!)!.push(op);
   }
   const examples = evidence.examples(kind);
-  return [...exposingByKey].map(([key, exposing]) => ({
-    exposing,
-    sent: sentByKey.get(key)!,
-    cited: examples.find(({ operations }) => operations.includes(exposing))?.operations,
-  }));
+  return [...exposingByKey].map(([key, exposing]) => {
+    const example = examples.find(({ operations }) => operations.includes(exposing));
+    return { exposing, sent: sentByKey.get(key)!, cited: example?.operations, fields: example?.fields };
+  });
 }
 
 const isAcknowledged = (history: History, op: number): boolean =>

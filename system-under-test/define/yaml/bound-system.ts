@@ -1,4 +1,5 @@
 import type { NodeClocks } from '../../contract/clocks-and-disks.ts';
+import { parseDurationMs } from '../../contract/duration.ts';
 import type { External, HookName } from '../../contract/external.ts';
 import type { Health } from '../../contract/health.ts';
 import type { HttpRequest, Tls } from '../../contract/http.ts';
@@ -94,9 +95,7 @@ function definitionOf(yaml: LocatedYaml, binding: Binding, directory: string): D
     ...binding,
     ...{ directory, install },
     ...(start && { nodes: start.nodes, ports: /\bpeerPort\b/.test(JSON.stringify(start)) ? 2 : 1 }),
-    ...(readyWithin && {
-      readyWithinMs: Number.parseInt(readyWithin, 10) * (readyWithin.endsWith('m') ? 60_000 : 1000),
-    }),
+    ...(readyWithin && { readyWithinMs: parseDurationMs(readyWithin) }),
   } as Definition;
 }
 

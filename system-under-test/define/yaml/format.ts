@@ -9,6 +9,7 @@ import { streamFormats } from '../../contract/http.ts';
 import type { Json } from '../../contract/json.ts';
 import {
   commonFields,
+  duration,
   expression,
   install,
   nodeCommand,
@@ -129,9 +130,7 @@ const option = fields({
   values: z.array(z.string()).min(1).optional().describe('allowed values; default: any whole number of at least 1'),
 });
 
-const readyWithin = z
-  .string()
-  .regex(/^[1-9]\d*[sm]$/, 'expected a duration in seconds or minutes, as in 90s')
+const readyWithin = duration
   .optional()
   .describe('how long a cluster may take to start, and to recover from faults, such as 90s; default: 15s');
 

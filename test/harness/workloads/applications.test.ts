@@ -6,11 +6,13 @@ import { drive } from '../../../harness/run/load.ts';
 import { Recorder } from '../../../harness/run/recorder.ts';
 import { randomFrom } from '../../../harness/support/random.ts';
 import { nsPerSecond } from '../../../harness/support/time.ts';
+import { builtInWorkload } from '../../../harness/workloads/built-in-workload.ts';
 import { workloadNamed } from '../../../harness/workloads/catalogue.ts';
 import { fitToSystem } from '../../../harness/workloads/fit-to-system.ts';
-import { stagger, until } from '../../../harness/workloads/generator/combinators.ts';
+import { list, stagger, until } from '../../../harness/workloads/generator/combinators.ts';
 import type { ClientOperation, Generator } from '../../../harness/workloads/generator/generator.ts';
 import type { Workload } from '../../../harness/workloads/workload.ts';
+import { parseWorkload } from '../../../harness/workloads/workload-file.ts';
 import type { JobGuarantees } from '../../../system-under-test/contract/jobs.ts';
 import type { System } from '../../../system-under-test/contract/system.ts';
 import { unlimited } from '../../checkers/properties/check-helpers.ts';
@@ -43,6 +45,7 @@ async function perform(workload: Workload, respond: Respond) {
       }),
     );
   await run(until(3 * nsPerSecond, stagger(500, workload.load())));
+  recorder.phase = 'final';
   await run(workload.final(['n1'], [...keys]));
   const read = readHistory(lines.join('\n'), { format: 'jsonl' });
   if (read.kind !== 'history') throw new Error(JSON.stringify(read.problems));
@@ -50,15 +53,13 @@ async function perform(workload: Workload, respond: Respond) {
   return { history, verdict: workloadNamed(workload.name).checkers()[0]!.check(history, unlimited).verdict };
 }
 
-const jobQueueWith = (jobs: JobGuarantees): Workload =>
-  fitToSystem(
-    { operations: { 'job-submit': 0, 'job-status': 0 }, jobs } as unknown as System,
-    workloadNamed('job-queue'),
-  );
+const jobQueueWith = (jobs: JobGuarantees, workload = workloadNamed('job-queue')): Workload =>
+  fitToSystem({ operations: { 'job-submit': 0, 'job-status': 0 }, jobs } as unknown as System, workload);
 
 test.each<[jobs: unknown, message: string]>([
   ['exactly-once', 'jobs: expected an object'],
-  [{ effect: 'exactly-once' }, "jobs: expected one of effects, mayRerun, mayOverlap, got 'effect'"],
+  [{ effect: 'exactly-once' }, "jobs: expected one of effects, mayRerun, mayOverlap, within, got 'effect'"],
+  [{ within: 10 }, 'jobs.within: expected a duration in ms, s or m, as in 500ms, 10s or 2m, got 10'],
   [{ effects: 'once' }, 'jobs.effects: expected one of at-least-once, at-most-once, exactly-once, got "once"'],
   [{ mayRerun: 'false' }, 'jobs.mayRerun: expected one of true, false, got "false"'],
 ])('rejects the job guarantees %j', (jobs, message) => {
@@ -93,8 +94,43 @@ test('job-queue: a job that does not finish is named, and the run is undecided',
   const { verdict } = await perform(jobQueueWith({}), stuck);
   expect(verdict).toMatchObject({
     kind: 'undecided',
-    why: expect.stringContaining('job j3 was accepted, but had not'),
+    why: expect.stringMatching(/^job j3 was accepted, but had not .* jobs\.within$/),
   });
+});
+
+const finishingAt = (atMs: number): Respond =>
+  queueWith((nowMs) => (nowMs < atMs ? { finished: false, effects: 0 } : { finished: true, effects: 1 }));
+
+test.each([
+  ['5s', 7000, 'pass'],
+  ['5s', 9000, 'violation'],
+  ['500ms', 4500, 'violation'],
+  ['1m', 50_000, 'pass'],
+  ['1m', Number.POSITIVE_INFINITY, 'violation'],
+])(
+  'job-queue: a deadline of %s after a load of 3 s, and a job that finishes at %d ms: %s',
+  async (within, atMs, kind) => {
+    expect((await perform(jobQueueWith({ within }), finishingAt(atMs))).verdict.kind).toBe(kind);
+  },
+);
+
+test.each([
+  [Number.POSITIVE_INFINITY, 'does not prove a missed deadline'],
+  [9000, 'no read shows whether it did so by its deadline'],
+])('job-queue: reads that fail from before the deadline until %d ms prove nothing', async (untilMs, why) => {
+  const queue = finishingAt(8500);
+  const { verdict } = await perform(jobQueueWith({ within: '5s' }), (operation, nowMs) =>
+    nowMs > 7000 && nowMs < untilMs ? 'timeout' : queue(operation, nowMs),
+  );
+  expect(verdict).toMatchObject({ kind: 'undecided', why: expect.stringContaining(why) });
+});
+
+test('job-queue: a copy of the workload waits for the deadline too, unless it has its own final operations', async () => {
+  const copy = (fields: object): Workload =>
+    jobQueueWith({ within: '30s' }, parseWorkload({ ...builtInWorkload('job-queue'), ...fields }, 'it'));
+  const stuck = finishingAt(Number.POSITIVE_INFINITY);
+  expect((await perform(copy({}), stuck)).verdict.kind).toBe('violation');
+  expect((await perform(copy({ final: () => list([]) }), stuck)).verdict.kind).toBe('undecided');
 });
 
 test('job-queue: a guarantee about executions cannot pass without them', async () => {

@@ -408,7 +408,7 @@ ${head}
 });
 
 describe('the operations of applications', () => {
-  const system = bound(`jobs: { effects: exactly-once, mayOverlap: false }
+  const system = bound(`jobs: { effects: exactly-once, mayOverlap: false, within: 500ms }
 ${head}
   idempotent-request:
     request: { method: POST, path: /charges, headers: { idempotency-key: '{{key}}' }, body: { amount: '{{value}}' } }
@@ -420,7 +420,7 @@ ${head}
   const job = { finished: true, effects: 1, executions: [{ worker: '4711', startedMs: 1 }] };
 
   test('jobs declares the guarantees', () =>
-    expect(system.jobs).toEqual({ effects: 'exactly-once', mayOverlap: false }));
+    expect(system.jobs).toEqual({ effects: 'exactly-once', mayOverlap: false, within: '500ms' }));
 
   test.each<[string, HttpResponse, object]>([
     ['idempotent-request', responseWith(200, { id: '12' }), { result: { reply: { id: '12' } } }],
