@@ -13,6 +13,7 @@ import type { RunPlan, RunRequest } from '../config/request.ts';
 import { freshScope, referenceTo, simulatedSecret, systemNamed } from '../config/systems.ts';
 import { environmentNamed, environments, requireField } from '../environments/catalogue.ts';
 import type { EnvironmentDescriptor } from '../environments/descriptor.ts';
+import { serviceProvider } from '../environments/services/provide.ts';
 import { isSimulated } from '../environments/simulated/is-simulated.ts';
 import { UsageError, unknownName } from '../support/errors.ts';
 import { concurrency, durationMs } from '../support/units.ts';
@@ -58,7 +59,8 @@ export function plan(request: RunRequest): RunPlan {
   const bugs = [...new Set(request.bugs)];
   const [options, newOptions] = [optionsOf(system, forSystem, bugs, 0), optionsOf(system, forSystem, bugs, -1)];
   const prefix = environment.nodes === 'existing' ? freshScope() : '';
-  const defined = system.configured?.(options, prefix, bugs) ?? system;
+  const withServices = serviceProvider();
+  const defined = withServices(system.configured?.(options, prefix, bugs) ?? system);
   const { system: configured, ...resolved } = environment.resolve?.(defined, options, request.nemesis) ?? {
     system: defined,
   };
@@ -93,7 +95,12 @@ export function plan(request: RunRequest): RunPlan {
     options,
     workloadOptions,
     ...(changingOption(system, request) !== undefined
-      ? { upgraded: { options: newOptions, system: system.configured?.(newOptions, scope, bugs) ?? system } }
+      ? {
+          upgraded: {
+            options: newOptions,
+            system: withServices(system.configured?.(newOptions, scope, bugs) ?? system),
+          },
+        }
       : {}),
   };
 }

@@ -1,3 +1,5 @@
+import type { ServiceLogin } from './service.ts';
+
 /** Parameters for starting one node process. All addresses are loopback or container addresses, as `host:port`. */
 export interface NodeLaunch {
   readonly id: string;
@@ -20,6 +22,8 @@ export interface NodeLaunch {
   readonly addresses: Readonly<Record<string, Readonly<Record<string, string>>>>;
   /** By role that this node depends on: the addresses at which it reaches the role's nodes. */
   readonly dependencies?: Readonly<Record<string, readonly string[]>>;
+  /** By role that has a `service`. */
+  readonly logins?: Readonly<Record<string, ServiceLogin>>;
   readonly dataDirectory: string;
   /** The directory in which `NodeProcesses.npmPackage` is installed. */
   readonly packageFolder?: string;

@@ -1,6 +1,7 @@
 /** Systems whose nodes run different programs, such as app servers and their database. */
 import type { HttpRequest, HttpResponse } from './http.ts';
 import type { Database, MockCall } from './role-state.ts';
+import type { Service } from './service.ts';
 
 export interface Endpoint {
   readonly host: string;
@@ -37,7 +38,8 @@ export interface Role {
   /** Replaces the default readiness check, which is that the port accepts connections. */
   isReady?(node: string, endpoint: Endpoint, send: Send): Promise<boolean>;
   bootstrap?(nodes: readonly StartedNode[]): Promise<void>;
-  /** Present for a `service`. */
+  readonly service?: Service;
+  /** Present for a `service`, in the system of a run's plan, which has the run's password. */
   connect?(endpoint: Endpoint): Promise<Database>;
   /**
    * Present for a mock: the calls that had an effect, oldest first. Repeats of an idempotency key are left out. Rejects

@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import { durationPattern, expectedDuration } from '../contract/duration.ts';
 import { methods } from '../contract/http.ts';
+import { serviceKinds } from '../contract/service.ts';
 import { defaultWatchWithinMs, maxWatchWithinMs } from '../contract/watch.ts';
 import { composeSchema, sshSchema } from './existing-cluster.ts';
 import { fields } from './source.ts';
@@ -32,12 +33,26 @@ export const install = z.string().optional().describe('shell command that instal
 
 export const roleFields = {
   command: nodeCommand.optional(),
+  service: z
+    .enum(serviceKinds, `expected one of ${serviceKinds.join(', ')} (mysql also runs MariaDB)`)
+    .optional()
+    .describe('instead of command: a disposable database, which other roles reach at {{urls.ROLE}}'),
+  config: z
+    .record(z.string(), z.union([template, z.number(), z.boolean()]))
+    .optional()
+    .describe("with service: the server's settings"),
+  url: template
+    .optional()
+    .describe('with service: an existing server, in which faultline creates and drops a database'),
+  image: z.string().min(1).optional().describe('with service: runs the server in a container of this image'),
   environment: templates.optional().describe('environment variables of the node'),
   count: z.int().min(1).optional().describe('number of nodes, named after the role, as in app1 and app2; default: 1'),
   dependsOn: z
     .array(z.string())
     .optional()
-    .describe('roles that these nodes connect to, at {{addresses.ROLE[0]}}; they start first and must be ready'),
+    .describe(
+      'roles that these nodes connect to, at {{urls.ROLE}} or {{addresses.ROLE[0]}}; they start first and must be ready',
+    ),
   once: z
     .boolean()
     .optional()

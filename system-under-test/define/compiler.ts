@@ -250,8 +250,10 @@ function referencedNames(tree: unknown): readonly string[] {
   if (type !== 'path' || steps === undefined) return Object.values(tree).flatMap(referencedNames);
   const [first, ...rest] = steps as readonly [Node, ...Node[]];
   const isRoot = first.type === 'variable' && first.value === '$';
-  const [name, part] = isRoot ? rest : steps;
+  const [name, part, field] = isRoot ? rest : steps;
   if (name?.type !== 'name') return referencedNames(first);
-  const isPart = ['options', 'secrets', 'ports', 'addresses'].includes(String(name.value)) && part?.type === 'name';
+  if (name.value === 'services' && part?.type === 'name' && field?.type === 'name')
+    return [`services.${part.value}.${field.value}`];
+  const isPart = /^(options|secrets|ports|addresses|urls)$/.test(String(name.value)) && part?.type === 'name';
   return [isPart ? `${name.value}.${part.value}` : String(name.value)];
 }

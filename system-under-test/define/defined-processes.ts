@@ -5,6 +5,7 @@ import { peerPortName, type Role, roleOf, type StartedNode, type Topology } from
 import { type Compiler, type Context, responseVariables } from './compiler.ts';
 import type { Bootstrap, Launch, RoleLaunch, StartCommand } from './definition.ts';
 import { launchInRole, parseEndpoint } from './roles.ts';
+import { compileService, dependencyNames, dependencyVariables } from './services.ts';
 import type { Field } from './source.ts';
 import { guarded } from './uncaught-errors.ts';
 import type { Definition, ValidRole } from './validate-definition.ts';
@@ -14,8 +15,10 @@ export interface Globals extends Context {
   readonly options: Readonly<Record<string, string>>;
 }
 
-type Starter = (launch: NodeLaunch, globals: Globals) => Promise<Command>;
-type RoleHooks = Pick<Role, 'endpoint' | 'isReady' | 'bootstrap'>;
+/** A launch with the URLs of the node's dependencies. */
+type FullLaunch = NodeLaunch & Partial<Pick<RoleLaunch, 'urls' | 'services'>>;
+type Starter = (launch: FullLaunch, globals: Globals) => Promise<Command>;
+type RoleHooks = Pick<Role, 'endpoint' | 'isReady' | 'bootstrap' | 'service'>;
 
 /** Runs user code. Uncaught errors of its client libraries reject the call instead of ending the harness. */
 const userCall = <T>(work: () => T | PromiseLike<T>): Promise<T> =>
@@ -51,7 +54,7 @@ export function compileProcesses(
     const command = starterOf(['start'], given, ['package', ...named], compiler);
     return (globals) => ({ processes: { ...common, command: (launch) => command(launch, globals) } });
   }
-  const compiled = new Map(Object.entries(roles).map(([name, role]) => [name, compileRole(name, role, compiler)]));
+  const compiled = new Map(Object.keys(roles).map((name) => [name, compileRole(name, roles, compiler)]));
   return (globals) => ({
     topology: {
       ...declared,
@@ -61,7 +64,9 @@ export function compileProcesses(
       ...common,
       command(launch) {
         const role = roleOf(declared, launch.id)!;
-        return compiled.get(role.name)!.start(launchInRole(launch, role), globals);
+        return compiled
+          .get(role.name)!
+          .start({ ...launchInRole(launch, role), ...dependencyVariables(launch, roles) }, globals);
       },
     },
   });
@@ -69,13 +74,14 @@ export function compileProcesses(
 
 function compileRole(
   name: string,
-  role: ValidRole,
+  roles: Readonly<Record<string, ValidRole>>,
   compiler: Compiler,
 ): { readonly start: Starter; readonly hooks: (globals: Globals) => RoleHooks } {
   const field = ['roles', name];
+  const role = roles[name]!;
   const { dependsOn = [], address, bootstrap } = role;
-  const known = dependsOn.map((other) => `addresses.${other}`);
-  const start = starterOf(field, role, known, compiler);
+  const start = starterOf(field, role, dependencyNames(dependsOn, roles), compiler);
+  const service = compileService(name, role, compiler);
   const addressIn = typeof address === 'string' ? compiler.template([...field, 'address'], address, []) : address;
   const isReady = readyCheckOf([...field, 'ready'], role, compiler);
   const hooks = (globals: Globals): RoleHooks => ({
@@ -88,6 +94,7 @@ function compileRole(
         }
       },
     }),
+    ...(service && { service: service(globals) }),
     ...(isReady && { isReady: isReady(globals) }),
     ...(bootstrap && { bootstrap: withOptions(bootstrap, globals) }),
   });
@@ -139,7 +146,7 @@ function commandOf(given: StartCommand): Command {
   return { program: program!, arguments: args, environment: Object.fromEntries(variables) };
 }
 
-function launchOf(launch: NodeLaunch, options: Globals['options']): RoleLaunch {
+function launchOf(launch: FullLaunch, options: Globals['options']): RoleLaunch {
   const { id, host, clientPort, peerPort, dataDirectory, members, peers, cluster, dependencies = {} } = launch;
   const nodes = members.map((name) => ({ name, address: peers[name]! })) as unknown as Launch['nodes'];
   return {
@@ -147,10 +154,11 @@ function launchOf(launch: NodeLaunch, options: Globals['options']): RoleLaunch {
     address: peers[id]!,
     peers: nodes.filter(({ name }) => name !== id).map(({ address }) => address),
     addresses: dependencies as RoleLaunch['addresses'],
+    ...{ urls: launch.urls ?? {}, services: launch.services ?? {} },
   };
 }
 
-function variablesOf(launch: NodeLaunch): Context {
+function variablesOf(launch: FullLaunch): Context {
   const { id, generation, members, peers, host, clientPort, peerPort, ports, addresses } = launch;
   return {
     ...{ node: id, host, clientPort, peerPort, ports, cluster: launch.cluster, directory: launch.dataDirectory },
@@ -158,6 +166,6 @@ function variablesOf(launch: NodeLaunch): Context {
     nodes: members.map((name) => ({ name, peer: peers[name]!, addresses: addresses[name] ?? {} })),
     joins: generation > 1,
     package: launch.packageFolder,
-    addresses: launch.dependencies,
+    ...{ addresses: launch.dependencies, urls: launch.urls, services: launch.services },
   };
 }

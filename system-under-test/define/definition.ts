@@ -1,6 +1,7 @@
 import type { ComposeProject, SshHosts } from '../contract/existing-cluster.ts';
 import type { JobGuarantees } from '../contract/jobs.ts';
 import type { OptionDeclaration } from '../contract/options.ts';
+import type { ServiceKind } from '../contract/service.ts';
 import type { StartedNode } from '../contract/topology.ts';
 import type { WatchGuarantees } from '../contract/watch.ts';
 import type { DefinedOperations, OwnOperation } from './operations.ts';
@@ -38,6 +39,24 @@ export interface RoleLaunch<Role extends string = string> extends Launch {
    * where faults are injected.
    */
   readonly addresses: { readonly [Name in Role]: readonly [string, ...string[]] };
+  /** For each role in `dependsOn`, the connection URL of a `service`, or else `http://HOST:PORT` of its first node. */
+  readonly urls: { readonly [Name in Role]: string };
+  /** For each `service` in `dependsOn`, the parts of its URL. */
+  readonly services: { readonly [Name in Role]: ServiceAddress };
+}
+
+/** Where and how an application logs in to a `service`. */
+export interface ServiceAddress {
+  /** The host of this node's proxy. */
+  readonly host: string;
+  /** The port of this node's proxy. */
+  readonly port: number;
+  /** The database user. */
+  readonly user: string;
+  /** The user's password. */
+  readonly password: string;
+  /** The name of the database. For Redis and Valkey, its number. */
+  readonly database: string;
 }
 
 /**
@@ -74,6 +93,14 @@ export interface RoleDefinition<Role extends string = string> {
    * links to it, and never starts, stops or changes it.
    */
   readonly address?: string | (() => Awaitable<string>);
+  /** In place of `start`: a disposable database, which other roles reach at `urls.ROLE`. `mysql` also runs MariaDB. */
+  readonly service?: ServiceKind;
+  /** With `service`: the server's settings, with `{{templates}}`. */
+  readonly config?: Readonly<Record<string, string | number | boolean>>;
+  /** With `service`: the URL of an existing server, in which faultline creates a database and drops it afterwards. */
+  readonly url?: string;
+  /** With `service`: runs the server in a container of this image. */
+  readonly image?: string;
   /** The number of nodes, which are named after the role: `app1`, `app2`. Default: 1. */
   readonly count?: number;
   /** The roles that these nodes connect to. They are started first, and must be ready. A cycle starts together. */

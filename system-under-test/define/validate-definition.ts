@@ -4,6 +4,7 @@ import { commonFields, roleFields } from './common-fields.ts';
 import type { ExternalNodes, RoleDefinition, SystemDefinition } from './definition.ts';
 import { operationForms } from './operation-forms.ts';
 import { parseEndpoint, RoleError, topologyOf } from './roles.ts';
+import { requireService } from './services.ts';
 import { fields as mapping, parse, type Source } from './source.ts';
 import { warnOnce } from './warn-once.ts';
 
@@ -102,7 +103,10 @@ export function declaredTopology(definition: Definition, source: Source): Topolo
   if (misplaced !== undefined)
     throw source.error([misplaced], "this field cannot be combined with 'roles'; remove one of the two");
   try {
-    for (const [name, role] of Object.entries(roles)) requireStart(name, role);
+    for (const [name, role] of Object.entries(roles)) {
+      requireService(name, role, clientsUse);
+      if (role.service === undefined) requireStart(name, role);
+    }
     return topologyOf(roles, clientsUse);
   } catch (error) {
     throw error instanceof RoleError ? source.error(error.field, error.message, { cause: error }) : error;

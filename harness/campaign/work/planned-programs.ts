@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { systems as referenceSystems } from '../../../system-under-test/catalogue.ts';
 import type { NodeLaunch } from '../../../system-under-test/contract/nodes.ts';
 import type { System } from '../../../system-under-test/contract/system.ts';
-import { dependencyAddresses, managedNodes } from '../../../system-under-test/contract/topology.ts';
+import { dependencyAddresses, managedNodes, roleOf } from '../../../system-under-test/contract/topology.ts';
 import { nodeProgram, otherPrograms } from '../../config/programs/commands.ts';
 import type { StartedProgram } from '../../config/programs/fingerprint.ts';
 import { simulatedSecret, systemNamed } from '../../config/systems.ts';
@@ -84,7 +84,7 @@ async function nodePrograms(
   timeout.catch(() => undefined);
   try {
     const programs: StartedProgram[] = [];
-    for (const id of members) {
+    for (const id of members.filter((node) => roleOf(topology, node)?.service === undefined)) {
       const launch: NodeLaunch = {
         ...{ id, host, members, peers, addresses, options, ...portsOf(id) },
         ...{ generation: 1, cluster: 'fingerprint', seed: 0, bugs: [], testHooks: false },

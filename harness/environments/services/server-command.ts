@@ -1,0 +1,71 @@
+/** Finds a database server on this machine, and builds the command that starts it here or in a container. */
+import { accessSync, constants, realpathSync, statSync } from 'node:fs';
+import { delimiter, dirname, join } from 'node:path';
+import type { Command } from '../../../system-under-test/contract/nodes.ts';
+import { namesIn } from '../../support/process-scan.ts';
+import type { Server } from './server.ts';
+
+/** The real path of the server's program, next to which its tools are. Prefers the `PATH`, and then the newest version. */
+export function findServer({ programs, directories }: Server): string | undefined {
+  const all = [...(process.env.PATH ?? '').split(delimiter).filter(Boolean), ...directories.flatMap(expand)];
+  const found = all.flatMap((directory) => programs.map((name) => join(directory, name))).find(isProgram);
+  return found && realpathSync(found);
+}
+
+function expand(pattern: string): string[] {
+  const [before, after] = pattern.split('*') as [string, string?];
+  if (after === undefined) return [pattern];
+  const parent = dirname(`${before}*`);
+  return namesIn(parent)
+    .map((name) => join(parent, name))
+    .filter((path) => path.startsWith(before))
+    .sort((a, b) => b.localeCompare(a, 'en', { numeric: true }))
+    .map((path) => path + after);
+}
+
+function isProgram(path: string): boolean {
+  try {
+    accessSync(path, constants.X_OK);
+    return statSync(path).isFile();
+  } catch {
+    return false;
+  }
+}
+
+export interface ServerLaunch {
+  /** Undefined in a container, where the script looks for it. */
+  readonly program: string | undefined;
+  readonly host: string;
+  readonly port: number;
+  readonly directory: string;
+  readonly password: string;
+  readonly config: Readonly<Record<string, string>>;
+}
+
+/** The password is in the environment, because every user of the machine can read command lines. */
+export function serverCommand(server: Server, launch: ServerLaunch): Required<Command> {
+  const { program, host, port, directory, password, config } = launch;
+  const lookUp = server.programs.map((name) => `command -v ${name}`).join(' || ');
+  // In a container, a power loss may follow, which the new database must survive.
+  const prelude =
+    program === undefined
+      ? `for bin in ${server.directories.join(' ')}; do PATH=$PATH:$bin; done
+server=$(${lookUp}) || { echo 'error: expected ${server.programs.join(' or ')} in the image'; exit 1; }
+server=$(readlink -f "$server")
+flush() { sync -f .; }`
+      : `[ -x "$server" ] || { echo "error: the user $(id -un) cannot run $server: install it elsewhere, or set the role's 'user'"; exit 1; }
+flush() { :; }`;
+  const script = `set -eu
+umask 077
+server=$1 host=$2 port=$3 password=$FAULTLINE_PASSWORD
+unset FAULTLINE_PASSWORD
+cd "$4"
+shift 4
+${prelude}${server.script}`;
+  const settings = Object.entries(config).map(([key, value]) => server.setting(key, value));
+  return {
+    program: '/bin/sh',
+    arguments: ['-c', script, 'faultline', program ?? '', host, String(port), directory, ...settings],
+    environment: { FAULTLINE_PASSWORD: password },
+  };
+}

@@ -1,0 +1,41 @@
+import type { Json } from '../../../system-under-test/contract/json.ts';
+import type { ServiceLogin } from '../../../system-under-test/contract/service.ts';
+import type { Endpoint } from '../../../system-under-test/contract/topology.ts';
+
+/** How to install, find and start one kind of database server. */
+export interface Server {
+  readonly title: string;
+  /** The names that the server's program may have, the preferred one first. */
+  readonly programs: readonly string[];
+  /** Where packages install it off the `PATH`. One `*` in a path matches versions. */
+  readonly directories: readonly string[];
+  readonly packages: { readonly apt: string; readonly dnf: string; readonly brew: string };
+  readonly image: string;
+  readonly port: number;
+  /** The operating-system user that its packages create. */
+  readonly osUser: string;
+  readonly login: Omit<ServiceLogin, 'password'>;
+  /** One setting, as an argument of `script`. */
+  setting(key: string, value: string): string;
+  /**
+   * Shell code that creates the database on the first start and then replaces itself with the server. It runs in the
+   * node's data directory, with the variables `server`, `host`, `port` and `password`.
+   */
+  readonly script: string;
+  /** Imports the client library, which takes too long for every command to do. */
+  driver(): Promise<Driver>;
+}
+
+export interface Driver {
+  /** Aborting `signal` must close the socket at any stage, and reject what is pending. */
+  open(target: Endpoint & ServiceLogin, signal: AbortSignal): Promise<Session>;
+}
+
+export interface Session {
+  /** See `Database.query`. */
+  read(statement: string, parameters: readonly Json[]): Promise<Json>;
+  /** Runs a statement of the harness, which may write. */
+  execute(statement: string, parameters?: readonly string[]): Promise<unknown>;
+  /** Logs out, so that the server does not log a broken connection. */
+  end(): Promise<unknown>;
+}
