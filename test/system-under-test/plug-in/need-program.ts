@@ -3,7 +3,9 @@ import type { TestContext } from 'vitest';
 
 /** Third-party programs that tests use, each with its Debian package. `.ci/run` installs them. */
 const packages = {
+  'django-admin': 'python3-django',
   etcd: 'etcd-server',
+  gunicorn: 'gunicorn',
   mariadbd: 'mariadb-server',
   'nats-server': 'nats-server',
   openssl: 'openssl',
