@@ -12,9 +12,19 @@ export type {
   WatchMessage,
   WatchRequest,
 } from '../../system-under-test/contract/watch.ts';
+export type {
+  AppRequest,
+  AppResponse,
+  InvariantDefinition,
+  InvariantTools,
+  RequestDefinition,
+  RequestTools,
+  SetupRequest,
+} from '../../system-under-test/define/application/definition.ts';
 export { defineSystem } from '../../system-under-test/define/define-system.ts';
 export type { DefinedSystem } from '../../system-under-test/define/defined-system.ts';
 export type {
+  ApplicationDefinition,
   Bootstrap,
   ClientAddress,
   ClientTarget,

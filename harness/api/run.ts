@@ -5,7 +5,7 @@ import { patchNodeFor } from '../campaign/simulate/prepare.ts';
 import { registerSystem } from '../config/in-use.ts';
 import { isSimulated } from '../environments/simulated/is-simulated.ts';
 import { runSummary } from '../report/run-text.ts';
-import { defaults, plan, type RunRequest } from '../run/plan.ts';
+import { defaults, defaultsFor, plan, type RunRequest } from '../run/plan.ts';
 import { runAndStore } from '../run/stored-run.ts';
 import { summarise } from '../store/run-summary.ts';
 import { EnvironmentError, UsageError } from '../support/errors.ts';
@@ -17,15 +17,15 @@ import { useConfig } from './use-config.ts';
 export interface RunOptions {
   /** The system to test: the result of `defineSystem`, or a system name. */
   readonly system: DefinedSystem | string;
-  /** The workload: a name, or the path of a module. */
-  readonly workload: string;
+  /** The workload: a name, or the path of a module. Required unless the system has `requests`. */
+  readonly workload?: string;
   /** Faults to inject, as in `'partition'`, `['kill', 'pause:one']` or `'all'`. Default: none. */
   readonly nemesis?: OneOrMore<string>;
   /** Number of nodes. Default: 5. */
   readonly nodes?: number;
-  /** Number of clients: `10`, or `'2n'` for two per node. Default: `'2n'`. */
+  /** Number of clients: `10`, or `'2n'` for two per node. Default: `'2n'`, or 10 for `requests`. */
   readonly concurrency?: number | string;
-  /** Total operations per second across all clients. Default: 500. */
+  /** Total operations per second across all clients. Default: 500, or 100 for `requests`. */
   readonly rate?: number;
   /** How long clients issue operations. Default: `'20s'`. */
   readonly timeLimit?: string;
@@ -78,12 +78,15 @@ export interface RunResult {
  * @throws Error if the options are invalid or an infrastructure error prevents a verdict
  */
 export async function run(runOptions: RunOptions): Promise<RunResult> {
-  const { system, workload, seed = freshSeed(), environment = defaults.environment } = runOptions;
+  const { system, seed = freshSeed(), environment = defaults.environment } = runOptions;
   const { store = 'store', signal = new AbortController().signal } = runOptions;
   if (isSimulated(environment)) await patchNodeFor(typeof system === 'string' ? system : undefined);
   await useConfig(runOptions.config);
+  const settings = settingsOf(runOptions);
+  const { workload, ...chosen } = { ...defaults, ...defaultsFor(settings.system, settings.workload), ...settings };
+  if (workload === undefined) throw new UsageError("missing workload: name one, or give the system 'requests'");
   const work = {
-    plan: plan({ ...defaults, ...settingsOf(runOptions), workload, environment, seed }),
+    plan: plan({ ...chosen, workload, environment, seed }),
     store: resolve(store),
     signal,
     quiet: true,

@@ -7,7 +7,7 @@ import { formatSeedsSummary } from '../campaign/simulate/summary.ts';
 import { swarmRequest } from '../campaign/simulate/swarm.ts';
 import { defaultRate, sweep } from '../campaign/simulate/sweep.ts';
 import { LocalExecutor, threadProgramFor } from '../campaign/work/local-executor.ts';
-import { defaults, type RunRequest } from '../run/plan.ts';
+import { defaults, defaultsFor, type RunRequest } from '../run/plan.ts';
 import { UsageError } from '../support/errors.ts';
 import { type RunOptions, settingsOf } from './run.ts';
 import { threadProgram } from './thread-program.ts';
@@ -71,9 +71,14 @@ export async function simulate(given: SimulateOptions): Promise<SimulateResult> 
   const settings = settingsOf(given);
   const requestOf = (seed: number): RunRequest => {
     if (swarm) return swarmRequest(settings, seed);
-    const { workload } = settings;
+    const { workload, ...chosen } = {
+      ...defaults,
+      rate: defaultRate,
+      ...defaultsFor(settings.system, settings.workload),
+      ...settings,
+    };
     if (workload === undefined) throw new UsageError('missing workload: name one, or set swarm');
-    return { ...defaults, rate: defaultRate, ...settings, workload, environment: 'simulated', seed };
+    return { ...chosen, workload, environment: 'simulated', seed };
   };
   const local = { threadProgram: threadProgramFor(settings.system, jobs, threadProgram), store: resolve(store) };
   await using executor = new LocalExecutor({

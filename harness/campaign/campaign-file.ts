@@ -7,7 +7,7 @@ import { fields } from '../../system-under-test/define/source.ts';
 import { FileError, LocatedYaml } from '../../system-under-test/define/yaml/located-yaml.ts';
 import { systemNamed } from '../config/systems.ts';
 import { findEnvironment, outlivesRun } from '../environments/catalogue.ts';
-import { defaults, isolationWhereChecked, plan, type RunPlan, type RunRequest } from '../run/plan.ts';
+import { defaults, defaultsFor, isolationWhereChecked, plan, type RunPlan, type RunRequest } from '../run/plan.ts';
 import { UsageError } from '../support/errors.ts';
 import { readTextFile } from '../support/text-file.ts';
 import { workloadsFor } from '../workloads/catalogue.ts';
@@ -128,8 +128,6 @@ function cellsOf(
   const common = {
     environment: environment ?? given.environment ?? defaults.environment,
     nodes: given.nodes ?? defaults.nodes,
-    concurrency: given.concurrency ?? defaults.concurrency,
-    rate: given.rate ?? defaults.rate,
     timeLimit: given['time-limit'] ?? defaults.timeLimit,
     bugs: given.bugs ?? [],
     options: given.options ?? {},
@@ -141,10 +139,16 @@ function cellsOf(
         workload,
         nemesis,
         ...common,
+        ...loadOf(given, system, workload),
         ...isolationWhereChecked(workload, isolation ?? given.isolation),
       })),
     ),
   );
+}
+
+function loadOf(given: Matrix, system: string, workload: string): Pick<RunRequest, 'rate' | 'concurrency'> {
+  const { rate, concurrency } = { ...defaults, ...defaultsFor(system, workload) };
+  return { rate: given.rate ?? rate, concurrency: given.concurrency ?? concurrency };
 }
 
 /** @throws UsageError naming file, line and field. */

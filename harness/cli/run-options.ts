@@ -2,7 +2,7 @@ import type { Argv } from 'yargs';
 import { requestForBug } from '../campaign/scorecard/bug-request.ts';
 import { systemNamed } from '../config/systems.ts';
 import { environments } from '../environments/catalogue.ts';
-import { defaults, type RunRequest } from '../run/plan.ts';
+import { defaults, defaultsFor, type RunRequest } from '../run/plan.ts';
 import { UsageError } from '../support/errors.ts';
 import { type Args, number, text, texts } from './command.ts';
 import { storeOption } from './store-option.ts';
@@ -28,6 +28,7 @@ export function choiceOptions(argv: Argv, { systemDemanded: requireSystem = true
     .option('workload', {
       type: 'string',
       describe: 'client workload: a name from faultline workloads, or the path of a module',
+      defaultDescription: 'requests, if the system has some',
     })
     .option('nemesis', {
       type: 'string',
@@ -37,12 +38,12 @@ export function choiceOptions(argv: Argv, { systemDemanded: requireSystem = true
     .option('nodes', { type: 'number', defaultDescription: String(defaults.nodes), describe: 'number of nodes' })
     .option('concurrency', {
       type: 'string',
-      defaultDescription: defaults.concurrency,
+      defaultDescription: `${defaults.concurrency}, or 10 for requests`,
       describe: 'number of clients: 10, or 2n for two per node',
     })
     .option('rate', {
       type: 'number',
-      defaultDescription: String(defaults.rate),
+      defaultDescription: `${defaults.rate}, or 100 for requests`,
       describe: 'total operations per second across all clients',
     })
     .option('time-limit', {
@@ -86,7 +87,13 @@ export function runRequest(args: Args, seed: number, commandDefaults: Partial<Ru
   const choices = givenSettings(args);
   const environment = commandDefaults.environment ?? text(args, 'environment') ?? defaults.environment;
   const recipe = recipeFor(choices, environment);
-  const { workload, ...chosen } = { ...defaults, ...commandDefaults, ...recipe, ...choices };
+  const { workload, ...chosen } = {
+    ...defaults,
+    ...commandDefaults,
+    ...defaultsFor(choices.system, choices.workload),
+    ...recipe,
+    ...choices,
+  };
   if (workload === undefined) throw new UsageError('missing --workload; see faultline workloads');
   const options = { ...recipe.options, ...choices.options };
   return { ...chosen, workload, environment, options, bugs: choices.bugs ?? [], seed: number(args, 'seed') ?? seed };

@@ -45,6 +45,7 @@ const maxResponseBytes = 32 * 1024 * 1024;
 export class HttpTransport implements Transport {
   readonly #addressOf: (node: string) => Address | undefined;
   readonly #headers: Readonly<Record<string, string>>;
+  readonly #untypedHeaders: Readonly<Record<string, string>>;
   readonly #clients = new Map<string, Client>();
   readonly #connections: OpenConnections | undefined;
 
@@ -55,6 +56,7 @@ export class HttpTransport implements Transport {
   ) {
     this.#addressOf = addressOf;
     this.#headers = { 'content-type': 'application/json', ...headers };
+    this.#untypedHeaders = headers;
     if (connections !== undefined) this.#connections = new OpenConnections(connections, addressOf);
   }
 
@@ -100,7 +102,8 @@ export class HttpTransport implements Transport {
     const lacking = Object.entries(request.headers ?? {}).find(([, value]) => value === undefined || value === null);
     if (lacking !== undefined) return failedReply('not-sent', `the header ${lacking[0]} has no value`);
     const path = `${address.base ?? ''}${request.path}`;
-    return dispatch(client, { ...request, path }, this.#headers, options.timeoutMs);
+    const headers = request.withoutDefaultType ? this.#untypedHeaders : this.#headers;
+    return dispatch(client, { ...request, path }, headers, options.timeoutMs);
   }
 
   async stream(node: string, request: StreamRequest, options: StreamOptions): Promise<StreamResponse> {

@@ -8,6 +8,8 @@ import { randomFrom } from '../support/random.ts';
 import { aborted, sleep, type Time } from '../support/time.ts';
 import type { ClientOperation, Generator } from '../workloads/generator/generator.ts';
 import { isOwnChecker } from '../workloads/own-checkers.ts';
+import { isAnswered } from '../workloads/requests.ts';
+import { IdleGate } from './idle-gate.ts';
 import { drive } from './load.ts';
 import type { RunPlan } from './plan.ts';
 import type { Recorder } from './recorder.ts';
@@ -64,6 +66,8 @@ export class Clients {
   readonly #protocolErrors: ProtocolError[] = [];
   /** Responses that the system definition cannot interpret, by operation name. */
   readonly #unrecognised = new Map<string, { readonly count: number; readonly first: string }>();
+  /** Can hold back the requests of an application. */
+  readonly gate = new IdleGate();
   readonly understood = new ResponseShapes();
   /** Lost nodes. Clients that are pinned to one of them use another node. */
   avoided: readonly string[] = [];
@@ -116,15 +120,27 @@ export class Clients {
       workers: plan.concurrency,
       time,
       random: randomFrom(plan.seed, phase),
-      perform: this.#perform,
+      perform: plan.workload.object === 'request' ? this.#performRequest : this.#perform,
       processes: this.#processes,
       signal: AbortSignal.any([signal, stop]),
     });
     await Promise.race([working, aborted(signal).then(() => sleep(time, interruptGraceMs))]);
   }
 
+  /** The history shows the request that is sent, instead of the seed that it comes from. */
+  readonly #performRequest = (worker: number, process: number, operation: ClientOperation): Promise<ClientResult> =>
+    this.gate.pass(async () => {
+      const value = await this.#options.plan.system.application?.prepare(operation as Operation);
+      return this.#perform(worker, process, operation, value === undefined ? operation : { ...operation, value });
+    });
+
   /** Performs and records one operation. Never rejects because of a node's behaviour. */
-  readonly #perform = async (worker: number, process: number, operation: ClientOperation): Promise<ClientResult> => {
+  readonly #perform = async (
+    worker: number,
+    process: number,
+    operation: ClientOperation,
+    recorded = operation,
+  ): Promise<ClientResult> => {
     const { recorder, onInvoke, time } = this.#options;
     const { workload, concurrency } = this.#options.plan;
     const watcher = workload.object === 'feed' ? watcherOf({ ...operation, object: 'feed' } as Operation) : undefined;
@@ -135,15 +151,15 @@ export class Clients {
     const responses = this.#responses;
     const directed = this.#withTargetNode(worker, operation);
     onInvoke(worker, directed);
-    const index = recorder.invoke(process, operation);
+    const index = recorder.invoke(process, recorded);
     if (phase === 'final' && operation.node !== undefined) this.finalTargets.set(index, operation.node);
     increment(watched.active, operation.f);
     const startNs = time.nowNs();
     const result = await client.perform(directed);
     if (result.type === 'info')
       this.indeterminateNs[phase] = (this.indeterminateNs[phase] ?? 0) + time.nowNs() - startNs;
-    recorder.complete(process, operation, result);
-    if (result.type === 'ok' && result.look !== undefined)
+    recorder.complete(process, recorded, result);
+    if (result.type === 'ok' && result.look !== undefined && workload.object !== 'request')
       this.understood.note({ f: operation.f, rule: result.rule }, result.look, index);
     if (watcher === undefined) this.#updateServingNode(worker, result);
     this.#count(phase, operation.f, result.type);
@@ -239,9 +255,11 @@ export class Clients {
     return client;
   }
 
-  #countFinal({ node, type }: ClientResult): void {
+  #countFinal(result: ClientResult): void {
+    const { node, type } = result;
+    const works = this.#options.plan.workload.object === 'request' ? isAnswered(result) : type === 'ok';
     const { tried, ok } = this.finalAttempts.get(node) ?? { tried: 0, ok: 0 };
-    this.finalAttempts.set(node, { tried: tried + 1, ok: ok + Number(type === 'ok') });
+    this.finalAttempts.set(node, { tried: tried + 1, ok: ok + Number(works) });
   }
 
   #count(phase: string, f: string, type: ClientResult['type']): void {

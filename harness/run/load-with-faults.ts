@@ -43,8 +43,9 @@ export async function loadWithFaults(
 
   const loadOver = new AbortController();
   const clientsFailed = new AbortController();
-  const crash = new AbortController();
-  const stopEarly = onViolation && AbortSignal.any([onViolation, crash.signal]);
+  const found = new AbortController();
+  // The run of an application always stops at its first violation.
+  const stopEarly = onViolation ? AbortSignal.any([onViolation, found.signal]) : state.invariants && found.signal;
   const early = AbortSignal.any(stopEarly === undefined ? [signal] : [signal, stopEarly]);
   const stopLoad = AbortSignal.any([early, loadOver.signal]);
   const stopFaults = AbortSignal.any([early, clientsFailed.signal]);
@@ -84,9 +85,12 @@ export async function loadWithFaults(
 
   const all = [load, faultsAndProgress, sampling];
   const over = new AbortController();
-  if (stopEarly !== undefined) void abortAtCrash(running, time, crash, over.signal);
+  if (stopEarly !== undefined) void abortAtCrash(running, time, found, over.signal);
+  const checking = state.invariants?.duringLoad(clients.gate, AbortSignal.any([early, over.signal]));
+  void checking?.then((reason) => reason && found.abort(reason));
   await Promise.allSettled(all);
   over.abort();
+  if (checking !== undefined) await checking;
   state.hostLoad = stopMeasuring?.();
   recording.end();
   await Promise.all(all);

@@ -43,6 +43,15 @@ export const defaults = {
   timeLimit: '20s',
 } as const;
 
+/**
+ * The defaults that differ for a system with `requests`. Its requests cost more than the operations of a database, and
+ * need more clients to overlap. @throws UsageError
+ */
+export const defaultsFor = (system: string, workload?: string): Partial<RunRequest> =>
+  (workload ?? 'requests') === 'requests' && systemNamed(system).application !== undefined
+    ? { workload: 'requests', rate: 100, concurrency: '10' }
+    : {};
+
 /** Resolves and validates the whole request before anything starts. @throws UsageError if the request is invalid */
 export function plan(request: RunRequest): RunPlan {
   const system = systemNamed(request.system, isSimulated(request.environment) ? simulatedSecret : undefined);

@@ -1,5 +1,6 @@
 import { serializeEvent } from '../../checkers/history/formats/jsonl.ts';
 import type { EventType, HistoryEvent, Value } from '../../checkers/history/operation.ts';
+import { type InvariantEvaluation, invariantProcess } from '../../checkers/properties/applications/invariants.ts';
 import type { ClientResult } from '../client/client.ts';
 import type { Time } from '../support/time.ts';
 import type { ClientOperation } from '../workloads/generator/generator.ts';
@@ -52,6 +53,10 @@ export class Recorder {
 
   note(f: string, value: Value): void {
     this.#record('nemesis', 'info', f, { value });
+  }
+
+  evaluation(invariant: string, value: InvariantEvaluation): void {
+    this.#record(invariantProcess, 'info', invariant, { value });
   }
 
   /** Later events are discarded. */

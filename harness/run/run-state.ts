@@ -188,5 +188,7 @@ const noKeys: readonly Value[] = [];
 /** The keys that an operation touches. A transaction without a key lists them in its steps. */
 export function keysOf({ f, key, value }: Pick<HistoryEvent, 'f' | 'key' | 'value'>): readonly Value[] {
   if (key !== undefined) return [key];
-  return f === 'txn' && Array.isArray(value) ? (value as readonly (readonly Value[])[]).map((step) => step[1]!) : noKeys;
+  return f === 'txn' && Array.isArray(value)
+    ? (value as readonly (readonly Value[])[]).map((step) => step[1]!)
+    : noKeys;
 }

@@ -13,12 +13,14 @@ import { nsPerMs, sleep } from '../support/time.ts';
 import { Clients } from './clients.ts';
 import { healJournal } from './heal-journal.ts';
 import { faultsOf, withoutLeader } from './inject-faults.ts';
+import { InvariantChecks } from './invariant-checks.ts';
 import { forLaterPhase, loadWithFaults } from './load-with-faults.ts';
 import { separateFromHost } from './on-virtual-time.ts';
 import { leaderIn, serverIn, untilReady, untilRecovered, type WaitOptions } from './readiness.ts';
 import { recordOf } from './record-run.ts';
 import { type RunOptions, RunState } from './run-state.ts';
 import { setUp } from './set-up.ts';
+import { openReaders } from './state-readers.ts';
 import { stayedDown } from './stayed-down.ts';
 import { checkRun } from './verdict/check-run.ts';
 
@@ -75,6 +77,8 @@ async function runPhases(options: RunOptions): Promise<RunState> {
       const served = clientNodes(plan.system.topology, plan.nodes);
       const server = serverIn(plan.system.health, new Map(served.map((node) => [node, statuses.get(node)])));
       await setUp(plan.system, running, server, environment.time, options.signal);
+      state.invariants = invariantChecks(state, running);
+      await state.invariants?.beforeLoad();
       const leader = leaderIn(plan.system.health, statuses);
       const clients = startClients(state, running, leader);
       try {
@@ -88,6 +92,7 @@ async function runPhases(options: RunOptions): Promise<RunState> {
       const { topology } = plan.system;
       if (topology !== undefined && !endsEarly(state))
         state.notRecovered = stayedDown(topology, state.statuses, clients.finalAttempts) ?? state.notRecovered;
+      if (!endsEarly(state)) await checkInvariantsAfterLoad(state);
       await clients.close();
     }
     state.infrastructureError =
@@ -107,8 +112,11 @@ async function runPhases(options: RunOptions): Promise<RunState> {
       running?.infrastructureError() !== undefined || neverStarted(state, running?.crashes() ?? []) !== undefined;
     state.crashes = isBroken ? [] : (running?.crashes().filter((crash) => !isHostDiskFull(crash)) ?? []);
     state.protocolErrors = [...(running?.protocolErrors?.() ?? [])];
+    await state.invariants?.close();
     await running?.stop();
     state.messages = running?.messageCounts?.();
+    state.assertions = running?.assertions?.();
+    state.environmentNotes = [...(running?.notes?.() ?? []), ...(state.assertions?.notes ?? [])];
     state.end();
   }
   return state;
@@ -176,6 +184,20 @@ async function waitUntilReady(state: RunState, running: RunningCluster): Promise
   if (missing === undefined) return statuses;
   state.notReady = state.interrupted ?? `the cluster never became ready: ${missing}`;
   return undefined;
+}
+
+function invariantChecks({ options, recorder }: RunState, running: RunningCluster): InvariantChecks | undefined {
+  const { plan, environment, signal } = options;
+  const { application, topology } = plan.system;
+  if (application === undefined || plan.workload.object !== 'request') return undefined;
+  const { time } = environment;
+  return new InvariantChecks({ application, readers: openReaders(topology, running, time), recorder, time, signal });
+}
+
+async function checkInvariantsAfterLoad(state: RunState): Promise<void> {
+  if (state.invariants === undefined) return;
+  if (state.recorder.phase !== 'final') state.phase('final');
+  await state.invariants.afterLoad(state.notRecovered === undefined);
 }
 
 /** Also starts recording all client operations and faults as a schedule. */

@@ -23,6 +23,7 @@ import { placement } from './placement.ts';
 import { pnCounterWorkload } from './pn-counter.ts';
 import { fifoQueueWorkload, queueWorkload } from './queue.ts';
 import { register } from './register.ts';
+import { requestsWorkload } from './requests.ts';
 import { sagaWorkload } from './saga.ts';
 import { sessions } from './sessions.ts';
 import { set } from './set.ts';
@@ -43,6 +44,7 @@ export const workloads: readonly Workload[] = [
   ...[sessions, set, counter, lock, fencedLock, unfencedLock, writeOnce, pnCounterWorkload, uniqueIdsWorkload],
   ...[archive, placement, snapshotWorkload, sagaWorkload, tccWorkload, ledgerWorkload, jobsWorkload, callsWorkload],
   ...[queueWorkload, fifoQueueWorkload, logWorkload, idempotencyWorkload, jobQueueWorkload, watchWorkload],
+  requestsWorkload,
 ];
 
 let userWorkloads: readonly Workload[] = [];
@@ -80,10 +82,13 @@ export const requiredOperations = ({ operations, optional, ...workload }: Worklo
   operationNames({ ...workload, operations: operations.filter((f) => !optional?.includes(f)) });
 
 /** The workloads that a system supports, in catalogue order, except `onRequest` ones and those beyond a known limit. */
-export const workloadsFor = (system: Pick<System, 'operations' | 'knownLimits' | 'options'>): readonly Workload[] =>
+export const workloadsFor = (
+  system: Pick<System, 'operations' | 'knownLimits' | 'options' | 'application'>,
+): readonly Workload[] =>
   workloads.filter(
     (workload) =>
       workload.onRequest !== true &&
+      (workload !== requestsWorkload || system.application !== undefined) &&
       requiredOperations(workload).every((name) => Object.hasOwn(system.operations, name)) &&
       exceededLimit(system, { workload: workload.name, faults: [], options: {} }) === undefined,
   );

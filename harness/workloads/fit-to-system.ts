@@ -3,6 +3,7 @@ import { UsageError } from '../support/errors.ts';
 import { operationNames, requiredOperations } from './catalogue.ts';
 import { without } from './generator/combinators.ts';
 import { withJobGuarantees } from './job-queue.ts';
+import { requestsWorkload, withRequestsOf } from './requests.ts';
 import type { Workload } from './workload.ts';
 
 /** Adapts a workload to the system's operations and guarantees. @throws UsageError if it lacks a required operation */
@@ -13,6 +14,10 @@ export function fitToSystem(
 ): Workload {
   if (workload.maelstrom !== undefined)
     throw new UsageError(`workload '${workload.name}' is for Maelstrom nodes: expected --system maelstrom:PATH`);
+  if (workload === requestsWorkload) {
+    if (system.application !== undefined) return withRequestsOf(workload, system.application);
+    throw new UsageError(`system '${system.name}' has no field 'requests', which workload 'requests' requires`);
+  }
   const supported = withoutUnsupported(system, { ...workload, ...workload.configured?.(options, system) });
   const submitsJobs = supported.operations.includes('job-submit');
   return submitsJobs && system.jobs !== undefined ? withJobGuarantees(supported, system.jobs) : supported;

@@ -13,6 +13,8 @@ export interface HttpRequest {
   readonly text?: string;
   /** The request has no observable effect, so an operation that got no further definitely did not happen. */
   readonly harmless?: boolean;
+  /** Leaves out the default header `content-type: application/json`. */
+  readonly withoutDefaultType?: boolean;
 }
 
 export interface HttpResponse {

@@ -17,8 +17,9 @@ export interface Operation {
  * The kind of object that a key names, where `f` alone is ambiguous: `add` and `read` differ between sets and counters,
  * and a `txn` appends to lists, adds to counters, or by default writes registers. A lease is a lock without a fencing
  * token, together with the data that clients `read` and `write` under it. A feed has keys whose changes can be watched.
+ * A request is one of an application's `requests`.
  */
-export type ObjectKind = 'set' | 'counter' | 'list' | 'lease' | 'feed';
+export type ObjectKind = 'set' | 'counter' | 'list' | 'lease' | 'feed' | 'request';
 
 /** The operation's key in `System.operations`. */
 export const operationName = ({ f, object }: Pick<Operation, 'f' | 'object'>): string =>

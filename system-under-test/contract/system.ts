@@ -1,4 +1,5 @@
 import type { AdminCommand } from './admin.ts';
+import type { Application } from './application.ts';
 import type { DiskHooks, LogOnDisk, NodeClocks } from './clocks-and-disks.ts';
 import type { ComposeProject, InFolder, SshHosts } from './existing-cluster.ts';
 import type { External } from './external.ts';
@@ -35,6 +36,8 @@ export interface System<Connection = unknown> {
   readonly isolation?: string;
   readonly jobs?: JobGuarantees;
   readonly watch?: WatchGuarantees;
+  /** Present if it declares `requests`. It holds the state of one run. */
+  readonly application?: Application;
   readonly health: Health;
   /** Absent if the system does not define how to start its nodes. */
   readonly processes?: NodeProcesses;

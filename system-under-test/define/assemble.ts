@@ -1,6 +1,7 @@
 /** Builds a `System` from a definition, whether it was written in TypeScript or compiled from YAML. */
 import type { NodeProcesses } from '../contract/nodes.ts';
 import type { System } from '../contract/system.ts';
+import { compileApplication } from './application/application.ts';
 import { Compiler } from './compiler.ts';
 import type { Setting } from './defined-operation.ts';
 import { compileProcesses, type Globals, withOptions } from './defined-processes.ts';
@@ -28,15 +29,29 @@ export function assemble(
   ]);
   const processesFor = compileProcesses(definition, declared, compiler);
   const clientsFor = compileClients(compiler);
+  const applicationFor = compileApplication(definition, compiler);
   const inFolder = directory === undefined ? {} : { folder: directory };
 
   function systemOf(setting: Setting): System {
     const globals = { options: setting.options, secrets };
     const { processes, topology } = processesFor(globals);
     const { processes: more, ...clients } = clientsFor(setting, globals);
-    return {
+    const { operations, setUp, application } = applicationFor(
+      globals,
+      setting.scope,
+      (text) => system.redact?.(text) ?? text,
+    );
+    const system: System = {
       ...{ name, summary, options, bugs: [] },
       ...clients,
+      operations: { ...clients.operations, ...operations },
+      ...(application && { application }),
+      ...(setUp && {
+        async setUp(context) {
+          await clients.setUp?.(context);
+          await setUp(context);
+        },
+      }),
       ...(processes && { processes: { ...processes, ...more } }),
       ...(topology && { topology, health: healthWithRoles(clients.health, topology), ...echoProbe }),
       ...(bootstrap && { bootstrap: withOptions(bootstrap, globals) }),
@@ -48,6 +63,7 @@ export function assemble(
       placeOf: (field) => source.placeOf(field),
       configured: (given, scope = '') => systemOf({ options: { ...setting.options, ...given }, scope }),
     };
+    return system;
   }
 
   const defaults = Object.entries(options).map(([option, declaration]) => [option, declaration.default]);

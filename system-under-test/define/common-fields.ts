@@ -16,13 +16,18 @@ export const templates = z.record(z.string(), template);
 /** `parseDurationMs` converts it. */
 export const duration = z.string(expectedDuration).regex(durationPattern, expectedDuration);
 
-export const request = fields({
+export const requestFields = {
   method: z.enum(methods).default('GET'),
   path: template.regex(/^\//, 'a path must start with /').describe('including the query'),
   headers: templates.optional(),
   body: z.json().optional().describe('sent as JSON; a value that is a single {{expression}} keeps its type'),
   text: template.optional().describe('sent unchanged, instead of a body'),
-}).refine(({ body, text }) => body === undefined || text === undefined, 'expected either body or text, not both');
+};
+
+export const request = fields(requestFields).refine(
+  ({ body, text }) => body === undefined || text === undefined,
+  'expected either body or text, not both',
+);
 
 export const nodeCommand = z
   .array(template)
@@ -30,6 +35,33 @@ export const nodeCommand = z
   .describe('program and arguments of one node; an expression may return a list of arguments, or none');
 
 export const install = z.string().optional().describe('shell command that installs the program in a Debian container');
+
+const mockRoute = fields({
+  method: z.enum(methods).default('GET'),
+  path: z
+    .string()
+    .regex(/^\/[^?#{}*]*$/, 'expected a path without a query or a template, as in /charges or /charges/:id')
+    .describe('a segment such as :id matches any value, which templates use as params.id'),
+  status: z.int().min(200).max(599).default(200),
+  body: z.json().optional().describe('the response; templates can use call, params, query, headers and body'),
+  idempotencyKey: z
+    .string()
+    .regex(/^[\w-]+$/, 'expected the name of a header, such as Idempotency-Key')
+    .optional()
+    .describe('name of a header; a request that repeats its value gets the first response and is not a new call'),
+  delay: duration.optional().describe('time between recording a call and responding'),
+  webhook: fields({
+    to: z.string().describe('the role that receives it'),
+    method: z.enum(methods).default('POST'),
+    path: template.regex(/^\//, 'a path must start with /'),
+    headers: templates.optional(),
+    body: z.json().optional().describe('sent as JSON; templates can also use response'),
+  })
+    .optional()
+    .describe('sent after each call, and retried until it gets a 2xx'),
+});
+
+export type MockRoute = z.output<typeof mockRoute>;
 
 export const roleFields = {
   command: nodeCommand.optional(),
@@ -53,6 +85,10 @@ export const roleFields = {
     .describe(
       'roles that these nodes connect to, at {{urls.ROLE}} or {{addresses.ROLE[0]}}; they start first and must be ready',
     ),
+  mock: z
+    .record(z.string(), mockRoute)
+    .optional()
+    .describe('instead of command: the routes of a mock of an outside HTTP API, by name'),
   once: z
     .boolean()
     .optional()

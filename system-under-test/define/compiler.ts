@@ -6,7 +6,10 @@ import type { Expression, RequestTemplate } from './common-fields.ts';
 import type { Field, Source } from './source.ts';
 import { transact } from './transact.ts';
 
-export type Context = Readonly<Record<string, unknown>>;
+/** Under this key, a context has further functions for its expressions, such as `$randomInt`. */
+export const functionsKey = Symbol('functions');
+
+export type Context = Readonly<Record<string, unknown>> & { readonly [functionsKey]?: object };
 /**
  * Thrown if a request cannot be built, so nothing was sent. The message has the reason and the location in the file.
  */
@@ -28,6 +31,10 @@ export class Compiler {
 
   placeOf(field: Field): string {
     return this.#source.placeOf(field);
+  }
+
+  error(field: Field, what: string): Error {
+    return this.#source.error(field, what);
   }
 
   /** The expression as JSONata, in parentheses. @throws FileError */
@@ -112,13 +119,13 @@ export class Compiler {
   #text(field: Field, given: string, known: readonly string[], slots: string[], places: Field[]): Part {
     const slotOf = (expression: string): number => {
       const source = this.source(field, expression.trim(), known);
-      if (!slots.includes(source)) {
+      if (!slots.includes(source) || randomCall.test(source)) {
         slots.push(source);
         places.push(field);
       }
-      return slots.indexOf(source);
+      return slots.lastIndexOf(source);
     };
-    const whole = /^\{\{((?:(?!\{\{).)*)\}\}$/s.exec(given.trim())?.[1];
+    const whole = wholeTemplate.exec(given.trim())?.[1];
     if (whole !== undefined) {
       const slot = slotOf(whole);
       return (values) => values[slot];
@@ -127,6 +134,20 @@ export class Compiler {
     return (values) => pieces.map((piece) => (typeof piece === 'string' ? piece : inText(values[piece]))).join('');
   }
 }
+
+/** Each occurrence has its own value. */
+const randomCall = /\$(random|randomInt|pick|uuid)\b/;
+
+/** The top-level names that the valid templates in `given` reference. */
+export function namesInTemplates(given: unknown): readonly string[] {
+  if (typeof given === 'object' && given !== null) return Object.values(given).flatMap(namesInTemplates);
+  if (typeof given !== 'string') return [];
+  const whole = wholeTemplate.exec(given.trim())?.[1];
+  const expressions = whole === undefined ? Array.from(given.matchAll(/\{\{(.*?)\}\}/gs), ([, one]) => one!) : [whole];
+  return expressions.flatMap((expression) => referencedNames(jsonata(expression).ast()));
+}
+
+const wholeTemplate = /^\{\{((?:(?!\{\{).)*)\}\}$/s;
 
 export const responseNames = ['status', 'headers', 'body'];
 
@@ -177,15 +198,15 @@ const helpers: Readonly<Record<string, (given: unknown, more: unknown) => unknow
   transact: (ops, held) => transact(ops as readonly MicroOperation[], held as Readonly<Record<string, Json>>),
 };
 
-export function program(source: string): Program<unknown> {
-  const expression = jsonata(source);
+export function program(source: string, timeoutMs?: number): Program<unknown> {
+  const expression = jsonata(source, timeoutMs === undefined ? undefined : { timeout: timeoutMs });
   for (const [name, help] of Object.entries(helpers))
     expression.registerFunction(name, (given: unknown, more: unknown) =>
       given === undefined ? undefined : help(given, more),
     );
   return async (context) => {
     try {
-      return await expression.evaluate(context);
+      return await expression.evaluate(context, context[functionsKey]);
     } catch (error) {
       // biome-ignore lint/style/useErrorCause: JSONata's error holds the operands, which may be secrets
       throw new EvaluationError(reasonOf(error), (error as { readonly position?: number }).position ?? 0);

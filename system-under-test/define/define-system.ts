@@ -5,10 +5,10 @@ import { clientSide } from './client-side.ts';
 import type { ClientSlot } from './client-slot.ts';
 import type { Setting } from './defined-operation.ts';
 import type { DefinedSystem } from './defined-system.ts';
-import type { Awaitable, ExternalNodes, SystemDefinition } from './definition.ts';
+import type { ApplicationDefinition, Awaitable, ExternalNodes, SystemDefinition } from './definition.ts';
 import { echoProbe } from './roles.ts';
 import type { Field, Source } from './source.ts';
-import { validDefinition } from './validate-definition.ts';
+import { hasOwnClient, validDefinition } from './validate-definition.ts';
 
 /**
  * Defines a system to test: how its nodes start, how clients connect, and which operations they support.
@@ -34,7 +34,7 @@ import { validDefinition } from './validate-definition.ts';
  * export default defineConfig({ systems: [store] });
  */
 export function defineSystem<Client, Role extends string = string>(
-  given: SystemDefinition<Client, Role>,
+  given: SystemDefinition<Client, Role> | ApplicationDefinition<Role>,
 ): DefinedSystem {
   const definition = given as SystemDefinition<Client>;
   const source = sourceOf(definition?.name);
@@ -47,9 +47,15 @@ const sourceOf = (name: string): Source => ({
   error: (field, what, options) => new TypeError(`defineSystem, '${name}': ${field.join('.')}: ${what}`, options),
 });
 
+/** As in a system file without `status`, any response shows that a node is ready. */
+const httpOnly: ClientParts = {
+  operations: {},
+  health: { status: ({ http, node }) => http({ method: 'GET', path: '/' }).then(() => ({ id: node })) },
+};
+
 function clientsOf<Client>(definition: SystemDefinition<Client>, setting: Setting): ClientParts {
   const { setUp, onlyLeaderServes, external } = definition;
-  const client = clientSide(definition, setting) as ClientParts;
+  const client = hasOwnClient(definition) ? (clientSide(definition, setting) as ClientParts) : httpOnly;
   return {
     ...client,
     ...(onlyLeaderServes && { health: { ...client.health, servedBy: 'leader', hasLeader: true } }),
@@ -71,7 +77,8 @@ function clientsOf<Client>(definition: SystemDefinition<Client>, setting: Settin
  */
 const definitionFieldOf = (field: Field): Field => {
   const [part, operation] = field;
-  if (part === 'roles') return field;
+  if (part === 'roles' || part === 'requests' || part === 'invariants' || (part === 'setup' && operation !== undefined))
+    return field;
   if ((part === 'operations' || part === 'ownOperations') && operation !== undefined) return [part, operation];
   return part === undefined ? [] : [part === 'setup' ? 'setUp' : part];
 };

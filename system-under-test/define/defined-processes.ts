@@ -4,10 +4,11 @@ import type { Command, NodeLaunch, NodeProcesses } from '../contract/nodes.ts';
 import { peerPortName, type Role, roleOf, type StartedNode, type Topology } from '../contract/topology.ts';
 import { type Compiler, type Context, responseVariables } from './compiler.ts';
 import type { Bootstrap, Launch, RoleLaunch, StartCommand } from './definition.ts';
+import { mockStarter } from './mock/mock-role.ts';
 import { launchInRole, parseEndpoint } from './roles.ts';
 import { compileService, dependencyNames, dependencyVariables } from './services.ts';
 import type { Field } from './source.ts';
-import { guarded } from './uncaught-errors.ts';
+import { userCall } from './uncaught-errors.ts';
 import type { Definition, ValidRole } from './validate-definition.ts';
 
 /** The variables that every template can use. */
@@ -19,10 +20,6 @@ export interface Globals extends Context {
 type FullLaunch = NodeLaunch & Partial<Pick<RoleLaunch, 'urls' | 'services'>>;
 type Starter = (launch: FullLaunch, globals: Globals) => Promise<Command>;
 type RoleHooks = Pick<Role, 'endpoint' | 'isReady' | 'bootstrap' | 'service'>;
-
-/** Runs user code. Uncaught errors of its client libraries reject the call instead of ending the harness. */
-const userCall = <T>(work: () => T | PromiseLike<T>): Promise<T> =>
-  new Promise((resolve, reject) => void guarded(reject, async () => work()).then(resolve, reject));
 
 export const withOptions =
   (bootstrap: Bootstrap, { options }: Globals) =>
@@ -80,7 +77,9 @@ function compileRole(
   const field = ['roles', name];
   const role = roles[name]!;
   const { dependsOn = [], address, bootstrap } = role;
-  const start = starterOf(field, role, dependencyNames(dependsOn, roles), compiler);
+  const start = role.mock
+    ? mockStarter([...field, 'mock'], role.mock, compiler)
+    : starterOf(field, role, dependencyNames(dependsOn, roles), compiler);
   const service = compileService(name, role, compiler);
   const addressIn = typeof address === 'string' ? compiler.template([...field, 'address'], address, []) : address;
   const isReady = readyCheckOf([...field, 'ready'], role, compiler);

@@ -4,6 +4,8 @@ import type { OptionDeclaration } from '../contract/options.ts';
 import type { ServiceKind } from '../contract/service.ts';
 import type { StartedNode } from '../contract/topology.ts';
 import type { WatchGuarantees } from '../contract/watch.ts';
+import type { InvariantDefinition, RequestDefinition, SetupRequest } from './application/definition.ts';
+import type { MockRouteDefinition } from './mock/definition.ts';
 import type { DefinedOperations, OwnOperation } from './operations.ts';
 
 export type Awaitable<T> = T | PromiseLike<T>;
@@ -105,6 +107,8 @@ export interface RoleDefinition<Role extends string = string> {
   readonly count?: number;
   /** The roles that these nodes connect to. They are started first, and must be ready. A cycle starts together. */
   readonly dependsOn?: readonly Role[];
+  /** In place of `start`: the routes of a mock of an outside HTTP API, by name. The mock records its calls. */
+  readonly mock?: Readonly<Record<string, MockRouteDefinition<Role>>>;
   /** True for a migration or a seed script: it must exit with 0 before its dependents start, and gets no faults. */
   readonly once?: boolean;
   /** `0` for workers that do not listen, `2` for a second port for peer traffic. Default: 1. */
@@ -195,14 +199,27 @@ export interface ExternalNodes {
 }
 
 /** The argument of `defineSystem`. One of `start`, `roles`, `compose`, `ssh` and `external` is required. */
-export type SystemDefinition<Client, Role extends string = string> = SystemParts<Client, Role> &
-  (
-    | { readonly start: NonNullable<SystemParts<Client, Role>['start']> }
-    | { readonly roles: object; readonly clientsUse: string }
-    | { readonly compose: ComposeProject }
-    | { readonly ssh: SshHosts }
-    | { readonly external: ExternalNodes }
-  );
+export type SystemDefinition<Client, Role extends string = string> = SystemParts<Client, Role> & Nodes<Client, Role>;
+
+/** The argument of `defineSystem` for an application with `requests`, which needs no client of its own. */
+export type ApplicationDefinition<Role extends string = string> = Omit<SystemParts<never, Role>, ClientField> &
+  Nodes<never, Role> & { readonly requests: object } & { readonly [Field in ClientField]?: never };
+
+export type ClientField =
+  | 'connect'
+  | 'close'
+  | 'status'
+  | 'setUp'
+  | 'operations'
+  | 'ownOperations'
+  | 'onlyLeaderServes';
+
+type Nodes<Client, Role extends string> =
+  | { readonly start: NonNullable<SystemParts<Client, Role>['start']> }
+  | { readonly roles: object; readonly clientsUse: string }
+  | { readonly compose: ComposeProject }
+  | { readonly ssh: SshHosts }
+  | { readonly external: ExternalNodes };
 
 interface SystemParts<Client, Role extends string> {
   /** The name for `--system`: lower-case letters, digits and hyphens. */
@@ -254,6 +271,14 @@ interface SystemParts<Client, Role extends string> {
   readonly setUp?: (client: Client) => unknown;
   /** The supported operations. `faultline workloads` lists the ones that each workload needs. */
   readonly operations: DefinedOperations<Client>;
+  /** The load of an application, by name. With them, `connect` and `operations` are not needed. */
+  readonly requests?: Readonly<Record<string, RequestDefinition>>;
+  /** With `requests`: what must always be true, by name. */
+  readonly invariants?: Readonly<Record<string, InvariantDefinition>>;
+  /** HTTP requests that are sent once, in order, before the load. */
+  readonly setup?: readonly SetupRequest[];
+  /** Headers for `setup`, `requests` and `invariants`. */
+  readonly headers?: Readonly<Record<string, string>>;
   /** Operations for your own workloads, by name. The return value is recorded in the history. */
   readonly ownOperations?: Readonly<Record<string, OwnOperation<Client>>>;
   /**

@@ -14,6 +14,10 @@ export function guarded<T>(onError: ErrorHandler, work: () => T): T {
   return calls.run(onError, work);
 }
 
+/** Runs user code. Uncaught errors of its client libraries reject the call instead of ending the harness. */
+export const userCall = <T>(work: () => T | PromiseLike<T>): Promise<T> =>
+  new Promise((resolve, reject) => void guarded(reject, async () => work()).then(resolve, reject));
+
 /** Passes an error to the call in whose context it occurred. Returns false if there is none. */
 export function attributeToCall(error: Error): boolean {
   const onError = calls.getStore();

@@ -1,7 +1,8 @@
 import { z } from 'zod';
 import type { Topology } from '../contract/topology.ts';
+import { applicationFieldsWithFunctions, type ValidApplication } from './application/fields.ts';
 import { commonFields, roleFields } from './common-fields.ts';
-import type { ExternalNodes, RoleDefinition, SystemDefinition } from './definition.ts';
+import type { ClientField, ExternalNodes, RoleDefinition, SystemDefinition } from './definition.ts';
 import { operationForms } from './operation-forms.ts';
 import { parseEndpoint, RoleError, topologyOf } from './roles.ts';
 import { requireService } from './services.ts';
@@ -22,20 +23,26 @@ const role = mapping({
   bootstrap: code<'bootstrap'>().optional(),
 });
 
-const definitionSchema = z.object({ ...commonFields, roles: z.record(z.string(), role).optional() });
+const definitionSchema = z.object({
+  ...commonFields,
+  ...applicationFieldsWithFunctions,
+  roles: z.record(z.string(), role).optional(),
+});
 
 export type ValidRole = z.output<typeof role>;
 
-type ClientField = 'connect' | 'close' | 'status' | 'setUp' | 'operations' | 'ownOperations' | 'onlyLeaderServes';
-
 /** A valid definition without its clients. A system file compiles to this too. */
-export type Definition = Omit<SystemDefinition<unknown>, ClientField | 'summary' | 'start' | 'roles' | 'external'> & {
-  readonly summary: string;
-  readonly start?:
-    | SystemDefinition<unknown>['start']
-    | (Pick<ValidRole, 'command' | 'environment'> & { readonly ports: readonly string[] });
-  readonly roles?: Readonly<Record<string, ValidRole>>;
-};
+export type Definition = Omit<
+  SystemDefinition<unknown>,
+  ClientField | keyof ValidApplication | 'summary' | 'start' | 'roles' | 'external'
+> &
+  ValidApplication & {
+    readonly summary: string;
+    readonly start?:
+      | SystemDefinition<unknown>['start']
+      | (Pick<ValidRole, 'command' | 'environment'> & { readonly ports: readonly string[] });
+    readonly roles?: Readonly<Record<string, ValidRole>>;
+  };
 
 const fields = {
   name: "a name for --system, as in 'my-store'",
@@ -51,7 +58,17 @@ const optionalFields = {
   ...{ onlyLeaderServes: true, compose: true, ssh: true, external: true, nodes: true, ports: true },
   ...{ readyWithinMs: true, isolation: true, jobs: true, watch: true, close: true, status: true, setUp: true },
   ...{ ownOperations: true, options: true, probe: true },
+  ...{ headers: true, setup: true, requests: true, invariants: true },
 } satisfies Record<Exclude<keyof SystemDefinition<unknown>, keyof typeof fields>, boolean>;
+
+export const hasOwnClient = <Client>({
+  connect,
+  operations,
+  ownOperations,
+  status,
+  setUp,
+}: SystemDefinition<Client>): boolean =>
+  [connect, operations, ownOperations, status, setUp].some((part) => part !== undefined);
 
 const withoutStart = ['roles', 'compose', 'ssh', 'external'];
 
@@ -62,9 +79,13 @@ export function validDefinition<Client>(definition: SystemDefinition<Client>, so
   for (const field of Object.keys(fields) as (keyof typeof fields)[]) {
     if (field === 'start' && given?.start === undefined && withoutStart.some((other) => given?.[other] !== undefined))
       continue;
+    // An application needs no client of its own.
+    if ((field === 'connect' || field === 'operations') && given?.requests !== undefined && !hasOwnClient(definition))
+      continue;
     if (typeof given?.[field] !== kinds[field] || given[field] === null)
       throw new TypeError(`${system}: '${field}' must be ${fields[field]}`);
   }
+  if (typeof given.setup === 'function') throw new TypeError(`${system}: unknown field 'setup': did you mean 'setUp'?`);
   const known = Object.keys({ ...fields, ...optionalFields });
   for (const field of Object.keys(given).filter((name) => !known.includes(name))) {
     const meant = known.find((name) => name.toLowerCase() === field.toLowerCase() && !Object.hasOwn(given, name));
@@ -76,14 +97,14 @@ export function validDefinition<Client>(definition: SystemDefinition<Client>, so
   if (definition.nodes !== undefined && !(Number.isInteger(definition.nodes) && definition.nodes >= 1))
     throw new TypeError(`${system}: 'nodes' must be a whole number, as in nodes: 1 for a standalone server`);
   requireExternal(definition.external, system);
-  for (const [name, call] of Object.entries(definition.operations)) {
+  for (const [name, call] of Object.entries(definition.operations ?? {})) {
     if (!Object.hasOwn(operationForms, name))
       throw new TypeError(`${system}: unknown operation '${name}'; known: ${Object.keys(operationForms).join(', ')}`);
     if (typeof call !== 'function') throw new TypeError(`${system}: operation '${name}' must be a function`);
   }
   for (const [name, call] of Object.entries(definition.ownOperations ?? {})) {
     if (typeof call !== 'function') throw new TypeError(`${system}: own operation '${name}' must be a function`);
-    if (Object.hasOwn(definition.operations, name))
+    if (Object.hasOwn(definition.operations ?? {}, name))
       warnOnce(`${system}: '${name}' is in both 'operations' and 'ownOperations'; remove one of the two`);
   }
   const { summary = 'defined in TypeScript' } = definition;
@@ -105,7 +126,7 @@ export function declaredTopology(definition: Definition, source: Source): Topolo
   try {
     for (const [name, role] of Object.entries(roles)) {
       requireService(name, role, clientsUse);
-      if (role.service === undefined) requireStart(name, role);
+      if ((role.service ?? role.mock) === undefined) requireStart(name, role);
     }
     return topologyOf(roles, clientsUse);
   } catch (error) {

@@ -60,7 +60,11 @@ function coverageVerdict({ run, verdict, workload }: StoredEvidence, history: Hi
     interrupted: unfinished ?? missing('completed'),
   });
   // Only the run knew the names of the requests.
-  if (workload.object === 'request') checks.push(...(verdict?.vacuity.filter(({ name }) => name.startsWith('enough ')) ?? []), ...requestCoverage(history, []));
+  if (workload.object === 'request')
+    checks.push(
+      ...(verdict?.vacuity.filter(({ name }) => name.startsWith('enough ')) ?? []),
+      ...requestCoverage(history, []),
+    );
   const why = missingCoverage(checks) ?? failedFinalOperations(history, workload);
   return why === undefined ? pass : undecided(why);
 }

@@ -32,7 +32,9 @@ function unknownOperation(workload: Workload, history: History): string | undefi
   return `workload '${workload.name}' has no operation ${found}, found at index ${history.index(op)}`;
 }
 
-function missingOperation({ operations, optional = [] }: Workload, history: History): string | undefined {
+function missingOperation({ object, optional = [], ...workload }: Workload, history: History): string | undefined {
+  const operations =
+    object === 'request' ? Array.from(new Set(history.f), (f) => history.names.get(f)) : workload.operations;
   const succeeded = new Set(history.f.filter((_, op) => history.outcome[op] === OK));
   const missing = operations.find((f) => !optional.includes(f) && !succeeded.has(history.names.find(f)));
   return missing && `no ${missing} operation succeeded`;

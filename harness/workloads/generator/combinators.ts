@@ -125,11 +125,23 @@ export function stagger(perSecond: number, inner: Generator, dueNs?: number): Ge
       if (next.kind === 'done') return done;
       if (next.kind === 'wait') return withRest(next, stagger(perSecond, next.rest, dueNs));
       const gapNs = (exponential(context.random) * nsPerSecond) / perSecond;
-      return withRest(next, stagger(perSecond, next.rest, due + gapNs));
+      const rest = next.isPaired
+        ? withoutGap(perSecond, next.rest, due + gapNs)
+        : stagger(perSecond, next.rest, due + gapNs);
+      return withRest(next, rest);
     },
     update: (completed) => stagger(perSecond, inner.update(completed), dueNs),
   };
 }
+
+/** Emits one operation at once. Its gap is made up for afterwards, so that the rate stays the same. */
+const withoutGap = (perSecond: number, inner: Generator, dueNs: number): Generator => ({
+  next(context) {
+    const next = inner.next(context);
+    return next.kind === 'done' ? done : withRest(next, stagger(perSecond, next.rest, dueNs + nsPerSecond / perSecond));
+  },
+  update: (completed) => withoutGap(perSecond, inner.update(completed), dueNs),
+});
 
 /** Ends after this many operations. */
 export function limit(operations: number, inner: Generator): Generator {

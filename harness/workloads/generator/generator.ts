@@ -58,6 +58,8 @@ export type Next =
       readonly operation: ClientOperation;
       /** The worker gets a new client first. */
       readonly isNewClient?: true;
+      /** The next operation should start at the same time. @internal */
+      readonly isPaired?: true;
       readonly rest: Generator;
     }
   /** Call `next` again at `untilNs`, or after the next completion if that is sooner or `untilNs` is absent. */

@@ -111,6 +111,7 @@ interface BoundFile {
 const httpOnlyFields = [
   'status',
   'setup',
+  'requests',
   'members',
   'clock',
   'tls',
@@ -138,7 +139,6 @@ function partsOf(file: BoundFile, setting: Setting, globals: Context): ClientPar
     ...clientsIn(file, setting, globals),
     processes: processesOf(file, globals),
     ...(binding.external === undefined ? {} : { external: externalOf(file, binding.external.urls, globals) }),
-    ...(compiled.setup.length === 0 ? {} : { setUp: (context) => setUp(compiled.setup, globals, context) }),
     ...(members === undefined ? {} : { members: membersOf(members, globals) }),
     ...(clock === undefined ? {} : { clocks: clocksOf(clock, globals) }),
     linkProbe(nonce) {
@@ -267,15 +267,6 @@ const externalOf = ({ compiled, folder }: BoundFile, urls: readonly string[], gl
   hooks: Object.keys(compiled.hooks) as HookName[],
   hook: async (name, about) => String(await compiled.hooks[name]!({ ...about, ...globals })),
 });
-
-/** Status 409 counts as success, because the resource already exists. */
-async function setUp(requests: CompiledBinding['setup'], globals: Context, { http }: NodeContext): Promise<void> {
-  for (const request of await Promise.all(requests.map((one) => one(globals)))) {
-    const { status, body, text } = await http(request);
-    if (status < 400 || status === 409) continue;
-    throw new Error(`${request.method} ${request.path}: HTTP ${status} ${JSON.stringify(body ?? text)}`);
-  }
-}
 
 function membersOf(compiled: NonNullable<CompiledBinding['members']>, globals: Context): Members {
   const { request, voters, remove, add, transfer } = compiled;

@@ -62,7 +62,6 @@ export interface CompiledBinding {
       })
     | undefined;
   readonly clock: { readonly request: Program<HttpRequest>; readonly milliseconds: Program<unknown> } | undefined;
-  readonly setup: readonly Program<HttpRequest>[];
   readonly operations: ReadonlyMap<OperationName, readonly CompiledStep[]>;
   readonly watch: CompiledWatch | undefined;
   readonly ownOperations: ReadonlyMap<string, readonly CompiledStep[]>;
@@ -106,7 +105,6 @@ export function compileBinding(yaml: LocatedYaml, binding: Binding, compiler: Co
       request: requestAt(['clock', 'request'], clock.request, []),
       milliseconds: compiler.onResponse(['clock', 'milliseconds'], clock.milliseconds),
     },
-    setup: binding.setup.map((request, at) => requestAt(['setup', at], request, [])),
     operations: new Map(
       Object.entries(operations).map(([name, given]) => [
         name as OperationName,

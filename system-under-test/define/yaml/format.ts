@@ -7,6 +7,7 @@ import { z } from 'zod';
 import type { HookName } from '../../contract/external.ts';
 import { streamFormats } from '../../contract/http.ts';
 import type { Json } from '../../contract/json.ts';
+import { applicationFields } from '../application/fields.ts';
 import {
   commonFields,
   duration,
@@ -232,7 +233,7 @@ export const bindingSchema = fields({
   tls: fields({ ca: z.string().optional(), certificate: z.string().optional(), key: z.string().optional() })
     .optional()
     .describe('for HTTPS: paths of PEM files, relative to this file'),
-  headers: templates.default({}).describe('sent with every request'),
+  ...applicationFields,
   status: fields({
     request,
     ready: expression.default('status = 200').describe('whether the node serves clients'),
@@ -261,10 +262,6 @@ export const bindingSchema = fields({
     .describe(
       'the request that reads the clock of a node; in containers, clock faults then change its wall clock (libfaketime)',
     ),
-  setup: z
-    .array(request)
-    .default([])
-    .describe('sent once to the leader, in order, before clients start; status 409 means that it was done already'),
   probe: fields({ send: z.string(), expect: z.string() })
     .optional()
     .describe('bytes to send to the peer port, and the expected response; default: any response to an HTTP request'),

@@ -132,6 +132,7 @@ function emptyValue(object: Operation['object']): Json {
       return 0;
     case 'lease':
     case 'feed':
+    case 'request':
     case undefined:
       return null;
   }

@@ -43,8 +43,16 @@ defineWorkload({ name: 'unjudged', operations: ['read'], load: () => undefined a
 // @ts-expect-error: a fault needs `holds`
 defineFault({ name: 'unmeasured', summary: 'nobody sees it', inject: start, heal: start });
 
-// @ts-expect-error: a run needs a workload
-export const idle = () => run({ system: 'raft-kv' });
+// @ts-expect-error: a system needs operations or requests
+defineSystem({ name: 'idle', start });
+
+const application = defineSystem({
+  name: 'application',
+  start,
+  requests: { book: ({ http, randomInt }) => http({ method: 'POST', path: `/seats/${randomInt(1, 9)}` }) },
+  invariants: { 'no seat is sold twice': async ({ http }) => (await http({ path: '/twice' })).body },
+});
+export const withoutWorkload = () => run({ system: application });
 
 /** As another version of fast-check declares it. */
 declare class ForeignArbitrary<Value> {

@@ -1,0 +1,64 @@
+/** The harness's own connections to the databases, mocks and servers of an application. They bypass the faults on links. */
+import type { StateReaders } from '../../system-under-test/contract/application.ts';
+import type { HttpRequest, HttpResponse } from '../../system-under-test/contract/http.ts';
+import type { Json } from '../../system-under-test/contract/json.ts';
+import type { Database, MockCall } from '../../system-under-test/contract/role-state.ts';
+import { clientNodes, type Endpoint, type Role, type Topology } from '../../system-under-test/contract/topology.ts';
+import { RequestContext } from '../client/request-context.ts';
+import { sendOnce } from '../client/send-once.ts';
+import type { RunningCluster } from '../environments/environment.ts';
+import type { Time } from '../support/time.ts';
+
+const timeoutMs = 5000;
+
+export interface OpenReaders extends StateReaders {
+  close(): Promise<void>;
+}
+
+export function openReaders(topology: Topology | undefined, running: RunningCluster, time: Time): OpenReaders {
+  const transport = running.transport();
+  const nodes = clientNodes(topology, running.cluster.nodes);
+  const databases = new Map<string, Promise<Database>>();
+  let requests = 0;
+
+  const roleNamed = (name: string): Role => topology!.roles.find((role) => role.name === name)!;
+
+  async function endpointOf({ nodes: [node], endpoint }: Role): Promise<Endpoint> {
+    const found = (await endpoint?.()) ?? running.cluster.addressOf?.(node!);
+    if (found === undefined) throw new Error(`${node} is down`);
+    return found;
+  }
+
+  const close = (database: Promise<Database>): Promise<void> =>
+    database.then((open) => open.close()).catch(() => undefined);
+
+  async function query(name: string, statement: string, parameters?: readonly Json[]): Promise<Json> {
+    const role = roleNamed(name);
+    const database = databases.get(name) ?? endpointOf(role).then((endpoint) => role.connect!(endpoint));
+    databases.set(name, database);
+    try {
+      return await (await database).query(statement, parameters);
+    } catch (error) {
+      if (databases.get(name) === database) databases.delete(name);
+      void close(database);
+      throw error;
+    }
+  }
+
+  function http(request: HttpRequest): Promise<HttpResponse> {
+    const node = nodes[requests++ % nodes.length]!;
+    return new RequestContext({ node, nodes, transport, time, timeoutMs }).http(request);
+  }
+
+  async function calls(name: string): Promise<readonly MockCall[]> {
+    const role = roleNamed(name);
+    return role.recordedCalls!(await endpointOf(role), sendOnce);
+  }
+
+  return {
+    ...{ query, http, calls },
+    async close() {
+      await Promise.all([transport.close(), ...Array.from(databases.values(), close)]);
+    },
+  };
+}

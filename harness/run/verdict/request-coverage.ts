@@ -1,0 +1,44 @@
+/** Whether the requests of an application did enough for a pass. A refusal shows that it runs, but changes nothing. */
+import { FAILED, type History, OK } from '../../../checkers/history/history.ts';
+import { isHttpError } from '../../../system-under-test/contract/application.ts';
+import type { CoverageCheck } from '../../store/run-record.ts';
+import { count } from '../../support/format.ts';
+import { errorText } from './frequent-errors.ts';
+
+/** With fewer refusals, a request that succeeds only now and then may have failed by chance. */
+const minRefusals = 50;
+
+export function requestCoverage(history: History, names: readonly string[]): CoverageCheck[] {
+  const all = Array.from({ length: history.length }, (_, op) => op);
+  const inPhase = (phase: string): number[] => all.filter((op) => history.phase(op) === phase);
+  const load = inPhase('load');
+  return [...unanswered(history, inPhase('final')), ...names.flatMap((name) => exhausted(history, load, name))];
+}
+
+const isRefused = (history: History, op: number): boolean =>
+  history.outcome[op] === FAILED && isHttpError(history.error(op));
+
+function unanswered(history: History, final: readonly number[]): CoverageCheck[] {
+  const operations = final.map((op) => history.operation(op));
+  const silent = [...Map.groupBy(operations, ({ f, node }) => `${f} ${node}`).values()].find(
+    (tries) => !tries.some(({ op }) => history.outcome[op] === OK || isRefused(history, op)),
+  );
+  if (silent === undefined) return [];
+  const { f, node, error } = silent.at(-1)!;
+  const what = `after the load, ${node} neither accepted nor refused ${f} in ${silent.length} tries: ${errorText(error)}`;
+  return [{ name: 'answered', ok: false, what }];
+}
+
+/** Finds a request that used up its data, such as the seats of a show, in the first half of the load. */
+function exhausted(history: History, load: readonly number[], name: string): CoverageCheck[] {
+  const id = history.names.find(name);
+  const own = load.filter((op) => history.f[op] === id);
+  const lastOk = own.findLastIndex((op) => history.outcome[op] === OK);
+  const refusals = own.slice(lastOk + 1).filter((op) => isRefused(history, op)).length;
+  if (lastOk === -1 || lastOk >= own.length / 2 || refusals < minRefusals) return [];
+  const seconds = ((history.completedNs[own[lastOk]!]! - history.invokedNs[load[0]!]!) / 1e9).toFixed(1);
+  const what =
+    `${name} last succeeded ${seconds} s into the load, and was then refused ${count(refusals)} times; ` +
+    'add a request that creates new data for it';
+  return [{ name: `most ${name}`, ok: true, weak: true, what }];
+}

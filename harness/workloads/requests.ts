@@ -1,0 +1,138 @@
+/** The load of an ordinary application: the `requests` of its system file. */
+import { invariants } from '../../checkers/properties/applications/invariants.ts';
+import {
+  type Application,
+  type DeclaredRequest,
+  isHttpError,
+  type RequestChoice,
+} from '../../system-under-test/contract/application.ts';
+import { integer, type Random } from '../support/random.ts';
+import { nsPerMs } from '../support/time.ts';
+import { list } from './generator/combinators.ts';
+import type { ClientOperation, Completed, Generator, Next } from './generator/generator.ts';
+import type { Workload } from './workload.ts';
+
+export const requestsWorkload: Workload = {
+  name: 'requests',
+  summary: "an application's own requests, checked by its invariants",
+  operations: [],
+  object: 'request',
+  clients: 'in-process',
+  roaming: true,
+  sessions: false,
+  attempts: 1,
+  timeoutMs: 5000,
+  finalIsLoad: true,
+  load: () => list([]),
+  final: () => list([]),
+  checkers: () => [invariants()],
+};
+
+export const withRequestsOf = (workload: Workload, { requests }: Application): Workload => ({
+  ...workload,
+  operations: requests.map(({ name }) => name),
+  load: () => load({ requests, succeeded: [], due: [] }),
+  final: (nodes) =>
+    untilAnswered(nodes.flatMap((node) => requests.map(({ name: f }) => ({ f, node, tries: 0, dueNs: 0 })))),
+});
+
+/** The application accepted or refused the request. */
+export const isAnswered = ({ type, error }: { readonly type: string; readonly error?: unknown }): boolean =>
+  type === 'ok' || (type === 'fail' && isHttpError(error));
+
+/** Two requests rarely meet by chance, so this share of them starts together with another one on the same data. */
+const pairChance = 0.25;
+
+interface LoadState {
+  readonly requests: readonly DeclaredRequest[];
+  readonly succeeded: readonly string[];
+  /** Retries, and the second request of a pair. */
+  readonly due: readonly ClientOperation[];
+}
+
+const newSeed = (random: Random): number => integer(random, 0, 2 ** 32) * 2 ** 20 + integer(random, 0, 2 ** 20);
+
+function load(state: LoadState): Generator {
+  const { requests, succeeded, due } = state;
+  return {
+    next({ free, random }): Next {
+      const step = { kind: 'operation', worker: free[0]! } as const;
+      const [first, ...later] = due;
+      if (first !== undefined) return { ...step, operation: first, rest: load({ ...state, due: later }) };
+      const possible = requests.filter(({ needs }) => needs.every((name) => succeeded.includes(name)));
+      const [f, seed] = [choose(random, possible), newSeed(random)];
+      if (free.length < 2 || random() >= pairChance) return { ...step, operation: { f, value: { seed } }, rest: this };
+      const second = {
+        f: random() < 0.5 ? f : choose(random, possible),
+        value: { seed: newSeed(random), group: seed },
+      };
+      return {
+        ...step,
+        operation: { f, value: { seed, group: seed } },
+        isPaired: true,
+        rest: load({ ...state, due: [second] }),
+      };
+    },
+    update(completed: Completed) {
+      const { f, value } = completed.operation;
+      if (completed.type === 'ok')
+        return succeeded.includes(f) ? this : load({ ...state, succeeded: [...succeeded, f] });
+      const { retry = 0, ...choice } = value as RequestChoice;
+      if (isAnswered(completed) || retry >= requests.find(({ name }) => name === f)!.retries) return this;
+      return load({ ...state, due: [...due, { f, value: { ...choice, retry: retry + 1 } }] });
+    },
+  };
+}
+
+function choose(random: Random, requests: readonly DeclaredRequest[]): string {
+  let left = random() * requests.reduce((sum, { weight }) => sum + weight, 0);
+  for (const { name, weight } of requests) {
+    left -= weight;
+    if (left < 0) return name;
+  }
+  return requests.at(-1)!.name;
+}
+
+interface Unanswered {
+  readonly f: string;
+  readonly node: string;
+  readonly tries: number;
+  /** Infinite while it is in flight. */
+  readonly dueNs: number;
+  readonly startedNs?: number;
+}
+
+const maxFinalTries = 40;
+const finalRestMs = 250;
+
+/** Sends each kind of request to each node until it is answered, which shows that the application has recovered. */
+function untilAnswered(open: readonly Unanswered[]): Generator {
+  return {
+    next({ free, nowNs, random }): Next {
+      if (open.length === 0) return { kind: 'done' };
+      const one = open.find(({ dueNs }) => dueNs <= nowNs);
+      if (one === undefined) {
+        const untilNs = Math.min(...open.map(({ dueNs }) => dueNs));
+        return { kind: 'wait', rest: this, ...(Number.isFinite(untilNs) && { untilNs }) };
+      }
+      const sent = { ...one, tries: one.tries + 1, dueNs: Number.POSITIVE_INFINITY, startedNs: nowNs };
+      const operation = { f: one.f, node: one.node, value: { seed: newSeed(random) } };
+      return {
+        kind: 'operation',
+        worker: free[0]!,
+        operation,
+        rest: untilAnswered(open.with(open.indexOf(one), sent)),
+      };
+    },
+    update(completed) {
+      const { f, node } = completed.operation;
+      return untilAnswered(
+        open.flatMap((one) => {
+          if (one.f !== f || one.node !== node) return [one];
+          const isOver = isAnswered(completed) || one.tries >= maxFinalTries;
+          return isOver ? [] : [{ ...one, dueNs: one.startedNs! + finalRestMs * nsPerMs }];
+        }),
+      );
+    },
+  };
+}

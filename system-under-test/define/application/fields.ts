@@ -1,0 +1,127 @@
+/** The schemas of `setup`, `requests` and `invariants`. */
+import { z } from 'zod';
+import { duration, expression, requestFields, template, templates } from '../common-fields.ts';
+import { fields } from '../source.ts';
+import type { InvariantTools, RequestTools } from './definition.ts';
+
+const name = z
+  .string()
+  .regex(/^[a-zA-Z][\w-]*$/, 'a name must start with a letter and contain only letters, digits, - and _');
+
+const client = template.optional().describe('the name of a client with its own cookies, such as alice');
+
+const httpFields = {
+  ...requestFields,
+  form: z
+    .record(z.string(), z.union([template, z.number(), z.boolean()]))
+    .optional()
+    .describe('sent as a URL-encoded form, instead of a body'),
+  client,
+};
+
+const variables = z
+  .record(name, z.json())
+  .optional()
+  .describe('values that the other fields can use by name, as in seat: "{{$randomInt(1, 50)}}"');
+
+const given = (object: object, names: readonly string[]): number =>
+  names.filter((field) => (object as Readonly<Record<string, unknown>>)[field] !== undefined).length;
+
+const hasOneBody = (request: object): boolean => given(request, ['body', 'text', 'form']) <= 1;
+const oneBody = 'expected either body or text or form, not several';
+
+const reason = z.union([z.string(), z.literal(true)]).optional();
+
+const rule = fields({
+  when: expression.default(true).describe('condition on status, headers and body'),
+  ok: z.literal(true).optional().describe('the request succeeded'),
+  failed: reason.describe('the request was refused and had no effect; true, or the reason as plain text'),
+  unknown: reason.describe('the request may have had an effect; true, or the reason as plain text'),
+}).refine((rule) => given(rule, ['ok', 'failed', 'unknown']) === 1, 'a rule needs exactly one of ok, failed, unknown');
+
+const settings = {
+  weight: z.number().positive().default(1).describe('relative frequency'),
+  retries: z.int().min(0).max(100).default(0).describe('how often it is repeated after an unknown outcome'),
+  answers: z
+    .array(rule)
+    .default([])
+    .describe('the first matching rule decides the outcome; by default, 2xx is ok, 4xx failed, and the rest unknown'),
+};
+
+const templatedRequest = fields({ ...httpFields, variables, ...settings }).refine(hasOneBody, oneBody);
+
+const setupRequest = fields({
+  name: name.optional().describe('later requests can use the response, as in {{NAME.body.id}}'),
+  ...httpFields,
+  variables,
+}).refine(hasOneBody, oneBody);
+
+const within = duration.optional().describe('it need only hold this long after the faults have ended, such as 10s');
+
+const sources = ['sql', 'redis', 'request'];
+const conditions = ['holds', 'none', 'unique'];
+
+const declaredInvariant = fields({
+  sql: z
+    .string()
+    .regex(/^(?![^]*\{\{\s*[a-zA-Z$])/, 'SQL is not a template: use a placeholder such as $1, and list parameters')
+    .optional()
+    .describe('a query; without a condition, it must return no rows'),
+  parameters: z.array(z.json()).optional().describe('the values of the placeholders in sql'),
+  redis: z
+    .array(z.union([template, z.number()]))
+    .min(1)
+    .optional()
+    .describe('a Redis command, such as [SMEMBERS, dead]; without a condition, its reply must be empty'),
+  database: z.string().optional().describe('the role to query, if there are several'),
+  request: fields(httpFields).refine(hasOneBody, oneBody).optional().describe('an HTTP request; needs a condition'),
+  holds: z.string().optional().describe('a condition on rows, body, calls.ROLE or responses.NAME that must be true'),
+  none: z.string().optional().describe('an expression that must find nothing'),
+  unique: z.string().optional().describe('an expression that must find no value twice'),
+  within,
+})
+  .refine((it) => given(it, sources) <= 1, `expected at most one of ${sources.join(', ')}`)
+  .refine((it) => given(it, conditions) <= 1, `expected at most one of ${conditions.join(', ')}`)
+  .refine(
+    (it) => given(it, ['sql', 'redis', ...conditions]) > 0,
+    `expected sql or redis, or a condition: ${conditions.join(', ')}`,
+  )
+  .refine((it) => it.parameters === undefined || it.sql !== undefined, 'parameters needs sql');
+
+const isFunction = (value: unknown): boolean => typeof value === 'function';
+const send = z.custom<(tools: RequestTools) => unknown>(isFunction, 'expected a function');
+const check = z.custom<(tools: InvariantTools) => unknown>(isFunction, 'expected a function');
+
+const functionRequest = fields({ send, client, ...settings });
+const functionInvariant = fields({ check, within });
+
+/** Accepts a function, alone or in `field`. Unlike a union, it reports the errors of the form that was meant. */
+const orFunction = <Plain extends z.ZodType, Code extends z.ZodType>(plain: Plain, code: Code, field: string) =>
+  z.unknown().transform((value, context): z.output<Plain> | z.output<Code> => {
+    const whole = isFunction(value) ? { [field]: value } : value;
+    const parsed = (Object.hasOwn(Object(whole), field) ? code : plain).safeParse(whole);
+    if (!parsed.success) context.issues.push(...(parsed.error.issues as z.core.$ZodRawIssue[]));
+    return parsed.data as z.output<Plain>;
+  });
+
+export const applicationFields = {
+  headers: templates.default({}).describe('sent with every request'),
+  setup: z
+    .array(setupRequest)
+    .default([])
+    .describe('sent once to the leader, in order, before clients start; status 409 means that it was done already'),
+  requests: z.record(name, templatedRequest).optional().describe('the load of an application, by name'),
+  invariants: z.record(z.string().min(1), declaredInvariant).optional().describe('what must always be true, by name'),
+};
+
+export const applicationFieldsWithFunctions = {
+  ...applicationFields,
+  requests: z.record(name, orFunction(templatedRequest, functionRequest, 'send')).optional(),
+  invariants: z.record(z.string().min(1), orFunction(declaredInvariant, functionInvariant, 'check')).optional(),
+};
+
+export type ValidApplication = z.output<z.ZodObject<typeof applicationFieldsWithFunctions>>;
+export type ValidRequest = z.output<typeof templatedRequest | typeof functionRequest>;
+export type ValidInvariant = z.output<typeof declaredInvariant | typeof functionInvariant>;
+export type DeclaredInvariant = z.output<typeof declaredInvariant>;
+export type TemplatedRequest = Omit<z.output<typeof setupRequest>, 'name'>;

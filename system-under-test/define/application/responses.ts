@@ -1,0 +1,58 @@
+/** The responses of one run, for later requests and for invariants. */
+import type { AppResponse, InvariantTools } from './definition.ts';
+import type { RandomValues } from './random-values.ts';
+
+type Unanswered = Pick<AppResponse, 'request' | 'variables'>;
+
+/** Later requests choose among this many. With few, concurrent requests often act on the same data. */
+const maxRecent = 8;
+
+export class Responses {
+  /** The responses to the setup, by name. */
+  readonly setup: Record<string, AppResponse> = Object.create(null);
+  readonly #names: readonly string[];
+  readonly #keepsAll: boolean;
+  readonly #all = new Map<string, AppResponse[]>();
+  /** By name, and by name and client. */
+  readonly #recent = new Map<string, AppResponse[]>();
+  /** By name and seed, so that a successful retry can remove its entry. */
+  readonly #unknown = new Map<string, Map<number, Unanswered>>();
+
+  /** `keepsAll`: an invariant may read them. */
+  constructor(names: readonly string[], keepsAll: boolean) {
+    this.#names = names;
+    this.#keepsAll = keepsAll;
+    for (const name of names) {
+      this.#all.set(name, []);
+      this.#unknown.set(name, new Map());
+    }
+  }
+
+  addSuccess(name: string, seed: number, response: AppResponse): void {
+    this.#unknown.get(name)!.delete(seed);
+    if (this.#keepsAll) this.#all.get(name)!.push(response);
+    const { client } = response.request;
+    for (const key of client === undefined ? [name] : [name, `${name} ${client}`])
+      this.#recent.set(key, [...(this.#recent.get(key) ?? []), response].slice(-maxRecent));
+  }
+
+  addUnknown(name: string, seed: number, request: Unanswered): void {
+    if (this.#keepsAll) this.#unknown.get(name)!.set(seed, request);
+  }
+
+  /** Prefers the client's own responses, because it may not be allowed to use the data of others. */
+  pickRecent(name: string, client: string | undefined, { pick }: RandomValues): AppResponse | undefined {
+    const recent = this.#recent.get(`${name} ${client ?? ''}`) ?? this.#recent.get(name);
+    return recent && pick(recent);
+  }
+
+  snapshot(): Pick<InvariantTools, 'responses' | 'unknown'> {
+    const byName = <Entry>(entries: (name: string) => Iterable<Entry>): Record<string, Entry[]> =>
+      Object.fromEntries(this.#names.map((name) => [name, [...entries(name)]]));
+    const ofSetup = Object.entries(this.setup).map(([name, response]) => [name, [response]]);
+    return {
+      responses: { ...Object.fromEntries(ofSetup), ...byName((name) => this.#all.get(name)!) },
+      unknown: byName((name) => this.#unknown.get(name)!.values()),
+    };
+  }
+}
