@@ -17,8 +17,8 @@ export interface Database {
 
 /** A request that a mock received. */
 export interface MockCall {
-  /** The name of the route that matched. Absent if none did. */
-  readonly route?: string;
+  /** The name of the route that matched. A request that matches none has no effect, and is not a call. */
+  readonly route: string;
   readonly method: string;
   /** Includes the query string, if any. */
   readonly path: string;

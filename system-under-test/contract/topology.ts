@@ -70,6 +70,9 @@ export function roleOf(topology: Topology | undefined, node: string): Role | und
   return topology?.roles.find(hasNode) ?? topology?.onceRoles?.find(hasNode);
 }
 
+export const mockRoles = (topology: Topology | undefined): Role[] =>
+  topology?.roles.filter(({ recordedCalls }) => recordedCalls !== undefined) ?? [];
+
 export const onceNodes = (topology: Topology | undefined): string[] =>
   topology?.onceRoles?.flatMap(({ nodes }) => nodes) ?? [];
 

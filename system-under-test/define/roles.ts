@@ -3,6 +3,7 @@ import type { Health, Statuses } from '../contract/health.ts';
 import type { NodeLaunch } from '../contract/nodes.ts';
 import type { System } from '../contract/system.ts';
 import { clientNodes, type Endpoint, peerPortName, type Role, type Topology } from '../contract/topology.ts';
+import { callsReader } from './mock/recorded-calls.ts';
 
 /** A role as declared. */
 interface DeclaredRole {
@@ -13,6 +14,7 @@ interface DeclaredRole {
   readonly ports?: number | undefined;
   readonly peers?: boolean | undefined;
   readonly once?: boolean | undefined;
+  readonly mock?: Readonly<Record<string, { readonly webhook?: { readonly to: string } | undefined }>> | undefined;
   readonly ready?: unknown;
   readonly bootstrap?: unknown;
 }
@@ -28,13 +30,15 @@ export class RoleError extends TypeError {
 }
 
 const maxNodes = 9;
+const withMock = ['mock', 'dependsOn'];
 const notWithOnce = ['address', 'count', 'peers', 'ready', 'bootstrap'] as const;
 /** These have a meaning of their own after the name of a fault. `c1` is a client process. */
 const reservedNames = 'one minority majority leader all clients halves bridge delay hang reset c'.split(' ');
 
 /** @throws RoleError */
-export function topologyOf(declared: Readonly<Record<string, DeclaredRole>>, clientsUse: unknown): Topology {
-  const names = Object.keys(declared);
+export function topologyOf(given: Readonly<Record<string, DeclaredRole>>, clientsUse: unknown): Topology {
+  const names = Object.keys(given);
+  const declared = Object.fromEntries(names.map((name) => [name, withWebhookTargets(name, given)]));
   for (const name of names) requireRole(name, declared[name]!, names, declared);
   const isOnce = (name: string): boolean => declared[name]!.once === true;
   for (const name of names.filter(isOnce)) requireOnce(name, declared);
@@ -49,7 +53,7 @@ export function topologyOf(declared: Readonly<Record<string, DeclaredRole>>, cli
   if (total > maxNodes) throw new RoleError(['roles'], `expected at most ${maxNodes} nodes in all, got ${total}`);
   const startOrder = startOrderOf(declared);
   const all = startOrder.flat().map((name): Role => {
-    const { count = 1, dependsOn = [], ports, peers = false, user } = declared[name]!;
+    const { count = 1, dependsOn = [], ports, peers = false, user, mock } = declared[name]!;
     const nodes = Array.from({ length: count }, (_, at) => `${name}${at + 1}`);
     return {
       ...(user === undefined ? {} : { user }),
@@ -59,6 +63,7 @@ export function topologyOf(declared: Readonly<Record<string, DeclaredRole>>, cli
       listens: ports !== 0 && !isOnce(name),
       hasPeerPort: ports === 2,
       hasPeers: peers,
+      ...(mock && { recordedCalls: callsReader(name) }),
     };
   });
   const onceRoles = all.filter(({ name }) => isOnce(name));
@@ -99,7 +104,9 @@ function chainsFrom(name: string, dependenciesOf: (role: string) => readonly str
 /** Groups the roles that depend on each other. Each group follows its dependencies. */
 function startOrderOf(declared: Readonly<Record<string, DeclaredRole>>): string[][] {
   const names = Object.keys(declared);
-  const awaited = (name: string): readonly string[] => declared[name]!.dependsOn ?? [];
+  const isMock = (name: string): boolean => declared[name]!.mock !== undefined;
+  // A mock retries its webhooks, so it waits for no other role.
+  const awaited = (name: string): readonly string[] => (isMock(name) ? [] : (declared[name]!.dependsOn ?? []));
   const reached = new Map(names.map((name) => [name, chainsFrom(name, awaited)]));
   const groups: string[][] = [];
   const visited = new Set<string>();
@@ -110,8 +117,31 @@ function startOrderOf(declared: Readonly<Record<string, DeclaredRole>>): string[
     group.flatMap(awaited).forEach(visit);
     groups.push(group);
   };
-  names.forEach(visit);
+  [...names.filter(isMock), ...names].forEach(visit);
   return groups;
+}
+
+/** A mock depends on the roles that receive its webhooks. @throws RoleError if the mock is invalid */
+function withWebhookTargets(name: string, declared: Readonly<Record<string, DeclaredRole>>): DeclaredRole {
+  const role = declared[name]!;
+  const { mock, dependsOn = [] } = role;
+  if (mock === undefined) return role;
+  const [misplaced] =
+    Object.entries(role).find(([field, value]) => value !== undefined && !withMock.includes(field)) ?? [];
+  if (misplaced !== undefined)
+    throw new RoleError(['roles', name, misplaced], "this field cannot be combined with 'mock'; remove one of the two");
+  if (Object.keys(mock).length === 0) throw new RoleError(['roles', name, 'mock'], 'expected at least one route');
+  const servers = Object.keys(declared).filter(
+    (one) => one !== name && declared[one]!.ports !== 0 && !declared[one]!.once,
+  );
+  const targets = Object.entries(mock).flatMap(([route, { webhook }]) => {
+    if (webhook === undefined || servers.includes(webhook.to)) return webhook?.to ?? [];
+    throw new RoleError(
+      ['roles', name, 'mock', route, 'webhook', 'to'],
+      `expected another role that has a port (${servers.join(', ') || 'there is none'}), got '${webhook.to}'`,
+    );
+  });
+  return { ...role, dependsOn: [...new Set([...dependsOn, ...targets])] };
 }
 
 /** @throws RoleError */

@@ -23,7 +23,12 @@ import { allLinks } from '../../../nemesis/faults/partition-shapes.ts';
 import type { NodeStatus } from '../../../system-under-test/contract/health.ts';
 import type { Command, NodeLaunch } from '../../../system-under-test/contract/nodes.ts';
 import type { System } from '../../../system-under-test/contract/system.ts';
-import { dependencyAddresses, roleOf, unmanagedNodes } from '../../../system-under-test/contract/topology.ts';
+import {
+  dependencyAddresses,
+  mockRoles,
+  roleOf,
+  unmanagedNodes,
+} from '../../../system-under-test/contract/topology.ts';
 import { type Address, HttpTransport } from '../../client/http-transport.ts';
 import type { Performer } from '../../client/performer.ts';
 import type { Transport } from '../../client/transport.ts';
@@ -86,6 +91,8 @@ export function dockerEnvironment(notify: (line: string) => void): Environment {
         throw new UsageError(
           `containers cannot reach ${service}, which faultline does not start: use --environment local`,
         );
+      const [mock] = mockRoles(requested.system.topology);
+      if (mock !== undefined) throw new UsageError(`role '${mock.name}' is a mock, which needs --environment local`);
       const [once] = requested.system.topology?.onceRoles ?? [];
       if (once !== undefined)
         throw new UsageError(

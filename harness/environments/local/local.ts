@@ -14,11 +14,14 @@ import {
   dependenciesOf,
   dependencyAddresses,
   type Endpoint,
+  mockRoles,
   onceNodes,
   roleOf,
   routesOf,
   unmanagedNodes,
 } from '../../../system-under-test/contract/topology.ts';
+import { readJournal } from '../../../system-under-test/define/mock/journal.ts';
+import { mockNotes } from '../../../system-under-test/define/mock/notes.ts';
 import { type Address, HttpTransport } from '../../client/http-transport.ts';
 import type { Performer } from '../../client/performer.ts';
 import type { Transport } from '../../client/transport.ts';
@@ -109,6 +112,7 @@ export class LocalCluster implements RunningCluster {
   readonly #stopping = new AbortController();
   readonly #livePath: string;
   readonly dataDirectory: string;
+  #mockNotes: readonly string[] = [];
   #clients: LocalClients | undefined;
   #supervisor: SupervisorHandle | undefined;
   #cluster: Cluster | undefined;
@@ -262,6 +266,10 @@ export class LocalCluster implements RunningCluster {
     return this.#assertions.report;
   }
 
+  notes(): readonly string[] {
+    return this.#mockNotes;
+  }
+
   infrastructureError(): string | undefined {
     const exitStatus = this.#stopped === undefined ? this.#supervisor?.exitStatus : undefined;
     return exitStatus === undefined
@@ -289,6 +297,9 @@ export class LocalCluster implements RunningCluster {
     await this.#supervisor?.shutDown();
     // A supervisor that died early has not removed the registry entry.
     rmSync(this.#livePath, { force: true });
+    this.#mockNotes = mockRoles(this.#plan.system.topology).flatMap(({ name, nodes }) =>
+      mockNotes(name, readJournal(join(this.dataDirectory, nodes[0]!))),
+    );
     if (!this.#keepData) removeData(this.dataDirectory, this.#clusterId);
   }
 
