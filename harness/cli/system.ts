@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import type { System } from '../../system-under-test/contract/system.ts';
 import { freshScope, systemNamed } from '../config/systems.ts';
 import { createEnvironment, environmentNamed, environments, requireField } from '../environments/catalogue.ts';
+import { serviceProvider } from '../environments/services/provide.ts';
 import { missingStartMessage } from '../run/plan.ts';
 import { UsageError } from '../support/errors.ts';
 import { exitCodes } from '../support/exit-codes.ts';
@@ -65,7 +66,7 @@ export const system: Command = {
 function inEnvironment(system: System, name: string): Pick<SystemCheck, 'system' | 'compose'> {
   const environment = environmentNamed(name);
   if (environment.field === undefined) {
-    if (system.processes !== undefined) return { system };
+    if (system.processes !== undefined) return { system: serviceProvider(environment)(system) };
     const other = checkable.find(({ field }) => field !== undefined && system[field] !== undefined);
     const instead = other === undefined ? '' : `, or check it with --environment ${other.name}`;
     throw new UsageError(`${missingStartMessage(system)}, which the check requires: add a field 'start'${instead}`);
@@ -81,7 +82,8 @@ async function check(system: System, environment: string, workloadName: string |
   if (system.placeOf === undefined)
     throw new UsageError(`system '${system.name}' is built in; check takes a system of your own`);
   const checked = inEnvironment(system, environment);
-  const workload = workloadName === undefined ? undefined : fitToSystem(checked.system, workloadNamed(workloadName));
+  const name = workloadName ?? (system.application && 'requests');
+  const workload = name === undefined ? undefined : fitToSystem(checked.system, workloadNamed(name));
   const directory = mkdtempSync(join(tmpdir(), 'faultline-system-'));
   const interrupt = onInterrupt();
   let mistakes = 0;

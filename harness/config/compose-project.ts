@@ -2,8 +2,9 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import type { ComposeProject } from '../../system-under-test/contract/existing-cluster.ts';
+import { standardPorts } from '../../system-under-test/contract/service.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
-import type { Role } from '../../system-under-test/contract/topology.ts';
+import { type Role, serviceRoles } from '../../system-under-test/contract/topology.ts';
 import { healthWithRoles } from '../../system-under-test/define/roles.ts';
 import { UsageError, unknownName } from '../support/errors.ts';
 import type { Build } from './compose-builds.ts';
@@ -79,7 +80,8 @@ export function resolveCompose(
       const service = role.services.find(({ name }) => name === node.service)!;
       const port =
         role === served ? (given.port ?? clientPort(service)) : (only(service.published) ?? only(service.exposed));
-      return { ...node, port };
+      const kind = ownRole(system, role.name)?.service?.kind;
+      return { ...node, port: port ?? (kind && standardPorts[kind]) };
     }),
   );
   const jobs = all.filter((service) => service.isOneShot && !chosen.includes(service)).map(({ name }) => name);
@@ -198,17 +200,31 @@ function clientPort({ name, published }: Service): number {
   );
 }
 
-/** Replaces the system's roles. Those of the same name keep their readiness check and their bootstrap. */
+const ownRole = ({ topology }: System, name: string): Role | undefined =>
+  topology?.roles.find((role) => role.name === name) ?? topology?.roles.find((role) => role.name === lettersOf(name));
+
+/** Replaces the system's roles. Those of the same name keep their readiness check, bootstrap and `service`. @throws UsageError */
 export function withComposeRoles(system: System, { roles, clientsUse }: ResolvedCompose): System {
   const own = system.topology?.roles ?? [];
+  const names = roles.map(({ name }) => name);
+  const unmatched = serviceRoles(system.topology).find(({ name }) => !names.includes(name));
+  if (unmatched !== undefined && (system.application?.invariants.length ?? 0) > 0)
+    throw new UsageError(
+      `invariants may query the role '${unmatched.name}', so expected a Compose service of that name among those tested; found ${names.join(', ')}`,
+    );
   const topology = {
     clientsUse,
     roles: roles.map(({ name, nodes, dependsOn }): Role => {
-      const same = own.find((role) => role.name === name) ?? own.find((role) => role.name === lettersOf(name));
+      const same = ownRole(system, name);
       const bootstrap = same?.bootstrap ?? (name === clientsUse ? system.bootstrap : undefined);
       return {
         ...{ name, nodes: nodes.map((node) => node.name), dependsOn },
-        ...{ listens: name === clientsUse, hasPeerPort: false, hasPeers: same?.hasPeers ?? nodes.length > 1 },
+        ...{
+          listens: name === clientsUse || same?.service !== undefined,
+          hasPeerPort: false,
+          hasPeers: same?.hasPeers ?? nodes.length > 1,
+        },
+        ...(same?.service && { service: same.service }),
         ...(same?.isReady && { isReady: same.isReady }),
         ...(bootstrap && { bootstrap }),
       };

@@ -3,10 +3,12 @@
  * simulated and real runs execute the same code.
  */
 
-import type { Cluster } from '../../nemesis/cluster.ts';
+import type { Link, Cluster } from '../../nemesis/cluster.ts';
 import type { Journal } from '../../nemesis/journal.ts';
 import type { NodeStatus } from '../../system-under-test/contract/health.ts';
+import type { Database } from '../../system-under-test/contract/role-state.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
+import type { Endpoint, Role } from '../../system-under-test/contract/topology.ts';
 import type { Performer } from '../client/performer.ts';
 import type { Transport } from '../client/transport.ts';
 import type { ResolvedCompose } from '../config/compose-project.ts';
@@ -83,8 +85,12 @@ export interface RunningCluster {
   transport(): Transport;
   /** Resolves to undefined if the node does not respond within `timeoutMs`. */
   status(node: string, timeoutMs: number): Promise<NodeStatus | undefined>;
+  /** Replaces `Role.connect` where the harness has not chosen the credentials of the services. */
+  connect?(role: Role, endpoint: Endpoint): Promise<Database>;
   /** Unexpected node exits so far: crashes and failed invariants. A run must report them. */
   crashes(): readonly Crash[];
+  /** Present if the harness can tell: the links over which a connection has been opened. */
+  usedLinks?(): Promise<readonly Link[]>;
   /** Present if the harness routes the nodes' messages. */
   messageCounts?(): MessageCounts;
   /** Describes the messages of nodes that violated their protocol. */

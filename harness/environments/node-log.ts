@@ -1,5 +1,6 @@
 /** Reads a node's log: its stderr and, for third-party systems, its stdout. */
 import { closeSync, fstatSync, openSync } from 'node:fs';
+import { withoutPasswords } from '../../system-under-test/contract/service.ts';
 import { chunksOf } from './log-limit.ts';
 
 const maxTailLength = 2000;
@@ -7,7 +8,7 @@ const maxTailLength = 2000;
 const searchedBytes = 256 * 1024;
 
 /** The last lines of a log, or the start of a last line that is too long; empty if there is no log. */
-export const logTail = (path: string): string => tailOf(endOfFile(path));
+export const logTail = (path: string): string => tailOf(withoutPasswords(endOfFile(path)));
 
 export function tailOf(log: string): string {
   const text = log.trimEnd();

@@ -1,7 +1,7 @@
 /** Starts the nodes of a cluster role by role, each after its dependencies are ready. */
 import { join } from 'node:path';
 import type { NodeName, ProcessState } from '../../nemesis/cluster.ts';
-import type { Role, StartedNode } from '../../system-under-test/contract/topology.ts';
+import { type Role, roleOf, type StartedNode } from '../../system-under-test/contract/topology.ts';
 import { files } from '../store/names.ts';
 import { EnvironmentError } from '../support/errors.ts';
 import { oneLine } from '../support/terminal.ts';
@@ -10,6 +10,8 @@ import { type ClusterPlan, defaultReadyTimeoutMs } from './environment.ts';
 import { exitMessage, logTail } from './node-log.ts';
 
 const pollMs = 100;
+/** A service creates its database on its first start, which takes MySQL ten seconds or more on a busy host. */
+const minServiceTimeoutMs = 90_000;
 
 export interface StartOrderOptions {
   readonly plan: ClusterPlan;
@@ -42,7 +44,7 @@ export async function startInOrder(options: StartOrderOptions): Promise<void> {
     const needed = [...roles, ...onceRoles].flatMap(({ name, dependsOn }) => (later.includes(name) ? dependsOn : []));
     const members = roles
       .filter(({ name, endpoint }) => names.includes(name) && endpoint === undefined)
-      .map((role) => ({ ...role, isNeeded: needed.includes(role.name) }));
+      .map((role) => ({ ...role, isNeeded: needed.includes(role.name) || role.service !== undefined }));
     if (members.length > 0) await startTogether(options, members);
   }
 }
@@ -67,7 +69,10 @@ async function retry(
   failure: string,
   attempt: () => Promise<void>,
 ): Promise<void> {
-  const limitMs = plan.system.processes?.readyWithinMs ?? defaultReadyTimeoutMs;
+  const limitMs = Math.max(
+    plan.system.processes?.readyWithinMs ?? defaultReadyTimeoutMs,
+    roleOf(plan.system.topology, nodes[0]!)?.service ? minServiceTimeoutMs : 0,
+  );
   const endNs = time.nowNs() + limitMs * nsPerMs;
   const logOf = (node: NodeName): string => join(plan.runDirectory, files.nodeLog(node));
   const describeLog = (node: NodeName): string =>

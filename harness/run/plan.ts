@@ -68,7 +68,7 @@ export function plan(request: RunRequest): RunPlan {
   const bugs = [...new Set(request.bugs)];
   const [options, newOptions] = [optionsOf(system, forSystem, bugs, 0), optionsOf(system, forSystem, bugs, -1)];
   const prefix = environment.nodes === 'existing' ? freshScope() : '';
-  const withServices = serviceProvider();
+  const withServices = serviceProvider(environment);
   const defined = withServices(system.configured?.(options, prefix, bugs) ?? system);
   const { system: configured, ...resolved } = environment.resolve?.(defined, options, request.nemesis) ?? {
     system: defined,

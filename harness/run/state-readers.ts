@@ -34,7 +34,9 @@ export function openReaders(topology: Topology | undefined, running: RunningClus
 
   async function query(name: string, statement: string, parameters?: readonly Json[]): Promise<Json> {
     const role = roleNamed(name);
-    const database = databases.get(name) ?? endpointOf(role).then((endpoint) => role.connect!(endpoint));
+    const database =
+      databases.get(name) ??
+      endpointOf(role).then((endpoint) => running.connect?.(role, endpoint) ?? role.connect!(endpoint));
     databases.set(name, database);
     try {
       return await (await database).query(statement, parameters);

@@ -24,11 +24,11 @@ export interface ServiceLogin {
 }
 
 /** The first of each list is the one that applications get. */
-export const urlSchemes: Readonly<Record<ServiceKind, readonly [string, ...string[]]>> = {
+const urlSchemes: Readonly<Record<ServiceKind, readonly [string, ...string[]]>> = {
   postgres: ['postgresql', 'postgres'],
   mysql: ['mysql', 'mariadb'],
   redis: ['redis'],
-  valkey: ['redis', 'valkey'],
+  valkey: ['redis'],
 };
 
 /** `address` is `host:port`. */
@@ -36,4 +36,43 @@ export function connectionUrl(kind: ServiceKind, address: string, login: Service
   const [user, password, database] = [login.user, login.password, login.database].map(encodeURIComponent);
   const credentials = password === '' ? user : `${user}:${password}`;
   return `${urlSchemes[kind][0]}://${credentials === '' ? '' : `${credentials}@`}${address}/${database}${login.search ?? ''}`;
+}
+
+export const standardPorts: Readonly<Record<ServiceKind, number>> = {
+  postgres: 5432,
+  mysql: 3306,
+  redis: 6379,
+  valkey: 6379,
+};
+
+/** Followed by 32 hexadecimal digits. The form lets processes redact passwords that they do not know. */
+export const passwordPrefix = 'dbsecret';
+const generatedPassword = new RegExp(`${passwordPrefix}[\\da-f]{32}`, 'g');
+
+/** Redacts generated passwords, and those in the URLs of databases. */
+export const withoutPasswords = (text: string): string =>
+  text
+    .replaceAll(generatedPassword, '***')
+    .replaceAll(/\b((?:postgres(?:ql)?|mysql|mariadb):\/\/[^\s:/@"]*:)[^\s/@"]+@/g, '$1***@');
+
+/** With one of these, a client would bypass the proxy or use a database that is not the run's. */
+const overridingParameter = /^(host|hostaddr|port|(unix_)?socket(path)?|service|db|dbname|database|user|password)$/i;
+
+/** @throws an error without the text, which may hold a password */
+export function parseServiceUrl(
+  kind: ServiceKind,
+  text: string,
+): ServiceLogin & { readonly host: string; readonly port: number } {
+  const url = URL.canParse(text) ? new URL(text) : undefined;
+  const schemes = urlSchemes[kind];
+  if (url === undefined || url.hostname === '' || url.hash !== '' || !schemes.includes(url.protocol.slice(0, -1)))
+    throw new Error(`expected ${schemes[0]}://USER:PASSWORD@HOST:PORT/DATABASE, with special characters URL-encoded`);
+  const overriding = [...url.searchParams.keys()].find((name) => overridingParameter.test(name));
+  if (overriding !== undefined)
+    throw new Error(`the parameter '${overriding}' would override the URL that faultline builds; remove it`);
+  return {
+    ...{ host: url.hostname.replace(/^\[|\]$/g, ''), port: Number(url.port || standardPorts[kind]) },
+    ...{ user: decodeURIComponent(url.username), password: decodeURIComponent(url.password) },
+    ...{ database: decodeURIComponent(url.pathname.slice(1)), search: url.search },
+  };
 }

@@ -41,6 +41,8 @@ export interface Role {
   readonly service?: Service;
   /** Present for a `service`, in the system of a run's plan, which has the run's password. */
   connect?(endpoint: Endpoint): Promise<Database>;
+  /** Likewise, for a `service` on an existing server. Resolves to a function that drops the database and never rejects. */
+  createDatabase?(notify: (line: string) => void): Promise<() => Promise<void>>;
   /**
    * Present for a mock: the calls that had an effect, oldest first. Repeats of an idempotency key are left out. Rejects
    * if the mock does not respond.
@@ -72,6 +74,9 @@ export function roleOf(topology: Topology | undefined, node: string): Role | und
 
 export const mockRoles = (topology: Topology | undefined): Role[] =>
   topology?.roles.filter(({ recordedCalls }) => recordedCalls !== undefined) ?? [];
+
+export const serviceRoles = (topology: Topology | undefined): Role[] =>
+  topology?.roles.filter(({ service }) => service !== undefined) ?? [];
 
 export const onceNodes = (topology: Topology | undefined): string[] =>
   topology?.onceRoles?.flatMap(({ nodes }) => nodes) ?? [];

@@ -6,6 +6,7 @@ import { Compiler } from './compiler.ts';
 import type { Setting } from './defined-operation.ts';
 import { compileProcesses, type Globals, withOptions } from './defined-processes.ts';
 import { echoProbe, healthWithRoles } from './roles.ts';
+import { hidingPasswords } from './services.ts';
 import type { Source } from './source.ts';
 import { type Definition, declaredTopology } from './validate-definition.ts';
 
@@ -35,7 +36,7 @@ export function assemble(
   function systemOf(setting: Setting): System {
     const globals = { options: setting.options, secrets };
     const { processes, topology } = processesFor(globals);
-    const { processes: more, ...clients } = clientsFor(setting, globals);
+    const { processes: more, ...clients } = hidingPasswords(clientsFor(setting, globals), definition.roles, secrets);
     const { operations, setUp, application } = applicationFor(
       globals,
       setting.scope,

@@ -93,7 +93,7 @@ function compileRole(
         }
       },
     }),
-    ...(service && { service: service(globals) }),
+    ...service?.(globals),
     ...(isReady && { isReady: isReady(globals) }),
     ...(bootstrap && { bootstrap: withOptions(bootstrap, globals) }),
   });

@@ -1,8 +1,19 @@
 /** Roles with a `service`, and the URLs at which nodes reach their dependencies. The harness runs the servers. */
+import querystring from 'node:querystring';
 import type { NodeLaunch } from '../contract/nodes.ts';
-import { connectionUrl, type Service, type ServiceKind, type ServiceLogin } from '../contract/service.ts';
+import {
+  connectionUrl,
+  parseServiceUrl,
+  type Service,
+  type ServiceKind,
+  type ServiceLogin,
+  withoutPasswords,
+} from '../contract/service.ts';
+import type { System } from '../contract/system.ts';
+import type { Role } from '../contract/topology.ts';
 import type { Compiler, Context } from './compiler.ts';
 import type { RoleLaunch } from './definition.ts';
+import { redactOperations } from './redact-operations.ts';
 import { RoleError } from './roles.ts';
 import type { ValidRole } from './validate-definition.ts';
 
@@ -38,6 +49,11 @@ export function requireService(name: string, role: ValidRole, clientsUse: string
   const ofOwnServer = given.find((field) => field !== 'service' && field !== 'url');
   if (url !== undefined && ofOwnServer !== undefined)
     throw invalid([ofOwnServer], "faultline neither starts nor configures the server at 'url'; remove one of the two");
+  if (url !== undefined && (service === 'redis' || service === 'valkey'))
+    throw invalid(
+      ['url'],
+      "this server cannot create a database, so a run could damage other data: remove 'url' for a disposable server, or replace 'service' and 'url' with 'address'",
+    );
   for (const key of Object.keys(config)) {
     if (!/^[a-z][\w.-]*$/i.test(key)) throw invalid(['config', key], `expected the name of a setting, got '${key}'`);
     if (reservedSettings[service].split(' ').includes(key.toLowerCase().replaceAll('-', '_')))
@@ -49,13 +65,13 @@ export function compileService(
   name: string,
   { service: kind, config = {}, url, image }: ValidRole,
   compiler: Compiler,
-): ((globals: Context) => Service) | undefined {
+): ((globals: Context) => Pick<Role, 'service' | 'endpoint'>) | undefined {
   if (kind === undefined) return undefined;
   const settings = compiler.template(['roles', name, 'config'], config, [], []);
   const urlIn = url === undefined ? undefined : compiler.template(['roles', name, 'url'], url, [], []);
   const asText = (value: unknown): string =>
     typeof value !== 'boolean' ? String(value) : (kind === 'postgres' || kind === 'mysql' ? onOff : yesNo)(value);
-  return (globals) => ({
+  const serviceOf = (globals: Context): Service => ({
     kind,
     ...(image === undefined ? {} : { image }),
     async config() {
@@ -64,6 +80,40 @@ export function compileService(
     },
     ...(urlIn && { url: async () => String(await urlIn(globals)) }),
   });
+  return (globals) => {
+    const service = serviceOf(globals);
+    async function endpoint() {
+      try {
+        const { host, port } = parseServiceUrl(service.kind, await service.url!());
+        return { host, port };
+      } catch (error) {
+        throw new Error(`${compiler.placeOf(['roles', name, 'url'])}: ${(error as Error).message}`, { cause: error });
+      }
+    }
+    return { service, ...(urlIn && { endpoint }) };
+  };
+}
+
+/** A shorter password may be a word such as `postgres`, so it is redacted only within URLs. */
+const minDistinctLength = 12;
+
+/** Extends the redaction of a system's clients to the passwords of its services. */
+export function hidingPasswords<Clients extends Pick<System, 'operations' | 'redact'>>(
+  clients: Clients,
+  roles: Roles | undefined,
+  secrets: Readonly<Record<string, string>>,
+): Clients {
+  const services = Object.values(roles ?? {}).filter(({ service }) => service !== undefined);
+  if (services.length === 0) return clients;
+  const given = [...services.flatMap(({ url }) => url ?? []), ...Object.values(secrets)]
+    .flatMap((text) => (URL.canParse(text) ? [new URL(text).password] : []))
+    .map((encoded) => querystring.unescape(encoded))
+    .filter(({ length }) => length >= minDistinctLength)
+    .flatMap((password) => [password, encodeURIComponent(password), JSON.stringify(password).slice(1, -1)]);
+  const hide = (text: string): string =>
+    given.reduce((left, password) => left.replaceAll(password, '***'), withoutPasswords(text));
+  const redact = (text: string): string => hide(clients.redact?.(text) ?? text);
+  return { ...clients, operations: redactOperations(clients.operations, hide), redact };
 }
 
 const onOff = (value: boolean): string => (value ? 'on' : 'off');

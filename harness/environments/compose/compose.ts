@@ -8,7 +8,8 @@ import { mkdirSync } from 'node:fs';
 import type Docker from 'dockerode';
 import type { Cluster, NodeName } from '../../../nemesis/cluster.ts';
 import type { NodeStatus } from '../../../system-under-test/contract/health.ts';
-import { routesOf } from '../../../system-under-test/contract/topology.ts';
+import type { Database } from '../../../system-under-test/contract/role-state.ts';
+import { type Endpoint, type Role, routesOf } from '../../../system-under-test/contract/topology.ts';
 import { type Address, HttpTransport } from '../../client/http-transport.ts';
 import type { Performer } from '../../client/performer.ts';
 import type { Transport } from '../../client/transport.ts';
@@ -25,6 +26,7 @@ import { connectionCapability } from '../network/proxy-control.ts';
 import { NodeControl } from '../node-control.ts';
 import { startOrStop } from '../start-or-stop.ts';
 import { startInOrder } from '../start-order.ts';
+import { connectToContainer } from './databases.ts';
 import { compose as descriptor } from './descriptor.ts';
 import { NetworkFaults } from './network-faults.ts';
 import { outOfDate } from './out-of-date.ts';
@@ -155,6 +157,10 @@ class ComposeCluster implements RunningCluster {
       (finding) => `${finding}. The verdict is about the running container; stop the project to test the current files`,
     );
     for (const note of this.#notes) this.#notify(`warning: ${note}`);
+  }
+
+  connect(role: Role, endpoint: Endpoint): Promise<Database> {
+    return connectToContainer(role, endpoint, this.#nodes.get(role.nodes[0]!).inspection.Config);
   }
 
   notes(): readonly string[] {

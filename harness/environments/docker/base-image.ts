@@ -36,11 +36,18 @@ export async function imageExists(docker: Docker, image: string): Promise<boolea
   return found.length > 0;
 }
 
-async function tryPull(docker: Docker, image: string, notify: (line: string) => void): Promise<boolean> {
+export async function tryPull(
+  docker: Docker,
+  image: string,
+  notify: (line: string) => void,
+  signal?: AbortSignal,
+): Promise<boolean> {
   const timeout = new AbortController();
   const timer = setTimeout(() => timeout.abort(), registryTimeoutMs);
   try {
-    const stream = await docker.pull(image, { abortSignal: timeout.signal });
+    const stream = await docker.pull(image, {
+      abortSignal: AbortSignal.any([timeout.signal, signal ?? timeout.signal]),
+    });
     clearTimeout(timer);
     notify(`pulling ${image}`);
     await withProgress('pulling', notify, followProgress(docker, stream));

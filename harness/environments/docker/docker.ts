@@ -46,6 +46,7 @@ import { connectionCapability, isUsed, type ProxyControl } from '../network/prox
 import { NodeControl } from '../node-control.ts';
 import { logTail } from '../node-log.ts';
 import { assignPorts, type Ports } from '../ports.ts';
+import { redactLogs } from '../services/redact-logs.ts';
 import { startOrStop } from '../start-or-stop.ts';
 import { startInOrder } from '../start-order.ts';
 import { linksOfTopology, peerAddressOf, routesBetween } from '../topology-links.ts';
@@ -464,6 +465,7 @@ class DockerCluster implements RunningCluster {
     await this.#starting?.catch(() => undefined);
     await removeRunResources(this.#options.engine, this.#clusterId);
     await Promise.all([...this.#hosts.values()].map((host) => host.logClosed));
+    redactLogs(this.#options.plan);
   }
 
   #addressOf(node: NodeName): Address | undefined {

@@ -41,6 +41,9 @@ import { NodeControl } from '../node-control.ts';
 import { logTail } from '../node-log.ts';
 import { nodeSeed } from '../node-seed.ts';
 import { allPortsOf, assignPorts, type Ports, peerPortsOf, portsPerNode } from '../ports.ts';
+import { redactLogs } from '../services/redact-logs.ts';
+import { imageOf } from '../services/server-command.ts';
+import { ServiceContainer } from '../services/service-container.ts';
 import { startOrStop } from '../start-or-stop.ts';
 import { startInOrder } from '../start-order.ts';
 import { linksOfTopology, peerAddressOf, routesBetween } from '../topology-links.ts';
@@ -49,7 +52,7 @@ import { LocalClients } from './clients.ts';
 import { localDiskDamage } from './disk-damage.ts';
 import { assertFaultsCanReach } from './fault-reachability.ts';
 import { liveDirectoryOf, livePath, markData, removeData } from './live-registry.ts';
-import { acceptsConnections, NodeProcess } from './node-process.ts';
+import { acceptsConnections, type LocalNode, NodeProcess, type NodeProcessOptions } from './node-process.ts';
 import { withPackage } from './npm-package.ts';
 import { runOnceRole } from './once-role.ts';
 import { userIdsOf } from './os-user.ts';
@@ -85,7 +88,11 @@ async function start(
   }
   await assertPortsAvailable(plan);
   const withProgram = await withPackage(plan, options.notify ?? (() => undefined), signal);
-  return startOrStop(new LocalCluster(withProgram, time, options), signal);
+  return startOrStop(new LocalCluster(withProgram, time, options), signal).catch((error: Error) => {
+    // It may quote a node's log.
+    error.message = plan.system.redact?.(error.message) ?? error.message;
+    throw error;
+  });
 }
 
 export class LocalCluster implements RunningCluster {
@@ -95,7 +102,7 @@ export class LocalCluster implements RunningCluster {
   readonly #notify: (line: string) => void;
   readonly #clusterId = `run-${randomUUID()}`;
   readonly #processScanner = new ProcessScanner(this.#clusterId);
-  readonly #nodes: ReadonlyMap<NodeName, NodeProcess>;
+  readonly #nodes: ReadonlyMap<NodeName, LocalNode>;
   readonly #headers: Readonly<Record<string, string>>;
   readonly #control: NodeControl;
   readonly #assertions: LocalAssertions;
@@ -110,6 +117,8 @@ export class LocalCluster implements RunningCluster {
   readonly #groupLeaders = new Map<NodeName, number>();
   readonly #upgraded = new Set<NodeName>();
   readonly #stopping = new AbortController();
+  /** Each drops a database that the run has created on an existing server. */
+  readonly #drops: (() => Promise<void>)[] = [];
   readonly #livePath: string;
   readonly dataDirectory: string;
   #mockNotes: readonly string[] = [];
@@ -144,8 +153,8 @@ export class LocalCluster implements RunningCluster {
       transport: () => this.transport(),
       addressOf: (node) => this.address(node),
       state: (node) => this.#nodeOf(node).state,
-      restartWithoutData: (node) => this.#nodeOf(node).restartWithoutData(),
-      wipe: (node) => this.#nodeOf(node).wipe(),
+      restartWithoutData: (node) => this.#processOf(node).restartWithoutData(),
+      wipe: (node) => this.#processOf(node).wipe(),
       hosts: {
         peers: () => this.#peersOf(plan.nodes[0]!),
         join: (node, members) => {
@@ -205,7 +214,7 @@ export class LocalCluster implements RunningCluster {
       time: this.#time,
       start: (group) => Promise.all(group.map((node) => this.#nodeOf(node).start())),
       runOnce: (role) =>
-        runOnceRole(role, this.#nodeOf(role.nodes[0]!), {
+        runOnceRole(role, this.#processOf(role.nodes[0]!), {
           ...{ plan: this.#plan, time: this.#time },
           ...{ notify: this.#notify, signal: this.#stopping.signal },
         }),
@@ -223,13 +232,14 @@ export class LocalCluster implements RunningCluster {
   /** The endpoints of the roles that faultline does not start, by node. */
   async #reachServices(): Promise<ReadonlyMap<NodeName, Endpoint>> {
     const services = new Map<NodeName, Endpoint>();
-    for (const { name, nodes, endpoint } of this.#plan.system.topology?.roles ?? []) {
+    for (const { name, nodes, endpoint, createDatabase } of this.#plan.system.topology?.roles ?? []) {
       if (endpoint === undefined) continue;
       const found = await endpoint().catch((error: Error) => {
         throw new EnvironmentError(`the address of role '${name}': ${error.message}`, { cause: error });
       });
       if (!(await acceptsConnections(found, readyCheckTimeoutMs)))
         throw new EnvironmentError(`expected role '${name}' to accept connections at its address; start it first`);
+      if (createDatabase !== undefined) this.#drops.push(await createDatabase(this.#notify));
       services.set(nodes[0]!, found);
     }
     return services;
@@ -295,12 +305,14 @@ export class LocalCluster implements RunningCluster {
     this.#assertions.close();
     await Promise.all([this.#clients?.end(), this.#control.close()]);
     await this.#supervisor?.shutDown();
+    await Promise.all(this.#drops.map((drop) => drop()));
     // A supervisor that died early has not removed the registry entry.
     rmSync(this.#livePath, { force: true });
     this.#mockNotes = mockRoles(this.#plan.system.topology).flatMap(({ name, nodes }) =>
       mockNotes(name, readJournal(join(this.dataDirectory, nodes[0]!))),
     );
     if (!this.#keepData) removeData(this.dataDirectory, this.#clusterId);
+    redactLogs(this.#plan);
   }
 
   #requireSupervisor(): SupervisorHandle {
@@ -308,7 +320,13 @@ export class LocalCluster implements RunningCluster {
     return this.#supervisor;
   }
 
-  #nodeOf(name: NodeName): NodeProcess {
+  #processOf(name: NodeName): NodeProcess {
+    const node = this.#nodeOf(name);
+    if (node instanceof NodeProcess) return node;
+    throw new Error(`expected ${name} to be a process, but it runs in a container`);
+  }
+
+  #nodeOf(name: NodeName): LocalNode {
     const node = this.#nodes.get(name);
     if (node === undefined)
       throw new Error(`unknown node ${name}; expected one of ${[...this.#nodes.keys()].join(', ')}`);
@@ -327,12 +345,13 @@ export class LocalCluster implements RunningCluster {
     }
   }
 
-  #node(name: NodeName, index: number): NodeProcess {
+  #node(name: NodeName, index: number): LocalNode {
     const { system, nodes, seed, bugs, runDirectory, basePort, upgraded } = this.#plan;
     const logPath = join(runDirectory, files.nodeLog(name));
     const dataDirectory = join(this.dataDirectory, name);
     const role = roleOf(system.topology, name);
-    return new NodeProcess({
+    const { redact = (text) => text } = system;
+    const node: NodeProcessOptions = {
       name,
       host,
       logPath,
@@ -399,7 +418,7 @@ export class LocalCluster implements RunningCluster {
       },
       onAddressChange: async (peerAddress) => {
         const ports = this.#ports.get(name);
-        if (peerAddress !== undefined && ports !== undefined)
+        if (peerAddress !== undefined && ports !== undefined && this.#groupLeaders.has(name))
           await assertFaultsCanReach(
             this.#processScanner,
             { name, pid: this.#groupLeaders.get(name)! },
@@ -413,8 +432,16 @@ export class LocalCluster implements RunningCluster {
           .catch(() => undefined); // irrelevant once the supervisor has exited
         const isExpected = expected || this.#flipped.has(name) || this.#control.isRemoved(name);
         if (!isExpected && this.#stopped === undefined)
-          this.#crashes.push({ node: name, atNs: this.#time.nowNs(), how, logTail: logTail(logPath) });
+          this.#crashes.push({ node: name, atNs: this.#time.nowNs(), how, logTail: redact(logTail(logPath)) });
       },
+    };
+    const { service } = role ?? {};
+    if (service === undefined || imageOf(service) === undefined) return new NodeProcess(node);
+    return new ServiceContainer(node, {
+      service,
+      cluster: this.#clusterId,
+      notify: this.#notify,
+      signal: this.#stopping.signal,
     });
   }
 

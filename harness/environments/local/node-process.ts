@@ -64,6 +64,12 @@ export interface NodeProcessOptions {
   onExit(pid: number, how: string, expected: boolean): void;
 }
 
+/** What a cluster needs of a node, which for a `service` may also be a container. */
+export type LocalNode = Pick<
+  NodeProcess,
+  'name' | 'state' | 'clientAddress' | 'start' | 'kill' | 'pause' | 'resume' | 'restart' | 'allowExit' | 'halt'
+>;
+
 export class NodeProcess {
   readonly name: NodeName;
   readonly #options: NodeProcessOptions;

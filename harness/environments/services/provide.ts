@@ -1,45 +1,103 @@
 /** Completes the roles that have a `service` for one run: their passwords, commands and connections. */
-import type { NodeLaunch } from '../../../system-under-test/contract/nodes.ts';
+import { randomBytes } from 'node:crypto';
+import type { Command, NodeLaunch } from '../../../system-under-test/contract/nodes.ts';
+import {
+  passwordPrefix,
+  type Service,
+  type ServiceLogin,
+  standardPorts,
+} from '../../../system-under-test/contract/service.ts';
 import type { System } from '../../../system-under-test/contract/system.ts';
-import { type Endpoint, type Role, roleOf } from '../../../system-under-test/contract/topology.ts';
+import { type Endpoint, type Role, roleOf, serviceRoles } from '../../../system-under-test/contract/topology.ts';
 import { UsageError } from '../../support/errors.ts';
+import type { EnvironmentDescriptor } from '../descriptor.ts';
 import { Connection, withConnection } from './connection.ts';
-import { freshPassword, withoutPasswords } from './passwords.ts';
-import { findServer, serverCommand } from './server-command.ts';
+import { ExistingServer } from './existing-server.ts';
+import { findServer, imageOf, osUserOf, serverCommand } from './server-command.ts';
 import { servers } from './servers.ts';
 
-/** All systems that pass through the result share their passwords, as the two sides of an upgrade must. */
-export function serviceProvider(): (system: System) => System {
-  const password = freshPassword();
+interface Provided {
+  readonly role: Role;
+  login(): Promise<ServiceLogin>;
+  command?(launch: NodeLaunch): Promise<Command>;
+}
+
+/** All systems that pass through the result share their databases, as the two sides of an upgrade must. */
+export function serviceProvider({ nodes }: Pick<EnvironmentDescriptor, 'nodes'>): (system: System) => System {
+  const provided = new Map<string, Provided>();
   return (system) => {
-    const { topology, processes } = system;
-    if (!topology?.roles.some(({ service }) => service !== undefined)) return system;
-    const loginOf = ({ service }: Role) => ({ ...servers[service!.kind].login, password });
-    const roles = topology.roles.map((role): Role => {
-      if (role.service === undefined) return role;
-      const server = servers[role.service.kind];
-      if (role.service.url !== undefined || findServer(server) === undefined)
-        throw new UsageError(`role '${role.name}': expected ${server.title} to be installed`);
-      const connect = (endpoint: Endpoint) => Connection.open(server, { ...endpoint, ...loginOf(role) });
-      const probe = server.login.database === '0' ? 'DBSIZE' : 'SELECT 1';
-      const isReady = (_: string, endpoint: Endpoint) =>
-        withConnection(connect(endpoint), (connection) => connection.execute(probe)).then(() => true);
-      return { user: 'nobody', ...role, connect, isReady };
-    });
-    const logins = Object.fromEntries(roles.filter(({ service }) => service).map((role) => [role.name, loginOf(role)]));
-    async function command(launch: NodeLaunch) {
-      const { service } = roleOf(topology, launch.id)!;
-      if (service === undefined) return processes!.command({ ...launch, logins });
-      const { host, clientPort: port, dataDirectory: directory } = launch;
-      const server = servers[service.kind];
-      const config = await service.config();
-      return serverCommand(server, { program: findServer(server), host, port, directory, password, config });
+    const declared = serviceRoles(system.topology);
+    if (declared.length === 0 || nodes === 'existing' || nodes === 'virtual') return system;
+    const inContainers = nodes === 'containers';
+    for (const role of declared.filter(({ name }) => !provided.has(name)))
+      provided.set(role.name, role.service!.url ? onExistingServer(role) : onOwnServer(role, inContainers));
+    const [topology, processes] = [system.topology!, system.processes!];
+    async function command(launch: NodeLaunch): Promise<Command> {
+      const own = provided.get(roleOf(topology, launch.id)!.name)?.command;
+      if (own !== undefined) return own(launch);
+      const logins = await Promise.all(Array.from(provided, async ([name, { login }]) => [name, await login()]));
+      return processes.command({ ...launch, logins: Object.fromEntries(logins) });
     }
     return {
       ...system,
-      topology: { ...topology, roles },
-      processes: { ...processes, command },
-      redact: (text) => withoutPasswords(system.redact?.(text) ?? text),
+      topology: { ...topology, roles: topology.roles.map((role) => provided.get(role.name)?.role ?? role) },
+      processes: { ...processes, command, ...(inContainers && { install: installOf(declared, processes.install) }) },
     };
   };
+}
+
+function onOwnServer(role: Role, inContainers: boolean): Provided {
+  const service = role.service!;
+  const server = servers[service.kind];
+  // Letters and digits need no quoting in URLs, SQL or config files.
+  const login = { ...server.login, password: passwordPrefix + randomBytes(16).toString('hex') };
+  const connect = (endpoint: Endpoint) => Connection.open(server, { ...endpoint, ...login });
+  const isReady = (_: string, endpoint: Endpoint) =>
+    withConnection(connect(endpoint), (connection) => connection.execute(server.probe)).then(() => true);
+  return {
+    role: { user: osUserOf(server), ...role, connect, isReady },
+    login: async () => login,
+    async command({ host, clientPort: port, dataDirectory: directory }) {
+      const common = { host, port, directory, password: login.password, config: await service.config() };
+      if (inContainers) return serverCommand(server, { ...common, mayLosePower: true });
+      if (imageOf(service) === undefined) return serverCommand(server, { ...common, program: findServer(server) });
+      return serverCommand(server, { ...common, ...inOwnContainer(service) });
+    },
+  };
+}
+
+const inOwnContainer = ({ kind }: Service) => ({
+  host: '0.0.0.0',
+  port: standardPorts[kind],
+  directory: '/tmp/faultline',
+});
+
+function onExistingServer(role: Role): Provided {
+  const existing = new ExistingServer(role.name, role.service!);
+  const server = servers[role.service!.kind];
+  return {
+    role: {
+      ...role,
+      createDatabase: (notify) => existing.createDatabase(notify),
+      connect: async (endpoint) => Connection.open(server, { ...endpoint, ...(await existing.login()) }),
+    },
+    login: () => existing.login(),
+  };
+}
+
+/** The shell command that adds the servers to the image of the `docker` environment. @throws UsageError */
+function installOf(roles: readonly Role[], own = ''): string {
+  const started = roles.filter(({ service }) => service!.url === undefined);
+  for (const { name, service } of started) {
+    if (service!.image !== undefined)
+      throw new UsageError(`role '${name}' has an 'image', which needs --environment local`);
+    if (service!.kind === 'valkey' && own === '')
+      throw new UsageError(
+        `role '${name}': the Debian release in the containers lacks Valkey: install it with 'install', use service: redis, or use --environment local`,
+      );
+  }
+  const kinds = new Set(started.map(({ service }) => service!.kind).filter((kind) => kind !== 'valkey'));
+  const packages = Array.from(kinds, (kind) => servers[kind].packages.apt).join(' ');
+  const install = `DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends ${packages}`;
+  return [packages && install, own].filter(Boolean).join('; ');
 }

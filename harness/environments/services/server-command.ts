@@ -2,8 +2,25 @@
 import { accessSync, constants, realpathSync, statSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 import type { Command } from '../../../system-under-test/contract/nodes.ts';
-import { namesIn } from '../../support/process-scan.ts';
+import type { Service } from '../../../system-under-test/contract/service.ts';
+import { namesIn, textOf } from '../../support/process-scan.ts';
 import type { Server } from './server.ts';
+import { servers } from './servers.ts';
+
+/** The image in which a service runs. Undefined if it runs as a local process. */
+export const imageOf = ({ kind, image }: Service): string | undefined =>
+  image ?? (findServer(servers[kind]) === undefined ? servers[kind].image : undefined);
+
+export function installHint({ packages: { apt, dnf, brew } }: Server): string {
+  if (process.platform === 'darwin') return `brew install ${brew}`;
+  return isProgram('/usr/bin/dnf') ? `sudo dnf install ${dnf}` : `sudo apt-get install ${apt}`;
+}
+
+/** The user of the server's processes if the harness runs as root, which PostgreSQL and MySQL refuse. */
+export function osUserOf({ osUser }: Server): string {
+  const users = textOf('/etc/passwd').split('\n');
+  return users.some((line) => line.startsWith(`${osUser}:`)) ? osUser : 'nobody';
+}
 
 /** The real path of the server's program, next to which its tools are. Prefers the `PATH`, and then the newest version. */
 export function findServer({ programs, directories }: Server): string | undefined {
@@ -34,7 +51,8 @@ function isProgram(path: string): boolean {
 
 export interface ServerLaunch {
   /** Undefined in a container, where the script looks for it. */
-  readonly program: string | undefined;
+  readonly program?: string | undefined;
+  readonly mayLosePower?: boolean;
   readonly host: string;
   readonly port: number;
   readonly directory: string;
@@ -46,21 +64,20 @@ export interface ServerLaunch {
 export function serverCommand(server: Server, launch: ServerLaunch): Required<Command> {
   const { program, host, port, directory, password, config } = launch;
   const lookUp = server.programs.map((name) => `command -v ${name}`).join(' || ');
-  // In a container, a power loss may follow, which the new database must survive.
   const prelude =
     program === undefined
       ? `for bin in ${server.directories.join(' ')}; do PATH=$PATH:$bin; done
 server=$(${lookUp}) || { echo 'error: expected ${server.programs.join(' or ')} in the image'; exit 1; }
-server=$(readlink -f "$server")
-flush() { sync -f .; }`
-      : `[ -x "$server" ] || { echo "error: the user $(id -un) cannot run $server: install it elsewhere, or set the role's 'user'"; exit 1; }
-flush() { :; }`;
+server=$(readlink -f "$server")`
+      : `[ -x "$server" ] || { echo "error: the user $(id -un) cannot run $server: install it elsewhere, or set the role's 'user'"; exit 1; }`;
   const script = `set -eu
 umask 077
 server=$1 host=$2 port=$3 password=$FAULTLINE_PASSWORD
 unset FAULTLINE_PASSWORD
+mkdir -p "$4"
 cd "$4"
 shift 4
+flush() { ${launch.mayLosePower ? 'sync -f .' : ':'}; }
 ${prelude}${server.script}`;
   const settings = Object.entries(config).map(([key, value]) => server.setting(key, value));
   return {

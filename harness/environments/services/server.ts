@@ -11,15 +11,17 @@ export interface Server {
   readonly directories: readonly string[];
   readonly packages: { readonly apt: string; readonly dnf: string; readonly brew: string };
   readonly image: string;
-  readonly port: number;
   /** The operating-system user that its packages create. */
   readonly osUser: string;
   readonly login: Omit<ServiceLogin, 'password'>;
+  /** A statement that succeeds once the server is ready. */
+  readonly probe: string;
   /** One setting, as an argument of `script`. */
   setting(key: string, value: string): string;
   /**
    * Shell code that creates the database on the first start and then replaces itself with the server. It runs in the
-   * node's data directory, with the variables `server`, `host`, `port` and `password`.
+   * node's data directory, with the variables `server`, `host`, `port` and `password`, and the settings as arguments.
+   * `flush` makes the new files durable where that matters.
    */
   readonly script: string;
   /** Imports the client library, which takes too long for every command to do. */

@@ -6,13 +6,7 @@ import type { HttpRequest, Tls } from '../../contract/http.ts';
 import { fieldsIn, type Json } from '../../contract/json.ts';
 import type { Candidate, Members } from '../../contract/members.ts';
 import type { NodeProcesses } from '../../contract/nodes.ts';
-import {
-  type ErrorDetails,
-  type NodeContext,
-  type OperationContext,
-  OperationError,
-  type Perform,
-} from '../../contract/operation.ts';
+import type { NodeContext, OperationContext, Perform } from '../../contract/operation.ts';
 import type { System } from '../../contract/system.ts';
 import { perform as performOverApi } from '../../kit/client/api-client.ts';
 import { leaderRole, withoutLeader } from '../../kit/client/consensus-health.ts';
@@ -22,6 +16,7 @@ import { type ClientDefinition, clientSide } from '../client-side.ts';
 import { type Context, type Program, responseVariables } from '../compiler.ts';
 import type { Setting } from '../defined-operation.ts';
 import { type OperationName, parseResult } from '../operation-forms.ts';
+import { redactOperations } from '../redact-operations.ts';
 import { scoped, unscoped } from '../scoped.ts';
 import type { Definition } from '../validate-definition.ts';
 import { BoundOperation, customSignature, excerpt, signatureOf } from './bound-operation.ts';
@@ -202,28 +197,7 @@ function operationsOf({ binding, compiled, secrets }: BoundFile, { scope }: Sett
 }
 
 const hidingSecrets = (operations: System['operations'], secrets: BoundFile['secrets']): System['operations'] =>
-  Object.fromEntries(Object.entries(operations).map(([name, perform]) => [name, withoutSecrets(perform, secrets)]));
-
-/** Redacts results, watch messages and errors, because a server may echo a secret in its response. */
-function withoutSecrets(perform: Perform, secrets: Readonly<Record<string, string>>): Perform {
-  if (Object.keys(secrets).length === 0) return perform;
-  const hide = (text: string): string => redacted(text, secrets);
-  const hideIn = <Value>(given: Value): Value =>
-    JSON.parse(JSON.stringify(given), (_, value) => (typeof value === 'string' ? hide(value) : value));
-  return async (operation, context) => {
-    const { emit } = context;
-    const hiding: OperationContext =
-      emit === undefined
-        ? context
-        : { ...context, nodes: context.nodes, signal: context.signal, emit: (message) => emit(hideIn(message)) };
-    try {
-      return hideIn(await perform(operation, hiding));
-    } catch (error) {
-      // biome-ignore lint/style/useErrorCause: the original error and its cause still contain the secrets
-      throw new OperationError(hide((error as Error).message), { ...(error as ErrorDetails), cause: undefined });
-    }
-  };
-}
+  Object.keys(secrets).length === 0 ? operations : redactOperations(operations, (text) => redacted(text, secrets));
 
 /** Also redacts the JSON-escaped form of each secret. */
 const redacted = (text: string, secrets: BoundFile['secrets']): string =>

@@ -1,0 +1,15 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { serviceRoles } from '../../../system-under-test/contract/topology.ts';
+import { namesIn } from '../../support/process-scan.ts';
+import type { ClusterPlan } from '../environment.ts';
+
+/** Applications often log their database's URL. Nodes write to their logs directly, so this must wait until they stop. */
+export function redactLogs({ system: { topology, redact }, runDirectory }: ClusterPlan): void {
+  if (redact === undefined || serviceRoles(topology).length === 0) return;
+  for (const name of namesIn(runDirectory).filter((file) => file.endsWith('.log'))) {
+    const text = readFileSync(join(runDirectory, name), 'utf8');
+    const redacted = redact(text);
+    if (redacted !== text) writeFileSync(join(runDirectory, name), redacted);
+  }
+}

@@ -1,0 +1,26 @@
+import { type ErrorDetails, type OperationContext, OperationError, type Perform } from '../contract/operation.ts';
+import type { System } from '../contract/system.ts';
+
+type Redact = (text: string) => string;
+
+/** Redacts results, watch messages and errors, because a server may echo a secret in its response. */
+export const redactOperations = (operations: System['operations'], redact: Redact): System['operations'] =>
+  Object.fromEntries(Object.entries(operations).map(([name, perform]) => [name, redacting(perform, redact)]));
+
+function redacting(perform: Perform, hide: Redact): Perform {
+  const hideIn = <Value>(given: Value): Value =>
+    JSON.parse(JSON.stringify(given), (_, value) => (typeof value === 'string' ? hide(value) : value));
+  return async (operation, context) => {
+    const { emit } = context;
+    const hiding: OperationContext =
+      emit === undefined
+        ? context
+        : { ...context, nodes: context.nodes, signal: context.signal, emit: (message) => emit(hideIn(message)) };
+    try {
+      return hideIn(await perform(operation, hiding));
+    } catch (error) {
+      // biome-ignore lint/style/useErrorCause: the original error and its cause still contain the secrets
+      throw new OperationError(hide((error as Error).message), { ...(error as ErrorDetails), cause: undefined });
+    }
+  };
+}
