@@ -1,6 +1,6 @@
 /** Finds a database server on this machine, and builds the command that starts it here or in a container. */
 import { accessSync, constants, realpathSync, statSync } from 'node:fs';
-import { delimiter, dirname, join } from 'node:path';
+import { basename, delimiter, dirname, join } from 'node:path';
 import type { Command } from '../../../system-under-test/contract/nodes.ts';
 import type { Service } from '../../../system-under-test/contract/service.ts';
 import { namesIn, textOf } from '../../support/process-scan.ts';
@@ -22,11 +22,12 @@ export function osUserOf({ osUser }: Server): string {
   return users.some((line) => line.startsWith(`${osUser}:`)) ? osUser : 'nobody';
 }
 
-/** The real path of the server's program, next to which its tools are. Prefers the `PATH`, and then the newest version. */
+/** The path of the server's program, next to which its tools are. Prefers the `PATH`, and then the newest version. */
 export function findServer({ programs, directories }: Server): string | undefined {
   const all = [...(process.env.PATH ?? '').split(delimiter).filter(Boolean), ...directories.flatMap(expand)];
   const found = all.flatMap((directory) => programs.map((name) => join(directory, name))).find(isProgram);
-  return found && realpathSync(found);
+  // Debian's redis-server is a link to a program that acts according to the name by which it is called.
+  return found && basename(realpathSync(found)) === basename(found) ? realpathSync(found) : found;
 }
 
 function expand(pattern: string): string[] {
@@ -67,8 +68,7 @@ export function serverCommand(server: Server, launch: ServerLaunch): Required<Co
   const prelude =
     program === undefined
       ? `for bin in ${server.directories.join(' ')}; do PATH=$PATH:$bin; done
-server=$(${lookUp}) || { echo 'error: expected ${server.programs.join(' or ')} in the image'; exit 1; }
-server=$(readlink -f "$server")`
+server=$(${lookUp}) || { echo 'error: expected ${server.programs.join(' or ')} in the image'; exit 1; }`
       : `[ -x "$server" ] || { echo "error: the user $(id -un) cannot run $server: install it elsewhere, or set the role's 'user'"; exit 1; }`;
   const script = `set -eu
 umask 077
