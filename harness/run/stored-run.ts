@@ -53,9 +53,12 @@ export async function runAndStore(work: StoredRunOptions): Promise<StoredRun> {
   try {
     outcome = await inDirectory(directory, work).catch(rethrowStoreError);
   } catch (error) {
-    // Remove the directory of a run that failed before recording anything. Keep that of a run that failed later.
+    // Remove the directory of a run that failed before recording anything. Keep that of a run that failed later,
+    // and one with a log that the message names.
     const expected = error instanceof UsageError || error instanceof EnvironmentError;
-    if (expected && (await isEmpty(join(directory, files.history)))) await rm(directory, { recursive: true });
+    const isNamed = expected && error.message.includes(directory);
+    if (expected && !isNamed && (await isEmpty(join(directory, files.history))))
+      await rm(directory, { recursive: true });
     throw error;
   }
   try {
