@@ -1,5 +1,5 @@
 import type { LooseEvent } from '../history/event.ts';
-import { isNemesis } from '../history/event.ts';
+import { isNamedEvent } from '../history/named-events.ts';
 
 /**
  * Detects whether the events read so far are a prefix of the final history, so that a violation among them is final.
@@ -19,7 +19,7 @@ export class PrefixDetector {
       this.indexed++;
       this.highest = Math.max(this.highest, index);
     }
-    if (isNemesis(process)) return;
+    if (isNamedEvent({ process, type })) return;
     this.timed ||= time !== undefined;
     this.calls += type === 'invoke' ? 1 : -1;
     this.overlapping ||= this.calls > 1;

@@ -1,5 +1,6 @@
 import { relative, resolve, sep } from 'node:path';
 import { dotOf, outcomeOf } from '../report/overview/run-dot.ts';
+import { invariantDetails } from '../report/story-text.ts';
 import { commandOf } from '../run/plan.ts';
 import { readRunRecord } from '../store/layout.ts';
 import { endOf } from '../store/run-summary.ts';
@@ -24,7 +25,16 @@ export async function campaignRun(store: string, campaign: string, run: Finished
     ? dotOf(id, record.record, summary)
     : { ...withoutDirectory(run), ...outcomeOf(summary), id };
   const broken = endOf(summary) === 'error' ? error(summary.infrastructureError!) : {};
-  return { ...checked, ...broken, bugs: [...checked.bugs], command: [...checked.command], campaign, wallMs };
+  const explanation = invariantDetails(summary.invariants ?? [], summary.diagnosis);
+  return {
+    ...checked,
+    ...broken,
+    ...(explanation.length > 0 && { explanation }),
+    bugs: [...checked.bugs],
+    command: [...checked.command],
+    campaign,
+    wallMs,
+  };
 }
 
 /** Finds the directory of a run that crashed, which holds its nodes' logs. */

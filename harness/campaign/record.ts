@@ -21,6 +21,8 @@ const campaignRun = z.object({
   startedAt: z.string(),
   verdict: z.enum(['pass', 'violation', 'undecided', 'interrupted', 'error']),
   headline: z.string(),
+  /** For a run with invariants: the offending rows, the related requests and each invariant's result, line by line. */
+  explanation: z.array(z.string()).exactOptional(),
   kind: z.string(),
   fault: z.string().exactOptional(),
   operations: z.number(),

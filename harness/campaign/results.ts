@@ -75,6 +75,7 @@ function caseOf(run: CampaignRun): CiCase {
     verdict: endedAs(verdict),
     seconds: wallMs / 1000,
     headline,
+    ...(run.explanation && { explanation: run.explanation }),
     details: [`seed ${seed}`, ...(id === '' ? [] : [`run ${id}`]), `repeat ${shellCommand(command)}`],
   };
 }

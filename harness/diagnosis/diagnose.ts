@@ -1,10 +1,12 @@
 import type { History } from '../../checkers/history/history.ts';
+import { invariantsChecker } from '../../checkers/properties/applications/invariants.ts';
 import { type Diagnosis, diagnosisRevision } from '../store/diagnosis.ts';
 import type { Finding } from '../store/run-record.ts';
 import { anchorOf, type Correlation, correlateWithFaults } from './correlate.ts';
 import type { Failure } from './failure.ts';
 import { failureOf } from './failures/failure-of.ts';
 import { faultEpisodesOf } from './fault-episodes.ts';
+import { diagnoseInvariant } from './invariant.ts';
 import { opAt } from './operation-index.ts';
 import { type FaultContext, precedingFaultsOf } from './preceding-faults.ts';
 import type { RunFacts } from './run-facts.ts';
@@ -23,6 +25,8 @@ export function diagnose({ history, findings, facts }: FailedRun): Diagnosis | u
   const mostSevere = mostSevereOf(findings, history);
   if (mostSevere === undefined) return undefined;
   const { failure, finding } = mostSevere;
+  const ofInvariant = finding.checker === invariantsChecker && !finding.own && diagnoseInvariant(history, facts);
+  if (ofInvariant) return ofInvariant;
   const { kind, headline, what, affected } = failure;
   const episodes = faultEpisodesOf(facts);
   const context: FaultContext & Partial<Correlation> =

@@ -1,4 +1,5 @@
 import type { History } from '../../checkers/history/history.ts';
+import { faultEvents } from '../../checkers/history/named-events.ts';
 import { injectionsOf, type Note } from '../schedule/notes.ts';
 import type { FaultSchedule } from '../schedule/schedule.ts';
 import type { RunRecord } from '../store/run-record.ts';
@@ -34,9 +35,10 @@ export function factsOf(history: History, { run, schedule }: StoredRunInfo): Run
     beganNs: phases.find(({ name }) => name === 'load')?.startNs ?? 0,
     endNs: Math.max(lastNs(history), ...ended),
   };
+  const notes = faultEvents(history);
   return {
-    notes: history.named,
-    ...(schedule === undefined && !notesExplainAllFaults(history.named, span, run) && { faultsUnknown: true as const }),
+    notes,
+    ...(schedule === undefined && !notesExplainAllFaults(notes, span, run) && { faultsUnknown: true as const }),
     ...span,
     concurrency: run?.concurrency,
     schedule,

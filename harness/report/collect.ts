@@ -1,7 +1,9 @@
 import type { History } from '../../checkers/history/history.ts';
 import { ABSENT, UNKNOWN } from '../../checkers/history/history.ts';
+import { faultEvents } from '../../checkers/history/named-events.ts';
 import type { HistoryEvent, Outcome, Value } from '../../checkers/history/operation.ts';
 import type { ValueTable } from '../../checkers/history/tables/values.ts';
+import { hasRequests, requestLabel } from '../diagnosis/describe-request.ts';
 import {
   type Counts,
   codeOfNumber,
@@ -54,6 +56,7 @@ export function collectHistoryData(history: History, options: CollectOptions = {
   const keys = new ValueCodes(history.keys, texts);
   const counts = new Counter();
   const gaveUp = gaveUpOf(history);
+  const isHttp = hasRequests(history);
   const timeOf = (position: number, ns: number): number => (history.timed ? ns : position * untimedStepNs);
 
   const ints = (): Int32Array<ArrayBuffer> => new Int32Array(kept.length).fill(none);
@@ -73,6 +76,7 @@ export function collectHistoryData(history: History, options: CollectOptions = {
     node: ints(),
     phase: ints(),
     error: ints(),
+    label: ints(),
   };
   let row = 0;
   let endNs = 0;
@@ -121,15 +125,16 @@ export function collectHistoryData(history: History, options: CollectOptions = {
     if (node !== undefined) columns.node[row] = texts.code(node);
     if (phase !== undefined) columns.phase[row] = texts.code(phase);
     if (error !== undefined) columns.error[row] = texts.code(textOf(error, maxInvolvedTextLength));
+    if (isHttp) columns.label[row] = texts.code(requestLabel(history.operation(op)));
     row++;
   }
-  const notes = history.named.map(({ position, ...note }) => ({ ...note, time: timeOf(position, note.time) }));
+  const notes = faultEvents(history).map(({ position, ...note }) => ({ ...note, time: timeOf(position, note.time) }));
   return {
     operations: { length: kept.length, columns, texts: texts.all },
     counts: counts.all(),
     total: history.length,
     notes,
-    endNs: notes.reduce((latest, note) => Math.max(latest, note.time), endNs),
+    endNs: history.named.reduce((latest, { position, time }) => Math.max(latest, timeOf(position, time)), endNs),
   };
 }
 

@@ -1,5 +1,5 @@
 import { describeExpected } from '../diagnosis/expected-violation.ts';
-import type { Diagnosis } from '../store/diagnosis.ts';
+import { invariantsIn } from '../store/invariants.ts';
 import type {
   FaultRecord,
   Figures,
@@ -21,6 +21,7 @@ import { describeUnusualResponse, unusualResponseQuestion } from './data/unusual
 import { notesOf, overloadOf } from './data/warnings.ts';
 import { describeIsolationLevels } from './levels.ts';
 import { latencyTable, operationsTable } from './run-tables.ts';
+import { invariantLines, storyLines } from './story-text.ts';
 import { wrapText, wrapWithPrefix } from './wrap.ts';
 
 /** The wrap width for prose. */
@@ -38,6 +39,7 @@ export function runSummary({ run, verdict, reportPath }: SummaryParts, { colour 
   const paint = painter(colour);
   const parts = [
     outcomeLines(run, verdict, paint),
+    invariantLines(invariantsIn(verdict?.findings ?? []), paint),
     otherFindingLines(verdict),
     verdict?.verdict === 'undecided'
       ? undecidedReasonsOf({ verdict }).advice.flatMap((line) => wrapText(line, width))
@@ -113,16 +115,6 @@ function checkerExplanationLines(verdict: VerdictRecord | undefined): string[] {
   const reported = verdict?.findings.find((finding) => isHeadlineFinding(finding, verdict));
   const [paragraph] = paragraphsOf(reported?.details);
   return paragraph === undefined ? [] : wrapText(oneLine(paragraph), width);
-}
-
-/** Highlights the culprit. */
-function storyLines({ story }: Diagnosis, paint: Paint): string[] {
-  const times = story.map(({ atNs }) => seconds(atNs));
-  const longest = Math.max(...times.map(({ length }) => length));
-  return story.flatMap(({ text, role }, at) => {
-    const lines = wrapWithPrefix(`  ${times[at]!.padStart(longest)}  `, oneLine(text), width);
-    return role === 'culprit' ? lines.map((line) => paint('red', line)) : lines;
-  });
 }
 
 function describePass(run: RunRecord, verdict: VerdictRecord): string {

@@ -1,3 +1,4 @@
+import { isEvaluation } from '../../checkers/history/named-events.ts';
 import type { HistoryEvent } from '../../checkers/history/operation.ts';
 import { noteOf } from '../schedule/notes.ts';
 import { counted } from '../support/format.ts';
@@ -43,7 +44,7 @@ export class RunProgress {
       const note = noteOf(event);
       if (note?.begins) this.#faults.add(note.name);
       else if (note !== undefined) this.#faults.delete(note.name);
-    } else if (event.type !== 'invoke') this.#operations++;
+    } else if (event.type !== 'invoke' && !isEvaluation(event)) this.#operations++;
     // Timers do not fire during a simulation.
     if (this.#line.rewrites && monotonicMs() - this.#shownAtMs > refreshMs) this.#show();
   }

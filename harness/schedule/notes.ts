@@ -1,3 +1,4 @@
+import { invariantProcess } from '../../checkers/history/named-events.ts';
 import type { HistoryEvent } from '../../checkers/history/operation.ts';
 import type { Json } from '../../nemesis/fault.ts';
 
@@ -7,7 +8,7 @@ export interface NoteValue {
   readonly evidence?: { readonly proven?: boolean; readonly unmeasurable?: boolean; readonly what?: string };
 }
 
-export type Note = Pick<HistoryEvent, 'f' | 'time' | 'value'>;
+export type Note = Pick<HistoryEvent, 'f' | 'time' | 'value'> & Partial<Pick<HistoryEvent, 'process'>>;
 
 /** One injection of a fault, reconstructed from its notes. */
 export interface Injection {
@@ -28,7 +29,9 @@ const startSuffix = /-(start|begin|inject)$/;
 const stopSuffix = /-(stop|end|heal)$/;
 
 /** Parses a note into the fault's name and whether it marks a start or a stop. Undefined for other notes. */
-export function noteOf({ f, value }: Note): { name: string; begins: boolean; noted: NoteValue } | undefined {
+export function noteOf({ process, f, value }: Note): { name: string; begins: boolean; noted: NoteValue } | undefined {
+  // The name of an invariant may end like that of a fault.
+  if (process === invariantProcess) return undefined;
   const end = [startSuffix, stopSuffix].find((end) => end.test(f));
   if (end === undefined) return undefined;
   const noted = typeof value === 'object' && value !== null && !Array.isArray(value) ? (value as NoteValue) : {};

@@ -1,4 +1,5 @@
 import type { NamedEvent } from '../../checkers/history/history.ts';
+import { isEvaluation } from '../../checkers/history/named-events.ts';
 import type { HistoryEvent } from '../../checkers/history/operation.ts';
 import { nodeSpans } from '../diagnosis/node-spans.ts';
 import type { LiveRun } from '../report/overview/updates.ts';
@@ -70,6 +71,7 @@ export class LiveHistory {
     this.#atNs = event.time;
     if (event.phase !== undefined) this.#phase = event.phase;
     if (event.phase === 'load') this.#loadNs ??= event.time;
+    if (isEvaluation(event)) return;
     if (event.process === 'nemesis') this.#notes.push({ ...event, position: event.index });
     else if (event.type === 'ok') this.#operations.ok++;
     else if (event.type === 'fail') this.#operations.failed++;

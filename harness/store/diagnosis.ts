@@ -22,6 +22,21 @@ const storyLine = z.object({
   /** The operation that the line describes. Absent if it describes a fault. */
   operation: z.number().exactOptional(),
   role: role.exactOptional(),
+  /** Lines to show below it: the client, bodies and faults of an HTTP request. */
+  details: z.array(z.string()).exactOptional(),
+});
+
+const violatedInvariant = z.object({
+  name: z.string(),
+  /** The SQL, request line or condition. */
+  source: z.string().exactOptional(),
+  /** The first offending rows, as a table. */
+  columns: z.array(z.string()),
+  rows: z.array(z.array(z.string())),
+  /** The number of all offending rows. */
+  count: z.number(),
+  /** The rows, from 0, that the story's requests match by value. If none, the story has the last requests. */
+  matchedRows: z.array(z.number()),
 });
 
 /** The times of all anomalies of the same kind, counted in buckets of equal length. */
@@ -58,7 +73,8 @@ export const diagnosisSchema = z.object({
   sentence: z.string(),
   expected: expected.exactOptional(),
   association: association.exactOptional(),
-  /** Four to ten lines in time order. */
+  invariant: violatedInvariant.exactOptional(),
+  /** In time order. Four to ten lines, or more for an invariant. */
   story: z.array(storyLine),
   /** The operations of the counterexample in time order. */
   operations: z.array(z.object({ operation: z.number(), role })),
@@ -75,6 +91,7 @@ export const diagnosisSchema = z.object({
 export type Diagnosis = z.infer<typeof diagnosisSchema>;
 export type Expected = z.infer<typeof expected>;
 export type StoryLine = z.infer<typeof storyLine>;
+export type ViolatedInvariant = z.infer<typeof violatedInvariant>;
 export type Role = z.infer<typeof role>;
 export type Histogram = z.infer<typeof histogram>;
 export type Association = z.infer<typeof association>;

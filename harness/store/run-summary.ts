@@ -1,5 +1,7 @@
+import type { InvariantSummary } from '../../checkers/properties/applications/invariants.ts';
 import type { ExitOutcome } from '../support/exit-codes.ts';
 import { oneLine } from '../support/terminal.ts';
+import { invariantsIn } from './invariants.ts';
 import type { FaultRecord, RunRecord, VerdictRecord } from './run-record.ts';
 
 /** The output of `run --json`, and of `campaign --json` for each run. */
@@ -12,6 +14,8 @@ export interface RunSummary {
   readonly diagnosis?: VerdictRecord['diagnosis'];
   /** For transactional workloads: the isolation level that was checked, and the strongest levels that held. */
   readonly isolation?: { readonly checked: string; readonly strongest: readonly string[] };
+  /** For the workload `requests`: the result of each invariant, and how often it was checked. */
+  readonly invariants?: readonly InvariantSummary[];
   readonly system: string;
   readonly workload: string;
   readonly nemesis: string;
@@ -60,6 +64,7 @@ export const summarise = ({
   why: verdict.why,
   ...(verdict.diagnosis && { diagnosis: verdict.diagnosis }),
   ...isolationIn(verdict),
+  ...(invariantsIn(verdict.findings).length > 0 && { invariants: invariantsIn(verdict.findings) }),
   system: run.system,
   workload: run.workload,
   nemesis: run.nemesis,

@@ -49,11 +49,14 @@ const totals = (cases: readonly CiCase[]): Record<string, string> => {
 /** UTC, without milliseconds or a time zone, which Ant's schema does not allow. */
 const timestampOf = (time: Date): string => time.toISOString().slice(0, 19);
 
-function testcase({ group, name, verdict, seconds, headline, details }: CiCase): string {
+function testcase({ group, name, verdict, seconds, headline, explanation = [], details }: CiCase): string {
   const head = attributes({ classname: group, name, time: seconds.toFixed(3) });
-  if (verdict === 'pass') return `    <testcase${head}/>`;
+  if (verdict === 'pass')
+    return explanation.length === 0
+      ? `    <testcase${head}/>`
+      : `    <testcase${head}><system-out>${escapeXml(explanation.join('\n'))}</system-out></testcase>`;
   const element = verdict === 'violation' ? 'failure' : 'error';
-  const content = escapeXml([headline, ...details].join('\n'));
+  const content = escapeXml([headline, ...explanation, ...details].join('\n'));
   return `    <testcase${head}><${element}${attributes({ type: verdict, message: headline })}>${content}</${element}></testcase>`;
 }
 

@@ -23,6 +23,8 @@ export interface CiCase {
   readonly seconds: number;
   /** Why it did not pass, in one line. */
   readonly headline: string;
+  /** The results of the user's invariants, line by line. Unlike `details`, they are also reported for a pass. */
+  readonly explanation?: readonly string[];
   /** Further details, one per line. */
   readonly details: readonly string[];
 }

@@ -3,6 +3,7 @@ import { type Finding, judge } from '../../../checkers/checker.ts';
 import { Notes } from '../../../checkers/framework/notes.ts';
 import { noteUnansweredFinalReads } from '../../../checkers/framework/unanswered-reads.ts';
 import type { History } from '../../../checkers/history/history.ts';
+import { isEvaluation } from '../../../checkers/history/named-events.ts';
 import { headline } from '../../../checkers/linearizability/explain/headline.ts';
 import type { KeyResult } from '../../../checkers/linearizability/linearizability.ts';
 import { models } from '../../../checkers/models/models.ts';
@@ -71,7 +72,7 @@ export async function checkFile(
     return { ...common, verdict, results: [], history: undefined, checkMs: 0 };
   }
   const history = properties.reduce(prepared, reading.result);
-  if (history.length === 0) {
+  if (history.length === 0 && !history.named.some(isEvaluation)) {
     const verdict = undecided('the history has no operations');
     return { ...common, verdict, results: [], history, checkMs: 0 };
   }

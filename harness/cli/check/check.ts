@@ -5,6 +5,7 @@ import { monotonicMs } from '../../../checkers/parallel/runtime.ts';
 import type { Verdict } from '../../../checkers/verdict.ts';
 import type { CiCase } from '../../campaign/ci/results.ts';
 import type { Diagnosis } from '../../store/diagnosis.ts';
+import { invariantsIn } from '../../store/invariants.ts';
 import { displayPath, standardInput } from '../../store/read-chunks.ts';
 import { UsageError } from '../../support/errors.ts';
 import { type ExitOutcome, exitCodes, mostSevere } from '../../support/exit-codes.ts';
@@ -80,14 +81,12 @@ async function checkFiles(args: Args): Promise<number> {
         cases.push(caseOfInvalidFile(file));
         continue;
       }
-      print(
-        checked,
-        args,
-        property === undefined ? await diagnoseViolation(checked, historyPath(file, text(args, 'store')!)) : undefined,
-      );
+      const diagnosis =
+        property === undefined ? await diagnoseViolation(checked, historyPath(file, text(args, 'store')!)) : undefined;
+      print(checked, args, diagnosis);
       printHints(checked, reading);
       ended.push(checked.verdict.kind);
-      cases.push(caseOfFile(checked));
+      cases.push(caseOfFile(checked, diagnosis));
       if (report === undefined) continue;
       const writeError = await (await import('./report.ts')).writeCheckReport(checked, report);
       if (writeError === undefined) continue;
@@ -157,10 +156,14 @@ async function follow(given: Args): Promise<number> {
       const checked = await withLimits(args, async (limits) =>
         checkFile(await requestOf(file, property, args), limits),
       );
+      const hasInvariants = invariantsIn(checked.results).length > 0;
+      const diagnosis = hasInvariants
+        ? await diagnoseViolation(checked, historyPath(file, text(args, 'store')!))
+        : undefined;
       return {
         verdict: checked.verdict,
         print(verdict: Verdict) {
-          print({ ...checked, verdict }, args);
+          print({ ...checked, verdict }, args, diagnosis);
           printHints({ ...checked, verdict }, reading);
         },
       };

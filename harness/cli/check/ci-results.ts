@@ -1,14 +1,21 @@
 import type { CiCase, CiResults } from '../../campaign/ci/results.ts';
+import { invariantDetails } from '../../report/story-text.ts';
+import type { Diagnosis } from '../../store/diagnosis.ts';
+import { invariantsIn } from '../../store/invariants.ts';
 import type { CheckedFile } from './check-file.ts';
 
 const group = 'faultline.check';
 
-export const caseOfFile = ({ file, verdict, results, parseMs, checkMs }: CheckedFile): CiCase => ({
+export const caseOfFile = (
+  { file, verdict, results, parseMs, checkMs }: CheckedFile,
+  diagnosis?: Diagnosis,
+): CiCase => ({
   group,
   name: file,
   verdict: verdict.kind,
   seconds: (parseMs + checkMs) / 1000,
   headline: verdict.kind === 'pass' ? '' : verdict.why,
+  explanation: invariantDetails(invariantsIn(results), diagnosis),
   details: results.map((answer) => `${answer.checker}: ${answer.verdict.kind}`),
 });
 

@@ -1,13 +1,15 @@
 import { dirname } from 'node:path';
 import { diagnose } from '../../diagnosis/diagnose.ts';
+import { diagnoseInvariant } from '../../diagnosis/invariant.ts';
 import { factsOf } from '../../diagnosis/run-facts.ts';
 import type { Diagnosis } from '../../store/diagnosis.ts';
+import { invariantsIn } from '../../store/invariants.ts';
 import { readRunRecord, readVerdictRecord } from '../../store/layout.ts';
 import { readActions } from '../../store/read-actions.ts';
 import type { CheckedFile } from './check-file.ts';
 import { findingsOf } from './findings.ts';
 
-/** Diagnoses a violation in the history of a stored run. Undefined if the history does not belong to a run. */
+/** Diagnoses a violation in the history of a stored run. In other histories, only a violated invariant is diagnosed. */
 export async function diagnosisOf(
   { verdict, history, results }: CheckedFile,
   path: string,
@@ -15,7 +17,10 @@ export async function diagnosisOf(
   if (verdict.kind !== 'violation' || history === undefined) return undefined;
   const directory = dirname(path);
   const run = await readRunRecord(directory);
-  if (!run.ok) return undefined;
+  if (!run.ok)
+    return invariantsIn(results).length === 0
+      ? undefined
+      : diagnoseInvariant(history, factsOf(history, { run: undefined, schedule: undefined }));
   const facts = factsOf(history, { run: run.record, schedule: await readActions(directory) });
   const diagnosis = diagnose({ history, findings: findingsOf(results, history), facts });
   const stored = await readVerdictRecord(directory);

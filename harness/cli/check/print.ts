@@ -13,7 +13,9 @@ import { describeLevels } from '../../../checkers/transactions/strongest.ts';
 import type { TransactionResult } from '../../../checkers/transactions/transactions.ts';
 import type { Verdict } from '../../../checkers/verdict.ts';
 import { describeExpected } from '../../diagnosis/expected-violation.ts';
+import { invariantLines, storyLines } from '../../report/story-text.ts';
 import type { Diagnosis } from '../../store/diagnosis.ts';
+import { invariantsIn } from '../../store/invariants.ts';
 import { oneLine, printable } from '../../support/terminal.ts';
 import type { CheckedFile, PropertyResult } from './check-file.ts';
 
@@ -37,6 +39,7 @@ export const formatCheckedFile = (checked: CheckedFile, { json, perKey, diagnosi
 function jsonOf({ file, verdict, results, history, parseMs, checkMs }: CheckedFile, perKey: boolean): object {
   const weaker = results.find((answer) => answer.weaker !== undefined)?.weaker;
   const notes = results.flatMap(({ details }) => notesOf(details));
+  const invariants = invariantsIn(results);
   return {
     file,
     verdict: verdict.kind,
@@ -49,6 +52,7 @@ function jsonOf({ file, verdict, results, history, parseMs, checkMs }: CheckedFi
     ...(verdict.kind === 'violation' ? { indexes: verdict.operations, ...jsonOfOperation(results, history) } : {}),
     ...(weaker === undefined ? {} : { weaker }),
     ...(notes.length === 0 ? {} : { notes }),
+    ...(invariants.length === 0 ? {} : { invariants }),
     ...(history?.warnings === undefined ? {} : { warnings: history.warnings.map(formatProblem) }),
     ...results.map(({ isolation }) => (isolation === undefined ? {} : jsonOfIsolation(isolation, history!)))[0],
     ...(perKey && history !== undefined
@@ -109,7 +113,10 @@ function textOf(
   perKey: boolean,
   diagnosis: Diagnosis | undefined,
 ): string {
-  const counts = `${counted(history?.length ?? 0, 'operation')}, ${counted(keysOf(history, results), 'key')}, ${Math.round(checkMs)} ms`;
+  const invariants = invariantsIn(results);
+  const objects =
+    invariants.length > 0 ? counted(invariants.length, 'invariant') : counted(keysOf(history, results), 'key');
+  const counts = `${counted(history?.length ?? 0, 'operation')}, ${objects}, ${Math.round(checkMs)} ms`;
   const statistics = results.length === 0 ? [] : [`${counts}  (${proceduresOf(results)})`];
   const lines = [[verdict.kind, file, ...statistics].join('  ')];
   if (verdict.kind === 'undecided') lines.push('', `  ${verdict.why}`);
@@ -117,13 +124,20 @@ function textOf(
     lines.push('', `  ${diagnosis.headline}`, ...wrapped(diagnosis.sentence));
     if (diagnosis.expected !== undefined) lines.push(...wrapped(describeExpected(diagnosis.expected)));
   }
-  if (verdict.kind === 'violation') lines.push('', ...violationLines(verdict, results, history!));
+  if (diagnosis?.invariant !== undefined) {
+    lines.push('', ...indented(storyLines(diagnosis)));
+    for (const { checker, verdict } of results.filter(isViolated))
+      if (checker !== 'invariants') lines.push('', ...wrapped(`Also, ${checker}: ${verdict.why}`));
+  } else if (verdict.kind === 'violation') lines.push('', ...violationLines(verdict, results, history!));
+  if (invariants.length > 0) lines.push('', ...indented(invariantLines(invariants)));
   for (const { isolation } of results)
     if (isolation !== undefined) lines.push(...wrapped(describeLevels({ ...isolation })!));
   for (const note of results.flatMap(({ details }) => notesOf(details))) lines.push(`  note: ${note}`);
   if (perKey) lines.push('', ...results.flatMap((answer) => answer.perKey.map(keyLine)));
   return `${lines.map(oneLine).join('\n')}\n${lines.length > 1 ? '\n' : ''}`;
 }
+
+const indented = (lines: readonly string[]): string[] => lines.map((line) => `  ${line}`.trimEnd());
 
 /** Explains each checker's violation. If no checker found one, the verdict came from following the file. */
 function violationLines(verdict: Violation, results: readonly PropertyResult[], history: History): string[] {

@@ -71,6 +71,7 @@ export function selectRows({ columns, texts }: Operations, rows: Int32Array): Op
       node: ofTexts(columns.node),
       phase: ofTexts(columns.phase),
       error: ofTexts(columns.error),
+      label: ofTexts(columns.label),
     },
   };
 }

@@ -4,6 +4,7 @@ import { type Row, textOf } from './operations.ts';
 
 /** Formats an operation compactly: `write x 17`, `read x → 17`, `cas x [1,2] → false`, `reads x: 17, writes 3 to y`. */
 export function formatOperation(row: Row): string {
+  if (row.label !== undefined) return row.label;
   const steps = row.f === 'txn' ? stepsOf(row) : undefined;
   if (steps !== undefined) return `${describeTransaction(steps, row.outcome === 'ok')}${formatNonSuccess(row)}`;
   const watcher = /^(subscribe|watch)$/.test(row.f) ? /"watcher":(\d+)/.exec(row.input ?? '')?.[1] : undefined;

@@ -57,7 +57,7 @@ export function encodeOperations({ columns, length }: Operations): EncodedOperat
 }
 
 /** Columns that are only offset, so that `none` becomes 0. */
-const plainColumns = ['outcome', 'f', 'key', 'result', 'node', 'phase', 'error'] as const;
+const plainColumns = ['outcome', 'f', 'key', 'result', 'node', 'phase', 'error', 'label'] as const;
 
 export function decodeOperations({ unitNs, columns: from }: EncodedOperations): Columns {
   const column = (name: string): Column => {

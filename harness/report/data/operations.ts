@@ -38,6 +38,8 @@ const columnNames = [
   'node',
   'phase',
   'error',
+  /** Replaces the usual summary of the operation: `POST /seats/7 → 201`. */
+  'label',
 ] as const;
 type ColumnName = (typeof columnNames)[number];
 
@@ -93,6 +95,7 @@ export interface Row {
   readonly node: string | undefined;
   readonly phase: string | undefined;
   readonly error: string | undefined;
+  readonly label?: string | undefined;
 }
 
 /** Encodes a named process from the position of its name in `texts`, avoiding `none`. */
@@ -128,6 +131,7 @@ export function rowOf({ columns, texts }: Operations, row: number): Row {
     node: text('node'),
     phase: text('phase'),
     error: text('error'),
+    label: text('label'),
   };
 }
 

@@ -1,6 +1,6 @@
 import { none, type Operations, outcomes, processLabel, textAt } from './operations.ts';
 
-const textFields = ['f', 'key', 'input', 'output', 'result', 'node', 'phase', 'error'] as const;
+const textFields = ['f', 'key', 'input', 'output', 'result', 'node', 'phase', 'error', 'label'] as const;
 const valueFields = ['input', 'output', 'result'] as const;
 
 export const searchHelp =

@@ -1,4 +1,5 @@
 import type { History } from '../../../checkers/history/history.ts';
+import { hasRequests, requestLabel } from '../../diagnosis/describe-request.ts';
 import { nodeSpans } from '../../diagnosis/node-spans.ts';
 import type { RunFacts } from '../../diagnosis/run-facts.ts';
 import { injectionsOf } from '../../schedule/notes.ts';
@@ -89,12 +90,15 @@ const statesOf = (node: string, facts: RunFacts): Slice[] =>
 /** A client that times out continues as a new process but stays on the same track. */
 function* operationsOf(history: History, { concurrency, endNs }: RunFacts): Generator<Slice, void, undefined> {
   const givenUpNs = new Map(Array.from(history.givenUp.op, (op, row) => [op, history.givenUp.ns[row]!]));
+  const isHttp = hasRequests(history);
   for (let op = 0; op < history.length; op++) {
-    const { process, processName, f, key, invokedNs, completedNs, outcome, ...rest } = history.operation(op);
+    const operation = history.operation(op);
+    const { process, processName, f, key, invokedNs, completedNs, outcome, ...rest } = operation;
+    const name = key === undefined ? f : `${f} ${typeof key === 'string' ? key : JSON.stringify(key)}`;
     const client = processName ?? (concurrency === undefined ? process : process % concurrency);
     yield {
       track: `client ${client}`,
-      name: key === undefined ? f : `${f} ${typeof key === 'string' ? key : JSON.stringify(key)}`,
+      name: isHttp ? requestLabel(operation) : name,
       category: outcome,
       fromNs: invokedNs,
       toNs: outcome === 'unknown' ? (givenUpNs.get(op) ?? endNs) : completedNs,

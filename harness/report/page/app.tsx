@@ -5,6 +5,7 @@ import { Feed } from './feed.tsx';
 import { Figures } from './figures.tsx';
 import { Findings } from './findings.tsx';
 import { Head } from './head.tsx';
+import { Invariants } from './invariants.tsx';
 import { Linearization } from './linearization.tsx';
 import { Measurements } from './measurements.tsx';
 import { MessageSection } from './messages/messages.tsx';
@@ -17,6 +18,7 @@ export function App({ report }: { readonly report: Report }) {
   return (
     <>
       <Head report={report} />
+      <Invariants report={report} />
       <Feed views={report.feeds ?? []} />
       {isPass ? <FairTest report={report} /> : <NextSteps report={report} />}
       <Figures report={report} />

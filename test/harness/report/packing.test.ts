@@ -62,6 +62,7 @@ const anyOperations: fc.Arbitrary<Operations> = fc.integer({ min: 0, max: 40 }).
         process: ints(-5, 5),
         outcome: ints(0, 2),
         f: ints(0, 3),
+        label: ints(-1, 3),
         ...{ key: text, input: text, output: text, result: text, node: ints(-1, 3), phase: ints(-1, 3), error: text },
       })
       .map(({ ends, took, ...columns }) => ({

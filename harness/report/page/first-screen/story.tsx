@@ -15,7 +15,7 @@ interface StoryProps {
 export function Story({ lines, names }: StoryProps) {
   return (
     <ol class="story">
-      {lines.map(({ atNs, text, operation, role }, at) => (
+      {lines.map(({ atNs, text, operation, role, details = [] }, at) => (
         <li key={at} class={role}>
           <a
             href={
@@ -28,6 +28,9 @@ export function Story({ lines, names }: StoryProps) {
               {text}
             </span>
           </a>
+          {details.map((detail, at) => (
+            <p key={at}>{detail}</p>
+          ))}
         </li>
       ))}
     </ol>

@@ -1,5 +1,7 @@
 import type { Diagnosis } from '../../../store/diagnosis.ts';
+import { describeChoice } from '../../data/invariants.ts';
 import type { Report } from '../../data/report.ts';
+import { OffendingRows } from '../invariants.tsx';
 import { Transactions } from '../transactions.tsx';
 import { Picture } from './picture.tsx';
 import { Story } from './story.tsx';
@@ -27,20 +29,27 @@ function Findings({ report }: Pick<ViolationProps, 'report'>) {
 
 /** Shows on one screen what failed, where, when and under which fault. */
 export function Violation({ report, diagnosis }: ViolationProps) {
-  const { headline, sentence, story } = diagnosis;
+  const { headline, sentence, story, invariant } = diagnosis;
   if (story.length === 0) return <Findings report={report} />;
   const subject = subjectOf(report, diagnosis);
   const anomaly = anomalyIn(report);
+  const picture = <Picture subject={subject} label={`${headline}. ${sentence}`} />;
   return (
     <section class="card" aria-labelledby="story">
-      <Picture subject={subject} label={`${headline}. ${sentence}`} />
+      {invariant === undefined ? picture : <OffendingRows invariant={invariant} />}
       <div class="told">
         <div>
-          <h2 id="story">{isOneOfMany(diagnosis) ? 'One example' : 'What happened'}</h2>
+          <h2 id="story">{titleOf(diagnosis)}</h2>
           <Story lines={story} names={namesIn(anomaly)} />
         </div>
         {anomaly !== undefined && <Transactions anomaly={anomaly} />}
       </div>
+      {invariant !== undefined && diagnosis.operations.length > 0 && picture}
     </section>
   );
+}
+
+function titleOf(diagnosis: Diagnosis): string {
+  if (diagnosis.invariant !== undefined) return describeChoice(diagnosis, diagnosis.invariant);
+  return isOneOfMany(diagnosis) ? 'One example' : 'What happened';
 }

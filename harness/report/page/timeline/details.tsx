@@ -7,12 +7,13 @@ import { goTo, useTimelineState } from './state.ts';
 export function Details({ row }: { readonly row: Row }) {
   const key = useTimelineState((place) => place.key);
   const fields: readonly (readonly [string, string | undefined])[] = [
+    ['request', row.label === undefined ? undefined : row.f],
     ['client', row.processName],
     ['node', row.node],
     ['phase', row.phase],
     ['key', row.key],
     ['input', row.input],
-    ['output', row.output],
+    ['output', row.label === undefined ? row.output : undefined],
     ['result', row.result],
     ['error', row.error],
     ['invoked', `${seconds(row.invokedNs)} (event ${row.index})`],

@@ -8,6 +8,17 @@ import { defaultState, hashOf, parseHash, type TimelineState } from './link.ts';
  */
 let state = parseHash(location.hash) ?? defaultState;
 
+/** The state of a URL without a fragment. */
+let opening = defaultState;
+
+const stateOf = (hash: string): TimelineState | undefined => (hash === '' ? opening : parseHash(hash));
+
+/** Sets the time range in which the timeline opens, unless the URL has a view. Call this before the first render. */
+export function openOn(view: View): void {
+  opening = { ...defaultState, ...view };
+  state = stateOf(location.hash) ?? opening;
+}
+
 const listeners = new Set<() => void>();
 
 export const currentState = (): TimelineState => state;
@@ -62,7 +73,7 @@ function saveToHistory(): void {
   const hash = hashOf(state);
   const inUrl = parseHash(location.hash);
   if (inUrl !== undefined && lacksTimeRange(inUrl)) history.replaceState(ownEntryMarker, '', hash);
-  else if (hash !== (location.hash || hashOf(defaultState))) history.pushState(ownEntryMarker, '', hash);
+  else if (hash !== (location.hash || hashOf(opening))) history.pushState(ownEntryMarker, '', hash);
 }
 
 /** Whether the user reached this state through a link or the initial URL. Returns true only once per arrival. */
@@ -73,7 +84,7 @@ export function arrivedByLink(): boolean {
 }
 
 addEventListener('hashchange', () => {
-  const next = parseHash(location.hash);
+  const next = stateOf(location.hash);
   if (next === undefined) return; // a heading of the page
   clearTimeout(historyTimer);
   state = next;

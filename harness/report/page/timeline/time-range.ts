@@ -22,6 +22,15 @@ export function lastWithin({ fromNs, toNs }: View, { columns }: Operations, rows
   return rows.findLast(isWithin) ?? rows.at(-1);
 }
 
+/** The window of the violation. Undefined if there is none, or if it has no time, as with replicas that differ. */
+export function openingViewOf({ verdict, endNs }: Report): View | undefined {
+  if (verdict?.diagnosis === undefined) return undefined;
+  const { operations, affected, story, window } = verdict.diagnosis;
+  // The first line of a story only describes the cluster.
+  const hasTime = operations.length > 0 || affected.count > 0 || story.length > 1;
+  return hasTime ? clamped(window, endNs) : undefined;
+}
+
 /** A view of the whole violation; undefined if there is none. */
 export function violationViewOf(
   { verdict, endNs: runEndNs }: Report,
