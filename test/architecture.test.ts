@@ -33,6 +33,8 @@ const withoutExeca = [
 /** The files that may use real time, randomness, files and sockets. All others receive them as arguments. */
 const impureFiles: readonly RegExp[] = [
   /^system-under-test\/kit\/(world\/|node\/(run|http)\.ts$)/,
+  // The process of a mock.
+  /^system-under-test\/define\/mock\/(journal|main|server|webhooks)\.ts$/,
   // A non-blocking check with resource limits needs the clock, memory gauges and threads. The algorithms in the rest of
   // checkers receive them as arguments.
   /^checkers\/parallel\//,
@@ -55,7 +57,7 @@ const banned: readonly { readonly what: string; readonly pattern: RegExp }[] = [
     pattern:
       /from '(node:)?(fs|fs\/promises|net|http|https|dgram|dns|child_process|timers|timers\/promises|worker_threads|cluster|os|undici)'/,
   },
-  { what: 'chance from crypto', pattern: /\b(randomBytes|randomUUID|randomInt|getRandomValues)\b/ },
+  { what: 'chance from crypto', pattern: /\b(randomBytes|randomUUID|getRandomValues|crypto\.randomInt)\b|\brandomInt\b.*crypto'/ },
 ];
 
 const files = folders.flatMap((folder) => sources(folder));

@@ -81,7 +81,8 @@ export class InvariantChecks {
    * waits for may violate them. Without `hasRecovered`, a missed deadline proves nothing.
    */
   async afterLoad(hasRecovered: boolean): Promise<void> {
-    const { application, time, signal } = this.#options;
+    const { application, readers, time, signal } = this.#options;
+    await readers.refuseUnusedRoles();
     const startMs = this.#nowMs;
     const always = application.invariants.filter(({ withinMs }) => withinMs === undefined);
     const waiting = new Set(application.invariants.filter(({ withinMs }) => withinMs !== undefined));

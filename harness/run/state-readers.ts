@@ -12,6 +12,11 @@ import type { Time } from '../support/time.ts';
 const timeoutMs = 5000;
 
 export interface OpenReaders extends StateReaders {
+  /**
+   * From now on, reading a role fails if no node has connected to it. The application then uses another database or API,
+   * and an invariant on this one would hold whatever it does.
+   */
+  refuseUnusedRoles(): Promise<void>;
   close(): Promise<void>;
 }
 
@@ -21,7 +26,13 @@ export function openReaders(topology: Topology | undefined, running: RunningClus
   const databases = new Map<string, Promise<Database>>();
   let requests = 0;
 
-  const roleNamed = (name: string): Role => topology!.roles.find((role) => role.name === name)!;
+  let usedNodes: readonly string[] | undefined;
+
+  function roleNamed(name: string): Role {
+    const role = topology!.roles.find((one) => one.name === name)!;
+    if (usedNodes === undefined || usedNodes.includes(role.nodes[0]!)) return role;
+    throw new Error(`the application never connected to ${name}; pass it {{urls.${name}}} in the variable that it reads`);
+  }
 
   async function endpointOf({ nodes: [node], endpoint }: Role): Promise<Endpoint> {
     const found = (await endpoint?.()) ?? running.cluster.addressOf?.(node!);
@@ -59,6 +70,10 @@ export function openReaders(topology: Topology | undefined, running: RunningClus
 
   return {
     ...{ query, http, calls },
+    async refuseUnusedRoles() {
+      const links = await running.usedLinks?.();
+      usedNodes = links?.filter(({ from }) => running.cluster.nodes.includes(from)).map(({ to }) => to);
+    },
     async close() {
       await Promise.all([transport.close(), ...Array.from(databases.values(), close)]);
     },

@@ -17,6 +17,7 @@ import { deadAndPausedNodes, experiments, lostMajorityIsUnknown, timeoutsAreUnkn
 import { describeReply, InterceptingTransport } from './intercepting-transport.ts';
 import { linkProbeCheck } from './link-probe.ts';
 import { checkLostResponses } from './lost-responses.ts';
+import { checkInvariants, hasOnlyRequests } from './application.ts';
 import { checkClock, checkMembership } from './members-and-clock.ts';
 import { isOwnOperation, tryWorkload } from './own-operations.ts';
 import { placeIn, SystemFileError, Trial, type TrialOptions } from './trial.ts';
@@ -102,6 +103,8 @@ export async function checkSystem({
           throw new SystemFileError(placeIn(system, 'setup'), error.message, { cause: error });
         });
       }));
+    if (isSetUp && system.application !== undefined)
+      await check('every invariant can be evaluated', () => checkInvariants(system, started, environment.time, signal));
     if (isSetUp && system.clocks !== undefined && !isExisting)
       await check('a node reports its clock', () => checkClock(system, started, environment.time));
     if (isSetUp && started.cluster.membership !== undefined)
@@ -130,7 +133,7 @@ export async function checkRunningCluster({ onFinding, workload, ...options }: C
   const offers = (names: readonly string[]): boolean => names.every((name) => Object.hasOwn(system.operations, name));
   const trial = new Trial(options);
   await trial.untilServed();
-  if (system.connections === undefined)
+  if (system.connections === undefined && !hasOnlyRequests(system))
     await check('a write that gets HTTP 504 (timeout) counts as unknown, not as ok or failed', () =>
       timeoutsAreUnknown(trial, system),
     );
@@ -142,7 +145,7 @@ export async function checkRunningCluster({ onFinding, workload, ...options }: C
       tryWorkload(trial, workload, options.time),
     );
   // The harness sends HTTP requests itself and never repeats them, so only custom connections need this check.
-  if (system.connections !== undefined)
+  if (system.connections !== undefined && !hasOnlyRequests(system))
     await check('if a response is lost, the outcome is unknown and the request is not repeated', () =>
       checkLostResponses(trial, system, running),
     );

@@ -280,6 +280,10 @@ export class LocalCluster implements RunningCluster {
     return this.#mockNotes;
   }
 
+  async usedLinks(): Promise<readonly Link[]> {
+    return (await this.#requireSupervisor().control({ do: 'report' })).used;
+  }
+
   infrastructureError(): string | undefined {
     const exitStatus = this.#stopped === undefined ? this.#supervisor?.exitStatus : undefined;
     return exitStatus === undefined

@@ -64,7 +64,7 @@ const conditions = ['holds', 'none', 'unique'];
 const declaredInvariant = fields({
   sql: z
     .string()
-    .regex(/^(?![^]*\{\{\s*[a-zA-Z$])/, 'SQL is not a template: use a placeholder such as $1, and list parameters')
+    .regex(/^(?![\s\S]*\{\{\s*[a-zA-Z$])/, 'SQL is not a template: use a placeholder such as $1, and list parameters')
     .optional()
     .describe('a query; without a condition, it must return no rows'),
   parameters: z.array(z.json()).optional().describe('the values of the placeholders in sql'),

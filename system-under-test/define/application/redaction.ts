@@ -41,4 +41,4 @@ export class Redaction {
 }
 
 const textOfPage = (html: string): string =>
-  html.replaceAll(/<(style|script)\b[^]*?(<\/\1>|$)|<[^<>]*>/gi, ' ').replaceAll(/\s+/g, ' ');
+  html.replaceAll(/<(style|script)\b.*?(<\/\1>|$)|<[^<>]*>/gis, ' ').replaceAll(/\s+/g, ' ');

@@ -1,7 +1,7 @@
 /** Performs one kind of request of the load. */
 import type { DeclaredRequest, RequestChoice } from '../../contract/application.ts';
 import type { Json } from '../../contract/json.ts';
-import { didNotHappen, type ErrorDetails, OperationError, type Seen } from '../../contract/operation.ts';
+import { didNotHappen, type ErrorDetails, NoResponse, OperationError, type Seen } from '../../contract/operation.ts';
 import type { Compiler, Program } from '../compiler.ts';
 import { userCall } from '../uncaught-errors.ts';
 import type { AppRequest, AppResponse, RequestTools } from './definition.ts';
@@ -159,7 +159,8 @@ export class LoadRequest {
       responses.addSuccess(name, choice.seed, response);
       return { result: this.#resultOf(response, attempt) };
     } catch (error) {
-      const message = redaction.text(error instanceof Error ? error.message : String(error));
+      const text = error instanceof Error ? error.message : String(error);
+      const message = (error instanceof NoResponse && plainErrors[text]) || redaction.text(text);
       const isDefinite = (error as ErrorDetails | undefined)?.didNotHappen === true;
       if (!isDefinite && attempt.sent !== undefined) responses.addUnknown(name, choice.seed, attempt.sent);
       mayBeRetried = (choice.retry ?? 0) < retries && !(error instanceof Refusal);
@@ -198,5 +199,11 @@ export class LoadRequest {
     };
   }
 }
+
+const plainErrors: Readonly<Partial<Record<string, string>>> = {
+  'no-address': 'the server was down',
+  refused: 'connection refused',
+  reset: 'connection closed without a response',
+};
 
 class Refusal extends OperationError {}

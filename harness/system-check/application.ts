@@ -1,0 +1,26 @@
+/** The parts of `system check` for a system with `requests`. */
+import type { System } from '../../system-under-test/contract/system.ts';
+import type { RunningCluster } from '../environments/environment.ts';
+import { InvariantChecks } from '../run/invariant-checks.ts';
+import { openReaders } from '../run/state-readers.ts';
+import type { Time } from '../support/time.ts';
+import { placeIn, SystemFileError } from './trial.ts';
+
+export const hasOnlyRequests = ({ application, operations }: System): boolean =>
+  application?.requests.length === Object.keys(operations).length;
+
+/** @throws SystemFileError */
+export async function checkInvariants(system: System, running: RunningCluster, time: Time, signal: AbortSignal): Promise<void> {
+  const application = system.application!;
+  const place = placeIn(system, 'invariants');
+  if (application.invariants.length === 0) throw new SystemFileError(place, 'expected at least one invariant');
+  const readers = openReaders(system.topology, running, time);
+  const checks = new InvariantChecks({ application, readers, time, signal, recorder: { evaluation: () => undefined } });
+  try {
+    await checks.beforeLoad();
+  } catch (error) {
+    throw new SystemFileError(place, (error as Error).message, { cause: error });
+  } finally {
+    await checks.close();
+  }
+}
