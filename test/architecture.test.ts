@@ -57,7 +57,10 @@ const banned: readonly { readonly what: string; readonly pattern: RegExp }[] = [
     pattern:
       /from '(node:)?(fs|fs\/promises|net|http|https|dgram|dns|child_process|timers|timers\/promises|worker_threads|cluster|os|undici)'/,
   },
-  { what: 'chance from crypto', pattern: /\b(randomBytes|randomUUID|getRandomValues|crypto\.randomInt)\b|\brandomInt\b.*crypto'/ },
+  {
+    what: 'chance from crypto',
+    pattern: /\b(randomBytes|randomUUID|getRandomValues|crypto\.randomInt)\b|\brandomInt\b.*crypto'/,
+  },
 ];
 
 const files = folders.flatMap((folder) => sources(folder));

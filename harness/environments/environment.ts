@@ -3,7 +3,7 @@
  * simulated and real runs execute the same code.
  */
 
-import type { Link, Cluster } from '../../nemesis/cluster.ts';
+import type { Cluster, Link } from '../../nemesis/cluster.ts';
 import type { Journal } from '../../nemesis/journal.ts';
 import type { NodeStatus } from '../../system-under-test/contract/health.ts';
 import type { Database } from '../../system-under-test/contract/role-state.ts';

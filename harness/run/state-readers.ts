@@ -31,7 +31,9 @@ export function openReaders(topology: Topology | undefined, running: RunningClus
   function roleNamed(name: string): Role {
     const role = topology!.roles.find((one) => one.name === name)!;
     if (usedNodes === undefined || usedNodes.includes(role.nodes[0]!)) return role;
-    throw new Error(`the application never connected to ${name}; pass it {{urls.${name}}} in the variable that it reads`);
+    throw new Error(
+      `the application never connected to ${name}; pass it {{urls.${name}}} in the variable that it reads`,
+    );
   }
 
   async function endpointOf({ nodes: [node], endpoint }: Role): Promise<Endpoint> {

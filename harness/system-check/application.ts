@@ -10,7 +10,12 @@ export const hasOnlyRequests = ({ application, operations }: System): boolean =>
   application?.requests.length === Object.keys(operations).length;
 
 /** @throws SystemFileError */
-export async function checkInvariants(system: System, running: RunningCluster, time: Time, signal: AbortSignal): Promise<void> {
+export async function checkInvariants(
+  system: System,
+  running: RunningCluster,
+  time: Time,
+  signal: AbortSignal,
+): Promise<void> {
   const application = system.application!;
   const place = placeIn(system, 'invariants');
   if (application.invariants.length === 0) throw new SystemFileError(place, 'expected at least one invariant');

@@ -58,7 +58,10 @@ export async function tryWorkload(trial: Trial, workload: Workload, time: Time):
   for (const [f, error] of errors) {
     if (succeeded.has(f)) continue;
     const name = operationName({ f, object } as Operation);
-    const place = object === 'request' ? placeIn(system, 'requests', f) : placeIn(system, isOwnOperation(name) ? 'ownOperations' : 'operations', name);
+    const place =
+      object === 'request'
+        ? placeIn(system, 'requests', f)
+        : placeIn(system, isOwnOperation(name) ? 'ownOperations' : 'operations', name);
     throw new SystemFileError(place, `no ${f} operation succeeded; the last error: ${error}`);
   }
   const untried = workload.operations.filter((f) => !succeeded.has(f));

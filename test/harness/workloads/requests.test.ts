@@ -25,7 +25,9 @@ async function sent(generator: Generator, errorOf = (_f: string, _node?: string)
         all.push({ f, node, ns: time.nowNs(), ...(value as RequestChoice) });
         await sleep(time, 1);
         const error = errorOf(f, node);
-        return error === undefined ? { type: 'ok', node: 'a' } : { type: error === 'timeout' ? 'info' : 'fail', error, node: 'a' };
+        return error === undefined
+          ? { type: 'ok', node: 'a' }
+          : { type: error === 'timeout' ? 'info' : 'fail', error, node: 'a' };
       },
     }),
   );
@@ -45,7 +47,8 @@ test('follows the weights and the rate, and starts pairs together', async () => 
 
 test('sends a request only after those that it needs have succeeded', async () => {
   const workload = workloadOf({ name: 'book' }, { name: 'cancel', needs: ['book'] });
-  const names = async (error?: string) => new Set((await sent(limit(50, workload.load()), () => error)).map(({ f }) => f));
+  const names = async (error?: string) =>
+    new Set((await sent(limit(50, workload.load()), () => error)).map(({ f }) => f));
   expect(await names('HTTP 409')).toEqual(new Set(['book']));
   expect(await names()).toEqual(new Set(['book', 'cancel']));
 });
@@ -61,7 +64,13 @@ test.each([
 
 test('finally tries each node until it answers', async () => {
   const errors: Record<string, string> = { refusing: 'HTTP 409', down: 'refused' };
-  const all = await sent(workloadOf({ name: 'book' }).final(['up', 'refusing', 'down'], []), (_, node) => errors[node!]);
-  const tries = Array.from(Map.groupBy(all, ({ node }) => node), ([node, own]) => [node, own.length]);
+  const all = await sent(
+    workloadOf({ name: 'book' }).final(['up', 'refusing', 'down'], []),
+    (_, node) => errors[node!],
+  );
+  const tries = Array.from(
+    Map.groupBy(all, ({ node }) => node),
+    ([node, own]) => [node, own.length],
+  );
   expect(Object.fromEntries(tries)).toEqual({ up: 1, refusing: 1, down: 40 });
 });

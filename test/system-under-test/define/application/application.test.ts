@@ -85,7 +85,9 @@ describe('a request', () => {
     await app.setUp();
     for (const f of ['book', 'pay']) for (let seed = 0; seed < 10; seed++) await app.send(f, seed);
     await app.send('list');
-    expect(new Set(app.sent.slice(2).map(({ path, headers }) => `${path} ${headers?.cookie} ${headers?.csrf}`))).toEqual(
+    expect(
+      new Set(app.sent.slice(2).map(({ path, headers }) => `${path} ${headers?.cookie} ${headers?.csrf}`)),
+    ).toEqual(
       new Set([
         '/book/alice user=alice undefined',
         '/book/bob user=bob undefined',
@@ -99,11 +101,18 @@ describe('a request', () => {
     const app = application({ requests: { book, form: { path: '/ä b#?q=%20', form: { a: 'x&y', n: 1 } } } });
     await app.send('book');
     await app.send('form');
-    expect(app.sent).toMatchObject([{ withoutDefaultType: true }, { path: '/%C3%A4%20b%23?q=%20', text: 'a=x%26y&n=1' }]);
+    expect(app.sent).toMatchObject([
+      { withoutDefaultType: true },
+      { path: '/%C3%A4%20b%23?q=%20', text: 'a=x%26y&n=1' },
+    ]);
   });
 
   test('is recorded without credentials', async () => {
-    const login = { path: '/in?api_key=hidden&a=1', headers: { Authorization: 'hidden' }, body: { password: 'hidden' } };
+    const login = {
+      path: '/in?api_key=hidden&a=1',
+      headers: { Authorization: 'hidden' },
+      body: { password: 'hidden' },
+    };
     for (const status of [200, 401]) {
       const app = application({ requests: { login } }, () => ({ status, body: { user: { accessToken: 'hidden' } } }));
       const shown = await app.system.application!.prepare({ f: 'login', value: { seed: 1 } });
@@ -115,7 +124,10 @@ describe('a request', () => {
   });
 
   test('is not sent if a value is missing', async () => {
-    const app = application({ setup: [{ name: 'show', path: '/' }], requests: { book: { path: '/{{show.body.di}}' } } });
+    const app = application({
+      setup: [{ name: 'show', path: '/' }],
+      requests: { book: { path: '/{{show.body.di}}' } },
+    });
     await app.setUp();
     expect(await app.send('book')).toEqual({ outcome: 'failed', message: expect.stringContaining('show.body.di') });
     expect(app.sent).toHaveLength(1);
@@ -127,7 +139,8 @@ describe('a request', () => {
   ])('that always gets %i is called misconfigured: %s', async (status, isMistake) => {
     const app = application({}, () => ({ status, body: undefined, text: '<!DOCTYPE html><pre>Cannot POST</pre>' }));
     for (let seed = 0; seed < 20; seed++) await app.send('book', seed);
-    const expected = 'a.requests.book: the request never succeeded, and failed 20 times, last with POST /book: HTTP 404 Cannot POST';
+    const expected =
+      'a.requests.book: the request never succeeded, and failed 20 times, last with POST /book: HTTP 404 Cannot POST';
     expect(app.system.application!.misconfiguredRequest()).toBe(isMistake ? expected : undefined);
   });
 
