@@ -168,6 +168,12 @@ export const commandGroups: readonly CommandGroup[] = [
     title: 'Set up and clean up',
     commands: [
       {
+        usage: 'init [path]',
+        summary: 'inspect a web application and write a system file that tests it with its database',
+        examples: ['init', 'init services/api --openapi docs/api.yaml'],
+        load: async () => (await import('./init/init.ts')).init,
+      },
+      {
         usage: 'system <action> [file]',
         summary: 'init: write a starter file for your system; check: start the system and test that file',
         examples: ['system init my-db.yaml', 'system init --compose compose.yaml', 'system check my-db.yaml'],

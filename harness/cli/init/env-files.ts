@@ -1,0 +1,24 @@
+import type { Variable } from './findings.ts';
+import { type Project, placeIn } from './project.ts';
+
+/** A quoted value may span lines, and its lines must not be taken for names. */
+const assignment =
+  /^[^\S\n]*(?:(?:export|set)[^\S\n]+)?([A-Za-z_][\w.-]*)[^\S\n]*(?:=|: )[^\S\n]*("(?:\\.|[^"\\])*"|'[^']*'|`[^`]*`|.*).*/gm;
+
+export const isExample = (file: string): boolean => /env.*\.(example|sample|template|dist)$|^example\.env$/.test(file);
+
+export const schemeOf = (value: string | undefined): string | undefined =>
+  /^["'`]?(?:\$\{\w+:?-)?((?:jdbc:)?[a-z][a-z\d+]*(?=:\/\/)|file(?=:))/i.exec(value ?? '')?.[1]?.toLowerCase();
+
+/** The variables of `.env` and its relatives, those of example files first. */
+export function envFileVariables(project: Project): Variable[] {
+  const files = project.find(/^(\.env(\.[^/]+|rc)?|env\.(example|sample)|[^/]+\.env|prisma\/\.env)$/);
+  return [...files.filter(isExample), ...files.filter((file) => !isExample(file))].flatMap((from) => {
+    const { warnings, hazards } = project.notes;
+    const text = project.attempt(() => project.text(from), isExample(from) ? warnings : hazards) ?? '';
+    const rest = text.replace(assignment, (found) => found.replaceAll(/./g, ''));
+    const stray = from === '.envrc' ? -1 : rest.search(/^[^\S\n]*[^#\s]/m);
+    if (stray !== -1) warnings.push(`${placeIn(from, rest, stray)}: expected NAME=VALUE; such lines were ignored`);
+    return Array.from(text.matchAll(assignment), ([, name, value]) => ({ name: name!, from, scheme: schemeOf(value) }));
+  });
+}

@@ -1,0 +1,85 @@
+/** Combines what the files of a project reveal. Nothing of the project is executed. */
+import { basename, resolve } from 'node:path';
+import { apiRequests } from './api-requests.ts';
+import { composeStacks } from './compose.ts';
+import { djangoStack } from './django.ts';
+import { drizzleStack } from './drizzle.ts';
+import { envFileVariables, schemeOf } from './env-files.ts';
+import { chooseServices, databaseEnvironment, noteOtherVariables, portVariables } from './environment.ts';
+import { databasesOf, type Findings, isSql, type Stack } from './findings.ts';
+import { knexStack } from './knex.ts';
+import { nodeStack, readNodePackage } from './node-package.ts';
+import { prismaStack } from './prisma.ts';
+import { Project, string } from './project.ts';
+import { railsStack } from './rails.ts';
+import { sourceVariables } from './source-code.ts';
+import { sqlTables } from './sql-files.ts';
+
+export interface Inspection {
+  readonly directory: string;
+  /** Relative to the directory. */
+  readonly openApi?: string | undefined;
+  readonly shell: Readonly<Record<string, string | undefined>>;
+}
+
+/** @throws UsageError if package.json or the given API description is invalid */
+export function inspect({ directory, openApi, shell }: Inspection): Findings {
+  const project = new Project(directory);
+  const { missing, hazards } = project.notes;
+  // The package.json of such a project only builds its assets.
+  const framework = railsStack(project) ?? djangoStack(project);
+  const node = framework ? undefined : readNodePackage(project);
+  const tool = node
+    ? (prismaStack(project, node) ?? drizzleStack(project, node) ?? knexStack(project, node))
+    : framework;
+  const scripts = node && nodeStack(project, node, tool === undefined);
+  const inFiles = envFileVariables(project);
+  const inUrls: Stack = { databases: inFiles.flatMap(({ scheme, from }) => databasesOf([scheme], from)) };
+  const stacks = [tool, ...composeStacks(project), inUrls, scripts].filter((stack) => stack !== undefined);
+
+  const services = chooseServices(
+    project,
+    stacks.flatMap(({ databases = [] }) => databases),
+  );
+  const hasSql = services.some(({ engine }) => isSql(engine));
+  const variables = [...stacks.flatMap((stack) => stack.variables ?? []), ...inFiles, ...sourceVariables(project)];
+  const inShell = Object.entries(shell).map(([name, value]) => ({ name, from: 'your shell', scheme: schemeOf(value) }));
+  const environment = { ...databaseEnvironment(project, services, variables, inShell), ...tool?.environment };
+  const ports = portVariables(project, variables);
+  noteOtherVariables(project, variables, [...Object.keys(environment), ...ports]);
+
+  const migrate = tool?.migrate ?? scripts?.migrate;
+  const { app, workers = [], build } = framework ?? scripts ?? {};
+  const declared = tool?.databases?.find(({ engine }) => engine === 'other' || isSql(engine));
+  if (migrate !== undefined && (!hasSql || declared?.engine === 'other'))
+    hazards.push(`the migrations in ${migrate.from} may use a database other than PostgreSQL or MySQL`);
+  if (migrate === undefined && hasSql)
+    missing.push('migrations: add a role with once: true if the database needs them');
+  if (app === undefined) missing.push('the command that starts the application');
+  if (framework === undefined && ports.length === 0) missing.push('a variable for the port: PORT is assumed');
+  const named = [
+    ['migrate', migrate] as const,
+    ['app', app] as const,
+    ...workers.map((one) => ['worker', one] as const),
+  ];
+  for (const [role, program] of named)
+    if (program) project.guess(`${role}: ${program.command.join(' ')}`, program.from);
+
+  const requests = apiRequests(project, openApi);
+  if (Object.keys(requests).length === 0) missing.push('an OpenAPI description with operations (see --openapi)');
+  const tables = tool?.tables?.length ? tool.tables : sqlTables(project);
+  if (tables.length === 0 && hasSql) missing.push('the names of tables');
+  for (const [from, some] of [...Map.groupBy(tables, (table) => table.from)].slice(0, 5))
+    project.guess(
+      `tables: ${some
+        .slice(0, 8)
+        .map(({ name }) => name)
+        .join(', ')}`,
+      from,
+    );
+  return {
+    name: string(node?.content.name) ?? basename(resolve(directory)),
+    portVariables: framework === undefined && ports.length === 0 ? ['PORT'] : ports,
+    ...{ services, environment, migrate, app, workers, requests, tables, build, notes: project.notes },
+  };
+}

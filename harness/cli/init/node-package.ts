@@ -1,0 +1,125 @@
+import { dirname, join, resolve } from 'node:path';
+import { UsageError } from '../../support/errors.ts';
+import { connectionVariables } from './connection.ts';
+import { databasesOf, type Program, type Stack } from './findings.ts';
+import { mapping, type Project, string } from './project.ts';
+import { withImports } from './source-code.ts';
+import { meaningOf } from './variable-names.ts';
+import { literal } from './yaml-text.ts';
+
+const from = 'package.json';
+const lockFiles = {
+  pnpm: ['pnpm-lock.yaml'],
+  yarn: ['yarn.lock'],
+  bun: ['bun.lock', 'bun.lockb'],
+  npm: ['package-lock.json'],
+};
+/** Each runs an installed program, and never downloads one. */
+const runners = { npm: ['npx', '--no', '--'], pnpm: ['pnpm', 'exec'], yarn: ['yarn', 'run'], bun: ['bun', 'run'] };
+type Manager = keyof typeof runners;
+
+export interface NodePackage {
+  readonly content: Readonly<Record<string, unknown>>;
+  readonly manager: Manager;
+  readonly dependencies: readonly string[];
+  readonly scripts: Readonly<Record<string, unknown>>;
+  readonly runner: readonly string[];
+}
+
+/** @throws UsageError if package.json is invalid */
+export function readNodePackage(project: Project): NodePackage | undefined {
+  if (!project.files.includes(from)) return undefined;
+  const text = project.text(from);
+  let content: NodePackage['content'];
+  try {
+    content = mapping(JSON.parse(text));
+  } catch (error) {
+    throw new UsageError(`${from}: not JSON: ${(error as Error).message.replaceAll(/\s+/g, ' ')}`, { cause: error });
+  }
+  if (content.workspaces !== undefined || project.has('pnpm-workspace.yaml'))
+    project.notes.warnings.push("this is the root of a workspace; init guesses better in the application's directory");
+  const [manager, source] = managerOf(project, string(content.packageManager));
+  project.guess(`package manager: ${manager}`, source);
+  const dependencies = Object.keys({ ...mapping(content.dependencies), ...mapping(content.devDependencies) });
+  return { content, manager, dependencies, scripts: mapping(content.scripts), runner: runners[manager] };
+}
+
+/** In a workspace, the lock file is in a parent directory. */
+function managerOf(project: Project, declared = ''): readonly [Manager, string] {
+  const managers = Object.keys(lockFiles) as Manager[];
+  const named = managers.find((name) => declared.startsWith(`${name}@`));
+  if (named !== undefined) return [named, from];
+  for (let up = '.'; ; up = join(up, '..')) {
+    for (const manager of managers) {
+      const file = lockFiles[manager].map((name) => join(up, name)).find((path) => project.has(path));
+      if (file !== undefined) return [manager, file];
+    }
+    const directory = resolve(project.directory, up);
+    if (project.has(join(up, '.git')) || dirname(directory) === directory) return ['npm', from];
+  }
+}
+
+/** With `needsMigration`, it also looks for a migration script. */
+export function nodeStack(project: Project, node: NodePackage, needsMigration: boolean): Stack {
+  const names = Object.keys(node.scripts);
+  const first = (...wanted: string[]) => wanted.find((name) => names.includes(name));
+  const run = (name: string): Program => {
+    checkScript(project, node, name);
+    return { command: name === 'start' && node.manager === 'npm' ? ['npm', name] : [node.manager, 'run', name], from };
+  };
+  const start = first('start', 'start:prod', 'serve', 'dev');
+  const main = [string(node.content.main), 'server.js'].find((file) => file !== undefined && project.has(file));
+  const workers = names.filter((name) =>
+    /^(start:)?(workers?|consumer|jobs)(:(?!dev|watch|build|test)[\w-]+)?$/.test(name),
+  );
+  const migrate = needsMigration
+    ? first('migrate:deploy', 'db:migrate', 'migrate', 'migrate:up', 'migration:run')
+    : undefined;
+  const isBuilt = /\b(dist|build|\.output)\b|\bnext start/.test(String(node.scripts[start ?? ''] ?? main));
+  return {
+    databases: databasesOf(node.dependencies, from),
+    app: start === undefined ? (main ? { command: ['node', literal(main)], from } : undefined) : run(start),
+    workers: workers.slice(0, 2).map(run),
+    migrate: migrate === undefined ? undefined : run(migrate),
+    variables: migrate === undefined ? [] : scriptConnection(project, node, migrate),
+    build: isBuilt && names.includes('build') ? `${node.manager} run build` : undefined,
+  };
+}
+
+/** The script with its hooks, and the scripts that those run. */
+function scriptTexts({ scripts }: NodePackage, name: string): string[] {
+  const names = new Set([name]);
+  for (const one of names) {
+    const called = /\b(npm|pnpm|yarn|bun|run-[sp]|npm-run-all)\b(.*)/.exec(String(scripts[one]))?.[2] ?? '';
+    for (const other of [`pre${one}`, `post${one}`, ...called.split(/[\s"';&]+|npm:/)])
+      if (Object.hasOwn(scripts, other)) names.add(other);
+  }
+  return [...names].map((one) => String(scripts[one]));
+}
+
+/** Tools that replace variables that are already set, unlike dotenv and `node --env-file`. */
+const overridingLoader =
+  /\benv-cmd\b(?!.*--no-override)|\bdotenvx?\b.* (-o|--overload|--override)\b|dotenv_config_override|(\bsource|(^|[\s;&])\.) +\S*\.env|\b(cat|grep) [^|;]*\.env|\b(doppler|railway|infisical|heroku|op) run\b|\bdocker\b/i;
+
+function checkScript(project: Project, node: NodePackage, name: string): void {
+  const text = scriptTexts(node, name).join('\n');
+  const script = `the script '${name}' in ${from}`;
+  const assigned = [...text.matchAll(/\b([A-Z][A-Z\d_]*)=/g)].map(([, variable]) => variable!);
+  const setsDatabase = assigned.some((variable) => meaningOf({ name: variable, from })?.part !== undefined);
+  if (setsDatabase || overridingLoader.test(text) || /\b(postgres(ql)?|mysql):\/\//.test(text))
+    project.notes.hazards.push(`${script} may replace the database variables; use a command that does not`);
+  if (assigned.includes('PORT') || /(-p|--port)[ =]\d/.test(text))
+    project.notes.warnings.push(`${script} has a fixed port, but each node must listen on {{clientPort}}`);
+}
+
+function scriptConnection(project: Project, node: NodePackage, name: string) {
+  const words = scriptTexts(node, name).flatMap((text) => text.split(/\s+/));
+  const files = words.map((word) => join(word)).filter((word) => project.files.includes(word) && /[jt]s$/.test(word));
+  if (files.length === 0) {
+    project.notes.hazards.push(`cannot tell which database the script '${name}' in ${from} migrates; check it`);
+    return [];
+  }
+  const context = files.flatMap((file) => withImports(project, file));
+  const configurations = context.map((file) => ({ file, code: project.code(file) }));
+  return connectionVariables(project, configurations, context);
+}

@@ -1,0 +1,130 @@
+import { expect, test } from 'vitest';
+import { djangoProject, initialized, knexProject, packageJson, prismaProject, railsProject } from './projects.ts';
+
+const url = { DATABASE_URL: '{{urls.db}}' };
+
+test('Knex, with Redis and a worker', () => {
+  const { name, roles, guesses, hazards, text } = initialized({
+    ...knexProject(),
+    ...packageJson({ scripts: { start: 'node server.js', worker: 'node worker.js', 'worker:dev': 'nodemon' } }),
+    'compose.yaml': 'services:\n  cache:\n    image: docker.io/library/redis:7-alpine\n',
+    'server.js': 'const { HTTP_PORT } = process.env;\nconnect(process.env.REDIS_URL);',
+  });
+  const environment = { ...url, REDIS_URL: '{{urls.redis}}' };
+  const dependsOn = ['db', 'redis', 'migrate'];
+  expect({ name, hazards }).toEqual({ name: 'tickets', hazards: [] });
+  expect(roles).toEqual({
+    db: { service: 'postgres' },
+    redis: { service: 'redis' },
+    migrate: {
+      once: true,
+      dependsOn: ['db', 'redis'],
+      command: ['npx', '--no', '--', 'knex', 'migrate:latest'],
+      environment,
+    },
+    app: {
+      count: 2,
+      dependsOn,
+      command: ['npm', 'start'],
+      environment: { ...environment, HTTP_PORT: '{{clientPort}}' },
+    },
+    worker: { ports: 0, dependsOn, command: ['npm', 'run', 'worker'], environment },
+  });
+  expect(guesses).toContainEqual({ what: 'redis: redis', from: 'compose.yaml' });
+  expect(text).toContain('select show_id, seat from bookings group by show_id, seat having count(*) > 1');
+});
+
+test('Prisma, with pnpm', () => {
+  const { roles, text } = initialized({
+    ...prismaProject(),
+    'pnpm-lock.yaml': '',
+    'prisma/migrations/1/migration.sql': '',
+  });
+  expect(roles.migrate).toMatchObject({
+    command: ['pnpm', 'exec', 'prisma', 'migrate', 'deploy'],
+    environment: { ...url, UNPOOLED: '{{urls.db}}' },
+  });
+  expect(text).toContain('select "showId", seat from "Booking"');
+});
+
+test('Prisma 7, without migrations', () => {
+  const { roles } = initialized({
+    ...packageJson({ packageManager: 'yarn@4.1.0' }),
+    'prisma/schema.prisma': 'datasource db {\n  provider = "mysql"\n}',
+    'prisma.config.ts': "export default defineConfig({ datasource: { url: env('MAIN') } });",
+  });
+  expect(roles).toMatchObject({
+    db: { service: 'mysql' },
+    migrate: { command: ['yarn', 'run', 'prisma', 'db', 'push'], environment: { MAIN: '{{urls.db}}' } },
+  });
+});
+
+test.each([
+  [{}, 'push'],
+  [{ 'sql/0000_first.sql': '' }, 'migrate'],
+])('Drizzle, with the files %j', (files, action) => {
+  const { roles, text } = initialized({
+    ...{ ...packageJson(), ...files },
+    'drizzle.config.ts': `import { url } from './src/env.js';
+      export default { dialect: 'postgresql', out: './sql', casing: 'snake_case', dbCredentials: { url } };`,
+    'src/env.ts': 'export const url = process.env.POSTGRES_URL;',
+    'src/schema.ts': "pgTable('user', { id: serial(), teamId: integer(), mail: varchar('email', { length: 9 }) });",
+  });
+  expect(roles.migrate?.command?.slice(-2)).toEqual(['drizzle-kit', action]);
+  expect(roles.migrate?.environment).toEqual({ POSTGRES_URL: '{{urls.db}}' });
+  expect(text).toContain('select team_id, email from "user"');
+});
+
+test('a migration script and plain SQL', () => {
+  const { roles, text } = initialized({
+    ...packageJson({ main: 'app.js', scripts: { migrate: 'node ./migrate.js' }, dependencies: { pg: '8' } }),
+    'app.js': '',
+    'migrate.js': 'new Client({ connectionString: process.env.DATABASE_URL });',
+    'schema.sql': 'CREATE TABLE IF NOT EXISTS Seats (id int, price numeric(9, 2), hall text, PRIMARY KEY (id));',
+  });
+  expect(roles).toMatchObject({
+    migrate: { command: ['npm', 'run', 'migrate'] },
+    app: { command: ['node', 'app.js'] },
+  });
+  expect(text).toContain('select price, hall from seats');
+});
+
+test('Django', () => {
+  const { roles, text } = initialized({
+    ...djangoProject("{'default': dj_database_url.config(default='postgres://localhost/dev')}"),
+    ...{ 'uv.lock': '', 'site1/celery.py': '' },
+  });
+  const python = ['uv', 'run', 'python'];
+  expect(roles).toMatchObject({
+    db: { service: 'postgres' },
+    migrate: { command: [...python, 'manage.py', 'migrate', '--noinput'] },
+    app: { environment: { ...url, DJANGO_SETTINGS_MODULE: 'site1.settings.dev' } },
+    worker: { command: [...python, '-m', 'celery', '-A', 'site1', 'worker'] },
+  });
+  expect(text).toContain('select show_id, seat from seats_booking');
+});
+
+test('Rails, with several databases', () => {
+  const { roles, text } = initialized(railsProject('  primary: { <<: *default }\n  queue: { <<: *default }\n'));
+  expect(roles).toMatchObject({
+    db: { service: 'mysql' },
+    migrate: { command: ['bin/rails', 'db:prepare'] },
+    worker: { command: ['bundle', 'exec', 'sidekiq'] },
+  });
+  expect(roles.migrate?.environment).toMatchObject({
+    RAILS_ENV: 'development',
+    DATABASE_URL: expect.stringMatching(/^mysql2:.*@\{\{services.db.host}}.*database}}$/),
+    QUEUE_DATABASE_URL: expect.stringMatching(/^mysql2:.*@\{\{services.db.host}}.*database}}_queue$/),
+  });
+  expect(text).toContain('select `key` from orders');
+});
+
+test('an empty directory gets placeholders, and no active invariant', () => {
+  const written = initialized({});
+  expect(written).toMatchObject({
+    roles: { app: { command: ['FILL-IN'] } },
+    requests: { placeholder: { path: '/FILL-IN' } },
+  });
+  expect(written).not.toHaveProperty('invariants');
+  expect(written.missing).toContain('the command that starts the application');
+});
