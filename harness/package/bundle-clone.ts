@@ -1,7 +1,7 @@
 /** `node bundle-clone.ts DIRECTORY`: bundles the CLI of a clone for `harness/campaign/work/clone-bundle.ts`. */
 import { dirname } from 'node:path';
 import { type Plugin, rolldown } from 'rolldown';
-import { bundlerOptions } from './options.ts';
+import { bundlerOptions, isExternal } from './options.ts';
 import { programs } from './programs.ts';
 
 /** Modules keep the paths of their sources, so they find the clone's files and do not act as the package. */
@@ -15,8 +15,8 @@ const sourcePaths: Plugin = {
 
 const bundle = await rolldown({
   ...bundlerOptions,
-  // A clone has Dockerode installed, and bundling it takes time.
-  external: [...(bundlerOptions.external as string[]), 'dockerode'],
+  // A clone has these installed, and bundling them takes time.
+  external: (id) => isExternal(id) || ['dockerode', 'mysql2', 'pg'].includes(id),
   plugins: [bundlerOptions.plugins, sourcePaths],
   input: { main: 'harness/cli/main.ts', ...programs() },
 });

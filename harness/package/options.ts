@@ -3,13 +3,21 @@ import type { InputOptions } from 'rolldown';
 import { root } from '../support/installation.ts';
 import { withBundledPrograms } from './programs.ts';
 
+/**
+ * These packages start their own processes, are optional, or few commands need them. ssh2, which Dockerode imports,
+ * works without its two native addons, and so does pg.
+ */
+const externals = ['bullmq', 'fast-check', 'jiti', 'tinypool', 'vite', 'vitest', 'cpu-features', 'pg-native'];
+
+/** Queues share the user's optional ioredis with BullMQ. Services need no installation, so they get a bundled copy. */
+export const isExternal = (id: string, importer = ''): boolean =>
+  externals.includes(id) || id.endsWith('.node') || (id === 'ioredis' && !importer.endsWith('redis-driver.ts'));
+
 /** What all bundles of faultline have in common. */
 export const bundlerOptions: InputOptions = {
   cwd: root,
   platform: 'node',
-  // These packages start their own processes, are optional, or few commands need them. ssh2, which Dockerode imports,
-  // works without its two native addons.
-  external: ['bullmq', 'fast-check', 'ioredis', 'jiti', 'tinypool', 'vite', 'vitest', 'cpu-features', /\.node$/],
+  external: (id, importer) => isExternal(id, importer),
   transform: {
     target: 'node20',
     // ssh2 reads it on import.
