@@ -24,7 +24,6 @@ export type {
 export { defineSystem } from '../../system-under-test/define/define-system.ts';
 export type { DefinedSystem } from '../../system-under-test/define/defined-system.ts';
 export type {
-  ApplicationDefinition,
   Bootstrap,
   ClientAddress,
   ClientTarget,

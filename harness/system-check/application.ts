@@ -21,11 +21,10 @@ export async function checkInvariants(
   if (application.invariants.length === 0) throw new SystemFileError(place, 'expected at least one invariant');
   const readers = openReaders(system.topology, running, time);
   const checks = new InvariantChecks({ application, readers, time, signal, recorder: { evaluation: () => undefined } });
-  try {
-    await checks.beforeLoad();
-  } catch (error) {
-    throw new SystemFileError(place, (error as Error).message, { cause: error });
-  } finally {
-    await checks.close();
-  }
+  await checks
+    .beforeLoad()
+    .catch((error: Error) => {
+      throw new SystemFileError(place, error.message, { cause: error });
+    })
+    .finally(() => checks.close());
 }

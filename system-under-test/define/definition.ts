@@ -201,11 +201,6 @@ export interface ExternalNodes {
 /** The argument of `defineSystem`. One of `start`, `roles`, `compose`, `ssh` and `external` is required. */
 export type SystemDefinition<Client, Role extends string = string> = SystemParts<Client, Role> & Nodes<Client, Role>;
 
-/** The argument of `defineSystem` for an application with `requests`, which needs no client of its own. */
-export type ApplicationDefinition<Role extends string = string> = Omit<SystemParts<never, Role>, ClientField> &
-  Nodes<never, Role> & { readonly requests: object } & { readonly [Field in ClientField]?: never };
-
-export type ClientField =
   | 'connect'
   | 'close'
   | 'status'
@@ -271,7 +266,7 @@ interface SystemParts<Client, Role extends string> {
   readonly setUp?: (client: Client) => unknown;
   /** The supported operations. `faultline workloads` lists the ones that each workload needs. */
   readonly operations: DefinedOperations<Client>;
-  /** The load of an application, by name. With them, `connect` and `operations` are not needed. */
+  /** The load of an application, by name. With them, `defineSystem` needs no `connect` and `operations`. */
   readonly requests?: Readonly<Record<string, RequestDefinition>>;
   /** With `requests`: what must always be true, by name. */
   readonly invariants?: Readonly<Record<string, InvariantDefinition>>;

@@ -85,7 +85,10 @@ interface RequestSettings {
 export type RequestDefinition = SendRequest | (RequestSettings & (TemplatedRequest | { readonly send: SendRequest }));
 
 /** A request that is sent before the load. Later requests can use its response by its `name`. */
-export type SetupRequest = TemplatedRequest & { readonly name?: string };
+export type SetupRequest = TemplatedRequest & {
+  /** The name of its response in templates. */
+  readonly name?: string;
+};
 
 /** The argument of an invariant that is a function. */
 export interface InvariantTools {

@@ -24,7 +24,7 @@ function checking(states: Record<string, { state: State; withinMs?: number; isAt
   const checks = new InvariantChecks({
     application: { invariants, misconfiguredRequest: () => undefined } as unknown as Application,
     readers: { refuseUnusedRoles: async () => undefined } as OpenReaders,
-    recorder: { evaluation: (name, { outcome }) => void (last[name] = outcome) },
+    recorder: { evaluation: (name, { outcome }) => Object.assign(last, { [name]: outcome }) },
     time,
     signal: new AbortController().signal,
   });
@@ -72,7 +72,12 @@ test.each([
   time.after(3000, () => stop.abort());
   for (const ms of [70, 110])
     void (async () => {
-      while (!stop.signal.aborted) await gate.pass(() => (inFlight++, sleep(time, ms).then(() => inFlight--)));
+      while (!stop.signal.aborted)
+        await gate.pass(async () => {
+          inFlight++;
+          await sleep(time, ms);
+          inFlight--;
+        });
     })();
   expect(await time.run(checks.duringLoad(gate, stop.signal))).toBe(reason);
 });

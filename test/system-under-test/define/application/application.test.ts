@@ -18,7 +18,12 @@ function application(fields: object, respond = (_: HttpRequest): HttpResponse =>
   const definition = { name: 'a', roles, clientsUse: 'app', requests: { book }, ...fields };
   const system = defineSystem(definition as never) as unknown as System;
   const sent: HttpRequest[] = [];
-  const context = { http: async (request: HttpRequest) => (sent.push(request), respond(request)) } as OperationContext;
+  const context = {
+    http: async (request: HttpRequest) => {
+      sent.push(request);
+      return respond(request);
+    },
+  } as OperationContext;
   return {
     system,
     sent,
