@@ -38,7 +38,8 @@ export function storyOf(
   const faultLines = faultLinesOf(others === undefined ? related : all, facts, maxLines - 1 - clientLines.length);
   const lines = [...clientLines, ...faultLines].sort((a, b) => a.atNs - b.atNs);
   const leader = leaderAt(lines[0]?.atNs ?? failure.affected[0]?.atNs ?? 0, facts);
-  return leader === undefined ? lines : [leader, ...lines];
+  // An assertion can fail before the cluster is ready.
+  return leader === undefined ? lines : [leader, ...lines].sort((a, b) => a.atNs - b.atNs);
 }
 
 /**

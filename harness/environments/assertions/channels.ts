@@ -9,13 +9,15 @@ import { dirname } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
 import { execa } from 'execa';
 import { chunksOf } from '../log-limit.ts';
-import { bufferingAdvice, type SdkStream } from './tally.ts';
+import type { SdkStream } from './tally.ts';
 
 export interface Channel {
   /** Reads some of the new output without blocking. Returns true if there was any. */
   poll(): boolean;
   /** Reads the rest. The node's processes must have exited. */
   close(): void;
+  /** True if a process opened the channel, but nothing was written. */
+  wasSilent?(): boolean;
 }
 
 export interface ChannelOptions {
@@ -61,11 +63,11 @@ export function pipeChannel(options: ChannelOptions): Channel {
   }
   return {
     poll,
+    wasSilent: () => wasOpened && !wasWritten,
     close() {
       try {
         for (let reads = 0; reads < maxLastReads && poll(); reads++);
         output.end();
-        if (wasOpened && !wasWritten) options.note(`a process opened the output but wrote nothing; ${bufferingAdvice}`);
       } finally {
         closeSync(pipe);
       }

@@ -10,12 +10,14 @@ import { userIdsOf } from '../local/os-user.ts';
 import { chunksOf } from '../log-limit.ts';
 import { type Channel, fileChannel, makePipe, pipeChannel } from './channels.ts';
 import { startsGo } from './go-program.ts';
-import { type AssertionReport, AssertionTally } from './tally.ts';
+import { type AssertionReport, AssertionTally, bufferingAdvice } from './tally.ts';
 
 const variable = 'ANTITHESIS_SDK_LOCAL_OUTPUT';
 const pollIntervalMs = 20;
 /** Go's SDK opens its output before `main` runs, so its error is near the start of an incarnation's log. */
 const searchedLogBytes = 2 ** 20;
+const unrecognizedGo =
+  "not checked until its first restart, because it started a Go program that faultline did not recognize; name that program in the node's command";
 
 type Plan = Pick<ClusterPlan, 'runDirectory'> & {
   readonly system: Pick<ClusterPlan['system'], 'redact' | 'topology'> & {
@@ -110,13 +112,13 @@ export class LocalAssertions {
     if (output === undefined || channel === undefined) return;
     output.channel = undefined;
     this.#attempt(node, () => channel.close());
-    if (!output.isPipe || !this.#attempt(node, () => this.#wasRejected(node, output))) return;
-    this.#tally.note(
-      node,
-      "not checked until its first restart, because it started a Go program that faultline did not recognize; name that program in the node's command",
-    );
-    rmSync(output.path, { force: true });
-    output.isPipe = false;
+    if (output.isPipe && this.#attempt(node, () => this.#wasRejected(node, output))) {
+      this.#tally.note(node, unrecognizedGo);
+      rmSync(output.path, { force: true });
+      output.isPipe = false;
+    } else if (channel.wasSilent?.()) {
+      this.#tally.note(node, `a process opened the output but wrote nothing; ${bufferingAdvice}`);
+    }
   }
 
   #wasRejected(node: string, { path, logOffset }: NodeOutput): boolean {
