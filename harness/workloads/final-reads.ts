@@ -45,6 +45,8 @@ export function finalReads(
  */
 export function finalRequirement(workload: Workload, f: string): 'each' | 'per key' | 'none' {
   const has = (name: string): boolean => workload.operations.includes(name);
+  // An application may refuse a request. A stored run's workload does not know their names.
+  if (workload.object === 'request') return 'none';
   if (workload.finalMayFail?.includes(f) || (workload.finalIsLoad && has(f))) return 'none';
   // Only Maelstrom's convergent workloads depend on final reads. Elsewhere, a missing key or a conflict is an error.
   if (workload.maelstrom !== undefined) return f === 'read' && !has('cas') ? 'each' : 'none';

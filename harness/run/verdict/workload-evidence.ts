@@ -3,6 +3,7 @@ import { type History, OK } from '../../../checkers/history/history.ts';
 import { pass, undecided } from '../../../checkers/verdict.ts';
 import type { Workload } from '../../workloads/workload.ts';
 import { failedFinalOperations } from './final-operations.ts';
+import { requestCoverage } from './request-coverage.ts';
 
 const name = 'workload evidence';
 
@@ -16,6 +17,7 @@ export const workloadEvidence = (workload: Workload): Checker => ({
     const why =
       unknownOperation(workload, history) ??
       missingOperation(workload, history) ??
+      (workload.object === 'request' ? requestCoverage(history, [])[0]?.what : undefined) ??
       failedFinalOperations(history, workload);
     return { checker: name, verdict: why === undefined ? pass : undecided(why) };
   },
