@@ -201,14 +201,6 @@ export interface ExternalNodes {
 /** The argument of `defineSystem`. One of `start`, `roles`, `compose`, `ssh` and `external` is required. */
 export type SystemDefinition<Client, Role extends string = string> = SystemParts<Client, Role> & Nodes<Client, Role>;
 
-  | 'connect'
-  | 'close'
-  | 'status'
-  | 'setUp'
-  | 'operations'
-  | 'ownOperations'
-  | 'onlyLeaderServes';
-
 type Nodes<Client, Role extends string> =
   | { readonly start: NonNullable<SystemParts<Client, Role>['start']> }
   | { readonly roles: object; readonly clientsUse: string }
