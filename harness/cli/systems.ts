@@ -60,6 +60,8 @@ interface RoleDescription {
   readonly dependsOn: readonly string[];
   /** False for a service that faultline does not start. */
   readonly managed: boolean;
+  /** It runs to completion during the start. */
+  readonly once?: true;
 }
 
 function describeSystem(nameOrPath: string): SystemDescription {
@@ -89,21 +91,30 @@ function describeSystem(nameOrPath: string): SystemDescription {
 const maelstromWorkloadsOf = ({ settings }: MaelstromProgram): Workload[] =>
   Object.values(maelstromWorkloads).map((create) => create(settings));
 
-const describeRoles = ({ roles, clientsUse }: Topology): Pick<SystemDescription, 'roles' | 'clientsUse'> => ({
-  roles: roles.map(({ name, nodes, dependsOn, endpoint }) => ({
+const describeRoles = ({
+  roles,
+  onceRoles = [],
+  clientsUse,
+}: Topology): Pick<SystemDescription, 'roles' | 'clientsUse'> => ({
+  roles: [...roles, ...onceRoles].map(({ name, nodes, dependsOn, endpoint }, at) => ({
     name,
     nodes,
     dependsOn,
     managed: endpoint === undefined,
+    ...(at >= roles.length && { once: true }),
   })),
   clientsUse,
 });
 
-const formatRole = ({ name, nodes, dependsOn, managed }: RoleDescription, clientsUse: string | undefined): string =>
+const formatRole = (
+  { name, nodes, dependsOn, managed, once }: RoleDescription,
+  clientsUse: string | undefined,
+): string =>
   [
     nodes.join(', '),
     ...(name === clientsUse ? ['used by clients'] : []),
     ...(dependsOn.length === 0 ? [] : [`depends on ${dependsOn.join(', ')}`]),
+    ...(once ? ['runs once'] : []),
     ...(managed ? [] : ['not started by faultline']),
   ].join('; ');
 

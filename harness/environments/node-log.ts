@@ -1,6 +1,7 @@
 /** Reads a node's log: its stderr and, for third-party systems, its stdout. */
 import { closeSync, fstatSync, openSync } from 'node:fs';
 import { withoutPasswords } from '../../system-under-test/contract/service.ts';
+import { oneLine } from '../support/terminal.ts';
 import { chunksOf } from './log-limit.ts';
 
 const maxTailLength = 2000;
@@ -34,7 +35,21 @@ function endOfFile(path: string): string {
   }
 }
 
-const isFrame = (line: string): boolean => /^\s+at /.test(line);
+/** Node and Java, and Ruby. */
+const isFrame = (line: string): boolean => /^\s+at |^(\s+from )?\S+:\d+:in [`']/.test(line);
+
+/** What npm, Yarn and pnpm print when a script has failed. */
+const isScriptTrailer = (line: string): boolean =>
+  /^(npm (error|ERR!)( (code|errno|path|workspace|location|command|Lifecycle script|A complete log)\b.*)?|npm notice.*|error Command failed .*|info Visit https:.*|\s*ELIFECYCLE\s.*)$/.test(
+    line,
+  );
+
+const withoutErrorProperties = (log: string): string => log.replaceAll(/^( +at .*) \{\n(?: .*\n)*\}$/gm, '$1');
+
+const linesOf = (log: string): string[] =>
+  withoutErrorProperties(log)
+    .split('\n')
+    .filter((line) => line.trim() !== '' && !isScriptTrailer(line));
 
 /** Matches the usual formats of error lines. An indented line continues the previous one. */
 const isErrorLine = (line: string): boolean =>
@@ -45,18 +60,69 @@ const isErrorLine = (line: string): boolean =>
 /** Programs log cleanup steps after an error, so related errors can be this many lines apart. */
 const maxLinesBetweenErrors = 5;
 
+const maxMessageLength = 500;
+
+const joined = (lines: readonly string[]): string =>
+  lines.length === 1
+    ? lines[0]!
+    : lines
+        .map((line) => line.trim())
+        .join(' ')
+        .slice(0, maxMessageLength);
+
 /**
- * Extracts the likely reason for an exit: the first error in the final group of errors, otherwise the last non-empty
- * line, otherwise ''. For an uncaught Node error it is the message, without the stack or Node's trailer.
+ * Extracts the likely reason for an exit: the message of an uncaught Node or Python error, otherwise the first error in
+ * the final group of errors, otherwise the last non-empty line, otherwise ''.
  */
 export function exitMessage(log: string): string {
-  const lines = log.trimEnd().split('\n');
-  const endedByError = /^Node\.js v\d/.test(lines.at(-1) ?? '');
-  // Node prints the error's properties below the stack.
-  const until = endedByError ? lines.findLastIndex(isFrame) + 1 : lines.length;
-  const messages = lines.slice(0, until || lines.length).filter((line) => line.trim() !== '' && !isFrame(line));
-  if (endedByError) return messages.at(-1) ?? '';
-  return firstOfLastErrors(messages.slice(-2 * maxLinesBetweenErrors)) ?? messages.at(-1) ?? '';
+  const lines = linesOf(log);
+  if (/^Node\.js v\d/.test(lines.at(-1) ?? '')) return uncaughtNodeError(lines.slice(0, -1));
+  const last = lines.filter((line) => !isFrame(line)).slice(-2 * maxLinesBetweenErrors);
+  return pythonError(last) ?? invalidVariables(last) ?? firstOfLastErrors(last) ?? last.at(-1) ?? '';
+}
+
+/** Node prints the location, the source line, a caret, the message and the stack. */
+function uncaughtNodeError(lines: readonly string[]): string {
+  const caret = lines.findLastIndex((line, at) => /^\s*\^+$/.test(line) && /:\d+$/.test(lines[at - 2] ?? ''));
+  const frame = lines.findIndex((line, at) => at > caret && isFrame(line));
+  if (caret >= 0 && frame > caret + 1) return joined(lines.slice(caret + 1, frame));
+  const until = lines.findLastIndex(isFrame) + 1 || lines.length;
+  return lines.slice(0, until).findLast((line) => !isFrame(line) && !line.startsWith('(Use `node')) ?? '';
+}
+
+const isPythonFrame = (line: string): boolean => /^ {2}File ".*", line \d+/.test(line);
+
+/** Python prints the message below the traceback. */
+function pythonError(lines: readonly string[]): string | undefined {
+  const frame = lines.findLastIndex(isPythonFrame);
+  return frame < 0 ? undefined : lines.slice(frame).find((line) => !/^\s/.test(line));
+}
+
+/** Libraries that validate the environment print a heading, and the variables indented below it. */
+function invalidVariables(lines: readonly string[]): string | undefined {
+  const heading = lines.findLastIndex((line) => /\b(missing|invalid) environment variables:/i.test(line));
+  if (heading < 0) return undefined;
+  const end = lines.findIndex((line, at) => at > heading && !/^\s\s/.test(line));
+  return joined(lines.slice(heading, end < 0 ? undefined : end));
+}
+
+/** Names a log and the likely reason for an exit. It searches more than `logTail`, which a long stack trace can fill. */
+export function describeLog(path: string): string {
+  const message = exitMessage(endOfFile(path));
+  const shown = message.length > maxTailLength ? exitMessage(logTail(path)) : message;
+  return `its log ${path} ${shown === '' ? 'is empty' : `ends with: ${oneLine(shown)}`}`;
+}
+
+const maxExcerptLines = 12;
+
+/** Like `describeLog`, with the last lines, since the error of a migration may span several. Stacks are left out. */
+export function quoteLog(path: string): string {
+  const log = endOfFile(path).replaceAll(/^ {2}File ".*", line \d+.*\n(?: {4}.*\n)*/gm, '');
+  const lines = linesOf(log)
+    .filter((line) => !isFrame(line))
+    .slice(-maxExcerptLines);
+  if (lines.length <= 1) return describeLog(path);
+  return [`its log ${path} ends with:`, ...lines.map((line) => oneLine(line.slice(0, maxMessageLength)))].join('\n  ');
 }
 
 function firstOfLastErrors(lines: readonly string[]): string | undefined {

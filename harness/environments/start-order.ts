@@ -7,7 +7,7 @@ import { EnvironmentError } from '../support/errors.ts';
 import { oneLine } from '../support/terminal.ts';
 import { nsPerMs, sleep, type Time } from '../support/time.ts';
 import { type ClusterPlan, defaultReadyTimeoutMs } from './environment.ts';
-import { exitMessage, logTail } from './node-log.ts';
+import { describeLog, exitMessage } from './node-log.ts';
 
 const pollMs = 100;
 /** A service creates its database on its first start, which takes MySQL ten seconds or more on a busy host. */
@@ -19,6 +19,8 @@ export interface StartOrderOptions {
   start(nodes: readonly NodeName[]): Promise<unknown>;
   /** Runs a role with `once` to completion. Absent if the environment has refused such roles. */
   runOnce?(role: Role): Promise<void>;
+  /** Waits for nodes to open their ports, where the environment can explain why they do not. */
+  untilListening?(nodes: readonly NodeName[]): Promise<void>;
   state(node: NodeName): ProcessState;
   isReady(node: NodeName): Promise<boolean>;
   describe(node: NodeName): StartedNode;
@@ -47,6 +49,7 @@ export async function startInOrder(options: StartOrderOptions): Promise<void> {
       .map((role) => ({ ...role, isNeeded: needed.includes(role.name) || role.service !== undefined }));
     if (members.length > 0) await startTogether(options, members);
   }
+  await options.untilListening?.(nodes);
 }
 
 async function startTogether(options: StartOrderOptions, members: readonly Member[]): Promise<void> {
@@ -56,7 +59,9 @@ async function startTogether(options: StartOrderOptions, members: readonly Membe
       await retry(options, nodes, `the bootstrap of ${nodes.join(', ')} failed`, () =>
         bootstrap(nodes.map(options.describe)),
       );
-  for (const node of members.flatMap(({ nodes, isNeeded }) => (isNeeded ? nodes : [])))
+  const needed = members.flatMap(({ nodes, isNeeded }) => (isNeeded ? nodes : []));
+  await options.untilListening?.(needed);
+  for (const node of needed)
     await retry(options, [node], `${node} was not ready`, async () => {
       if (!(await options.isReady(node))) throw new Error('its readiness check failed');
     });
@@ -75,9 +80,9 @@ async function retry(
   );
   const endNs = time.nowNs() + limitMs * nsPerMs;
   const logOf = (node: NodeName): string => join(plan.runDirectory, files.nodeLog(node));
-  const describeLog = (node: NodeName): string =>
+  const lastWords = (node: NodeName): string =>
     tailInMemory === undefined
-      ? `its log ${logOf(node)} ends with: ${oneLine(exitMessage(logTail(logOf(node))))}`
+      ? describeLog(logOf(node))
       : `its log ends with: ${oneLine(exitMessage(tailInMemory(node)))}`;
   const finished = new AbortController();
   const timedOut = sleep(time, limitMs, AbortSignal.any([signal, finished.signal])).then(() => false);
@@ -85,7 +90,7 @@ async function retry(
   try {
     while (!signal.aborted && time.nowNs() < endNs) {
       const dead = nodes.find((node) => state(node) === 'gone');
-      if (dead !== undefined) throw new EnvironmentError(`node ${dead} did not start: it exited; ${describeLog(dead)}`);
+      if (dead !== undefined) throw new EnvironmentError(`node ${dead} did not start: it exited; ${lastWords(dead)}`);
       try {
         if (await Promise.race([attempt().then(() => true), timedOut])) return;
       } catch (error) {
@@ -97,6 +102,6 @@ async function retry(
     finished.abort('finished');
   }
   if (signal.aborted) throw new EnvironmentError('interrupted while the nodes were starting');
-  const log = tailInMemory === undefined ? `see ${logOf(nodes[0]!)}` : describeLog(nodes[0]!);
+  const log = tailInMemory === undefined ? `see ${logOf(nodes[0]!)}` : lastWords(nodes[0]!);
   throw new EnvironmentError(`${failure} after ${limitMs / 1000} s: ${reason}; ${log}`);
 }

@@ -121,7 +121,9 @@ function placeOfStartError(system: System, { message }: Error): string {
   const { topology } = system;
   if (topology === undefined) return placeIn(system, 'start', 'command');
   const [role] = (message.match(/'\w+'|\w+/g) ?? []).flatMap((word) =>
-    topology.roles.filter(({ name, nodes }) => word === `'${name}'` || nodes.includes(word)),
+    [...topology.roles, ...(topology.onceRoles ?? [])].filter(
+      ({ name, nodes }) => word === `'${name}'` || nodes.includes(word),
+    ),
   );
   return placeIn(system, 'roles', ...(role === undefined ? [] : [role.name]));
 }

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { systems as referenceSystems } from '../../../system-under-test/catalogue.ts';
 import type { NodeLaunch } from '../../../system-under-test/contract/nodes.ts';
 import type { System } from '../../../system-under-test/contract/system.ts';
-import { dependencyAddresses, managedNodes, roleOf } from '../../../system-under-test/contract/topology.ts';
+import { dependencyAddresses, managedNodes, onceNodes, roleOf } from '../../../system-under-test/contract/topology.ts';
 import { nodeProgram, otherPrograms } from '../../config/programs/commands.ts';
 import type { StartedProgram } from '../../config/programs/fingerprint.ts';
 import { simulatedSecret, systemNamed } from '../../config/systems.ts';
@@ -64,7 +64,9 @@ async function nodePrograms(
 ): Promise<StartedProgram[]> {
   if (processes === undefined) return [];
   const length = Math.min(size, processes.maxNodes ?? size);
-  const members = topology ? managedNodes(topology) : Array.from({ length }, (_, at) => `n${at + 1}`);
+  const members = topology
+    ? [...managedNodes(topology), ...onceNodes(topology)]
+    : Array.from({ length }, (_, at) => `n${at + 1}`);
   const count = portsPerNode(processes);
   const portsOf = (node: string) =>
     assignPorts(

@@ -36,7 +36,7 @@ import type { ClusterPlan, Crash, Environment, RunningCluster } from '../environ
 import { assertPortsAvailable, freePorts } from '../network/free-ports.ts';
 import { linkCapabilities } from '../network/link-capabilities.ts';
 import { connectionCapability, isUsed } from '../network/proxy-control.ts';
-import { canIdentifySocketOwners } from '../network/socket-owners.ts';
+import { canIdentifySocketOwners, listenersOf } from '../network/socket-owners.ts';
 import { NodeControl } from '../node-control.ts';
 import { logTail } from '../node-log.ts';
 import { nodeSeed } from '../node-seed.ts';
@@ -56,6 +56,7 @@ import { acceptsConnections, type LocalNode, NodeProcess, type NodeProcessOption
 import { withPackage } from './npm-package.ts';
 import { runOnceRole } from './once-role.ts';
 import { userIdsOf } from './os-user.ts';
+import { PortCheck } from './port-check.ts';
 import { startNode } from './start-child.ts';
 import { SupervisorHandle } from './supervisor-handle.ts';
 
@@ -209,10 +210,19 @@ export class LocalCluster implements RunningCluster {
       ...this.#clients.processes.map((client) => supervisor.register(client.name, client.pid)),
       ...[...services].map(([node, endpoint]) => supervisor.setTarget(node, endpoint)),
     ]);
+    const portCheck = this.#portCheck();
+    const startExplained = (node: NodeName): Promise<void> =>
+      this.#nodeOf(node)
+        .start()
+        .catch((error: Error) => {
+          error.message = portCheck.explainExit(node, error.message);
+          throw error;
+        });
     await startInOrder({
       plan: this.#plan,
       time: this.#time,
-      start: (group) => Promise.all(group.map((node) => this.#nodeOf(node).start())),
+      start: (group) => Promise.all(group.map(startExplained)),
+      untilListening: (group) => portCheck.untilListening(group),
       runOnce: (role) =>
         runOnceRole(role, this.#processOf(role.nodes[0]!), {
           ...{ plan: this.#plan, time: this.#time },
@@ -227,6 +237,23 @@ export class LocalCluster implements RunningCluster {
       signal: this.#stopping.signal,
     });
     this.#cluster = this.#buildCluster();
+  }
+
+  #portCheck(): PortCheck {
+    const endpointOf = (node: NodeName): Endpoint => ({ host, port: this.#ports.get(node)!.clientPort });
+    return new PortCheck({
+      ...{ plan: this.#plan, time: this.#time, notify: this.#notify, signal: this.#stopping.signal, endpointOf },
+      commandOf: (node) => this.#processOf(node).command,
+      firstCrash: () => this.#crashes[0],
+      responds: async (node) =>
+        (await acceptsConnections(endpointOf(node))) || (await this.status(node, readyCheckTimeoutMs)) !== undefined,
+      listenersOf: (name) => {
+        const pid = this.#groupLeaders.get(name);
+        return pid === undefined
+          ? []
+          : listenersOf(this.#processScanner.processesOf({ name, pid }).map((one) => one.pid));
+      },
+    });
   }
 
   /** The endpoints of the roles that faultline does not start, by node. */

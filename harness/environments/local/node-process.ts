@@ -13,7 +13,7 @@ import type { OwnedProcess } from '../../support/process-scan.ts';
 import { killOrphans, processState, send, signal } from '../../support/process-table.ts';
 import { oneLine } from '../../support/terminal.ts';
 import { watchLogSize } from '../log-limit.ts';
-import { exitMessage, logTail } from '../node-log.ts';
+import { describeLog } from '../node-log.ts';
 import { allPortsOf, type Ports } from '../ports.ts';
 import { describeExit, hasExited, stopGracefully, waitForExit } from './child.ts';
 
@@ -74,6 +74,7 @@ export class NodeProcess {
   readonly name: NodeName;
   readonly #options: NodeProcessOptions;
   #child: ChildProcess | undefined;
+  #command: Command | undefined;
   #incarnation = 0;
   #generation = 1;
   #clientAddress: Address | undefined;
@@ -96,6 +97,11 @@ export class NodeProcess {
   /** Undefined unless the node is running and has announced itself. */
   get clientAddress(): Address | undefined {
     return this.#clientAddress;
+  }
+
+  /** The command of the latest process. */
+  get command(): Command | undefined {
+    return this.#command;
   }
 
   get state(): ProcessState {
@@ -232,6 +238,7 @@ export class NodeProcess {
     const { spawn, logPath, onExit, onAddressChange } = this.#options;
     const child = spawn(command, logPath);
     this.#child = child;
+    this.#command = command;
     if (child.pid !== undefined) child.once('exit', watchLogSize(logPath));
     child.stdin?.on('error', () => undefined); // the node may exit first
     this.#spawnError = undefined;
@@ -302,7 +309,7 @@ export class NodeProcess {
   }
 
   #startError(why: string): Error {
-    return new Error(`node ${this.name} did not start: ${why}; ${this.#describeLog()}`);
+    return new Error(`node ${this.name} did not start: ${why}; ${describeLog(this.#options.logPath)}`);
   }
 
   #announcement(child: ChildProcess): Promise<Announcement> {
@@ -323,12 +330,6 @@ export class NodeProcess {
         else resolve(announcement);
       });
     });
-  }
-
-  #describeLog(): string {
-    const { logPath } = this.#options;
-    const last = oneLine(exitMessage(logTail(logPath)));
-    return last === '' ? `its log ${logPath} is empty` : `its log ${logPath} ends with: ${last}`;
   }
 }
 

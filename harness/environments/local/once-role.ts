@@ -3,10 +3,9 @@ import { join } from 'node:path';
 import type { Role } from '../../../system-under-test/contract/topology.ts';
 import { files } from '../../store/names.ts';
 import { EnvironmentError } from '../../support/errors.ts';
-import { oneLine } from '../../support/terminal.ts';
 import { sleep, type Time } from '../../support/time.ts';
 import type { ClusterPlan } from '../environment.ts';
-import { exitMessage, logTail } from '../node-log.ts';
+import { quoteLog } from '../node-log.ts';
 import type { NodeProcess } from './node-process.ts';
 
 const minTimeoutMs = 120_000;
@@ -34,7 +33,7 @@ export async function runOnceRole(
   );
   const timedOut = sleep(time, limitMs, finished.signal).then(
     () =>
-      `it did not exit within ${limitMs / 1000} s. A role with 'once' must exit when its work is done, so close its connections; if it needs more time, raise readyWithin`,
+      `it did not exit within ${limitMs / 1000} s (a script must close its connections, and a server cannot have 'once'; for more time, raise readyWithin)`,
   );
   const failure = await Promise.race([node.runToCompletion(), timedOut]).finally(() => {
     reminder.cancel();
@@ -42,7 +41,5 @@ export async function runOnceRole(
   });
   if (signal.aborted) throw new EnvironmentError(`interrupted while role '${name}' was running`);
   if (failure === undefined) return;
-  const message = oneLine(exitMessage(logTail(logPath)));
-  const log = message === '' ? 'is empty' : `ends with: ${message}`;
-  throw new EnvironmentError(`role '${name}' failed: ${failure}; its log ${logPath} ${log}`);
+  throw new EnvironmentError(`role '${name}' failed: ${failure}; ${quoteLog(logPath)}`);
 }

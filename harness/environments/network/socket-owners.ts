@@ -1,6 +1,7 @@
 /** Finds the local process at the other end of a TCP connection. Only Linux exposes this cheaply enough. */
 import { readdirSync, readlinkSync } from 'node:fs';
 import type { Socket } from 'node:net';
+import { endianness } from 'node:os';
 import { findNodeProcesses, namesIn, type SessionLeader, textOf } from '../../support/process-scan.ts';
 
 export const canIdentifySocketOwners = process.platform === 'linux';
@@ -123,6 +124,31 @@ export function listenersAt(port: number): { among(pids: readonly number[]): num
   return { among: (pids) => pids.filter((pid) => socketsOf(pid).includes(inode)) };
 }
 
+export interface Listener {
+  /** Undefined unless the address is `::1` or one of IPv4. */
+  readonly host: string | undefined;
+  readonly port: number;
+}
+
+/** The TCP ports on which these processes listen. Empty on systems other than Linux. */
+export function listenersOf(pids: readonly number[]): Listener[] {
+  const inodes = new Set(pids.flatMap(socketsOf));
+  const listening = / (\w+):(\w{4}) \w+:0000 0A \S+ \S+ \w+ +\d+ +\d+ (\d+)/g;
+  return [...socketTables().matchAll(listening)]
+    .filter(([, , , inode]) => inodes.has(inode!))
+    .map(([, address, port]) => ({ host: hostOf(address!), port: Number.parseInt(port!, 16) }));
+}
+
+/** The kernel prints an address as 32-bit words in the host's byte order. */
+function hostOf(hex: string): string | undefined {
+  const bytes = Buffer.from(hex, 'hex');
+  if (endianness() === 'LE') bytes.swap32();
+  if (bytes.length === 4) return bytes.join('.');
+  return /^0+1$/.test(bytes.toString('hex')) ? '::1' : undefined;
+}
+
+const socketTables = (): string => ['/proc/net/tcp', '/proc/net/tcp6'].map(textOf).join('');
+
 /** The inode that the kernel reports for a socket that no process holds any more. */
 const noInode = '0';
 
@@ -132,8 +158,7 @@ const noInode = '0';
  */
 function inodesByPorts(): ReadonlyMap<string, string> {
   const line = /:(\w{4}) \w+:(\w{4}) \w+ \S+ \S+ \w+ +\d+ +\d+ (\d+)/g;
-  const tables = ['/proc/net/tcp', '/proc/net/tcp6'].map(textOf).join('');
-  return new Map(Array.from(tables.matchAll(line), ([, own, other, inode]) => [`${own} ${other}`, inode!]));
+  return new Map(Array.from(socketTables().matchAll(line), ([, own, other, inode]) => [`${own} ${other}`, inode!]));
 }
 
 const portsOf = ({ remotePort = 0, localPort = 0 }: Pick<Socket, 'remotePort' | 'localPort'>): string =>

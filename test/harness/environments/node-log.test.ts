@@ -38,6 +38,36 @@ test.each([
     '[ERROR] InnoDB: Cannot open ./ibdata1',
   ],
   [['ERROR: a client went away', ...Array.from({ length: 12 }, (_, at) => `request ${at}`), 'bye'].join('\n'), 'bye'],
+  [
+    [...thrown, "Emitted 'error' event on Server instance at:", '    at emit (net:1:1)', '', 'Node.js v20.1.0'].join(
+      '\n',
+    ),
+    'Error: no quorum',
+  ],
+  [
+    [...thrown.slice(0, 4), 'ZodError: [', '  "SECRET"', ']', thrown[5], '', 'Node.js v20.1.0'].join('\n'),
+    'ZodError: [ "SECRET" ]',
+  ],
+  [
+    ['error: no column', '    at query (pg.js:1:1) {', ...Array(20).fill('  hint: undefined,'), '}'].join('\n'),
+    'error: no column',
+  ],
+  [
+    [
+      '[ERROR] Exception in worker process',
+      'Traceback (most recent call last):',
+      '  File "settings.py", line 1, in <module>',
+      "    os.environ['SECRET']",
+      "KeyError: 'SECRET'",
+      '[INFO] Worker exiting',
+    ].join('\n'),
+    "KeyError: 'SECRET'",
+  ],
+  ['SECRET is not set\nnpm error Lifecycle script `start` failed with error:\nnpm error code 1', 'SECRET is not set'],
+  [
+    ' Missing environment variables:\n    SECRET: undefined\n====\n Exiting with error code 1',
+    'Missing environment variables: SECRET: undefined',
+  ],
 ])('extracts the exit message from a log: %j', (log, message) => {
   expect(exitMessage(log)).toBe(message);
 });

@@ -106,7 +106,14 @@ describe('on local processes', () => {
       name: 'ordered',
       roles: {
         app: { dependsOn: ['db'], start },
-        db: { start, bootstrap: ({ nodes }) => failsOnce(`form ${nodes[0].name}`), ready: () => failsOnce('ready') },
+        db: {
+          start,
+          async bootstrap({ nodes: [{ name, host, port }] }) {
+            if (!(await acceptsConnections({ host, port }))) throw new Error('not listening');
+            failsOnce(`form ${name}`);
+          },
+          ready: () => failsOnce('ready'),
+        },
       },
       clientsUse: 'app',
       connect: ({ node }) => node,
@@ -114,6 +121,37 @@ describe('on local processes', () => {
     });
     await runOnce({ system, timeLimit: '100ms' });
     expect(events).toEqual(['start db1', 'form db1', 'form db1', 'ready', 'ready', 'start app1']);
+  });
+});
+
+describe('roles that run once', () => {
+  const seeded = (script: string) =>
+    defineSystem({
+      name: 'seeded',
+      directory: import.meta.dirname,
+      roles: {
+        db: { command: ['node', 'roles/node.mjs', 'db', '{{host}}', '{{clientPort}}', '{{directory}}'] },
+        seed: { once: true, dependsOn: ['db'], command: ['node', '-e', script, '{{urls.db}}'] },
+      },
+      clientsUse: 'db',
+      requests: { read: { method: 'POST', path: '/seats/0' } },
+      invariants: { seeded: { request: { method: 'POST', path: '/seats/0' }, holds: 'body = 50' } },
+    });
+  const runSeeded = (script: string, more = {}) =>
+    run({ system: seeded(script), timeLimit: '1s', store: store.path, ...more });
+
+  test('finish before the load, and are not nodes of the cluster', async () => {
+    const script = "setTimeout(() => fetch(process.argv[1] + '/seats/50', { method: 'POST' }), 500)";
+    const { verdict, why, dir } = await retryInconclusive(() => runSeeded(script));
+    expect(verdict, why).toBe('pass');
+    expect(stored(dir, 'run.json').nodes).toEqual(['db1']);
+    await expect(runSeeded(script, { nemesis: 'kill:seed' })).rejects.toThrow(/no variant "seed"/);
+  });
+
+  test('end the run if they fail, and their log is kept', async () => {
+    const { message } = await runSeeded("throw new Error('no such table')").catch((error) => error);
+    expect(message).toMatch(/role 'seed' failed: it terminated with exit code 1.*\n +Error: no such table/s);
+    expect(readFileSync(/its log (\S+)/.exec(message)![1]!, 'utf8')).toContain('no such table');
   });
 });
 

@@ -118,7 +118,11 @@ const form = 'application/x-www-form-urlencoded';
 
 test.each([
   ['{"id":9007199254740993,"n":1.5}', 'application/json', { id: '9007199254740993', n: 1.5 }],
-  ['a=1&m[order]=x+y&l[]=1&r=1&r=2&a[b]=2', form, { a: '1', m: { order: 'x y' }, l: ['1'], r: ['1', '2'], 'a[b]': '2' }],
+  [
+    'a=1&m[order]=x+y&l[]=1&r=1&r=2&a[b]=2',
+    form,
+    { a: '1', m: { order: 'x y' }, l: ['1'], r: ['1', '2'], 'a[b]': '2' },
+  ],
   ['constructor[name]=x', form, { constructor: { name: 'x' } }],
   ['{"a":1}', form, { a: 1 }],
   ['{"a"', 'application/json', '{"a"'],

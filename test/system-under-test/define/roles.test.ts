@@ -34,9 +34,35 @@ test('every role follows its dependencies, whatever the order of declaration', (
   );
 });
 
+test('a mock starts first, a cycle starts together, and a role with once is not part of the cluster', () => {
+  const { roles, startOrder } = topologyOf(
+    {
+      app: { dependsOn: ['auth', 'migrate', 'pay'] },
+      auth: { dependsOn: ['app', 'db'] },
+      migrate: { once: true, dependsOn: ['db'] },
+      db: {},
+      pay: { mock: { charge: { webhook: { to: 'app' } } } },
+    },
+    'app',
+  );
+  expect(startOrder).toEqual([['pay'], ['db'], ['migrate'], ['app', 'auth']]);
+  expect(roles.map(({ name, dependsOn }) => `${name}:${dependsOn}`).join(' ')).toBe(
+    'pay:app db: app:auth,pay auth:app,db',
+  );
+});
+
 test.each([
   [{ app: { start, dependsOn: ['bd'] }, db: { start } }, /roles\.app\.dependsOn: expected one of app, db, got 'bd'/],
   [{ app: { start, dependsOn: ['db'] }, db: { start, once: true, dependsOn: ['app'] } }, /db → app → db/],
+  [{ app: { start, dependsOn: ['app'] } }, /cannot depend on itself/],
+  [{ app: { start, once: true } }, /clientsUse: expected a role .* has a port/],
+  [{ app: { start }, seed: { start, once: true, count: 2 } }, /roles\.seed\.count: .*combined with 'once'/],
+  [{ app: { start }, pay: { start, mock: { a: { path: '/' } } } }, /roles\.pay\.start: .*combined with 'mock'/],
+  [{ app: { start }, pay: { mock: { a: { path: '/', body: ['{{cal}}'] } } } }, /pay\.mock\.a\.body\.0: .*name 'cal'/],
+  [
+    { app: { start }, pay: { mock: { a: { path: '/', webhook: { to: 'ap', path: '/' } } } } },
+    /pay\.mock\.a\.webhook\.to: .*\(app\), got 'ap'/,
+  ],
   [{ app: { start, ports: 0 } }, /clientsUse: expected a role .* has a port/],
   [{ app: { start, count: 10 } }, /at most 9 nodes/],
   [{ app: { start }, db2: { start } }, /letters only/],

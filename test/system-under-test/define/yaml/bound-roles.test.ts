@@ -68,7 +68,7 @@ test('ready evaluates its condition with the options of the run, and omits the t
 test.each([
   [file("  db: { dependsOn: [ap], command: ['{{addresses.app[0]}}'] }"), /:5:9: .*expected one of app, db, got 'ap'/],
   [file("  db: { command: ['{{addresses.app[0]}}'] }"), /:5:19: .*unknown name 'addresses\.app'/],
-  [file('  db: { dependsOn: [db], command: [db] }'), /:5:9: .*circular dependency/],
+  [file('  db: { dependsOn: [db], command: [db] }'), /:5:9: .*cannot depend on itself/],
   [file('  db: {}'), /:5:3: .*either 'command' or 'address'/],
   [file("  db: { address: 'h:1', command: [db] }"), /:5:25: .*does not start/],
   [file('  db: { address: nowhere }'), /:5:9: .*expected host:port/],

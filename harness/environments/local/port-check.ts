@@ -1,0 +1,150 @@
+/** Explains why the nodes of a role do not listen on the ports that they were assigned. */
+import { join } from 'node:path';
+import type { NodeName } from '../../../nemesis/cluster.ts';
+import type { Command } from '../../../system-under-test/contract/nodes.ts';
+import { type Endpoint, type Role, roleOf } from '../../../system-under-test/contract/topology.ts';
+import { files } from '../../store/names.ts';
+import { EnvironmentError } from '../../support/errors.ts';
+import { nsPerMs, sleep, type Time } from '../../support/time.ts';
+import { type ClusterPlan, type Crash, defaultReadyTimeoutMs } from '../environment.ts';
+import type { Listener } from '../network/socket-owners.ts';
+import { describeLog } from '../node-log.ts';
+
+const pollMs = 100;
+/** Finding a node's listeners scans all processes. */
+const pollsPerScan = 5;
+/** A server that binds one address after the other has bound them all by then. */
+const otherHostGraceMs = 1500;
+/** The usual ports of debuggers (Node, Java, Python, Go), JMX and metrics exporters. */
+const auxiliaryPorts = [9229, 9230, 5005, 5678, 2345, 6060, 9010, 9090, 9091, 9100, 9464];
+
+export interface PortCheckOptions {
+  readonly plan: Pick<ClusterPlan, 'system' | 'runDirectory'>;
+  readonly time: Time;
+  endpointOf(node: NodeName): Endpoint;
+  commandOf(node: NodeName): Command | undefined;
+  firstCrash(): Crash | undefined;
+  /** Its port accepts connections, or it is ready without that. */
+  responds(node: NodeName): Promise<boolean>;
+  listenersOf(node: NodeName): readonly Listener[];
+  notify(line: string): void;
+  readonly signal: AbortSignal;
+}
+
+export class PortCheck {
+  readonly #options: PortCheckOptions;
+  readonly #listening = new Set<NodeName>();
+  /** The roles that have had a warning. */
+  readonly #warned = new Set<string>();
+
+  constructor(options: PortCheckOptions) {
+    this.#options = options;
+  }
+
+  /** @throws EnvironmentError if a node exits first, or does not listen in time */
+  async untilListening(nodes: readonly NodeName[]): Promise<void> {
+    await Promise.all(nodes.filter((node) => this.#isChecked(node)).map((node) => this.#waitFor(node)));
+  }
+
+  /** Adds advice to the error of a node that exited during its start, if it seems to use a fixed port or to be a script. */
+  explainExit(node: NodeName, message: string): string {
+    const { endpointOf, listenersOf, plan } = this.#options;
+    const role = roleOf(plan.system.topology, node);
+    if (role === undefined || isBuiltIn(role)) return message;
+    const { port } = endpointOf(node);
+    const isInUse = /EADDRINUSE|(address|port)\b.{0,30} in use/i.test(message);
+    if (role.listens && isInUse && !message.includes(`:${port}`))
+      return `${message}. Each node must listen on a port of its own. ${this.#advice(node)}`;
+    if (!message.includes('terminated with exit code 0')) return message;
+    // With a callback for `listen`, Express 5 exits with 0 and without a message if the port is in use.
+    for (const sibling of role.listens ? role.nodes : []) {
+      const listeners = listenersOf(sibling);
+      if (listeners.length > 0 && !listeners.some((one) => one.port === endpointOf(sibling).port))
+        return `${message}. ${sibling} listens on ${describePorts(listeners)}, which ${node} may have needed too. ${this.#advice(node)}`;
+    }
+    return `${message}. A server must stay in the foreground; for a migration or a script, set once: true`;
+  }
+
+  #isChecked(node: NodeName): boolean {
+    const role = roleOf(this.#options.plan.system.topology, node);
+    return role?.listens === true && !isBuiltIn(role) && !this.#listening.has(node);
+  }
+
+  /** A slow starter may open another port first, so that is only a warning until the time is up. */
+  async #waitFor(node: NodeName): Promise<void> {
+    const { plan, time, signal, responds, listenersOf, firstCrash } = this.#options;
+    const { host, port } = this.#options.endpointOf(node);
+    const limitMs = plan.system.processes?.readyWithinMs ?? defaultReadyTimeoutMs;
+    const logOf = (one: NodeName): string => describeLog(join(plan.runDirectory, files.nodeLog(one)));
+    const startNs = time.nowNs();
+    let otherHostSinceMs: number | undefined;
+    let otherPortSinceMs: number | undefined;
+    for (let poll = 0; !signal.aborted; poll++) {
+      // Measured before the check, so that a stalled harness does not blame the node.
+      const waitedMs = (time.nowNs() - startNs) / nsPerMs;
+      if (await responds(node)) return void this.#listening.add(node);
+      if (signal.aborted) break;
+      const crash = firstCrash();
+      if (crash !== undefined)
+        throw new EnvironmentError(
+          this.explainExit(
+            crash.node,
+            `node ${crash.node} did not start: it terminated with ${crash.how}; ${logOf(crash.node)}`,
+          ),
+        );
+      if (poll % pollsPerScan === 0 || waitedMs >= limitMs) {
+        const listeners = listenersOf(node);
+        const own = listeners.find((one) => one.port === port);
+        otherHostSinceMs = own && (otherHostSinceMs ?? waitedMs);
+        const isElsewhere = own?.host !== undefined && ![host, '0.0.0.0'].includes(own.host);
+        if (isElsewhere && waitedMs - otherHostSinceMs! >= otherHostGraceMs)
+          throw new EnvironmentError(
+            `node ${node} listens on port ${port} only at ${own.host}, but faultline connects to ${host}: make it listen on ${host}, which is {{host}}${own.host === '::1' ? ", instead of 'localhost' or '::1'" : ''}`,
+          );
+        if (waitedMs >= limitMs) {
+          const others = listeners.filter((one) => one.port !== port);
+          const found = others.length === 0 ? '' : `, but on ${describePorts(others)}`;
+          const worker = others.length === 0 ? ' If it is a worker, set ports: 0.' : '';
+          throw new EnvironmentError(
+            `node ${node} did not listen on port ${port} within ${limitMs / 1000} s${found}. ${this.#advice(node)}.${worker} If it starts slowly, raise readyWithin; ${logOf(node)}`,
+          );
+        }
+        const others = own ? [] : listeners.filter((one) => !auxiliaryPorts.includes(one.port));
+        otherPortSinceMs = others.length === 0 ? undefined : (otherPortSinceMs ?? waitedMs);
+        if (otherPortSinceMs !== undefined && waitedMs - otherPortSinceMs >= limitMs / 10) this.#warn(node, others);
+      }
+      await sleep(time, pollMs, signal);
+    }
+    throw new EnvironmentError('interrupted while the nodes were starting');
+  }
+
+  #warn(node: NodeName, others: readonly Listener[]): void {
+    const { plan, notify, endpointOf } = this.#options;
+    const { name } = roleOf(plan.system.topology, node)!;
+    if (this.#warned.has(name)) return;
+    this.#warned.add(name);
+    notify(
+      `waiting for ${node} to listen on port ${endpointOf(node).port}; so far it listens only on ${describePorts(others)}. ${this.#advice(node)}`,
+    );
+  }
+
+  #advice(node: NodeName): string {
+    const { port } = this.#options.endpointOf(node);
+    const { environment = {}, arguments: args = [] } = this.#options.commandOf(node) ?? {};
+    const hasPort = (text: string): boolean => new RegExp(`\\b${port}\\b`).test(text);
+    const variables = Object.keys(environment).filter((name) => hasPort(environment[name]!));
+    const variable = variables.find((name) => environment[name] === String(port)) ?? variables[0];
+    if (variable !== undefined) return `The application must take its port, ${port}, from the variable ${variable}`;
+    return args.some(hasPort)
+      ? `The application must take its port, ${port}, from its command line`
+      : `Pass the port to the application, as in environment: { PORT: '{{clientPort}}' }`;
+  }
+}
+
+/** faultline writes the commands of services and mocks itself. */
+const isBuiltIn = ({ service, recordedCalls }: Role): boolean => (service ?? recordedCalls) !== undefined;
+
+function describePorts(listeners: readonly Listener[]): string {
+  const ports = [...new Set(listeners.map(({ port }) => port))].sort((a, b) => a - b);
+  return `${ports.length === 1 ? 'port' : 'ports'} ${ports.join(', ')}`;
+}
