@@ -13,26 +13,21 @@ const payouts = defineSystem({
   directory: import.meta.dirname,
   options: { bug: { summary: 'the bug to enable', default: 'none', values: ['none', 'not-idempotent'] } },
   roles: {
-    redis: {
-      start: ({ host, port, directory }) => [
-        ...['redis-server', '--bind', host, '--port', port, '--dir', directory, '--save', ''],
-        ...['--appendonly', 'yes', '--appendfsync', 'always'],
-      ],
-    },
+    redis: { service: 'redis', config: { appendonly: 'yes', appendfsync: 'always' } },
     api: {
       dependsOn: ['redis'],
-      start: ({ host, port, addresses }) => ({
+      start: ({ host, port, urls }) => ({
         command: ['node', 'api.js'],
-        environment: { HOST: host, PORT: port, REDIS_ADDRESS: addresses.redis[0] },
+        environment: { HOST: host, PORT: port, REDIS_URL: urls.redis },
       }),
     },
     worker: {
       count: 2,
       ports: 0,
       dependsOn: ['redis'],
-      start: ({ node, addresses, options }) => ({
+      start: ({ node, urls, options }) => ({
         command: ['node', 'worker.js'],
-        environment: { WORKER_NAME: node, BUG: options.bug, REDIS_ADDRESS: addresses.redis[0] },
+        environment: { WORKER_NAME: node, BUG: options.bug, REDIS_URL: urls.redis },
       }),
     },
   },

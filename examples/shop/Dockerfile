@@ -8,5 +8,6 @@ RUN npm pkg delete devDependencies && npm install --no-audit --no-fund
 COPY --chown=node:node charge.js database.js server.js ./
 
 USER node
+ENV HOST=0.0.0.0 PORT=3000
 EXPOSE 3000
-CMD ["node", "server.js", "0.0.0.0", "3000", "db:5432", "none"]
+CMD ["node", "server.js"]

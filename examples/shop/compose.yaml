@@ -13,8 +13,10 @@ services:
       context: .
       args:
         NODE_IMAGE: ${NODE_IMAGE:-node:24-slim}
-    # faultline sets the variable from --option bug.
-    command: [node, server.js, 0.0.0.0, '3000', 'db:5432', '${FAULTLINE_OPTION_BUG:-none}']
+    environment:
+      DATABASE_URL: postgres://shop@db:5432/postgres
+      # faultline sets the variable from --option bug.
+      BUG: ${FAULTLINE_OPTION_BUG:-none}
     init: true
     depends_on: [db]
     ports: ['127.0.0.1::3000']

@@ -7,9 +7,9 @@ const schema = `
   CREATE INDEX IF NOT EXISTS charges_by_key ON charges (key)`;
 
 /** Returns a function that runs a statement and returns its rows. Like many data layers, it retries after an error. */
-export async function openDatabase(address) {
+export async function openDatabase(url) {
   const pool = new pg.Pool({
-    connectionString: `postgres://shop@${address}/postgres`,
+    connectionString: url,
     connectionTimeoutMillis: 500,
     query_timeout: 500,
   });

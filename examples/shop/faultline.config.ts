@@ -6,14 +6,14 @@ const shop = defineSystem({
   directory: import.meta.dirname,
   options: { bug: { summary: 'the bug to enable', default: 'none', values: ['none', 'retry', 'check-then-act'] } },
   roles: {
-    db: {
-      user: 'postgres', // PostgreSQL refuses to run as root
-      start: ({ host, port, directory }) => ['sh', 'postgres.sh', host, port, directory],
-    },
+    db: { service: 'postgres' },
     app: {
       count: 2,
       dependsOn: ['db'],
-      start: ({ host, port, addresses, options }) => ['node', 'server.js', host, port, addresses.db[0], options.bug!],
+      start: ({ host, port, urls, options }) => ({
+        command: ['node', 'server.js'],
+        environment: { HOST: host, PORT: port, DATABASE_URL: urls.db, BUG: options.bug },
+      }),
     },
   },
   clientsUse: 'app',

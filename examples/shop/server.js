@@ -1,11 +1,11 @@
-/** Usage: node server.js HOST PORT DATABASE_ADDRESS BUG */
+/** `POST /charges` charges once per idempotency key, and `GET /charges?key=KEY` lists the charges of a key. */
 import express from 'express';
 import { versions } from './charge.js';
 import { openDatabase } from './database.js';
 
-const [host, port, database, bug] = process.argv.slice(2);
-const chargeOnce = versions[bug];
-const query = await openDatabase(database);
+const { BUG = 'none', DATABASE_URL, HOST, PORT } = process.env;
+const chargeOnce = versions[BUG];
+const query = await openDatabase(DATABASE_URL);
 const chargesOf = (key) => query('SELECT id, amount FROM charges WHERE key = $1 ORDER BY id', key);
 
 const app = express();
@@ -26,6 +26,6 @@ app.use((error, _request, response, _next) => {
   response.status(500).json({ error: error.message });
 });
 
-app.listen(Number(port), host, (error) => {
+app.listen(Number(PORT), HOST, (error) => {
   if (error) throw error;
 });

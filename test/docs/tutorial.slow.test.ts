@@ -58,7 +58,7 @@ function expectExcerpt(excerpt: string, page: string): void {
 }
 
 test.for(chapters)('%s', { timeout: 600_000 }, async ([, page], context) => {
-  if (page.includes('examples/shop') && !hasPostgres && process.env.CI === undefined) {
+  if (page.includes('examples/tickets') && !hasPostgres && process.env.CI === undefined) {
     const why = 'PostgreSQL is not installed (Debian package postgresql)';
     console.warn(`skipped: ${why}`);
     context.skip(why);

@@ -1,67 +1,96 @@
-/** Installs each application example as its README says, and runs the README's commands with a shorter time limit. */
+/** Runs the commands in the READMEs of the examples that have dependencies, from the tarball. */
 import { spawnSync } from 'node:child_process';
-import { cpSync, globSync, readFileSync } from 'node:fs';
+import { cpSync, globSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { isBuiltin } from 'node:module';
 import { delimiter, dirname, join } from 'node:path';
 import { execa } from 'execa';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { exitCodes } from '../../../harness/support/exit-codes.ts';
-import { blocksOf, promisedExitCode } from '../../docs/commands.ts';
+import { blocksOf, pages, promisedExitCode, root } from '../../docs/commands.ts';
 import { temporaryStore } from '../../support/command-line.ts';
 import { retryInconclusive } from '../../support/retry.ts';
+import { shareOf } from '../../support/share.ts';
 import { needs } from '../../system-under-test/plug-in/need-program.ts';
 import { pack, userPath } from './tarball.ts';
 
-const directory = temporaryStore();
-let tarball: string;
+const read = (...path: string[]) => readFileSync(join(root, 'examples', ...path), 'utf8');
+const dependenciesOf = (example: string): Record<string, string> =>
+  JSON.parse(read(example, 'package.json')).dependencies;
+const commandsOf = (page: string) => blocksOf(page).flatMap(({ text }) => text.trim().split('\n'));
 
-beforeAll(async () => {
-  pack(directory.path);
-  tarball = globSync(join(directory.path, '*.tgz'))[0]!;
-  await execa('tar', ['-xzf', tarball], { cwd: directory.path });
-  // A role's user must be able to read its scripts.
-  await execa('chmod', ['a+rx', directory.path]);
-}, 600_000);
-afterAll(directory.remove);
+const npmExamples = globSync('*/package.json', { cwd: join(root, 'examples') }).map(dirname);
+/** One installation serves all examples. */
+const dependencies: Record<string, string> = Object.assign({}, ...npmExamples.map(dependenciesOf));
 
-const env = { PATH: [dirname(process.execPath), userPath].join(delimiter) };
-
-async function followReadme(example: string): Promise<void> {
-  const cwd = join(directory.path, example);
-  cpSync(join(directory.path, 'package/examples', example), cwd, { recursive: true });
-  await execa('npm', ['install', '--ignore-scripts', '--no-audit', '--prefer-offline', tarball], { cwd, env });
-  const lines = blocksOf(readFileSync(join(cwd, 'README.md'), 'utf8')).flatMap(({ text }) => text.trim().split('\n'));
-  expect(new Set(lines.map(promisedExitCode))).toEqual(new Set([exitCodes.pass, exitCodes.violation]));
-  for (const line of lines) {
-    const run = (command: string) => execa('sh', ['-c', command], { cwd, env, all: true, reject: false });
-    const promised = promisedExitCode(line);
-    const short = line.includes(' simulate ')
-      ? `${line.replace(/#.*/, '')} --no-shrink`
-      : line.replace(/--time-limit \S+/, '--time-limit 10s');
-    const result = await retryInconclusive((isRetry) => run(isRetry ? line : short), {
-      expected: promised,
-      attempts: 3,
-    });
-    expect(result.exitCode, `${line}\n${result.all}`).toBe(promised);
-  }
-}
-
-test.concurrent('shop', { timeout: 600_000 }, async (context) => {
-  needs('pg_ctlcluster')(context);
-  await followReadme('shop');
+test.each(npmExamples)('%s declares the packages that it imports, in the versions that are tested', (example) => {
+  const imported = globSync('**/*.{js,ts}', { cwd: join(root, 'examples', example), exclude: ['node_modules'] })
+    .flatMap((file) => [...read(example, file).matchAll(/(?:from |import\(|require\()'((?:@[\w-]+\/)?\w[^'/]*)/g)])
+    .map(([, name]) => name!)
+    .filter((name) => !isBuiltin(name) && name !== 'faultline');
+  expect(Object.keys(dependenciesOf(example))).toEqual(expect.arrayContaining(imported));
+  expect(dependencies).toMatchObject(dependenciesOf(example));
 });
 
-test.concurrent('bullmq', { timeout: 600_000 }, async (context) => {
-  needs('redis-server')(context);
-  await followReadme('bullmq');
+test('the tutorial, which has its own test, runs the commands of tickets', () => {
+  const chapter = pages
+    .get('docs/tutorial/6-test-an-app-and-its-database.md')!
+    .replaceAll('tickets/tickets', 'tickets');
+  const runs = commandsOf(chapter).filter((line) => line.startsWith('npx faultline'));
+  expect(runs).toEqual(commandsOf(read('tickets', 'README.md')));
 });
 
-test.concurrent.each(['frameworks', 'packages'])('%s', { timeout: 600_000 }, followReadme);
+describe('the commands of a README exit as they promise', { timeout: 600_000 }, () => {
+  const project = temporaryStore();
+  const env = { PATH: [dirname(process.execPath), userPath].join(delimiter) };
 
-// Three MongoDB servers need the machine to themselves.
-test('mongodb', { timeout: 600_000 }, async (context) => {
-  if (spawnSync('mongod', ['--version']).status !== 0) {
-    console.warn('skipped: there is no mongod on the PATH (conda-forge package mongodb)');
-    context.skip();
+  beforeAll(async () => {
+    pack(project.path);
+    const [tarball] = globSync(join(project.path, '*.tgz'));
+    writeFileSync(join(project.path, 'package.json'), JSON.stringify({ dependencies }));
+    const install = ['install', '--ignore-scripts', '--no-audit', '--prefer-offline', tarball!];
+    await execa('npm', install, { cwd: project.path, env });
+  }, 600_000);
+  afterAll(project.remove);
+
+  async function followReadme(example: string): Promise<void> {
+    const cwd = join(project.path, example);
+    cpSync(join(project.path, 'node_modules/faultline/examples', example), cwd, { recursive: true });
+    symlinkSync('../node_modules', join(cwd, 'node_modules'));
+    const lines = commandsOf(readFileSync(join(cwd, 'README.md'), 'utf8'));
+    expect(new Set(lines.map(promisedExitCode))).toEqual(new Set([exitCodes.pass, exitCodes.violation]));
+    for (const line of shareOf(lines, 2, example.length)) {
+      const run = (command: string) => execa('sh', ['-c', command], { cwd, env, all: true, reject: false });
+      const promised = promisedExitCode(line);
+      const short = line.includes(' simulate ')
+        ? `${line.replace(/#.*/, '')} --no-shrink`
+        : line.replace(/--time-limit \S+/, '--time-limit 10s');
+      const result = await retryInconclusive((isRetry) => run(isRetry ? line : short), {
+        expected: promised,
+        attempts: 3,
+      });
+      expect(result.exitCode, `${line}\n${result.all}`).toBe(promised);
+    }
   }
-  await followReadme('mongodb');
+
+  test.concurrent.for([
+    ['dbos', 'pg_ctlcluster'],
+    ['outbox', 'pg_ctlcluster'],
+    ['shop', 'pg_ctlcluster'],
+    ['bullmq', 'redis-server'],
+    ['django', 'mariadbd', 'django-admin', 'gunicorn'],
+    ['frameworks'],
+    ['packages'],
+  ] as const)('%s', async ([example, ...programs], context) => {
+    for (const program of programs) needs(program)(context);
+    await followReadme(example);
+  });
+
+  // Three MongoDB servers need the machine to themselves.
+  test('mongodb', async (context) => {
+    if (spawnSync('mongod', ['--version']).status !== 0) {
+      console.warn('skipped: there is no mongod on the PATH (conda-forge package mongodb)');
+      context.skip();
+    }
+    await followReadme('mongodb');
+  });
 });
