@@ -112,7 +112,7 @@ function requestLine({ op, rows }: RelatedRequest, namesRows: boolean, run: Run)
     details: [
       about.join(' · '),
       ...describeContents(request),
-      ...(faults.length === 0 ? [] : [`faults: ${describeFaults(faults, run.facts)}`]),
+      ...(faults.length === 0 ? [] : [`meanwhile, ${describeFaults(faults, run.facts)}`]),
     ],
   };
 }

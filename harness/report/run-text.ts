@@ -133,7 +133,9 @@ function otherFindingLines(verdict: VerdictRecord | undefined): string[] {
   );
   const violations = findings.filter((finding) => finding.verdict === 'violation');
   const undecided = findings.filter((finding) => finding.verdict === 'undecided');
-  const missing = verdict.vacuity.filter(({ ok, what }) => !ok && !verdict.why.includes(what));
+  const unmet = verdict.vacuity.filter(({ ok, what }) => !ok && !verdict.why.includes(what));
+  // A run stops at the first violated invariant, so its coverage is incomplete by design.
+  const missing = verdict.diagnosis?.invariant === undefined ? unmet : [];
   const oversized = verdict.vacuity.filter(
     ({ name, what }) => name === responseSizeCheck && !verdict.why.includes(what),
   );

@@ -1,6 +1,6 @@
 import type { ComponentChild } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { currentState, subscribe } from './timeline/state.ts';
+import { chartState, subscribe } from './timeline/state.ts';
 import { viewOf } from './timeline/time-range.ts';
 import type { View } from './view.ts';
 
@@ -21,13 +21,13 @@ export function DebouncedView(props: {
 }) {
   const { endNs, turn, children } = props;
   const element = useRef<HTMLDivElement>(null);
-  const [view, setView] = useState(() => viewOf(currentState(), endNs));
+  const [view, setView] = useState(() => viewOf(chartState(), endNs));
   const rendered = useRef(view);
   useEffect(() => {
     let isVisible = false;
     let timer: ReturnType<typeof setTimeout> | undefined;
     const update = (): void => {
-      const next = viewOf(currentState(), endNs);
+      const next = viewOf(chartState(), endNs);
       if (!isVisible || (next.fromNs === rendered.current.fromNs && next.toNs === rendered.current.toNs)) return;
       rendered.current = next;
       setView(next);

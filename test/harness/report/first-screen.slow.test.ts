@@ -11,6 +11,7 @@ import { noBrowser, openReport, startBrowser, turnTo } from './browser.ts';
 import { reportOfCycle } from './cycle.ts';
 import { events, findingOf, SampleFeed } from './feed/sample-feed.ts';
 import { sampleDiagnosis } from './sample-diagnosis.ts';
+import { reportOfRequests, seatSoldTwice } from './sample-invariants.ts';
 import { type SampleRunOptions, writeSampleRun } from './sample-store.ts';
 
 const axe = createRequire(import.meta.url).resolve('axe-core/axe.min.js');
@@ -130,6 +131,19 @@ describe.skipIf(noBrowser !== undefined)(`the first screen of a run ${noBrowser 
     }
     expect(await seriousAccessibilityIssues()).toEqual([]);
     await expect.poll(() => page.evaluate('document.documentElement.scrollWidth')).toBe(width);
+  });
+
+  test('shows a violated invariant with its rows and requests, as text', async () => {
+    const note = '<img src=x onerror=alert(1)>';
+    const { history, report } = reportOfRequests(seatSoldTwice(note));
+    const to = join(store, 'invariant.html');
+    await writeHistoryReport({ history, title: 'tickets', verdict: report.verdict!, to });
+    await open(to);
+    expect(await page.locator('h1').innerText()).toBe('Invariant "no seat is sold twice" was violated');
+    expect(await page.locator('.offending td').allInnerTexts()).toEqual(['3', '7', note]);
+    expect(await page.locator('.story').innerText()).toMatch(/POST \/shows\/3\/seats\/7 → 201.*onerror/s);
+    expect(await page.locator('img').count()).toBe(0);
+    expect(await seriousAccessibilityIssues()).toEqual([]);
   });
 
   test('draws a dependency cycle with a reason for each arrow, at any width', async () => {

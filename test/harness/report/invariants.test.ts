@@ -35,7 +35,7 @@ test('the terminal shows the invariant, its rows and the requests', () => {
       0.006 s  app2 is killed
       0.007 s  POST /shows/3/seats/7 → timeout
                  book · client 7 at app2 · 1.00 ms · outcome unknown
-                 faults: app2 was down
+                 meanwhile, app2 was down
       0.009 s  "no seat is sold twice" is violated
 
     invariants

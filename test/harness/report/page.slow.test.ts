@@ -164,6 +164,23 @@ describe.skipIf(noBrowser !== undefined)(`the timeline of a run ${noBrowser ?? '
     expect(await textIn(details())).toBe(detailsText);
   });
 
+  test('opens on the violation, to which the back button returns', async () => {
+    const whole = await picture();
+    await timeline().press('v');
+    const range = (await addressWith('operation=')).replace(/&operation=.*/, '');
+    await page.goto(range);
+    await expect.poll(() => textIn(details())).toContain('Select an operation');
+    const violation = await picture();
+    await page.goto(range.replace(/#.*/, ''));
+    await timeline().waitFor();
+    await expect.poll(picture).toBe(violation);
+    await page.getByRole('button', { name: 'whole run' }).click();
+    await addressWith('#timeline');
+    await expect.poll(picture).toBe(whole);
+    await page.goBack();
+    await expect.poll(picture).toBe(violation);
+  });
+
   test('a link to an operation selects it and goes there', async () => {
     await page.evaluate(`location.hash = '#operation=0'`);
     await addressWith(/#from=0&to=[\d.]+&operation=0$/);

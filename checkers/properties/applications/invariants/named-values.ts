@@ -40,7 +40,8 @@ export function valuesOfRow(row: Value, source: string): NamedValue[] {
 export function valuesOfExchange({ path, headers, body, response }: Exchange, name: string): NamedValue[] {
   const [route = '', query = ''] = path.split('?');
   const segments = route.split('/').filter(Boolean).map(decoded);
-  const resource = `${segments.findLast((segment) => !/\d/.test(segment)) ?? ''} ${name}`;
+  // The `id` in the response to /seats/7 is not that of a seat, or else the path has it too.
+  const resource = `${segments.at(-1)?.replace(/.*\d.*/, '') ?? ''} ${name}`;
   const values = segments.map((text, at): NamedValue => ({ text, name: segments[at - 1] ?? '', context: '' }));
   collect(formFields(query), '', resource, values);
   collect(headers, '', '', values);

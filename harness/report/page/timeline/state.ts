@@ -19,6 +19,9 @@ export function openOn(view: View): void {
   state = stateOf(location.hash) ?? opening;
 }
 
+/** The charts give an overview of the run until the user moves the timeline. */
+export const chartState = (): TimelineState => (state === opening ? defaultState : state);
+
 const listeners = new Set<() => void>();
 
 export const currentState = (): TimelineState => state;

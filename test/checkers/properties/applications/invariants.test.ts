@@ -95,6 +95,7 @@ describe('the cited requests', () => {
     run.evaluate({ outcome: 'holds' });
     run.send('POST /shows/7/seats/3', 201, { id: 41 });
     run.send('POST /shows/4/seats/7', 201, { id: 42 });
+    run.send('POST /shows/3/seats/2', 201, { id: 7 });
     run.send('POST /shows/3/seats/7', 409, { error: 'taken' });
     run.send('GET /shows/3/seats/7', 200, { show: 3, seat: 7 });
     const second = run.send('POST /shows/3/seats/7', 'timeout');
