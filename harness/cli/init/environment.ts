@@ -1,24 +1,32 @@
 /** Chooses the services, and points every database variable away from the team's own databases. */
 import { isExample } from './env-files.ts';
-import { type Database, engineOf, isSql, placeholder, type Service, type Variable } from './findings.ts';
+import { type Database, databasesOf, engineOf, isSql, placeholder, type Service, type Variable } from './findings.ts';
 import type { Project } from './project.ts';
 import { type Meaning, meaningOf } from './variable-names.ts';
 
 /** `.invalid` never resolves (RFC 6761). An empty value would make many programs use their default server. */
 const unreachable = `${placeholder}.invalid`;
 
-/** The first SQL database and the first Redis or Valkey in `databases`. */
-export function chooseServices(project: Project, databases: readonly Database[]): Service[] {
-  const sql = databases.find(({ engine }) => isSql(engine));
-  const cache = databases.find(({ engine }) => engine === 'redis' || engine === 'valkey');
+/** The first SQL database and the first Redis or Valkey in `databases`, or else those that variables are named after. */
+export function chooseServices(
+  project: Project,
+  databases: readonly Database[],
+  variables: readonly Variable[],
+): Service[] {
+  const named = variables.flatMap((variable) => {
+    const { family, part } = meaningOf(variable) ?? {};
+    return part === 'url' || part === 'host' ? databasesOf([family], variable.from) : [];
+  });
+  const sql = [...databases, ...named].find(({ engine }) => isSql(engine));
+  const cache = [...databases, ...named].find(({ engine }) => engine === 'redis' || engine === 'valkey');
   const services = [sql && { ...sql, role: 'db' }, cache && { ...cache, role: cache.engine }].filter(
     (service) => service !== undefined,
   ) as Service[];
   for (const { role, engine, from } of services) project.guess(`${role}: ${engine}`, from);
   for (const { engine, from } of databases)
     if (engine === 'other' || (isSql(engine) && engine !== sql?.engine))
-      project.notes.warnings.push(`${from} also names a database that the file does not start`);
-  if (services.length === 0) project.notes.missing.push('a PostgreSQL, MySQL, Redis or Valkey database');
+      project.notes.warnings.push(`${from} names a database that the file does not start`);
+  if (services.length === 0) project.notes.missing.push('a database: add a role such as db: { service: postgres }');
   return services;
 }
 
@@ -44,7 +52,7 @@ export function databaseEnvironment(
       if (isInProject) untouched.push(name);
     } else if (service !== undefined) {
       values.set(name, templateFor({ ...variable, scheme }, meaning, service));
-      project.guess(`${name}: the ${meaning.part} of ${service.role}`, variable.from);
+      project.guess(`${name}: the ${meaning.part.replace('url', 'URL')} of ${service.role}`, variable.from);
       if (isInProject && ['url', 'host'].includes(meaning.part)) connected.add(service);
     } else if (isInProject || services.some(({ engine }) => engine === 'postgres' && name.startsWith('PG'))) {
       values.set(name, unreachable);

@@ -37,12 +37,13 @@ export function inspect({ directory, openApi, shell }: Inspection): Findings {
   const inUrls: Stack = { databases: inFiles.flatMap(({ scheme, from }) => databasesOf([scheme], from)) };
   const stacks = [tool, ...composeStacks(project), inUrls, scripts].filter((stack) => stack !== undefined);
 
+  const variables = [...stacks.flatMap((stack) => stack.variables ?? []), ...inFiles, ...sourceVariables(project)];
   const services = chooseServices(
     project,
     stacks.flatMap(({ databases = [] }) => databases),
+    variables,
   );
   const hasSql = services.some(({ engine }) => isSql(engine));
-  const variables = [...stacks.flatMap((stack) => stack.variables ?? []), ...inFiles, ...sourceVariables(project)];
   const inShell = Object.entries(shell).map(([name, value]) => ({ name, from: 'your shell', scheme: schemeOf(value) }));
   const environment = { ...databaseEnvironment(project, services, variables, inShell), ...tool?.environment };
   const ports = portVariables(project, variables);

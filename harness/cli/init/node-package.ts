@@ -68,7 +68,9 @@ export function nodeStack(project: Project, node: NodePackage, needsMigration: b
     return { command: name === 'start' && node.manager === 'npm' ? ['npm', name] : [node.manager, 'run', name], from };
   };
   const start = first('start', 'start:prod', 'serve', 'dev');
-  const main = [string(node.content.main), 'server.js'].find((file) => file !== undefined && project.has(file));
+  const main = [string(node.content.main), 'server.js', 'app.js', 'api.js'].find(
+    (file) => file !== undefined && project.has(file),
+  );
   const workers = names.filter((name) =>
     /^(start:)?(workers?|consumer|jobs)(:(?!dev|watch|build|test)[\w-]+)?$/.test(name),
   );

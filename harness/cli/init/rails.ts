@@ -14,7 +14,10 @@ export function railsStack(project: Project): Stack | undefined {
       ...databases.flatMap(([, settings]) => databasesOf([string(mapping(settings).adapter)], from)),
       ...databasesOf(gems, 'Gemfile'),
     ],
-    variables: databases.flatMap(([name, settings], at) => urlVariables(project, name, mapping(settings), at === 0)),
+    variables: [
+      ...databases.flatMap(([name, settings], at) => urlVariables(project, name, mapping(settings), at === 0)),
+      ...(project.has(from) ? variablesRead(project.code(from)).map((name) => ({ name, from })) : []),
+    ],
     // Rails also prepares the test database in development, unless DATABASE_URL or SKIP_TEST_DATABASE is set.
     environment: { RAILS_ENV: 'development', SKIP_TEST_DATABASE: 'true' },
     migrate: { command: ['bin/rails', 'db:prepare'], from: 'bin/rails' },

@@ -68,7 +68,8 @@ function sampleText(schema: Node, name: string): string {
   const format = string(schema.format) ?? /email|password|url/.exec(name.toLowerCase())?.[0];
   if (formats.has(format ?? '')) return formats.get(format!)!;
   const example = string(schema.example ?? list(schema.examples)[0] ?? schema.default);
-  if (example !== undefined && !/token|secret|key|auth/i.test(name)) return literal(example);
+  // An example may be a real credential, and a constant would violate a unique constraint.
+  if (example !== undefined && !/token|secret|key|auth|user_?name|slug/i.test(name)) return literal(example);
   const [min, max] = [Math.min(Number(schema.minLength ?? 0), 100), Number(schema.maxLength ?? Infinity)];
   const stem = `${name.replaceAll(/\W/g, '') || 'text'}-`.padEnd(min, 'x');
   return stem.length + 4 > max ? 'x'.repeat(Math.max(min, 1)) : `${stem}{{$randomInt(1, 1000)}}`;

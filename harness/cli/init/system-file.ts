@@ -31,6 +31,8 @@ const fields = (values: Readonly<Record<string, Json>>): string[] =>
 const systemName = (name: string): string =>
   name
     .replace(/^@.*\//, '')
+    .normalize('NFD')
+    .replaceAll(/\p{M}/gu, '')
     .toLowerCase()
     .replaceAll(/[^a-z0-9]+/g, '-')
     .replaceAll(/^[^a-z]+|-$/g, '') || 'app';
@@ -113,7 +115,7 @@ function exampleInvariant({ services, tables, requests }: Findings): Record<stri
   // A table that requests write to, and that refers to another, is the likeliest to have a race.
   const score = ({ name, columns }: (typeof candidates)[number]): number =>
     Number(paths.some((path) => path.includes(name.toLowerCase().split('_').at(-1)!))) + Number(columns.some(isKey));
-  const [table] = candidates.sort((a, b) => score(b) - score(a));
+  const [table] = candidates.reverse().sort((a, b) => score(b) - score(a));
   const quote = engine === 'mysql' ? '`' : '"';
   const quoted = (name: string): string =>
     /^[a-z_][a-z\d_]*$/.test(name) && !reservedWords.includes(name)

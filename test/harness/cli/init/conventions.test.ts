@@ -119,6 +119,12 @@ test('Rails, with several databases', () => {
   expect(text).toContain('select `key` from orders');
 });
 
+test('the name of a variable is enough to guess a service', () => {
+  const { roles } = initialized({ 'main.go': 'os.Getenv("REDIS_ADDR")' });
+  expect(roles.redis).toEqual({ service: 'redis' });
+  expect(roles.app?.environment?.REDIS_ADDR).toBe('{{services.redis.host}}:{{services.redis.port}}');
+});
+
 test('an empty directory gets placeholders, and no active invariant', () => {
   const written = initialized({});
   expect(written).toMatchObject({
