@@ -24,6 +24,7 @@ export type {
 export { defineSystem } from '../../system-under-test/define/define-system.ts';
 export type { DefinedSystem } from '../../system-under-test/define/defined-system.ts';
 export type {
+  ApplicationDefinition,
   Bootstrap,
   ClientAddress,
   ClientTarget,

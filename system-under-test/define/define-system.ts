@@ -5,7 +5,7 @@ import { clientSide } from './client-side.ts';
 import type { ClientSlot } from './client-slot.ts';
 import type { Setting } from './defined-operation.ts';
 import type { DefinedSystem } from './defined-system.ts';
-import type { Awaitable, ExternalNodes, SystemDefinition } from './definition.ts';
+import type { ApplicationDefinition, Awaitable, ExternalNodes, SystemDefinition } from './definition.ts';
 import { echoProbe } from './roles.ts';
 import type { Field, Source } from './source.ts';
 import { hasOwnClient, validDefinition } from './validate-definition.ts';
@@ -34,9 +34,7 @@ import { hasOwnClient, validDefinition } from './validate-definition.ts';
  * export default defineConfig({ systems: [store] });
  */
 export function defineSystem<Client, Role extends string = string>(
-  given:
-    | SystemDefinition<Client, Role>
-    | (Omit<SystemDefinition<Client, Role>, 'connect' | 'operations'> & { readonly requests: object }),
+  given: SystemDefinition<Client, Role> | ApplicationDefinition<Role>,
 ): DefinedSystem {
   const definition = given as SystemDefinition<Client>;
   const source = sourceOf(definition?.name);

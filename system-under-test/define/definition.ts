@@ -201,6 +201,19 @@ export interface ExternalNodes {
 /** The argument of `defineSystem`. One of `start`, `roles`, `compose`, `ssh` and `external` is required. */
 export type SystemDefinition<Client, Role extends string = string> = SystemParts<Client, Role> & Nodes<Client, Role>;
 
+/** A `SystemDefinition` with `requests`, which needs no `connect` and `operations`. */
+export type ApplicationDefinition<Role extends string = string> = Omit<SystemParts<never, Role>, ClientField> &
+  Nodes<never, Role> & { readonly requests: object };
+
+export type ClientField =
+  | 'connect'
+  | 'close'
+  | 'status'
+  | 'setUp'
+  | 'operations'
+  | 'ownOperations'
+  | 'onlyLeaderServes';
+
 type Nodes<Client, Role extends string> =
   | { readonly start: NonNullable<SystemParts<Client, Role>['start']> }
   | { readonly roles: object; readonly clientsUse: string }

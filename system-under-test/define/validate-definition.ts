@@ -2,7 +2,7 @@ import { z } from 'zod';
 import type { Topology } from '../contract/topology.ts';
 import { applicationFieldsWithFunctions, type ValidApplication } from './application/fields.ts';
 import { commonFields, roleFields } from './common-fields.ts';
-import type { ExternalNodes, RoleDefinition, SystemDefinition } from './definition.ts';
+import type { ClientField, ExternalNodes, RoleDefinition, SystemDefinition } from './definition.ts';
 import { operationForms } from './operation-forms.ts';
 import { parseEndpoint, RoleError, topologyOf } from './roles.ts';
 import { requireService } from './services.ts';
@@ -30,8 +30,6 @@ const definitionSchema = z.object({
 });
 
 export type ValidRole = z.output<typeof role>;
-
-type ClientField = 'connect' | 'close' | 'status' | 'setUp' | 'operations' | 'ownOperations' | 'onlyLeaderServes';
 
 /** A valid definition without its clients. A system file compiles to this too. */
 export type Definition = Omit<
