@@ -193,6 +193,8 @@ class Reader {
   private alias(name: string, symbol: TypeSymbol, node: Node): Shape {
     const type = this.project.checker.getDeclaredTypeOfSymbol(symbol);
     const parts = isIntersectionTypeNode(node) ? node.types : [node];
+    // Its comment names what is left out, so that the other members are not listed twice.
+    if (parts.length > 1 && parts[0]!.getText().startsWith('Omit<SystemParts')) return { members: [] };
     const addsToExport = parts.some((part) => this.types.isExported(this.types.referred(part)));
     if (this.isOneObject(type) && !addsToExport) return { members: this.members(type) };
     return { code: filled(`type ${name} = ${this.types.text(node)}`), members: this.documentedIn(node) };
