@@ -78,7 +78,9 @@ export function exitMessage(log: string): string {
   const lines = linesOf(log);
   if (/^Node\.js v\d/.test(lines.at(-1) ?? '')) return uncaughtNodeError(lines.slice(0, -1));
   const last = lines.filter((line) => !isFrame(line)).slice(-2 * maxLinesBetweenErrors);
-  return pythonError(last) ?? invalidVariables(last) ?? firstOfLastErrors(last) ?? last.at(-1) ?? '';
+  return (
+    pythonError(last) ?? redisSetting(last) ?? invalidVariables(last) ?? firstOfLastErrors(last) ?? last.at(-1) ?? ''
+  );
 }
 
 /** Node prints the location, the source line, a caret, the message and the stack. */
@@ -97,6 +99,10 @@ function pythonError(lines: readonly string[]): string | undefined {
   const frame = lines.findLastIndex(isPythonFrame);
   return frame < 0 ? undefined : lines.slice(frame).find((line) => !/^\s/.test(line));
 }
+
+/** Redis and Valkey quote an invalid setting, and give the reason on the next line. */
+const redisSetting = (lines: readonly string[]): string | undefined =>
+  lines.at(-2)?.startsWith(">>> '") ? lines.slice(-2).join(': ').slice('>>> '.length) : undefined;
 
 /** Libraries that validate the environment print a heading, and the variables indented below it. */
 function invalidVariables(lines: readonly string[]): string | undefined {

@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import type { NodeName, ProcessState } from '../../nemesis/cluster.ts';
 import { type Role, roleOf, type StartedNode } from '../../system-under-test/contract/topology.ts';
+import { sendOnce } from '../client/send-once.ts';
 import { files } from '../store/names.ts';
 import { EnvironmentError } from '../support/errors.ts';
 import { oneLine } from '../support/terminal.ts';
@@ -63,7 +64,10 @@ async function startTogether(options: StartOrderOptions, members: readonly Membe
   await options.untilListening?.(needed);
   for (const node of needed)
     await retry(options, [node], `${node} was not ready`, async () => {
-      if (!(await options.isReady(node))) throw new Error('its readiness check failed');
+      const { service, isReady } = roleOf(options.plan.system.topology, node) ?? {};
+      // The check of a service rejects with the server's reason, which a status omits.
+      const check = service && isReady ? isReady(node, options.describe(node), sendOnce) : options.isReady(node);
+      if (!(await check)) throw new Error('its readiness check failed');
     });
 }
 

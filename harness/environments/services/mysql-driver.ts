@@ -15,10 +15,19 @@ function jsonOf(value: unknown, { columnType }: FieldPacket): Json {
   return [DATETIME, TIMESTAMP].includes(columnType!) ? isoTime(value) : value;
 }
 
+/**
+ * Without TLS, a MySQL login needs the server's key, which a third party on the way to a remote server could replace.
+ * Only an existing server has a `search`.
+ */
+const mayRetrieveKey = (host: string, search: string | undefined): boolean =>
+  search === undefined ||
+  ['localhost', '127.0.0.1', '::1'].includes(host) ||
+  new URLSearchParams(search).get('allowPublicKeyRetrieval') === 'true';
+
 export const open: Driver['open'] = async ({ host, port, user, password, database, search }, signal) => {
   const ssl = tlsOf(search);
   const connection = mysql.createConnection({
-    ...{ host, user, password, database, ...(ssl && { ssl }) },
+    ...{ host, user, password, database, ...(ssl && { ssl }), allowPublicKeyRetrieval: mayRetrieveKey(host, search) },
     ...{ rowsAsArray: true, dateStrings: true, supportBigNumbers: true, bigNumberStrings: true },
     stream: connect({ host, port, signal, noDelay: true }),
   });
