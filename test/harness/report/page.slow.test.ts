@@ -28,6 +28,9 @@ const countRectangles = `
 /** The visible text, without hidden or collapsed content. */
 const textIn = (locator: Locator): Promise<string> => locator.innerText();
 
+/** On a busy machine, a redraw after a reload takes longer than the default of one second. */
+const eventually = <T>(read: () => T) => expect.poll(read, { timeout: 20_000 });
+
 describe.skipIf(noBrowser !== undefined)(`the timeline of a run ${noBrowser ?? ''}`, () => {
   let store: string;
   let report: string;
@@ -55,7 +58,7 @@ describe.skipIf(noBrowser !== undefined)(`the timeline of a run ${noBrowser ?? '
   /** Resets the view: first an empty fragment, then the one for the whole run. */
   async function showAll(): Promise<void> {
     await page.evaluate(`document.activeElement.blur(); location.hash = '#nothing'; location.hash = '#timeline'`);
-    await expect.poll(() => textIn(details())).toContain('Select an operation');
+    await eventually(() => textIn(details())).toContain('Select an operation');
   }
   const timeline = () => page.locator('.canvas-frame canvas');
   const details = () => page.locator('.details');
@@ -66,7 +69,7 @@ describe.skipIf(noBrowser !== undefined)(`the timeline of a run ${noBrowser ?? '
   }
   /** The URL, once it reflects the settled view. */
   async function addressWith(part: string | RegExp): Promise<string> {
-    await expect.poll(() => page.url()).toMatch(part);
+    await eventually(() => page.url()).toMatch(part);
     return page.url();
   }
 
@@ -76,7 +79,7 @@ describe.skipIf(noBrowser !== undefined)(`the timeline of a run ${noBrowser ?? '
     const box = (await timeline().boundingBox())!;
     await page.mouse.move(box.x + box.width / 2, box.y + box.height / 2);
     await page.mouse.wheel(0, 40);
-    await expect.poll(picture).toBe(whole); // not before it was clicked: the page scrolls
+    await eventually(picture).toBe(whole); // not before it was clicked: the page scrolls
     await timeline().focus();
     await timeline().scrollIntoViewIfNeeded();
     await timeline().hover();
@@ -94,7 +97,7 @@ describe.skipIf(noBrowser !== undefined)(`the timeline of a run ${noBrowser ?? '
     expect(await picture()).not.toBe(moved);
     await page.mouse.move(0, 0);
     await timeline().press('0');
-    await expect.poll(picture).toBe(whole);
+    await eventually(picture).toBe(whole);
   });
 
   test('groups rows by client or by node, and filters by key', async () => {
@@ -128,7 +131,7 @@ describe.skipIf(noBrowser !== undefined)(`the timeline of a run ${noBrowser ?? '
   test('search finds by field and steps through the matches', async () => {
     const whole = await picture();
     await page.getByRole('searchbox').fill('f:write outcome:unknown');
-    await expect.poll(() => textIn(page.locator('.matches'))).toMatch(/^\d+ matches$/);
+    await eventually(() => textIn(page.locator('.matches'))).toMatch(/^\d+ matches$/);
     expect(await picture()).not.toBe(whole);
     await page.getByRole('searchbox').press('Enter');
     const first = await textIn(details().locator('h3'));
@@ -136,7 +139,7 @@ describe.skipIf(noBrowser !== undefined)(`the timeline of a run ${noBrowser ?? '
     await page.getByRole('button', { name: 'next' }).click();
     expect(await textIn(details().locator('h3'))).not.toBe(first);
     await page.getByRole('searchbox').fill('f:write nothing-has-this');
-    await expect.poll(() => textIn(page.locator('.matches'))).toBe('no matches');
+    await eventually(() => textIn(page.locator('.matches'))).toBe('no matches');
   });
 
   test('every view has a URL that restores it, and the back button steps through views', async () => {
@@ -148,19 +151,19 @@ describe.skipIf(noBrowser !== undefined)(`the timeline of a run ${noBrowser ?? '
     await addressWith('rows=nodes');
     await page.goBack();
     expect(page.url()).toBe(violation);
-    await expect.poll(picture).toBe(seen);
+    await eventually(picture).toBe(seen);
     expect(await textIn(details())).toBe(detailsText);
     await page.goBack();
-    await expect.poll(picture).toBe(whole);
+    await eventually(picture).toBe(whole);
     await page.goForward();
-    await expect.poll(picture).toBe(seen);
+    await eventually(picture).toBe(seen);
 
     await showAll();
     await page.goto(violation); // within the document
-    await expect.poll(picture).toBe(seen);
+    await eventually(picture).toBe(seen);
     await page.reload();
     await timeline().waitFor();
-    await expect.poll(picture).toBe(seen);
+    await eventually(picture).toBe(seen);
     expect(await textIn(details())).toBe(detailsText);
   });
 
@@ -169,26 +172,26 @@ describe.skipIf(noBrowser !== undefined)(`the timeline of a run ${noBrowser ?? '
     await timeline().press('v');
     const range = (await addressWith('operation=')).replace(/&operation=.*/, '');
     await page.goto(range);
-    await expect.poll(() => textIn(details())).toContain('Select an operation');
+    await eventually(() => textIn(details())).toContain('Select an operation');
     const violation = await picture();
     await page.goto(range.replace(/#.*/, ''));
     await timeline().waitFor();
-    await expect.poll(picture).toBe(violation);
+    await eventually(picture).toBe(violation);
     await page.getByRole('button', { name: 'whole run' }).click();
     await addressWith('#timeline');
-    await expect.poll(picture).toBe(whole);
+    await eventually(picture).toBe(whole);
     await page.goBack();
-    await expect.poll(picture).toBe(violation);
+    await eventually(picture).toBe(violation);
   });
 
   test('a link to an operation selects it and goes there', async () => {
     await page.evaluate(`location.hash = '#operation=0'`);
     await addressWith(/#from=0&to=[\d.]+&operation=0$/);
-    await expect.poll(() => textIn(details())).toContain('(event 0)');
+    await eventually(() => textIn(details())).toContain('(event 0)');
     const isSeen = `document.querySelector('#timeline').getBoundingClientRect().top < innerHeight / 2`;
-    await expect.poll(() => page.evaluate(isSeen)).toBe(true);
+    await eventually(() => page.evaluate(isSeen)).toBe(true);
     await page.goBack();
-    await expect.poll(() => textIn(details())).toContain('Select an operation');
+    await eventually(() => textIn(details())).toContain('Select an operation');
   });
 
   /** Checks a search with a selected match, which shows every element around the timeline. */
@@ -251,7 +254,6 @@ describe.skipIf(noBrowser !== undefined)(`the timeline of a run ${noBrowser ?? '
     const section = page.locator('#messages');
     const [canvas, selected] = [section.locator('canvas'), section.locator('aside')];
     const click = (name: string) => section.getByRole('button', { name }).click();
-    const eventually = <T>(read: () => Promise<T>) => expect.poll(read, { timeout: 15_000 });
     const hasRows = (rows: number) => eventually(() => section.locator('tbody tr').count()).toBe(rows);
     await section.getByText('Visible messages as a table').click();
     await hasRows(2);
