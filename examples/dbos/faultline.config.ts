@@ -35,7 +35,7 @@ const orders = defineSystem({
   requests: { order: { method: 'PUT', path: '/orders/{{$uuid()}}', retries: 2 } },
   invariants: {
     'every accepted workflow ends': {
-      within: '20s',
+      within: '60s', // DBOS doubles its delay after each database error, so it can resume long after an outage
       async check({ sql, responses }) {
         const rows = await sql("select workflow_uuid as id from dbos.workflow_status where status = 'SUCCESS'");
         const ended = new Set(rows.map(({ id }) => id));

@@ -2,6 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import { DBOS } from '@dbos-inc/dbos-sdk';
 import express from 'express';
+import pg from 'pg';
 
 const { BUG, DATABASE_URL, HOST = '127.0.0.1', PARTNER_URL, PORT, SERVER_NAME } = process.env;
 
@@ -23,9 +24,15 @@ const fulfill = DBOS.registerWorkflow(async function fulfill(order) {
   await runStep('ship', order);
 });
 
+// With the default pool of DBOS 5.3.0, a crash of the database can end this process with an unhandled error event.
+const pool = new pg.Pool({ connectionString: DATABASE_URL });
+pool.on('error', (error) => console.error(`idle connection: ${error.message}`));
+pool.on('connect', (client) => client.on('error', () => {}));
+
 DBOS.setConfig({
   name: 'orders',
   systemDatabaseUrl: DATABASE_URL,
+  systemDatabasePool: pool,
   runMigrations: false,
   // A restarted server recovers the workflows of its executor ID, so the ID must survive the restart.
   executorID: BUG === 'random-executor-id' ? randomUUID() : SERVER_NAME,
