@@ -37,6 +37,7 @@ export type {
   SystemDefinition,
 } from '../../system-under-test/define/definition.ts';
 export { didNotHappen } from '../../system-under-test/define/did-not-happen.ts';
+export type { MockRouteDefinition } from '../../system-under-test/define/mock/definition.ts';
 export type { Call, CallContext, DefinedOperations } from '../../system-under-test/define/operations.ts';
 export { RedlockClient } from '../../system-under-test/reference/redlock/client.ts';
 export { type ClientProgramOptions, clientProgram } from '../config/client-program.ts';

@@ -97,7 +97,7 @@ export interface RunningCluster {
   protocolErrors?(): readonly string[];
   /** Identifies what the nodes run, such as their images, if their start commands do not show it. */
   tested?(): readonly { readonly name: string; readonly digest: string }[];
-  /** Doubts about what is tested, such as an outdated container. They are stored and shown with the verdict. Complete after `stop`. */
+  /** Doubts about what is tested, such as an outdated container. They are read after `stop`, and shown with the verdict. */
   notes?(): readonly string[];
   /** What the assertions inside the nodes reported. Complete after `stop`. */
   assertions?(): AssertionReport;

@@ -1,4 +1,5 @@
 import type { System } from '../../system-under-test/contract/system.ts';
+import { mockRoles } from '../../system-under-test/contract/topology.ts';
 import { nodeProgram, otherPrograms } from '../config/programs/commands.ts';
 import { differingPrograms, fingerprintOf, type StartedProgram } from '../config/programs/fingerprint.ts';
 import { environmentNamed } from '../environments/catalogue.ts';
@@ -60,7 +61,8 @@ export class TestedPrograms {
     const { processes } = system;
     // The version of faultline identifies a reference system.
     if (processes === undefined || system.simulation !== undefined) return system;
-    const seen = new Set<string>();
+    // A mock is part of faultline, so it is skipped too.
+    const seen = new Set(mockRoles(system.topology).flatMap(({ nodes }) => nodes));
     const command: typeof processes.command = (launch) => {
       const pending = processes.command(launch);
       if (seen.has(launch.id)) return pending;

@@ -86,7 +86,9 @@ async function nodePrograms(
   timeout.catch(() => undefined);
   try {
     const programs: StartedProgram[] = [];
-    for (const id of members.filter((node) => roleOf(topology, node)?.service === undefined)) {
+    for (const id of members) {
+      const role = roleOf(topology, id);
+      if ((role?.service ?? role?.recordedCalls) !== undefined) continue;
       const launch: NodeLaunch = {
         ...{ id, host, members, peers, addresses, options, ...portsOf(id) },
         ...{ generation: 1, cluster: 'fingerprint', seed: 0, bugs: [], testHooks: false },
