@@ -16,6 +16,7 @@ import type { RunFacts } from './run-facts.ts';
 import { histogramOf, windowOf } from './window.ts';
 
 const maxFaults = 3;
+const backgroundNs = 1e9;
 const maxCellLength = 80;
 
 interface Run {
@@ -38,12 +39,18 @@ export function diagnoseInvariant(history: History, facts: RunFacts): Diagnosis 
   const intervals = requests.map(({ op }) => intervalOf(op, run));
   const isMatched = requests.some(({ rows }) => rows.length > 0);
   const isTimely = violated.withinMs === undefined && held !== undefined;
-  const faults = activeIn([...intervals, ...(isTimely ? [{ fromNs: held.ns, toNs: violated.ns }] : [])], run);
+  const faults = activeIn(
+    [...intervals.map(withBackgroundWork), ...(isTimely ? [{ fromNs: held.ns, toNs: violated.ns }] : [])],
+    run,
+  );
   const lostReplies = new LostReplies(history);
   const story = [
     ...requests.map((request) => requestLine(request, (violated.rows?.length ?? 0) > 1, run)),
     ...requests.flatMap(({ op }) => lostReplies.during(op)),
-    ...faults.slice(-maxFaults).flatMap((episode) => faultLines(episode, facts)),
+    ...faults
+      .filter(({ fromNs }) => fromNs <= violated.ns)
+      .slice(-maxFaults)
+      .flatMap((episode) => faultLines(episode, facts)),
   ].filter(({ atNs }) => atNs <= violated.ns);
   const last = violated.withinMs === undefined ? 'is violated' : 'still does not hold at its deadline';
   // A deadline passes long after the requests, when nothing happens any more.
@@ -80,6 +87,9 @@ function intervalOf(op: number, { history, facts }: Run): Interval {
     toNs: givenUp.ns[givenUp.op.indexOf(op)] ?? Math.min(completedNs[op]!, facts.endNs),
   };
 }
+
+/** A fault just after a response may interrupt the work that the request left to the background. */
+const withBackgroundWork = ({ fromNs, toNs }: Interval): Interval => ({ fromNs, toNs: toNs + backgroundNs });
 
 const activeIn = (intervals: readonly Interval[], { episodes }: Run): FaultEpisode[] =>
   episodes.filter(({ firstNs, lastNs }) => intervals.some(({ fromNs, toNs }) => firstNs <= toNs && lastNs >= fromNs));

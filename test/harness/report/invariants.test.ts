@@ -47,10 +47,12 @@ test('the terminal shows the invariant, its rows and the requests', () => {
 test('the output says if no request matches, and names a missed deadline', () => {
   const run = new SampleRequests();
   run.send('POST /orders', 201);
+  run.add({ process: 'nemesis', type: 'info', f: 'kill-start', value: { target: { nodes: ['app1'] } } });
   run.phase = 'final';
   run.evaluate({ outcome: 'violated', rows: ['x', 'y'], count: 30, withinMs: 2000, afterMs: 2100 }, 'charged');
   const text = summaryOf(run);
   expect(text).toContain('violation: Invariant "charged" did not hold within 2 s after recovery');
+  expect(text).toContain('0.002 s  app1 is killed');
   expect(text).toContain('The first 2 of 30 offending rows:\n  #  value\n  1  x\n  2  y');
   expect(text).toContain('The last requests before the violation (none matches a value of the rows):');
 });

@@ -116,8 +116,9 @@ describe('the cited requests', () => {
     const order = { headers: { 'Idempotency-Key': 'a' } };
     const original = run.send('POST /orders', 'reset', {}, order);
     run.send('POST /orders', 'reset', {}, { headers: { 'Idempotency-Key': 'b' } });
-    const retry = run.send('POST /orders', 201, { id: 4 }, { ...order, retry: 1 });
-    expect(cited(run.violate([4], 'calls.payments.body.order'))).toEqual([original, retry]);
+    const retry = 1;
+    const repeated = run.send('POST /orders', 201, { id: 4 }, { ...order, retry });
+    expect(cited(run.violate([4], 'calls.payments.body.order'))).toEqual([original, repeated]);
   });
 
   test('many timeouts do not displace an earlier success', () => {
