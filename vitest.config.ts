@@ -1,16 +1,15 @@
 import { defineConfig } from 'vitest/config';
+import { LongestFirst } from './test/support/longest-first.ts';
 
 const slow = 'test/**/*.slow.test.ts';
 const long = 'test/**/*.long.test.ts';
 /** These measure memory, or change state that a process has only once. */
 const isolated = ['test/**/*.isolated.test.ts', 'examples/**/*.test.ts'];
 
+/** Node's own loader runs the sources about a quarter faster than Vite's, which wraps every import in a getter. */
+const nodeLoader = { experimental: { viteModuleRunner: false } };
 /** Sharing processes saves the startup, imports and compilation for each file. */
-const sharing = {
-  isolate: false,
-  // Node's own loader runs the sources about a quarter faster than Vite's, which wraps every import in a getter.
-  experimental: { viteModuleRunner: false },
-};
+const sharing = { isolate: false, ...nodeLoader };
 
 export default defineConfig({
   // The examples import faultline by its name.
@@ -28,7 +27,10 @@ export default defineConfig({
           ...sharing,
         },
       },
-      { extends: true, test: { name: 'slow', include: [slow] } },
+      {
+        extends: true,
+        test: { name: 'slow', include: [slow], globalSetup: 'test/support/slow-setup.ts', ...nodeLoader },
+      },
       { extends: true, test: { name: 'slow-shared', include: [long], ...sharing } },
     ],
     // Only catches hangs: on a busy machine a real cluster can take ten times as long as usual.
@@ -38,6 +40,7 @@ export default defineConfig({
     maxWorkers: 3,
     // Only tests that wait for other processes are marked concurrent.
     maxConcurrency: 3,
+    sequence: { sequencer: LongestFirst },
     reporters: ['default', 'json'],
     outputFile: 'node_modules/.cache/test-results.json',
     coverage: {

@@ -9,7 +9,11 @@ const [first] = commandsOfManual()
   .map(({ line }) => line.split(' ').slice(2));
 
 const store = temporaryStore();
-beforeAll(() => void vi.stubEnv('NODE_OPTIONS', `--require "${join(import.meta.dirname, 'as-macos.cjs')}"`));
+beforeAll(() => {
+  vi.stubEnv('NODE_OPTIONS', `--require "${join(import.meta.dirname, 'as-macos.cjs')}"`);
+  // That script recognizes faultline's code by the paths of its sources.
+  vi.stubEnv('FAULTLINE_TEST_CLI', '');
+});
 afterAll(() => {
   vi.unstubAllEnvs();
   store.remove();

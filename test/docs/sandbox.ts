@@ -12,6 +12,7 @@ import {
 } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { CommandHost } from '../support/command-host.ts';
+import { cliFor } from '../support/command-line.ts';
 import { blocksOf, type Command, pages, root } from './commands.ts';
 
 /** Values for the manual's upper-case placeholders. */
@@ -133,13 +134,12 @@ export interface Ended {
   readonly output: string;
 }
 
-/** Writes shims that make `npx faultline` run these sources, with `$MORE` appended to the arguments. */
+/** Writes shims that make `npx faultline` run `$CLI`, with `$MORE` appended to the arguments. */
 export function writePrograms(directory: string): void {
   mkdirSync(directory, { recursive: true });
-  const launcher = join(root, 'harness/cli/faultline.js');
   const programs = {
     npx: '[ "$1" = --no ] && shift\nexec "$@"',
-    faultline: `exec '${process.execPath}' '${launcher}' "$@" $MORE`,
+    faultline: `exec '${process.execPath}' "$CLI" "$@" $MORE`,
   };
   for (const [name, line] of Object.entries(programs)) {
     writeFileSync(join(directory, name), `#!/bin/sh\n${line}\n`);
@@ -152,7 +152,7 @@ export function writePrograms(directory: string): void {
  * Ctrl-C.
  */
 export function shell(line: string, { directory, programs, more, interruptAfterMs }: Surroundings): Promise<Ended> {
-  const env = { ...process.env, MORE: more, PATH: `${programs}:${process.env.PATH}` };
+  const env = { ...process.env, CLI: cliFor([line]), MORE: more, PATH: `${programs}:${process.env.PATH}` };
   const child = spawn('sh', ['-c', line.includes('|') ? line : `exec ${line}`], {
     cwd: directory,
     env,
@@ -185,6 +185,8 @@ interface Surroundings {
 
 /** Command lines that need a shell or keep running. The time limit of `check` counts from the start of the process. */
 const needsProcess = /[|>*$]|\b(?:serve|doctor|check)\b/;
+/** These start threads or processes, which load faster from the bundle than from a host's sources. */
+const startsWorkers = /faultline (?:campaign|simulate .*--no-shrink)\b/;
 
 /** Two processes that each execute commands one at a time. */
 export class Hosts {
@@ -195,6 +197,7 @@ export class Hosts {
     const { directory, more } = surroundings;
     // A config file is loaded once in a process.
     if (needsProcess.test(line) || existsSync(join(directory, 'faultline.config.ts'))) return shell(line, surroundings);
+    if (startsWorkers.test(`${line} ${more}`)) return shell(line, surroundings);
     const words = [...`${line} ${more}`.matchAll(/'([^']*)'|(\S+)/g)].map(([, quoted, plain]) => quoted ?? plain!);
     const host = this.#hosts[this.#next++ % this.#hosts.length]!;
     const asked = { directory, words: words.slice(words.indexOf('faultline') + 1) };

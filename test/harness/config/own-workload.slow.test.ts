@@ -3,9 +3,8 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, expect, test } from 'vitest';
-import { faultline, temporaryStore } from '../../support/command-line.ts';
+import { cliFor, faultline, temporaryStore } from '../../support/command-line.ts';
 
-const launcher = join(import.meta.dirname, '../../../harness/cli/faultline.js');
 const place = temporaryStore();
 afterAll(() => place.remove());
 
@@ -41,7 +40,8 @@ export default defineConfig({
 
 test('a campaign runs user-defined systems with a user-defined workload', async () => {
   writeFileSync(join(place.path, 'faultline.config.ts'), config);
-  const ended = await promisify(execFile)(process.execPath, [launcher, 'campaign', '--json'], {
+  const args = ['campaign', '--json'];
+  const ended = await promisify(execFile)(process.execPath, [cliFor(args), ...args], {
     cwd: place.path,
   }).catch((error: { stdout: string; stderr: string; code: number }) => error);
   const runs = ended.stdout.trim().split('\n');

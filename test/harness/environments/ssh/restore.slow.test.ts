@@ -8,6 +8,7 @@ import { execa } from 'execa';
 import { afterAll, afterEach, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { Host } from '../../../../harness/environments/ssh/host.ts';
 import type { SshHosts } from '../../../../system-under-test/contract/existing-cluster.ts';
+import { cliFor } from '../../../support/command-line.ts';
 import { engineFor } from '../docker/need-engine.ts';
 import { type SystemdHost, startSystemdHost } from './systemd-host.ts';
 
@@ -80,9 +81,8 @@ async function interruptRun(node: Node, fault: 'kill' | 'pause'): Promise<void> 
   const ssh = { hosts: [{ ssh: 'box', address: '127.0.0.1' }], config: box.config, port, ...node };
   const status = { request: { path: '/' }, ready: 'status = 200' };
   writeFileSync(join(directory, 'db.yaml'), JSON.stringify({ name: 'db', summary: 'db', ssh, status, operations }));
-  const main = join(import.meta.dirname, '../../../../harness/cli/faultline.js');
   const line = `run --system db.yaml --environment ssh --workload register --rate 10 --time-limit 90s --nemesis ${fault}=40s`;
-  const run = execa(process.execPath, [main, ...line.split(' ')], {
+  const run = execa(process.execPath, [cliFor([line]), ...line.split(' ')], {
     ...{ cwd: directory, env: { XDG_STATE_HOME: directory }, detached: true, reject: false, all: true },
   });
   onTestFinished(() => void run.kill());

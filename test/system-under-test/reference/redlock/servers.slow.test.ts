@@ -2,12 +2,16 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, expect, test } from 'vitest';
-import config from '../../../../examples/redlock/faultline.config.ts';
+import { loadConfig } from '../../../../harness/config/load.ts';
 import { localEnvironment } from '../../../../harness/environments/local/local.ts';
 import { untilReady } from '../../../../harness/run/readiness.ts';
 import { Trial } from '../../../../harness/system-check/trial.ts';
 import { systemIn } from '../../../../system-under-test/define/system-in.ts';
 import { needs } from '../../plug-in/need-program.ts';
+
+// A plain import would give the example the package's bundle instead of these sources.
+const example = join(import.meta.dirname, '../../../../examples/redlock/faultline.config.ts');
+const config = await loadConfig(example, () => import('../../../../harness/api/index.ts'));
 
 beforeEach(needs('redis-server'));
 
