@@ -91,9 +91,10 @@ describe('a cluster in containers', () => {
 
   test('injects, proves and heals every fault without touching other firewall rules', async () => {
     const running = await start({ clientProcesses: 2 });
-    const [container] = await engine.listContainers({ filters: { name: ['-n1$'] } });
+    // Concurrent test files also have containers for a node n1.
+    const container = engine.getContainer((await left()).find((name) => name.endsWith('-n1'))!.slice(1));
     const inside = async (...command: string[]): Promise<string> => {
-      const exec = await engine.getContainer(container!.Id).exec({ Cmd: command, User: 'root', AttachStdout: true });
+      const exec = await container.exec({ Cmd: command, User: 'root', AttachStdout: true });
       const stream = await exec.start({});
       const chunks: Buffer[] = [];
       for await (const chunk of stream) chunks.push(chunk as Buffer);
