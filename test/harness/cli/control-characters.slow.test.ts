@@ -1,10 +1,11 @@
 /** Feeds control characters and CI commands through every command that prints users' data. */
-import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { cliFor } from '../../support/command-line.ts';
 import { leaksIn } from '../report/leaks.ts';
 
 const root = join(import.meta.dirname, '../../..');
@@ -37,12 +38,12 @@ const inputs = {
   'field.yaml': `${quoted}: 1`,
   'campaign.yaml': 'workloads: workload.mjs\nnemeses: none\nenvironment: simulated\nnodes: 1\nrate: 50\ntime-limit: 1s',
   'workload.mjs': `
-    import { generators } from '${pathToFileURL(join(root, 'harness/api/index.ts'))}';
+    import { each } from '${pathToFileURL(join(root, 'harness/workloads/generator/combinators.ts'))}';
     export default {
       name: ${quoted},
       summary: ${quoted},
       operations: ['read'],
-      load: () => generators.each(() => ({ f: 'read', key: ${quoted} })),
+      load: () => each(() => ({ f: 'read', key: ${quoted} })),
       checkers: () => [{ name: ${quoted}, check: () => ({ checker: ${quoted}, verdict: { kind: 'violation', why: ${quoted}, operations: [0] } }) }],
     };`,
   'server.mjs': `
@@ -88,26 +89,30 @@ test.each([
   'runs --json',
   'runs --workload other',
   `simulate ${simulated} --seeds 1..1 --jobs 1`,
-  `simulate ${simulated} --seeds 1..1 --jobs 1 --json`,
+  `simulate ${simulated} --seeds 1..1 --jobs 1 --json --no-shrink`,
   'campaign field.yaml',
   'campaign campaign.yaml --store HOSTILE',
   'campaign campaign.yaml --json',
   'report latest --store HOSTILE',
   'merge HOSTILE --store merged',
   'merge HOSTILE --store merged --json',
-  `run --system answers.yaml ${local}`,
+])('%s', expectNoLeak);
+
+test.concurrent.each([
   `run --system crash.yaml ${local}`,
+  `run --system answers.yaml ${local}`,
   `run --system no-start.yaml ${local}`,
   'system check answers.yaml',
   'system check no-start.yaml',
-])('%s', { timeout: 120_000 }, (command) => {
+])('%s', expectNoLeak);
+
+async function expectNoLeak(command: string): Promise<void> {
   const args = command.split(' ').map((word) => word.replace('HOSTILE', hostile));
-  const { stdout, stderr } = spawnSync(process.execPath, [join(root, 'harness/cli/faultline.js'), ...args], {
-    cwd: directory,
-    encoding: 'utf8',
-    env: { PATH: process.env.PATH },
-    timeout: 100_000,
+  const { PATH, NODE_COMPILE_CACHE } = process.env;
+  const { stdout, stderr } = await execa(process.execPath, [cliFor(args), ...args], {
+    ...{ cwd: directory, env: { PATH, NODE_COMPILE_CACHE }, extendEnv: false },
+    ...{ stdin: 'ignore', stripFinalNewline: false, reject: false, timeout: 100_000 },
   });
   expect(stdout + stderr).toContain('MARK');
   expect(leaksIn(`${stdout}\n${stderr}`).map((line) => JSON.stringify(line))).toEqual([]);
-});
+}

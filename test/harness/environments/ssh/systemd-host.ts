@@ -49,9 +49,11 @@ export async function startSystemdHost(engine: Docker, directory: string) {
   ];
   const id = await docker(...run, image, '-c', boot, 'sh', ...files);
   const remove = () => docker('rm', '--force', id);
+  /** The test's own commands share one connection, which ends with the container. faultline makes its own. */
+  const shared = ['-oControlMaster=auto', `-oControlPath=${join(directory, 'control')}`, '-oControlPersist=60'];
   /** Its processes are those of a login: they are in the cgroup of sshd, and are orphans once the command ends. */
   const on = async (input: string): Promise<string> =>
-    (await execa('ssh', ['-F', config, 'box', 'sh'], { input })).stdout;
+    (await execa('ssh', ['-F', config, ...shared, 'box', 'sh'], { input })).stdout;
   try {
     const address = await docker('inspect', '--format={{.NetworkSettings.IPAddress}}', id);
     writeFileSync(knownHosts, `${address} ${await docker('exec', id, 'cat', '/etc/ssh/ssh_host_ed25519_key.pub')}\n`);

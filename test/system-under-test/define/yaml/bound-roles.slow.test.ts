@@ -15,7 +15,7 @@ function check(source: string) {
   return faultline('system', 'check', path);
 }
 
-test.each([
+test.concurrent.each([
   ['correct', 'pass'],
   ['retry', 'violation'],
 ])('with lost replies, the behaviour %s is a %s', async (behaviour, expected) => {
