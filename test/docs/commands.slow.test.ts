@@ -5,6 +5,7 @@ import { commands } from '../../harness/cli/commands.ts';
 import { exitCodes } from '../../harness/support/exit-codes.ts';
 import { systems } from '../../system-under-test/catalogue.ts';
 import { temporaryStore } from '../support/command-line.ts';
+import { shareOf } from '../support/share.ts';
 import { type Command, commandsOfManual, root } from './commands.ts';
 import { createInputs, Hosts, shell, typed, writePrograms } from './sandbox.ts';
 
@@ -23,6 +24,7 @@ function shortening({ line, exitCode }: Command): string {
 /** Options that stop a command once it has validated its other arguments, and what it has printed by then. */
 const refused: Readonly<Record<string, readonly [more: string, message: string]>> = {
   run: ['--store /dev/null', '--store: cannot write'],
+  simulate: ['--seeds 9..1', '--seeds: '],
   system: ['', 'ok  every operation'],
   scorecard: ['--seeds 0', '--seeds and --catches:'],
 };
@@ -44,6 +46,17 @@ function isOnlyValidated({ line }: Command): boolean {
   const [, system] = /\brun .*--system (\S+)/.exec(line) ?? [];
   return /scorecard|system check/.test(line) || (system !== undefined && systems[system]?.simulation === undefined);
 }
+
+/** These run the same code on different built-in systems, which have their own tests. */
+const repetitive = ofFaultline.filter(
+  (command) =>
+    !isOnlyValidated(command) &&
+    /^(?:README|CONTRIBUTING|docs\/systems\/)/.test(command.page) &&
+    ['run', 'simulate'].includes(commandIn(command.line)),
+);
+const inTurn = shareOf(repetitive, 4);
+const isExecuted = (command: Command): boolean =>
+  repetitive.includes(command) ? inTurn.includes(command) : !isOnlyValidated(command);
 
 const folder = temporaryStore();
 const programs = join(folder.path, 'bin');
@@ -76,14 +89,14 @@ vi.setConfig({ testTimeout: 300_000 });
 test('the manual has commands', () => expect(ofFaultline.length).toBeGreaterThan(40));
 
 describe('a command of the manual exits with the code that it promises', () => {
-  test.concurrent.each(ofFaultline.filter((command) => !isOnlyValidated(command)))('$page: $line', async (command) => {
+  test.concurrent.each(ofFaultline.filter(isExecuted))('$page: $line', async (command) => {
     const { code, output } = await ended(command, shortening(command));
     expect(code, output).toBe(command.exitCode);
   });
 });
 
 describe('a command that needs servers, or takes long, is valid', () => {
-  test.concurrent.each(ofFaultline.filter(isOnlyValidated))('$page: $line', async (command) => {
+  test.concurrent.each(ofFaultline.filter((command) => !isExecuted(command)))('$page: $line', async (command) => {
     const [more, message] = refused[commandIn(command.line)]!;
     expect((await ended(command, more)).output).toContain(message);
   });

@@ -7,6 +7,7 @@ import { parse } from 'yaml';
 import { pack, userPath } from '../harness/package/tarball.ts';
 import { temporaryStore } from '../support/command-line.ts';
 import { retryInconclusive } from '../support/retry.ts';
+import { runsAll } from '../support/share.ts';
 import { blocksOf, pages, promisedExitCode } from './commands.ts';
 
 const project = temporaryStore();
@@ -19,7 +20,16 @@ const executed: string[] = [];
 const hasPostgres =
   globSync(['/usr/lib/postgresql/*/bin', ...userPath.split(delimiter)].map((bin) => join(bin, 'initdb'))).length > 0;
 
-async function run(line: string): Promise<string> {
+/** A cheaper form of a command whose output the page does not show. If an option is given twice, the last one counts. */
+function shortened(line: string): string {
+  const command = line.replace(/\s+#.*/, '');
+  if (/ run --system (raft-kv|carts\.yaml) /.test(line)) return `${command} --rate 100 --time-limit 6s`;
+  if (/ simulate --system (raft-kv|carts\.yaml) /.test(line)) return `${command} --seeds 1 --jobs 1 --no-shrink`;
+  return / campaign campaign\.yaml /.test(line) ? `${command} --jobs 2` : line;
+}
+
+/** A retry runs the command as it is written. */
+async function run(line: string, isOutputShown: boolean): Promise<string> {
   const env = {
     PATH: [dirname(process.execPath), userPath].join(delimiter),
     GITHUB_ACTIONS: undefined,
@@ -27,7 +37,9 @@ async function run(line: string): Promise<string> {
     npm_config_audit: 'false',
     npm_config_prefer_offline: 'true',
   };
-  const attempt = () => execa('sh', ['-c', line], { cwd: project.path, env, all: true, reject: false });
+  const first = isOutputShown || runsAll ? line : shortened(line);
+  const attempt = (isRetry: boolean) =>
+    execa('sh', ['-c', isRetry ? line : first], { cwd: project.path, env, all: true, reject: false });
   const result = await retryInconclusive(attempt, { expected: promisedExitCode(line), attempts: 3 });
   expect(result.exitCode, `${line}\n${result.all}`).toBe(promisedExitCode(line));
   executed.push(line.replace(/\s+#.*/, ''));
@@ -65,9 +77,11 @@ test.for(chapters)('%s', { timeout: 600_000 }, async ([, page], context) => {
   }
   const before = executed.length;
   let output = '';
-  for (const { language, text } of blocksOf(page)) {
+  const blocks = blocksOf(page);
+  for (const [at, { language, text }] of blocks.entries()) {
+    const isOutputShown = blocks[at + 1]?.language === 'text';
     const name = /^(?:\/\/|#) (\S+)\n/.exec(text)?.[1];
-    if (language === 'console') for (const line of text.trim().split('\n')) output = await run(line);
+    if (language === 'console') for (const line of text.trim().split('\n')) output = await run(line, isOutputShown);
     else if (language === 'text') expect(output).toContain(text);
     else if (language === 'diff') applyDiff(name!, text);
     else if (name === undefined) expectExcerpt(text, page);

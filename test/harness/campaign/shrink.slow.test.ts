@@ -9,6 +9,7 @@ import { keysOf } from '../../../harness/run/run-state.ts';
 import type { Schedule } from '../../../harness/schedule/schedule.ts';
 import { workloads, workloadsFor } from '../../../harness/workloads/catalogue.ts';
 import { systems } from '../../../system-under-test/catalogue.ts';
+import { shareOf } from '../../support/share.ts';
 import { simulate } from '../environments/simulation.ts';
 
 const limits = { ...defaultShrinkLimits, nowMs: () => 0, signal: new AbortController().signal };
@@ -51,7 +52,8 @@ describe('the search for the smallest schedule that fails', async () => {
 });
 
 describe('a correct system stays correct, under any reduction', () => {
-  test.each(workloadsFor(systems['raft-kv']!).map(({ name }) => name))('%s', async (workload) => {
+  const names = workloadsFor(systems['raft-kv']!).map(({ name }) => name);
+  test.each(shareOf(names, 3))('%s', async (workload) => {
     const { schedule } = await simulate({ workload, nemesis: 'all', timeLimit: '6s', seed: 4 });
     const whole = {
       ...schedule!,
@@ -83,13 +85,14 @@ test('operations of the liveness test use separate keys', () => {
 });
 
 describe('a planted bug shrinks to a story of a few lines', () => {
-  test.each([
+  const bugs = [
     ['leader-local-read', '5s'],
     ['ack-before-fsync', '5s'],
     ['no-dedup-on-retry', '5s'],
     ['lease-without-fencing', '20s'],
     ['lease-wall-clock', '15s'],
-  ])('%s, from a run of %s', async (name, timeLimit) => {
+  ] as const;
+  test.each(shareOf(bugs, 3))('%s, from a run of %s', async (name, timeLimit) => {
     const bug = systems['raft-kv']!.bugs.find((bug) => bug.name === name)!;
     const request = { ...requestForBug('raft-kv', bug, 'simulated'), timeLimit, seed: 1 };
     const failure = (await shrinkFailure(request, limits))!;

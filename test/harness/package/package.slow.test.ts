@@ -8,6 +8,7 @@ import { execa } from 'execa';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { node20 as installedNode20, needsNode20 } from '../../support/oldest-node.ts';
 import { retryInconclusive } from '../../support/retry.ts';
+import { shareOf } from '../../support/share.ts';
 import { needs } from '../../system-under-test/plug-in/need-program.ts';
 import { pack, userPath } from './tarball.ts';
 
@@ -55,30 +56,45 @@ describe.concurrent.each(nodes)('a package that was installed in an empty direct
   if (node === node20) beforeEach(needsNode20);
   const run = (...args: string[]) => stdoutOf(node, args, 0);
   const faultline = (...args: string[]) => run(launcher, ...args);
+  /** The tutorial's test runs the same commands on the package under the current Node. */
+  const isInTurn = (turn: number) => node === node20 || shareOf([0, 1, 2], 3).includes(turn);
 
-  test('runs a cluster with faults, checks it and writes its report', async () => {
-    const store = `store-${nodes.indexOf(node)}`;
-    const runArgs = ['--system', 'raft-kv', '--workload', 'register', '--nodes', '3', '--time-limit', '5s'];
-    const output = await faultline('run', ...runArgs, '--nemesis', 'kill', '--json', '--store', store);
-    const { verdict, why, report } = JSON.parse(output);
-    expect(verdict, why).toBe('pass');
-    expect(readFileSync(report, 'utf8')).toContain('</html>');
-    expect(await faultline('check', `${store}/latest`)).toMatch(/^pass/);
-  });
+  if (isInTurn(0))
+    test('runs a cluster with faults, checks it and writes its report', async () => {
+      const store = `store-${nodes.indexOf(node)}`;
+      const runArgs = ['--system', 'raft-kv', '--workload', 'register', '--nodes', '3', '--time-limit', '5s'];
+      const output = await faultline(
+        'run',
+        ...runArgs,
+        '--nemesis',
+        'kill',
+        '--rate',
+        '100',
+        '--json',
+        '--store',
+        store,
+      );
+      const { verdict, why, report } = JSON.parse(output);
+      expect(verdict, why).toBe('pass');
+      expect(readFileSync(report, 'utf8')).toContain('</html>');
+      expect(await faultline('check', `${store}/latest`)).toMatch(/^pass/);
+    });
 
-  test('simulates, and includes the bundled system files', async () => {
-    const runArgs = ['--system', 'raft-kv', '--workload', 'set', '--nemesis', 'partition', '--time-limit', '5s'];
-    expect(await faultline('simulate', ...runArgs, '--seeds', '1..2')).toContain('2 seeds');
-    expect(await faultline('systems')).toContain('etcd');
-  });
+  if (isInTurn(1))
+    test('simulates, and includes the bundled system files', async () => {
+      const runArgs = ['--system', 'raft-kv', '--workload', 'set', '--nemesis', 'partition', '--time-limit', '5s'];
+      expect(await faultline('simulate', ...runArgs, '--seeds', '1..2', '--jobs', '1')).toContain('2 seeds');
+      expect(await faultline('systems')).toContain('etcd');
+    });
 
-  test("simulates a user's server in threads, with equal digests", async () => {
-    const system = join(root, 'test/harness/environments/runtime/store/store.yaml');
-    const runArgs = ['--system', system, '--workload', 'set', '--nemesis', 'power', '--time-limit', '5s', '--json'];
-    const summaryOf = async (jobs: string) =>
-      JSON.parse(await faultline('simulate', ...runArgs, '--seeds', '1..2', '--jobs', jobs));
-    expect(await summaryOf('2')).toMatchObject({ verdict: 'pass', digest: (await summaryOf('1')).digest });
-  });
+  if (isInTurn(2))
+    test("simulates a user's server in threads, with equal digests", async () => {
+      const system = join(root, 'test/harness/environments/runtime/store/store.yaml');
+      const runArgs = ['--system', system, '--workload', 'set', '--nemesis', 'power', '--time-limit', '5s', '--json'];
+      const summaryOf = async (jobs: string) =>
+        JSON.parse(await faultline('simulate', ...runArgs, '--rate', '20', '--seeds', '1..2', '--jobs', jobs));
+      expect(await summaryOf('2')).toMatchObject({ verdict: 'pass', digest: (await summaryOf('1')).digest });
+    });
 
   test('checks a compressed file, and explains a usage error', async () => {
     const file = `stale-${nodes.indexOf(node)}.jsonl.gz`;
@@ -156,6 +172,7 @@ systems: raft-kv
 workloads: [register, set]
 nemeses: [none]
 nodes: 3
+rate: 100
 time-limit: 2s
 `;
 
@@ -215,18 +232,29 @@ test('every embedded package has its license', () => {
   expect([...new Set(embedded)].filter((name) => !licensed.includes(name))).toEqual([]);
 });
 
-/** Each example's directory, extra arguments, required programs and expected output. */
+/**
+ * Each example's directory, extra arguments, required programs and expected output. A lower rate leaves a busy machine
+ * the time to decide. RedLock's clients are processes, and give up on a server that is slow.
+ */
 const examples = [
-  ['redis', '', ['redis-server'], /^pass/m],
+  ['redis', '--rate 100', ['redis-server'], /^pass/m],
   ['redis', '--option reads=replica', ['redis-server'], /^violation: .*stale/im],
-  ['redlock', '', ['redis-server'], /^pass/m],
-  ['stock', '', ['redis-server'], /^pass/m],
-  ['stock', '--option reserve=in-two-steps', ['redis-server'], /^violation: [\s\S]* it got \d with \d left$/m],
+  ['redlock', '--nodes 3 --concurrency 3 --rate 50', ['redis-server'], /^pass/m],
+  ['stock', '--rate 100', ['redis-server'], /^pass/m],
+  // Which operation the model cannot explain depends on the race.
+  [
+    'stock',
+    '--option reserve=in-two-steps',
+    ['redis-server'],
+    /^violation: [\s\S]* it (got|counted|was refused) -?\d+ with \d+ left$/m,
+  ],
   ['in-process', '--testTimeout=60000', [], /Tests +6 passed/],
   ['settings', '', ['redis-server'], /^redis-default: violation: .*\nredis-appendonly: pass/m],
   ['claims', '--environment simulated --seed 1', [], /^violation/m],
-  ['clients', '', ['redis-server', 'python3'], /^pass/m],
+  ['clients', '--rate 100', ['redis-server', 'python3'], /^pass/m],
 ] as const;
+
+const verdicts = ['violation', 'undecided', 'pass'] as const;
 
 /** These run last, because they install packages that the tests above must work without. */
 describe.concurrent('an example, copied out of the package and run by the command on its page', () => {
@@ -253,13 +281,15 @@ describe.concurrent('an example, copied out of the package and run by the comman
       execFile('sh', ['-c', command], { cwd: join(directory, 'examples', example), env }, onExit);
     });
 
-  test.for(examples)('%s %s', { timeout: 180_000 }, async ([example, option, programs, printed], context) => {
+  test.for(examples)('%s %s', { timeout: 400_000 }, async ([example, option, programs, printed], context) => {
     for (const program of programs) needs(program)(context);
     const command = `${commands.get(example)} ${option}`;
-    const { output } = await retryInconclusive(async () => {
+    const attempt = async () => {
       const output = await outputOf(command, example);
-      return { output, verdict: /^undecided/m.test(output) && !/^violation/m.test(output) ? 'undecided' : undefined };
-    });
+      return { output, verdict: verdicts.find((verdict) => new RegExp(`^${verdict}`, 'm').test(output)) };
+    };
+    const expected = printed.source.startsWith('^violation') ? 'violation' : 'pass';
+    const { output } = await retryInconclusive(attempt, { expected, attempts: 3 });
     expect(output).toMatch(printed);
   });
 

@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { afterAll, beforeEach, describe, expect, test } from 'vitest';
 import { engineFor } from '../../harness/environments/docker/need-engine.ts';
 import { summaryOfRun, temporaryStore } from '../../support/command-line.ts';
+import { shareOf } from '../../support/share.ts';
 import { needs } from './need-program.ts';
 
 const store = temporaryStore();
@@ -75,7 +76,7 @@ describe.concurrent('etcd in processes', () => {
     expect(why).toMatch(/progress notification/);
   });
 
-  test.each(['sessions', 'set', 'counter', 'multi-register', 'wr', 'bank', 'lock'])(
+  test.each(shareOf(['sessions', 'set', 'counter', 'multi-register', 'wr', 'bank', 'lock'], 3))(
     'passes the workload %s',
     async (workload) => {
       const { verdict, why } = await run(workload, '--time-limit', '1s');

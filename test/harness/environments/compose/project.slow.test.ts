@@ -13,6 +13,7 @@ import type { RunningCluster } from '../../../../harness/environments/environmen
 import { plan } from '../../../../harness/run/plan.ts';
 import { root } from '../../../../harness/support/installation.ts';
 import { choose, parseNemesis } from '../../../../nemesis/nemeses.ts';
+import { shareOf } from '../../../support/share.ts';
 import { engineFor } from '../docker/need-engine.ts';
 
 const image = `faultline-test-no-shell-${randomBytes(4).toString('hex')}`;
@@ -112,136 +113,149 @@ function request(running: RunningCluster, name: string, what: string): Promise<u
   return fetch(`http://${host}:${port}/${what}`).catch(() => undefined);
 }
 
-describe.each(standalone.length > 0 ? standalone : [''])('with the Compose in %s', (directory) => {
-  test('starts a project, controls its nodes, and removes only what it created', async () => {
-    if (directory !== '') vi.stubEnv('PATH', `${directory}${delimiter}${path}`);
-    await engine.createVolume({ Name: own });
-    cleanUps.push(() => engine.getVolume(own).remove());
-    writeFileSync(join(folder, 'Dockerfile'), `FROM ${image}\nENV BUILT=${own}\n`);
-    write({
-      services: {
-        n1: { ...node, volumes: ['old:/old', 'new:/new'] },
-        n2: { ...node, image: undefined, build: '.' },
-        init: { image, restart: 'no', entrypoint: ['/usr/local/bin/node', '--version'] },
-      },
-      volumes: { old: { name: own }, new: {} },
-    });
-    const running = await start();
-    const { nodes, processes } = running.cluster;
-    expect(nodes).toEqual(['n1', 'n2']);
-    for (const name of nodes) await serves(running, name);
+const composes = standalone.length > 0 ? standalone : [''];
+/** Each test has one of them, and each of them has a test. */
+const inTurn = (turn: number) => shareOf(composes, composes.length, turn);
 
-    await processes!.pause('n1');
-    expect(await processes!.state('n1')).toBe('stopped');
-    await Promise.all(nodes.map(processes!.kill));
-    // In the other order, the containers usually get each other's address.
-    await processes!.start('n2');
-    await serves(running, 'n2');
-    expect([await processes!.state('n1'), running.cluster.addressOf!('n1')]).toEqual(['gone', undefined]);
-    await processes!.start('n1');
-    await serves(running, 'n1');
-    expect(running.crashes()).toEqual([]);
+describe('with each Compose in turn', () => {
+  test.each(inTurn(0))(
+    'starts a project, controls its nodes, and removes only what it created: %s',
+    async (directory) => {
+      if (directory !== '') vi.stubEnv('PATH', `${directory}${delimiter}${path}`);
+      await engine.createVolume({ Name: own });
+      cleanUps.push(() => engine.getVolume(own).remove());
+      writeFileSync(join(folder, 'Dockerfile'), `FROM ${image}\nENV BUILT=${own}\n`);
+      write({
+        services: {
+          n1: { ...node, volumes: ['old:/old', 'new:/new'] },
+          n2: { ...node, image: undefined, build: '.' },
+          init: { image, restart: 'no', entrypoint: ['/usr/local/bin/node', '--version'] },
+        },
+        volumes: { old: { name: own }, new: {} },
+      });
+      const running = await start();
+      const { nodes, processes } = running.cluster;
+      expect(nodes).toEqual(['n1', 'n2']);
+      for (const name of nodes) await serves(running, name);
 
-    await request(running, 'n1', 'crash');
-    await expect.poll(() => logOf('n1'), slowly).toBe('listening\nlistening\nfatal: asked to crash\nlistening\n');
-    await serves(running, 'n1');
-    expect(running.crashes()).toMatchObject([
-      { node: 'n1', how: 'exit code 3', logTail: expect.stringMatching(/asked to crash$/) },
-    ]);
-    expect(running.infrastructureError()).toBeUndefined();
+      await processes!.pause('n1');
+      expect(await processes!.state('n1')).toBe('stopped');
+      await Promise.all(nodes.map(processes!.kill));
+      // In the other order, the containers usually get each other's address.
+      await processes!.start('n2');
+      await serves(running, 'n2');
+      expect([await processes!.state('n1'), running.cluster.addressOf!('n1')]).toEqual(['gone', undefined]);
+      await processes!.start('n1');
+      await serves(running, 'n1');
+      expect(running.crashes()).toEqual([]);
 
-    await running.stop();
-    expect(await resourcesOf(startedName())).toEqual([]);
-    expect(await engine.getVolume(own).inspect()).toMatchObject({ Name: own });
-    expect(stateFiles()).toEqual([]);
-  }, 180_000);
+      await request(running, 'n1', 'crash');
+      await expect.poll(() => logOf('n1'), slowly).toBe('listening\nlistening\nfatal: asked to crash\nlistening\n');
+      await serves(running, 'n1');
+      expect(running.crashes()).toMatchObject([
+        { node: 'n1', how: 'exit code 3', logTail: expect.stringMatching(/asked to crash$/) },
+      ]);
+      expect(running.infrastructureError()).toBeUndefined();
 
-  test('waits for retries and undeclared one-shot services, and disrupts a link that was idle', async () => {
-    if (directory !== '') vi.stubEnv('PATH', `${directory}${delimiter}${path}`);
-    const running = (code: string) => ({ image, entrypoint: ['/usr/local/bin/node', '-e', code] });
-    const serve = 'import("/server.mjs")';
-    const services = {
-      // Listens only once its dependent has failed against it.
-      neo4j: running(
-        `const s = http.createServer((q) => { q.socket.destroy(); s.close(() => ${serve}) }).listen(8000)`,
-      ),
-      'api-v1': {
-        ...running(`fetch("http://neo4j:8000").then(() => ${serve})`),
-        ...{ restart: 'on-failure', depends_on: ['neo4j'] },
-      },
-      'node1-db': { image, expose: [8000] },
-      seed: { ...running('setTimeout(() => console.log("seeded"), 1500)'), depends_on: ['api-v1'] },
-    };
-    write({ services }, { file: 'compose.yaml', clientsUse: 'api-v1', port: 8000 });
-    const cluster = await start('lost-reply:api-v1-node1-db,partition:neo4j,kill:node1-db');
-    await serves(cluster, 'apiV1');
-    const client = cluster.client(0);
-    await client.perform({ node: 'apiV1', operation: { f: 'read', key: 0 }, timeoutMs: slowly.timeout });
-    await client.close();
-    await expect.poll(() => logOf('apiV1'), slowly).toContain('/keys/0\n');
-    expect([cluster.crashes(), cluster.infrastructureError()]).toEqual([[], undefined]);
-    expect(cluster.cluster.nodes).toEqual(['neo4j1', 'apiV1', 'node1Db1']);
-    expect(await cluster.status('seed1', 1000)).toBeDefined();
-    expect(logOf('seed1')).toBe('seeded\n');
-    expect(notices.join()).toMatch(/'seed' exited with code 0: it runs only once.*apiV1 exited during startup/);
-    expect(notices.join()).not.toContain('prefix');
+      await running.stop();
+      expect(await resourcesOf(startedName())).toEqual([]);
+      expect(await engine.getVolume(own).inspect()).toMatchObject({ Name: own });
+      expect(stateFiles()).toEqual([]);
+    },
+  );
 
-    await request(cluster, 'apiV1', 'crash');
-    await expect.poll(() => cluster.crashes(), slowly).toMatchObject([{ node: 'apiV1', how: 'exit code 3' }]);
-  }, 180_000);
+  test.each(inTurn(0))(
+    'waits for retries and undeclared one-shot services, and disrupts a link that was idle: %s',
+    async (directory) => {
+      if (directory !== '') vi.stubEnv('PATH', `${directory}${delimiter}${path}`);
+      const running = (code: string) => ({ image, entrypoint: ['/usr/local/bin/node', '-e', code] });
+      const serve = 'import("/server.mjs")';
+      const services = {
+        // Listens only once its dependent has failed against it.
+        neo4j: running(
+          `const s = http.createServer((q) => { q.socket.destroy(); s.close(() => ${serve}) }).listen(8000)`,
+        ),
+        'api-v1': {
+          ...running(`fetch("http://neo4j:8000").then(() => ${serve})`),
+          ...{ restart: 'on-failure', depends_on: ['neo4j'] },
+        },
+        'node1-db': { image, expose: [8000] },
+        seed: { ...running('setTimeout(() => console.log("seeded"), 1500)'), depends_on: ['api-v1'] },
+      };
+      write({ services }, { file: 'compose.yaml', clientsUse: 'api-v1', port: 8000 });
+      const cluster = await start('lost-reply:api-v1-node1-db,partition:neo4j,kill:node1-db');
+      await serves(cluster, 'apiV1');
+      const client = cluster.client(0);
+      await client.perform({ node: 'apiV1', operation: { f: 'read', key: 0 }, timeoutMs: slowly.timeout });
+      await client.close();
+      await expect.poll(() => logOf('apiV1'), slowly).toContain('/keys/0\n');
+      expect([cluster.crashes(), cluster.infrastructureError()]).toEqual([[], undefined]);
+      expect(cluster.cluster.nodes).toEqual(['neo4j1', 'apiV1', 'node1Db1']);
+      expect(await cluster.status('seed1', 1000)).toBeDefined();
+      expect(logOf('seed1')).toBe('seeded\n');
+      expect(notices.join()).toMatch(/'seed' exited with code 0: it runs only once.*apiV1 exited during startup/);
+      expect(notices.join()).not.toContain('prefix');
 
-  test('tests the named files and current sources, and leaves the images of the user as they were', async () => {
-    if (directory !== '') vi.stubEnv('PATH', `${directory}${delimiter}${path}`);
-    const setVersion = (version: string) => writeFileSync(join(folder, 'version'), `${version} ${own}`);
-    setVersion('old');
-    writeFileSync(
-      join(folder, 'Dockerfile'),
-      `FROM ${image} AS first\nCOPY version /\nFROM ${image}\nCOPY --from=first /version /\n`,
-    );
-    const code = 'console.log(fs.readFileSync("/version", "utf8")); import("/server.mjs")';
-    const app = { ...node, image: own, build: '.', entrypoint: ['/usr/local/bin/node', '-e', code] };
-    write({ version: '3.8', services: { app } }, { file: 'compose.yaml', project: own });
-    const untagged = async () => {
-      const all = await engine.listImages({ filters: { dangling: ['true'] } });
-      const base = (await engine.getImage(image).inspect()).Id;
-      return all
-        .filter(({ ParentId }) => ParentId === base)
-        .map(({ Id }) => Id)
-        .sort();
-    };
-    cleanUps.push(async () => {
-      for (const name of [own, ...(await untagged())]) await engine.getImage(name).remove();
-    });
-    await up();
-    const [{ Id: before }, stages] = [await engine.getImage(own).inspect(), await untagged()];
+      await request(cluster, 'apiV1', 'crash');
+      await expect.poll(() => cluster.crashes(), slowly).toMatchObject([{ node: 'apiV1', how: 'exit code 3' }]);
+    },
+  );
 
-    await (await start()).stop();
-    expect(notices.join()).toMatch(/^joining.*with a prefix.*already running$/);
-    setVersion('new');
-    const joined = await start();
-    expect(notices.join()).toContain(
-      `'app' may be out of date: ${join(folder, 'version')} changed after its image was built`,
-    );
-    expect(joined.notes!()).toEqual([expect.stringContaining("'app' may be out of date")]);
-    expect(joined.tested!()).toEqual([{ name: 'app', digest: before }]);
-    await joined.stop();
+  test.each(inTurn(1))(
+    'tests the named files and current sources, and leaves the images of the user as they were: %s',
+    async (directory) => {
+      if (directory !== '') vi.stubEnv('PATH', `${directory}${delimiter}${path}`);
+      const setVersion = (version: string) => writeFileSync(join(folder, 'version'), `${version} ${own}`);
+      setVersion('old');
+      writeFileSync(
+        join(folder, 'Dockerfile'),
+        `FROM ${image} AS first\nCOPY version /\nFROM ${image}\nCOPY --from=first /version /\n`,
+      );
+      const code = 'console.log(fs.readFileSync("/version", "utf8")); import("/server.mjs")';
+      const app = { ...node, image: own, build: '.', entrypoint: ['/usr/local/bin/node', '-e', code] };
+      write({ version: '3.8', services: { app } }, { file: 'compose.yaml', project: own });
+      const untagged = async () => {
+        const all = await engine.listImages({ filters: { dangling: ['true'] } });
+        const base = (await engine.getImage(image).inspect()).Id;
+        return all
+          .filter(({ ParentId }) => ParentId === base)
+          .map(({ Id }) => Id)
+          .sort();
+      };
+      cleanUps.push(async () => {
+        for (const name of [own, ...(await untagged())]) await engine.getImage(name).remove();
+      });
+      await up();
+      const [{ Id: before }, stages] = [await engine.getImage(own).inspect(), await untagged()];
 
-    write({ version: '3.8', services: { app } }, { file: 'other.yaml', project: own });
-    copyFileSync(join(folder, 'compose.yaml'), join(folder, 'other.yaml'));
-    const copy = await start();
-    expect(notices.join()).toContain(`not joining the running Compose project '${own}'`);
-    await expect.poll(() => logOf('app1'), slowly).toContain(`new ${own}`);
-    expect(copy.tested!()).toEqual([{ name: 'app', digest: (await containersOf(startedName()))[0]!.ImageID }]);
-    await copy.stop();
-    expect(await resourcesOf(startedName())).toEqual([]);
-    writeFileSync(
-      join(folder, 'Dockerfile'),
-      `FROM ${image}\nCOPY version /\nRUN ["/usr/local/bin/node", "/missing"]\n`,
-    );
-    await expect(start()).rejects.toThrow('Compose could not start the project');
-    expect([(await engine.getImage(own).inspect()).Id, await untagged()]).toEqual([before, stages]);
-    expect(await containersOf(own)).toMatchObject([{ State: 'running' }]);
-  }, 180_000);
+      await (await start()).stop();
+      expect(notices.join()).toMatch(/^joining.*with a prefix.*already running$/);
+      setVersion('new');
+      const joined = await start();
+      expect(notices.join()).toContain(
+        `'app' may be out of date: ${join(folder, 'version')} changed after its image was built`,
+      );
+      expect(joined.notes!()).toEqual([expect.stringContaining("'app' may be out of date")]);
+      expect(joined.tested!()).toEqual([{ name: 'app', digest: before }]);
+      await joined.stop();
+
+      write({ version: '3.8', services: { app } }, { file: 'other.yaml', project: own });
+      copyFileSync(join(folder, 'compose.yaml'), join(folder, 'other.yaml'));
+      const copy = await start();
+      expect(notices.join()).toContain(`not joining the running Compose project '${own}'`);
+      await expect.poll(() => logOf('app1'), slowly).toContain(`new ${own}`);
+      expect(copy.tested!()).toEqual([{ name: 'app', digest: (await containersOf(startedName()))[0]!.ImageID }]);
+      await copy.stop();
+      expect(await resourcesOf(startedName())).toEqual([]);
+      writeFileSync(
+        join(folder, 'Dockerfile'),
+        `FROM ${image}\nCOPY version /\nRUN ["/usr/local/bin/node", "/missing"]\n`,
+      );
+      await expect(start()).rejects.toThrow('Compose could not start the project');
+      expect([(await engine.getImage(own).inspect()).Id, await untagged()]).toEqual([before, stages]);
+      expect(await containersOf(own)).toMatchObject([{ State: 'running' }]);
+    },
+  );
 });
 
 test('joins a project by its labels, and restores it after a stop or a SIGKILL', async () => {
