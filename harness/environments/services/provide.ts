@@ -19,7 +19,8 @@ import { servers } from './servers.ts';
 interface Provided {
   readonly role: Role;
   login(): Promise<ServiceLogin>;
-  command?(launch: NodeLaunch): Promise<Command>;
+  /** The `config` of `service` may differ after an upgrade. */
+  command?(launch: NodeLaunch, service: Service): Promise<Command>;
 }
 
 /** All systems that pass through the result share their databases, as the two sides of an upgrade must. */
@@ -33,8 +34,8 @@ export function serviceProvider({ nodes }: Pick<EnvironmentDescriptor, 'nodes'>)
       provided.set(role.name, role.service!.url ? onExistingServer(role) : onOwnServer(role, inContainers));
     const [topology, processes] = [system.topology!, system.processes!];
     async function command(launch: NodeLaunch): Promise<Command> {
-      const own = provided.get(roleOf(topology, launch.id)!.name)?.command;
-      if (own !== undefined) return own(launch);
+      const { name: role, service } = roleOf(topology, launch.id)!;
+      if (service !== undefined) return provided.get(role)!.command!(launch, service);
       const logins = await Promise.all(Array.from(provided, async ([name, { login }]) => [name, await login()]));
       return processes.command({ ...launch, logins: Object.fromEntries(logins) });
     }
@@ -47,8 +48,7 @@ export function serviceProvider({ nodes }: Pick<EnvironmentDescriptor, 'nodes'>)
 }
 
 function onOwnServer(role: Role, inContainers: boolean): Provided {
-  const service = role.service!;
-  const server = servers[service.kind];
+  const server = servers[role.service!.kind];
   // Letters and digits need no quoting in URLs, SQL or config files.
   const login = { ...server.login, password: passwordPrefix + randomBytes(16).toString('hex') };
   const connect = (endpoint: Endpoint) => Connection.open(server, { ...endpoint, ...login });
@@ -57,7 +57,7 @@ function onOwnServer(role: Role, inContainers: boolean): Provided {
   return {
     role: { user: osUserOf(server), ...role, connect, isReady },
     login: async () => login,
-    async command({ host, clientPort: port, dataDirectory: directory }) {
+    async command({ host, clientPort: port, dataDirectory: directory }, service) {
       const common = { host, port, directory, password: login.password, config: await service.config() };
       if (inContainers) return serverCommand(server, { ...common, mayLosePower: true });
       if (imageOf(service) === undefined) return serverCommand(server, { ...common, program: findServer(server) });
@@ -98,6 +98,7 @@ function installOf(roles: readonly Role[], own = ''): string {
   }
   const kinds = new Set(started.map(({ service }) => service!.kind).filter((kind) => kind !== 'valkey'));
   const packages = Array.from(kinds, (kind) => servers[kind].packages.apt).join(' ');
-  const install = `DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends ${packages}`;
+  // docker/base.sh deletes the time zones, which PostgreSQL needs.
+  const install = `DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends --reinstall tzdata ${packages}`;
   return [packages && install, own].filter(Boolean).join('; ');
 }

@@ -25,10 +25,10 @@ export LC_ALL=C
 if [ ! -d data ]; then
   rm -rf new
   printf '%s\\n' "$password" > password
-  "\${server%/*}/initdb" -D new -U faultline --pwfile password -A scram-sha-256 -E UTF8 --no-locale --no-sync > /dev/null
+  TZ=UTC "\${server%/*}/initdb" -D new -U faultline --pwfile password -A scram-sha-256 -E UTF8 --no-locale --no-sync > /dev/null
   rm password
   echo 'host all all all scram-sha-256' >> new/pg_hba.conf
-  printf '%s\\n' "timezone = 'UTC'" 'shared_buffers = 32MB' 'dynamic_shared_memory_type = mmap' >> new/postgresql.conf
+  printf '%s\\n' 'shared_buffers = 32MB' 'dynamic_shared_memory_type = mmap' >> new/postgresql.conf
   echo 'CREATE DATABASE faultline' | "$server" --single -D new -F -c exit_on_error=on -c log_checkpoints=off postgres > /dev/null
   mv new data
   flush
