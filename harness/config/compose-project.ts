@@ -4,7 +4,7 @@ import { dirname, resolve } from 'node:path';
 import type { ComposeProject } from '../../system-under-test/contract/existing-cluster.ts';
 import { standardPorts } from '../../system-under-test/contract/service.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
-import { type Role, serviceRoles } from '../../system-under-test/contract/topology.ts';
+import { mockRoles, type Role, serviceRoles } from '../../system-under-test/contract/topology.ts';
 import { healthWithRoles } from '../../system-under-test/define/roles.ts';
 import { UsageError, unknownName } from '../support/errors.ts';
 import type { Build } from './compose-builds.ts';
@@ -207,6 +207,8 @@ const ownRole = ({ topology }: System, name: string): Role | undefined =>
 export function withComposeRoles(system: System, { roles, clientsUse }: ResolvedCompose): System {
   const own = system.topology?.roles ?? [];
   const names = roles.map(({ name }) => name);
+  const [mock] = mockRoles(system.topology);
+  if (mock !== undefined) throw new UsageError(`role '${mock.name}' is a mock, which needs --environment local`);
   const unmatched = serviceRoles(system.topology).find(({ name }) => !names.includes(name));
   if (unmatched !== undefined && (system.application?.invariants.length ?? 0) > 0)
     throw new UsageError(

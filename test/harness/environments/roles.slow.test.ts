@@ -131,9 +131,13 @@ describe('roles that run once', () => {
       directory: import.meta.dirname,
       roles: {
         db: { command: ['node', 'roles/node.mjs', 'db', '{{host}}', '{{clientPort}}', '{{directory}}'] },
-        seed: { once: true, dependsOn: ['db'], command: ['node', '-e', script, '{{urls.db}}'] },
+        app: {
+          dependsOn: ['db'],
+          command: ['node', 'roles/node.mjs', 'app', '{{host}}', '{{clientPort}}', '{{addresses.db[0]}}', 'correct'],
+        },
+        seed: { once: true, dependsOn: ['app'], command: ['node', '-e', script, '{{urls.app}}'] },
       },
-      clientsUse: 'db',
+      clientsUse: 'app',
       requests: { read: { method: 'POST', path: '/seats/0' } },
       invariants: { seeded: { request: { method: 'POST', path: '/seats/0' }, holds: 'body = 50' } },
     });
@@ -144,7 +148,7 @@ describe('roles that run once', () => {
     const script = "setTimeout(() => fetch(process.argv[1] + '/seats/50', { method: 'POST' }), 500)";
     const { verdict, why, dir } = await retryInconclusive(() => runSeeded(script));
     expect(verdict, why).toBe('pass');
-    expect(stored(dir, 'run.json').nodes).toEqual(['db1']);
+    expect(stored(dir, 'run.json').nodes).toEqual(['db1', 'app1']);
     await expect(runSeeded(script, { nemesis: 'kill:seed' })).rejects.toThrow(/no variant "seed"/);
   });
 
