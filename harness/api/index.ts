@@ -32,6 +32,7 @@ export type {
   Launch,
   RoleDefinition,
   RoleLaunch,
+  ServiceAddress,
   StartCommand,
   Status,
   SystemDefinition,

@@ -1,7 +1,6 @@
 import type { ComposeProject, SshHosts } from '../contract/existing-cluster.ts';
 import type { JobGuarantees } from '../contract/jobs.ts';
 import type { OptionDeclaration } from '../contract/options.ts';
-import type { ServiceKind } from '../contract/service.ts';
 import type { StartedNode } from '../contract/topology.ts';
 import type { WatchGuarantees } from '../contract/watch.ts';
 import type { InvariantDefinition, RequestDefinition, SetupRequest } from './application/definition.ts';
@@ -71,7 +70,7 @@ export type Bootstrap = (cluster: {
 }) => unknown;
 
 /**
- * One kind of node in a system, such as its database. It has one of `start`, `command` and `address`.
+ * One kind of node in a system, such as its database. It has one of `start`, `command`, `service`, `mock` and `address`.
  *
  * @example
  * import type { RoleDefinition } from 'faultline';
@@ -96,7 +95,7 @@ export interface RoleDefinition<Role extends string = string> {
    */
   readonly address?: string | (() => Awaitable<string>);
   /** In place of `start`: a disposable database, which other roles reach at `urls.ROLE`. `mysql` also runs MariaDB. */
-  readonly service?: ServiceKind;
+  readonly service?: 'postgres' | 'mysql' | 'redis' | 'valkey';
   /** With `service`: the server's settings, with `{{templates}}`. */
   readonly config?: Readonly<Record<string, string | number | boolean>>;
   /** With `service`: the URL of an existing server, in which faultline creates a database and drops it afterwards. */
