@@ -11,13 +11,13 @@ import type { ProcessState } from '../../../nemesis/cluster.ts';
 import { type Service, standardPorts } from '../../../system-under-test/contract/service.ts';
 import type { Address } from '../../client/http-transport.ts';
 import { EnvironmentError } from '../../support/errors.ts';
-import { imageExists, tryPull } from '../docker/base-image.ts';
-import { engine } from '../docker/engine.ts';
-import { labelsOf } from '../docker/labels.ts';
 import type { LocalNode, NodeProcessOptions } from '../local/node-process.ts';
 import { limitedLogStream } from '../log-limit.ts';
-import { imageOf, installHint } from './server-command.ts';
-import { servers } from './servers.ts';
+import { imageOf, installHint } from '../services/server-command.ts';
+import { servers } from '../services/servers.ts';
+import { imageExists, tryPull } from './base-image.ts';
+import { engine } from './engine.ts';
+import { labelsOf } from './labels.ts';
 
 /** Every common image has this user. It owns only the server's processes. */
 const user = 'nobody';
