@@ -17,7 +17,10 @@ import { type MockConfig, startMock } from '../../../system-under-test/define/mo
 
 const host = '127.0.0.1';
 const charge = {
-  ...{ method: 'POST', path: '/users/:user/charges', status: 201, idempotencyKey: 'Idempotency-Key' },
+  method: 'POST',
+  path: '/users/:user/charges',
+  status: 201,
+  idempotencyKey: 'Idempotency-Key',
   body: { id: 'ch_{{call}}', user: '{{params.user}}', amount: '{{body.amount}}', mode: '{{query.mode}}' },
 } as const;
 
