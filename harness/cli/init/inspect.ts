@@ -12,6 +12,7 @@ import { nodeStack, readNodePackage } from './node-package.ts';
 import { prismaStack } from './prisma.ts';
 import { Project, string } from './project.ts';
 import { railsStack } from './rails.ts';
+import { sequelizeStack } from './sequelize.ts';
 import { sourceVariables } from './source-code.ts';
 import { sqlTables } from './sql-files.ts';
 
@@ -30,7 +31,10 @@ export function inspect({ directory, openApi, shell }: Inspection): Findings {
   const framework = railsStack(project) ?? djangoStack(project);
   const node = framework ? undefined : readNodePackage(project);
   const tool = node
-    ? (prismaStack(project, node) ?? drizzleStack(project, node) ?? knexStack(project, node))
+    ? (prismaStack(project, node) ??
+      drizzleStack(project, node) ??
+      knexStack(project, node) ??
+      sequelizeStack(project, node))
     : framework;
   const scripts = node && nodeStack(project, node, tool === undefined);
   const inFiles = envFileVariables(project);

@@ -134,3 +134,17 @@ test('an empty directory gets placeholders, and no active invariant', () => {
   expect(written).not.toHaveProperty('invariants');
   expect(written.missing).toContain('the command that starts the application');
 });
+
+test.each([
+  ["use_env_variable: 'DATABASE_URL'", ['npx', '--no', '--', 'sequelize-cli', 'db:migrate']],
+  ["host: 'db.example.com', database: 'shop'", ['FILL-IN']],
+])('Sequelize with %s', (connection, command) => {
+  const { roles, text } = initialized({
+    ...packageJson({ scripts: { start: 'node server.js' }, devDependencies: { 'sequelize-cli': '6' } }),
+    '.sequelizerc': "module.exports = { config: path.resolve('db', 'config.js') };",
+    'db/config.js': `module.exports = { development: { dialect: 'postgres', ${connection} } };`,
+    'db/migrations/1.js': "query.createTable('uses', { coupon_id: { allowNull: false, type: INTEGER } });",
+  });
+  expect(roles).toMatchObject({ db: { service: 'postgres' }, migrate: { command, environment: url } });
+  expect(text).toContain('select coupon_id from uses');
+});
