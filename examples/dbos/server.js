@@ -1,5 +1,6 @@
 /** `PUT /orders/ID` starts a durable workflow that reserves, charges and ships the order. */
 import { randomUUID } from 'node:crypto';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { DBOS } from '@dbos-inc/dbos-sdk';
 import express from 'express';
 import pg from 'pg';
@@ -37,7 +38,18 @@ DBOS.setConfig({
   // A restarted server recovers the workflows of its executor ID, so the ID must survive the restart.
   executorID: BUG === 'random-executor-id' ? randomUUID() : SERVER_NAME,
 });
-await DBOS.launch();
+
+// A server may start while the database is down.
+for (;;) {
+  try {
+    await DBOS.launch();
+    break;
+  } catch (error) {
+    console.error(`launch: ${error.message}`);
+    await DBOS.shutdown();
+    await sleep(200);
+  }
+}
 
 const app = express();
 
