@@ -39,17 +39,19 @@ export class InvariantChecks {
   /** @throws EnvironmentError if one cannot be evaluated or does not hold. No request can be the cause yet. */
   async beforeLoad(): Promise<void> {
     const { application, signal } = this.#options;
+    const mistakes: string[] = [];
     for (const invariant of application.invariants) {
       const result = await this.#observe(invariant, false, signal);
       const subject = `${invariant.place}: invariant "${invariant.name}"`;
-      if (result instanceof Error) throw new EnvironmentError(`${subject} cannot be evaluated: ${result.message}`);
-      if (!result.holds && invariant.withinMs === undefined)
-        throw new EnvironmentError(
+      if (result instanceof Error) mistakes.push(`${subject} cannot be evaluated: ${result.message}`);
+      else if (!result.holds && invariant.withinMs === undefined)
+        mistakes.push(
           `${subject} does not hold before the first request${result.count === 0 ? '' : `: it found ${brief(result.rows[0]!)}`}; ` +
             'expected it to hold after the setup. A query must select only the rows that violate the invariant',
         );
-      this.#record(invariant, result, { isDue: false });
+      else this.#record(invariant, result, { isDue: false });
     }
+    if (mistakes.length > 0) throw new EnvironmentError(mistakes.join('\n  '));
   }
 
   /** Runs until `stop` is aborted, or resolves early to the reason why more load is useless. */

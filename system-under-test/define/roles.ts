@@ -101,12 +101,14 @@ function chainsFrom(name: string, dependenciesOf: (role: string) => readonly str
   return chains;
 }
 
+/** A mock retries its webhooks, so it waits for no other role. */
+const awaitedBy = ({ mock, dependsOn = [] }: DeclaredRole): readonly string[] => (mock === undefined ? dependsOn : []);
+
 /** Groups the roles that depend on each other. Each group follows its dependencies. */
 function startOrderOf(declared: Readonly<Record<string, DeclaredRole>>): string[][] {
   const names = Object.keys(declared);
   const isMock = (name: string): boolean => declared[name]!.mock !== undefined;
-  // A mock retries its webhooks, so it waits for no other role.
-  const awaited = (name: string): readonly string[] => (isMock(name) ? [] : (declared[name]!.dependsOn ?? []));
+  const awaited = (name: string): readonly string[] => awaitedBy(declared[name]!);
   const reached = new Map(names.map((name) => [name, chainsFrom(name, awaited)]));
   const groups: string[][] = [];
   const visited = new Set<string>();
@@ -153,7 +155,7 @@ function requireOnce(name: string, declared: Readonly<Record<string, DeclaredRol
       ['roles', name, misplaced],
       "this field cannot be combined with 'once', which runs one process without a port until it exits",
     );
-  const cycle = chainsFrom(name, (one) => declared[one]!.dependsOn ?? []).get(name);
+  const cycle = chainsFrom(name, (one) => awaitedBy(declared[one]!)).get(name);
   if (cycle !== undefined)
     throw new RoleError(
       ['roles', name, 'dependsOn'],

@@ -26,7 +26,10 @@ const blocking = ['completed', 'ready', 'understood'];
 
 const longer = 'Run longer, or with more load: --time-limit, --rate, --concurrency.';
 
-function adviceFor({ name, cause }: CoverageCheck): string {
+function adviceFor({ name, cause, what }: CoverageCheck): string {
+  if (name === 'completed' && what.includes('the request never succeeded'))
+    return "Correct the request's path, body or login; the node logs may show more.";
+  if (name === 'answered') return 'The application did not recover from the faults; see the node logs.';
   if (cause === 'errors')
     return 'Most of these operations ended with an error. Fix its cause in the workload, the client or the system; the node logs may show more.';
   if (cause === 'never invoked')

@@ -12,7 +12,11 @@ export function requestCoverage(history: History, names: readonly string[]): Cov
   const all = Array.from({ length: history.length }, (_, op) => op);
   const inPhase = (phase: string): number[] => all.filter((op) => history.phase(op) === phase);
   const load = inPhase('load');
-  return [...unanswered(history, inPhase('final')), ...names.flatMap((name) => exhausted(history, load, name))];
+  return [
+    ...unanswered(history, inPhase('final')),
+    ...mostlyDown(history, load),
+    ...names.flatMap((name) => exhausted(history, load, name)),
+  ];
 }
 
 const isRefused = (history: History, op: number): boolean =>
@@ -27,6 +31,14 @@ function unanswered(history: History, final: readonly number[]): CoverageCheck[]
   const { f, node, error } = silent.at(-1)!;
   const what = `after the load, ${node} neither accepted nor refused ${f} in ${silent.length} tries: ${errorText(error)}`;
   return [{ name: 'answered', ok: false, what }];
+}
+
+/** Requests to a server that is down fail at once, so they do not show up as time without a response. */
+function mostlyDown(history: History, load: readonly number[]): CoverageCheck[] {
+  const answered = load.filter((op) => history.outcome[op] === OK || isRefused(history, op)).length;
+  if (answered >= load.length / 10) return [];
+  const what = `the application accepted or refused only ${count(answered)} of ${count(load.length)} requests`;
+  return [{ name: 'most requests', ok: true, weak: true, what }];
 }
 
 /** Finds a request that used up its data, such as the seats of a show, in the first half of the load. */

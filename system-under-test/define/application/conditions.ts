@@ -2,7 +2,7 @@
 import { brief, type Json } from '../../contract/json.ts';
 import { type Compiler, type Context, functionsKey, program } from '../compiler.ts';
 import type { Field } from '../source.ts';
-import { missingField, type Path, pathsIn } from './field-paths.ts';
+import { missingField, namesIn, type Path } from './field-paths.ts';
 import type { DeclaredInvariant } from './fields.ts';
 
 export interface Judgement {
@@ -51,17 +51,22 @@ export function compileCondition(
   if (kind === undefined) return undefined;
   const expression = compiler.source([...field, kind], given[kind]!, known);
   const evaluate = program(expression, timeoutMs);
-  const paths = pathsIn(expression);
+  const names = namesIn(expression);
+  const { paths, freeVariables } = names;
+  const definitions = freeVariables.map((name) => [name, program(`$exists($${name})`)] as const);
   return {
     source: `${kind}: ${given[kind]}`,
     paths,
     async judge(context, read, isLast) {
-      const missing = missingField(context, paths);
+      for (const [name, exists] of definitions)
+        if (!(await exists({ [functionsKey]: functions }))) throw new Error(`$${name} is not defined`);
+      const missing = missingField(context, names);
       if (missing !== undefined) throw new Error(missing);
       const value = await evaluate({ ...context, [functionsKey]: functions });
       if (kind === 'holds') {
         if (typeof value === 'boolean') return { holds: value, offending: value ? [] : listOf(read) };
-        const found = value === undefined ? 'no value' : brief(value as Json);
+        const found =
+          value === undefined ? 'no value; to require that nothing matches, use none' : brief(value as Json);
         throw new Error(`expected 'holds' to be true or false, found ${found}`);
       }
       if (typeof value === 'boolean') throw new Error(`expected '${kind}' to find values, found ${value}; use 'holds'`);

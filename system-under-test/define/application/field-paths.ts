@@ -1,10 +1,19 @@
 /**
- * JSONata treats a misspelt field as absent, so an invariant would hold, or fail, for no reason. These functions find the
- * fields that an expression reads, and check them against the data.
+ * JSONata treats a misspelt field or variable as absent, so an invariant would hold, or fail, for no reason. These
+ * functions find the names that an expression reads, and check them against the data.
  */
 import jsonata from 'jsonata';
 
 export type Path = readonly string[];
+
+export interface NamesRead {
+  /** From the root. */
+  readonly paths: Path[];
+  /** The fields that it reads of values whose path is unknown, such as the argument of a function. */
+  readonly looseFields: string[];
+  /** Those that it does not define. They may be built-in functions. */
+  readonly freeVariables: string[];
+}
 
 interface Node {
   readonly type?: string;
@@ -13,53 +22,110 @@ interface Node {
   readonly stages?: unknown;
   readonly group?: unknown;
   readonly procedure?: Node;
+  readonly arguments?: readonly Node[];
+  readonly lhs?: Node;
+  /** The variables that `@` and `#` define. */
+  readonly focus?: string;
+  readonly index?: string;
 }
 
-/** The paths from the root that an expression reads, except below `$exists` and from variables. */
-export const pathsIn = (expression: string): Path[] => pathsOf(jsonata(expression).ast(), []);
+export function namesIn(expression: string): NamesRead {
+  const tree = jsonata(expression).ast();
+  const nodes = nodesIn(tree);
+  const defined = nodes.flatMap(({ type, value, lhs, focus, index, arguments: parameters = [] }) => [
+    ...[focus, index, type === 'bind' && lhs!.value, type === 'index' && value],
+    ...(type === 'lambda' ? parameters.map((parameter) => parameter.value) : []),
+  ]);
+  const valuesOf = (type: string): string[] =>
+    nodes.flatMap((node) => (node.type === type ? [String(node.value)] : []));
+  const found = { paths: [], looseFields: [] as string[] };
+  collect(tree, [], found);
+  return {
+    paths: found.paths,
+    // A string may be the name of a field in an object that the expression builds.
+    looseFields: found.looseFields.filter((name) => !valuesOf('string').includes(name)),
+    freeVariables: valuesOf('variable').filter((name) => !['', '$', ...defined].includes(name)),
+  };
+}
 
-/** `base` is the path of the context. Undefined if that is not a plain path. */
-function pathsOf(tree: unknown, base: Path | undefined): Path[] {
-  if (typeof tree !== 'object' || tree === null) return [];
-  const { type, steps, group, procedure } = tree as Node;
-  if (type === 'transform' || (type === 'function' && procedure?.value === 'exists')) return [];
-  if (type !== 'path' || steps === undefined)
-    return Object.entries(tree).flatMap(([field, part]) =>
-      // These apply to the node's own value.
-      pathsOf(part, ['predicate', 'stages', 'group'].includes(field) ? undefined : base),
-    );
-  const found: Path[] = [];
+const nodesIn = (tree: unknown): Node[] =>
+  typeof tree === 'object' && tree !== null ? [tree, ...Object.values(tree).flatMap(nodesIn)] : [];
+
+type Found = Pick<NamesRead, 'paths' | 'looseFields'>;
+
+/** `base` is the path of the context, if it has one. `isOptional`: the tree is the argument of `$exists`. */
+function collect(tree: unknown, base: Path | undefined, found: Found, isOptional = false): void {
+  if (typeof tree !== 'object' || tree === null) return;
+  const { type, steps, group, procedure, arguments: given } = tree as Node;
+  if (type === 'function' && procedure?.value === 'exists') collect(given![0], base, found, true);
+  else if (type === 'path' && steps !== undefined) collect(group, collectSteps(steps, base, found, isOptional), found);
+  else
+    for (const [field, part] of Object.entries(tree)) {
+      const hasOwnContext = type === 'transform' || ['predicate', 'stages', 'group', 'terms'].includes(field);
+      collect(part, hasOwnContext ? undefined : base, found);
+    }
+}
+
+/** Returns the path of the last step. */
+function collectSteps(
+  steps: readonly Node[],
+  base: Path | undefined,
+  found: Found,
+  isOptional: boolean,
+): Path | undefined {
   let current = base;
   for (const step of steps) {
-    if (step.type === 'name') current = current && [...current, String(step.value)];
-    else if (step.type === 'variable') current = step.value === '$' ? [] : step.value === '' ? current : undefined;
+    const name = String(step.value);
+    if (step.type === 'name') {
+      current = current && [...current, name];
+      const isChecked = !isOptional || step !== steps.at(-1) || step.stages !== undefined;
+      if (isChecked && current === undefined) found.looseFields.push(name);
+      else if (isChecked) found.paths.push(current!);
+    } else if (step.type === 'variable') current = name === '$' ? [] : name === '' ? current : undefined;
     else {
-      found.push(...pathsOf(step, current));
+      collect(step, current, found);
       current = undefined;
       continue;
     }
-    if (current !== undefined) found.push(current);
-    found.push(...pathsOf([step.stages, step.group], current));
+    collect([step.stages, step.group], current, found);
     // With `@`, the context stays at the previous step.
-    if ('focus' in step) current = undefined;
+    if (step.focus !== undefined) current = undefined;
   }
-  return [...found, ...pathsOf(group, current)];
+  return current;
+}
+
+const objectsIn = (values: readonly unknown[]) =>
+  values.filter((value) => typeof value === 'object' && value !== null) as Readonly<Record<string, unknown>>[];
+
+const present = (values: readonly unknown[]): unknown[] =>
+  values.flat(Number.POSITIVE_INFINITY).filter((value) => value !== null && value !== undefined);
+
+function describeMissing(subject: string, name: string, fields: Iterable<string>): string {
+  const listed = [...new Set(fields)].slice(0, 20).join(', ') || 'none';
+  return `${subject} has no field '${name}' (its fields: ${listed}); for an optional field, use $exists`;
 }
 
 /** Describes the first field that none of the values at its place has. An empty list has every field. */
-export function missingField(root: object, paths: readonly Path[]): string | undefined {
+export function missingField(root: object, { paths, looseFields }: NamesRead): string | undefined {
+  const reached: unknown[][] = [];
   for (const path of paths) {
-    let values: readonly unknown[] = [root];
+    let values: unknown[] = [root];
     for (const [at, name] of path.entries()) {
-      const present = values.flat(Number.POSITIVE_INFINITY).filter((value) => value !== null && value !== undefined);
-      const objects = present.filter((value) => typeof value === 'object') as Readonly<Record<string, unknown>>[];
-      if (present.length === 0) break;
-      if (!objects.some((object) => Object.hasOwn(object, name))) {
-        const fields = [...new Set(objects.flatMap(Object.keys))].slice(0, 20).join(', ') || 'none';
-        return `${path.slice(0, at).join('.')} has no field '${name}' (its fields: ${fields}); for an optional field, use $exists`;
-      }
-      values = objects.map((object) => object[name]);
+      const objects = objectsIn(values);
+      if (values.length > 0 && !objects.some((object) => Object.hasOwn(object, name)))
+        return describeMissing(path.slice(0, at).join('.'), name, objects.flatMap(Object.keys));
+      values = present(objects.map((object) => object[name]));
     }
+    reached.push(values);
   }
-  return undefined;
+  if (looseFields.length === 0 || reached.some(({ length }) => length === 0)) return undefined;
+  const fields = new Set<string>();
+  for (
+    let objects = objectsIn(reached.flat());
+    objects.length > 0;
+    objects = objectsIn(present(objects.flatMap(Object.values)))
+  )
+    for (const name of objects.flatMap(Object.keys)) fields.add(name);
+  const name = looseFields.find((one) => !fields.has(one));
+  return name && describeMissing('the data', name, fields);
 }
