@@ -64,7 +64,7 @@ function applyDiff(name: string, diff: string): void {
 /** A block without a file name is an excerpt, which must occur in an example file that its page links to. */
 function expectExcerpt(excerpt: string, page: string): void {
   const unindented = (text: string) => text.replaceAll(/^ +/gm, '').trim();
-  const linked = [...page.matchAll(/\]\(\.\.\/\.\.\/(examples\/[^)]+)\)/g)];
+  const linked = [...page.matchAll(/\]\(\.\.\/\.\.\/(examples\/[^)#]+)\)/g)];
   const sources = linked.map(([, path]) => read(join('node_modules/faultline', path!)));
   expect(unindented(sources.join('\n'))).toContain(unindented(excerpt));
 }
