@@ -13,7 +13,7 @@ import { type CompiledRequest, compileLoadRequest, LoadRequest } from './request
 import { Responses } from './responses.ts';
 import { compileSetup } from './setup.ts';
 
-type Roles = Readonly<Record<string, { readonly service?: string | undefined; readonly mock?: unknown }>>;
+type Roles = Readonly<Record<string, { readonly service?: string | undefined; readonly mock?: object | undefined }>>;
 
 type ApplicationParts = Pick<System, 'operations' | 'application' | 'setUp'>;
 
@@ -76,6 +76,7 @@ function readableRoles(roles: Roles): ReadableRoles {
     sql: withService(['postgres', 'mysql', 'mariadb']),
     redis: withService(['redis', 'valkey']),
     mock: Object.keys(roles).filter((name) => roles[name]!.mock !== undefined),
+    routes: Object.values(roles).flatMap(({ mock }) => Object.keys(mock ?? {})),
   };
 }
 

@@ -16,6 +16,8 @@ export interface ReadableRoles {
   readonly sql: readonly string[];
   readonly redis: readonly string[];
   readonly mock: readonly string[];
+  /** Of all mocks. */
+  readonly routes: readonly string[];
 }
 
 type Evaluate = (
@@ -65,7 +67,7 @@ export function compileInvariant(
 
 const roleKinds = { sql: 'service: postgres or mysql', redis: 'service: redis or valkey', mock: 'a mock' };
 
-function roleFor(roles: ReadableRoles, kind: keyof ReadableRoles, chosen: string | undefined): string {
+function roleFor(roles: ReadableRoles, kind: keyof typeof roleKinds, chosen: string | undefined): string {
   const fitting = roles[kind];
   if (chosen === undefined ? fitting.length === 1 : fitting.includes(chosen)) return chosen ?? fitting[0]!;
   if (fitting.length === 0) throw new Error(`expected a role with ${roleKinds[kind]}, but there is none`);
@@ -103,6 +105,9 @@ function ofFields(compiler: Compiler, field: Field, given: DeclaredInvariant, na
   const mentions = (name: string): boolean => new RegExp(`\\b${name}\\b`).test(condition?.source ?? '');
   const mayReadResponses = mentions('responses') || mentions('unknown');
   const mocks = mentions('calls') ? roles.mock : [];
+  for (const [, route] of mocks.length === 0 ? [] : condition!.source.matchAll(/\broute\s*!?=\s*["']([^"']*)/g))
+    if (!roles.routes.includes(route!))
+      throw compiler.error(field, `expected one of the routes ${roles.routes.join(', ')}, found '${route}'`);
   const readsStatus = paths.some(([first]) => first === 'status');
   const readCount = Number(kind !== undefined || request !== undefined) + mocks.length + Number(mayReadResponses);
 

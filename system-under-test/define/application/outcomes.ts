@@ -3,6 +3,7 @@ import type { Compiler, Context } from '../compiler.ts';
 import type { Field } from '../source.ts';
 import type { AppResponse } from './definition.ts';
 import type { ValidRequest } from './fields.ts';
+import { isHtmlPage } from './redaction.ts';
 
 export interface Outcome {
   readonly kind: 'ok' | 'failed' | 'unknown';
@@ -20,9 +21,16 @@ export function compileRules(compiler: Compiler, field: Field, answers: ValidReq
     const outcome: Outcome = { kind, ...(typeof reason === 'string' && { reason }) };
     return { matches: compiler.onResponse([...field, 'answers', at, 'when'], when), outcome };
   });
-  return async ({ status, headers, body }, globals) => {
+  return async ({ status, headers, body, request }, globals) => {
     for (const { matches, outcome } of rules)
       if ((await matches({ status, headers, body, ...globals })) === true) return outcome;
+    // A single-page application serves its page for every unknown path.
+    const isApiCall = (request.method ?? 'GET') !== 'GET' && request.form === undefined;
+    if (status < 300 && isApiCall && isHtmlPage(body))
+      return {
+        kind: 'unknown',
+        reason: "an HTML page, so the path may be wrong; if it is right, add a rule to 'answers'",
+      };
     return { kind: status >= 200 && status < 300 ? 'ok' : status >= 400 && status < 500 ? 'failed' : 'unknown' };
   };
 }

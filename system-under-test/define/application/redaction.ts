@@ -6,10 +6,19 @@ const secretName = 'password|passwd|secret|token|authorization|cookie|api[-_]?ke
 const secretField = new RegExp(secretName, 'i');
 const secretParameter = new RegExp(`((?:^|[?&])[\\w.%-]{0,40}(?:${secretName})[\\w.%-]{0,40}=)[^&\\s]+`, 'gi');
 
+/** The parts of a credential that are recognized when they appear under another name. */
+const longWord = /[\w.~-]{12,}/g;
+const maxKnownWords = 100_000;
+
 const maxLength = 2000;
+
+export const isHtmlPage = (body: unknown): body is string =>
+  typeof body === 'string' && /^\s*<(!doctype html|html)/i.test(body);
 
 export class Redaction {
   readonly #redact: (text: string) => string;
+  /** Oldest first. */
+  readonly #knownWords = new Set<string>();
 
   /** `redact` removes the declared secrets. */
   constructor(redact: (text: string) => string) {
@@ -17,7 +26,9 @@ export class Redaction {
   }
 
   text(text: string): string {
-    return this.#redact(text).replaceAll(secretParameter, '$1***');
+    return this.#redact(text)
+      .replaceAll(secretParameter, '$1***')
+      .replaceAll(longWord, (word) => (this.#knownWords.has(word) ? '***' : word));
   }
 
   /** A long value becomes the beginning of its JSON. */
@@ -25,18 +36,32 @@ export class Redaction {
     const json = JSON.stringify(given ?? null, (name, value) => {
       if (typeof value === 'bigint') return String(value);
       if (typeof value !== 'string') return value;
-      return secretField.test(name) ? '***' : this.text(value);
+      if (!secretField.test(name)) return this.text(value);
+      this.#remember(value);
+      return '***';
     });
     const value = JSON.parse(json) as Json;
     return json.length <= max ? value : `${(typeof value === 'string' ? value : json).slice(0, max)}…`;
   }
 
+  /** Hides the credentials in this response wherever they appear later. */
+  learnFrom(body: unknown): void {
+    this.value(body);
+  }
+
   /** One line for an error message. Of an HTML page, only the text. */
   excerpt(body: unknown): string {
-    const isPage = typeof body === 'string' && /^\s*<(!doctype|html)/i.test(body);
-    const content = isPage ? textOfPage(body.slice(0, 20_000)) : body;
+    const content = isHtmlPage(body) ? textOfPage(body.slice(0, 20_000)) : body;
     const value = this.value(content ?? '', 300);
     return (typeof value === 'string' ? value : JSON.stringify(value)).replaceAll(/\s+/g, ' ').trim();
+  }
+
+  #remember(credential: string): void {
+    for (const word of credential.match(longWord) ?? []) this.#knownWords.add(word);
+    for (const oldest of this.#knownWords) {
+      if (this.#knownWords.size <= maxKnownWords) break;
+      this.#knownWords.delete(oldest);
+    }
   }
 }
 

@@ -26,6 +26,7 @@ export function compileSetup(
       // With 409, the resource already exists.
       if (status >= 400 && status !== 409)
         throw new Error(`${request.method} ${redaction.text(request.path)}: HTTP ${status} ${redaction.excerpt(body)}`);
+      redaction.learnFrom(body);
       const { name } = setup[at]!;
       if (name !== undefined) responses.setup[name] = { ...response, ...built };
     }

@@ -128,6 +128,27 @@ describe('a request', () => {
     }
   });
 
+  test('hides a credential that reappears under another name', async () => {
+    const fields = { setup: [{ name: 'login', path: '/' }], requests: { book: { path: '/{{login.body.token}}?a=1' } } };
+    const app = application(fields, () => ({ status: 200, body: { token: 'a.long-issued.credential' } }));
+    await app.setUp();
+    expect(await app.system.application!.prepare({ f: 'book' })).toMatchObject({ path: '/***?a=1' });
+  });
+
+  test.each([
+    [book, 'unknown'],
+    [{ path: '/' }, 'ok'],
+    [{ ...book, form: { a: 1 } }, 'ok'],
+    [{ ...book, answers: [{ ok: true }] }, 'ok'],
+  ])('%j that gets an HTML page is %s', async (request, outcome) => {
+    const app = application({ requests: { request } }, () => ({
+      status: 200,
+      body: undefined,
+      text: '<!doctype html>',
+    }));
+    expect(await app.send('request')).toMatchObject({ outcome });
+  });
+
   test('is not sent if a value is missing', async () => {
     const app = application({
       setup: [{ name: 'show', path: '/' }],
@@ -240,6 +261,7 @@ test.each([
   [{ requests: { book: { path: '/', wieght: 2 } } }, /requests\.book\.wieght: unknown field/],
   [{ requests: { a: { path: '/{{b.body}}' }, b: { path: '/{{a.body}}' } } }, /a, b can never be sent/],
   [{ setup: [{ name: 'book', path: '/' }] }, /already has the name 'book'/],
+  [{ invariants: { it: { none: 'calls.mail[route = "sent"]' } } }, /one of the routes send, found 'sent'/],
   [{ requests: {} }, /at least one entry/],
   [{ invariants: { it: { request: { path: '/' } } } }, /invariants\.it: expected sql or redis, or a condition/],
   [{ invariants: { it: { sql: 'select {{a}}' } } }, /SQL is not a template/],
