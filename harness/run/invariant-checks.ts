@@ -20,6 +20,9 @@ const errorGraceMs = 10_000;
 /** A request may depend on background work that has only just started. */
 const misconfiguredAfterMs = 4000;
 
+/** The error of an evaluation that proves nothing either way. */
+export const unconfirmed = 'it failed during the load, but held when the requests were paused';
+
 export interface InvariantChecksOptions {
   readonly application: Application;
   readonly readers: OpenReaders;
@@ -66,7 +69,10 @@ export class InvariantChecks {
         if (stop.aborted) return undefined;
         const observe = () => this.#observe(invariant, false, stop);
         let result = await observe();
-        if (isFailure(result) && !result.isAtomic) result = await requests.whileIdle(observe);
+        if (isFailure(result) && !result.isAtomic) {
+          const again = await requests.whileIdle(observe);
+          result = again instanceof Error || !again.holds ? again : new Error(unconfirmed);
+        }
         if (stop.aborted && result instanceof Error) return undefined;
         this.#record(invariant, result, { isDue: true });
         if (isFailure(result)) return `invariant "${invariant.name}" was violated`;

@@ -8,13 +8,14 @@ import { RequestContext } from '../client/request-context.ts';
 import { sendOnce } from '../client/send-once.ts';
 import type { RunningCluster } from '../environments/environment.ts';
 import type { Time } from '../support/time.ts';
+import { DataChanges } from './data-changes.ts';
 
 const timeoutMs = 5000;
 
 export interface OpenReaders extends StateReaders {
   /**
-   * From now on, reading a role fails if no node has connected to it. The application then uses another database or API,
-   * and an invariant on this one would hold whatever it does.
+   * From now on, reading a role fails if no node has connected to it, or its data has never changed. The application then
+   * uses another database or API, and an invariant on this one would hold whatever it does.
    */
   refuseUnusedRoles(): Promise<void>;
   close(): Promise<void>;
@@ -24,7 +25,9 @@ export function openReaders(topology: Topology | undefined, running: RunningClus
   const transport = running.transport();
   const nodes = clientNodes(topology, running.cluster.nodes);
   const databases = new Map<string, Promise<Database>>();
+  const changes = new Map<string, DataChanges>();
   let requests = 0;
+  let isAfterLoad = false;
 
   let usedNodes: readonly string[] | undefined;
 
@@ -47,6 +50,18 @@ export function openReaders(topology: Topology | undefined, running: RunningClus
 
   async function query(name: string, statement: string, parameters?: readonly Json[]): Promise<Json> {
     const role = roleNamed(name);
+    const rows = await send(role, statement, parameters);
+    if (!changes.has(name)) changes.set(name, new DataChanges(role.service!.kind));
+    const isUnchanged = await changes.get(name)!.isUnchanged((own) => send(role, own));
+    if (isUnchanged && isAfterLoad)
+      throw new Error(
+        `no check saw the data of ${name} change; the requests must write to the database in {{urls.${name}}}`,
+      );
+    return rows;
+  }
+
+  async function send(role: Role, statement: string, parameters?: readonly Json[]): Promise<Json> {
+    const { name } = role;
     const database =
       databases.get(name) ??
       endpointOf(role).then((endpoint) => running.connect?.(role, endpoint) ?? role.connect!(endpoint));
@@ -73,6 +88,7 @@ export function openReaders(topology: Topology | undefined, running: RunningClus
   return {
     ...{ query, http, calls },
     async refuseUnusedRoles() {
+      isAfterLoad = true;
       const links = await running.usedLinks?.();
       usedNodes = links?.filter(({ from }) => running.cluster.nodes.includes(from)).map(({ to }) => to);
     },

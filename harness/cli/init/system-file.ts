@@ -9,6 +9,9 @@ export function systemFile(findings: Findings): string {
     '# Written by faultline init from guesses: check each line. Commands run in the directory of this file.',
     ...[...new Set(hazards)].map((hazard) => comment(`UNSAFE: ${hazard}`)),
     ...[...new Set(warnings)].map((warning) => comment(`Check: ${warning}`)),
+    ...(findings.build === undefined
+      ? []
+      : [comment(`Run '${findings.build}' after each change, or you test the old code.`)]),
     `name: ${flow(systemName(findings.name))}`,
     'summary: an application under faults',
     '',

@@ -1,8 +1,10 @@
 /** Whether the requests of an application did enough for a pass. A refusal shows that it runs, but changes nothing. */
 import { FAILED, type History, OK } from '../../../checkers/history/history.ts';
+import { evaluationsOf } from '../../../checkers/properties/applications/invariants/evaluations.ts';
 import { isHttpError } from '../../../system-under-test/contract/application.ts';
 import type { CoverageCheck } from '../../store/run-record.ts';
-import { count } from '../../support/format.ts';
+import { count, counted } from '../../support/format.ts';
+import { unconfirmed } from '../invariant-checks.ts';
 import { errorText } from './frequent-errors.ts';
 
 /** With fewer refusals, a request that succeeds only now and then may have failed by chance. */
@@ -15,6 +17,7 @@ export function requestCoverage(history: History, names: readonly string[]): Cov
   return [
     ...unanswered(history, inPhase('final')),
     ...mostlyDown(history, load),
+    ...barelyChecked(history),
     ...names.flatMap((name) => exhausted(history, load, name)),
   ];
 }
@@ -31,6 +34,21 @@ function unanswered(history: History, final: readonly number[]): CoverageCheck[]
   const { f, node, error } = silent.at(-1)!;
   const what = `after the load, ${node} neither accepted nor refused ${f} in ${silent.length} tries: ${errorText(error)}`;
   return [{ name: 'answered', ok: false, what }];
+}
+
+/** Finds invariants that may have been violated for a while without proof. */
+function barelyChecked(history: History): CoverageCheck[] {
+  const inLoad = evaluationsOf(history).filter(({ phase }) => phase === 'load');
+  return [...Map.groupBy(inLoad, ({ name }) => name)].flatMap(([name, all]) => {
+    const errors = all.flatMap(({ error }) => error ?? []);
+    const doubts = errors.filter((error) => error === unconfirmed).length;
+    if (doubts === 0 && errors.length <= all.length / 2) return [];
+    const what =
+      doubts > 0
+        ? `invariant "${name}" failed ${counted(doubts, 'time')} during the load, but held when the requests were paused; only an invariant with a single read can prove a brief violation`
+        : `invariant "${name}" could not be evaluated in ${errors.length} of ${all.length} checks during the load: ${errorText(errors.at(-1))}`;
+    return [{ name: `checks of ${name}`, ok: true, weak: true, what }];
+  });
 }
 
 /** Requests to a server that is down fail at once, so they do not show up as time without a response. */

@@ -33,10 +33,13 @@ const keyOf = (value: unknown): string =>
     return isObject ? Object.fromEntries(Object.entries(part).sort(([a], [b]) => (a < b ? -1 : 1))) : part;
   });
 
+/** Nor do they agree on the trailing zeros of an amount. */
+const looseKeyOf = (value: unknown): string => keyOf(value).replaceAll(/("-?\d+)(?:\.0+|(\.\d*[1-9])0+)"/g, '$1$2"');
+
 const functions = {
   missing(values: unknown, among: unknown): readonly unknown[] {
-    const keys = new Set(listOf(among).map(keyOf));
-    return listOf(values).filter((value) => !keys.has(keyOf(value)));
+    const keys = new Set(listOf(among).map(looseKeyOf));
+    return listOf(values).filter((value) => !keys.has(looseKeyOf(value)));
   },
 };
 

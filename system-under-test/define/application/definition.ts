@@ -108,7 +108,7 @@ export interface InvariantTools {
   readonly options: Readonly<Record<string, string>>;
 }
 
-/** Returns whether the invariant holds, or the rows that violate it. If it throws, it could not be evaluated. */
+/** Returns whether the invariant holds, or the rows that violate it. A failed assertion is a violation, but no other error. */
 type CheckInvariant = (tools: InvariantTools) => Awaitable<boolean | readonly unknown[]>;
 
 /** Something that must always be true: a function, or fields as in a system file. */

@@ -146,6 +146,10 @@ function ofFields(compiler: Compiler, field: Field, given: DeclaredInvariant, na
   return { evaluate, mayReadResponses, source: [line, condition?.source].filter(Boolean).join('\n') };
 }
 
+/** From `node:assert`, Chai, Vitest or Jest. */
+const isFailedAssertion = (error: unknown): error is Error =>
+  error instanceof Error && (error.name === 'AssertionError' || 'matcherResult' in error);
+
 const ofFunction =
   (
     check: (tools: InvariantTools) => unknown,
@@ -176,12 +180,16 @@ const ofFunction =
       },
       options: scope.globals.options,
     };
-    const result = await userCall(() => check(tools));
+    const result = await userCall(() => check(tools)).catch((error: unknown) => {
+      if (isFailedAssertion(error)) return [error.message];
+      throw error;
+    });
     if (reads === 0)
       throw new Error('the function read nothing; expected it to use sql, redis, http, calls or responses');
     const isAtomic = reads === 1;
     if (typeof result === 'boolean') return { holds: result, offending: [], isAtomic };
-    if (Array.isArray(result)) return { ...noneOf(result), isAtomic };
+    if (Array.isArray(result) && !result.some((row) => typeof row === 'boolean'))
+      return { ...noneOf(result), isAtomic };
     const found = result === undefined ? 'nothing' : brief(scope.redaction.value(result));
     throw new Error(
       `expected the function to return true, false or a list of offending rows, but it returned ${found}`,

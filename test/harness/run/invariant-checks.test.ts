@@ -63,11 +63,11 @@ test('the work that a deadline waits for can violate another invariant', async (
 });
 
 test.each([
-  [true, 'invariant "it" was violated'],
-  [false, undefined],
-])('failing only while requests are in flight, with isAtomic %s, gives %s', async (isAtomic, reason) => {
+  [true, 'invariant "it" was violated', 'violated'],
+  [false, undefined, 'error'],
+])('failing only while requests are in flight, with isAtomic %s, gives %s', async (isAtomic, reason, outcome) => {
   let inFlight = 0;
-  const { time, checks } = checking({ it: { state: () => inFlight === 0, isAtomic } });
+  const { time, checks, last } = checking({ it: { state: () => inFlight === 0, isAtomic } });
   const [gate, stop] = [new IdleGate(), new AbortController()];
   time.after(3000, () => stop.abort());
   for (const ms of [70, 110])
@@ -80,4 +80,5 @@ test.each([
         });
     })();
   expect(await time.run(checks.duringLoad(gate, stop.signal))).toBe(reason);
+  expect(last).toEqual({ it: outcome });
 });

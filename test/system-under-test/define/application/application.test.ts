@@ -1,3 +1,4 @@
+import assert from 'node:assert';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { defineSystem } from '../../../../harness/api/index.ts';
@@ -12,6 +13,8 @@ const roles = {
   mail: { mock: { send: { method: 'POST', path: '/send' } } },
   app: { command: ['app'] },
 };
+type Tools = { sql(query: string): unknown };
+
 const book = { method: 'POST', path: '/book' };
 
 function application(fields: object, respond = (_: HttpRequest): HttpResponse => ({ status: 200, body: { id: 1 } })) {
@@ -213,6 +216,12 @@ describe('an invariant', () => {
     [{ sql: 'q' }, rows([]), { holds: true }],
     [{ sql: 'q' }, rows([{ seat: 7 }]), { holds: false, rows: [{ seat: 7 }], isAtomic: true }],
     [exists, rows([{ id: '1' }]), { holds: true }],
+    [{ sql: 'q', none: '$missing(["10.50", "3.00", "100"], rows)' }, rows([10.5, 3, 1]), { rows: ['100'] }],
+    [
+      async ({ sql }: Tools) => assert(!(await sql('q')), 'two holders'),
+      rows([]),
+      { holds: false, rows: ['two holders'] },
+    ],
     [exists, rows([]), { holds: false, rows: [1], isAtomic: false }],
     [{ sql: 'q', none: '$filter(rows, function($r) { $r.total != 1 })' }, rows([]), { holds: true }],
     [{ sql: 'q', none: '$map(rows.{"t": total}[t != 1].t, $string)' }, rows([{ total: 2 }]), { rows: ['2'] }],
@@ -222,7 +231,7 @@ describe('an invariant', () => {
     [{ unique: 'calls.mail.body.order' }, calls(1, 2, 1), { holds: false, rows: [{ order: 1, times: 2 }] }],
     [stock, http(200, { count: -1 }), { holds: false, rows: [{ count: -1 }] }],
     [{ ...stock, holds: '$not($exists(body.error))' }, http(200, {}), { holds: true }],
-    [({ sql }: { sql(query: string): unknown }) => sql('q'), rows([1]), { holds: false, isAtomic: true }],
+    [({ sql }: Tools) => sql('q'), rows([1]), { holds: false, isAtomic: true }],
   ])('%j is evaluated', async (invariant, readers, expected) => {
     expect(await evaluate(invariant, readers)).toMatchObject(expected);
   });
@@ -242,8 +251,9 @@ describe('an invariant', () => {
     [{ sql: 'q', holds: 'rows' }, rows([{}]), 'true or false'],
     [stock, http(404, { count: 1 }), 'HTTP 404'],
     [{ ...stock, holds: 'status = 200' }, http(500, null), 'HTTP 500'],
+    [({ sql }: Tools) => sql('q'), rows([true]), 'returned [true]'],
     [() => true, {}, 'read nothing'],
-    [async ({ sql }: { sql(query: string): unknown }) => void (await sql('q')), rows([]), 'returned nothing'],
+    [async ({ sql }: Tools) => void (await sql('q')), rows([]), 'returned nothing'],
   ])('%j neither holds nor fails', async (invariant, readers, message) => {
     await expect(evaluate(invariant, readers)).rejects.toThrow(message);
   });
