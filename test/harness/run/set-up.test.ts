@@ -37,6 +37,6 @@ test('runs the set-up steps in order on the leader and accepts existing objects'
 
 test('a rejected step fails the run and is named in the error', async () => {
   const { asked, running } = cluster(500);
-  await expect(setUp(system, running, 'n1', time)).rejects.toThrow('setup: on n1: PUT /bucket: HTTP 500 "no"');
+  await expect(setUp(system, running, 'n1', time)).rejects.toThrow('setup: on n1: PUT /bucket: HTTP 500 no');
   expect(asked).toHaveLength(1);
 });

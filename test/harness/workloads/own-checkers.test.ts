@@ -75,7 +75,8 @@ test("the object that a write returned reaches the user's checker, and does not 
 });
 
 test('every built-in workload is a valid definition, and has only built-in checkers', () => {
-  for (const { name } of workloads)
+  // The operations of `requests` come from the system.
+  for (const { name } of workloads.filter(({ name }) => name !== 'requests'))
     expect(parseWorkload(builtInWorkload(name), name).checkers().filter(isOwnChecker), name).toEqual([]);
 });
 
