@@ -46,7 +46,14 @@ export interface RoleLaunch<Role extends string = string> extends Launch {
   readonly services: { readonly [Name in Role]: ServiceAddress };
 }
 
-/** Where and how an application logs in to a `service`. */
+/**
+ * Where and how an application logs in to a `service`.
+ *
+ * @example
+ * import type { ServiceAddress } from 'faultline';
+ *
+ * export const jdbcUrl = ({ host, port, database }: ServiceAddress) => `jdbc:postgresql://${host}:${port}/${database}`;
+ */
 export interface ServiceAddress {
   /** The host of this node's proxy. */
   readonly host: string;

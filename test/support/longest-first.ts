@@ -11,10 +11,10 @@ const longest = [
   'package/package',
   'plug-in/leases',
   'plug-in/etcd',
-  'docs/first-example',
   'docs/commands',
   'plug-in/databases',
   'plug-in/ready-to-run',
+  'docs/first-example',
 ];
 
 /** A clean clone has no recorded durations, and Vitest then starts the largest files first, which are not the longest. */

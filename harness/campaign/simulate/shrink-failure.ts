@@ -44,10 +44,10 @@ export interface ShrinkLimits {
   readonly onSmaller?: (size: ScheduleSize, runs: number) => void;
 }
 
-/** Shrinking usually finishes within a few hundred runs and a few seconds. */
+/** Shrinking usually finishes within a few hundred runs and a few seconds, but a user's program can need a minute. */
 export const defaultShrinkLimits: Omit<ShrinkLimits, 'nowMs' | 'signal' | 'onSmaller'> = {
   maxRuns: 3000,
-  timeLimitMs: 60_000,
+  timeLimitMs: 180_000,
 };
 
 /** Resolves to undefined if the run does not fail, or is interrupted before it fails. */

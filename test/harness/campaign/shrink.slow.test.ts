@@ -73,7 +73,7 @@ test('operations of the liveness test use separate keys', () => {
   const context = { nowNs: 0, free: [0], workers: 2, processOf: () => 0, random: () => 0.5 };
   // Ids and ledger transactions have no key, and all clients share a node's balance. Watchers outlast the load,
   // so its keys stay, and its values differ.
-  const keyless = ['unique-ids', 'ledger', 'snapshot', 'watch'];
+  const keyless = ['unique-ids', 'ledger', 'snapshot', 'watch', 'requests'];
   for (const { name, load, finalIsLoad } of workloads.filter(({ name }) => !keyless.includes(name))) {
     const keys = [load(undefined, ['n1', 'n2']), load('m', ['n1', 'n2'])].map((generator) => {
       const next = generator.next(context);

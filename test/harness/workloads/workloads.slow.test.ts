@@ -376,8 +376,8 @@ const faultsOf: Record<string, readonly Fault[]> = {
   'fifo-queue': ['lost update', 'done twice'],
 };
 
-// A watch needs streams. It is tested with the reference service and its planted bugs.
-const requestBased = workloads.filter(({ object }) => object !== 'feed');
+// A watch needs streams. It is tested with the reference service and its planted bugs. `requests` needs an application.
+const requestBased = workloads.filter(({ object }) => object !== 'feed' && object !== 'request');
 
 describe.each(requestBased.map((workload) => [workload.name, workload] as const))('workload %s', (name, workload) => {
   test.each([1, 2, 3])('passes on a single-copy object (seed %i)', async (seed) => {

@@ -30,6 +30,7 @@ const faultline = (...words: string[]) => host.run({ directory: store.path, word
 const simulated = { ...defaults, environment: 'simulated', seed: 1, bugs: [], options: {} };
 
 function systemFor(workload: Workload): string | undefined {
+  if (workload.object === 'request') return undefined;
   const all = Object.values(systems);
   const offers = all.filter(({ operations }) => requiredOperations(workload).every((name) => name in operations));
   return (offers.find((system) => workloadsFor(system).includes(workload)) ?? offers[0])?.name;

@@ -73,7 +73,7 @@ function modelOf({ name, checkers }: Workload) {
   return more.length === 0 && name !== 'bank' && (models.has(model) || properties.has(model)) ? model : undefined;
 }
 
-test.each(workloads.filter((workload) => systemsFor(workload).length > 0))(
+test.each(workloads.filter((workload) => workload.object !== 'request' && systemsFor(workload).length > 0))(
   'a run of $name, its store and its export have the same verdict',
   async (workload) => {
     const planted = systemsFor(workload)
