@@ -38,7 +38,7 @@ const impureFiles: readonly RegExp[] = [
   // A non-blocking check with resource limits needs the clock, memory gauges and threads. The algorithms in the rest of
   // checkers receive them as arguments.
   /^checkers\/parallel\//,
-  /^harness\/(api|campaign|cli|config|environments|package|report|serve|store)\//,
+  /^harness\/(api|campaign|cli|config|environments|package|race|report|serve|store)\//,
   /^harness\/client\/(http-transport|open-connections|open-stream|websocket)\.ts$/,
   /^harness\/run\/(follow\/|(history-file|stored-run|run-progress|interruptible-check|try-faults)\.ts$)/,
   /^harness\/support\/(?!(time|random|units|format|errors|exit-codes)\.ts$)/,

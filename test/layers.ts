@@ -5,12 +5,12 @@
 export const layers: Readonly<Record<string, string>> = {
   '.': 'harness checkers|nemesis|system-under-test',
   harness:
-    'package cli api serve campaign system-check run report environments diagnosis store schedule config in-process client workloads support',
+    'package cli api serve race campaign system-check run report environments diagnosis store schedule config in-process client workloads support',
   'system-under-test': 'catalogue.ts reference plug-in define kit contract',
   'system-under-test/reference': '*',
   'system-under-test/kit': 'coordination|atomic-commit service consensus node client world',
   checkers:
-    'index.ts check.ts|follow parallel user-model properties transactions sequential linearizability framework models checker.ts verdict.ts|affected.ts|traits.ts history',
+    'index.ts check.ts|follow parallel user-model races|properties transactions sequential linearizability framework models checker.ts verdict.ts|affected.ts|traits.ts history',
   'checkers/properties': 'catalogue.ts applications sessions locks|queues|counters|sets|watches common',
   nemesis:
     'nemesis.ts|mixture.ts nemeses.ts scenarios heal-all.ts|minority.ts|quorum.ts|schedule.ts|fault-length.ts faults actions fault.ts shuffled-choices.ts random.ts|journal.ts|scenario-aliases.ts cluster.ts',

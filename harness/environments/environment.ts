@@ -3,6 +3,7 @@
  * simulated and real runs execute the same code.
  */
 
+import type { Duplex } from 'node:stream';
 import type { Cluster, Link } from '../../nemesis/cluster.ts';
 import type { Journal } from '../../nemesis/journal.ts';
 import type { NodeStatus } from '../../system-under-test/contract/health.ts';
@@ -28,6 +29,8 @@ export interface ClusterPlan {
   readonly protocol?: MaelstromProtocol | undefined;
   /** The run has faults that act in proxies between the nodes: slow links, lost replies or resets. */
   readonly proxiesNodes?: boolean;
+  /** Takes over each connection of a node to a `service` or a mock, instead of the link's proxy. */
+  readonly intercept?: (link: Link, client: Duplex, server: Endpoint) => void;
   readonly nodes: readonly string[];
   readonly options: Readonly<Record<string, string>>;
   readonly bugs: readonly string[];
@@ -91,6 +94,8 @@ export interface RunningCluster {
   crashes(): readonly Crash[];
   /** Present if the harness can tell: the links over which a connection has been opened. */
   usedLinks?(): Promise<readonly Link[]>;
+  /** Whether a thread of the node is running or waiting for a CPU. Undefined if the harness cannot tell. */
+  isBusy?(node: string): boolean | undefined;
   /** Present if the harness routes the nodes' messages. */
   messageCounts?(): MessageCounts;
   /** Describes the messages of nodes that violated their protocol. */

@@ -1,0 +1,60 @@
+/** What the statement proxy reports of the traffic between an application and its databases and mocks. */
+import type { Link } from '../../../nemesis/cluster.ts';
+import type { Json } from '../../../system-under-test/contract/json.ts';
+
+export type Protocol = 'postgres' | 'mysql' | 'redis' | 'http';
+
+export interface Statement {
+  /** SQL, the name of a Redis command in upper case, or `POST /charges`. */
+  readonly text: string;
+  /** The values of the placeholders, the command's arguments as strings, or the body of the HTTP request. */
+  readonly parameters: readonly Json[];
+}
+
+export interface Reply {
+  /** One short line: `UPDATE 1`, `1 row: 7, alice`, `0 rows`, the integer `3`, `201`, or the server's error. */
+  readonly summary: string;
+  readonly isError: boolean;
+}
+
+export interface ProxiedConnection {
+  readonly link: Link;
+  readonly protocol: Protocol;
+  /** The server's id of the session: PostgreSQL's backend pid, or MySQL's connection id. */
+  readonly sessionId: number | undefined;
+  /** The proxy's own port on its connection to the server, by which Redis lists its clients. */
+  readonly localPort: number | undefined;
+  /** As of the last complete reply. In Redis, from `MULTI` to `EXEC`. */
+  readonly isInTransaction: boolean;
+  /** The client is logging in, or waits for the reply to something that is no exchange, such as a prepare. */
+  readonly isBusy: boolean;
+  readonly isClosed: boolean;
+  /** Closes both sides. Whatever is held is dropped. */
+  close(): void;
+}
+
+/** The smallest part of a client's traffic that executes statements and that the server answers by itself. */
+export interface Exchange {
+  readonly connection: ProxiedConnection;
+  /** At least one. Several for a batch with one `Sync`, or a pipelined `MULTI` … `EXEC`. */
+  readonly statements: readonly Statement[];
+  /** All earlier exchanges of its connection have been delivered. */
+  readonly isNext: boolean;
+  /** Set once the server's reply is complete. */
+  readonly reply: Reply | undefined;
+  /** Lets it reach the server, after all earlier traffic of its connection. Idempotent. */
+  send(): void;
+  /** Lets the reply reach the client, after all earlier replies. May be called before there is one. Idempotent. */
+  deliver(): void;
+}
+
+export interface ProxyListener {
+  /** The exchange is held until `send`, and its reply until `deliver`. Both may be called from here. */
+  onExchange(exchange: Exchange): void;
+  /** Called before the last bytes of the reply are delivered. */
+  onReply(exchange: Exchange): void;
+  /** A connection has opened or closed, or its `isBusy` has changed. */
+  onChange(connection: ProxiedConnection): void;
+  /** The connection cannot be decoded, as with TLS or compression. Its traffic passes unchanged from now on. */
+  onUnreadable(connection: ProxiedConnection, why: string): void;
+}

@@ -1,0 +1,41 @@
+import type { RowChange } from '../../../checkers/races/outcome.ts';
+import type { ProxiedConnection, Statement } from '../statements/exchange.ts';
+
+/** The tables or Redis keys that a statement may touch. It errs towards too many. `*` stands for all. */
+export interface Access {
+  /**
+   * - `none`: it neither touches data nor waits for a lock, as `SET`, `BEGIN`, `SELECT 1`, `PING` or a catalog query;
+   * - `end`: `COMMIT`, `ROLLBACK`, or a rollback to a savepoint;
+   * - `read`: it only reads, without asking for a lock;
+   * - `lock`: it only reads or locks, as `SELECT … FOR UPDATE` or an advisory lock. What it locks is in `writes`.
+   */
+  readonly kind: 'none' | 'end' | 'read' | 'lock' | 'write';
+  /** Named as in `RowChange.table`, or as in the field `key` of a Redis row. */
+  readonly reads: readonly string[];
+  readonly writes: readonly string[];
+}
+
+/**
+ * A database whose changes can be listed and undone, at a cost that does not depend on its size. The application stays
+ * connected. Calls must not overlap. Each rejects after a timeout, and the next call then works again.
+ */
+export interface TrackedDatabase {
+  /** The columns by table. Empty for Redis. */
+  readonly tables: ReadonlyMap<string, readonly string[]>;
+  accessOf(statement: Statement): Access;
+  /** Those of the connections whose statement is waiting for a lock or in a blocking pop right now. */
+  blocked(connections: readonly ProxiedConnection[]): Promise<ProxiedConnection[]>;
+  /** The net committed changes since the checkpoint, or else since the tracking began. */
+  changes(): Promise<RowChange[]>;
+  checkpoint(): Promise<void>;
+  /** Undoes `changes`. Sequences keep their values, so generated ids differ between executions. Ends blocking pops. */
+  restore(): Promise<void>;
+  /** Undoes everything since the tracking began, also in sequences, and drops the checkpoint. */
+  reset(): Promise<void>;
+  /**
+   * Moves each sequence to a range of its own, so that the ids of two tables are never equal by chance. Each `round`
+   * starts elsewhere in the ranges. Redis has no sequences, so there it raises the keys in `counters`.
+   */
+  spreadIds(round: number, counters?: readonly string[]): Promise<void>;
+  close(): Promise<void>;
+}
