@@ -33,6 +33,8 @@ export interface Outcome {
   /** By request. Null for one that was not sent. */
   readonly responses: readonly (RaceResponse | null)[];
   readonly changes: readonly RowChange[];
+  /** Generated ids that are in no `generated` column, such as those from a counter in Redis. */
+  readonly ids?: readonly string[];
   /** On the wall clock, to recognize generated times. */
   readonly startMs: number;
   readonly endMs: number;
@@ -43,6 +45,6 @@ export interface Outcome {
 /** The outcome of some or all requests, one after another. */
 export interface SerialOutcome extends Outcome {
   readonly order: readonly number[];
-  /** Background work has run since. */
-  readonly isSettled?: boolean;
+  /** Background work has run since, with or without a restart of the application. */
+  readonly settledBy?: 'restart' | 'wait';
 }

@@ -8,10 +8,28 @@ import type { Database, MockCall } from './role-state.ts';
 export interface Application {
   readonly requests: readonly DeclaredRequest[];
   readonly invariants: readonly Invariant[];
+  readonly redactor: Redactor;
   /** Builds the request that an operation will send, and returns it as the history shows it. Never rejects. */
   prepare(operation: Operation): Promise<Json>;
   /** Describes a request that has never succeeded, and whose many responses suggest a mistake, such as 404. */
   misconfiguredRequest(): string | undefined;
+}
+
+/** Hides credentials, and shortens long values. */
+export interface Redactor {
+  text(text: string): string;
+  /** Also learns the credentials in it, to hide them wherever they appear later. */
+  value(value: unknown): Json;
+  /** One line. */
+  excerpt(body: unknown): string;
+  statement(statement: ShownStatement): ShownStatement;
+}
+
+export interface ShownStatement {
+  readonly text: string;
+  readonly parameters: readonly Json[];
+  /** A summary of the reply. */
+  readonly result?: string | undefined;
 }
 
 export interface DeclaredRequest {
@@ -59,6 +77,8 @@ export interface Observation {
   readonly count: number;
   /** It is based on one read. Otherwise, a request between two reads may be the reason why it does not hold. */
   readonly isAtomic: boolean;
+  /** It depends on the responses to the load. */
+  readonly usesResponses?: boolean | undefined;
 }
 
 /** How invariants read the state of a running system. Each function rejects if it gets no answer. */

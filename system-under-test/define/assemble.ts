@@ -37,7 +37,7 @@ export function assemble(
     const globals = { options: setting.options, secrets };
     const { processes, topology } = processesFor(globals);
     const { processes: more, ...clients } = hidingPasswords(clientsFor(setting, globals), definition.roles, secrets);
-    const { operations, setUp, application } = applicationFor(
+    const { operations, setUp, ...application } = applicationFor(
       globals,
       setting.scope,
       (text) => system.redact?.(text) ?? text,
@@ -46,7 +46,7 @@ export function assemble(
       ...{ name, summary, options, bugs: [] },
       ...clients,
       operations: { ...clients.operations, ...operations },
-      ...(application && { application }),
+      ...application,
       ...(setUp && {
         async setUp(context) {
           await clients.setUp?.(context);

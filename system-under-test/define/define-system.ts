@@ -77,7 +77,10 @@ function clientsOf<Client>(definition: SystemDefinition<Client>, setting: Settin
  */
 const definitionFieldOf = (field: Field): Field => {
   const [part, operation] = field;
-  if (part === 'roles' || part === 'requests' || part === 'invariants' || (part === 'setup' && operation !== undefined))
+  if (
+    ['roles', 'requests', 'invariants', 'races'].includes(String(part)) ||
+    (part === 'setup' && operation !== undefined)
+  )
     return field;
   if ((part === 'operations' || part === 'ownOperations') && operation !== undefined) return [part, operation];
   return part === undefined ? [] : [part === 'setup' ? 'setUp' : part];

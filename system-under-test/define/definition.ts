@@ -3,7 +3,7 @@ import type { JobGuarantees } from '../contract/jobs.ts';
 import type { OptionDeclaration } from '../contract/options.ts';
 import type { StartedNode } from '../contract/topology.ts';
 import type { WatchGuarantees } from '../contract/watch.ts';
-import type { InvariantDefinition, RequestDefinition, SetupRequest } from './application/definition.ts';
+import type { InvariantDefinition, RaceDefinition, RequestDefinition, SetupRequest } from './application/definition.ts';
 import type { MockRouteDefinition } from './mock/definition.ts';
 import type { DefinedOperations, OwnOperation } from './operations.ts';
 
@@ -207,9 +207,10 @@ export interface ExternalNodes {
 /** The argument of `defineSystem`. One of `start`, `roles`, `compose`, `ssh` and `external` is required. */
 export type SystemDefinition<Client, Role extends string = string> = SystemParts<Client, Role> & Nodes<Client, Role>;
 
-/** A `SystemDefinition` with `requests`, which needs no `connect` and `operations`. */
+/** A `SystemDefinition` with `requests` or `races`, which needs no `connect` and `operations`. */
 export type ApplicationDefinition<Role extends string = string> = Omit<SystemParts<never, Role>, ClientField> &
-  Nodes<never, Role> & { readonly requests: object };
+  Nodes<never, Role> &
+  ({ readonly requests: object } | { readonly races: object });
 
 export type ClientField =
   | 'connect'
@@ -279,11 +280,13 @@ interface SystemParts<Client, Role extends string> {
   readonly operations: DefinedOperations<Client>;
   /** The load of an application, by name. With them, `defineSystem` needs no `connect` and `operations`. */
   readonly requests?: Readonly<Record<string, RequestDefinition>>;
-  /** With `requests`: what must always be true, by name. */
+  /** Concurrent requests for `faultline race`, by name. */
+  readonly races?: Readonly<Record<string, RaceDefinition>>;
+  /** With `requests` or `races`: what must always be true, by name. */
   readonly invariants?: Readonly<Record<string, InvariantDefinition>>;
   /** HTTP requests that are sent once, in order, before the load. */
   readonly setup?: readonly SetupRequest[];
-  /** Headers for `setup`, `requests` and `invariants`. */
+  /** Headers for `setup`, `requests`, `races` and `invariants`. */
   readonly headers?: Readonly<Record<string, string>>;
   /** Operations for your own workloads, by name. The return value is recorded in the history. */
   readonly ownOperations?: Readonly<Record<string, OwnOperation<Client>>>;

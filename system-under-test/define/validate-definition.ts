@@ -58,7 +58,7 @@ const optionalFields = {
   ...{ onlyLeaderServes: true, compose: true, ssh: true, external: true, nodes: true, ports: true },
   ...{ readyWithinMs: true, isolation: true, jobs: true, watch: true, close: true, status: true, setUp: true },
   ...{ ownOperations: true, options: true, probe: true },
-  ...{ headers: true, setup: true, requests: true, invariants: true },
+  ...{ headers: true, setup: true, requests: true, invariants: true, races: true },
 } satisfies Record<Exclude<keyof SystemDefinition<unknown>, keyof typeof fields>, boolean>;
 
 export const hasOwnClient = <Client>({
@@ -80,7 +80,11 @@ export function validDefinition<Client>(definition: SystemDefinition<Client>, so
     if (field === 'start' && given?.start === undefined && withoutStart.some((other) => given?.[other] !== undefined))
       continue;
     // An application needs no client of its own.
-    if ((field === 'connect' || field === 'operations') && given?.requests !== undefined && !hasOwnClient(definition))
+    if (
+      (field === 'connect' || field === 'operations') &&
+      (given?.requests ?? given?.races) !== undefined &&
+      !hasOwnClient(definition)
+    )
       continue;
     if (typeof given?.[field] !== kinds[field] || given[field] === null)
       throw new TypeError(`${system}: '${field}' must be ${fields[field]}`);

@@ -1,4 +1,4 @@
-/** Builds the parts of a `System` from `setup`, `requests` and `invariants`. */
+/** Builds the parts of a `System` from `setup`, `requests`, `invariants` and `races`. */
 import type { RequestChoice } from '../../contract/application.ts';
 import { fieldsIn } from '../../contract/json.ts';
 import { type Operation, operationName, type Perform } from '../../contract/operation.ts';
@@ -7,6 +7,7 @@ import type { Compiler } from '../compiler.ts';
 import type { ValidApplication } from './fields.ts';
 import { HttpSession } from './http-session.ts';
 import { compileInvariant, type ReadableRoles } from './invariants.ts';
+import { compileRace } from './races.ts';
 import { Redaction } from './redaction.ts';
 import type { RunScope } from './request-template.ts';
 import { type CompiledRequest, compileLoadRequest, LoadRequest } from './requests.ts';
@@ -15,7 +16,7 @@ import { compileSetup } from './setup.ts';
 
 type Roles = Readonly<Record<string, { readonly service?: string | undefined; readonly mock?: object | undefined }>>;
 
-type ApplicationParts = Pick<System, 'operations' | 'application' | 'setUp'>;
+type ApplicationParts = Pick<System, 'operations' | 'application' | 'races' | 'setUp'>;
 
 const reservedNames = 'options secrets cookies client rows status headers body calls responses unknown'.split(' ');
 
@@ -24,10 +25,11 @@ export function compileApplication(
   definition: ValidApplication & { readonly roles?: Roles | undefined },
   compiler: Compiler,
 ): (globals: RunScope['globals'], prefix: string, redact: (text: string) => string) => ApplicationParts {
-  const { setup, requests = {}, invariants = {}, headers, roles = {} } = definition;
+  const { setup, requests = {}, invariants = {}, races, headers, roles = {} } = definition;
   const names = { setup: setup.flatMap(({ name }) => name ?? []), requests: Object.keys(requests), headers };
   requireDistinctNames(definition, compiler);
-  if (names.requests.length === 0 && (definition.requests ?? definition.invariants) !== undefined)
+  for (const [name, race] of Object.entries(races ?? {})) requireDistinctNames(race, compiler, ['races', name]);
+  if (names.requests.length === 0 && (definition.requests ?? (races ? undefined : definition.invariants)) !== undefined)
     throw compiler.error(
       [definition.requests ? 'requests' : 'invariants'],
       "expected at least one entry in 'requests'",
@@ -41,12 +43,15 @@ export function compileApplication(
     compileInvariant(compiler, name, given, names, readableRoles(roles)),
   );
   const keepsResponses = compiledInvariants.some(({ mayReadResponses }) => mayReadResponses);
+  const shared = { definition, names, setUp, invariants: compiledInvariants };
+  const compiledRaces = Object.entries(races ?? {}).map(([name, given]) => compileRace(compiler, name, given, shared));
 
   return (globals, prefix, redact) => {
-    const scope: RunScope = {
+    const newScope = (): RunScope => ({
       ...{ globals, prefix, session: new HttpSession(), redaction: new Redaction(redact) },
       responses: new Responses(names.requests, keepsResponses),
-    };
+    });
+    const scope = newScope();
     const load = new Map(compiledRequests.map((request) => [request.name, new LoadRequest(request, scope)]));
     const operations = Array.from(load, ([f, request]): [string, Perform] => [
       operationName({ f, object: 'request' }),
@@ -54,11 +59,13 @@ export function compileApplication(
     ]);
     return {
       operations: Object.fromEntries(operations),
-      ...(setup.length > 0 && { setUp: (context) => setUp(scope, context) }),
+      ...(setup.length > 0 && { setUp: ({ http }) => setUp(scope, http) }),
+      ...(races && { races: compiledRaces.map((inRun) => inRun(newScope)) }),
       ...(load.size > 0 && {
         application: {
           requests: compiledRequests,
           invariants: compiledInvariants.map(({ inRun }) => inRun(scope)),
+          redactor: scope.redaction,
           prepare: (operation) => load.get(operation.f)?.prepare(choiceOf(operation)) ?? Promise.resolve({}),
           misconfiguredRequest: () => Array.from(load.values(), ({ mistake }) => mistake).find(Boolean),
         },
@@ -80,10 +87,14 @@ function readableRoles(roles: Roles): ReadableRoles {
   };
 }
 
-function requireDistinctNames({ setup, requests = {} }: ValidApplication, compiler: Compiler): void {
+function requireDistinctNames(
+  { setup, requests = {} }: Pick<ValidApplication, 'setup' | 'requests'>,
+  compiler: Compiler,
+  parent: readonly string[] = [],
+): void {
   const seen = new Set<string>();
   const named = [
-    ...setup.flatMap(({ name }, at) => (name === undefined ? [] : [{ name, field: ['setup', at, 'name'] }])),
+    ...setup.flatMap(({ name }, at) => (name === undefined ? [] : [{ name, field: [...parent, 'setup', at, 'name'] }])),
     ...Object.keys(requests).map((name) => ({ name, field: ['requests', name] })),
   ];
   for (const { name, field } of named) {

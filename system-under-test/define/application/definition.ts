@@ -1,4 +1,4 @@
-/** The public types of `setup`, `requests` and `invariants`. */
+/** The public types of `setup`, `requests`, `invariants` and `races`. */
 import type { MockCall } from '../../contract/role-state.ts';
 
 type Awaitable<T> = T | PromiseLike<T>;
@@ -89,6 +89,29 @@ export type SetupRequest = TemplatedRequest & {
   /** The name of its response in templates. */
   readonly name?: string;
 };
+
+interface RaceSettings extends Omit<RequestSettings, 'weight'> {
+  /** Its name in reports. Default: its client, or its number. */
+  readonly name?: string;
+  /** The node that receives it, from 1. Default: the nodes in turn. */
+  readonly instance?: number;
+}
+
+/** Requests that `faultline race` runs against each other. */
+export interface RaceDefinition {
+  /** Sent in order, after the system's `setup`. */
+  readonly setup?: readonly SetupRequest[];
+  /** Two or three requests, or one to test with faults. A function counts as one request, however many it sends. */
+  readonly concurrent: readonly (SendRequest | (RaceSettings & (TemplatedRequest | { readonly send: SendRequest })))[];
+  /** What is not compared: `TABLE`, `TABLE.COLUMN`, `response.FIELD` or a Redis key. `*` matches any text. */
+  readonly ignore?: readonly string[];
+  /** The titles of known findings, as in `'lost update in accounts.balance'`. They do not fail the race. */
+  readonly accept?: readonly string[];
+  /** How long recovery may take after a fault. Default: `'2s'`. */
+  readonly within?: string;
+  /** Restarts the application before every execution. Default: only if serial executions differ. */
+  readonly restart?: boolean;
+}
 
 /** The argument of an invariant that is a function. */
 export interface InvariantTools {

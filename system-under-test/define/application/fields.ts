@@ -1,4 +1,4 @@
-/** The schemas of `setup`, `requests` and `invariants`. */
+/** The schemas of `setup`, `requests`, `invariants` and `races`. */
 import { z } from 'zod';
 import { duration, expression, requestFields, template, templates } from '../common-fields.ts';
 import { fields } from '../source.ts';
@@ -104,6 +104,32 @@ const orFunction = <Plain extends z.ZodType, Code extends z.ZodType>(plain: Plai
     return parsed.data as z.output<Plain>;
   });
 
+const raceSettings = {
+  name: name.optional().describe('its name in reports; default: its client, or its number'),
+  instance: z.int().min(1).optional().describe('the node that receives it, from 1; default: the nodes in turn'),
+  retries: settings.retries.describe('how often it is repeated if a fault leaves its outcome unknown'),
+  answers: settings.answers,
+};
+
+const racingRequest = fields({ ...httpFields, variables, ...raceSettings }).refine(hasOneBody, oneBody);
+const racingFunction = fields({ send, client, ...raceSettings });
+const raceSize = 'expected two or three requests, or one to test with faults';
+
+const raceOf = <Request extends z.ZodType>(request: Request) =>
+  fields({
+    setup: z.array(setupRequest).default([]).describe("sent in order, after the system's setup"),
+    concurrent: z.array(request).min(1, raceSize).max(3, raceSize).describe('the requests that race'),
+    ignore: z
+      .array(z.string().min(1))
+      .default([])
+      .describe('not compared: TABLE, TABLE.COLUMN, response.FIELD or a Redis key; * matches any text'),
+    accept: z.array(z.string().min(1)).default([]).describe('the titles of known findings, which then do not fail'),
+    within: duration.optional().describe('how long recovery may take after a fault; default: 2s'),
+    restart: z.boolean().default(false).describe('restart the application before every execution'),
+  });
+
+const raceWithFunctions = raceOf(orFunction(racingRequest, racingFunction, 'send'));
+
 export const applicationFields = {
   headers: templates.default({}).describe('sent with every request'),
   setup: z
@@ -112,15 +138,18 @@ export const applicationFields = {
     .describe('sent once to the leader, in order, before clients start; status 409 means that it was done already'),
   requests: z.record(name, templatedRequest).optional().describe('the load of an application, by name'),
   invariants: z.record(z.string().min(1), declaredInvariant).optional().describe('what must always be true, by name'),
+  races: z.record(name, raceOf(racingRequest)).optional().describe('concurrent requests for faultline race, by name'),
 };
 
 export const applicationFieldsWithFunctions = {
   ...applicationFields,
   requests: z.record(name, orFunction(templatedRequest, functionRequest, 'send')).optional(),
   invariants: z.record(z.string().min(1), orFunction(declaredInvariant, functionInvariant, 'check')).optional(),
+  races: z.record(name, raceWithFunctions).optional(),
 };
 
 export type ValidApplication = z.output<z.ZodObject<typeof applicationFieldsWithFunctions>>;
+export type ValidRace = z.output<typeof raceWithFunctions>;
 export type ValidRequest = z.output<typeof templatedRequest | typeof functionRequest>;
 export type ValidInvariant = z.output<typeof declaredInvariant | typeof functionInvariant>;
 export type DeclaredInvariant = z.output<typeof declaredInvariant>;

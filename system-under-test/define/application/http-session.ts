@@ -23,6 +23,12 @@ export class HttpSession {
     return { ...responseVariables(response), request };
   }
 
+  copy(): HttpSession {
+    const copy = new HttpSession();
+    for (const [client, jar] of this.#jars) copy.#jars.set(client, jar.cloneSync()!);
+    return copy;
+  }
+
   /** By name. */
   cookiesOf(client: string | undefined): Readonly<Record<string, string>> {
     const jar = client === undefined ? undefined : this.#jars.get(client);

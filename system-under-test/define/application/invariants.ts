@@ -24,7 +24,7 @@ type Evaluate = (
   scope: RunScope,
   readers: StateReaders,
   isLast: boolean,
-) => Promise<Judgement & Pick<Observation, 'isAtomic'>>;
+) => Promise<Judgement & Pick<Observation, 'isAtomic' | 'usesResponses'>>;
 
 export interface CompiledInvariant {
   readonly mayReadResponses: boolean;
@@ -55,11 +55,11 @@ export function compileInvariant(
       ...(given.within !== undefined && { withinMs: parseDurationMs(given.within)! }),
       async evaluate(readers, isLast) {
         const { redaction } = scope;
-        const { holds, offending, isAtomic } = await evaluate(scope, readers, isLast).catch((error: unknown) => {
+        const { offending, ...judged } = await evaluate(scope, readers, isLast).catch((error: unknown) => {
           throw new Error(redaction.text(error instanceof Error ? error.message : String(error)));
         });
         const rows = offending.slice(0, maxRows).map((row) => redaction.value(row));
-        return { holds, isAtomic, rows, count: offending.length };
+        return { ...judged, rows, count: offending.length };
       },
     }),
   };
@@ -139,7 +139,11 @@ function ofFields(compiler: Compiler, field: Field, given: DeclaredInvariant, na
     const first = await judge(calls);
     // A worker may have called the mock between the two reads, so the later calls must fail too.
     const isFinal = first.holds || isAtomic || mocks.length === 0;
-    return { ...(isFinal ? first : await judge(await readCalls(readers))), isAtomic };
+    return {
+      ...(isFinal ? first : await judge(await readCalls(readers))),
+      isAtomic,
+      ...(mayReadResponses && { usesResponses: true }),
+    };
   };
 
   const line = sql ?? redis?.join(' ') ?? (request && `${request.method} ${request.path}`);
@@ -160,6 +164,7 @@ const ofFunction =
     const { responses, unknown } = scope.responses.snapshot();
     const headers = await fillHeaders(scope.globals);
     let reads = 0;
+    let usesResponses: true | undefined;
     const counted = <Result>(result: Result): Result => {
       reads++;
       return result;
@@ -173,9 +178,11 @@ const ofFunction =
         counted(read(scope, readers, { ...request, headers: { ...headers, ...request.headers } }, 499)),
       calls: async (role) => counted(await readers.calls(roleFor(roles, 'mock', role))),
       get responses() {
+        usesResponses = true;
         return counted(responses);
       },
       get unknown() {
+        usesResponses = true;
         return counted(unknown);
       },
       options: scope.globals.options,
@@ -187,9 +194,9 @@ const ofFunction =
     if (reads === 0)
       throw new Error('the function read nothing; expected it to use sql, redis, http, calls or responses');
     const isAtomic = reads === 1;
-    if (typeof result === 'boolean') return { holds: result, offending: [], isAtomic };
+    if (typeof result === 'boolean') return { holds: result, offending: [], isAtomic, usesResponses };
     if (Array.isArray(result) && !result.some((row) => typeof row === 'boolean'))
-      return { ...noneOf(result), isAtomic };
+      return { ...noneOf(result), isAtomic, usesResponses };
     const found = result === undefined ? 'nothing' : brief(scope.redaction.value(result));
     throw new Error(
       `expected the function to return true, false or a list of offending rows, but it returned ${found}`,

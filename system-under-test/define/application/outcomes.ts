@@ -9,6 +9,8 @@ export interface Outcome {
   readonly kind: 'ok' | 'failed' | 'unknown';
   /** From the rule that matched. */
   readonly reason?: string;
+  /** Only the status decided. */
+  readonly isDefault?: true;
 }
 
 export type Classify = (response: AppResponse, globals: Context) => Promise<Outcome>;
@@ -31,7 +33,8 @@ export function compileRules(compiler: Compiler, field: Field, answers: ValidReq
         kind: 'unknown',
         reason: "an HTML page, so the path may be wrong; if it is right, add a rule to 'answers'",
       };
-    return { kind: status >= 200 && status < 300 ? 'ok' : status >= 400 && status < 500 ? 'failed' : 'unknown' };
+    const kind = status >= 200 && status < 300 ? 'ok' : status >= 400 && status < 500 ? 'failed' : 'unknown';
+    return { kind, isDefault: true };
   };
 }
 

@@ -1,10 +1,15 @@
 /** What the history shows of requests, responses and rows. */
+import type { Redactor, ShownStatement } from '../../contract/application.ts';
 import type { Json } from '../../contract/json.ts';
 
 /** Credentials that the application issues, or that the file states in plain text, are known only by their names. */
 const secretName = 'password|passwd|secret|token|authorization|cookie|api[-_]?key|session[-_]?(?:id|key)|jwt';
 const secretField = new RegExp(secretName, 'i');
 const secretParameter = new RegExp(`((?:^|[?&])[\\w.%-]{0,40}(?:${secretName})[\\w.%-]{0,40}=)[^&\\s]+`, 'gi');
+
+const secretColumn = new RegExp(`((?:${secretName})\\w{0,40}=)[^,]+`, 'gi');
+const sqlLiteral = /'((?:[^'\\]|''|\\.)*)'/g;
+const maxParameters = 20;
 
 /** The parts of a credential that are recognized when they appear under another name. */
 const longWord = /[\w.~-]{12,}/g;
@@ -15,9 +20,9 @@ const maxLength = 2000;
 export const isHtmlPage = (body: unknown): body is string =>
   typeof body === 'string' && /^\s*<(!doctype html|html)/i.test(body);
 
-export class Redaction {
+export class Redaction implements Redactor {
   readonly #redact: (text: string) => string;
-  /** Oldest first. */
+  /** Oldest first. Short credentials are in it whole, and are recognized only as the values of a statement. */
   readonly #knownWords = new Set<string>();
 
   /** `redact` removes the declared secrets. */
@@ -44,6 +49,24 @@ export class Redaction {
     return json.length <= max ? value : `${(typeof value === 'string' ? value : json).slice(0, max)}…`;
   }
 
+  /** The values of a statement have no names. If it mentions a credential, each long one may be that credential. */
+  statement({ text, parameters, result }: ShownStatement): ShownStatement {
+    const mentionsSecret = secretField.test(`${text} ${String(parameters[0])}`);
+    const isSecret = (value: Json): boolean =>
+      typeof value === 'string' && (this.#knownWords.has(value) || (mentionsSecret && /\S{20}/.test(value)));
+    const hidden = text
+      .slice(0, 10 * maxLength)
+      .replaceAll(sqlLiteral, (all, value) => (isSecret(value) ? "'***'" : all));
+    const values = parameters
+      .slice(0, maxParameters)
+      .map((value) => (isSecret(value) ? '***' : this.value(value, 200)));
+    return {
+      text: this.value(hidden.replaceAll(/\s+/g, ' ').trim()) as string,
+      parameters: parameters.length > maxParameters ? [...values, '…'] : values,
+      ...(result !== undefined && { result: this.text(result.replaceAll(secretColumn, '$1***')) }),
+    };
+  }
+
   /** Hides the credentials in this response wherever they appear later. */
   learnFrom(body: unknown): void {
     this.value(body);
@@ -57,7 +80,8 @@ export class Redaction {
   }
 
   #remember(credential: string): void {
-    for (const word of credential.match(longWord) ?? []) this.#knownWords.add(word);
+    for (const word of credential.match(longWord) ?? (credential === '' ? [] : [credential]))
+      this.#knownWords.add(word);
     for (const oldest of this.#knownWords) {
       if (this.#knownWords.size <= maxKnownWords) break;
       this.#knownWords.delete(oldest);

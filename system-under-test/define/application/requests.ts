@@ -3,12 +3,14 @@ import type { DeclaredRequest, RequestChoice } from '../../contract/application.
 import type { Json } from '../../contract/json.ts';
 import { didNotHappen, type ErrorDetails, NoResponse, OperationError, type Seen } from '../../contract/operation.ts';
 import type { Compiler, Program } from '../compiler.ts';
+import type { Field } from '../source.ts';
 import { userCall } from '../uncaught-errors.ts';
 import type { AppRequest, AppResponse, RequestTools } from './definition.ts';
 import type { ValidRequest } from './fields.ts';
 import type { Http } from './http-session.ts';
 import { type Classify, compileRules, FailureStreak } from './outcomes.ts';
 import { randomValues } from './random-values.ts';
+import type { Redaction } from './redaction.ts';
 import {
   type BuiltRequest,
   baseContext,
@@ -19,7 +21,7 @@ import {
 } from './request-template.ts';
 
 /** One attempt. `sent` and `exchanges` grow while it runs. */
-interface Attempt {
+export interface Attempt {
   sent?: BuiltRequest;
   readonly exchanges: AppResponse[];
 }
@@ -44,8 +46,8 @@ export function compileLoadRequest(
   name: string,
   given: ValidRequest,
   names: Names,
+  field: Field = ['requests', name],
 ): CompiledRequest {
-  const field = ['requests', name];
   const { weight, retries, answers } = given;
   const common = {
     name,
@@ -159,8 +161,7 @@ export class LoadRequest {
       responses.addSuccess(name, choice.seed, response);
       return { result: this.#resultOf(response, attempt) };
     } catch (error) {
-      const text = error instanceof Error ? error.message : String(error);
-      const message = (error instanceof NoResponse && plainErrors[text]) || redaction.text(text);
+      const message = errorText(error, redaction);
       const isDefinite = (error as ErrorDetails | undefined)?.didNotHappen === true;
       if (!isDefinite && attempt.sent !== undefined) responses.addUnknown(name, choice.seed, attempt.sent);
       mayBeRetried = (choice.retry ?? 0) < retries && !(error instanceof Refusal);
@@ -198,6 +199,11 @@ export class LoadRequest {
       })),
     };
   }
+}
+
+export function errorText(error: unknown, redaction: Redaction): string {
+  const text = error instanceof Error ? error.message : String(error);
+  return (error instanceof NoResponse && plainErrors[text]) || redaction.text(text);
 }
 
 const plainErrors: Readonly<Partial<Record<string, string>>> = {

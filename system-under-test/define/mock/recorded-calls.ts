@@ -5,6 +5,11 @@ import type { Role } from '../../contract/topology.ts';
 /** Takes `run` and `from`, the number of calls that the reader has of that run. */
 export const callsPath = '/__faultline/calls';
 
+/** Takes `keep`: forgets the later calls with their idempotency keys and webhooks, and holds new webhooks back. */
+export const rewindPath = '/__faultline/rewind';
+/** Sends the webhooks that were held back, and holds no more. */
+export const resumePath = '/__faultline/resume';
+
 export interface CallsPage {
   readonly run: string;
   /** The index of the first call: 0 if the reader's calls are from another run. */

@@ -8,7 +8,7 @@ import type { MockCall } from '../../contract/role-state.ts';
 import { Compiler, type Context } from '../compiler.ts';
 import { parseBody, parseForm } from './bodies.ts';
 import { type CallEntry, type Journal, openJournal } from './journal.ts';
-import { type CallsPage, callsPath } from './recorded-calls.ts';
+import { type CallsPage, callsPath, resumePath, rewindPath } from './recorded-calls.ts';
 import { type CompiledRoute, compileRoutes, type MockRoutes, matchRoute } from './routes.ts';
 import { Webhooks } from './webhooks.ts';
 
@@ -54,6 +54,9 @@ class Mock {
   readonly #firstCalls = new Map<string, MockCall>();
   /** Templates are asynchronous, so calls are queued to keep their numbers and keys unique. */
   #queue: Promise<unknown> = Promise.resolve();
+  /** Counts forgotten calls too, so that the ids in responses are never reused. */
+  #lastNumber = 0;
+  #rewinds = 0;
 
   constructor(config: MockConfig, log: (line: string) => void) {
     this.#config = config;
@@ -76,6 +79,9 @@ class Mock {
   async handle({ method = '', url = '', headers: given }: IncomingMessage, text: string): Promise<Reply> {
     const [, path = '', query = ''] = /^([^?]*)\??(.*)$/s.exec(url)!;
     if (path === callsPath) return { status: 200, body: this.#page(new URLSearchParams(query)) };
+    if (path === rewindPath) this.#rewind(Number(new URLSearchParams(query).get('keep')));
+    if (path === resumePath) this.webhooks.resume();
+    if (path === rewindPath || path === resumePath) return { status: 200, body: {} };
     const match = matchRoute(this.#routes, method, path);
     if (match === undefined) {
       const request = `${method} ${path}`;
@@ -103,7 +109,7 @@ class Mock {
       this.#log(`${request.method} ${request.path}: a repeated idempotency key`);
       return { status, body: first.response };
     }
-    const context = { ...this.#config.globals, ...request, query, call: this.#calls.length + 1 };
+    const context = { ...this.#config.globals, ...request, query, call: this.#lastNumber + 1 };
     let entry: CallEntry;
     try {
       const response = (await route.body(context)) ?? null;
@@ -127,7 +133,16 @@ class Mock {
   /** Returns the number of the call. */
   #remember({ call, idempotencyKey }: CallEntry): number {
     if (idempotencyKey !== undefined) this.#firstCalls.set(keyOf(call.route, idempotencyKey), call);
-    return this.#calls.push(call);
+    this.#calls.push(call);
+    return ++this.#lastNumber;
+  }
+
+  /** Only races do this. They never restart a mock, so the journal stays as it is. */
+  #rewind(keep: number): void {
+    const forgotten = new Set(this.#calls.splice(keep));
+    for (const [key, call] of this.#firstCalls) if (forgotten.has(call)) this.#firstCalls.delete(key);
+    this.#rewinds++;
+    this.webhooks.hold(this.#lastNumber);
   }
 
   #refuse(status: number, error: string): Reply {
@@ -136,7 +151,7 @@ class Mock {
   }
 
   #page(query: URLSearchParams): CallsPage {
-    const { run } = this.#config;
+    const run = this.#rewinds === 0 ? this.#config.run : `${this.#config.run} ${this.#rewinds}`;
     const from = query.get('run') === run ? Number(query.get('from')) : 0;
     let to = from;
     for (let length = 0; to < this.#calls.length && length < maxPageLength; to++)

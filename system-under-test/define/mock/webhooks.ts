@@ -23,6 +23,8 @@ export class Webhooks {
   readonly #due = new Set<Delivery>();
   #inFlight = 0;
   #isStopped = false;
+  #isHeld = false;
+  #lastDropped = 0;
 
   /** `addresses` has the `host:port` of each node, by role. */
   constructor(addresses: Readonly<Record<string, readonly string[]>>, journal: Journal, log: (line: string) => void) {
@@ -39,14 +41,27 @@ export class Webhooks {
     this.#isStopped = true;
   }
 
+  /** Drops the webhooks of the calls up to `lastDropped`, and keeps later ones until `resume`. */
+  hold(lastDropped: number): void {
+    this.#isHeld = true;
+    this.#lastDropped = lastDropped;
+    this.#due.clear();
+  }
+
+  resume(): void {
+    this.#isHeld = false;
+    this.#sendDue();
+  }
+
   #enqueue(delivery: Delivery): void {
+    if (delivery.number <= this.#lastDropped) return;
     this.#due.add(delivery);
     this.#sendDue();
   }
 
   #sendDue(): void {
     for (const delivery of this.#due) {
-      if (this.#isStopped || this.#inFlight >= maxInFlight) return;
+      if (this.#isStopped || this.#isHeld || this.#inFlight >= maxInFlight) return;
       this.#due.delete(delivery);
       this.#inFlight++;
       void this.#attempt(delivery).then(() => {

@@ -107,6 +107,7 @@ const httpOnlyFields = [
   'status',
   'setup',
   'requests',
+  'races',
   'members',
   'clock',
   'tls',

@@ -1,0 +1,92 @@
+/** Names the kind of a race. The name is a guess from the outcome, and never affects the verdict. */
+import type { Item } from './items.ts';
+import type { Outcome } from './outcome.ts';
+import type { Mismatch } from './specification.ts';
+
+export const anomalies = {
+  'lost update': {
+    meaning: 'A request wrote a value that it had computed from an outdated read.',
+    remedies: [
+      'compute the value in one statement, as in SET n = n + 1, or INCRBY in Redis',
+      'read the row with SELECT … FOR UPDATE, in the transaction that writes it',
+      'write only if a version is unchanged (WATCH in Redis), and retry otherwise',
+    ],
+  },
+  'check-then-act': {
+    meaning: 'A request checked a condition, and another request changed it before the first one acted.',
+    remedies: [
+      'let a unique constraint refuse the duplicate, or SET … NX in Redis',
+      'make the check part of the write, as in UPDATE … WHERE seats > 0, or a script in Redis',
+      'lock a row that both requests need with SELECT … FOR UPDATE, before the check',
+    ],
+  },
+  'write skew': {
+    meaning: 'Each request changed a row that the other one had read.',
+    remedies: [
+      'lock all rows that the decision depends on with SELECT … FOR UPDATE',
+      'use SERIALIZABLE, and retry after a serialization failure',
+    ],
+  },
+  'mixed writes': {
+    meaning: 'Some values are from one request, and some from another.',
+    remedies: ['put the writes in one transaction, or in MULTI … EXEC'],
+  },
+  'inconsistent read': {
+    meaning: 'The data is as after a serial order, but a response is not.',
+    remedies: [
+      'put the writes in one transaction, and read in one statement or at REPEATABLE READ',
+      'respond with what the write returns (RETURNING) instead of reading it again',
+    ],
+  },
+  'stale cache': {
+    meaning: 'The rows are as after a serial order, but the keys in Redis are not.',
+    remedies: ["write the key while holding the row's lock, or put the row's version in the key"],
+  },
+  'partial write': {
+    meaning: 'A request stopped halfway, or its response contradicts what it left.',
+    remedies: [
+      'put the writes in one transaction, and respond after the commit',
+      'record outside calls in an outbox table in that transaction, and let a worker make them',
+    ],
+  },
+  'duplicate effect': {
+    meaning: 'Work was repeated although its first attempt had taken effect.',
+    remedies: [
+      'store an idempotency key under a unique constraint, in the transaction of the effect',
+      'pass the same idempotency key to outside APIs in every attempt',
+    ],
+  },
+  'broken invariant': { meaning: 'An invariant of the system does not hold after this order.', remedies: [] },
+  crash: { meaning: 'A process of the application exited in this order.', remedies: [] },
+} as const;
+
+export type Anomaly = keyof typeof anomalies;
+
+/** What the statements of an execution show. */
+export interface Conduct {
+  /** The requests that read data. */
+  readonly readers: readonly number[];
+  /** A request sent the write that a fault had hit, or an earlier one, again. */
+  readonly hasRepeatedWrite: boolean;
+}
+
+export function anomalyOf(outcome: Outcome, { serial, difference }: Mismatch, conduct: Conduct): Anomaly {
+  const { responses, changes, faulted } = outcome;
+  if (faulted !== undefined)
+    return conduct.hasRepeatedWrite && responses[faulted]?.kind === 'ok' && changes.length >= serial.changes.length
+      ? 'duplicate effect'
+      : 'partial write';
+  const isRow = ({ owner }: Item): boolean => typeof owner === 'string';
+  const [found, expected] = [difference.found.filter(isRow), difference.expected.filter(isRow)];
+  const rows = [...found, ...expected];
+  const hasExtraWinner = responses.some((one, at) => one?.kind === 'ok' && one.status !== serial.responses[at]?.status);
+  const updates = ({ changes }: Outcome): number => changes.filter(({ before }) => before !== undefined).length;
+  const inserts = (items: readonly Item[]): number => items.filter(({ isNew }) => isNew).length;
+  if (hasExtraWinner)
+    return updates(outcome) > updates(serial) && inserts(found) === 0 ? 'write skew' : 'check-then-act';
+  if (rows.length === 0) return 'inconsistent read';
+  if (responses.some((one) => one !== null && one.kind !== 'ok')) return 'partial write';
+  if (rows.every(({ isKey }) => isKey) && changes.some(({ table, before }) => table && before)) return 'stale cache';
+  if (inserts(found) > inserts(expected)) return 'check-then-act';
+  return conduct.readers.length === 0 ? 'mixed writes' : 'lost update';
+}

@@ -1,0 +1,179 @@
+/**
+ * Compares two outcomes up to a consistent renaming of generated values. That is graph isomorphism, which colour
+ * refinement decides here. It never separates equal outcomes, and confuses only regular structures, such as one cycle of
+ * six otherwise equal rows and two cycles of three.
+ */
+import type { GeneratedValues } from './generated.ts';
+import { type Ignored, type Item, itemOfResponse, itemOfRow, type Part, partsOf } from './items.ts';
+import type { Fields, Outcome, RowChange } from './outcome.ts';
+import { Tokenizer } from './tokens.ts';
+
+export interface Difference {
+  /** Only in the first outcome. */
+  readonly found: readonly Item[];
+  /** Only in the second. */
+  readonly expected: readonly Item[];
+  /** The values are the same, but refer to each other differently. */
+  readonly isInReferences: boolean;
+  /** The columns that differ, or the tables if their numbers of rows do. Without responses. */
+  readonly places: readonly string[];
+}
+
+export interface Comparison {
+  readonly generated: GeneratedValues;
+  readonly ignored: Ignored;
+  /** The requests whose responses are compared. */
+  readonly requests: readonly number[];
+  readonly withoutQueueOrder?: boolean;
+  /** Leaves out Redis keys with an expiry: those that the first outcome lacks, or all. */
+  readonly withoutExpiring?: 'missing' | 'all';
+}
+
+interface Fact {
+  readonly item: Item;
+  /** By path: the value, without generated words and times. */
+  readonly cells: ReadonlyMap<string, string>;
+  readonly variables: readonly (string | Part)[];
+  readonly times: readonly number[];
+  colour: string;
+}
+
+type Sides = readonly [readonly Fact[], readonly Fact[]];
+
+/** Times may be rounded to seconds. */
+const slackMs = 1000;
+const maxRounds = 20;
+
+export const isExpiring = ({ isKey, value }: Item): boolean => isKey === true && (value as Fields).expires === true;
+
+/** Undefined if they are equal. */
+export function compare(found: Outcome, expected: Outcome, how: Comparison): Difference | undefined {
+  const isSameTime = (a: number, b: number): boolean =>
+    a === b || (a - b >= found.startMs - expected.endMs - slackMs && a - b <= found.endMs - expected.startMs + slackMs);
+  let sides: Sides = [factsOf(found, expected, how), factsOf(expected, found, how)];
+  if (how.withoutExpiring === 'missing') {
+    const missing = new Set(
+      unmatched(sides, isSameTime)[1]
+        .map(({ item }) => item)
+        .filter(isExpiring),
+    );
+    sides = [sides[0], sides[1].filter(({ item }) => !missing.has(item))];
+  }
+  for (let round = 0, colours = 0; round < maxRounds; round++) {
+    const rest = unmatched(sides, isSameTime);
+    if (rest.some(({ length }) => length > 0)) {
+      const [first, second] = rest.map((facts) => [...new Set(facts.map(({ item }) => item))]);
+      return { found: first!, expected: second!, isInReferences: round > 0, places: placesOf(rest) };
+    }
+    const refined = refine(sides);
+    if (refined === colours) break;
+    colours = refined;
+  }
+  return undefined;
+}
+
+/** A row that only the other outcome changed still has its old value in this one. */
+function rowsOf(own: readonly RowChange[], other: readonly RowChange[]): Item[] {
+  const keyOf = ({ role, table, before }: RowChange): string => JSON.stringify([role, table, before]);
+  const changed = Map.groupBy(own, keyOf);
+  const untouched = other.filter((change) => change.before && changed.get(keyOf(change))?.pop() === undefined);
+  return [
+    ...own.flatMap((change) => (change.after ? [itemOfRow(change, change.after)] : [])),
+    ...untouched.map((change) => itemOfRow(change, change.before!)),
+  ];
+}
+
+function factsOf(own: Outcome, other: Outcome, how: Comparison): Fact[] {
+  const { generated, ignored, requests, withoutQueueOrder, withoutExpiring } = how;
+  const tokenizer = new Tokenizer(own);
+  const responses = requests.flatMap((at) => (own.responses[at] ? [itemOfResponse(own.responses[at], at)] : []));
+  const rows = rowsOf(own.changes, other.changes).filter((row) => withoutExpiring !== 'all' || !isExpiring(row));
+  return [...rows, ...responses]
+    .flatMap((item) => partsOf(item, ignored, withoutQueueOrder))
+    .map((part) => {
+      const { item, parent, leaves } = part;
+      const variables: (string | Part)[] = parent === undefined ? [part] : [part, parent];
+      const times: number[] = [];
+      const cells = new Map<string, string>();
+      for (const { path, location, value } of leaves.filter(({ location }) => !generated.durations.has(location))) {
+        if (value === null || typeof value === 'boolean') {
+          cells.set(path, `\0${value}`);
+          continue;
+        }
+        let cell = '';
+        for (const { kind, text, ms } of tokenizer.tokensOf(String(value))) {
+          const isVariable = kind === 'word' && generated.has(location, text);
+          if (isVariable) variables.push(text);
+          if (ms !== undefined) times.push(ms);
+          cell += isVariable || kind === 'time' ? `\0${kind}` : text;
+        }
+        cells.set(path, cell);
+      }
+      const colour = JSON.stringify([item.owner, item.isKey || item.subject, part.path, [...cells]]);
+      return { item, cells, variables, times, colour };
+    });
+}
+
+function unmatched([found, expected]: Sides, isSameTime: (a: number, b: number) => boolean): Sides {
+  const byTime = (a: Fact, b: Fact): number => (a.times[0] ?? 0) - (b.times[0] ?? 0);
+  const open = Map.groupBy(expected.toSorted(byTime), ({ colour }) => colour);
+  const without = (facts: readonly Fact[], isSame: typeof isSameTime): Fact[] =>
+    facts.filter(({ colour, times }) => {
+      const at = open.get(colour)?.findIndex((other) => times.every((ms, at) => isSame(ms, other.times[at]!))) ?? -1;
+      if (at >= 0) open.get(colour)!.splice(at, 1);
+      return at < 0;
+    });
+  const rest = without(without(found.toSorted(byTime), Object.is), isSameTime);
+  return [rest, [...open.values()].flat()];
+}
+
+/** Adds to each fact's colour where else its variables occur. Returns the number of colours. */
+function refine(sides: Sides): number {
+  const [names, colours] = [new Map<string, number>(), new Map<string, number>()];
+  const intern = (known: Map<string, number>, text: string): number =>
+    known.get(text) ?? known.set(text, known.size).size - 1;
+  for (const facts of sides) {
+    const uses = facts.flatMap(({ variables, colour }) =>
+      variables.map((variable, at) => ({ variable, use: `${intern(names, colour)}:${at}` })),
+    );
+    const signatures = new Map<string | Part, number>();
+    for (const [variable, own] of Map.groupBy(uses, ({ variable }) => variable))
+      signatures.set(
+        variable,
+        intern(
+          names,
+          own
+            .map(({ use }) => use)
+            .sort()
+            .join(),
+        ),
+      );
+    for (const fact of facts) {
+      const neighbours = fact.variables.map((one) => `${signatures.get(one)}@${fact.variables.indexOf(one)}`);
+      fact.colour = `#${intern(colours, `${intern(names, fact.colour)} ${neighbours}`)}`;
+    }
+  }
+  return colours.size;
+}
+
+function placesOf(sides: Sides): string[] {
+  const rows = sides.flat().filter(({ item }) => typeof item.owner === 'string');
+  const places = Array.from(
+    Map.groupBy(rows, ({ item }) => item.subject),
+    ([subject, facts]) => {
+      const [first, second] = sides.map((side) => side.filter(({ item }) => item.subject === subject));
+      if (first!.length !== second!.length || facts[0]!.item.isKey) return [subject];
+      const valuesAt = (path: string, side: readonly Fact[]): string =>
+        side
+          .map(({ cells }) => cells.get(path))
+          .sort()
+          .join();
+      const paths = [...new Set(facts.flatMap(({ cells }) => [...cells.keys()]))];
+      const differing = paths.filter((path) => valuesAt(path, first!) !== valuesAt(path, second!));
+      return differing.length === 0
+        ? [subject]
+        : differing.map((path) => subject + (/^\.[^.[]*/.exec(path)?.[0] ?? ''));
+    },
+  );
+  return [...new Set(places.flat())].sort();
+}

@@ -1,0 +1,80 @@
+/** Compiles the field `races`. */
+import { parseDurationMs } from '../../contract/duration.ts';
+import type { Json } from '../../contract/json.ts';
+import type { Race, RaceAnswer } from '../../contract/race.ts';
+import type { Compiler } from '../compiler.ts';
+import type { ValidApplication, ValidRace } from './fields.ts';
+import type { Http } from './http-session.ts';
+import type { CompiledInvariant } from './invariants.ts';
+import type { Names, RunScope } from './request-template.ts';
+import { type Attempt, type CompiledRequest, compileLoadRequest, errorText } from './requests.ts';
+import { compileSetup, type SetUp } from './setup.ts';
+
+export interface SharedParts {
+  readonly definition: ValidApplication;
+  readonly names: Names;
+  readonly setUp: SetUp;
+  readonly invariants: readonly CompiledInvariant[];
+}
+
+/** @throws the source's error */
+export function compileRace(
+  compiler: Compiler,
+  name: string,
+  { setup, concurrent, ignore, accept, within, restart }: ValidRace,
+  shared: SharedParts,
+): (newScope: () => RunScope) => Race {
+  const field = ['races', name];
+  const setUp = compileSetup(compiler, { ...shared.definition, setup }, field, shared.names.setup);
+  const earlier = [...new Set([...shared.names.setup, ...setup.flatMap(({ name }) => name ?? [])])];
+  const names = { ...shared.names, setup: earlier, requests: [] };
+  const labels = concurrent.map(({ name, client }) => name ?? (client?.includes('{{') ? undefined : client));
+  const requests = concurrent.map((given, at) => {
+    const isDistinct = labels[at] !== undefined && labels.filter((label) => label === labels[at]).length === 1;
+    const label = isDistinct ? labels[at]! : `${labels[at] ?? 'request'} ${at + 1}`;
+    const compiled = compileLoadRequest(compiler, label, { ...given, weight: 1 }, names, [...field, 'concurrent', at]);
+    return { ...compiled, instance: given.instance };
+  });
+  return (newScope) => {
+    const { redaction } = newScope();
+    return {
+      ...{ name, requests, ignore, accept, restart, redactor: redaction, withinMs: parseDurationMs(within) },
+      async setUp(http) {
+        const scope = { ...newScope(), redaction };
+        await shared.setUp(scope, http);
+        await setUp(scope, http);
+        // A template without a value is a mistake in the file, and not an outcome.
+        for (const [seed, request] of requests.entries()) await request.prepare(scope, { seed });
+        return {
+          invariants: shared.invariants.map(({ inRun }) => inRun(scope)),
+          begin() {
+            const own = { ...scope, session: scope.session.copy() };
+            return (at, http) => answerTo(requests[at]!, at, own, http);
+          },
+        };
+      },
+    };
+  };
+}
+
+async function answerTo(request: CompiledRequest, seed: number, scope: RunScope, http: Http): Promise<RaceAnswer> {
+  const attempt: Attempt = { exchanges: [] };
+  const { redaction, globals } = scope;
+  function describe(): string {
+    if (attempt.sent === undefined) return 'no request';
+    const { method = 'GET', path, headers, body, form, text } = attempt.sent.request;
+    redaction.learnFrom(headers);
+    return `${method} ${redaction.text(path)} ${redaction.excerpt(body ?? form ?? text)}`.trim();
+  }
+  try {
+    const response = await (await request.prepare(scope, { seed })).send(http, attempt);
+    const { kind, isDefault } = await request.classify(response, globals);
+    const { status, headers, body = null } = response;
+    // A form answers with a redirect. Its target is compared like a body, so it does not matter what it means.
+    if (status < 300 || status >= 400) return { kind, status, body, request: describe() };
+    const location = (headers.location ?? null) as Json;
+    return { kind: isDefault ? 'ok' : kind, status, body: { location }, request: describe() };
+  } catch (error) {
+    return { kind: 'unknown', body: errorText(error, redaction), request: describe() };
+  }
+}
