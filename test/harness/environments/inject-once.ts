@@ -35,11 +35,13 @@ export async function injectOnce(
   return { evidence, healed: await fault.heal(stage, target) };
 }
 
-/** On a busy host a fault may go unobserved once, but rarely three times. */
+/** On a busy host a fault may go unobserved once, but rarely three times. Nothing can be measured during a spike of load. */
 export async function injectUntilProven(name: string, cluster: Cluster): ReturnType<typeof injectOnce> {
   for (let attempt = 1; ; attempt++) {
     const seen = await injectOnce(name, cluster);
-    if (attempt === 3 || (seen.evidence.proven && seen.healed.proven)) return seen;
+    const isHostBusy = seen.evidence.unmeasurable || seen.healed.unmeasurable;
+    if (attempt >= (isHostBusy ? 10 : 3) || (seen.evidence.proven && seen.healed.proven)) return seen;
+    if (isHostBusy) await wait(1000 * attempt);
   }
 }
 
