@@ -49,8 +49,10 @@ import { startInOrder } from '../start-order.ts';
 import { linksOfTopology, peerAddressOf, routesBetween } from '../topology-links.ts';
 import { upgradesOf } from '../upgrades.ts';
 import { LocalClients } from './clients.ts';
+import { CpuActivity } from './cpu-activity.ts';
 import { localDiskDamage } from './disk-damage.ts';
 import { assertFaultsCanReach } from './fault-reachability.ts';
+import { InterceptedRoutes } from './intercepted-routes.ts';
 import { liveDirectoryOf, livePath, markData, removeData } from './live-registry.ts';
 import { acceptsConnections, type LocalNode, NodeProcess, type NodeProcessOptions } from './node-process.ts';
 import { withPackage } from './npm-package.ts';
@@ -103,6 +105,8 @@ export class LocalCluster implements RunningCluster {
   readonly #notify: (line: string) => void;
   readonly #clusterId = `run-${randomUUID()}`;
   readonly #processScanner = new ProcessScanner(this.#clusterId);
+  readonly #cpuActivity = new CpuActivity(this.#processScanner);
+  readonly #intercepted = new InterceptedRoutes();
   readonly #nodes: ReadonlyMap<NodeName, LocalNode>;
   readonly #headers: Readonly<Record<string, string>>;
   readonly #control: NodeControl;
@@ -198,6 +202,7 @@ export class LocalCluster implements RunningCluster {
       },
       join(runDirectory, 'keeper.log'),
     );
+    await this.#intercepted.open(this.#plan, host, (node) => services.get(node) ?? { host, port: portOf(node) });
     this.#clients = new LocalClients({
       plan: this.#plan,
       time: this.#time,
@@ -308,7 +313,12 @@ export class LocalCluster implements RunningCluster {
   }
 
   async usedLinks(): Promise<readonly Link[]> {
-    return (await this.#requireSupervisor().control({ do: 'report' })).used;
+    return [...(await this.#requireSupervisor().control({ do: 'report' })).used, ...this.#intercepted.used];
+  }
+
+  isBusy(name: NodeName): boolean | undefined {
+    const pid = this.#groupLeaders.get(name);
+    return pid === undefined ? undefined : this.#cpuActivity.isBusy({ name, pid });
   }
 
   infrastructureError(): string | undefined {
@@ -333,6 +343,7 @@ export class LocalCluster implements RunningCluster {
     // A start in progress settles soon, since the nodes are halted. Wait for it, so that what it created is stopped
     // too.
     await this.#starting?.catch(() => undefined);
+    this.#intercepted.close();
     this.#assertions.close();
     await Promise.all([this.#clients?.end(), this.#control.close()]);
     await this.#supervisor?.shutDown();
@@ -420,11 +431,7 @@ export class LocalCluster implements RunningCluster {
           ...{ peerPort: 0, ports: {} },
           ...this.#ports.get(name),
           addresses: this.#addresses(),
-          dependencies: dependencyAddresses(
-            system.topology,
-            name,
-            (to) => `${host}:${this.#requireSupervisor().privateGate({ from: name, to }).port}`,
-          ),
+          dependencies: dependencyAddresses(system.topology, name, (to) => this.#privateAddress({ from: name, to })),
           dataDirectory,
           ...(npmPackage === undefined ? {} : { packageFolder: join(npmPackage.home, npmPackage.path) }),
           cluster: this.#clusterId,
@@ -509,6 +516,10 @@ export class LocalCluster implements RunningCluster {
     const gates = (ports: Ports['ports']): Record<string, string> =>
       Object.fromEntries(Object.entries(ports).map(([name, port]) => [name, this.#gateTo(port)]));
     return Object.fromEntries([...this.#ports].map(([node, { ports }]) => [node, gates(ports)]));
+  }
+
+  #privateAddress(link: Link): string {
+    return `${host}:${this.#intercepted.portOf(link) ?? this.#requireSupervisor().privateGate(link).port}`;
   }
 
   #gateTo(port: number): string {

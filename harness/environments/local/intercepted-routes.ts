@@ -1,0 +1,37 @@
+/** Implements `ClusterPlan.intercept`: listeners in the harness replace the supervisor's gates to services and mocks. */
+import net from 'node:net';
+import type { Link } from '../../../nemesis/cluster.ts';
+import { type Endpoint, roleOf, routesOf } from '../../../system-under-test/contract/topology.ts';
+import type { ClusterPlan } from '../environment.ts';
+import { linkName } from '../network/link-capabilities.ts';
+import { listenOnFreePort } from '../network/link-proxy.ts';
+import { hasProtocol } from '../statements/protocols.ts';
+
+export class InterceptedRoutes {
+  readonly used = new Set<Link>();
+  readonly #servers = new Map<string, net.Server>();
+  readonly #sockets = new Set<net.Socket>();
+
+  async open({ system, intercept }: ClusterPlan, host: string, endpointOf: (node: string) => Endpoint): Promise<void> {
+    const { topology } = system;
+    if (intercept === undefined || topology === undefined) return;
+    for (const link of routesOf(topology, false).filter(({ to }) => hasProtocol(roleOf(topology, to)))) {
+      const server = net.createServer({ allowHalfOpen: true, noDelay: true }, (socket) => {
+        this.used.add(link);
+        this.#sockets.add(socket.on('close', () => this.#sockets.delete(socket)));
+        intercept(link, socket, endpointOf(link.to));
+      });
+      this.#servers.set(linkName(link), server);
+      await listenOnFreePort(server, host);
+    }
+  }
+
+  portOf(link: Link): number | undefined {
+    return (this.#servers.get(linkName(link))?.address() as net.AddressInfo | undefined)?.port;
+  }
+
+  close(): void {
+    for (const server of this.#servers.values()) server.close();
+    for (const socket of this.#sockets) socket.destroy();
+  }
+}
