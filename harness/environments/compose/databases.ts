@@ -34,7 +34,10 @@ export function connectToContainer(
 ): Promise<Database> {
   const variables = Object.fromEntries((Env ?? []).map((entry) => entry.split(/=(.*)/s, 2)));
   const login = loginOf(service!.kind, variables, Cmd ?? []);
-  return Connection.open(servers[service!.kind], { ...endpoint, ...login }).catch((error: Error) => {
+  const password = variables.MARIADB_ROOT_PASSWORD || variables.MYSQL_ROOT_PASSWORD || '';
+  const hasRoot = password || variables.MARIADB_ALLOW_EMPTY_ROOT_PASSWORD || variables.MYSQL_ALLOW_EMPTY_PASSWORD;
+  const root = service!.kind === 'mysql' && hasRoot ? { admin: { user: 'root', password } } : {};
+  return Connection.open(servers[service!.kind], { ...endpoint, ...login, ...root }).catch((error: Error) => {
     const how = `as '${login.user}', with the credentials in its container's environment`;
     throw new Error(`cannot connect to '${name}' ${how}: ${error.message}`, { cause: error });
   });

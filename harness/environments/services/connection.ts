@@ -1,28 +1,28 @@
 /** Connections to a service, in which every step has a time limit, because the server may be paused. */
 import type { Json } from '../../../system-under-test/contract/json.ts';
 import type { Database } from '../../../system-under-test/contract/role-state.ts';
-import type { ServiceLogin } from '../../../system-under-test/contract/service.ts';
-import type { Endpoint } from '../../../system-under-test/contract/topology.ts';
 import { queryTimeoutMs } from './rows.ts';
-import type { Server, Session } from './server.ts';
+import type { Server, Session, Target } from './server.ts';
 
 const logOutTimeoutMs = 200;
 
 /** Calls run one after another. The first failure closes the connection. */
 export class Connection implements Database {
+  readonly target: Target;
   readonly #closed = new AbortController();
   readonly #timeoutMs: number;
   #session: Session | undefined;
   #queue: Promise<unknown> = Promise.resolve();
   #pending = 0;
 
-  private constructor(timeoutMs: number) {
+  private constructor(target: Target, timeoutMs: number) {
+    this.target = target;
     this.#timeoutMs = timeoutMs;
   }
 
-  static async open(server: Server, target: Endpoint & ServiceLogin, timeoutMs = queryTimeoutMs): Promise<Connection> {
+  static async open(server: Server, target: Target, timeoutMs = queryTimeoutMs): Promise<Connection> {
     const driver = await server.driver();
-    const connection = new Connection(timeoutMs);
+    const connection = new Connection(target, timeoutMs);
     connection.#session = await connection.#call(() => driver.open(target, connection.#closed.signal));
     return connection;
   }
@@ -33,6 +33,11 @@ export class Connection implements Database {
 
   execute(statement: string, parameters?: readonly string[]): Promise<unknown> {
     return this.#call(() => this.#session!.execute(statement, parameters));
+  }
+
+  /** Runs `work` on `Session.client`. */
+  use<Client, Result>(work: (client: Client) => Promise<Result>, limitMs?: number): Promise<Result> {
+    return this.#call(() => work(this.#session!.client as Client), limitMs);
   }
 
   async close(): Promise<void> {

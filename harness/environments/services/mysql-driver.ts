@@ -24,11 +24,12 @@ const mayRetrieveKey = (host: string, search: string | undefined): boolean =>
   ['localhost', '127.0.0.1', '::1'].includes(host) ||
   new URLSearchParams(search).get('allowPublicKeyRetrieval') === 'true';
 
-export const open: Driver['open'] = async ({ host, port, user, password, database, search }, signal) => {
+export const open: Driver['open'] = async (target, signal) => {
+  const { host, port, user, password, database, search, multipleStatements = false } = target;
   const ssl = tlsOf(search);
   const connection = mysql.createConnection({
     ...{ host, user, password, database, ...(ssl && { ssl }), allowPublicKeyRetrieval: mayRetrieveKey(host, search) },
-    ...{ rowsAsArray: true, dateStrings: true, supportBigNumbers: true, bigNumberStrings: true },
+    ...{ rowsAsArray: true, dateStrings: true, supportBigNumbers: true, bigNumberStrings: true, multipleStatements },
     stream: connect({ host, port, signal, noDelay: true }),
   });
   // A query without a callback reports a lost connection only here.
@@ -37,6 +38,7 @@ export const open: Driver['open'] = async ({ host, port, user, password, databas
   const client = connection.promise();
   await client.connect();
   return {
+    client,
     async read(text, parameters) {
       requireQuery(text);
       await client.query('SET TRANSACTION ISOLATION LEVEL REPEATABLE READ');

@@ -54,6 +54,8 @@ const parsers = new Map(
   types.flatMap(([one, array, parse]) => [[one, parse] as const, [array, arrayOf(parse)] as const]),
 );
 
+export const parserOf = (oid: number): Parser => parsers.get(oid) ?? asIs;
+
 const begin = `BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; SET LOCAL DateStyle = ISO; SET LOCAL statement_timeout = ${queryTimeoutMs}`;
 
 export const open: Driver['open'] = async ({ host, port, user, password, database, search }, signal) => {
@@ -62,11 +64,12 @@ export const open: Driver['open'] = async ({ host, port, user, password, databas
     // Unlike an empty text, a function does not fall back on PGPASSWORD and ~/.pgpass.
     password: () => password,
     stream: () => new Socket({ signal }),
-    types: { getTypeParser: (oid: number) => parsers.get(oid) ?? asIs } as pg.CustomTypesConfig,
+    types: { getTypeParser: parserOf } as pg.CustomTypesConfig,
   });
   client.on('error', () => undefined); // the pending or next query fails too
   await client.connect();
   return {
+    client,
     async read(text, parameters) {
       requireQuery(text);
       await client.query(begin);

@@ -17,6 +17,7 @@ export const open: Driver['open'] = async ({ host, port, user, password, databas
   signal.addEventListener('abort', () => client.disconnect(), { once: true });
   await Promise.race([lost, client.connect().then(() => client.select(database))]);
   return {
+    client,
     async read(command, parameters) {
       const words = parameters.map((one) => (typeof one === 'string' ? one : JSON.stringify(one)));
       await requireReadOnly(client, command, words[0]);

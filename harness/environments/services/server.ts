@@ -28,12 +28,21 @@ export interface Server {
   driver(): Promise<Driver>;
 }
 
+export interface Target extends Endpoint, ServiceLogin {
+  /** A login with more privileges, for work that needs them. */
+  readonly admin?: Pick<ServiceLogin, 'user' | 'password'>;
+  /** Lets a text hold several MySQL statements, so `Session.read` is no longer sure to only read. */
+  readonly multipleStatements?: boolean;
+}
+
 export interface Driver {
   /** Aborting `signal` must close the socket at any stage, and reject what is pending. */
-  open(target: Endpoint & ServiceLogin, signal: AbortSignal): Promise<Session>;
+  open(target: Target, signal: AbortSignal): Promise<Session>;
 }
 
 export interface Session {
+  /** The connection object of the client library. */
+  readonly client: unknown;
   /** See `Database.query`. */
   read(statement: string, parameters: readonly Json[]): Promise<Json>;
   /** Runs a statement of the harness, which may write. */

@@ -20,8 +20,6 @@ export interface Access {
  * connected. Calls must not overlap. Each rejects after a timeout, and the next call then works again.
  */
 export interface TrackedDatabase {
-  /** The columns by table. Empty for Redis. */
-  readonly tables: ReadonlyMap<string, readonly string[]>;
   accessOf(statement: Statement): Access;
   /** Those of the connections whose statement is waiting for a lock or in a blocking pop right now. */
   blocked(connections: readonly ProxiedConnection[]): Promise<ProxiedConnection[]>;

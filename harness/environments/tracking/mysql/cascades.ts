@@ -1,0 +1,91 @@
+/**
+ * The actions of foreign keys fire no triggers, and a trigger that read the children would add locks. So each child table
+ * is copied once. After a parent's key has changed, the rows that it may have reached are compared with the copy.
+ */
+import { keyCondition, literalOf } from '../sql/table.ts';
+import type { Deltas } from '../sql/tracked-sql.ts';
+import type { Cascade, MysqlTable } from './catalog.ts';
+import { cellsOf, imageOf } from './columns.ts';
+import { quoted } from './session.ts';
+import type { Entry } from './triggers.ts';
+
+export interface Comparison {
+  /** Returns entries without an id. */
+  readonly query: string;
+  apply(rows: readonly Entry[]): void;
+}
+
+export class Cascades {
+  readonly #byParent: ReadonlyMap<MysqlTable, readonly Cascade[]>;
+  readonly #copies: ReadonlyMap<MysqlTable, string>;
+  /** By child, the conditions for the rows that are yet to be compared. */
+  readonly #suspects = new Map<MysqlTable, Set<string>>();
+
+  constructor(cascades: readonly Cascade[], database: string) {
+    this.#byParent = Map.groupBy(cascades, ({ parent }) => parent);
+    this.#copies = new Map(cascades.map(({ child }, at) => [child, quoted(database, `faultline_undo_copy_${at}`)]));
+  }
+
+  get isSettled(): boolean {
+    return this.#suspects.size === 0;
+  }
+
+  /** The lock keeps writes from falling between the copy and the creation of the triggers. */
+  withCopy(table: MysqlTable, createTriggers: readonly string[]): string[] {
+    const copy = this.#copies.get(table);
+    if (copy === undefined) return [`LOCK TABLES ${table.sql} WRITE`, ...createTriggers, 'UNLOCK TABLES'];
+    const names = table.columns.filter(({ isComputed }) => !isComputed).map(({ sql }) => sql);
+    return [
+      `CREATE TABLE ${copy} LIKE ${table.sql}`,
+      `LOCK TABLES ${table.sql} WRITE, ${copy} WRITE`,
+      `INSERT INTO ${copy} (${names}) SELECT ${names} FROM ${table.sql}`,
+      ...createTriggers,
+      'UNLOCK TABLES',
+    ];
+  }
+
+  notice(parent: MysqlTable, before: string, after: string | null): void {
+    for (const { child, columns } of this.#byParent.get(parent) ?? []) {
+      const conditions = (after === null ? [before] : [before, after]).map(cellsOf).map((cells) => {
+        const value = (at: number): string => literalOf(parent.columns[at]!, cells[at]!);
+        return columns
+          .map(({ inParent, inChild }) => `${child.columns[inChild]!.sql} = ${value(inParent)}`)
+          .join(' AND ');
+      });
+      if (conditions[0] !== conditions[1]) for (const condition of conditions) this.#suspect(child, condition);
+    }
+  }
+
+  next({ earlier, recent }: Deltas): Comparison | undefined {
+    const [first] = this.#suspects;
+    if (first === undefined) return undefined;
+    const [table, suspects] = [first[0], [...first[1]]];
+    const rowOf = (image: string): string => keyCondition(table, cellsOf(image)) || 'TRUE';
+    const known = [earlier, recent].flatMap(({ counts }) => [...(counts.get(table)?.keys() ?? [])]);
+    const conditions = new Set([...suspects, ...known.map(rowOf)]);
+    const [image, where] = [imageOf(table.columns), [...conditions].join(' OR ')];
+    return {
+      query: `SELECT NULL, NULL, ${image}, NULL, NULL FROM ${this.#copies.get(table)} WHERE ${where}
+        UNION ALL SELECT NULL, NULL, NULL, ${image}, NULL FROM ${table.sql} WHERE ${where}`,
+      apply: (rows) => {
+        for (const condition of suspects) first[1].delete(condition);
+        if (first[1].size === 0) this.#suspects.delete(table);
+        const counts = new Map(known.map((one) => [one, 0]));
+        for (const { removed, added } of rows)
+          counts.set((added ?? removed)!, (counts.get((added ?? removed)!) ?? 0) + (added === null ? -1 : 1));
+        for (const [one, count] of counts) {
+          const missed = count - (earlier.counts.get(table)?.get(one) ?? 0) - (recent.counts.get(table)?.get(one) ?? 0);
+          if (missed === 0) continue;
+          recent.add(table, one, missed);
+          this.notice(table, one, null);
+          // After SET NULL, only its own key finds the row.
+          if (!conditions.has(rowOf(one))) this.#suspect(table, rowOf(one));
+        }
+      },
+    };
+  }
+
+  #suspect(table: MysqlTable, condition: string): void {
+    this.#suspects.set(table, (this.#suspects.get(table) ?? new Set<string>()).add(condition));
+  }
+}

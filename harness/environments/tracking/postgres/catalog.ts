@@ -1,0 +1,81 @@
+/** The queries expect a `search_path` of only `pg_catalog`, so that names are printed with their schema. */
+import pg from 'pg';
+import { parserOf } from '../../services/postgres-driver.ts';
+import type { Relation } from '../sql/access.ts';
+import type { Cells, Column, Table } from '../sql/table.ts';
+
+export interface CatalogRelation extends Relation {
+  readonly oid: number;
+  readonly sql: string;
+  readonly hasRows: boolean;
+  readonly columns: readonly (Omit<Column, 'literal' | 'data'> & { readonly type: number })[];
+  readonly logTriggers: number;
+  /** The user's triggers and rules that fire on a replica too, as in `ALWAYS TRIGGER audit`. */
+  readonly replicated: readonly string[];
+}
+
+const isUsers = (schema: string): string =>
+  `${schema}::regnamespace::text !~ '^(pg_|information_schema$|faultline_undo$)'`;
+
+const nameOf = (oid: string): string => `(
+  SELECT concat(nullif(nspname, 'public') || '.', r.relname) FROM pg_class r JOIN pg_namespace n ON n.oid = r.relnamespace
+  WHERE r.oid = coalesce(pg_partition_root(${oid})::oid, ${oid}))`;
+
+export const functionsQuery = `
+  SELECT p.oid, proname AS name FROM pg_proc p JOIN pg_language l ON l.oid = prolang
+  WHERE ${isUsers('pronamespace')} AND lanname NOT IN ('c', 'internal')
+    AND NOT (provolatile = 'i' AND p.oid IN (SELECT objid FROM pg_depend WHERE deptype = 'e'))`;
+
+const columns = `
+  SELECT attname AS name, quote_ident(attname) AS sql, coalesce(nullif(typbasetype, 0), atttypid)::int8 AS type,
+    attgenerated <> '' AS "isComputed",
+    attidentity <> '' OR coalesce(pg_get_expr(adbin, adrelid) LIKE 'nextval(%', false) AS "isSerial",
+    coalesce(attnum = ANY (key.numbers), false) AS "isKey",
+    attidentity = 'a' OR EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND (indisunique OR indisexclusion)
+      AND (attnum = ANY (indkey) OR indexprs IS NOT NULL OR indpred IS NOT NULL)) AS "isConstrained"
+  FROM pg_attribute JOIN pg_type t ON t.oid = atttypid LEFT JOIN pg_attrdef ON (adrelid, adnum) = (attrelid, attnum)
+  WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped ORDER BY attnum`;
+
+export const relationsQuery = `
+  WITH callers AS MATERIALIZED (
+    SELECT objid FROM pg_depend JOIN (${functionsQuery}) f ON f.oid = refobjid WHERE refclassid = 'pg_proc'::regclass)
+  SELECT c.oid, c.oid::regclass::text AS sql, relname AS word, ${nameOf('c.oid')} AS name, relkind = 'r' AS "hasRows",
+    relkind NOT IN ('r', 'p') OR relhasrules OR relrowsecurity OR (relkind = 'r' AND relhassubclass) AS "isOpaque",
+    EXISTS (SELECT FROM pg_trigger WHERE tgrelid = c.oid AND NOT tgisinternal AND tgname !~ '^faultline_')
+      OR c.oid IN (SELECT adrelid FROM pg_attrdef JOIN callers ON objid = oid
+        UNION SELECT conrelid FROM pg_constraint JOIN callers ON objid = oid) AS "hasTriggers",
+    ARRAY(SELECT ${nameOf('confrelid')} FROM pg_constraint WHERE conrelid = c.oid AND contype = 'f') AS parents,
+    (SELECT count(*) FROM pg_trigger WHERE tgrelid = c.oid AND tgname ~ '^faultline_' AND tgenabled = 'A') AS "logTriggers",
+    ARRAY(SELECT format('%s %s %I', CASE mode WHEN 'A' THEN 'ALWAYS' ELSE 'REPLICA' END, kind, name) FROM (
+      SELECT tgenabled, 'TRIGGER', tgname FROM pg_trigger WHERE tgrelid = c.oid AND tgname !~ '^faultline_'
+      UNION ALL SELECT ev_enabled, 'RULE', rulename FROM pg_rewrite WHERE ev_class = c.oid
+    ) hook (mode, kind, name) WHERE mode IN ('A', 'R')) AS replicated,
+    (SELECT coalesce(json_agg(one), '[]') FROM (${columns}) one) AS columns
+  FROM pg_class c LEFT JOIN LATERAL (
+    SELECT (indkey::int2[])[0:indnkeyatts - 1] AS numbers FROM pg_index
+    WHERE indrelid = c.oid AND indisunique AND indisvalid AND indexprs IS NULL AND indpred IS NULL
+      AND NOT EXISTS (SELECT FROM pg_attribute WHERE attrelid = c.oid AND attnum = ANY (indkey) AND NOT attnotnull)
+    ORDER BY indisprimary DESC, indexrelid LIMIT 1) key ON true
+  WHERE relkind IN ('r', 'p', 'v', 'm', 'f') AND ${isUsers('relnamespace')} ORDER BY c.oid`;
+
+/** A sequence may be wider than the columns that it fills. */
+export const sequencesQuery = `
+  SELECT seqrelid::regclass::text AS sql, seqincrement AS increment, least(seqmax, (
+    SELECT min(CASE atttypid WHEN 21 THEN 32767 WHEN 23 THEN 2147483647 END)
+    FROM pg_depend JOIN pg_attrdef d ON d.oid = objid JOIN pg_attribute ON (attrelid, attnum) = (adrelid, adnum)
+    WHERE refclassid = 'pg_class'::regclass AND refobjid = seqrelid)) AS max
+  FROM pg_sequence JOIN pg_class c ON c.oid = seqrelid WHERE ${isUsers('relnamespace')} ORDER BY seqrelid`;
+
+export const tableOf = ({ name, sql, columns }: CatalogRelation): Table => ({
+  ...{ name, sql: `ONLY ${sql}`, cellsOf },
+  columns: columns.map((column) => ({ ...column, literal: pg.escapeLiteral, data: parserOf(column.type) })),
+  insert: (names, rows) => `INSERT INTO ${sql} (${names}) OVERRIDING SYSTEM VALUE VALUES ${rows}`,
+  deleteOne: (image) =>
+    `DELETE FROM ONLY ${sql} WHERE ctid = (SELECT ctid FROM ONLY ${sql} t WHERE (t.*)::text = ${pg.escapeLiteral(image)} LIMIT 1)`,
+});
+
+/** Parses the text of a composite value. */
+const cellsOf = (image: string): Cells =>
+  Array.from(image.matchAll(/[(,]((?:"[^"]*")+|[^,)]*)/g), ([, cell]) =>
+    cell![0] === '"' ? cell!.slice(1, -1).replaceAll(/(["\\])\1/g, '$1') : cell || null,
+  );

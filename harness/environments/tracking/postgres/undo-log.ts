@@ -1,0 +1,58 @@
+/** The log has no index and no sequence, and requests never read it, so it adds no conflicts between them. */
+
+/** These decide how values are printed and parsed. */
+export const textSettings = [
+  ...['search_path = pg_catalog', "TimeZone = 'UTC'", "DateStyle = 'ISO, MDY'", 'IntervalStyle = postgres'],
+  ...['extra_float_digits = 3', 'bytea_output = hex', "lc_monetary = 'C'"],
+].map((setting) => `SET ${setting}`);
+
+export interface Entry {
+  readonly id: string;
+  /** Null after any DDL. */
+  readonly relation: number | null;
+  readonly before: string | null;
+  readonly after: string | null;
+  /** What has changed the rows without firing triggers. */
+  readonly event: string | null;
+}
+
+const attributes = `LANGUAGE plpgsql SECURITY DEFINER ${textSettings.join(' ')}`;
+
+export const createLog = `
+  CREATE SCHEMA faultline_undo;
+  CREATE UNLOGGED TABLE faultline_undo.log (relation oid, before text, after text, event text)
+    WITH (autovacuum_enabled = off, vacuum_truncate = off);
+  CREATE FUNCTION faultline_undo.log_rows() RETURNS trigger ${attributes} AS $$ BEGIN
+    IF TG_OP = 'TRUNCATE' THEN
+      EXECUTE format('INSERT INTO faultline_undo.log SELECT $1, (t.*)::text FROM ONLY %s t', TG_RELID::regclass) USING TG_RELID;
+    ELSE
+      INSERT INTO faultline_undo.log VALUES (TG_RELID, OLD::text, NEW::text);
+    END IF;
+    RETURN NULL;
+  END $$;
+  CREATE FUNCTION faultline_undo.log_ddl() RETURNS event_trigger ${attributes} AS $$ BEGIN
+    IF TG_EVENT = 'table_rewrite' THEN
+      INSERT INTO faultline_undo.log (relation, event) VALUES (pg_event_trigger_table_rewrite_oid(), 'rewritten');
+    ELSIF TG_TAG = 'REFRESH MATERIALIZED VIEW' THEN
+      INSERT INTO faultline_undo.log (relation, event) SELECT objid, 'refreshed' FROM pg_event_trigger_ddl_commands();
+    ELSE
+      INSERT INTO faultline_undo.log DEFAULT VALUES;
+    END IF;
+  END $$`;
+
+export const logRowsOf = (table: string): string => `
+  CREATE TRIGGER faultline_rows AFTER INSERT OR UPDATE OR DELETE ON ${table} FOR EACH ROW EXECUTE FUNCTION faultline_undo.log_rows();
+  CREATE TRIGGER faultline_truncate BEFORE TRUNCATE ON ${table} EXECUTE FUNCTION faultline_undo.log_rows();
+  ALTER TABLE ${table} ENABLE ALWAYS TRIGGER faultline_rows, ENABLE ALWAYS TRIGGER faultline_truncate`;
+
+export const logDdl = ['ddl_command_end', 'table_rewrite'].flatMap((event) => [
+  `CREATE EVENT TRIGGER faultline_${event} ON ${event} EXECUTE FUNCTION faultline_undo.log_ddl()`,
+  `ALTER EVENT TRIGGER faultline_${event} ENABLE ALWAYS`,
+]);
+
+const id = 'xmin::text || ctid::text';
+
+export const readLog = `SELECT ${id} AS id, * FROM faultline_undo.log`;
+export const vacuumLog = 'VACUUM faultline_undo.log';
+export const deleteEntries = (entries: readonly Entry[]): string =>
+  `DELETE FROM faultline_undo.log WHERE ${id} = ANY ('{${entries.map((entry) => `"${entry.id}"`)}}')`;

@@ -1,0 +1,141 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { ChainableCommander, Redis } from 'ioredis';
+import type { RowChange } from '../../../../checkers/races/outcome.ts';
+import type { ProxiedConnection } from '../../statements/exchange.ts';
+import { startTimeoutMs, type TrackedServer } from '../admin-session.ts';
+import type { TrackedDatabase } from '../tracked-database.ts';
+import { type CommandInfo, redisAccess } from './access.ts';
+import { KeyWatcher } from './key-watcher.ts';
+import { allNames, bytesOf, fieldsOf, type Keys, readKeys } from './keys.ts';
+import { Snapshot } from './snapshot.ts';
+
+export const track = (server: TrackedServer): TrackedRedis => new TrackedRedis(server);
+
+class TrackedRedis implements TrackedDatabase {
+  accessOf = redisAccess([]);
+  readonly #server: TrackedServer;
+  readonly #watcher: KeyWatcher;
+  #initial!: Snapshot;
+  #checkpoint!: Snapshot;
+  /** The counters as `spreadIds` has left them, which is no change by the application. */
+  #raised: Keys = new Map();
+  /** By name, the databases in which a key was last seen to change. */
+  readonly #homes = new Map<string, number>();
+
+  constructor(server: TrackedServer) {
+    this.#server = server;
+    this.#watcher = new KeyWatcher(server);
+  }
+
+  start(): Promise<void> {
+    return this.#watcher.session.use(async (client) => {
+      // Some images disable CONFIG.
+      if (this.#server.isOwn) await client.config('SET', 'appendfsync', 'no').catch(() => undefined);
+      this.accessOf = redisAccess((await client.call('COMMAND')) as CommandInfo[]);
+      await this.#watcher.flush(client);
+      this.#initial = new Snapshot(await readKeys(client, await allNames(client)));
+      this.#checkpoint = this.#initial;
+    }, startTimeoutMs);
+  }
+
+  async blocked(connections: readonly ProxiedConnection[]): Promise<ProxiedConnection[]> {
+    const blocked = await this.#watcher.session.use(blockedClients);
+    return connections.filter(({ localPort }) => blocked.some(({ port }) => port === localPort));
+  }
+
+  async changes(): Promise<RowChange[]> {
+    const keys = await this.#watcher.session.use(async (client) => readKeys(client, await this.#dirty(client)));
+    return [...keys].flatMap(([name, found]) => {
+      const known = this.#checkpoint.get(name);
+      return [...new Set([...known, ...found].map(({ database }) => database))].flatMap((database) => {
+        const [before, after, raised] = [known, found, this.#raised.get(name)].map((all) => {
+          const stored = all?.find((one) => one.database === database);
+          return stored && fieldsOf(name, stored);
+        });
+        if (isDeepStrictEqual(before, after) || (raised && isDeepStrictEqual(raised, after))) return [];
+        if (database !== 0) this.#homes.set(name, database);
+        return [{ role: this.#server.role, ...(before && { before }), ...(after && { after }) }];
+      });
+    });
+  }
+
+  checkpoint(): Promise<void> {
+    return this.#watcher.session.use(async (client) => {
+      // A restore may have renewed the times of the expiring keys.
+      const names = new Set([
+        ...(await this.#dirty(client)),
+        ...this.#checkpoint.changed,
+        ...this.#checkpoint.expiring,
+      ]);
+      this.#watcher.dirty.clear();
+      this.#checkpoint = new Snapshot(await readKeys(client, [...names]), this.#initial);
+      this.#raised.clear();
+    });
+  }
+
+  restore(): Promise<void> {
+    return this.#watcher.session.use(async (client) => {
+      const [blocked, , keyspace] = await Promise.all([
+        blockedClients(client),
+        this.#dirty(client),
+        client.info('keyspace'),
+      ]);
+      const names = [...new Set([...this.#watcher.dirty, ...this.#checkpoint.expiring])];
+      this.#watcher.dirty.clear();
+      this.#raised.clear();
+      await Promise.all(blocked.map(({ id }) => client.client('UNBLOCK', id)));
+      if (names.length === 0) return;
+      const batch = client.multi();
+      for (const [, database] of keyspace.matchAll(/^db(\d+):/gm)) batch.select(database!).del(names.map(bytesOf));
+      for (const name of names)
+        for (const stored of this.#checkpoint.get(name))
+          batch
+            .select(stored.database)
+            .restore(bytesOf(name), this.#checkpoint.ttlOf(stored), bytesOf(stored.dump), 'REPLACE');
+      await execute(batch);
+    });
+  }
+
+  reset(): Promise<void> {
+    for (const name of this.#checkpoint.changed) this.#watcher.dirty.add(name);
+    this.#checkpoint = this.#initial;
+    return this.restore();
+  }
+
+  async spreadIds(round: number, counters: readonly string[] = []): Promise<void> {
+    if (counters.length === 0) return;
+    const names = counters.map((counter) => Buffer.from(counter).toString('latin1'));
+    await this.#watcher.session.use(async (client) => {
+      const batch = client.multi();
+      for (const [at, name] of names.entries()) {
+        this.#watcher.dirty.add(name);
+        batch.select(this.#homes.get(name) ?? this.#checkpoint.get(name)[0]?.database ?? 0);
+        batch.incrby(bytesOf(name), 50_021 + 100_003 * at + 10 * round);
+      }
+      await execute(batch);
+      this.#raised = await readKeys(client, names);
+    });
+  }
+
+  close(): Promise<void> {
+    return this.#watcher.close();
+  }
+
+  async #dirty(client: Redis): Promise<string[]> {
+    const { dirty } = this.#watcher;
+    const unreported = await this.#watcher.flush(client);
+    if (unreported === 'streams') for (const name of this.#checkpoint.streams) dirty.add(name);
+    if (unreported === 'any')
+      for (const name of [...this.#checkpoint.names, ...(await allNames(client))]) dirty.add(name);
+    return [...dirty];
+  }
+}
+
+async function blockedClients(client: Redis): Promise<{ id: string; port: number }[]> {
+  const lines = String(await client.client('LIST')).matchAll(/^id=(\d+) addr=\S*:(\d+) .* flags=\w*b/gm);
+  return Array.from(lines, ([, id, port]) => ({ id: id!, port: Number(port) }));
+}
+
+async function execute(batch: ChainableCommander): Promise<void> {
+  for (const [error] of (await batch.exec()) ?? []) if (error !== null) throw error;
+}

@@ -1,0 +1,121 @@
+/** Finds what SQL may touch without parsing it: a word that is the name of a table counts as that table. */
+import { noAccess, readsAll, wordSet, writesAll } from '../access.ts';
+import type { Access } from '../tracked-database.ts';
+import { type Syntax, type Token, tokenize } from './tokens.ts';
+
+export interface Relation {
+  /** As in SQL, without a schema or quotes. */
+  readonly word: string;
+  /** As in `RowChange.table`. */
+  readonly name: string;
+  /** The names of the tables that its foreign keys refer to. */
+  readonly parents: readonly string[];
+  /** Any use may touch other tables, as with a view, rules or row security. */
+  readonly isOpaque: boolean;
+  /** A write runs the user's code. */
+  readonly hasTriggers: boolean;
+}
+
+export interface Names {
+  readonly relations: readonly Relation[];
+  /** The user's functions that may touch tables. */
+  readonly functions: readonly string[];
+}
+
+const inert = wordSet('savepoint release listen unlisten deallocate discard show reset use close');
+const ending = wordSet('commit rollback end abort');
+const queries = wordSet('select with values table set explain describe desc');
+const changing = wordSet('insert update delete replace merge');
+const catalogs = wordSet('pg_catalog information_schema performance_schema');
+const opaqueFunction =
+  /^(setval|lo_\w+|lo(read|write)|\w+_to_xml\w*|dblink\w*|crosstab\d?|ts_stat|pg_notify|pg_(terminate|cancel)_backend)$/;
+const namedLock = / (pg_(try_)?advisory_\w+|get_lock|release_(lock|all_locks)|is_(free|used)_lock) \(| pg_locks /;
+const rowLock = / for (no key |key )?(update|share)(?= )| lock in share mode(?= )/g;
+const byStrength = ['write', 'lock', 'read', 'end'] as const;
+const maxCachedLength = 10_000_000;
+
+export class SqlAccess {
+  readonly #syntax: Syntax;
+  readonly #relations: readonly Relation[];
+  readonly #byWord: ReadonlyMap<string, readonly Relation[]>;
+  readonly #functions: ReadonlySet<string>;
+  readonly #cache = new Map<string, Access>();
+  #cachedLength = 0;
+
+  constructor(syntax: Syntax, { relations, functions }: Names) {
+    this.#syntax = syntax;
+    this.#relations = relations;
+    this.#byWord = Map.groupBy(relations, ({ word }) => word.toLowerCase());
+    this.#functions = new Set(functions.map((name) => name.toLowerCase()));
+  }
+
+  of(sql: string): Access {
+    const cached = this.#cache.get(sql);
+    if (cached !== undefined) return cached;
+    const parts = tokenize(sql, this.#syntax)?.map((tokens) => this.#ofStatement(tokens)) ?? [writesAll];
+    const access: Access = {
+      kind: byStrength.find((kind) => parts.some((part) => part.kind === kind)) ?? 'none',
+      reads: [...new Set(parts.flatMap(({ reads }) => reads))],
+      writes: [...new Set(parts.flatMap(({ writes }) => writes))],
+    };
+    this.#cachedLength += sql.length;
+    if (this.#cachedLength > maxCachedLength) {
+      this.#cache.clear();
+      this.#cachedLength = 0;
+    }
+    this.#cache.set(sql, access);
+    return access;
+  }
+
+  #ofStatement(tokens: readonly Token[]): Access {
+    const words = tokens.map(({ text, isQuoted }) => (isQuoted ? '"' : text));
+    const code = ` ${words.join(' ')} `;
+    const verb = words.find((word) => word !== '(') ?? '';
+    if (/^ (\w+ prepared|begin not|set (constraints|global|persist|statement)) /.test(code)) return writesAll;
+    if (/^ (begin|start transaction) /.test(code)) return code.includes(' consistent snapshot ') ? readsAll : noAccess;
+    if (inert.has(verb)) return noAccess;
+    if (ending.has(verb)) return { ...noAccess, kind: 'end' };
+    if (!(queries.has(verb) || changing.has(verb)) || this.#callsOpaqueFunction(tokens)) return writesAll;
+
+    const unlocked = code.replaceAll(rowLock, '');
+    const isWrite = changing.has(verb) || / (update|delete|into(?! @)) /.test(unlocked);
+    const from = isWrite ? 0 : words.findIndex((word) => word === 'from' || word === 'table');
+    const named = from < 0 ? [] : this.#relationsIn(tokens.slice(from));
+    if (named.some(({ isOpaque }) => isOpaque)) return writesAll;
+    const reads = named.map(({ name }) => name);
+    const locks = namedLock.test(code) ? ['(named locks)'] : [];
+    if (/ nextval | next value for /.test(code)) locks.push('(sequences)');
+    if (!isWrite) {
+      const writes = unlocked === code ? locks : [...locks, ...reads];
+      return { kind: writes.length > 0 ? 'lock' : reads.length > 0 ? 'read' : 'none', reads, writes };
+    }
+    const written = this.#written(reads, verb === 'replace' || / (update|delete) /.test(unlocked));
+    if (written.length === 0 || written.some((one) => one.hasTriggers || one.isOpaque)) return writesAll;
+    return {
+      kind: 'write',
+      reads: [...reads, ...written.flatMap(({ parents }) => parents)],
+      writes: [...locks, ...written.map(({ name }) => name)],
+    };
+  }
+
+  #callsOpaqueFunction(tokens: readonly Token[]): boolean {
+    return tokens.some(
+      ({ text }, at) => tokens[at + 1]?.text === '(' && (this.#functions.has(text) || opaqueFunction.test(text)),
+    );
+  }
+
+  #relationsIn(tokens: readonly Token[]): Relation[] {
+    return tokens.flatMap(({ text }, at) => {
+      if (tokens[at - 1]?.text === '.' && catalogs.has(tokens[at - 2]?.text ?? '')) return [];
+      // PostgreSQL truncates longer names.
+      return this.#byWord.get(text) ?? this.#byWord.get(text.slice(0, 63)) ?? [];
+    });
+  }
+
+  #written(targets: readonly string[], cascades: boolean): Relation[] {
+    const names = new Set(targets);
+    for (const parent of cascades ? names : [])
+      for (const { name, parents } of this.#relations) if (parents.includes(parent)) names.add(name);
+    return this.#relations.filter(({ name }) => names.has(name));
+  }
+}

@@ -1,0 +1,53 @@
+import type { Data } from '../../../../checkers/races/outcome.ts';
+
+/** The exact values of a row, in the encoding of its dialect. */
+export type Cells = readonly (string | null)[];
+
+export interface Column {
+  readonly name: string;
+  readonly sql: string;
+  readonly isKey: boolean;
+  /** An update might collide with another row, or be refused. */
+  readonly isConstrained: boolean;
+  readonly isComputed: boolean;
+  readonly isSerial: boolean;
+  literal(cell: string): string;
+  data(cell: string): Data;
+}
+
+/** An image is one text with all values of a row. It is the same in every session. */
+export interface Table {
+  /** As in `RowChange.table`. Partitions share it. */
+  readonly name: string;
+  /** As the target of an update or a delete. */
+  readonly sql: string;
+  readonly columns: readonly Column[];
+  cellsOf(image: string): Cells;
+  insert(columns: string, rows: string): string;
+  /** For a table without a key. */
+  deleteOne(image: string): string;
+}
+
+export const literalOf = (column: Column, cell: string | null): string =>
+  cell === null ? 'NULL' : column.literal(cell);
+
+/** `column = value` for each of the chosen columns. */
+export const equalities = ({ columns }: Table, cells: Cells, isChosen: (column: Column) => boolean): string[] =>
+  columns.flatMap((column, at) => (isChosen(column) ? [`${column.sql} = ${literalOf(column, cells[at]!)}`] : []));
+
+/** Empty if the table has no key. */
+export const keyCondition = (table: Table, cells: Cells): string =>
+  equalities(table, cells, ({ isKey }) => isKey).join(' AND ');
+
+/** Takes the definitions of the tables by name. @throws if they differ */
+export function requireSameTables(known: ReadonlyMap<string, string>, found: ReadonlyMap<string, string>): void {
+  for (const name of [...known.keys(), ...found.keys()]) {
+    if (known.get(name) === found.get(name)) continue;
+    throw untrackable(name, !known.has(name) ? 'created' : found.has(name) ? 'altered or recreated' : 'dropped');
+  }
+}
+
+export const untrackable = (table: string, what: string): Error =>
+  new Error(
+    `the table ${table} was ${what} after the application's first start, which cannot be undone; do that in a migration that runs once`,
+  );
