@@ -1,5 +1,6 @@
 /** Reads a node's log: its stderr and, for third-party systems, its stdout. */
 import { closeSync, fstatSync, openSync } from 'node:fs';
+import { stripVTControlCharacters } from 'node:util';
 import { withoutPasswords } from '../../system-under-test/contract/service.ts';
 import { oneLine } from '../support/terminal.ts';
 import { chunksOf } from './log-limit.ts';
@@ -46,8 +47,15 @@ const isScriptTrailer = (line: string): boolean =>
 
 const withoutErrorProperties = (log: string): string => log.replaceAll(/^( +at .*) \{\n(?: .*\n)*\}$/gm, '$1');
 
+/** A spinner erases its line and draws it again. */
+const asDisplayed = (log: string): string =>
+  log
+    .split('\n')
+    .map((line) => line.split('\x1b[2K').map(stripVTControlCharacters).findLast(Boolean) ?? '')
+    .join('\n');
+
 const linesOf = (log: string): string[] =>
-  withoutErrorProperties(log)
+  withoutErrorProperties(asDisplayed(log))
     .split('\n')
     .filter((line) => line.trim() !== '' && !isScriptTrailer(line));
 
@@ -120,6 +128,13 @@ export function describeLog(path: string): string {
 }
 
 const maxExcerptLines = 12;
+
+/** The last error that a database has logged. Some migration tools print none themselves. */
+export const databaseError = (path: string): string | undefined =>
+  logTail(path)
+    .match(/\bERROR: .*/g)
+    ?.map(oneLine)
+    .at(-1);
 
 /** Like `describeLog`, with the last lines, since the error of a migration may span several. Stacks are left out. */
 export function quoteLog(path: string): string {

@@ -59,7 +59,7 @@ export class InvariantChecks {
 
   /** Runs until `stop` is aborted, or resolves early to the reason why more load is useless. */
   async duringLoad(requests: IdleGate, stop: AbortSignal): Promise<string | undefined> {
-    const { application, time } = this.#options;
+    const { application, readers, time } = this.#options;
     const startMs = this.#nowMs;
     let restMs = loadIntervalMs;
     for (;;) {
@@ -79,7 +79,7 @@ export class InvariantChecks {
       }
       if (stop.aborted) return undefined;
       const mistake = roundMs - startMs >= misconfiguredAfterMs ? application.misconfiguredRequest() : undefined;
-      if (mistake !== undefined) return mistake;
+      if (mistake !== undefined) return [await readers.unusedDatabase(), mistake].filter(Boolean).join('. ');
       restMs = Math.max(loadIntervalMs, restPerWork * (this.#nowMs - roundMs));
     }
   }

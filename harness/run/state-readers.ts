@@ -3,7 +3,13 @@ import type { StateReaders } from '../../system-under-test/contract/application.
 import type { HttpRequest, HttpResponse } from '../../system-under-test/contract/http.ts';
 import type { Json } from '../../system-under-test/contract/json.ts';
 import type { Database, MockCall } from '../../system-under-test/contract/role-state.ts';
-import { clientNodes, type Endpoint, type Role, type Topology } from '../../system-under-test/contract/topology.ts';
+import {
+  clientNodes,
+  type Endpoint,
+  type Role,
+  serviceRoles,
+  type Topology,
+} from '../../system-under-test/contract/topology.ts';
 import { RequestContext } from '../client/request-context.ts';
 import { sendOnce } from '../client/send-once.ts';
 import type { RunningCluster } from '../environments/environment.ts';
@@ -18,8 +24,13 @@ export interface OpenReaders extends StateReaders {
    * uses another database or API, and an invariant on this one would hold whatever it does.
    */
   refuseUnusedRoles(): Promise<void>;
+  /** Names a database that no node has connected to so far. */
+  unusedDatabase(): Promise<string | undefined>;
   close(): Promise<void>;
 }
+
+const neverConnected = (name: string): string =>
+  `the application never connected to ${name}; pass it {{urls.${name}}} in the variable that it reads`;
 
 export function openReaders(topology: Topology | undefined, running: RunningCluster, time: Time): OpenReaders {
   const transport = running.transport();
@@ -34,9 +45,12 @@ export function openReaders(topology: Topology | undefined, running: RunningClus
   function roleNamed(name: string): Role {
     const role = topology!.roles.find((one) => one.name === name)!;
     if (usedNodes === undefined || usedNodes.includes(role.nodes[0]!)) return role;
-    throw new Error(
-      `the application never connected to ${name}; pass it {{urls.${name}}} in the variable that it reads`,
-    );
+    throw new Error(neverConnected(name));
+  }
+
+  async function connectedNodes(): Promise<string[] | undefined> {
+    const links = await running.usedLinks?.();
+    return links?.filter(({ from }) => running.cluster.nodes.includes(from)).map(({ to }) => to);
   }
 
   async function endpointOf({ nodes: [node], endpoint }: Role): Promise<Endpoint> {
@@ -89,8 +103,12 @@ export function openReaders(topology: Topology | undefined, running: RunningClus
     ...{ query, http, calls },
     async refuseUnusedRoles() {
       isAfterLoad = true;
-      const links = await running.usedLinks?.();
-      usedNodes = links?.filter(({ from }) => running.cluster.nodes.includes(from)).map(({ to }) => to);
+      usedNodes = await connectedNodes();
+    },
+    async unusedDatabase() {
+      const used = await connectedNodes();
+      const role = serviceRoles(topology).find(({ nodes }) => used?.includes(nodes[0]!) === false);
+      return role && neverConnected(role.name);
     },
     async close() {
       await Promise.all([transport.close(), ...Array.from(databases.values(), close)]);

@@ -1,11 +1,11 @@
 /** Runs a role with `once`, such as a migration, to completion. */
 import { join } from 'node:path';
-import type { Role } from '../../../system-under-test/contract/topology.ts';
+import { type Role, serviceRoles } from '../../../system-under-test/contract/topology.ts';
 import { files } from '../../store/names.ts';
 import { EnvironmentError } from '../../support/errors.ts';
 import { sleep, type Time } from '../../support/time.ts';
 import type { ClusterPlan } from '../environment.ts';
-import { quoteLog } from '../node-log.ts';
+import { databaseError, quoteLog } from '../node-log.ts';
 import type { NodeProcess } from './node-process.ts';
 
 const minTimeoutMs = 120_000;
@@ -41,5 +41,9 @@ export async function runOnceRole(
   });
   if (signal.aborted) throw new EnvironmentError(`interrupted while role '${name}' was running`);
   if (failure === undefined) return;
-  throw new EnvironmentError(`role '${name}' failed: ${failure}; ${quoteLog(logPath)}`);
+  const causes = serviceRoles(plan.system.topology).flatMap(({ nodes: [database] }) => {
+    const error = databaseError(join(plan.runDirectory, files.nodeLog(database!)));
+    return error === undefined ? [] : [`\n  ${database} last logged ${error}`];
+  });
+  throw new EnvironmentError(`role '${name}' failed: ${failure}; ${quoteLog(logPath)}${causes.join('')}`);
 }

@@ -27,6 +27,7 @@ const blocking = ['completed', 'ready', 'understood'];
 const longer = 'Run longer, or with more load: --time-limit, --rate, --concurrency.';
 
 function adviceFor({ name, cause, what }: CoverageCheck): string {
+  if (name === 'completed' && what.includes('never connected to')) return "Correct the role's environment.";
   if (name === 'completed' && what.includes('the request never succeeded'))
     return "Correct the request's path, body or login; the node logs may show more.";
   if (name === 'answered') return 'The application did not recover from the faults; see the node logs.';

@@ -90,4 +90,8 @@ export class Redaction implements Redactor {
 }
 
 const textOfPage = (html: string): string =>
-  html.replaceAll(/<(style|script)\b.*?(<\/\1>|$)|<[^<>]*>/gis, ' ').replaceAll(/\s+/g, ' ');
+  html
+    .replaceAll(/<(style|script)\b.*?(<\/\1>|$)|<[^<>]*>|&nbsp;/gis, ' ')
+    .replaceAll('&quot;', '"')
+    .replaceAll('&#39;', "'")
+    .replaceAll(/\s+/g, ' ');

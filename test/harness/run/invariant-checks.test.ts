@@ -23,7 +23,7 @@ function checking(states: Record<string, { state: State; withinMs?: number; isAt
   }));
   const checks = new InvariantChecks({
     application: { invariants, misconfiguredRequest: () => undefined } as unknown as Application,
-    readers: { refuseUnusedRoles: async () => undefined } as OpenReaders,
+    readers: { refuseUnusedRoles: async () => undefined, unusedDatabase: async () => undefined } as OpenReaders,
     recorder: { evaluation: (name, { outcome }) => Object.assign(last, { [name]: outcome }) },
     time,
     signal: new AbortController().signal,
