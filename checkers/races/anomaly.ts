@@ -38,6 +38,10 @@ export const anomalies = {
       'respond with what the write returns (RETURNING) instead of reading it again',
     ],
   },
+  'wrong reference': {
+    meaning: 'A request used an id or a token that another request had generated.',
+    remedies: ['take the id from the insert itself (RETURNING), instead of reading the newest row'],
+  },
   'stale cache': {
     meaning: 'The rows are as after a serial order, but the keys in Redis are not.',
     remedies: ["write the key while holding the row's lock, or put the row's version in the key"],
@@ -85,8 +89,9 @@ export function anomalyOf(outcome: Outcome, { serial, difference }: Mismatch, co
   if (hasExtraWinner)
     return updates(outcome) > updates(serial) && inserts(found) === 0 ? 'write skew' : 'check-then-act';
   if (rows.length === 0) return 'inconsistent read';
+  if (difference.isInReferences) return 'wrong reference';
+  if (inserts(found) > inserts(expected)) return 'check-then-act';
   if (responses.some((one) => one !== null && one.kind !== 'ok')) return 'partial write';
   if (rows.every(({ isKey }) => isKey) && changes.some(({ table, before }) => table && before)) return 'stale cache';
-  if (inserts(found) > inserts(expected)) return 'check-then-act';
   return conduct.readers.length === 0 ? 'mixed writes' : 'lost update';
 }

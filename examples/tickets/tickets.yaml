@@ -21,3 +21,14 @@ requests:
 invariants:
   no seat is sold twice: { sql: 'select show, seat from bookings group by show, seat having count(*) > 1' }
   every booking is charged: { sql: 'select id from bookings where charge is null', within: 10s }
+races:
+  same-seat:
+    setup:
+      - { name: show, method: POST, path: /shows, body: { seats: 4 } }
+    concurrent:
+      - { client: alice, method: POST, path: '/shows/{{show.body.id}}/seats/1' }
+      - { client: bob, method: POST, path: '/shows/{{show.body.id}}/seats/1' }
+  retried-show:
+    concurrent:
+      - { method: POST, path: /shows, body: { seats: 4 }, retries: 1 }
+      - { method: POST, path: /shows, body: { seats: 8 } }

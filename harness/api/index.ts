@@ -1,4 +1,5 @@
 /** The `faultline` entry point, imported by scripts and config files. */
+import type { RaceOptions, RaceResult } from './race.ts';
 import type { RunOptions, RunResult } from './run.ts';
 import type { SimulateOptions, SimulateResult } from './simulate.ts';
 
@@ -17,6 +18,7 @@ export type {
   AppResponse,
   InvariantDefinition,
   InvariantTools,
+  RaceDefinition,
   RequestDefinition,
   RequestTools,
   SetupRequest,
@@ -107,4 +109,21 @@ export const run = async (options: RunOptions): Promise<RunResult> => (await imp
  */
 export const simulate = async (options: SimulateOptions): Promise<SimulateResult> =>
   (await import('./simulate.ts')).simulate(options);
-export type { RunOptions, RunResult, SimulateOptions, SimulateResult };
+
+/**
+ * Explores the `races` of an application, like `faultline race`: forces the orders of their statements, and compares each
+ * outcome with those of the serial orders.
+ *
+ * @throws Error if the options are invalid or the system does not start
+ *
+ * @example
+ * import 'faultline/vitest';
+ * import { race } from 'faultline';
+ * import { expect, test } from 'vitest';
+ *
+ * test('a seat is sold once', { timeout: 120_000 }, async () => {
+ *   expect(await race({ system: 'tickets.yaml', races: 'same-seat' })).toPass();
+ * });
+ */
+export const race = async (options: RaceOptions): Promise<RaceResult> => (await import('./race.ts')).race(options);
+export type { RaceOptions, RaceResult, RunOptions, RunResult, SimulateOptions, SimulateResult };

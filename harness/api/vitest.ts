@@ -8,7 +8,7 @@ import { toBeLinearizable, toPass } from './matchers.ts';
 declare module 'vitest' {
   interface Matchers<R extends void | Promise<void> = void | Promise<void>, T = unknown> {
     /**
-     * Expects the result of `run` or `simulate` to be a pass. With `.not`, expects a violation: an undecided run fails both.
+     * Expects the result of `run`, `race` or `simulate` to be a pass. With `.not`, expects a violation: an undecided run fails both.
      *
      * @example
      * import 'faultline/vitest';

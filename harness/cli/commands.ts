@@ -32,6 +32,13 @@ export const commandGroups: readonly CommandGroup[] = [
         load: async () => (await import('./run.ts')).run,
       },
       {
+        usage: 'race [name..]',
+        summary: "find the races of a web application, by forcing the orders of its requests' statements",
+        examples: ['race --system tickets.yaml', 'race --system tickets.yaml same-seat --nemesis kill,lost-reply'],
+        hasVerdict: true,
+        load: async () => (await import('./race.ts')).race,
+      },
+      {
         usage: 'simulate',
         summary: 'run a Node server or a reference system on virtual time, for many seeds, and shrink a failure',
         examples: [

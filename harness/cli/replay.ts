@@ -9,7 +9,9 @@ import { plan } from '../run/plan.ts';
 import { runAndStore, type StoredRun } from '../run/stored-run.ts';
 import type { Schedule } from '../schedule/schedule.ts';
 import { files } from '../store/names.ts';
+import { findRaceRecord } from '../store/race-record.ts';
 import { endOf, summarise } from '../store/run-summary.ts';
+import { UsageError } from '../support/errors.ts';
 import { type ExitOutcome, exitCodes, mostSevere } from '../support/exit-codes.ts';
 import { requireWritable } from '../support/host.ts';
 import { onInterrupt } from '../support/interrupt.ts';
@@ -24,7 +26,7 @@ export const replay: Command = {
   simulates: true,
   options: (argv: Argv) =>
     choiceOptions(storeOption(argv), { systemDemanded: false })
-      .positional('what', { type: 'string', describe: 'run directories, schedule files, or seeds' })
+      .positional('what', { type: 'string', describe: 'directories of runs or races, schedule files, or seeds' })
       .option('environment', {
         type: 'string',
         describe: 'where nodes run, as for run; default: as in the original run',
@@ -40,6 +42,12 @@ export const replay: Command = {
     const store = resolve(text(args, 'store')!);
     requireWritable(store);
     const times = atLeastOne(number(args, 'times')!, '--times');
+    const [races] = texts(args, 'what').flatMap((given) => findRaceRecord(given, store) ?? []);
+    if (races !== undefined) {
+      if (texts(args, 'what').length > 1 || times > 1)
+        throw new UsageError('expected the directory of races alone, without --times: its orders are forced');
+      return (await import('./race.ts')).replayRaces(races, args);
+    }
     const json = flag(args, 'json');
     const environment = text(args, 'environment');
     const schedules = await Promise.all(texts(args, 'what').map((given) => resolveSchedule(given, args)));

@@ -1,8 +1,10 @@
 import { existsSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { execa } from 'execa';
+import { writeRaceReport } from '../report/race/page.ts';
 import { writeReport } from '../report/write-report.ts';
 import { files } from '../store/names.ts';
+import { findRaceRecord, readRaceRecord } from '../store/race-record.ts';
 import { UsageError } from '../support/errors.ts';
 import { exitCodes } from '../support/exit-codes.ts';
 import { oneLine } from '../support/terminal.ts';
@@ -16,8 +18,11 @@ export const report: Command = {
       .positional('run', { type: 'string', describe: "a run directory, or 'latest'" })
       .option('open', { type: 'boolean', describe: 'open the report in the browser' }),
   async run(args) {
-    const directory = runDirectory(text(args, 'run')!, text(args, 'store')!);
-    const path = await writeReport(directory);
+    const [given, store] = [text(args, 'run')!, text(args, 'store')!];
+    const races = findRaceRecord(given, store);
+    const path = await (races === undefined
+      ? writeReport(runDirectory(given, store))
+      : writeRaceReport(dirname(races), readRaceRecord(races)));
     process.stdout.write(`${oneLine(path)}\n`);
     if (flag(args, 'open')) await open(path);
     return exitCodes.pass;

@@ -78,7 +78,7 @@ export function givenSettings(args: Args): Partial<RunRequest> & Pick<RunRequest
     ...(Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined)) as Partial<RunRequest>),
     system: text(args, 'system')!,
     bugs: texts(args, 'bug'),
-    options: Object.fromEntries(texts(args, 'option').map(assignment)),
+    options: givenOptions(args),
   };
 }
 
@@ -105,6 +105,9 @@ function recipeFor({ workload, system, bugs = [] }: Partial<RunRequest>, environ
   const bug = systemNamed(system).bugs.find(({ name }) => name === bugs[0]);
   return bug === undefined ? {} : requestForBug(system, bug, environment);
 }
+
+export const givenOptions = (args: Args): Record<string, string> =>
+  Object.fromEntries(texts(args, 'option').map(assignment));
 
 function assignment(given: string): [string, string] {
   const at = given.indexOf('=');

@@ -35,16 +35,7 @@ export const pagePolicy = "default-src 'none'; script-src 'unsafe-inline'; style
  * base64 or escaped text, so no value from a history can become markup.
  */
 export function pageDocument({ title, headline, noscript, data, later, journal }: PageParts, bundle: Bundle): string {
-  return `<!doctype html>
-<html lang="en">
-<head>
-<meta charset="utf-8">
-<meta name="viewport" content="width=device-width, initial-scale=1">
-<meta name="color-scheme" content="light dark">
-<meta http-equiv="Content-Security-Policy" content="${pagePolicy}">
-<title>${escapeHtml(title)}</title>
-<style>${bundle.css.replaceAll('</style', '<\\/style')}</style>
-</head>
+  return `${documentHead(title, bundle.css)}
 <body>
 <noscript><h1>${escapeHtml(headline)}</h1><p>${escapeHtml(noscript)}</p></noscript>
 <main id="page"></main>
@@ -55,6 +46,17 @@ ${later === undefined ? '' : dataElement('later', later)}${journal === undefined
 </html>
 `;
 }
+
+export const documentHead = (title: string, css: string): string => `<!doctype html>
+<html lang="en">
+<head>
+<meta charset="utf-8">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<meta name="color-scheme" content="light dark">
+<meta http-equiv="Content-Security-Policy" content="${pagePolicy}">
+<title>${escapeHtml(title)}</title>
+<style>${css.replaceAll('</style', '<\\/style')}</style>
+</head>`;
 
 /** Favours speed, because the data is already packed tightly. */
 const compressionLevel = 4;

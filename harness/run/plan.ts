@@ -114,6 +114,20 @@ export function plan(request: RunRequest): RunPlan {
   };
 }
 
+/** The part of a plan that starts a system with roles, for a command without a workload. @throws UsageError */
+export function clusterOf(
+  request: Pick<RunRequest, 'system' | 'environment' | 'options'>,
+): Pick<RunPlan, 'system' | 'compose' | 'nodes' | 'options'> {
+  const [named, environment] = [systemNamed(request.system), environmentNamed(request.environment)];
+  checkEnvironment(environment, named);
+  const changing = changingOption(named, request);
+  if (changing !== undefined) throw new UsageError(`--option ${changing.join('=')}: expected one value`);
+  const options = optionsOf(named, request, [], 0);
+  const system = serviceProvider(environment)(named.configured?.(options) ?? named);
+  const resolved = environment.resolve?.(system, options, defaults.nemesis) ?? { system };
+  return { ...resolved, options, nodes: nodeNames(resolved.system, 1) };
+}
+
 /** A level that the system declares replaces the default, but not a weaker level that a workload chose. @throws UsageError */
 function isolationFor({ isolation }: RunRequest, system: System, workload: Workload): Isolation | undefined {
   if (isolation !== undefined) return levelNamed(isolation);
@@ -130,7 +144,10 @@ export function isolationWhereChecked(workload: string, isolation: string | unde
 }
 
 /** The first option that is given as `OLD..NEW`. A value that the system declares may itself contain dots. */
-const changingOption = (system: System, { options }: RunRequest): readonly [string, string] | undefined =>
+const changingOption = (
+  system: System,
+  { options }: Pick<RunRequest, 'options'>,
+): readonly [string, string] | undefined =>
   Object.entries(options).find(
     ([name, value]) => value.includes('..') && !system.options[name]?.values?.includes(value),
   );
@@ -221,7 +238,12 @@ function checkOptionValue(name: string, value: string, { values, format = positi
 }
 
 /** For an option given as `OLD..NEW`, `side` selects the first or the last value. */
-function optionsOf(system: System, request: RunRequest, bugs: readonly string[], side: 0 | -1): Record<string, string> {
+function optionsOf(
+  system: System,
+  request: Pick<RunRequest, 'options'>,
+  bugs: readonly string[],
+  side: 0 | -1,
+): Record<string, string> {
   const options: Record<string, string> = {};
   for (const bug of bugs) {
     const planted =

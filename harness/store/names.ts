@@ -15,6 +15,8 @@ export const files = {
   verdict: 'verdict.json',
   schedule: 'schedule.json',
   report: 'report.html',
+  /** In place of the first four, for `faultline race`. */
+  races: 'races.json',
   /** Only for Maelstrom nodes. */
   messages: 'messages.jsonl',
   nodeLog: (node: string): string => `${fileName(node)}.log`,

@@ -249,10 +249,10 @@ export type ReadResult<T> =
   | { readonly ok: false; readonly missing: boolean; readonly problem: string };
 
 export const serialise = (record: RunRecord | VerdictRecord): string => `${JSON.stringify(record, null, 2)}\n`;
-export const parseRunRecord = (text: string): ReadResult<RunRecord> => parse(runRecordSchema, text);
-export const parseVerdictRecord = (text: string): ReadResult<VerdictRecord> => parse(verdictRecordSchema, text);
+export const parseRunRecord = (text: string): ReadResult<RunRecord> => parseRecord(runRecordSchema, text);
+export const parseVerdictRecord = (text: string): ReadResult<VerdictRecord> => parseRecord(verdictRecordSchema, text);
 
-function parse<T>(schema: z.ZodType<T>, text: string): ReadResult<T> {
+export function parseRecord<T>(schema: z.ZodType<T>, text: string): ReadResult<T> {
   let json: unknown;
   try {
     json = JSON.parse(text);

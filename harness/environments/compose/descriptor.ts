@@ -5,6 +5,7 @@ import type { EnvironmentDescriptor } from '../descriptor.ts';
 export const compose: EnvironmentDescriptor = {
   name: 'compose',
   summary: 'your Compose project',
+  intercepts: true,
   nodes: 'existing',
   field: 'compose',
   resolve(system, options, nemesis) {

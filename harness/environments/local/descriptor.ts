@@ -3,6 +3,7 @@ import type { EnvironmentDescriptor } from '../descriptor.ts';
 export const local: EnvironmentDescriptor = {
   name: 'local',
   summary: 'processes',
+  intercepts: true,
   nodes: 'processes',
   runsMaelstromNodes: true,
   offers: ({ processes, maelstrom }) => (processes ?? maelstrom) !== undefined,

@@ -1,0 +1,82 @@
+import { resolve } from 'node:path';
+import type { DefinedSystem } from '../../system-under-test/define/defined-system.ts';
+import { planRaces, raceDefaults } from '../race/plan.ts';
+import { runRaces } from '../race/run-races.ts';
+import { raceLines } from '../report/race/text.ts';
+import { mostSevere } from '../support/exit-codes.ts';
+import { asList, type OneOrMore } from '../support/one-or-more.ts';
+import { settingsOf } from './run.ts';
+import { useConfig } from './use-config.ts';
+
+/** Options of `race`. They match the flags of `faultline race`. */
+export interface RaceOptions {
+  /** A system with `races`: the result of `defineSystem`, a name, or the path of a system file. */
+  readonly system: DefinedSystem | string;
+  /** The names of the races. Default: all. */
+  readonly races?: OneOrMore<string>;
+  /** Faults to inject, one at every step. Default: none. */
+  readonly nemesis?: OneOrMore<'kill' | 'lost-reply'>;
+  /** Max switches away from a request that could continue. Default: 2. */
+  readonly preemptions?: number;
+  /** Also executes orders that differ only in independent statements. */
+  readonly allOrders?: boolean;
+  /** Makes notes fail, such as a deadlock that surfaces as a 500. */
+  readonly strict?: boolean;
+  /** Max duration of each race. Default: `'5m'`. */
+  readonly timeLimit?: string;
+  /** Where the nodes run. Default: `'local'`. */
+  readonly environment?: 'local' | 'compose';
+  /** Values for the system's options. */
+  readonly options?: Readonly<Record<string, string | number>>;
+  /** The directory of stored runs. Default: `'store'`. */
+  readonly store?: string;
+  /** The config file. Default: `faultline.config.ts` in the working directory, if present. */
+  readonly config?: string;
+  /** Stops the search when aborted. The remaining races are undecided. */
+  readonly signal?: AbortSignal;
+}
+
+/** The result of `race`. */
+export interface RaceResult {
+  /** The most severe verdict of the races. */
+  readonly verdict: 'pass' | 'violation' | 'undecided';
+  /** The result of each race. `why` is the title of its finding, or the bounds of its pass. */
+  readonly races: readonly {
+    readonly race: string;
+    readonly verdict: RaceResult['verdict'];
+    readonly why: string;
+    readonly notes: readonly string[];
+    readonly executions: number;
+  }[];
+  /** The directory with the logs and the results, for `faultline replay`. */
+  readonly dir: string;
+  /** The HTML report. */
+  readonly report: string;
+  /** The human-readable result, as printed by `faultline race`. */
+  readonly explanation: string;
+}
+
+/** @throws Error if the options are invalid or the system does not start */
+export async function race(given: RaceOptions): Promise<RaceResult> {
+  const {
+    races = [],
+    allOrders = false,
+    strict = false,
+    store = 'store',
+    signal = new AbortController().signal,
+  } = given;
+  const { environment = raceDefaults.environment, preemptions = raceDefaults.preemptions } = given;
+  await useConfig(given.config);
+  const { system, options, nemesis, timeLimit } = { ...raceDefaults, ...settingsOf(given) };
+  const request = { system, options, nemesis, timeLimit, environment, preemptions, strict, reduces: !allOrders };
+  const { record, directory, report } = await runRaces(planRaces(request, asList(races)), {
+    store: resolve(store),
+    signal,
+  });
+  const { results, notes } = record;
+  return {
+    verdict: mostSevere(results.map(({ verdict }) => verdict)) as RaceResult['verdict'],
+    ...{ races: results, dir: directory, report },
+    explanation: [...results.flatMap((result) => raceLines(result)), ...notes, '', `report  ${report}`].join('\n'),
+  };
+}

@@ -1,0 +1,126 @@
+import { join, resolve } from 'node:path';
+import type { Argv } from 'yargs';
+import { type CiResults, resultsOfError, tally } from '../campaign/ci/results.ts';
+import { planRaces, planReplay, type RacePlan, raceDefaults } from '../race/plan.ts';
+import { runRaces } from '../race/run-races.ts';
+import { detailLines, raceLines } from '../report/race/text.ts';
+import { files } from '../store/names.ts';
+import { type RaceRecord, type RaceVerdict, readRaceRecord } from '../store/race-record.ts';
+import { exitCodes, mostSevere } from '../support/exit-codes.ts';
+import { shellCommand } from '../support/format.ts';
+import { now } from '../support/host.ts';
+import { onInterrupt } from '../support/interrupt.ts';
+import { StatusLine } from '../support/status-line.ts';
+import { oneLine, painter, printable, wantsColour } from '../support/terminal.ts';
+import { CiReporter, ciOptions } from './ci-reporter.ts';
+import { type Args, type Command, flag, logToStderr, number, text, texts } from './command.ts';
+import { givenOptions } from './run-options.ts';
+import { storeOption } from './store-option.ts';
+
+const title = 'faultline race';
+const maxWidth = 160;
+
+/** `faultline race`: tries the orders of concurrent requests, and compares their outcomes with those of serial orders. */
+export const race: Command = {
+  options: (argv: Argv) =>
+    ciOptions(storeOption(argv))
+      .positional('name', { type: 'string', describe: 'races of the system; default: all' })
+      .option('system', { type: 'string', demandOption: true, describe: "a system with 'races'" })
+      .option('nemesis', {
+        type: 'string',
+        default: raceDefaults.nemesis,
+        describe: 'also inject one fault at every step: kill, lost-reply, or both',
+      })
+      .option('preemptions', {
+        type: 'number',
+        default: raceDefaults.preemptions,
+        describe: 'max switches away from a request that could continue',
+      })
+      .option('all-orders', {
+        type: 'boolean',
+        describe: 'also execute orders that differ only in independent statements',
+      })
+      .option('strict', { type: 'boolean', describe: 'fail on notes too, such as a deadlock that surfaces as a 500' })
+      .option('time-limit', { type: 'string', default: raceDefaults.timeLimit, describe: 'max duration of each race' })
+      .option('environment', {
+        type: 'string',
+        default: raceDefaults.environment,
+        describe: 'where nodes run: local or compose',
+      })
+      .option('option', { type: 'string', describe: 'set an option of the system: NAME=VALUE' })
+      .option('json', { type: 'boolean', describe: 'print one JSON object per race' }),
+  run(args) {
+    const request = {
+      ...{ system: text(args, 'system')!, environment: text(args, 'environment')!, options: givenOptions(args) },
+      ...{
+        nemesis: text(args, 'nemesis')!,
+        preemptions: number(args, 'preemptions')!,
+        timeLimit: text(args, 'time-limit')!,
+      },
+      ...{ reduces: !flag(args, 'all-orders'), strict: flag(args, 'strict') },
+    };
+    return execute(planRaces(request, texts(args, 'name')), args);
+  },
+};
+
+/** `faultline replay` on the path of a `races.json`. */
+export function replayRaces(path: string, args: Args): Promise<number> {
+  const record = readRaceRecord(path);
+  const environment = text(args, 'environment') ?? record.settings.environment;
+  return execute(
+    planReplay(record, { environment, options: { ...record.settings.options, ...givenOptions(args) } }),
+    args,
+  );
+}
+
+async function execute(plan: RacePlan, args: Args): Promise<number> {
+  const reporter = new CiReporter(args);
+  const json = flag(args, 'json');
+  const layout = {
+    width: Math.min(process.stdout.columns || 120, maxWidth),
+    paint: painter(wantsColour(process.stdout)),
+  };
+  const status = new StatusLine(process.stderr);
+  const print = (lines: readonly string[]): void => void process.stdout.write(`${lines.join('\n')}\n`);
+  function onResult(result: RaceVerdict, dir: string): void {
+    status.clear();
+    print(
+      json
+        ? [printable(JSON.stringify({ ...result, dir, report: join(dir, files.report) }))]
+        : raceLines(result, layout),
+    );
+  }
+  const { signal, done } = onInterrupt();
+  const store = resolve(text(args, 'store')!);
+  const { record, report } = await runRaces(plan, { store, signal, onResult, onProgress: (line) => status.show(line) })
+    .finally(() => {
+      status.clear();
+      done();
+    })
+    .catch(async (error: Error) => {
+      await reporter.report(resultsOfError(title, plan.cluster.system.name, error.message, now()), 'race');
+      throw error;
+    });
+  const verdicts = record.results.map(({ verdict }) => verdict);
+  for (const note of record.notes) logToStderr(`note: ${note}`);
+  const replay = record.results.some(({ findings }) => findings.length > 0)
+    ? [`replay  ${shellCommand(record.replay)}`]
+    : [];
+  if (!json) print(['', tally(verdicts, 'race'), `report  ${report}`, ...replay].map(oneLine));
+  return exitCodes[mostSevere([...verdicts, await reporter.report(ciResultsOf(record), 'race')])];
+}
+
+const ciResultsOf = ({ name, startedAt, results, replay }: RaceRecord): CiResults => ({
+  title,
+  startedAt: new Date(startedAt),
+  cases: results.map((result) => {
+    const { race, verdict, seconds, why } = result;
+    const explanation = [...(verdict === 'pass' ? [why] : []), ...detailLines(result)];
+    return { group: `${name}.races`, name: race, verdict, seconds, headline: why, explanation, details: [] };
+  }),
+  problems: results.flatMap(({ race, verdict, why, findings }) =>
+    verdict === 'pass'
+      ? []
+      : [{ verdict, title: race, text: why, ...(findings.length > 0 && { repeat: shellCommand(replay) }) }],
+  ),
+});

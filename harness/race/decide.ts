@@ -1,0 +1,124 @@
+import type { Race } from '../../system-under-test/contract/race.ts';
+import { formatList } from '../diagnosis/grammar.ts';
+import type { RaceOrder, RaceSettings, RaceVerdict } from '../store/race-record.ts';
+import { EnvironmentError } from '../support/errors.ts';
+import { count, counted } from '../support/format.ts';
+import { Undecided, Unrepeatable } from './errors.ts';
+import { Exploration } from './exploration.ts';
+import type { Testbed } from './testbed.ts';
+
+export interface RaceTask {
+  readonly race: Race;
+  /** For a replay. */
+  readonly orders?: readonly RaceOrder[];
+}
+
+export interface DecideOptions {
+  readonly testbed: Testbed;
+  readonly settings: RaceSettings;
+  readonly signal: AbortSignal;
+  onProgress(text: string): void;
+}
+
+/** How long to look for more background work before the application is restarted for every execution. */
+const observeMs = 1500;
+const maxAttempts = 4;
+
+/** Explores a race, and starts again with stronger isolation if its executions do not repeat. */
+export async function decide({ race, orders }: RaceTask, options: DecideOptions): Promise<RaceVerdict> {
+  const { testbed, settings, signal, onProgress } = options;
+  const { servers, traffic } = testbed;
+  const requests = race.requests.map((one, at) => ({
+    ...one,
+    node: servers[((one.instance ?? at + 1) - 1) % servers.length]!,
+  }));
+  const startMs = performance.now();
+  let executions = 0;
+  let whyRestarts = race.restart ? "'restart' is set" : undefined;
+  let exploration: Exploration;
+  const onExecution = (): void => onProgress(`${race.name}: ${counted(++executions, 'execution')}`);
+  function checkLimits(): void {
+    if (signal.aborted) throw new Undecided(String(signal.reason));
+    if (performance.now() - startMs < settings.timeLimitMs) return;
+    const { completed } = exploration.counts;
+    const done = completed < 1 ? '' : `, after all orders with up to ${counted(completed, 'preemption')}`;
+    throw new Undecided(
+      `the search was cut short${done}; raise --time-limit (${settings.timeLimitMs / 1000}s) or lower --preemptions`,
+    );
+  }
+
+  traffic.beginRace();
+  let doubt: Undecided | undefined;
+  for (let attempt = 1; ; attempt++) {
+    const known = traffic.background.revision;
+    const isUnexplored = traffic.background.foreground.writes.size === 0;
+    const restarts = whyRestarts !== undefined;
+    exploration = new Exploration({ testbed, race, requests, settings, orders, restarts, checkLimits, onExecution });
+    doubt = await exploration.run().then(
+      () => undefined,
+      (error) => asUndecided(error, signal),
+    );
+    if (!(doubt instanceof Unrepeatable) || attempt === maxAttempts) break;
+    await testbed.observe(observeMs);
+    const { background } = traffic;
+    const hasLearned = background.revision > known;
+    // The first execution cannot know yet which background work to hold.
+    const wasDisturbed = isUnexplored && background.sharesTables;
+    if (hasLearned) background.forgetRequests();
+    if ((hasLearned || wasDisturbed) && attempt < maxAttempts - 1) continue;
+    if (restarts) break;
+    whyRestarts = `otherwise ${doubt.message}`;
+  }
+
+  const { oracle, counts, faults, limits } = exploration;
+  const { findings } = oracle;
+  const notes = [...oracle.notes.values()];
+  const violation =
+    findings.find(({ isAccepted }) => !isAccepted)?.title ?? (settings.strict && !doubt ? notes[0] : undefined);
+  const advice = doubt instanceof Unrepeatable ? "; list what is meant to vary in 'ignore'" : '';
+  const unseen =
+    (violation ?? doubt ?? orders) ? [] : race.accept.filter((title) => !findings.some((one) => one.title === title));
+  const bounds = orders
+    ? 'the stored order shows no violation; run faultline race to try all orders'
+    : boundsOf(exploration, requests, settings);
+  return {
+    race: race.name,
+    verdict: violation !== undefined ? 'violation' : doubt === undefined ? 'pass' : 'undecided',
+    why: violation ?? (doubt === undefined ? bounds : race.redactor.text(doubt.message) + advice),
+    requests: requests.map(({ name, node }) => ({ name, node })),
+    ...{ findings, evidence: doubt?.evidence, notes },
+    limits: [
+      ...(whyRestarts === undefined
+        ? []
+        : [`the application was restarted for every execution, because ${whyRestarts}`]),
+      ...limits,
+      ...unseen.map((title) => `in 'accept', but not found: ${title}`),
+    ],
+    ...{ restarts: whyRestarts !== undefined, executions, faults },
+    orders: { executed: counts.executed, skipped: counts.skipped },
+    seconds: Math.round(performance.now() - startMs) / 1000,
+  };
+}
+
+/** A database that cannot be restored spoils only this race, because the next one starts with new processes. */
+function asUndecided(error: unknown, signal: AbortSignal): Undecided {
+  if (signal.aborted) return new Undecided(String(signal.reason));
+  if (error instanceof Undecided) return error;
+  if (error instanceof EnvironmentError) return new Undecided(error.message);
+  throw error;
+}
+
+function boundsOf(
+  { counts, faults, oracle }: Exploration,
+  requests: RaceVerdict['requests'],
+  settings: RaceSettings,
+): string {
+  const { executed, skipped } = counts;
+  const nodes = counted(new Set(requests.map(({ node }) => node)).size, 'instance');
+  const searched = `${counted(executed + skipped, 'order')} with up to ${counted(settings.preemptions, 'preemption')} on ${nodes}`;
+  const parts = [
+    ...(executed === 0 ? [] : [skipped === 0 ? searched : `${searched} (${count(skipped)} skipped as equivalent)`]),
+    ...(faults === 0 ? [] : [`${counted(faults, 'fault')} (${settings.faults.join(', ')}) in serial orders`]),
+  ];
+  return `no ${oracle.findings.length > 0 ? 'new ' : ''}violation in ${formatList(parts)}`;
+}

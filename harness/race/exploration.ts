@@ -1,0 +1,158 @@
+/** One attempt to decide a race: the serial orders, the interleavings, and then the faults. */
+import { setImmediate as afterIo } from 'node:timers/promises';
+import { formatList } from '../diagnosis/grammar.ts';
+import type { RaceFault, RaceOrder, RaceSettings } from '../store/race-record.ts';
+import { counted } from '../support/format.ts';
+import { Undecided, Unrepeatable } from './errors.ts';
+import { type Executed, Executor, type ExecutorOptions } from './executor.ts';
+import { RaceInvariants } from './invariants.ts';
+import { Oracle } from './oracle.ts';
+import { SearchCounts, search } from './search.ts';
+import { SerialOrders } from './serial-orders.ts';
+
+export interface ExplorationOptions extends ExecutorOptions {
+  readonly settings: RaceSettings;
+  /** For a replay: the only orders to check. */
+  readonly orders?: readonly RaceOrder[] | undefined;
+}
+
+/** Ends the exploration at the first finding that is not accepted. */
+class Found extends Error {}
+
+/** With more orders that cannot be forced, a pass would say too little. */
+const maxDivergedShare = 0.25;
+const maxListed = 4;
+
+export class Exploration {
+  readonly counts = new SearchCounts();
+  readonly oracle: Oracle;
+  faults = 0;
+  readonly #options: ExplorationOptions;
+  readonly #executor: Executor;
+  readonly #serial: SerialOrders;
+  readonly #invariants: RaceInvariants;
+  #isCalibrated = false;
+
+  constructor(options: ExplorationOptions) {
+    this.#options = options;
+    this.#executor = new Executor(options);
+    this.#serial = new SerialOrders(options.race, this.#executor);
+    this.#invariants = new RaceInvariants(options.testbed, options.checkLimits);
+    this.oracle = new Oracle({
+      ...options,
+      executor: this.#executor,
+      serial: this.#serial,
+      invariants: this.#invariants,
+    });
+  }
+
+  /** @throws Undecided */
+  async run(): Promise<void> {
+    const { orders, requests, settings, testbed } = this.#options;
+    const { complete } = this.#serial;
+    if (requests.length === 1 && settings.faults.length === 0)
+      throw new Undecided('a single request cannot race; add another, or test it with --nemesis kill,lost-reply');
+    await this.#serial.calibrate();
+    this.#isCalibrated = true;
+    try {
+      if (orders !== undefined) return await this.#replay(orders);
+      if (this.#executor.invariants.length > 0) await this.#checkInvariants();
+      if (requests.length > 1) await this.#search();
+      for (const [order, { execution }] of [...this.#serial.latest]) await this.#injectFaults(order, execution.steps);
+      if (this.faults > 0) await testbed.kill();
+      // A rate limit or an expired session would have refused all later requests, which is legal but tests nothing.
+      await this.#serial.repeat(complete.slice(0, 1));
+    } catch (error) {
+      if (!(error instanceof Found)) throw error;
+    }
+  }
+
+  /** What was guessed, ignored or left out. */
+  get limits(): string[] {
+    if (!this.#isCalibrated) return [];
+    const { testbed, race } = this.#options;
+    const { background, databases } = testbed.traffic;
+    const { generated, ignored } = this.#serial.specification;
+    const steps = [...this.#serial.latest.values()].flatMap(({ execution }) => execution.steps);
+    const { diverged } = this.counts;
+    const lists: Readonly<Record<string, readonly string[]>> = {
+      'generated, and compared up to renaming': [...generated.renamed, ...[...this.#executor.counters.values()].flat()],
+      'not compared': [...race.ignore.filter((pattern) => !ignored.unused.includes(pattern)), ...generated.durations],
+      "in 'ignore', but matching nothing that changed": ignored.unused,
+      [background.isNeeded ? 'background work, which ran in any order' : 'left out as background work']: Array.from(
+        background.shapes,
+        (shape) => race.redactor.text(shape.length > 80 ? `${shape.slice(0, 80)}…` : shape),
+      ),
+      'invariants that need the responses to a load, and were skipped': [...this.#invariants.skipped],
+      'no request used': [...databases.keys()].filter((name) => !steps.some(({ role }) => role === name)),
+      'could not be forced, because the statements differed': diverged === 0 ? [] : [counted(diverged, 'order')],
+    };
+    return Object.entries(lists).flatMap(([title, all]) => {
+      const shown = all.length > maxListed + 1 ? [...all.slice(0, maxListed), `${all.length - maxListed} more`] : all;
+      return all.length === 0 ? [] : [`${title}: ${formatList(shown)}`];
+    });
+  }
+
+  async #check(order: RaceOrder): Promise<Executed> {
+    const executed = await this.oracle.check(order);
+    if (this.oracle.findings.some(({ isAccepted }) => !isAccepted)) throw new Found();
+    return executed;
+  }
+
+  async #replay(orders: readonly RaceOrder[]): Promise<void> {
+    for (const order of orders) {
+      this.counts.executed++;
+      const { events, faulted } = (await this.#check(order)).execution;
+      const isFollowed = order.isSerial || `${events.map(({ request }) => request)}` === `${order.requests}`;
+      if (!isFollowed || (order.fault !== undefined && faulted === undefined)) this.counts.diverged++;
+    }
+  }
+
+  async #checkInvariants(): Promise<void> {
+    await this.#executor.execute({ isSerial: true, requests: [] });
+    const broken = await this.#invariants.firstBroken(this.#executor.invariants, false);
+    if (broken !== undefined)
+      throw new Undecided(
+        `invariant "${broken.name}" does not hold after the setup; a query must select only the rows that violate it`,
+      );
+    for (const requests of this.#serial.complete) await this.#check({ isSerial: true, requests });
+  }
+
+  async #search(): Promise<void> {
+    const { settings, requests, checkLimits } = this.#options;
+    // Requests on one node also share its memory, which no statement shows.
+    const sharesMemory = new Set(requests.map(({ node }) => node)).size < requests.length;
+    await search(
+      {
+        maxPreemptions: settings.preemptions,
+        reducesFrom: !settings.reduces ? Infinity : sharesMemory ? 2 : 1,
+        execute: async (prefix) => (await this.#check({ isSerial: false, requests: prefix })).execution,
+        checkpoint: () => afterIo().then(checkLimits),
+      },
+      this.counts,
+    );
+    const { diverged, executed } = this.counts;
+    if (diverged > maxDivergedShare * executed)
+      throw new Unrepeatable(
+        `${diverged} of ${executed} orders could not be forced, because the statements differ between executions`,
+      );
+  }
+
+  async #injectFaults(requests: readonly number[], steps: Executed['execution']['steps']): Promise<void> {
+    const { settings, testbed } = this.#options;
+    for (const [step, { request }] of steps.entries()) {
+      const isLast = steps[step + 1]?.request !== request;
+      const kinds = settings.faults.flatMap((kind): RaceFault['kind'][] =>
+        kind === 'kill' && isLast ? [kind, 'kill-after'] : [kind],
+      );
+      for (const kind of kinds) {
+        const isInjected = async (): Promise<boolean> =>
+          (await this.#check({ isSerial: true, requests, fault: { kind, step } })).execution.faulted !== undefined;
+        this.faults++;
+        // An application without a pool may not reconnect after an earlier fault.
+        if (!(await isInjected()) && !(await testbed.kill().then(isInjected)))
+          throw new Unrepeatable(`after a restart, the requests no longer reach their step ${step + 1}`);
+      }
+    }
+  }
+}

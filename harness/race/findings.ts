@@ -1,0 +1,120 @@
+/** Puts what the checker found into the user's terms. */
+import { type Anomaly, anomalies, anomalyOf } from '../../checkers/races/anomaly.ts';
+import type { Difference } from '../../checkers/races/compare.ts';
+import type { Item } from '../../checkers/races/items.ts';
+import type { Fields, RaceResponse, SerialOutcome } from '../../checkers/races/outcome.ts';
+import type { Mismatch, Remark } from '../../checkers/races/specification.ts';
+import type { Race } from '../../system-under-test/contract/race.ts';
+import { formatList } from '../diagnosis/grammar.ts';
+import { exitMessage } from '../environments/node-log.ts';
+import type { RaceEvidence, RaceFinding } from '../store/race-record.ts';
+import { counted } from '../support/format.ts';
+import type { Executed } from './executor.ts';
+import type { BrokenInvariant } from './invariants.ts';
+import { preemptionsIn } from './search.ts';
+import { responseText } from './transcript.ts';
+
+type Section = RaceEvidence['sections'][number];
+
+const maxItems = 12;
+
+export const orderText = (order: readonly number[], { requests }: Race): string =>
+  order.map((request) => requests[request]!.name).join(', then ') || 'no request';
+
+export const placesOf = ({ places }: Difference): string => formatList(places.length > 0 ? places : ['a response']);
+
+export function sectionOf(title: string, all: readonly Item[], { requests, redactor }: Race): Section {
+  const items = all.slice(0, maxItems).map(({ subject, owner, value, isKey }) => {
+    if (typeof owner === 'number')
+      return { subject: requests[owner]!.name, text: responseText(value as unknown as RaceResponse, redactor) };
+    const { key, value: content, expires } = value as Fields;
+    const shown = redactor.value(
+      isKey ? { [redactor.text(String(key))]: content, ...(expires === true && { expires }) } : value,
+    );
+    return { subject: isKey ? owner : subject, text: typeof shown === 'string' ? shown : JSON.stringify(shown) };
+  });
+  return { title: all.length > maxItems ? `${title} (${maxItems} of ${all.length})` : title, items };
+}
+
+function findingOf(
+  race: Race,
+  executed: Executed,
+  anomaly: Anomaly,
+  title: string,
+  sections: () => Section[],
+): RaceFinding {
+  const { order, execution, outcome } = executed;
+  const { meaning, remedies } = anomalies[anomaly];
+  // Credentials have names only in rows and responses, and must be known before the statements are shown.
+  race.redactor.value(outcome);
+  const cause = order.fault
+    ? 'one fault'
+    : order.isSerial
+      ? 'no concurrency'
+      : counted(preemptionsIn(execution.events), 'preemption');
+  return {
+    ...{ title, anomaly, remedies, summary: `${meaning} It takes ${cause}.`, isAccepted: race.accept.includes(title) },
+    ...{ lines: execution.transcript.lines(race.redactor), sections: sections() },
+    order: order.isSerial ? order : { isSerial: false, requests: execution.events.map(({ request }) => request) },
+  };
+}
+
+export function mismatchFinding(race: Race, executed: Executed, mismatch: Mismatch): RaceFinding {
+  const { serial, difference } = mismatch;
+  const { steps, faulted } = executed.execution;
+  const writes = steps.filter(({ kind, request }) => kind === 'write' && request === faulted).map(({ shape }) => shape);
+  const anomaly = anomalyOf(executed.outcome, mismatch, {
+    readers: steps.filter(({ kind }) => kind === 'read' || kind === 'lock').map(({ request }) => request),
+    hasRepeatedWrite: new Set(writes).size < writes.length,
+  });
+  const found = difference.isInReferences ? 'Here, with other references between generated values' : 'Only here';
+  return findingOf(race, executed, anomaly, `${anomaly} in ${placesOf(difference)}`, () => [
+    sectionOf(found, difference.found, race),
+    sectionOf(`Only in the nearest serial outcome (${orderText(serial.order, race)})`, difference.expected, race),
+  ]);
+}
+
+export const invariantFinding = (race: Race, executed: Executed, { name, rows }: BrokenInvariant): RaceFinding =>
+  findingOf(race, executed, 'broken invariant', `broken invariant "${name}"`, () => [
+    sectionOf(
+      'Offending rows',
+      rows.map((value) => ({ subject: 'row', owner: '', value: value ?? 'null' })),
+      race,
+    ),
+  ]);
+
+export function crashFinding(race: Race, executed: Executed): RaceFinding {
+  const { node, how, logTail } = executed.crash!;
+  return findingOf(race, executed, 'crash', 'crash', () => [
+    { title: `It terminated with ${how}`, items: [{ subject: node, text: race.redactor.text(exitMessage(logTail)) }] },
+  ]);
+}
+
+/** `key` is the same for all notes of one cause. */
+export function noteOf(
+  race: Race,
+  { execution, outcome }: Executed,
+  serial: SerialOutcome,
+  remark: Remark,
+): { key: string; text: string } {
+  if ('places' in remark) {
+    const what = remark.kind === 'queue-order' ? 'the order of the elements' : 'keys that expire';
+    const text = `an outcome differs from a serial one only in ${what}: ${formatList(remark.places)}`;
+    return { key: text, text };
+  }
+  const { request } = remark;
+  const response = outcome.responses[request]!;
+  const error = execution.steps.findLast((step) => step.request === request && step.exchange.reply?.isError)?.exchange
+    .reply;
+  const shown = responseText(response, race.redactor);
+  const expected = serial.responses[request];
+  const text = [
+    `${race.requests[request]!.name} can get ${shown}`,
+    response.isRetry ? ' in its last retry' : '',
+    error === undefined || shown.includes(error.summary.slice(0, 30))
+      ? ''
+      : ` after "${race.redactor.text(error.summary)}"`,
+    expected ? `, where a serial order with the same data gives ${expected.status}` : '; it then has no effect',
+  ].join('');
+  return { key: `${response.status} ${expected?.status}`, text };
+}

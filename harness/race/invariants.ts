@@ -1,0 +1,60 @@
+import { setTimeout as wait } from 'node:timers/promises';
+import type { Invariant, Observation } from '../../system-under-test/contract/application.ts';
+import { TimeLimit } from '../client/time-limit.ts';
+import { realTime } from '../support/real-time.ts';
+import { Undecided } from './errors.ts';
+import type { Testbed } from './testbed.ts';
+
+export interface BrokenInvariant extends Observation {
+  readonly name: string;
+}
+
+const timeoutMs = 15_000;
+export const pollMs = 100;
+
+/** Evaluates the system's invariants after the executions of one race. */
+export class RaceInvariants {
+  /** These read the responses to the load, and a race has none. */
+  readonly skipped = new Set<string>();
+  readonly #testbed: Testbed;
+  readonly #checkLimits: () => void;
+
+  constructor(testbed: Testbed, checkLimits: () => void) {
+    this.#testbed = testbed;
+    this.#checkLimits = checkLimits;
+  }
+
+  /** With `waits`, background work runs until those with a deadline hold. @throws Undecided if one cannot be evaluated */
+  async firstBroken(invariants: readonly Invariant[], waits: boolean): Promise<BrokenInvariant | undefined> {
+    const startMs = performance.now();
+    const open = new Set(invariants.filter(({ withinMs }) => waits || withinMs === undefined));
+    for (;;) {
+      for (const invariant of open) {
+        const { name, withinMs } = invariant;
+        const isDue = performance.now() - startMs >= (withinMs ?? 0);
+        const failure = await this.#failureOf(invariant);
+        if (failure !== undefined && isDue) return { ...failure, name };
+        if (failure === undefined && withinMs !== undefined) open.delete(invariant);
+      }
+      if ([...open].every(({ withinMs }) => withinMs === undefined)) return undefined;
+      this.#checkLimits();
+      await this.#testbed.runBackground();
+      await wait(pollMs);
+      await this.#testbed.traffic.pause();
+    }
+  }
+
+  async #failureOf(invariant: Invariant): Promise<Observation | undefined> {
+    const { name, place } = invariant;
+    if (this.skipped.has(name)) return undefined;
+    const limit = new TimeLimit(realTime());
+    const seen = await limit
+      .within(timeoutMs, invariant.evaluate(this.#testbed.readers, false))
+      .catch(({ message }: Error) =>
+        Promise.reject(new Undecided(`${place}: invariant "${name}" cannot be evaluated: ${message}`)),
+      )
+      .finally(() => limit.close());
+    if (seen.usesResponses) this.skipped.add(name);
+    return seen.holds || seen.usesResponses ? undefined : seen;
+  }
+}

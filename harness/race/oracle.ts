@@ -1,0 +1,135 @@
+/** Executes one order and decides on it. A finding counts only if it repeats, between serial executions that do. */
+import { setTimeout as wait } from 'node:timers/promises';
+import type { Race } from '../../system-under-test/contract/race.ts';
+import type { RaceFinding, RaceOrder } from '../store/race-record.ts';
+import { nameOf } from './background.ts';
+import { Unrepeatable } from './errors.ts';
+import type { Executed, Executor } from './executor.ts';
+import { crashFinding, invariantFinding, mismatchFinding, noteOf } from './findings.ts';
+import { Footprint } from './footprint.ts';
+import { type BrokenInvariant, pollMs, type RaceInvariants } from './invariants.ts';
+import type { SerialOrders } from './serial-orders.ts';
+import type { Testbed } from './testbed.ts';
+
+export interface OracleParts {
+  readonly race: Race;
+  readonly testbed: Testbed;
+  readonly executor: Executor;
+  readonly serial: SerialOrders;
+  readonly invariants: RaceInvariants;
+  checkLimits(): void;
+}
+
+type Examined = Executed & { readonly broken?: BrokenInvariant | undefined };
+
+const defaultWithinMs = 2000;
+const repetitions = { needed: 2, max: 4 };
+/** Before a finding is repeated, for the late statements of earlier executions. */
+const observeMs = 300;
+
+export class Oracle {
+  /** The confirmed ones. */
+  readonly findings: RaceFinding[] = [];
+  /** By cause. */
+  readonly notes = new Map<string, string>();
+  readonly #parts: OracleParts;
+  readonly #withinMs: number;
+
+  constructor(parts: OracleParts) {
+    this.#parts = parts;
+    this.#withinMs = parts.race.withinMs ?? defaultWithinMs;
+  }
+
+  /** @throws Undecided */
+  async check(order: RaceOrder): Promise<Executed> {
+    const { serial } = this.#parts;
+    if (order.fault !== undefined) await serial.addPartial();
+    const examined = await this.#examine(order);
+    if (this.#findingOf(examined) === undefined) return examined;
+    if (examined.outcome.responses.some((response) => response?.kind !== 'ok')) await serial.addPartial();
+    const finding = this.#findingOf(examined);
+    if (finding === undefined || this.findings.some(({ title }) => title === finding.title)) return examined;
+    return this.#confirm(examined, finding.order);
+  }
+
+  async #examine(order: RaceOrder): Promise<Examined> {
+    const { executor, testbed, serial, invariants, checkLimits } = this.#parts;
+    const { background } = testbed.traffic;
+    let executed = await executor.execute(order);
+    const isRecovering = (): boolean =>
+      order.fault !== undefined && !serial.specification.judge(executed.outcome).isLegal;
+    for (const endMs = performance.now() + this.#withinMs; isRecovering() && performance.now() < endMs; ) {
+      checkLimits();
+      await testbed.runBackground();
+      await wait(pollMs);
+      await testbed.traffic.pause();
+      executed = { ...executed, outcome: await executor.outcomeOf(executed.execution, executed.outcome.startMs) };
+    }
+    await testbed.startKilled();
+    // An interleaving that passes leaves the data of a serial order, so it need not wait for the deadlines again.
+    const broken = await invariants.firstBroken(executor.invariants, order.isSerial);
+    if (isRecovering() && background.hasWrittenShared)
+      await serial.addSettled(testbed, this.#withinMs, order.fault!.kind !== 'lost-reply');
+    return { ...executed, broken };
+  }
+
+  /** An accepted finding must not hide another one of the same execution. */
+  #findingOf(examined: Examined): RaceFinding | undefined {
+    const { race, serial } = this.#parts;
+    const { crash, broken, outcome } = examined;
+    const judgement = serial.specification.judge(outcome);
+    for (const remark of judgement.isLegal && crash === undefined ? judgement.remarks : []) {
+      const { key, text } = noteOf(race, examined, judgement.serial, remark);
+      if (!this.notes.has(key)) this.notes.set(key, text);
+    }
+    if (crash !== undefined && outcome.faulted !== undefined)
+      this.notes.set('crash', `${crash.node} terminated with ${crash.how} after a fault, and was restarted`);
+    const findings = [
+      ...(crash === undefined || outcome.faulted !== undefined ? [] : [crashFinding(race, examined)]),
+      ...(judgement.isLegal ? [] : [mismatchFinding(race, examined, judgement)]),
+      ...(broken === undefined ? [] : [invariantFinding(race, examined, broken)]),
+    ];
+    const isNew = ({ title }: RaceFinding): boolean => !this.findings.some((known) => known.title === title);
+    return findings.find(({ isAccepted }) => !isAccepted) ?? findings.find(isNew);
+  }
+
+  /** Resolves to the execution from which the search continues. */
+  async #confirm(first: Examined, order: RaceOrder): Promise<Executed> {
+    const { testbed, serial } = this.#parts;
+    if (await testbed.observe(observeMs)) throw new Unrepeatable('new background work keeps appearing');
+    const repeated: Examined[] = [];
+    for (;;) {
+      if (order.fault !== undefined) await testbed.kill();
+      // More samples may show that a value is generated, or that the application has changed its behaviour.
+      await serial.repeat();
+      const finding = this.#findingOf(first);
+      if (finding === undefined) return first;
+      repeated.push(await this.#examine(order));
+      const titles = repeated.flatMap((one) => this.#findingOf(one)?.title ?? []);
+      if (titles.filter((title) => title === finding.title).length >= repetitions.needed) {
+        this.findings.push(finding);
+        return first;
+      }
+      if (repeated.length < repetitions.max) continue;
+      if (titles.length === 0 && this.#isAccident(first, repeated)) return this.check(first.order);
+      const { title, lines, sections } = finding;
+      throw new Unrepeatable(`an order ended in a possible ${title}, which did not repeat`, { lines, sections });
+    }
+  }
+
+  /** Whether rare background work explains the outcome. It is recognized from then on. */
+  #isAccident({ execution, outcome, crash, broken }: Examined, repeated: readonly Examined[]): boolean {
+    const { serial, testbed } = this.#parts;
+    const usual = [...repeated, ...serial.latest.values()].flatMap(({ execution }) => execution.steps);
+    const strays = execution.steps.filter(({ shape }) => !usual.some((step) => step.shape === shape));
+    const [ofStrays, ofRequests] = [strays, usual].map((steps) =>
+      steps.reduce((all, step) => all.add(step.footprint), new Footprint()),
+    );
+    const changes = outcome.changes.filter(
+      (one) => !ofStrays!.mayWrite(nameOf(one)) || ofRequests!.mayWrite(nameOf(one)),
+    );
+    if (crash || broken || !serial.specification.judge({ ...outcome, changes }).isLegal) return false;
+    for (const step of strays) testbed.traffic.background.learn(step);
+    return true;
+  }
+}

@@ -1,0 +1,89 @@
+/** Validates what `faultline race` is asked to do, before anything starts. */
+import { clientNodes, mockRoles, serviceRoles } from '../../system-under-test/contract/topology.ts';
+import { environmentNamed, environments } from '../environments/catalogue.ts';
+import { clusterOf } from '../run/plan.ts';
+import type { RaceRecord, RaceSettings } from '../store/race-record.ts';
+import { UsageError, unknownName } from '../support/errors.ts';
+import { durationMs } from '../support/units.ts';
+import type { RaceTask } from './decide.ts';
+
+export const raceDefaults = { environment: 'local', nemesis: 'none', preemptions: 2, timeLimit: '5m' } as const;
+
+const faultNames = ['kill', 'lost-reply'] as const;
+const maxPreemptions = 100;
+
+export interface RaceRequest extends Omit<RaceSettings, 'faults' | 'timeLimitMs'> {
+  readonly nemesis: string;
+  readonly timeLimit: string;
+}
+
+export interface RacePlan {
+  readonly settings: RaceSettings;
+  readonly cluster: ReturnType<typeof clusterOf>;
+  readonly tasks: readonly RaceTask[];
+}
+
+/** Without `names`, all races. @throws UsageError */
+export function planRaces({ nemesis, timeLimit, ...rest }: RaceRequest, names: readonly string[]): RacePlan {
+  const given: readonly string[] =
+    nemesis === 'all' ? faultNames : nemesis === 'none' ? [] : nemesis.split(',').map((name) => name.trim());
+  const unknown = given.find((name) => !faultNames.some((known) => known === name));
+  if (unknown !== undefined) throw unknownName('fault of a race', unknown, faultNames);
+  const { preemptions } = rest;
+  if (!Number.isInteger(preemptions) || preemptions < 1 || preemptions > maxPreemptions)
+    throw new UsageError(`--preemptions: expected a whole number from 1 to ${maxPreemptions}, found ${preemptions}`);
+  const faults = faultNames.filter((name) => given.includes(name));
+  return planOf({ ...rest, faults, timeLimitMs: durationMs(timeLimit, '--time-limit') }, names);
+}
+
+/** Repeats the orders of the stored findings. @throws UsageError */
+export function planReplay(
+  { settings, results }: RaceRecord,
+  changed: Pick<RaceSettings, 'environment' | 'options'>,
+): RacePlan {
+  const found = results.filter(({ findings }) => findings.length > 0);
+  if (found.length === 0) throw new UsageError('these races have no finding, so there is no order to replay');
+  const plan = planOf(
+    { ...settings, ...changed },
+    found.map(({ race }) => race),
+  );
+  const tasks = plan.tasks.map(({ race }): RaceTask => {
+    const { findings, restarts, requests } = found.find((result) => result.race === race.name)!;
+    const orders = findings.map(({ order }) => order);
+    const size = Math.max(requests.length, ...orders.flatMap((order) => order.requests.map((request) => request + 1)));
+    if (size !== race.requests.length)
+      throw new UsageError(
+        `race '${race.name}': the stored order has ${size} requests, but the race now has ${race.requests.length}`,
+      );
+    return { race: { ...race, restart: restarts }, orders };
+  });
+  return { ...plan, tasks };
+}
+
+function planOf(settings: RaceSettings, names: readonly string[]): RacePlan {
+  if (!environmentNamed(settings.environment).intercepts) {
+    const expected = environments.filter(({ intercepts }) => intercepts).map(({ name }) => name);
+    throw new UsageError(`--environment: expected ${expected.join(' or ')} for races, found '${settings.environment}'`);
+  }
+  const cluster = clusterOf(settings);
+  const { name, races = [], topology } = cluster.system;
+  if (races.length === 0)
+    throw new UsageError(`system '${name}' has no 'races'; docs/guide/races.md shows how to list them`);
+  if (serviceRoles(topology).length + mockRoles(topology).length === 0)
+    throw new UsageError(`system '${name}': races need a role with 'service', as in db: { service: postgres }`);
+  if (cluster.compose?.olderData !== undefined)
+    throw new UsageError(
+      `races rewrite the database, so they need a Compose project with its own data, but ${cluster.compose.olderData}`,
+    );
+  const known = races.map((race) => race.name);
+  const unknown = names.find((one) => !known.includes(one));
+  if (unknown !== undefined) throw unknownName('race', unknown, known);
+  const chosen = races.filter((race) => names.length === 0 || names.includes(race.name));
+  const { length } = clientNodes(topology, cluster.nodes);
+  for (const { instance = 1, place } of chosen.flatMap(({ requests }) => requests))
+    if (instance > length)
+      throw new UsageError(
+        `${place}: expected an instance up to ${length}, the count of '${topology!.clientsUse}', found ${instance}`,
+      );
+  return { settings, cluster, tasks: chosen.map((race) => ({ race })) };
+}

@@ -1,0 +1,59 @@
+import { contentOf, type Lane } from './lane.ts';
+import type { Step } from './step.ts';
+
+/** What the executions of a race have shown of its requests. Later ones then wait only for what is known to come. */
+export class Profile {
+  /** The states in which nothing more came from the application. */
+  readonly settled = new Set<string>();
+  /** The nodes that work for requests without receiving them, such as another service. */
+  readonly helpers: Set<string>;
+  readonly #gapsMs = new Map<string, number>();
+  readonly #successors = new Set<string>();
+  readonly #contents = new Set<string>();
+  readonly #maxCounts = new Map<string, number>();
+
+  constructor(helpers: readonly string[]) {
+    this.helpers = new Set(helpers);
+  }
+
+  /** In a serial execution, where the sender is certain. */
+  recordStep(lane: Lane, step: Step): void {
+    this.#successors.add(`${lane.position}\n${step.shape}`);
+    this.#contents.add(`${lane.request}\n${contentOf(step)}`);
+    const count =
+      (lane.counts.get(step.shape) ?? 0) + [...lane.held].filter(({ shape }) => shape === step.shape).length;
+    this.#maxCounts.set(step.shape, Math.max(count, this.#maxCounts.get(step.shape) ?? 0));
+  }
+
+  /** The shortest gap counts, because a sleep has a lower bound and a cold start does not repeat. */
+  recordGap(state: string, ms: number): void {
+    this.#gapsMs.set(state, Math.min(ms, this.#gapsMs.get(state) ?? Infinity));
+  }
+
+  /** How long the request stays in this state when it is alone. */
+  gapMs(state: string): number {
+    return this.#gapsMs.get(state) ?? 0;
+  }
+
+  expects(lane: Lane, { shape }: Step): boolean {
+    return this.#successors.has(`${lane.position}\n${shape}`);
+  }
+
+  /** The lane that most likely sent the step. Several are possible if one has released a mutex that another awaited. */
+  likeliest(lanes: readonly Lane[], step: Step, current: Lane | undefined): Lane | undefined {
+    const scoreOf = (lane: Lane): number =>
+      [
+        lane === current || lane.isInApplication,
+        this.expects(lane, step),
+        this.#contents.has(`${lane.request}\n${contentOf(step)}`),
+        lane.isInApplication,
+        lane === current,
+      ].reduce((score, holds) => 2 * score + Number(holds), 0);
+    return lanes.toSorted((a, b) => scoreOf(b) - scoreOf(a))[0];
+  }
+
+  /** The request polls, as for a lock in Redis, and would go on for as long as the others are held. */
+  isSpinning({ next, repeats }: Lane): boolean {
+    return next !== undefined && (repeats.get(next.shape) ?? 0) > (this.#maxCounts.get(next.shape) ?? 1);
+  }
+}

@@ -1,0 +1,138 @@
+/** Executes the serial orders of a race, which are its specification. */
+import { setTimeout as wait } from 'node:timers/promises';
+import type { SerialOutcome } from '../../checkers/races/outcome.ts';
+import { Specification } from '../../checkers/races/specification.ts';
+import type { Race } from '../../system-under-test/contract/race.ts';
+import { Undecided, Unrepeatable } from './errors.ts';
+import type { Executed, Executor } from './executor.ts';
+import { orderText, placesOf, sectionOf } from './findings.ts';
+import { idCountersIn } from './id-counters.ts';
+import type { Testbed } from './testbed.ts';
+import { responseText } from './transcript.ts';
+
+type Order = readonly number[];
+
+/** All orders of all subsets. */
+const arrangements = (requests: Order): Order[] => [
+  [],
+  ...requests.flatMap((first) => arrangements(requests.filter((one) => one !== first)).map((rest) => [first, ...rest])),
+];
+
+/** A request that always gets one of these is more likely misspelt than meant to fail. */
+const mistakenStatuses = [400, 401, 403, 404, 405, 415];
+
+export class SerialOrders {
+  /** The orders of all requests. */
+  readonly complete: readonly Order[];
+  /** The latest execution of each of them. */
+  readonly latest = new Map<Order, Executed>();
+  readonly #race: Race;
+  readonly #executor: Executor;
+  readonly #all: readonly Order[];
+  readonly #outcomes: SerialOutcome[] = [];
+  #specification: Specification | undefined;
+
+  constructor(race: Race, executor: Executor) {
+    this.#race = race;
+    this.#executor = executor;
+    this.#all = arrangements([...race.requests.keys()]);
+    this.complete = this.#all.filter(({ length }) => length === race.requests.length);
+  }
+
+  get specification(): Specification {
+    return this.#specification!;
+  }
+
+  /** @throws Undecided if the race would test nothing */
+  async calibrate(): Promise<void> {
+    await this.#findIdCounters(await this.#sample(this.complete[0]!));
+    for (const order of this.complete.slice(1)) await this.#sample(order);
+    await this.repeat();
+    for (const request of this.#race.requests.keys()) this.#requireTested(request);
+    if (![...this.latest.values()].some(({ execution }) => execution.steps.some(({ kind }) => kind === 'write')))
+      throw new Undecided('no request wrote through the proxy, so nothing could race');
+  }
+
+  /** @throws Unrepeatable */
+  async repeat(orders = this.complete): Promise<void> {
+    for (const order of orders) await this.#sample(order);
+    this.#specification = new Specification(this.#outcomes, this.#race.ignore);
+    const mismatch = this.#specification.unrepeatable();
+    if (mismatch === undefined) return;
+    const { serial, difference } = mismatch;
+    const race = this.#race;
+    throw new Unrepeatable(
+      `two serial executions (${orderText(serial.order, race)}) differ in ${placesOf(difference)}`,
+      {
+        lines: [],
+        sections: [sectionOf('In one', difference.expected, race), sectionOf('In the other', difference.found, race)],
+      },
+    );
+  }
+
+  /** Few races need the orders that leave requests out, so they are executed on demand. */
+  async addPartial(): Promise<void> {
+    const partial = this.#all.filter((order) => !this.#outcomes.some((outcome) => outcome.order === order));
+    if (partial.length > 0) await this.repeat([...partial, ...partial]);
+  }
+
+  /** Adds what the orders leave once background work has run, as it does in the recovery from a fault. */
+  async addSettled(testbed: Testbed, ms: number, isKilled: boolean): Promise<void> {
+    const after = isKilled ? 'restart' : 'wait';
+    if (this.#outcomes.some(({ settledBy }) => settledBy === after)) return;
+    for (const order of [...this.#all, ...this.#all]) {
+      const { execution, outcome } = await this.#executor.execute({ isSerial: true, requests: order });
+      if (isKilled) await testbed.kill(testbed.servers.slice(0, 1));
+      await testbed.startKilled();
+      await testbed.runBackground();
+      await wait(ms);
+      await testbed.traffic.pause();
+      this.#outcomes.push({ ...(await this.#executor.outcomeOf(execution, outcome.startMs)), order, settledBy: after });
+    }
+    await this.repeat([]);
+  }
+
+  async #sample(order: Order): Promise<Executed> {
+    const executed = await this.#executor.execute({ isSerial: true, requests: order });
+    this.#outcomes.push({ ...executed.outcome, order });
+    if (this.complete.includes(order)) this.latest.set(order, executed);
+    return executed;
+  }
+
+  /** A counter generates ids only if the requests behave the same when it is much higher. */
+  async #findIdCounters(first: Executed): Promise<void> {
+    const conductOf = ({ execution: { steps }, outcome }: Executed): string =>
+      JSON.stringify([outcome.responses.map((one) => one?.status), [...idCountersIn(steps)]]);
+    this.#executor.counters = idCountersIn(first.execution.steps);
+    if (this.#executor.counters.size === 0) return;
+    const isSame = conductOf(await this.#sample(first.order.requests)) === conductOf(first);
+    this.#outcomes.splice(isSame ? 0 : 1, 1);
+    if (!isSame) this.#executor.counters = new Map();
+  }
+
+  #requireTested(request: number): void {
+    const { requests, redactor } = this.#race;
+    const { name, place } = requests[request]!;
+    const executions = Array.from(this.latest.values(), ({ execution }) => execution);
+    const steps = executions.flatMap(({ steps }) => steps.filter((step) => step.request === request));
+    const answers = executions.map(({ lanes }) => lanes[request]!.answer!);
+    const [first] = answers;
+    // A request that writes and then gives up can still expose its writes to others.
+    const isDeliberate =
+      first!.kind === 'failed' &&
+      !mistakenStatuses.includes(first!.status!) &&
+      steps.some(({ kind }) => kind === 'write');
+    if (!isDeliberate && !answers.some(({ kind }) => kind === 'ok'))
+      throw new Undecided(
+        `${place}: ${name} succeeded in no serial order: ${first!.request}: ${responseText(first!, redactor)}`,
+        {
+          lines: executions[0]!.transcript.lines(redactor),
+          sections: [],
+        },
+      );
+    if (steps.length === 0)
+      throw new Undecided(
+        `${place}: no statement of ${name} passed through the proxy; the application must connect to the address that it is given, as in {{urls.db}}`,
+      );
+  }
+}

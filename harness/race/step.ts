@@ -1,0 +1,63 @@
+import type { Exchange, Protocol, Statement } from '../environments/statements/exchange.ts';
+import type { Access } from '../environments/tracking/tracked-database.ts';
+import { Footprint } from './footprint.ts';
+
+/** An exchange with a database or a mock, and what it may touch. */
+export interface Step {
+  readonly exchange: Exchange;
+  /** The role of the database or mock. */
+  readonly role: string;
+  readonly kind: Access['kind'];
+  readonly footprint: Footprint;
+  /** Its statements without their values, which is the same in every execution. */
+  readonly shape: string;
+  /** The statements that opened its transaction, if it is the first step in it. */
+  readonly opening?: readonly Statement[];
+}
+
+const byStrength = ['write', 'lock', 'read', 'end', 'none'] as const;
+
+export function stepOf(exchange: Exchange, role: string, accessOf: (statement: Statement) => Access): Step {
+  const { statements, connection } = exchange;
+  const accesses = statements.map(accessOf);
+  return {
+    ...{ exchange, role, footprint: Footprint.of(role, accesses) },
+    kind: byStrength.find((kind) => accesses.some((access) => access.kind === kind))!,
+    shape: statements.map((statement) => shapeOf(statement, connection.protocol)).join('; '),
+  };
+}
+
+const sqlValue = /\/\*.*?\*\/|'(?:[^'\\]|''|\\.)*'|(?<![\w"`])[-$]?\d[\w.]*|(?<=savepoint\s)\S+/gis;
+const generatedWord = /[\w-]{16,}|[a-z]*\d[\da-z]*/gi;
+const maxShapeLength = 20_000;
+
+function shapeOf({ text, parameters }: Statement, protocol: Protocol): string {
+  if (protocol === 'http') return text.replaceAll(generatedWord, '?');
+  if (protocol !== 'redis')
+    return text
+      .slice(0, maxShapeLength)
+      .replaceAll(sqlValue, '?')
+      .replaceAll(/\s+/g, ' ')
+      .replaceAll(/\?(, ?\?)+/g, '?')
+      .trim();
+  // A client sends a script by its hash once the server knows it.
+  const [command, key = ''] = text.startsWith('EVAL') ? ['EVAL', parameters[2]] : [text, parameters[0]];
+  return `${command} ${String(key).slice(0, 200).replaceAll(generatedWord, '?')}`.trim();
+}
+
+export function forward({ exchange }: Step): void {
+  exchange.send();
+  exchange.deliver();
+}
+
+/** Adds what the steps of one transaction do for each other. */
+export function widenFootprints(steps: readonly Step[]): void {
+  const whole = steps.reduce((all, { footprint }) => all.add(footprint), new Footprint());
+  // The snapshot for all later statements is taken by the first one, or in MySQL by the first plain read.
+  const firstRead = steps.findIndex(({ kind }) => kind === 'read');
+  for (const [at, { footprint, kind, exchange }] of steps.entries()) {
+    if (at === 0 || at === firstRead) for (const name of [...whole.reads, ...whole.writes]) footprint.reads.add(name);
+    // These publish the writes, or release the locks.
+    if (kind === 'end' || exchange.reply?.isError || at === steps.length - 1) footprint.add(whole);
+  }
+}

@@ -1,0 +1,248 @@
+/** The running application, with the means to read and restore its state. */
+import { setTimeout as wait } from 'node:timers/promises';
+import type { RowChange } from '../../checkers/races/outcome.ts';
+import type { StateReaders } from '../../system-under-test/contract/application.ts';
+import { clientNodes, mockRoles, roleOf, serviceRoles } from '../../system-under-test/contract/topology.ts';
+import { RequestContext } from '../client/request-context.ts';
+import type { Transport } from '../client/transport.ts';
+import { createEnvironment, readyTimeoutMs } from '../environments/catalogue.ts';
+import type { ClusterPlan, Crash, RunningCluster } from '../environments/environment.ts';
+import { protocolOf, StatementProxy } from '../environments/statements/statement-proxy.ts';
+import { trackDatabase } from '../environments/tracking/track.ts';
+import { untilReady } from '../run/readiness.ts';
+import { type OpenReaders, openReaders } from '../run/state-readers.ts';
+import { EnvironmentError } from '../support/errors.ts';
+import { sleep, type Time } from '../support/time.ts';
+import { nameOf } from './background.ts';
+import { Footprint } from './footprint.ts';
+import type { Step } from './step.ts';
+import { TrackedMock } from './tracked-mock.ts';
+import { Traffic, whileBusy } from './traffic.ts';
+
+export type TestbedPlan = ClusterPlan & { readonly environment: string };
+
+/** Long enough to see work that runs every second. */
+const idleMs = 1100;
+/** For what a request does after its response. */
+const graceMs = 50;
+/** A request is held while the others run, so `Execution` notices a hang long before this. */
+const requestTimeoutMs = 120_000;
+
+export class Testbed {
+  readonly traffic: Traffic;
+  /** The nodes that receive requests. */
+  readonly servers: readonly string[];
+  readonly #plan: TestbedPlan;
+  readonly #signal: AbortSignal;
+  readonly #proxy: StatementProxy;
+  readonly #transports = new Map<number, Transport>();
+  readonly #killed = new Set<string>();
+  #running!: RunningCluster;
+  #time!: Time;
+  #readers: OpenReaders | undefined;
+  #mocks: readonly TrackedMock[] = [];
+  #restartedCrashes = 0;
+  #round = 0;
+  /** No request has been sent yet. */
+  #isFresh = true;
+  seesCpu = false;
+
+  constructor(plan: TestbedPlan, signal: AbortSignal) {
+    this.#plan = plan;
+    this.#signal = signal;
+    this.servers = clientNodes(plan.system.topology, plan.nodes);
+    this.traffic = new Traffic(plan.system.topology!);
+    this.#proxy = new StatementProxy(this.traffic);
+  }
+
+  /** @throws EnvironmentError */
+  async start(): Promise<void> {
+    const { topology } = this.#plan.system;
+    const environment = await createEnvironment(this.#plan.environment);
+    const intercept: ClusterPlan['intercept'] = (link, client, server) =>
+      this.#proxy.accept(link, protocolOf(roleOf(topology, link.to)!), client, server);
+    this.#time = environment.time;
+    this.#running = await environment.start({ ...this.#plan, intercept }, this.#signal);
+    await this.#untilReady(this.#running.cluster.nodes);
+    this.seesCpu = this.#running.isBusy?.(this.servers[0]!) !== undefined;
+    await this.untilIdle();
+    this.#readers = openReaders(topology, this.#running, this.#time);
+    for (const role of serviceRoles(topology))
+      this.traffic.databases.set(role.name, await trackDatabase(role, this.#running));
+    this.#mocks = await Promise.all(mockRoles(topology).map((role) => TrackedMock.open(role, this.#running)));
+    await this.observe(idleMs);
+  }
+
+  /** Resolves to the environment's notes. */
+  async stop(): Promise<readonly string[]> {
+    this.traffic.mode = 'free';
+    const open = [...this.traffic.databases.values(), ...this.#mocks, ...this.#transports.values(), this.#readers];
+    await Promise.allSettled(open.map((one) => one?.close()));
+    await this.#running?.stop();
+    this.#proxy.close();
+    return this.#running?.notes?.() ?? [];
+  }
+
+  get readers(): StateReaders {
+    const http: StateReaders['http'] = (request) => {
+      this.traffic.mode = 'serving';
+      return this.#readers!.http(request);
+    };
+    return { ...this.#readers!, http };
+  }
+
+  get crashes(): readonly Crash[] {
+    return this.#running.crashes();
+  }
+
+  /** The nodes that the servers call, directly or not. */
+  get helpers(): string[] {
+    const { roles, clientsUse } = this.#plan.system.topology!;
+    const programs = roles.filter(({ service, recordedCalls }) => (service ?? recordedCalls) === undefined);
+    const reached = new Set(programs.filter(({ name }) => name === clientsUse));
+    for (const { dependsOn } of reached)
+      for (const role of programs) if (dependsOn.includes(role.name)) reached.add(role);
+    return [...reached].slice(1).flatMap(({ nodes }) => nodes);
+  }
+
+  /** Each client has its own connections. */
+  http(client: number, node: string): StateReaders['http'] {
+    return (request) => {
+      if (!this.#transports.has(client)) this.#transports.set(client, this.#running.transport());
+      const context = { node, nodes: this.servers, transport: this.#transports.get(client)!, time: this.#time };
+      return new RequestContext({ ...context, timeoutMs: requestTimeoutMs }).http(request);
+    };
+  }
+
+  isBusy(nodes: readonly string[]): boolean {
+    return this.traffic.isBusy || nodes.some((node) => this.#running.isBusy?.(node));
+  }
+
+  async areBlocked(steps: readonly Step[]): Promise<boolean> {
+    for (const [role, own] of Map.groupBy(steps, ({ role }) => role)) {
+      const blocked = await this.traffic.databases.get(role)?.blocked(own.map(({ exchange }) => exchange.connection));
+      if (blocked?.length !== own.length) return false;
+    }
+    return true;
+  }
+
+  /** Watches the idle application. Resolves to whether it showed new background work. */
+  async observe(ms: number): Promise<boolean> {
+    const { revision } = this.traffic.background;
+    this.traffic.mode = 'idle';
+    await sleep(this.#time, ms, this.#signal);
+    await this.traffic.pause();
+    return this.traffic.background.revision > revision;
+  }
+
+  /** Lets workers and webhooks run until the next restore. */
+  async runBackground(): Promise<void> {
+    this.traffic.mode = 'free';
+    await Promise.all(this.#mocks.map((mock) => mock.sendWebhooks()));
+  }
+
+  async changes(): Promise<RowChange[]> {
+    const all = await Promise.all(this.#stores.map((store) => store.changes()));
+    return all.flat().filter((change) => !this.traffic.background.owns(change));
+  }
+
+  /** Returns to the migrated databases and new processes, and then runs `setUp`. */
+  async reset<Result>(setUp: (http: StateReaders['http']) => Promise<Result>): Promise<Result> {
+    if (!this.#isFresh) {
+      await this.kill(this.#application);
+      await Promise.all(this.#stores.map((store) => store.reset()));
+      await this.startKilled();
+    }
+    this.#isFresh = false;
+    await this.runBackground();
+    this.traffic.mode = 'serving';
+    const result = await setUp(this.http(0, this.servers[0]!));
+    await this.untilIdle();
+    const written = new Footprint();
+    for (const change of this.traffic.background.shapes.length === 0 ? [] : await this.changes())
+      written.writes.add(nameOf(change));
+    // A worker must finish with the rows of the setup, or it would find them again after every restore.
+    if (written.conflictsWith(this.traffic.background.polled)) await this.observe(idleMs);
+    await this.traffic.pause();
+    await Promise.all(this.#mocks.map((mock) => mock.holdWebhooks()));
+    this.#round++;
+    for (const database of this.traffic.databases.values()) await database.spreadIds(this.#round);
+    return result;
+  }
+
+  async checkpoint(): Promise<void> {
+    await Promise.all(this.#stores.map((store) => store.checkpoint()));
+  }
+
+  /** Held background work runs on the restored data, so that it neither piles up nor acts on an execution's rows. */
+  async restore(): Promise<void> {
+    const { background } = this.traffic;
+    await this.startKilled();
+    await this.traffic.pause();
+    await Promise.all(this.#stores.map((store) => store.restore()));
+    if (background.held.length === 0) return;
+    const nodes = new Set(background.held.map(({ exchange }) => exchange.connection.link.from));
+    this.traffic.mode = 'free';
+    await whileBusy(() => this.isBusy([...nodes]));
+    await this.traffic.pause();
+    await Promise.all(this.#stores.map((store) => store.restore()));
+  }
+
+  /** By role, the Redis keys that generate ids. */
+  async spreadCounters(counters: ReadonlyMap<string, readonly string[]>): Promise<void> {
+    for (const [role, keys] of counters) await this.traffic.databases.get(role)!.spreadIds(++this.#round, keys);
+  }
+
+  async kill(nodes: readonly string[] = this.#application): Promise<void> {
+    await Promise.all(nodes.map((node) => this.#running.cluster.processes!.kill(node)));
+    for (const node of nodes) {
+      this.#killed.add(node);
+      this.traffic.closeConnectionsOf(node);
+    }
+  }
+
+  /** Also starts the nodes that have crashed. */
+  async startKilled(): Promise<void> {
+    for (const { node } of this.crashes.slice(this.#restartedCrashes)) this.#killed.add(node);
+    this.#restartedCrashes = this.crashes.length;
+    const killed = [...this.#killed];
+    this.#killed.clear();
+    if (killed.length === 0) return;
+    this.traffic.mode = 'free';
+    for (const { nodes } of this.#plan.system.topology!.roles) {
+      const own = nodes.filter((node) => killed.includes(node));
+      await Promise.all(own.map((node) => this.#running.cluster.processes!.start(node)));
+      if (own.length > 0) await this.#untilReady(own);
+    }
+    await this.untilIdle();
+    await this.traffic.pause();
+  }
+
+  get #stores() {
+    return [...this.traffic.databases.values(), ...this.#mocks];
+  }
+
+  get #application(): string[] {
+    return this.#running.cluster.nodes.filter((node) => this.servers.includes(node) || this.traffic.nodes.has(node));
+  }
+
+  async untilIdle(): Promise<void> {
+    await wait(graceMs);
+    await whileBusy(() => this.isBusy(this.#application));
+  }
+
+  async #untilReady(nodes: readonly string[]): Promise<void> {
+    const { system, environment, runDirectory } = this.#plan;
+    const limitMs = readyTimeoutMs(system, environment);
+    const health = { status: system.health.status };
+    const { missing } = await untilReady({
+      running: this.#running,
+      health,
+      nodes,
+      time: this.#time,
+      limitMs,
+      signal: this.#signal,
+    });
+    if (missing !== undefined) throw new EnvironmentError(`${missing}; see the logs in ${runDirectory}`);
+  }
+}

@@ -1,0 +1,50 @@
+import type { Redactor } from '../../system-under-test/contract/application.ts';
+import type { RaceAnswer } from '../../system-under-test/contract/race.ts';
+import type { RaceLine } from '../store/race-record.ts';
+import type { Step } from './step.ts';
+
+/** What an execution shows in its lanes. Few are ever shown, so the lines are built and redacted on demand. */
+export class Transcript {
+  readonly #entries: ((redactor: Redactor) => RaceLine)[] = [];
+
+  lines(redactor: Redactor): RaceLine[] {
+    return this.#entries.map((entry) => entry(redactor));
+  }
+
+  /** Returns the function that adds the response. */
+  request(request: number, isRetry: boolean): (answer: RaceAnswer) => void {
+    let text = 'the request is sent';
+    this.#entries.push(() => ({ request, kind: 'request', text: isRetry ? `retry: ${text}` : text }));
+    return (answer) => {
+      text = answer.request;
+      this.#entries.push((redactor) => ({ request, kind: 'response', text: responseText(answer, redactor) }));
+    };
+  }
+
+  step(request: number, { exchange, opening = [], role }: Step): void {
+    const { reply } = exchange;
+    const statements = [...opening, ...exchange.statements];
+    for (const [at, statement] of statements.entries()) {
+      const result = at === statements.length - 1 ? reply?.summary : undefined;
+      this.#entries.push((redactor) => ({
+        request,
+        kind: 'statement',
+        role,
+        ...redactor.statement({ ...statement, result }),
+      }));
+    }
+    if (reply === undefined) this.note(request, 'wait', `waits in ${role}`);
+  }
+
+  resume(request: number, { exchange }: Step): void {
+    const shown = { text: 'the wait ends', parameters: [], result: exchange.reply!.summary };
+    this.#entries.push((redactor) => ({ request, kind: 'wait', ...redactor.statement(shown) }));
+  }
+
+  note(request: number, kind: 'wait' | 'fault', text: string): void {
+    this.#entries.push(() => ({ request, kind, text }));
+  }
+}
+
+export const responseText = ({ status, body }: Pick<RaceAnswer, 'status' | 'body'>, redactor: Redactor): string =>
+  `${typeof status === 'number' ? `HTTP ${status}` : 'no response:'} ${redactor.excerpt(body)}`.trim();

@@ -1,0 +1,93 @@
+/** The result of a race in the terminal. */
+import type { RaceEvidence, RaceFinding, RaceLine, RaceVerdict } from '../../store/race-record.ts';
+import { counted } from '../../support/format.ts';
+import { oneLine, type Paint, painter, verdictStyle } from '../../support/terminal.ts';
+import { wrapText, wrapWithPrefix } from '../wrap.ts';
+
+export interface Layout {
+  readonly width: number;
+  readonly paint: Paint;
+}
+
+const plain: Layout = { width: 120, paint: painter(false) };
+const styles = { request: 'bold', statement: 'reset', wait: 'yellow', fault: 'red', response: 'bold' } as const;
+const maxStatementLength = 300;
+
+export const effortOf = ({ executions, seconds }: RaceVerdict): string =>
+  `${counted(executions, 'execution')} in ${seconds.toFixed(1)} s`;
+
+export const acceptHint = ({ title }: RaceFinding): string => `accept: ['${title.replaceAll("'", "''")}']`;
+
+export const parametersText = ({ parameters = [] }: RaceLine): string =>
+  parameters.length === 0 ? '' : `[${parameters.map((value) => JSON.stringify(value)).join(', ')}]`;
+
+export function raceLines(result: RaceVerdict, layout = plain): string[] {
+  const { race, verdict, why } = result;
+  const [first, ...rest] = wrapWithPrefix(
+    verdict.padEnd(11),
+    oneLine(`${race}: ${why}; ${effortOf(result)}`),
+    layout.width,
+  );
+  return [
+    layout.paint(verdictStyle(verdict), verdict) + first!.slice(verdict.length),
+    ...rest,
+    ...detailLines(result, layout),
+  ];
+}
+
+export function detailLines(result: RaceVerdict, layout = plain): string[] {
+  const { findings, evidence, notes, limits } = result;
+  const wrap = (head: string, text: string): string[] => wrapWithPrefix(head, oneLine(text), layout.width);
+  const explain = (finding: RaceFinding): string[] => [
+    ...['', ...wrap('  ', finding.summary), ...evidenceLines(finding, result, layout)],
+    ...(finding.remedies.length === 0
+      ? []
+      : ['  Usual remedies:', ...finding.remedies.flatMap((one) => wrap('    - ', one))]),
+    ...[`  To tolerate it, add to the race:  ${oneLine(acceptHint(finding))}`, ''],
+  ];
+  return [
+    ...findings.flatMap((finding) => (finding.isAccepted ? wrap('  accepted ', finding.title) : explain(finding))),
+    ...(evidence === undefined ? [] : evidenceLines(evidence, result, layout)),
+    ...notes.flatMap((note) => wrap('  note     ', note)),
+    ...limits.flatMap((limit) => wrap(' '.repeat(11), limit)).map((line) => layout.paint('dim', line)),
+  ];
+}
+
+function evidenceLines(
+  { lines, sections }: RaceEvidence,
+  { requests }: RaceVerdict,
+  { width, paint }: Layout,
+): string[] {
+  const laneWidth = Math.max(20, Math.floor(width / requests.length) - 4);
+  const row = (cellOf: (request: number) => string | undefined): string =>
+    `  ${requests.map((_, at) => cellOf(at) ?? ' '.repeat(laneWidth)).join(' │ ')}`.trimEnd();
+  const pieces = new RegExp(`.{1,${laneWidth - 2}}`, 'gu');
+  const lanes = lines.flatMap((line) =>
+    cellTexts(line)
+      .flatMap((text) => wrapText(oneLine(text), laneWidth - 2))
+      .flatMap((text) => text.match(pieces) ?? [])
+      .map((text, at) => paint(styles[line.kind], (at === 0 ? text : `  ${text}`).padEnd(laneWidth)))
+      .map((cell) => row((at) => (at === line.request ? cell : undefined))),
+  );
+  const head = [
+    row((at) => oneLine(`${requests[at]!.name} on ${requests[at]!.node}`).padEnd(laneWidth)),
+    row(() => '─'.repeat(laneWidth)),
+  ];
+  return [
+    ...(lines.length === 0 ? [''] : ['', ...head, ...lanes, '']),
+    ...sections.flatMap(({ title, items }) => [
+      `  ${oneLine(title)}:${items.length === 0 ? ' nothing' : ''}`,
+      ...items.map(({ subject, text }) => `    ${oneLine(subject)}  ${oneLine(text)}`),
+    ]),
+    ...(sections.length === 0 ? [] : ['']),
+  ];
+}
+
+/** An ORM lists every column, which would hide the table and the condition. The report has the whole statement. */
+function cellTexts(line: RaceLine): string[] {
+  const text = line.text.replace(/^(select )(.+?)( from )/i, (all, verb, columns, from) =>
+    columns.length > 60 ? `${verb}…${from}` : all,
+  );
+  const short = text.length > maxStatementLength ? `${text.slice(0, maxStatementLength)}…` : text;
+  return [`${short} ${parametersText(line)}`.trim(), ...(line.result === undefined ? [] : [`→ ${line.result}`])];
+}

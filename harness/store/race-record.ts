@@ -1,0 +1,113 @@
+/** `races.json`: what one `faultline race` found. Fields that are added after version 1 must be optional. */
+import { existsSync } from 'node:fs';
+import { basename, join, resolve } from 'node:path';
+import { z } from 'zod';
+import { UsageError } from '../support/errors.ts';
+import { oneLine } from '../support/terminal.ts';
+import { readTextFile } from '../support/text-file.ts';
+import { files } from './names.ts';
+import { parseRecord } from './run-record.ts';
+
+const index = z.int().min(0);
+const texts = z.array(z.string()).readonly();
+
+/** `kill` comes before the step. The other two come between the step and its reply. */
+const fault = z.object({ kind: z.enum(['kill', 'kill-after', 'lost-reply']), step: index });
+
+const order = z.object({
+  /** If serial, each of `requests` runs to its end. Otherwise each makes one move. */
+  isSerial: z.boolean(),
+  requests: z.array(index).readonly(),
+  fault: fault.optional(),
+});
+
+const line = z.object({
+  request: index,
+  kind: z.enum(['request', 'statement', 'wait', 'fault', 'response']),
+  text: z.string(),
+  role: z.string().optional(),
+  parameters: z.array(z.unknown()).readonly().optional(),
+  result: z.string().optional(),
+});
+
+/** A row or a response. */
+const item = z.object({ subject: z.string(), text: z.string() });
+
+const evidence = z.object({
+  lines: z.array(line),
+  sections: z.array(z.object({ title: z.string(), items: z.array(item) })),
+});
+
+const finding = evidence.extend({
+  /** `lost update in accounts.balance`, as it is written in `accept`. */
+  title: z.string(),
+  anomaly: z.string(),
+  summary: z.string(),
+  remedies: texts,
+  order,
+  isAccepted: z.boolean(),
+});
+
+const result = z.object({
+  race: z.string(),
+  verdict: z.enum(['pass', 'violation', 'undecided']),
+  why: z.string(),
+  requests: z.array(z.object({ name: z.string(), node: z.string() })),
+  findings: z.array(finding),
+  /** Of an undecided race. */
+  evidence: evidence.optional(),
+  /** Harmless differences. They fail the race with `--strict`. */
+  notes: texts,
+  /** What was not compared or explored. */
+  limits: texts,
+  restarts: z.boolean(),
+  executions: z.number(),
+  /** The orders that were executed, and those that were equivalent to one of them. */
+  orders: z.object({ executed: z.number(), skipped: z.number() }),
+  faults: z.number(),
+  seconds: z.number(),
+});
+
+const settings = z.object({
+  system: z.string(),
+  environment: z.string(),
+  options: z.record(z.string(), z.string()),
+  faults: z.array(z.enum(['kill', 'lost-reply'])),
+  preemptions: index,
+  reduces: z.boolean(),
+  strict: z.boolean(),
+  timeLimitMs: z.number().positive(),
+});
+
+const raceRecord = z.object({
+  version: z.literal(1),
+  name: z.string(),
+  startedAt: z.string(),
+  settings,
+  /** The command that repeats the orders of the findings. */
+  replay: texts,
+  notes: texts,
+  results: z.array(result),
+});
+
+export type RaceFault = z.infer<typeof fault>;
+export type RaceOrder = z.infer<typeof order>;
+export type RaceLine = z.infer<typeof line>;
+export type RaceEvidence = z.infer<typeof evidence>;
+export type RaceFinding = z.infer<typeof finding>;
+export type RaceVerdict = z.infer<typeof result>;
+export type RaceSettings = z.infer<typeof settings>;
+export type RaceRecord = z.infer<typeof raceRecord>;
+
+/** Takes the file or its directory, as a path or relative to the store. Undefined for anything else. */
+export const findRaceRecord = (given: string, store: string): string | undefined =>
+  [resolve(given), resolve(store, given)]
+    .map((path) => (basename(path) === files.races ? path : join(path, files.races)))
+    .find((path) => existsSync(path));
+
+/** @throws UsageError */
+export function readRaceRecord(path: string): RaceRecord {
+  const read = parseRecord(raceRecord, readTextFile(path, 'record of races'));
+  if (read.ok) return read.record;
+  throw new UsageError(`${path} is not a record of races: ${oneLine(read.problem)}`);
+}

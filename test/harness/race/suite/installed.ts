@@ -1,0 +1,12 @@
+import { spawnSync } from 'node:child_process';
+import { findServer } from '../../../../harness/environments/services/server-command.ts';
+import { servers } from '../../../../harness/environments/services/servers.ts';
+import type { Group } from './suite.ts';
+
+export function canRun({ service, program }: Group): boolean {
+  const needsDjango = program.endsWith('.py');
+  const hasDriver = !needsDjango || spawnSync('/usr/bin/python3', ['-c', 'import django, MySQLdb']).status === 0;
+  if (process.env.CI !== undefined || (hasDriver && findServer(servers[service]) !== undefined)) return true;
+  console.warn(`skipped: needs ${servers[service].title}${needsDjango ? ', Django and mysqlclient' : ''}`);
+  return false;
+}
