@@ -10,6 +10,7 @@ import { diagnoseInvariant } from './invariant.ts';
 import { opAt } from './operation-index.ts';
 import { type FaultContext, precedingFaultsOf } from './preceding-faults.ts';
 import type { RunFacts } from './run-facts.ts';
+import { withStoredStatements } from './statements.ts';
 import { storyOf } from './story.ts';
 import { histogramOf, windowOf } from './window.ts';
 
@@ -62,7 +63,9 @@ export function currentDiagnosis(stored: Diagnosis | undefined, failed: FailedRu
   if ((stored.revision ?? 1) >= diagnosisRevision) return stored;
   const isComplete = stored.operations.every(({ operation }) => opAt(failed.history, operation) >= 0);
   const derived = isComplete ? diagnose(failed) : undefined;
-  return derived === undefined ? stored : { ...derived, ...(stored.expected && { expected: stored.expected }) };
+  return derived === undefined
+    ? stored
+    : { ...withStoredStatements(derived, stored), ...(stored.expected && { expected: stored.expected }) };
 }
 
 interface RankedFailure {

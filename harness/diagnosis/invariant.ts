@@ -13,6 +13,7 @@ import { type FaultEpisode, faultEpisodesOf, unrecordedOf } from './fault-episod
 import { formatList, formatTime } from './grammar.ts';
 import { LostReplies } from './lost-replies.ts';
 import type { RunFacts } from './run-facts.ts';
+import { describeStatements } from './statements.ts';
 import { histogramOf, windowOf } from './window.ts';
 
 const maxFaults = 3;
@@ -105,6 +106,7 @@ function requestLine({ op, rows }: RelatedRequest, namesRows: boolean, run: Run)
   const interval = intervalOf(op, run);
   const { f, index, process, processName, node, outcome } = operation;
   const faults = activeIn([interval], run);
+  const { statements } = run.facts;
   const about = [
     `${f}${request.retry > 0 ? `, retry ${request.retry}` : ''}`,
     `client ${request.client ?? processName ?? process}${node === undefined ? '' : ` at ${node}`}`,
@@ -123,6 +125,7 @@ function requestLine({ op, rows }: RelatedRequest, namesRows: boolean, run: Run)
       about.join(' · '),
       ...describeContents(request),
       ...(faults.length === 0 ? [] : [`meanwhile, ${describeFaults(faults, run.facts)}`]),
+      ...(statements ? describeStatements(op, run.history, statements, (other) => intervalOf(other, run)) : []),
     ],
   };
 }

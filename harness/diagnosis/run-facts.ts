@@ -4,6 +4,7 @@ import { injectionsOf, type Note } from '../schedule/notes.ts';
 import type { FaultSchedule } from '../schedule/schedule.ts';
 import type { RunRecord } from '../store/run-record.ts';
 import { actionsOfNotes } from './actions-of-notes.ts';
+import type { RecordedStatements } from './statements.ts';
 
 /** The facts about a run other than its client operations. */
 export interface RunFacts {
@@ -19,6 +20,8 @@ export interface RunFacts {
   readonly concurrency: number | undefined;
   /** The actions that were performed and the observed leaders. Without it, faults are derived from the notes. */
   readonly schedule: FaultSchedule | undefined;
+  /** Known only to the process that performed the run. */
+  readonly statements?: RecordedStatements | undefined;
 }
 
 /** The stored parts of a run. An imported history has neither a record nor a schedule. */

@@ -14,6 +14,7 @@ import type { Performer } from '../client/performer.ts';
 import type { Transport } from '../client/transport.ts';
 import type { ResolvedCompose } from '../config/compose-project.ts';
 import type { SystemReference } from '../config/systems.ts';
+import type { RecordedStatement } from '../diagnosis/statements.ts';
 import type { MessageCounts } from '../store/run-record.ts';
 import type { Time } from '../support/time.ts';
 import type { MaelstromProtocol } from '../workloads/maelstrom/rpc.ts';
@@ -104,6 +105,8 @@ export interface RunningCluster {
   tested?(): readonly { readonly name: string; readonly digest: string }[];
   /** Doubts about what is tested, such as an outdated container. They are read after `stop`, and shown with the verdict. */
   notes?(): readonly string[];
+  /** The latest statements that an application sent to its services and mocks, not redacted. Read after `stop`. */
+  statements?(): readonly RecordedStatement[];
   /** What the assertions inside the nodes reported. Complete after `stop`. */
   assertions?(): AssertionReport;
   /** Describes a failure of the environment itself, such as dead link proxies. Undefined while it is healthy. */

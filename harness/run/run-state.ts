@@ -2,6 +2,7 @@ import type { HistoryEvent, Value } from '../../checkers/history/operation.ts';
 import type { Journal } from '../../nemesis/journal.ts';
 import type { NemesisReport } from '../../nemesis/nemesis.ts';
 import type { Statuses } from '../../system-under-test/contract/health.ts';
+import type { RecordedStatement } from '../diagnosis/statements.ts';
 import type { AssertionReport } from '../environments/assertions/tally.ts';
 import type { Crash, Environment } from '../environments/environment.ts';
 import type { ScheduleRecording } from '../schedule/recording.ts';
@@ -108,6 +109,8 @@ export class RunState {
   environmentNotes: readonly string[] = [];
   messages: MessageCounts | undefined;
   assertions: AssertionReport | undefined;
+  /** Not redacted, so they must not be stored. */
+  statements?: readonly RecordedStatement[] | undefined;
   /** A failure of the environment or host, not of the system under test. */
   infrastructureError: string | undefined;
 

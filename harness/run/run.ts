@@ -115,6 +115,7 @@ async function runPhases(options: RunOptions): Promise<RunState> {
     await state.invariants?.close();
     await running?.stop();
     state.messages = running?.messageCounts?.();
+    state.statements = running?.statements?.();
     state.assertions = running?.assertions?.();
     state.environmentNotes = [...(running?.notes?.() ?? []), ...(state.assertions?.notes ?? [])];
     state.end();

@@ -1,11 +1,11 @@
 /** Implements `ClusterPlan.intercept`: listeners in the harness replace the supervisor's gates to services and mocks. */
 import net from 'node:net';
 import type { Link } from '../../../nemesis/cluster.ts';
-import { type Endpoint, roleOf, routesOf } from '../../../system-under-test/contract/topology.ts';
+import type { Endpoint } from '../../../system-under-test/contract/topology.ts';
 import type { ClusterPlan } from '../environment.ts';
 import { linkName } from '../network/link-capabilities.ts';
 import { listenOnFreePort } from '../network/link-proxy.ts';
-import { hasProtocol } from '../statements/protocols.ts';
+import { decodableRoutes } from '../statements/protocols.ts';
 
 export class InterceptedRoutes {
   readonly used = new Set<Link>();
@@ -13,9 +13,8 @@ export class InterceptedRoutes {
   readonly #sockets = new Set<net.Socket>();
 
   async open({ system, intercept }: ClusterPlan, host: string, endpointOf: (node: string) => Endpoint): Promise<void> {
-    const { topology } = system;
-    if (intercept === undefined || topology === undefined) return;
-    for (const link of routesOf(topology, false).filter(({ to }) => hasProtocol(roleOf(topology, to)))) {
+    if (intercept === undefined) return;
+    for (const { link } of decodableRoutes(system.topology)) {
       const server = net.createServer({ allowHalfOpen: true, noDelay: true }, (socket) => {
         this.used.add(link);
         this.#sockets.add(socket.on('close', () => this.#sockets.delete(socket)));

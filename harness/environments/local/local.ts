@@ -2,6 +2,7 @@
  * The local environment: each node is a process on this host, and each directed link is a TCP proxy in the run's
  * supervisor. It needs only Node, and leaves nothing behind even if the harness is killed.
  */
+
 import { randomUUID } from 'node:crypto';
 import { chmodSync, chownSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -25,6 +26,7 @@ import { mockNotes } from '../../../system-under-test/define/mock/notes.ts';
 import { type Address, HttpTransport } from '../../client/http-transport.ts';
 import type { Performer } from '../../client/performer.ts';
 import type { Transport } from '../../client/transport.ts';
+import type { RecordedStatement } from '../../diagnosis/statements.ts';
 import { files } from '../../store/names.ts';
 import { EnvironmentError } from '../../support/errors.ts';
 import { environmentMarkerOf, ProcessScanner } from '../../support/process-scan.ts';
@@ -46,6 +48,7 @@ import { redactLogs } from '../services/redact-logs.ts';
 import { imageOf } from '../services/server-command.ts';
 import { startOrStop } from '../start-or-stop.ts';
 import { startInOrder } from '../start-order.ts';
+import { decodableRoutes } from '../statements/protocols.ts';
 import { linksOfTopology, peerAddressOf, routesBetween } from '../topology-links.ts';
 import { upgradesOf } from '../upgrades.ts';
 import { LocalClients } from './clients.ts';
@@ -127,6 +130,7 @@ export class LocalCluster implements RunningCluster {
   readonly #livePath: string;
   readonly dataDirectory: string;
   #mockNotes: readonly string[] = [];
+  #statements: readonly RecordedStatement[] = [];
   #clients: LocalClients | undefined;
   #supervisor: SupervisorHandle | undefined;
   #cluster: Cluster | undefined;
@@ -194,6 +198,7 @@ export class LocalCluster implements RunningCluster {
           ...ofOnceRoles.flatMap(({ from, to }) => allLinks([from, to])),
         ],
         privateGates: [...dependencies, ...ofOnceRoles].map((route) => ({ ...route, port: portOf(route.to) })),
+        recorded: system.application === undefined ? [] : decodableRoutes(system.topology),
         probesEcho: system.probesEcho === true,
         gates: [...this.#ports].flatMap(([node, ports]) => peerPortsOf(ports).map((port) => ({ node, port }))),
         livePath: this.#livePath,
@@ -312,6 +317,10 @@ export class LocalCluster implements RunningCluster {
     return this.#mockNotes;
   }
 
+  statements(): readonly RecordedStatement[] {
+    return this.#statements;
+  }
+
   async usedLinks(): Promise<readonly Link[]> {
     return [...(await this.#requireSupervisor().control({ do: 'report' })).used, ...this.#intercepted.used];
   }
@@ -346,6 +355,7 @@ export class LocalCluster implements RunningCluster {
     this.#intercepted.close();
     this.#assertions.close();
     await Promise.all([this.#clients?.end(), this.#control.close()]);
+    this.#statements = (await this.#supervisor?.statements(this.#time.nowNs())) ?? [];
     await this.#supervisor?.shutDown();
     await Promise.all(this.#drops.map((drop) => drop()));
     // A supervisor that died early has not removed the registry entry.

@@ -1,12 +1,15 @@
 /** The harness's handle on its supervisor process. */
+
 import type { ChildProcess } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import type { Link, LinkQuality, NodeName } from '../../../nemesis/cluster.ts';
 import type { Address } from '../../client/http-transport.ts';
+import type { RecordedStatement } from '../../diagnosis/statements.ts';
 import { EnvironmentError } from '../../support/errors.ts';
 import type { Links } from '../network/link-capabilities.ts';
 import { type ProbeRequest, type ProbeResult, sendProbe } from '../network/link-probe.ts';
 import type { ProxyControl } from '../network/proxy-control.ts';
+import { monotonicNs } from '../statements/recorder.ts';
 import { describeExit, waitForExit } from './child.ts';
 import { startIpcChild } from './start-child.ts';
 import type {
@@ -127,6 +130,13 @@ export class SupervisorHandle implements Links {
 
   async unregister(pid: number): Promise<void> {
     await this.#request({ do: 'release', pid });
+  }
+
+  /** On the clock that reads `nowNs` now. Empty if the supervisor has exited. */
+  async statements(nowNs: number): Promise<RecordedStatement[]> {
+    const originNs = monotonicNs() - nowNs;
+    const response = await this.#request({ do: 'statements' }).catch(() => undefined);
+    return response?.statements?.map((one) => ({ ...one, atNs: one.atNs - originNs })) ?? [];
   }
 
   /** Resolves once the supervisor has exited, or immediately if it already has. */

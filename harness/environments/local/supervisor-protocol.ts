@@ -1,7 +1,10 @@
 /** The IPC protocol between the harness and its supervisor. Every request gets a response. */
+
 import type { Link, LinkQuality } from '../../../nemesis/cluster.ts';
 import type { Address } from '../../client/http-transport.ts';
+import type { RecordedStatement } from '../../diagnosis/statements.ts';
 import type { ProxyReport, ProxyRequest } from '../network/proxy-control.ts';
+import type { Protocol } from '../statements/exchange.ts';
 
 /** Passed to the supervisor as JSON, in its only argument. */
 export interface SupervisorConfig {
@@ -13,6 +16,8 @@ export interface SupervisorConfig {
   readonly gates: readonly { readonly node: string; readonly port: number }[];
   /** Addresses that only `from` is given for a port of `to`, so that its connections need not be identified. */
   readonly privateGates?: readonly (Link & { readonly port: number })[];
+  /** The links whose statements are recorded. */
+  readonly recorded?: readonly { readonly link: Link; readonly protocol: Protocol }[];
   /** Link probes go to an echo server instead of the node. */
   readonly probesEcho?: boolean;
   readonly livePath: string;
@@ -41,6 +46,7 @@ export type SupervisorRequest =
   | { readonly do: 'guard'; readonly name: string; readonly pid: number }
   | { readonly do: 'release'; readonly pid: number }
   | { readonly do: 'control'; readonly request: ProxyRequest }
+  | { readonly do: 'statements' }
   /** The run is over: kill the remaining processes and exit. The harness removes the data. */
   | { readonly do: 'dismiss' };
 
@@ -50,5 +56,10 @@ export interface SupervisorCall {
 }
 
 export type SupervisorResponse =
-  | { readonly id: number; readonly ok: true; readonly report?: ProxyReport }
+  | {
+      readonly id: number;
+      readonly ok: true;
+      readonly report?: ProxyReport;
+      readonly statements?: readonly RecordedStatement[];
+    }
   | { readonly id: number; readonly ok: false; readonly error: string };

@@ -12,6 +12,7 @@ import { linkName } from '../network/link-capabilities.ts';
 import { LinkProxy } from '../network/link-proxy.ts';
 import { controlProxies, type ProxyReport, type ProxyRequest } from '../network/proxy-control.ts';
 import { canIdentifySocketOwners, SocketOwners } from '../network/socket-owners.ts';
+import { StatementRecorder } from '../statements/recorder.ts';
 import { cleanUpRun, identityOf, killRunProcesses, type LiveRun, writeLive } from './live-registry.ts';
 import type {
   SupervisorCall,
@@ -22,6 +23,7 @@ import type {
 } from './supervisor-protocol.ts';
 
 class Supervisor {
+  readonly recorder = new StatementRecorder();
   readonly #config: SupervisorConfig;
   readonly #proxies = new Map<string, { readonly link: Link; readonly proxy: LinkProxy }>();
   readonly #gates: { readonly node: string; readonly port: number; readonly gate: Gate }[] = [];
@@ -69,6 +71,8 @@ class Supervisor {
       this.#gates.push({ node: to, port, gate });
       privateGates.push({ from, to, at: gate.port });
     }
+    for (const { link, protocol } of this.#config.recorded ?? [])
+      this.#proxyOf(link).createTap = () => this.recorder.tap(link, protocol);
     if (this.#config.probesEcho) this.#echoPort = await startEchoServer(this.#config.host);
     return {
       ready: [...this.#proxies.values()].map(({ link, proxy }) => ({ ...link, port: proxy.port })),
@@ -81,7 +85,7 @@ class Supervisor {
     return controlProxies([...this.#proxies.values()], request);
   }
 
-  perform(request: Exclude<SupervisorRequest, { do: 'control' }>): void {
+  perform(request: Exclude<SupervisorRequest, { do: 'control' | 'statements' }>): void {
     switch (request.do) {
       case 'cut': {
         const cut = new Set(request.links.map(linkName));
@@ -151,6 +155,7 @@ class Supervisor {
 function handleCall({ id, request }: SupervisorCall, supervisor: Supervisor): SupervisorResponse {
   try {
     if (request.do === 'control') return { id, ok: true, report: supervisor.control(request.request) };
+    if (request.do === 'statements') return { id, ok: true, statements: supervisor.recorder.statements };
     supervisor.perform(request);
     return { id, ok: true };
   } catch (error) {

@@ -40,10 +40,15 @@ interface LinkView {
   forwarded(bytes: number): void;
 }
 
+/** Observes the bytes of one connection as they reach the proxy, before any fault. Must not throw. */
+export type Tap = (side: 'client' | 'server', chunk: Buffer) => void;
+
 export class LinkProxy {
   readonly disruptor: ConnectionDisruptor;
   /** A connection other than a probe has been opened over this link. */
   isUsed = false;
+  /** Called for each connection other than a probe. */
+  createTap: (() => Tap) | undefined;
   readonly #server: net.Server;
   readonly #flows = new Set<Flow>();
   readonly #random: () => number;
@@ -111,7 +116,7 @@ export class LinkProxy {
    */
   admit(socket: net.Socket, reverse: LinkProxy, target: Route['target']): void {
     this.isUsed = true;
-    this.#carry(socket, reverse.#forward, [this, reverse], target, this.disruptor);
+    this.#carry(socket, reverse.#forward, [this, reverse], target, this.disruptor, this.createTap?.());
   }
 
   /** Admits the connections to this proxy's own port, and carries both of their directions. */
@@ -157,12 +162,14 @@ export class LinkProxy {
     links: readonly LinkProxy[],
     target: Route['target'],
     disruptor?: ConnectionDisruptor,
+    tap?: Tap,
   ): void {
     this.#connections++;
     const flow: Flow = new Flow(socket, {
       forward: this.#forward,
       reverse,
       target,
+      tap,
       onReply: () => disruptor?.onReply(),
       ended: () => {
         disruptor?.connections.delete(flow);
@@ -197,6 +204,7 @@ export const listenOnFreePort = (server: net.Server, host: string): Promise<void
 interface Route {
   readonly forward: LinkView;
   readonly reverse: LinkView;
+  readonly tap: Tap | undefined;
   target(): Address | undefined;
   onReply: ConnectionDisruptor['onReply'];
   ended(): void;
@@ -229,7 +237,7 @@ class Flow {
 
   /** A connection that arrives during a cut hangs until the heal. */
   connect(): void {
-    const { forward, reverse, target } = this.#route;
+    const { forward, reverse, target, tap } = this.#route;
     if (this.#closed || this.#far !== undefined || forward.isCut()) return;
     const address = target();
     if (address === undefined) {
@@ -239,6 +247,10 @@ class Flow {
     const far = net.connect({ ...address, noDelay: true, allowHalfOpen: true });
     this.#far = far;
     this.#watch(far, reverse);
+    if (tap !== undefined) {
+      this.#near.on('data', (chunk: Buffer) => tap('client', chunk));
+      far.on('data', (chunk: Buffer) => tap('server', chunk));
+    }
     const outbound = new Pipe(this.#near, far, forward, () => {
       this.#isReplyDue = true;
       return true;

@@ -38,7 +38,7 @@ export class HttpDecoder extends Decoder {
       const headers = yield* readHeaders(this.server);
       const call = status < 200 ? undefined : this.current;
       const reply = { summary: String(status), isError: status >= 400 };
-      if (status >= 200 && status !== 204 && status !== 304 && !call?.statements[0]!.text.startsWith('HEAD ')) {
+      if (status >= 200 && status !== 204 && status !== 304 && !call?.statements[0]?.text.startsWith('HEAD ')) {
         if (!isChunked(headers) && !headers.has('content-length')) this.#unframed = reply;
         for (; this.#unframed !== undefined; yield) {
           this.server.take(this.server.length);

@@ -1,4 +1,5 @@
-import type { Role } from '../../../system-under-test/contract/topology.ts';
+import type { Link } from '../../../nemesis/cluster.ts';
+import { type Role, roleOf, routesOf, type Topology } from '../../../system-under-test/contract/topology.ts';
 import type { Decoder, DecoderSink } from './decoder.ts';
 import type { Protocol } from './exchange.ts';
 import { HttpDecoder } from './http.ts';
@@ -10,8 +11,12 @@ const decoders = { postgres: PostgresDecoder, mysql: MysqlDecoder, redis: RedisD
 
 export const createDecoder = (protocol: Protocol, sink: DecoderSink): Decoder => new decoders[protocol](sink);
 
-export const hasProtocol = (role: Role | undefined): role is Role =>
-  role?.service !== undefined || role?.recordedCalls !== undefined;
+/** The routes to services and mocks. */
+export const decodableRoutes = (topology: Topology | undefined): { link: Link; protocol: Protocol }[] =>
+  (topology === undefined ? [] : routesOf(topology, false)).flatMap((link) => {
+    const role = roleOf(topology, link.to)!;
+    return role.service === undefined && role.recordedCalls === undefined ? [] : [{ link, protocol: protocolOf(role) }];
+  });
 
 /** For a `service` or a mock. */
 export function protocolOf({ service }: Role): Protocol {

@@ -97,6 +97,7 @@ export class RedisDecoder extends Decoder<Commands> {
   }
 
   #summary({ type, text, items }: Value, command?: Statement): string {
+    if (command?.text === 'HGET' && type === '$') return `${command.parameters[1]}=${shortValue(text)}`;
     if (items === undefined) return shortValue(text);
     if (items.length === 0) return 'empty';
     const shown = items.slice(0, maxShownItems).map((item, at) => {

@@ -145,7 +145,9 @@ function analysisOf(
   { findings }: VerdictRecord,
 ): Pick<VerdictRecord, 'diagnosis' | 'latencies' | 'unusualAnswers'> {
   const facts = factsOf(history, { run: recordOf(state), schedule: state.recording?.schedule });
-  const found = diagnose({ history, findings, facts });
+  const redactor = state.options.plan.system.application?.redactor;
+  const statements = redactor && state.statements && { all: state.statements, redactor };
+  const found = diagnose({ history, findings, facts: { ...facts, statements } });
   const expected = expectation(state, findings);
   const diagnosis = found && { ...found, ...(expected && { expected }) };
   const violated = findings.filter(({ verdict }) => verdict === 'violation').flatMap(({ operations }) => operations);
