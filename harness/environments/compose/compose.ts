@@ -9,7 +9,7 @@ import type Docker from 'dockerode';
 import type { Cluster, NodeName } from '../../../nemesis/cluster.ts';
 import type { NodeStatus } from '../../../system-under-test/contract/health.ts';
 import type { Database } from '../../../system-under-test/contract/role-state.ts';
-import { type Endpoint, type Role, routesOf } from '../../../system-under-test/contract/topology.ts';
+import { type Endpoint, type Role, routesOf, serviceRoles } from '../../../system-under-test/contract/topology.ts';
 import { type Address, HttpTransport } from '../../client/http-transport.ts';
 import type { Performer } from '../../client/performer.ts';
 import type { Transport } from '../../client/transport.ts';
@@ -19,7 +19,7 @@ import { UsageError } from '../../support/errors.ts';
 import { realTime } from '../../support/real-time.ts';
 import { nsPerMs, sleep, type Time } from '../../support/time.ts';
 import { imageExists } from '../docker/base-image.ts';
-import { buildImage, engine as reachEngine } from '../docker/image.ts';
+import { buildImage, ensureImage, engine as reachEngine } from '../docker/image.ts';
 import type { ClusterPlan, Crash, Environment, RunningCluster } from '../environment.ts';
 import { SupervisedClients } from '../local/supervised-clients.ts';
 import { connectionCapability } from '../network/proxy-control.ts';
@@ -28,6 +28,7 @@ import { startOrStop } from '../start-or-stop.ts';
 import { startInOrder } from '../start-order.ts';
 import { connectToContainer } from './databases.ts';
 import { compose as descriptor } from './descriptor.ts';
+import { Interception } from './interception.ts';
 import { NetworkFaults } from './network-faults.ts';
 import { outOfDate } from './out-of-date.ts';
 import { Project } from './project.ts';
@@ -72,6 +73,7 @@ class ComposeCluster implements RunningCluster {
   readonly #control: NodeControl;
   #project: Project | undefined;
   #network: NetworkFaults | undefined;
+  #interception: Interception | undefined;
   #tested: readonly { readonly name: string; readonly digest: string }[] = [];
   #notes: readonly string[] = [];
   #starting: Promise<void> | undefined;
@@ -137,10 +139,30 @@ class ComposeCluster implements RunningCluster {
     await this.#identify(project);
     await this.#nodes.attach(project, since);
     await this.#clients.start();
-    if (call !== undefined) await this.#bootstrap();
+    if (call !== undefined) await this.#startInOrder(this.#plan.system, []);
     await this.#nodes.settle(project);
     this.#stopping.signal.throwIfAborted();
-    if (nemesis !== 'none') await this.#attachNetwork();
+    if (this.#plan.intercept !== undefined) await this.#intercept(project);
+    else if (nemesis !== 'none') await this.#attachNetwork();
+  }
+
+  /** Restarts the other nodes once, because many applications do not recover if their connections are reset. */
+  async #intercept(project: Project): Promise<void> {
+    const { system, intercept } = this.#plan;
+    const databases = serviceRoles(system.topology).flatMap(({ nodes }) => nodes);
+    const clients = this.#liveNodes.filter((node) => !databases.includes(node));
+    const image = await ensureImage(this.#engine, this.#notify);
+    this.#interception = new Interception({
+      ...{ engine: this.#engine, cluster: this.#clusterId, image },
+      ...{ nodes: this.#nodes, clients, intercept: intercept! },
+    });
+    for (const node of databases) await this.#interception.attach(node);
+    this.#notify(`restarting ${clients.join(', ')}, so that every connection to a database passes through the proxy`);
+    await Promise.all(clients.map((node) => this.#nodes.get(node).kill()));
+    const roles = system.topology!.roles.map(({ bootstrap: _, ...role }) => role);
+    await this.#startInOrder({ ...system, topology: { ...system.topology!, roles } }, clients);
+    await this.#nodes.settle(project);
+    this.#nodes.beginLoad();
   }
 
   /** Records the images of all services, and warns of joined containers that are older than their files. */
@@ -176,13 +198,13 @@ class ComposeCluster implements RunningCluster {
     return this.#plan.nodes.filter((node) => !this.#nodes.hasCompleted(node));
   }
 
-  #bootstrap(): Promise<void> {
-    const { system } = this.#plan;
+  /** Also waits for the running nodes, and bootstraps the roles. */
+  #startInOrder(system: ClusterPlan['system'], stopped: readonly NodeName[]): Promise<void> {
     const processes = { ...system.processes!, readyWithinMs: descriptor.readyTimeoutMs!(system) };
     return startInOrder({
       plan: { ...this.#plan, system: { ...system, processes } },
       time: this.#time,
-      start: async () => undefined,
+      start: (nodes) => Promise.all(nodes.map((node) => stopped.includes(node) && this.#nodes.get(node).start())),
       state: (node) => this.#nodes.stateAtStart(node),
       isReady: async (node) => (await this.status(node, readyCheckTimeoutMs)) !== undefined,
       describe: (node) => this.#nodes.describe(node),
@@ -265,7 +287,7 @@ class ComposeCluster implements RunningCluster {
     const unwatched = this.#project?.isWatched
       ? undefined
       : 'the watchdog of the Compose project exited during the run';
-    return this.#nodes.error ?? this.#network?.infrastructureError() ?? unwatched;
+    return this.#nodes.error ?? (this.#network ?? this.#interception)?.infrastructureError() ?? unwatched;
   }
 
   stop(): Promise<void> {
@@ -278,7 +300,7 @@ class ComposeCluster implements RunningCluster {
     await this.#starting?.catch(() => undefined);
     await Promise.allSettled([this.#control.close(), this.#clients.end(), this.#nodes.close()]);
     try {
-      await this.#network?.close();
+      await (this.#network ?? this.#interception)?.close();
     } finally {
       await this.#project?.release();
     }

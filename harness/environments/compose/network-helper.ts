@@ -4,9 +4,11 @@ import { PassThrough } from 'node:stream';
 import type Docker from 'dockerode';
 import { ContainerRpc } from '../docker/container-rpc.ts';
 import { ensureImage, networkHelperProgram } from '../docker/image.ts';
+import type { RpcResponse } from '../docker/inside/serve.ts';
 import { labelsOf } from '../docker/labels.ts';
 import type { Namespace } from './inside/namespace.ts';
 import { helperGid } from './inside/rules.ts';
+import type { TunnelMessage } from './inside/tunnel.ts';
 import { inspectNetwork, type NodeNetwork } from './node-network.ts';
 
 const heartbeatIntervalMs = 2000;
@@ -21,10 +23,11 @@ export interface HelperOptions {
   readonly linuxCapabilities?: readonly string[];
 }
 
-export class NetworkHelper extends ContainerRpc<Namespace> {
+export class NetworkHelper extends ContainerRpc<Namespace, TunnelMessage | RpcResponse> {
   #heartbeat: NodeJS.Timeout | undefined;
   /** The end of its stderr, which explains an exit. */
   output = '';
+  onTunnel: ((message: TunnelMessage) => void) | undefined;
 
   /** Also removes the rules of a helper that was killed. Undefined if another helper is running in the namespace. */
   static async start(options: HelperOptions, node: NodeNetwork): Promise<NetworkHelper | undefined> {
@@ -37,6 +40,8 @@ export class NetworkHelper extends ContainerRpc<Namespace> {
       HostConfig: {
         ...{ AutoRemove: true, NetworkMode: `container:${node.container}` },
         ...{ CapDrop: ['ALL'], CapAdd: [...linuxCapabilities] },
+        // Its output may carry the traffic of a database.
+        LogConfig: { Type: 'none', Config: {} },
       },
     });
     const helper = new NetworkHelper(container);
@@ -44,7 +49,7 @@ export class NetworkHelper extends ContainerRpc<Namespace> {
       helper.output = `${helper.output}${bytes}`.slice(-maxOutputLength);
     });
     try {
-      await helper.start(stderr);
+      await helper.start(stderr, (message) => 'connection' in message && helper.onTunnel?.(message));
       helper.#heartbeat = setInterval(() => helper.rpc.heartbeat().catch(() => undefined), heartbeatIntervalMs).unref();
       if (await helper.rpc.claim()) return helper;
     } catch (error) {

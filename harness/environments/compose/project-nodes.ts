@@ -70,6 +70,11 @@ export class ProjectNodes {
     return this.#crashes.map((crash) => crash());
   }
 
+  /** Inside its container. */
+  portOf(node: NodeName): number | undefined {
+    return this.#ports.get(node);
+  }
+
   /** Whether the node has turned out to be a one-shot service. */
   hasCompleted(node: NodeName): boolean {
     return this.#completed.has(node);

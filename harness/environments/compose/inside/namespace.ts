@@ -4,6 +4,7 @@ import { createServer, isIP } from 'node:net';
 import type { Link, LinkQuality, NodeName } from '../../../../nemesis/cluster.ts';
 import { stream } from '../../../../nemesis/random.ts';
 import type { Endpoint } from '../../../../system-under-test/contract/topology.ts';
+import { writeMessage } from '../../docker/inside/serve.ts';
 import { startEchoServer } from '../../network/echo-server.ts';
 import { Gate } from '../../network/gate.ts';
 import { linkName } from '../../network/link-capabilities.ts';
@@ -11,8 +12,9 @@ import { type ProbeRequest, type ProbeResult, sendProbe } from '../../network/li
 import { LinkProxy } from '../../network/link-proxy.ts';
 import { controlProxies, type ProxiedLink, type ProxyReport, type ProxyRequest } from '../../network/proxy-control.ts';
 import { Datagrams } from './datagrams.ts';
-import { type AddressRules, Chains, type Family, removeRules } from './rules.ts';
+import { type AddressRules, type Attachment, Chains, type Family, inboundRedirects, removeRules } from './rules.ts';
 import { readSockets, type Sockets } from './sockets.ts';
+import { Tunnel, type TunnelMessage } from './tunnel.ts';
 
 export interface Assignment {
   readonly node: NodeName;
@@ -43,6 +45,7 @@ export class Namespace {
   readonly #outbound: ProxiedLink[] = [];
   readonly #gates = new Map<string, Gate>();
   readonly #datagrams = new Datagrams();
+  readonly #tunnel = new Tunnel(writeMessage);
   #node = '';
   #echoPort = 0;
   #isClosed = false;
@@ -98,6 +101,25 @@ export class Namespace {
       }
       for (const chains of this.#chains.values()) await chains.apply(rules);
     });
+  }
+
+  /** Tunnels the connections of other containers to `port` to the harness. It takes the place of `configure`. */
+  intercept(port: number, attachments: readonly Attachment[]): Promise<void> {
+    return this.#serially(async () => {
+      for (const family of [4, 6] as const) {
+        const rules: string[] = [];
+        for (const one of attachments.filter(({ address }) => isIP(address) === family))
+          rules.push(...inboundRedirects(one, port, await this.#tunnel.listen(one.address)));
+        if (rules.length === 0) continue;
+        const chains = new Chains(family);
+        this.#chains.set(family, chains);
+        await chains.addInbound(rules);
+      }
+    });
+  }
+
+  async tunnel(message: TunnelMessage): Promise<void> {
+    this.#tunnel.receive(message);
   }
 
   async shape(links: readonly Link[], quality: LinkQuality): Promise<void> {

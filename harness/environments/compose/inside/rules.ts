@@ -20,10 +20,28 @@ export interface AddressRules {
   readonly ports: readonly { readonly port: number; readonly through: number | undefined }[];
 }
 
+/** A container's place in one of its networks. */
+export interface Attachment {
+  readonly address: string;
+  readonly subnet: string;
+  readonly gateway: string;
+}
+
+/** Redirects the connections of other containers. The host's come from the gateway or from outside the subnet. */
+export const inboundRedirects = ({ address, subnet, gateway }: Attachment, port: number, to: number): string[] => [
+  `-A ${prefix}PREROUTING -s ${gateway} -j RETURN`,
+  `-A ${prefix}PREROUTING -s ${subnet} -d ${address} -p tcp --dport ${port} -j REDIRECT --to-ports ${to}`,
+];
+
 /** Removes the rules of this helper or of an earlier one. */
 export const removeRules = (family: Family): Promise<void> => new Chains(family).remove();
 
 export class Chains extends FamilyChains {
+  /** Call it once, instead of `apply`. */
+  addInbound(rules: readonly string[]): Promise<void> {
+    return this.replace('nat', [`-N ${prefix}PREROUTING`, `-I PREROUTING -j ${prefix}PREROUTING`, ...rules]);
+  }
+
   async apply(all: readonly AddressRules[]): Promise<void> {
     const own = all.filter(({ address }) => isIP(address) === this.family);
     await this.replace('nat', own.flatMap(redirects));
