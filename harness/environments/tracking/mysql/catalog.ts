@@ -5,7 +5,7 @@ import { type MysqlSession, quoted } from './session.ts';
 
 export interface MysqlTable extends Table {
   readonly database: string;
-  readonly columns: readonly (Column & Codec & { readonly type: string })[];
+  readonly columns: readonly (Column & Codec & { readonly type: string; readonly isAutomatic: boolean })[];
 }
 
 /** A foreign key whose action changes the child. */
@@ -92,7 +92,9 @@ export async function readCatalog(session: MysqlSession, { database, isTracked, 
       ...codecOf(checks?.of(table).some(({ sql }) => sql === `json_valid(${quoted(name)})`) ? 'json' : kind),
       ...{ name, type, sql: quoted(name), isKey: key === 'PRI' },
       ...{ isComputed: extra.includes('STORED'), isSerial: extra.includes('auto_increment') },
-      isConstrained: hasUniqueExpression || uniqueNames.includes(name),
+      isAutomatic: /on update|STORED/i.test(extra),
+      isConstrained:
+        hasUniqueExpression || uniqueNames.includes(name) || references.of(table).some((one) => one.name === name),
     }));
   }
 

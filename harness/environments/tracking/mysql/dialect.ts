@@ -4,8 +4,8 @@ import type { Sequence } from '../sql/sequences.ts';
 import { requireSameTables, untrackable } from '../sql/table.ts';
 import { type Deltas, type Dialect, TrackedSql } from '../sql/tracked-sql.ts';
 import { blockedSessions } from './blocked.ts';
-import { Cascades } from './cascades.ts';
 import { type Catalog, readCatalog, type Scope, storageIds } from './catalog.ts';
+import { Copies } from './copies.ts';
 import { readCounters, setCounters } from './counters.ts';
 import { MysqlSession, quoted } from './session.ts';
 import { createLog, type Entry, guardTriggers, logRowsOf } from './triggers.ts';
@@ -26,7 +26,7 @@ class Mysql implements Dialect {
   readonly #session: MysqlSession;
   #scope!: Scope;
   #catalog!: Catalog;
-  #cascades!: Cascades;
+  #copies!: Copies;
   #log = '';
   #definitions: ReadonlyMap<string, string> | undefined;
   #storageIds: ReadonlyMap<string, string> | undefined;
@@ -57,10 +57,10 @@ class Mysql implements Dialect {
       ]);
     await session.batch([createLog(this.#log)]);
     this.#catalog = await readCatalog(session, this.#scope);
-    this.#cascades = new Cascades(this.#catalog.cascades, home);
+    this.#copies = new Copies(this.#catalog, home);
     for (const [at, table] of this.#catalog.tables.entries())
       await session
-        .batch(this.#cascades.withCopy(table, logRowsOf(table, at, this.#log)), startTimeoutMs)
+        .batch(this.#copies.withCopy(table, logRowsOf(table, at, this.#log)), startTimeoutMs)
         .catch((cause: Error) => {
           const hint = /Lock wait/.test(cause.message) ? '; the idle application must not keep a transaction open' : '';
           throw new Error(`adding triggers to ${table.name} failed: ${cause.message}${hint}`, { cause });
@@ -70,7 +70,7 @@ class Mysql implements Dialect {
 
   async sync(deltas: Deltas, statements: readonly string[]): Promise<void> {
     await this.#read(deltas, statements, statements.length === 0);
-    while (!this.#cascades.isSettled) await this.#read(deltas, [], false);
+    while (!this.#copies.isSettled) await this.#read(deltas, [], false);
   }
 
   isConflict(error: unknown): boolean {
@@ -95,7 +95,7 @@ class Mysql implements Dialect {
 
   async #read(deltas: Deltas, statements: readonly string[], checksDdl: boolean): Promise<void> {
     const log = this.#log;
-    const comparison = this.#cascades.next(deltas);
+    const comparison = this.#copies.next(deltas);
     const [rows, ddlCounts] = await this.#session.batch<[Entry[], unknown[]]>([
       'BEGIN',
       // A scan would wait for the entries of open transactions.
@@ -114,7 +114,8 @@ class Mysql implements Dialect {
       const table = this.#catalog.tables[tab]!;
       deltas.recent.add(table, removed, -1);
       deltas.recent.add(table, added, 1);
-      if (Number(cascades) === 1 && removed !== null) this.#cascades.notice(table, removed, added);
+      if (Number(cascades) === 1 && removed !== null) this.#copies.noticeCascades(table, removed, added);
+      if (removed !== null && added !== null) this.#copies.noticeUpdate(table, removed, added);
     }
     this.#counted = entries.map(({ id }) => id);
     comparison?.apply(rows.filter(({ id }) => id === null));

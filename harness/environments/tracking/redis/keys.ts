@@ -7,8 +7,8 @@ export interface Stored {
   readonly database: number;
   readonly type: string;
   readonly dump: string;
-  /** On the clock of `performance.now`. */
-  readonly expiresAtMs: number | undefined;
+  /** What was left when it was read, or 0 if it does not expire. */
+  readonly ttlMs: number;
   readonly value: Data;
 }
 
@@ -45,7 +45,7 @@ export async function readKeys(client: Redis, names: readonly string[]): Promise
         database: Number(database),
         type: String(type),
         dump: dump.toString('latin1'),
-        expiresAtMs: Number(ttl) < 0 ? undefined : performance.now() + Number(ttl),
+        ttlMs: Number(ttl) < 0 ? 0 : Math.max(1, Number(ttl)),
         value: dataOf(String(type), value),
       };
       keys.set(batch[Number(at)]!, keys.get(batch[Number(at)]!)!.concat(stored));
@@ -78,7 +78,7 @@ function objectOf(flat: readonly Buffer[], parse: (text: string) => Data = Strin
   return Object.fromEntries(pairs.sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
-export const fieldsOf = (name: string, { database, type, value, expiresAtMs }: Stored): Fields => ({
-  ...{ key: bytesAsText(bytesOf(name)), type, value, expires: expiresAtMs !== undefined },
+export const fieldsOf = (name: string, { database, type, value, ttlMs }: Stored): Fields => ({
+  ...{ key: bytesAsText(bytesOf(name)), type, value, expires: ttlMs > 0 },
   ...(database !== 0 && { database }),
 });

@@ -9,19 +9,18 @@ export class Snapshot {
   readonly expiring: readonly string[];
   readonly #keys: Keys;
   readonly #base: Snapshot | undefined;
-  readonly #atMs = performance.now();
 
   constructor(keys: Keys, base?: Snapshot) {
     this.#keys = keys;
     this.#base = base;
-    const deadlines: [string, number][] = [];
+    const ttls: [string, number][] = [];
     for (const name of new Set([...keys.keys(), ...(base?.streams ?? [])]))
-      for (const { type, expiresAtMs } of this.get(name)) {
+      for (const { type, ttlMs } of this.get(name)) {
         if (type === 'stream') this.streams.push(name);
-        if (expiresAtMs !== undefined) deadlines.push([name, expiresAtMs]);
+        if (ttlMs > 0) ttls.push([name, ttlMs]);
       }
-    deadlines.sort((a, b) => a[1] - b[1]);
-    this.expiring = deadlines.slice(0, maxRenewedKeys).map(([name]) => name);
+    ttls.sort((a, b) => a[1] - b[1]);
+    this.expiring = ttls.slice(0, maxRenewedKeys).map(([name]) => name);
   }
 
   get names(): string[] {
@@ -35,10 +34,5 @@ export class Snapshot {
 
   get(name: string): readonly Stored[] {
     return this.#keys.get(name) ?? this.#base?.get(name) ?? [];
-  }
-
-  /** The milliseconds that were left, or 0 for a key that does not expire. */
-  ttlOf({ expiresAtMs }: Stored): number {
-    return expiresAtMs === undefined ? 0 : Math.max(1, Math.round(expiresAtMs - this.#atMs));
   }
 }

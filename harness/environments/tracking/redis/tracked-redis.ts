@@ -61,7 +61,6 @@ class TrackedRedis implements TrackedDatabase {
 
   checkpoint(): Promise<void> {
     return this.#watcher.session.use(async (client) => {
-      // A restore may have renewed the times of the expiring keys.
       const names = new Set([
         ...(await this.#dirty(client)),
         ...this.#checkpoint.changed,
@@ -89,9 +88,7 @@ class TrackedRedis implements TrackedDatabase {
       for (const [, database] of keyspace.matchAll(/^db(\d+):/gm)) batch.select(database!).del(names.map(bytesOf));
       for (const name of names)
         for (const stored of this.#checkpoint.get(name))
-          batch
-            .select(stored.database)
-            .restore(bytesOf(name), this.#checkpoint.ttlOf(stored), bytesOf(stored.dump), 'REPLACE');
+          batch.select(stored.database).restore(bytesOf(name), stored.ttlMs, bytesOf(stored.dump), 'REPLACE');
       await execute(batch);
     });
   }

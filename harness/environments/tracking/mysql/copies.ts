@@ -1,10 +1,10 @@
 /**
- * The actions of foreign keys fire no triggers, and a trigger that read the children would add locks. So each child table
- * is copied once. After a parent's key has changed, the rows that it may have reached are compared with the copy.
+ * The actions of foreign keys fire no triggers, and `UPDATE IGNORE` fires them for rows that it skips. A trigger that
+ * checked the rows would add locks. So each table is copied once, and the rows in doubt are compared with the copy.
  */
 import { keyCondition, literalOf } from '../sql/table.ts';
 import type { Deltas } from '../sql/tracked-sql.ts';
-import type { Cascade, MysqlTable } from './catalog.ts';
+import type { Cascade, Catalog, MysqlTable } from './catalog.ts';
 import { cellsOf, imageOf } from './columns.ts';
 import { quoted } from './session.ts';
 import type { Entry } from './triggers.ts';
@@ -15,15 +15,19 @@ export interface Comparison {
   apply(rows: readonly Entry[]): void;
 }
 
-export class Cascades {
+const rowOf = (table: MysqlTable, image: string): string => keyCondition(table, cellsOf(image)) || 'TRUE';
+
+export class Copies {
   readonly #byParent: ReadonlyMap<MysqlTable, readonly Cascade[]>;
   readonly #copies: ReadonlyMap<MysqlTable, string>;
-  /** By child, the conditions for the rows that are yet to be compared. */
+  /** By table, the conditions for the rows that are yet to be compared. */
   readonly #suspects = new Map<MysqlTable, Set<string>>();
+  /** The tables that a cascade has reached, with the rows from which it has been followed further. */
+  readonly #reached = new Map<MysqlTable, Set<string>>();
 
-  constructor(cascades: readonly Cascade[], database: string) {
+  constructor({ tables, cascades }: Catalog, database: string) {
     this.#byParent = Map.groupBy(cascades, ({ parent }) => parent);
-    this.#copies = new Map(cascades.map(({ child }, at) => [child, quoted(database, `faultline_undo_copy_${at}`)]));
+    this.#copies = new Map(tables.map((table, at) => [table, quoted(database, `faultline_undo_copy_${at}`)]));
   }
 
   get isSettled(): boolean {
@@ -33,7 +37,6 @@ export class Cascades {
   /** The lock keeps writes from falling between the copy and the creation of the triggers. */
   withCopy(table: MysqlTable, createTriggers: readonly string[]): string[] {
     const copy = this.#copies.get(table);
-    if (copy === undefined) return [`LOCK TABLES ${table.sql} WRITE`, ...createTriggers, 'UNLOCK TABLES'];
     const names = table.columns.filter(({ isComputed }) => !isComputed).map(({ sql }) => sql);
     return [
       `CREATE TABLE ${copy} LIKE ${table.sql}`,
@@ -44,7 +47,16 @@ export class Cascades {
     ];
   }
 
-  notice(parent: MysqlTable, before: string, after: string | null): void {
+  noticeUpdate(table: MysqlTable, before: string, after: string): void {
+    const [old, now] = [cellsOf(before), cellsOf(after)];
+    const changed = table.columns.filter((_, at) => old[at] !== now[at]);
+    // If an update changes nothing, MariaDB shows the trigger an `ON UPDATE` time that it does not store.
+    const mayBeUnchanged = changed.length > 0 && changed.every(({ isAutomatic }) => isAutomatic);
+    if (mayBeUnchanged || changed.some(({ isConstrained }) => isConstrained))
+      for (const image of [before, after]) this.#suspect(table, rowOf(table, image));
+  }
+
+  noticeCascades(parent: MysqlTable, before: string, after: string | null): void {
     for (const { child, columns } of this.#byParent.get(parent) ?? []) {
       const conditions = (after === null ? [before] : [before, after]).map(cellsOf).map((cells) => {
         const value = (at: number): string => literalOf(parent.columns[at]!, cells[at]!);
@@ -52,7 +64,9 @@ export class Cascades {
           .map(({ inParent, inChild }) => `${child.columns[inChild]!.sql} = ${value(inParent)}`)
           .join(' AND ');
       });
-      if (conditions[0] !== conditions[1]) for (const condition of conditions) this.#suspect(child, condition);
+      if (conditions[0] === conditions[1]) continue;
+      if (!this.#reached.has(child)) this.#reached.set(child, new Set());
+      for (const condition of conditions) this.#suspect(child, condition);
     }
   }
 
@@ -60,9 +74,8 @@ export class Cascades {
     const [first] = this.#suspects;
     if (first === undefined) return undefined;
     const [table, suspects] = [first[0], [...first[1]]];
-    const rowOf = (image: string): string => keyCondition(table, cellsOf(image)) || 'TRUE';
     const known = [earlier, recent].flatMap(({ counts }) => [...(counts.get(table)?.keys() ?? [])]);
-    const conditions = new Set([...suspects, ...known.map(rowOf)]);
+    const conditions = new Set([...suspects, ...known.map((one) => rowOf(table, one))]);
     const [image, where] = [imageOf(table.columns), [...conditions].join(' OR ')];
     return {
       query: `SELECT NULL, NULL, ${image}, NULL, NULL FROM ${this.#copies.get(table)} WHERE ${where}
@@ -75,12 +88,16 @@ export class Cascades {
           counts.set((added ?? removed)!, (counts.get((added ?? removed)!) ?? 0) + (added === null ? -1 : 1));
         for (const [one, count] of counts) {
           const missed = count - (earlier.counts.get(table)?.get(one) ?? 0) - (recent.counts.get(table)?.get(one) ?? 0);
+          // A row that looks unchanged may have taken the place of an equal one, whose children are gone.
+          const followed = this.#reached.get(table);
+          if (followed !== undefined && (missed !== 0 || !followed.has(one))) this.noticeCascades(table, one, null);
+          followed?.add(one);
           if (missed === 0) continue;
           recent.add(table, one, missed);
-          this.notice(table, one, null);
           // After SET NULL, only its own key finds the row.
-          if (!conditions.has(rowOf(one))) this.#suspect(table, rowOf(one));
+          if (!conditions.has(rowOf(table, one))) this.#suspect(table, rowOf(table, one));
         }
+        if (this.isSettled) this.#reached.clear();
       },
     };
   }

@@ -1,0 +1,129 @@
+import { expect, test } from 'vitest';
+import type { ProxiedConnection } from '../../../../harness/environments/statements/exchange.ts';
+import { EnvironmentError } from '../../../../harness/support/errors.ts';
+import { intBetween, pick, stream } from '../../../../nemesis/random.ts';
+import { needs } from '../../../system-under-test/plug-in/need-program.ts';
+import { schemas } from './schemas.ts';
+import { connectSql, startServer } from './start-server.ts';
+
+type Dump = readonly { readonly label: string; readonly exact: string }[];
+
+const rounds = process.env.FAULTLINE_ALL ? 300 : 30;
+const slowly = { timeout: 30_000 };
+const insert = 'insert into TABLE (a, b) values (#, #)';
+const templates = [
+  ...[insert, insert, 'delete from TABLE where a = #'],
+  ...['update TABLE set a = # where a = #', 'update TABLE set b = # where a = #'],
+];
+const swap = 'update parent set b = b + 100; update parent set b = 104 - b';
+
+function without(dump: Dump, other: Dump): string[] {
+  const left = Map.groupBy(other, ({ exact }) => exact);
+  return dump.flatMap(({ label, exact }) => (left.get(exact)?.pop() ? [] : [label])).sort();
+}
+
+test.for(['postgres', 'mysql'] as const)('%s is tracked', { timeout: 600_000 }, async (kind, context) => {
+  const schema = schemas[kind];
+  needs(schema.program)(context);
+  const defer = context.onTestFinished;
+  const server = await startServer(kind, defer);
+  const [app, reader] = [await connectSql(server.url, defer), await connectSql(server.url, defer)];
+
+  // As an existing server, it is not configured.
+  const existing = await startServer(kind, defer, server.url);
+  const guest = await connectSql(existing.url, defer);
+  await guest('create table t (a int)');
+  const tracked = await existing.track();
+  await guest('insert into t values (1)');
+  expect(await tracked.changes()).toEqual([{ role: 'db', table: 't', after: { a: 1 } }]);
+  expect(await guest(schema.setting[0])).toEqual([{ setting: schema.setting[1] }]);
+  await guest('alter table t add b int');
+  await expect(tracked.changes()).rejects.toThrow(/t was altered/);
+  await existing.stop();
+
+  for (const session of [app, reader]) await session(schema.everySession);
+  await reader(schema.create);
+  await app(schema.oddSession);
+  const random = stream(1, kind);
+  async function change(count: number, from = [...templates, swap, pick(random, schema.statements)]): Promise<void> {
+    for (let done = 0; done < count; done++) {
+      const sql = pick(random, from).replace('TABLE', pick(random, schema.tables));
+      await app(sql.replaceAll('#', () => String(intBetween(random, 0, 4)))).catch((error) => {
+        if (!/^23/.test(error.sqlState ?? error.code)) throw error;
+      });
+    }
+  }
+  async function dump(): Promise<Dump> {
+    const rows = [];
+    for (const table of schema.tables)
+      for (const row of await reader(`select *${table === 'typed' ? ', f + 0e0 as wide' : ''} from ${table}`))
+        rows.push({
+          label: `${table.replaceAll(/"(?!")/g, '')} ${row.a} ${row.b}`,
+          exact: table + JSON.stringify(row),
+        });
+    return rows.sort((a, b) => (a.exact < b.exact ? -1 : 1));
+  }
+  async function nextId(table: string): Promise<number> {
+    await reader(`insert into ${table} (a, b) values (7, 7)`);
+    return Number((await reader(schema.lastId))[0]!.id);
+  }
+
+  await change(300, [insert]);
+  const lastId = await nextId('audit');
+  const initial = await dump();
+  const database = await server.track();
+  await change(10);
+  await database.checkpoint();
+  const start = await dump();
+  for (let round = 0; round < rounds; round++) {
+    await change(25);
+    const [found, changes] = [await dump(), await database.changes()];
+    const labels = (side: 'before' | 'after') =>
+      changes.flatMap(({ table, [side]: row }) => (row ? [`${table} ${row.a} ${row.b}`] : [])).sort();
+    expect([labels('before'), labels('after')]).toEqual([without(start, found), without(found, start)]);
+    if (round % 3 === 0) await change(10);
+    await database.restore();
+    expect(await dump()).toEqual(start);
+  }
+
+  await database.spreadIds(1);
+  const id = await nextId('typed');
+  expect(id).toBeGreaterThan(2000);
+  expect(await database.changes()).toMatchObject([
+    { generated: ['id'], after: { id, twice: 14, j: { b: 1 }, bytes: '\\x00ff', big: '12345678901234567890.10' } },
+  ]);
+  expect(await nextId('audit')).toBeGreaterThan(100_000);
+  await database.reset();
+  expect(await dump()).toEqual(initial);
+  expect(await nextId('audit')).toBe(lastId + 1);
+  await app('insert into audited (a, b) values (9, 1)');
+  expect(await app('select b from audited where a = 9')).toEqual([{ b: kind === 'mysql' ? '3' : '2' }]);
+
+  const writes = (text: string) => database.accessOf({ text, parameters: [] }).writes.toSorted();
+  expect(writes('delete from parent')).toEqual(['child', 'grandchild', 'keyless', 'parent']);
+  expect(writes('insert into audited values (1, 1)')).toEqual(['*']);
+
+  const ids = [await app(schema.sessionId), await reader(schema.sessionId)].map(([row]) => row!.id);
+  const connections = ids.map((one) => ({ sessionId: Number(one) }) as ProxiedConnection);
+  for (const [lock, unlock] of [['begin; update audit set b = 9', 'commit'], ...schema.locks] as const) {
+    await reader(lock);
+    await database.changes();
+    const waiting = app(lock);
+    await expect.poll(() => database.blocked(connections), slowly).toEqual([connections[0]]);
+    await reader(unlock);
+    expect(await database.blocked(connections)).toEqual([]);
+    await waiting;
+    await app(unlock);
+  }
+
+  for (const row of await reader(schema.sessions)) if (!ids.includes(row.id)) await reader(schema.kill(row.id));
+  await expect(database.changes()).rejects.toThrow(EnvironmentError);
+  await reader('create table if not exists audit (a int); create temporary table scratch (a int)');
+  await database.restore();
+  expect(await dump()).toEqual(initial);
+
+  await reader('create table late (a int)');
+  await expect(database.changes()).rejects.toThrow(/role 'db'.*late was created/);
+  await reader(`drop table late; ${schema.unlogged[0]}`);
+  await expect(database.restore()).rejects.toThrow(schema.unlogged[1]);
+});
