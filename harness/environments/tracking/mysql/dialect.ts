@@ -98,8 +98,10 @@ class Mysql implements Dialect {
     const comparison = this.#copies.next(deltas);
     const [rows, ddlCounts] = await this.#session.batch<[Entry[], unknown[]]>([
       'BEGIN',
-      // For a list of ids, MySQL may choose a scan, which would wait for the entries of open transactions.
-      ...this.#counted.map((id) => `DELETE FROM ${log} WHERE id = ${id}`),
+      // A scan would wait for the entries of open transactions.
+      ...(this.#counted.length > 0
+        ? [`DELETE ${log} FROM ${log} FORCE INDEX (PRIMARY) WHERE id IN (${this.#counted})`]
+        : []),
       ...statements,
       // One statement sees the log and the tables in the same snapshot.
       `SELECT * FROM ${log} ${comparison ? `UNION ALL ${comparison.query}` : ''}`,

@@ -107,7 +107,8 @@ test.for(['postgres', 'mysql'] as const)('%s is tracked', { timeout: 600_000 }, 
   const connections = ids.map((one) => ({ sessionId: Number(one) }) as ProxiedConnection);
   for (const [lock, unlock] of [['begin; update audit set b = 9', 'commit'], ...schema.locks] as const) {
     await reader(lock);
-    await database.changes();
+    // MySQL's LOCK TABLES also locks the log, because the table's triggers write to it.
+    if (!lock.startsWith('lock tables')) await database.changes();
     const waiting = app(lock);
     await expect.poll(() => database.blocked(connections), slowly).toEqual([connections[0]]);
     await reader(unlock);
