@@ -1,4 +1,5 @@
 /** Names the kind of a race. The name is a guess from the outcome, and never affects the verdict. */
+import { isExpiring } from './compare.ts';
 import type { Item } from './items.ts';
 import type { Outcome } from './outcome.ts';
 import type { Mismatch } from './specification.ts';
@@ -39,8 +40,11 @@ export const anomalies = {
     ],
   },
   'wrong reference': {
-    meaning: 'A request used an id or a token that another request had generated.',
-    remedies: ['take the id from the insert itself (RETURNING), instead of reading the newest row'],
+    meaning: 'A generated id or token is not where a serial order puts it.',
+    remedies: [
+      'take the id from the insert itself (RETURNING), instead of reading the newest row',
+      'store a generated value only if there is none yet, and respond with the stored one',
+    ],
   },
   'stale cache': {
     meaning: 'The rows are as after a serial order, but the keys in Redis are not.',
@@ -51,6 +55,13 @@ export const anomalies = {
     remedies: [
       'put the writes in one transaction, and respond after the commit',
       'record outside calls in an outbox table in that transaction, and let a worker make them',
+    ],
+  },
+  'effect of a refusal': {
+    meaning: 'A request was refused, but left something that it leaves in no serial order.',
+    remedies: [
+      'claim the resource before any other write or outside call, or roll back when refusing',
+      "if this is only a log of the refusal, list it in 'ignore'",
     ],
   },
   'duplicate effect': {
@@ -89,9 +100,10 @@ export function anomalyOf(outcome: Outcome, { serial, difference }: Mismatch, co
   if (hasExtraWinner)
     return updates(outcome) > updates(serial) && inserts(found) === 0 ? 'write skew' : 'check-then-act';
   if (rows.length === 0) return 'inconsistent read';
+  if (responses.some((one) => one?.kind === 'unknown')) return 'partial write';
+  if (responses.some((one) => one?.kind === 'failed')) return 'effect of a refusal';
   if (difference.isInReferences) return 'wrong reference';
+  if (rows.every(isExpiring) && changes.some(({ table, before }) => table && before)) return 'stale cache';
   if (inserts(found) > inserts(expected)) return 'check-then-act';
-  if (responses.some((one) => one !== null && one.kind !== 'ok')) return 'partial write';
-  if (rows.every(({ isKey }) => isKey) && changes.some(({ table, before }) => table && before)) return 'stale cache';
   return conduct.readers.length === 0 ? 'mixed writes' : 'lost update';
 }

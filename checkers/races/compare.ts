@@ -52,10 +52,9 @@ export function compare(found: Outcome, expected: Outcome, how: Comparison): Dif
     a === b || (a - b >= found.startMs - expected.endMs - slackMs && a - b <= found.endMs - expected.startMs + slackMs);
   let sides: Sides = [factsOf(found, expected, how), factsOf(expected, found, how)];
   if (how.withoutExpiring === 'missing') {
+    const [extra, lacking] = unmatched(sides, isSameTime).map((facts) => facts.map(({ item }) => item));
     const missing = new Set(
-      unmatched(sides, isSameTime)[1]
-        .map(({ item }) => item)
-        .filter(isExpiring),
+      lacking!.filter((key) => isExpiring(key) && !extra!.some(({ subject }) => subject === key.subject)),
     );
     sides = [sides[0], sides[1].filter(({ item }) => !missing.has(item))];
   }
@@ -103,9 +102,10 @@ function factsOf(own: Outcome, other: Outcome, how: Comparison): Fact[] {
         let cell = '';
         for (const { kind, text, ms } of tokenizer.tokensOf(String(value))) {
           const isVariable = kind === 'word' && generated.has(location, text);
-          if (isVariable) variables.push(text);
-          if (ms !== undefined) times.push(ms);
-          cell += isVariable || kind === 'time' ? `\0${kind}` : text;
+          const isTime = kind === 'time' && (text.includes(':') || generated.clocks.has(location));
+          if (isVariable && !generated.recurring.has(location)) variables.push(text);
+          if (isTime) times.push(ms!);
+          cell += isVariable || isTime ? `\0${kind}` : text;
         }
         cells.set(path, cell);
       }
@@ -115,16 +115,23 @@ function factsOf(own: Outcome, other: Outcome, how: Comparison): Fact[] {
 }
 
 function unmatched([found, expected]: Sides, isSameTime: (a: number, b: number) => boolean): Sides {
-  const byTime = (a: Fact, b: Fact): number => (a.times[0] ?? 0) - (b.times[0] ?? 0);
-  const open = Map.groupBy(expected.toSorted(byTime), ({ colour }) => colour);
+  const open = Map.groupBy(inMatchingOrder(expected, found), ({ colour }) => colour);
   const without = (facts: readonly Fact[], isSame: typeof isSameTime): Fact[] =>
     facts.filter(({ colour, times }) => {
       const at = open.get(colour)?.findIndex((other) => times.every((ms, at) => isSame(ms, other.times[at]!))) ?? -1;
       if (at >= 0) open.get(colour)!.splice(at, 1);
       return at < 0;
     });
-  const rest = without(without(found.toSorted(byTime), Object.is), isSameTime);
+  const rest = without(without(inMatchingOrder(found, expected), Object.is), isSameTime);
   return [rest, [...open.values()].flat()];
+}
+
+/** Of equal rows, the one that is left over should be the one that belongs to a row without any counterpart. */
+function inMatchingOrder(facts: readonly Fact[], others: readonly Fact[]): Fact[] {
+  const colours = new Set(others.map(({ colour }) => colour));
+  const suspect = new Set(facts.flatMap(({ colour, variables }) => (colours.has(colour) ? [] : variables)));
+  const rank = ({ variables }: Fact): number => Number(variables.some((one) => suspect.has(one)));
+  return facts.toSorted((a, b) => rank(a) - rank(b) || (a.times[0] ?? 0) - (b.times[0] ?? 0));
 }
 
 /** Adds to each fact's colour where else its variables occur. Returns the number of colours. */

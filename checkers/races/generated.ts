@@ -7,50 +7,91 @@ type Words = Map<string, Set<string>>;
 
 const idName =
   /(^|[._-])(ids?|code|otp|pin|token|nonce|number|no|seq|ref|reference|random|salt|slug)$|[a-z](I[dD]s?|Code|Number|Token)$/;
-const durationName = /(took|elapsed|duration|latency|timing|time|ttl|expires_?in|[._]ms)[^.]*$/i;
+const durationName = /(took|elapsed|duration|latency|time|ttl|expires_?in|[._]ms)(_?ms|_?seconds)?$/i;
 
 export class GeneratedValues {
   /** The locations whose values are compared up to a renaming. */
   readonly renamed = new Set<string>();
+  /** Those of them where a value can recur, as one that is derived from the second. Equal values then mean nothing. */
+  readonly recurring = new Set<string>();
   /** The locations of measured durations, which are not compared. */
   readonly durations = new Set<string>();
+  /** The locations whose times vary. Elsewhere, a number that resembles a time may be an amount. */
+  readonly clocks = new Set<string>();
   /** By location, the words that are not generated, such as the ids of older rows. */
   readonly #constants: Words = new Map();
 
   /** Each group has the repetitions of one order. */
   constructor(groups: readonly (readonly Outcome[])[], ignored: Ignored) {
-    const varying: Words = new Map();
-    const ids = new Set<string>();
-    for (const group of groups.filter(({ length }) => length > 1)) {
-      const samples = group.map((outcome) => {
-        const tokenizer = new Tokenizer(outcome);
-        const rows = (side: 'before' | 'after'): Item[] =>
-          outcome.changes.flatMap((change) => (change[side] ? [itemOfRow(change, change[side])] : []));
-        const responses = outcome.responses.flatMap((one, at) => (one?.kind === 'ok' ? [itemOfResponse(one, at)] : []));
-        for (const id of tokenizer.ids) ids.add(id);
-        addWords(this.#constants, rows('before'), tokenizer, ignored);
-        return addWords(new Map(), [...rows('after'), ...responses], tokenizer, ignored);
-      });
-      for (const [location, words] of samples.flatMap((sample) => [...sample]))
-        for (const word of words)
-          add(samples.every((sample) => sample.get(location)?.has(word)) ? this.#constants : varying, location, word);
-    }
-    const candidates = Array.from(varying, ([location, words]) => ({
-      location,
-      words: [...words].filter((word) => !this.#constants.get(location)?.has(word)),
-    }));
+    const samples = groups
+      .filter(({ length }) => length > 1)
+      .map((group) => group.map((one) => sampleOf(one, ignored)));
+    const all = samples.flat();
+    const varying = varyingIn(samples.map((group) => group.map(({ words }) => words)));
+    for (const location of varyingIn(samples.map((group) => group.map(({ times }) => times))).keys())
+      this.clocks.add(location);
+    for (const [location, word] of all.flatMap(({ oldWords }) => entriesOf(oldWords)))
+      varying.get(location)?.delete(word);
+    for (const [location, word] of all.flatMap(({ words, oldWords }) => [words, oldWords].flatMap(entriesOf)))
+      if (!varying.get(location)?.has(word)) add(this.#constants, location, word);
+
+    const candidates = [...varying].flatMap(([location, words]) =>
+      words.size === 0 ? [] : [{ location, words: [...words] }],
+    );
+    const generated = new Set(all.flatMap(({ ids }) => [...ids]));
     for (const { location, words } of candidates) {
       if (durationName.test(location) && words.every((word) => /^[\d.]+[mµn]?s?$/.test(word)))
         this.durations.add(location);
-      else if (idName.test(location) || looksRandom(words)) for (const word of words) ids.add(word);
+      else if (idName.test(location) || looksRandom(words)) for (const word of words) generated.add(word);
     }
     // Any other difference, such as a balance that keeps falling, shows state that a restore does not reach.
-    for (const { location, words } of candidates) if (words.some((word) => ids.has(word))) this.renamed.add(location);
+    for (const { location, words } of candidates.filter(({ words }) => words.some((word) => generated.has(word)))) {
+      const recurs = (word: string): boolean =>
+        all.filter((sample) => sample.words.get(location)?.has(word)).length > 1;
+      this.renamed.add(location);
+      if (words.some((word) => word.length >= minRecurringLength && recurs(word))) this.recurring.add(location);
+    }
   }
 
   has(location: string, word: string): boolean {
     return this.renamed.has(location) && !this.#constants.get(location)?.has(word);
   }
+}
+
+/** A shorter word cannot hold the time. */
+const minRecurringLength = 6;
+
+function sampleOf(outcome: Outcome, ignored: Ignored) {
+  const tokenizer = new Tokenizer(outcome);
+  const rows = (side: 'before' | 'after'): Item[] =>
+    outcome.changes.flatMap((change) => (change[side] ? [itemOfRow(change, change[side])] : []));
+  const responses = outcome.responses.flatMap((one, at) => (one?.kind === 'ok' ? [itemOfResponse(one, at)] : []));
+  function tokensIn(items: readonly Item[]): { words: Words; times: Words } {
+    const found = { words: new Map(), times: new Map() };
+    for (const { location, value } of items.flatMap((item) => partsOf(item, ignored)).flatMap(({ leaves }) => leaves))
+      for (const { kind, text } of value === null || typeof value === 'boolean'
+        ? []
+        : tokenizer.tokensOf(String(value)))
+        if (kind !== 'punctuation') add(kind === 'word' ? found.words : found.times, location, text);
+    return found;
+  }
+  return {
+    ids: tokenizer.ids,
+    oldWords: tokensIn(rows('before')).words,
+    ...tokensIn([...rows('after'), ...responses]),
+  };
+}
+
+const entriesOf = (words: Words): (readonly [string, string])[] =>
+  [...words].flatMap(([location, own]) => Array.from(own, (word) => [location, word] as const));
+
+/** The words that some repetition of their order lacks. */
+function varyingIn(groups: readonly (readonly Words[])[]): Words {
+  const varying: Words = new Map();
+  for (const group of groups)
+    for (const [location, word] of group.flatMap(entriesOf))
+      if (!group.every((sample) => sample.get(location)?.has(word))) add(varying, location, word);
+  return varying;
 }
 
 function looksRandom(words: readonly string[]): boolean {
@@ -64,12 +105,4 @@ function looksRandom(words: readonly string[]): boolean {
 
 function add(words: Words, location: string, word: string): void {
   words.set(location, (words.get(location) ?? new Set<string>()).add(word));
-}
-
-function addWords(words: Words, items: readonly Item[], tokenizer: Tokenizer, ignored: Ignored): Words {
-  for (const { leaves } of items.flatMap((item) => partsOf(item, ignored)))
-    for (const { location, value } of leaves)
-      if (typeof value === 'string' || typeof value === 'number')
-        for (const { kind, text } of tokenizer.tokensOf(String(value))) if (kind === 'word') add(words, location, text);
-  return words;
 }

@@ -9,7 +9,7 @@ export interface Token {
 }
 
 const special =
-  /(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d(?::\d\d(?:\.\d+)?)?)|\b(\d\d:\d\d:\d\d(?:\.\d+)?)|([\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12})|(?<![a-z\d.])\d{5,}(?:\.\d+)?(?![a-z\d])/gi;
+  /(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d(?::\d\d(?:\.\d+)?)?)|\b(\d\d?:\d\d:\d\d(?:\.\d+)?)|([\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12})|(?<![a-z\d.])\d{5,}(?:\.\d+)?(?![a-z\d])/gi;
 /** Includes the alphabets of Base64 and of password hashes, so that a random token is always one word. */
 const word = /([\w+/=.$%~-]+)/;
 
@@ -41,7 +41,10 @@ export class Tokenizer {
     };
     for (const match of text.matchAll(special)) {
       const [found, day = '1970-01-01', timeOfDay = match[3], , uuid] = match;
-      const ms = timeOfDay === undefined ? epochMs(found, this.#nowMs) : Date.parse(`${day}T${timeOfDay}Z`);
+      const ms =
+        timeOfDay === undefined
+          ? epochMs(found, this.#nowMs)
+          : Date.parse(`${day}T${timeOfDay.replace(/^\d:/, '0$&')}Z`);
       const isWord = uuid !== undefined || this.ids.has(found);
       if (!isWord && !Number.isFinite(ms)) continue;
       addWordsUpTo(match.index);

@@ -5,6 +5,7 @@ import { EnvironmentError } from '../support/errors.ts';
 import { count, counted } from '../support/format.ts';
 import { Undecided, Unrepeatable } from './errors.ts';
 import { Exploration } from './exploration.ts';
+import { Isolation } from './isolation.ts';
 import type { Testbed } from './testbed.ts';
 
 export interface RaceTask {
@@ -20,21 +21,16 @@ export interface DecideOptions {
   onProgress(text: string): void;
 }
 
-/** How long to look for more background work before the application is restarted for every execution. */
-const observeMs = 1500;
-const maxAttempts = 4;
-
 /** Explores a race, and starts again with stronger isolation if its executions do not repeat. */
 export async function decide({ race, orders }: RaceTask, options: DecideOptions): Promise<RaceVerdict> {
   const { testbed, settings, signal, onProgress } = options;
-  const { servers, traffic } = testbed;
+  const { servers } = testbed;
   const requests = race.requests.map((one, at) => ({
     ...one,
     node: servers[((one.instance ?? at + 1) - 1) % servers.length]!,
   }));
   const startMs = performance.now();
   let executions = 0;
-  let whyRestarts = race.restart ? "'restart' is set" : undefined;
   let exploration: Exploration;
   const onExecution = (): void => onProgress(`${race.name}: ${counted(++executions, 'execution')}`);
   function checkLimits(): void {
@@ -47,35 +43,36 @@ export async function decide({ race, orders }: RaceTask, options: DecideOptions)
     );
   }
 
-  traffic.beginRace();
+  const isolation = new Isolation(testbed, race);
   let doubt: Undecided | undefined;
-  for (let attempt = 1; ; attempt++) {
-    const known = traffic.background.revision;
-    const isUnexplored = traffic.background.foreground.writes.size === 0;
-    const restarts = whyRestarts !== undefined;
-    exploration = new Exploration({ testbed, race, requests, settings, orders, restarts, checkLimits, onExecution });
+  do {
+    const { restarts, lateMs } = isolation;
+    exploration = new Exploration({
+      testbed,
+      race,
+      requests,
+      settings,
+      orders,
+      restarts,
+      lateMs,
+      checkLimits,
+      onExecution,
+    });
     doubt = await exploration.run().then(
       () => undefined,
       (error) => asUndecided(error, signal),
     );
-    if (!(doubt instanceof Unrepeatable) || attempt === maxAttempts) break;
-    await testbed.observe(observeMs);
-    const { background } = traffic;
-    const hasLearned = background.revision > known;
-    // The first execution cannot know yet which background work to hold.
-    const wasDisturbed = isUnexplored && background.sharesTables;
-    if (hasLearned) background.forgetRequests();
-    if ((hasLearned || wasDisturbed) && attempt < maxAttempts - 1) continue;
-    if (restarts) break;
-    whyRestarts = `otherwise ${doubt.message}`;
-  }
+  } while (
+    doubt instanceof Unrepeatable &&
+    (await isolation.strengthen(doubt.message).catch((error) => !asUndecided(error, signal)))
+  );
 
   const { oracle, counts, faults, limits } = exploration;
   const { findings } = oracle;
   const notes = [...oracle.notes.values()];
   const violation =
     findings.find(({ isAccepted }) => !isAccepted)?.title ?? (settings.strict && !doubt ? notes[0] : undefined);
-  const advice = doubt instanceof Unrepeatable ? "; list what is meant to vary in 'ignore'" : '';
+  const advice = doubt instanceof Unrepeatable && doubt.evidence ? "; list what is meant to vary in 'ignore'" : '';
   const unseen =
     (violation ?? doubt ?? orders) ? [] : race.accept.filter((title) => !findings.some((one) => one.title === title));
   const bounds = orders
@@ -87,14 +84,8 @@ export async function decide({ race, orders }: RaceTask, options: DecideOptions)
     why: violation ?? (doubt === undefined ? bounds : race.redactor.text(doubt.message) + advice),
     requests: requests.map(({ name, node }) => ({ name, node })),
     ...{ findings, evidence: doubt?.evidence, notes },
-    limits: [
-      ...(whyRestarts === undefined
-        ? []
-        : [`the application was restarted for every execution, because ${whyRestarts}`]),
-      ...limits,
-      ...unseen.map((title) => `in 'accept', but not found: ${title}`),
-    ],
-    ...{ restarts: whyRestarts !== undefined, executions, faults },
+    limits: [...isolation.notes, ...limits, ...unseen.map((title) => `in 'accept', but not found: ${title}`)],
+    ...{ restarts: isolation.restarts, executions, faults },
     orders: { executed: counts.executed, skipped: counts.skipped },
     seconds: Math.round(performance.now() - startMs) / 1000,
   };

@@ -19,13 +19,15 @@ export interface ExecutionOptions {
   readonly testbed: Testbed;
   readonly profile: Profile;
   readonly requests: readonly (RaceRequest & { readonly node: string })[];
+  /** How long after its response a request is first awaited, to see whether it does more. */
+  readonly lateMs: number;
   send(request: number): Promise<RaceAnswer>;
   /** @throws to end the execution */
   checkLimits(): void;
 }
 
 /** How long the application must be silent before the next decision. Its known gaps and its CPU time are added. */
-const silenceMs = { parallel: 3, afterResponse: 10, afterFirstResponse: 100, waiting: 15 };
+const silenceMs = { parallel: 3, afterResponse: 10, waiting: 15 };
 /** The factor for those times where the harness cannot see whether the application computes. */
 const blindFactor = 5;
 /** For a request that is expected to move. */
@@ -169,7 +171,7 @@ export class Execution implements Scheduler, Trace {
     });
   }
 
-  /** Resolves to false if the step waits for a lock. */
+  /** Resolves to false if the request does not get the reply yet. */
   async #send(lane: Lane, step: Step): Promise<boolean> {
     const { fault: planned } = this.#order;
     const fault = this.faulted === undefined && planned?.step === this.steps.length ? planned : undefined;
@@ -183,9 +185,21 @@ export class Execution implements Scheduler, Trace {
     await this.#untilRepliedOrBlocked();
     this.transcript.step(lane.request, step);
     if (step.exchange.reply === undefined) return !lane.blocked.has(step);
+    if (this.#delaysReply(lane, step)) return false;
     if (fault === undefined) this.#deliver(lane, step);
     else await this.#inject(fault, lane, step);
     return true;
+  }
+
+  /**
+   * The requests of a process usually share one connection to Redis, on which a held command cannot be overtaken. So the
+   * reply before it is delivered in a move of its own.
+   */
+  #delaysReply(lane: Lane, { exchange }: Step): boolean {
+    if (this.#order.isSerial || exchange.connection.protocol === 'redis') return false;
+    return (
+      this.#options.profile.expectsRedis(lane) && this.lanes.some((other) => other !== lane && other.node === lane.node)
+    );
   }
 
   /** A step may also end the waits of others, so all of them are examined. */
@@ -242,17 +256,17 @@ export class Execution implements Scheduler, Trace {
 
   /** Waits until the application has sent everything that it can. */
   async #settle(lane: Lane): Promise<void> {
-    const { profile } = this.#options;
+    const { profile, lateMs } = this.#options;
     while (!this.hasHung) {
       const { state, isInApplication, isDone } = lane;
       const isAnyWaiting = this.lanes.some(({ isInApplication }) => isInApplication);
       const whole = isAnyWaiting ? this.lanes.map(({ state }) => state).join('\0') : state;
       if (!isInApplication && profile.settled.has(whole)) return;
       const beganMs = performance.now();
-      const afterResponse = this.#isAlone ? 'afterFirstResponse' : 'afterResponse';
-      const awaited = isInApplication ? 'waiting' : isDone ? afterResponse : 'parallel';
+      const expectedMs = Math.max(2 * profile.gapMs(state), isDone && this.#isAlone ? lateMs : 0);
+      const awaited = isInApplication ? 'waiting' : isDone ? 'afterResponse' : 'parallel';
       if (isInApplication && this.#enabled.length === 0) await this.#untilProgress();
-      else if (await this.#staysSilent(silenceMs[awaited], 2 * profile.gapMs(state))) {
+      else if (await this.#staysSilent(silenceMs[awaited], expectedMs)) {
         if (isInApplication) this.transcript.note(lane.request, 'wait', 'waits outside the database');
         else if (profile.gapMs(state) === 0) profile.settled.add(whole);
         return;

@@ -10,7 +10,7 @@ import { type Counters, drawnIds } from './id-counters.ts';
 import { Profile } from './profile.ts';
 import type { Testbed } from './testbed.ts';
 
-export interface ExecutorOptions extends Pick<ExecutionOptions, 'requests' | 'checkLimits'> {
+export interface ExecutorOptions extends Pick<ExecutionOptions, 'requests' | 'lateMs' | 'checkLimits'> {
   readonly testbed: Testbed;
   readonly race: Race;
   /** Each execution gets new processes and its own setup, since they may keep sessions in memory. */
@@ -49,12 +49,11 @@ export class Executor {
     await this.#prepare();
     const startMs = restarts ? setUpMs : Date.now();
     const crashes = testbed.crashes.length;
-    const sendWith = this.#prepared!.begin();
-    const send = (request: number) => sendWith(request, testbed.http(request, requests[request]!.node));
-    const execution = new Execution({ testbed, profile: this.#profile, requests, send, checkLimits }, order);
+    const send = (request: number) => this.#prepared!.send(request, testbed.http(request, requests[request]!.node));
+    const execution = new Execution({ ...this.#options, profile: this.#profile, send }, order);
     onExecution();
     await execution.run();
-    if (testbed.traffic.unreadable !== undefined) throw new Undecided(testbed.traffic.unreadable);
+    if (testbed.failure !== undefined) throw new Undecided(testbed.failure);
     this.#isStuck = execution.hasHung;
     if (execution.hasHung && execution.faulted === undefined)
       throw new Undecided(

@@ -7,7 +7,7 @@ export class Lane {
   readonly node: string;
   /** The steps that the proxy holds. */
   readonly held = new Set<Step>();
-  /** The steps that had to wait for a lock. Their replies are held. */
+  /** The steps that have been sent, but wait for a lock or for the delivery of their reply. */
   readonly blocked = new Set<Step>();
   /** How often it has run each shape. */
   readonly counts = new Map<string, number>();

@@ -9,6 +9,8 @@ export class Profile {
   readonly helpers: Set<string>;
   readonly #gapsMs = new Map<string, number>();
   readonly #successors = new Set<string>();
+  /** The positions after which a request sends a Redis command. */
+  readonly #beforeRedis = new Set<string>();
   readonly #contents = new Set<string>();
   readonly #maxCounts = new Map<string, number>();
 
@@ -19,6 +21,7 @@ export class Profile {
   /** In a serial execution, where the sender is certain. */
   recordStep(lane: Lane, step: Step): void {
     this.#successors.add(`${lane.position}\n${step.shape}`);
+    if (step.exchange.connection.protocol === 'redis') this.#beforeRedis.add(lane.position);
     this.#contents.add(`${lane.request}\n${contentOf(step)}`);
     const count =
       (lane.counts.get(step.shape) ?? 0) + [...lane.held].filter(({ shape }) => shape === step.shape).length;
@@ -33,6 +36,10 @@ export class Profile {
   /** How long the request stays in this state when it is alone. */
   gapMs(state: string): number {
     return this.#gapsMs.get(state) ?? 0;
+  }
+
+  expectsRedis({ position }: Lane): boolean {
+    return this.#beforeRedis.has(position);
   }
 
   expects(lane: Lane, { shape }: Step): boolean {

@@ -72,7 +72,9 @@ export async function search(options: SearchOptions, counts: SearchCounts): Prom
       if (choices === undefined) {
         let trace = await execute(prefix);
         if (!follows(trace)) trace = await execute(prefix);
-        if (trace.sharesConnection && reducesFrom <= maxPreemptions)
+        // A predicted order that cannot happen shows a dependency outside the database, such as a file lock.
+        const isMispredicted = !follows(trace) && counts.skipped > 0;
+        if ((trace.sharesConnection || isMispredicted) && reducesFrom <= maxPreemptions)
           return search({ ...options, reducesFrom: Infinity }, Object.assign(counts, new SearchCounts()));
         counts.executed++;
         if (!follows(trace)) counts.diverged++;

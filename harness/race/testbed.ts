@@ -70,7 +70,7 @@ export class Testbed {
     for (const role of serviceRoles(topology))
       this.traffic.databases.set(role.name, await trackDatabase(role, this.#running));
     this.#mocks = await Promise.all(mockRoles(topology).map((role) => TrackedMock.open(role, this.#running)));
-    await this.observe(idleMs);
+    await this.#watch(idleMs);
   }
 
   /** Resolves to the environment's notes. */
@@ -89,6 +89,11 @@ export class Testbed {
       return this.#readers!.http(request);
     };
     return { ...this.#readers!, http };
+  }
+
+  /** Why statements may have bypassed the scheduler. */
+  get failure(): string | undefined {
+    return this.traffic.unreadable ?? this.#running.infrastructureError();
   }
 
   get crashes(): readonly Crash[] {
@@ -126,8 +131,13 @@ export class Testbed {
     return true;
   }
 
-  /** Watches the idle application. Resolves to whether it showed new background work. */
+  /** Watches the idle application, without jobs for its workers. Resolves to whether it showed new background work. */
   async observe(ms: number): Promise<boolean> {
+    await this.restore();
+    return this.#watch(ms);
+  }
+
+  async #watch(ms: number): Promise<boolean> {
     const { revision } = this.traffic.background;
     this.traffic.mode = 'idle';
     await sleep(this.#time, ms, this.#signal);
@@ -162,7 +172,7 @@ export class Testbed {
     for (const change of this.traffic.background.shapes.length === 0 ? [] : await this.changes())
       written.writes.add(nameOf(change));
     // A worker must finish with the rows of the setup, or it would find them again after every restore.
-    if (written.conflictsWith(this.traffic.background.polled)) await this.observe(idleMs);
+    if (written.conflictsWith(this.traffic.background.polled)) await this.#watch(idleMs);
     await this.traffic.pause();
     await Promise.all(this.#mocks.map((mock) => mock.holdWebhooks()));
     this.#round++;
@@ -172,6 +182,8 @@ export class Testbed {
 
   async checkpoint(): Promise<void> {
     await Promise.all(this.#stores.map((store) => store.checkpoint()));
+    // The first execution must start like the others, without a worker in a blocking pop.
+    await this.restore();
   }
 
   /** Held background work runs on the restored data, so that it neither piles up nor acts on an execution's rows. */

@@ -52,8 +52,8 @@ export class Traffic implements ProxyListener {
     if (typeof mode === 'string' && mode !== 'held') this.release();
   }
 
-  /** Forgets the background work that only the previous race has shown. */
-  beginRace(): void {
+  /** Keeps only the background work that the application showed before the first request. */
+  forgetBackground(): void {
     this.release();
     this.#initial ??= this.background;
     this.background = this.#initial.copy();

@@ -6,6 +6,7 @@ import type { Step } from './step.ts';
 /** What an execution shows in its lanes. Few are ever shown, so the lines are built and redacted on demand. */
 export class Transcript {
   readonly #entries: ((redactor: Redactor) => RaceLine)[] = [];
+  readonly #waiting = new Set<Step['exchange']>();
 
   lines(redactor: Redactor): RaceLine[] {
     return this.#entries.map((entry) => entry(redactor));
@@ -33,10 +34,13 @@ export class Transcript {
         ...redactor.statement({ ...statement, result }),
       }));
     }
-    if (reply === undefined) this.note(request, 'wait', `waits in ${role}`);
+    if (reply !== undefined) return;
+    this.#waiting.add(exchange);
+    this.note(request, 'wait', `waits in ${role}`);
   }
 
   resume(request: number, { exchange }: Step): void {
+    if (!this.#waiting.has(exchange)) return;
     const shown = { text: 'the wait ends', parameters: [], result: exchange.reply!.summary };
     this.#entries.push((redactor) => ({ request, kind: 'wait', ...redactor.statement(shown) }));
   }

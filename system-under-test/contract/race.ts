@@ -32,8 +32,8 @@ export interface RaceRequest {
 
 export interface PreparedRace {
   readonly invariants: readonly Invariant[];
-  /** Starts an execution, with the cookies that the setup left. Each sends the same values. */
-  begin(): (request: number, http: Http) => Promise<RaceAnswer>;
+  /** Always sends the same values, and the cookies that the setup left: a concurrent request cannot have newer ones. */
+  send(request: number, http: Http): Promise<RaceAnswer>;
 }
 
 export interface RaceAnswer {

@@ -19,8 +19,10 @@ const benches: ReadonlyMap<string, string> = new Map([
   ['transactions', 'checkers/transactions.ts'],
   ['watch', 'checkers/watch.ts'],
   ['follow', 'checkers/follow.ts'],
+  ['races', 'races.ts'],
   ['queue', 'queue.ts'],
   ['report', 'report/main.ts'],
+  ['restore', 'restore.ts'],
 ]);
 /** Skipped by default, because each takes five minutes or more. */
 const onlyWhenNamed = ['compare', 'follow', 'queue'];

@@ -2,6 +2,7 @@ import { dirname } from 'node:path';
 import { diagnose } from '../../diagnosis/diagnose.ts';
 import { diagnoseInvariant } from '../../diagnosis/invariant.ts';
 import { factsOf } from '../../diagnosis/run-facts.ts';
+import { withStoredStatements } from '../../diagnosis/statements.ts';
 import type { Diagnosis } from '../../store/diagnosis.ts';
 import { invariantsIn } from '../../store/invariants.ts';
 import { readRunRecord, readVerdictRecord } from '../../store/layout.ts';
@@ -24,6 +25,11 @@ export async function diagnosisOf(
   const facts = factsOf(history, { run: run.record, schedule: await readActions(directory) });
   const diagnosis = diagnose({ history, findings: findingsOf(results, history), facts });
   const stored = await readVerdictRecord(directory);
-  const expected = stored.ok ? stored.record.diagnosis?.expected : undefined;
-  return diagnosis && { ...diagnosis, ...(expected && { expected }) };
+  const earlier = stored.ok ? stored.record.diagnosis : undefined;
+  return (
+    diagnosis && {
+      ...withStoredStatements(diagnosis, earlier),
+      ...(earlier?.expected && { expected: earlier.expected }),
+    }
+  );
 }

@@ -47,10 +47,7 @@ export function compileRace(
         for (const [seed, request] of requests.entries()) await request.prepare(scope, { seed });
         return {
           invariants: shared.invariants.map(({ inRun }) => inRun(scope)),
-          begin() {
-            const own = { ...scope, session: scope.session.copy() };
-            return (at, http) => answerTo(requests[at]!, at, own, http);
-          },
+          send: (at, http) => answerTo(requests[at]!, at, { ...scope, session: scope.session.copy() }, http),
         };
       },
     };

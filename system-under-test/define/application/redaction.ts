@@ -8,6 +8,9 @@ const secretField = new RegExp(secretName, 'i');
 const secretParameter = new RegExp(`((?:^|[?&])[\\w.%-]{0,40}(?:${secretName})[\\w.%-]{0,40}=)[^&\\s]+`, 'gi');
 
 const secretColumn = new RegExp(`((?:${secretName})\\w{0,40}=)[^,]+`, 'gi');
+/** In JSON that is stored as text. */
+const secretProperty = new RegExp(`((?:${secretName})\\w{0,40}\\\\?": ?\\\\?")[^"\\\\]+`, 'gi');
+const secretKey = /\b((?:sess|sessions?|tokens?):)[\w.~-]{16,}/gi;
 const sqlLiteral = /'((?:[^'\\]|''|\\.)*)'/g;
 const maxParameters = 20;
 
@@ -33,6 +36,8 @@ export class Redaction implements Redactor {
   text(text: string): string {
     return this.#redact(text)
       .replaceAll(secretParameter, '$1***')
+      .replaceAll(secretProperty, '$1***')
+      .replaceAll(secretKey, '$1***')
       .replaceAll(longWord, (word) => (this.#knownWords.has(word) ? '***' : word));
   }
 
@@ -54,16 +59,23 @@ export class Redaction implements Redactor {
     const mentionsSecret = secretField.test(`${text} ${String(parameters[0])}`);
     const isSecret = (value: Json): boolean =>
       typeof value === 'string' && (this.#knownWords.has(value) || (mentionsSecret && /\S{20}/.test(value)));
+    const isCommand = /^[A-Z]+$/.test(text);
+    const isSecretName = (value: Json | undefined): boolean =>
+      /^[\w:.-]+$/.test(String(value)) && secretField.test(String(value));
+    const shown =
+      isCommand && text.includes('GET') && isSecretName(parameters[0]) && result !== 'null' ? '***' : result;
     const hidden = text
       .slice(0, 10 * maxLength)
       .replaceAll(sqlLiteral, (all, value) => (isSecret(value) ? "'***'" : all));
     const values = parameters
       .slice(0, maxParameters)
-      .map((value) => (isSecret(value) ? '***' : this.value(value, 200)));
+      .map((value, at) =>
+        isSecret(value) || (isCommand && at > 0 && isSecretName(parameters[at - 1])) ? '***' : this.value(value, 200),
+      );
     return {
       text: this.value(hidden.replaceAll(/\s+/g, ' ').trim()) as string,
       parameters: parameters.length > maxParameters ? [...values, '…'] : values,
-      ...(result !== undefined && { result: this.text(result.replaceAll(secretColumn, '$1***')) }),
+      ...(result !== undefined && { result: this.text(shown!.replaceAll(secretColumn, '$1***')) }),
     };
   }
 

@@ -71,7 +71,9 @@ describe.runIf(canRun(group))('faultline race', () => {
     };
     const { code, stdout } = await faultline(...argumentsFor('nothing', { races }), '--json');
     expect(code).toBe(2);
-    expect(Object.values(resultsIn(stdout)).map(({ verdict, why }) => `${verdict}: ${why}`)).toEqual(
+    expect(
+      Object.values<Record<string, string>>(resultsIn(stdout)).map(({ verdict, why }) => `${verdict}: ${why}`),
+    ).toEqual(
       [
         'bob succeeded in no serial order: POST /depossit.*HTTP 404',
         'no statement of alice passed through the proxy',

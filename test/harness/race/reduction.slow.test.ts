@@ -48,7 +48,15 @@ test.each(shareOf(cases, 3).filter(canRun))(
       await testbed.start();
       for (const race of cluster.system.races!) {
         const requests = race.requests.map((request, at) => ({ ...request, node: testbed.servers[at]! }));
-        const executor = new Executor({ testbed, race, requests, restarts: false, checkLimits() {}, onExecution() {} });
+        const executor = new Executor({
+          testbed,
+          race,
+          requests,
+          restarts: false,
+          lateMs: 0,
+          checkLimits() {},
+          onExecution() {},
+        });
         const withoutIds = (value: unknown) => JSON.stringify(value).replaceAll(/\d{5,}/g, 'ID');
         const outcomesOf = async (reducesFrom: number) => {
           const [outcomes, counts] = [new Set<string>(), new SearchCounts()];

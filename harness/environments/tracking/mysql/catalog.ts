@@ -101,7 +101,10 @@ export async function readCatalog(session: MysqlSession, { database, isTracked, 
   const tables = new Map<string, MysqlTable>();
   for (const row of relations.rows.filter(({ type }) => !/VIEW|SEQUENCE|TEMPORARY/.test(type))) {
     const kind = row.type === 'BASE TABLE' ? row.engine : row.type;
-    if (kind !== 'InnoDB') throw new Error(`expected plain InnoDB tables, but ${nameOf(row)} is ${kind}`);
+    if (kind !== 'InnoDB')
+      throw new Error(
+        `expected plain InnoDB tables, but ${nameOf(row)} is ${kind}; convert it in a migration, as with ENGINE = InnoDB`,
+      );
     tables.set(idOf(row), tableOf(nameOf(row), row, columnsOf(row)));
   }
   const cascades = actions.rows.flatMap((action): Cascade[] => {

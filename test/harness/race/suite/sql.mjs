@@ -6,6 +6,7 @@ import { openPool } from './database.mjs';
 import { check, Refusal, serve } from './serve.mjs';
 
 const { query, transaction } = openPool(10);
+const redis = process.env.CACHE_URL && new (await import('ioredis')).Redis(process.env.CACHE_URL);
 const single = openPool(1);
 
 const read = async (q, id, lock = '') => (await q(`select balance from accounts where id = ? ${lock}`, id))[0].balance;
@@ -96,6 +97,10 @@ serve({
     void sleep(20)
       .then(() => (atomic ? add(query, 1, 10) : deposit(query)))
       .catch(() => undefined),
+  async postponed({ who }) {
+    await insert(query, who);
+    setTimeout(() => deposit(query).catch(() => undefined), 200);
+  },
   login(_, __, response) {
     const cookie = `sid=${randomUUID()}`;
     sessions.add(cookie);
@@ -140,6 +145,10 @@ serve({
     await query(...beat(2));
     await query('insert into bookings (id) values (1) on conflict do nothing');
   },
+  cacheAside: isolated(async (q, { lock }) => {
+    if ((await redis.get('balance')) === null) await redis.setex('balance', 600, await read(q, 1, lock));
+  }),
+  invalidate: async () => void [await add(query, 1, 10), await redis.del('balance')],
   random: () => write(query, 1, Math.floor(Math.random() * 1000)),
   nothing: () => undefined,
   /** Ten statements: as in an ORM's checkout, or all on one row. */

@@ -10,6 +10,7 @@ export interface Group {
   readonly count: number;
   readonly nemesis?: NonNullable<RaceOptions['nemesis']>;
   readonly background?: true;
+  readonly cache?: true;
   readonly mock?: true;
   readonly cases: Readonly<Record<string, Case>>;
 }
@@ -83,6 +84,7 @@ export const groups: Readonly<Record<string, Group>> = {
       'slow-handler': [lostUpdate, pair('slow')],
       'slow-and-atomic': ['pass', pair('slow?atomic=1')],
       'after-the-response': [lostUpdate, pair('late')],
+      'long-after-the-response': [lostUpdate, pair('postponed')],
       'late-and-atomic': ['pass', pair('late?atomic=1')],
       crash: ['crash', pair('crash')],
     },
@@ -95,6 +97,13 @@ export const groups: Readonly<Record<string, Group>> = {
       'rate-limit': [lostUpdate, pair('throttled')],
     },
   },
+  'two-databases': {
+    ...{ service: 'postgres', program: 'sql.mjs', count: 1, cache: true },
+    cases: {
+      'cache-aside': ['stale cache', all('cacheAside?level=none', 'invalidate')],
+      'cached-under-a-lock': ['pass', all('cacheAside?lock=for share', 'invalidate')],
+    },
+  },
   background: {
     ...{ service: 'postgres', program: 'sql.mjs', count: 2, background: true, mock: true },
     cases: {
@@ -103,7 +112,7 @@ export const groups: Readonly<Record<string, Group>> = {
       'race-with-worker': ['check-then-act in bookings', pair('book')],
       'statement-of-the-heartbeat': ['check-then-act in beats.count', pair('beat')],
       'mutex-on-two-instances': [lostUpdate, pair('mutex')],
-      'double-charge': ['check-then-act in charge', pair('pay')],
+      'double-charge': ['effect of a refusal in charge', pair('pay')],
       'idempotent-charge': ['pass', pair('pay?key=1')],
     },
   },
@@ -154,7 +163,7 @@ export const groups: Readonly<Record<string, Group>> = {
   },
 };
 
-export function definitionOf({ service, program, count, background, mock, cases }: Group) {
+export function definitionOf({ service, program, count, background, cache, mock, cases }: Group) {
   const database = { DATABASE_URL: '{{urls.db}}' };
   const charge = {
     method: 'POST',
@@ -171,6 +180,7 @@ export function definitionOf({ service, program, count, background, mock, cases 
   const dependencies = {
     db: { service },
     ...(service !== 'redis' && { migrate }),
+    ...(cache && { cache: { service: 'redis' } }),
     ...(mock && { payments: { mock: { charge } } }),
   };
   const app = {
@@ -179,6 +189,7 @@ export function definitionOf({ service, program, count, background, mock, cases 
     environment: {
       ...{ PORT: '{{clientPort}}', ...database },
       ...(background && { BACKGROUND: 'on' }),
+      ...(cache && { CACHE_URL: '{{urls.cache}}' }),
       ...(mock && { PAYMENTS_URL: '{{urls.payments}}' }),
     },
   };

@@ -1,0 +1,43 @@
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { planRaces, planReplay, raceDefaults } from '../../../harness/race/plan.ts';
+import { racePage } from '../../../harness/report/race/page.ts';
+import { raceLines } from '../../../harness/report/race/text.ts';
+import { findRaceRecord, readRaceRecord } from '../../../harness/store/race-record.ts';
+import { all, groups, systemOf } from './suite/suite.ts';
+
+const root = join(import.meta.dirname, '../../..');
+const system = join(root, 'examples/tickets/tickets.yaml');
+const request = { ...raceDefaults, system, options: {}, reduces: true, strict: false };
+
+test.each([
+  [{}, ['same-seet'], "unknown race 'same-seet': did you mean 'same-seat'?"],
+  [{ nemesis: 'kill,partition' }, [], "unknown fault of a race 'partition'"],
+  [{ preemptions: 0 }, [], '--preemptions: expected a whole number from 1'],
+  [{ environment: 'docker' }, [], 'expected local or compose for races'],
+  [{ system: 'raft-kv' }, [], "system 'raft-kv' has no 'races'"],
+])('%o %o is refused before anything starts', (changed, names, message) => {
+  expect(() => planRaces({ ...request, ...changed }, names)).toThrow(message);
+});
+
+test.each([
+  [all('a', 'b', 'c', 'd'), 'expected two or three requests'],
+  [all('a', '{{show.body.id}}'), "races.one.concurrent.1.path: 'show.body.id': unknown name"],
+  [{ ...all('a', 'b'), ignored: [] }, 'ignored'],
+])('an invalid race is refused with its place', (one, message) => {
+  expect(() => systemOf(groups.traps!, { races: { one } })).toThrow(message);
+});
+
+test('a stored record of version 1 is shown, and its orders can be replayed', () => {
+  const record = readRaceRecord(findRaceRecord('races', join(root, 'test/testdata'))!);
+  expect(raceLines(record.results[0]!).join('\n')).toContain('bob  HTTP 409 {"error":"the seat is taken"}');
+  expect(racePage(record, '')).toContain('this reply is lost');
+  const { tasks } = planReplay(
+    { ...record, settings: { ...record.settings, system } },
+    { environment: 'local', options: {} },
+  );
+  expect(tasks.map(({ orders }) => orders)).toEqual([
+    [{ isSerial: false, requests: [0, 0, 0, 1, 1, 1, 1, 1, 0, 0] }],
+    [{ isSerial: true, requests: [0, 1], fault: { kind: 'lost-reply', step: 0 } }],
+  ]);
+});
