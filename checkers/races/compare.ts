@@ -104,6 +104,7 @@ function factsOf(own: Outcome, other: Outcome, how: Comparison): Fact[] {
           const isVariable = kind === 'word' && generated.has(location, text);
           const isTime = kind === 'time' && (text.includes(':') || generated.clocks.has(location));
           if (isVariable && !generated.recurring.has(location)) variables.push(text);
+          if (isVariable) cell += generated.fixedPartOf(location, text);
           if (isTime) times.push(ms!);
           cell += isVariable || isTime ? `\0${kind}` : text;
         }

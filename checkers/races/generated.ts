@@ -18,6 +18,8 @@ export class GeneratedValues {
   readonly durations = new Set<string>();
   /** The locations whose times vary. Elsewhere, a number that resembles a time may be an amount. */
   readonly clocks = new Set<string>();
+  /** The locations of words such as `INV-7-f3a9`, in which the number is not generated. */
+  readonly #numbered = new Set<string>();
   /** By location, the words that are not generated, such as the ids of older rows. */
   readonly #constants: Words = new Map();
 
@@ -48,15 +50,23 @@ export class GeneratedValues {
     for (const { location, words } of candidates.filter(({ words }) => words.some((word) => generated.has(word)))) {
       const recurs = (word: string): boolean =>
         all.filter((sample) => sample.words.get(location)?.has(word)).length > 1;
+      const prefixesIn = ({ words }: { words: Words }): Words => new Map([[location, new Set(Array.from(words.get(location) ?? [], prefixOf))]]);
       this.renamed.add(location);
+      if (words.every(prefixOf) && varyingIn(samples.map((group) => group.map(prefixesIn))).size === 0) this.#numbered.add(location);
       if (words.some((word) => word.length >= minRecurringLength && recurs(word))) this.recurring.add(location);
     }
+  }
+
+  fixedPartOf(location: string, word: string): string {
+    return this.#numbered.has(location) ? prefixOf(word) : '';
   }
 
   has(location: string, word: string): boolean {
     return this.renamed.has(location) && !this.#constants.get(location)?.has(word);
   }
 }
+
+const prefixOf = (word: string): string => /^([a-z]+[-_/])*(\d+[-_/])+/i.exec(word)?.[0] ?? '';
 
 /** A shorter word cannot hold the time. */
 const minRecurringLength = 6;

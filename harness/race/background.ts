@@ -18,19 +18,21 @@ const valuesOf = ({ exchange }: Step): string[] =>
  */
 export class Background {
   /** What the requests touch. */
-  foreground = new Footprint();
+  #foreground = new Footprint();
   /** What the application touches while it is idle. */
   readonly polled = new Footprint();
   /** The requests wait for background work, so none is held. */
   isNeeded = false;
   /** It has written something that the requests touch too. */
   hasWrittenShared = false;
-  /** Rises whenever more statements are recognized. */
+  /** Rises whenever a statement is recognized that had been taken for a request's. */
   revision = 0;
   /** By shape. */
   readonly #patterns = new Map<string, Pattern>();
   readonly #footprint = new Footprint();
   #held: Step[] = [];
+  /** The shapes that have been attributed to requests. Copies share it. */
+  #claimed = new Set<string>();
 
   get shapes(): string[] {
     return [...this.#patterns.keys()];
@@ -41,7 +43,7 @@ export class Background {
   }
 
   get sharesTables(): boolean {
-    return this.polled.conflictsWith(this.foreground);
+    return this.polled.conflictsWith(this.#foreground);
   }
 
   /** A copy of what is known, for one race. The late statements of its requests must not count in other races. */
@@ -50,18 +52,24 @@ export class Background {
     for (const [shape, pattern] of this.#patterns) copy.#patterns.set(shape, pattern);
     copy.polled.add(this.polled);
     copy.#footprint.add(this.#footprint);
+    copy.#claimed = this.#claimed;
     return copy;
   }
 
   /** Statements that were taken for the requests' have turned out to be background work. */
   forgetRequests(): void {
-    this.foreground = new Footprint();
+    this.#foreground = new Footprint();
     this.isNeeded = false;
     this.hasWrittenShared = false;
   }
 
+  addToForeground({ shape, footprint }: Step): void {
+    this.#claimed.add(shape);
+    this.#foreground.add(footprint);
+  }
+
   learn(step: Step): void {
-    if (!this.recognizes(step)) this.revision++;
+    if (this.#claimed.has(step.shape) && !this.recognizes(step)) this.revision++;
     const found = valuesOf(step);
     const { values = found, sightings = 0 } = this.#patterns.get(step.shape) ?? {};
     this.#patterns.set(step.shape, {
@@ -102,11 +110,11 @@ export class Background {
 
   /** Whether only background work writes this table or key. */
   owns(change: RowChange): boolean {
-    return this.#footprint.writes.has(nameOf(change)) && !this.foreground.mayWrite(nameOf(change));
+    return this.#footprint.writes.has(nameOf(change)) && !this.#foreground.mayWrite(nameOf(change));
   }
 
   #conflicts({ footprint }: Step): boolean {
-    return footprint.writesAll || footprint.conflictsWith(this.foreground);
+    return footprint.writesAll || footprint.conflictsWith(this.#foreground);
   }
 }
 

@@ -133,7 +133,7 @@ export class Execution implements Scheduler, Trace {
     lane.held.add(step);
     if (this.#transactions.get(connection)?.lane !== lane) this.#transactions.set(connection, { lane, steps: [] });
     this.#transactions.get(connection)!.steps.push(step);
-    this.#options.testbed.traffic.background.foreground.add(step.footprint);
+    this.#options.testbed.traffic.background.addToForeground(step);
     if (this.#isAlone) this.#options.profile.recordStep(lane, step);
     this.#onProgress();
   }

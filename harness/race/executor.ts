@@ -82,7 +82,7 @@ export class Executor {
     const { testbed, race, restarts } = this.#options;
     if (this.#prepared === undefined || restarts) {
       this.#prepared = await testbed.reset((http) =>
-        race.setUp(http).catch(({ message }: Error) => Promise.reject(new Undecided(`the setup failed: ${message}`))),
+        race.setUp(http).catch(({ message }: Error) => Promise.reject(new Undecided(message))),
       );
       // Otherwise the rows of the setup are part of each outcome, so that their generated values are renamed too.
       if (!restarts) await testbed.checkpoint();

@@ -7,6 +7,7 @@ import { RequestContext } from '../client/request-context.ts';
 import type { Transport } from '../client/transport.ts';
 import { createEnvironment, readyTimeoutMs } from '../environments/catalogue.ts';
 import type { ClusterPlan, Crash, RunningCluster } from '../environments/environment.ts';
+import { exitMessage } from '../environments/node-log.ts';
 import { protocolOf, StatementProxy } from '../environments/statements/statement-proxy.ts';
 import { trackDatabase } from '../environments/tracking/track.ts';
 import { untilReady } from '../run/readiness.ts';
@@ -131,7 +132,7 @@ export class Testbed {
     return true;
   }
 
-  /** Watches the idle application, without jobs for its workers. Resolves to whether it showed new background work. */
+  /** Watches the idle application, without jobs for its workers. Resolves to whether that exposed a wrong attribution. */
   async observe(ms: number): Promise<boolean> {
     await this.restore();
     return this.#watch(ms);
@@ -255,6 +256,9 @@ export class Testbed {
       limitMs,
       signal: this.#signal,
     });
-    if (missing !== undefined) throw new EnvironmentError(`${missing}; see the logs in ${runDirectory}`);
+    if (missing === undefined) return;
+    const crash = this.crashes[this.#restartedCrashes];
+    const cause = crash && `${crash.node} terminated with ${crash.how} before it answered the readiness check (by default, GET /): ${exitMessage(crash.logTail)}`;
+    throw new EnvironmentError(`${cause ?? missing}; see the logs in ${runDirectory}`);
   }
 }

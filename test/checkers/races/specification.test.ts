@@ -72,6 +72,7 @@ describe('generated values', () => {
     ['a deadline', (run) => new Date(time(run, 60)).toISOString(), new Date(time(5, 30)).toISOString()],
     ['seconds since 1970', (run) => time(run, 2) / 1000, time(5, 1) / 1000],
     ['an amount that resembles a time', () => epochMs / 1000 + 2, epochMs / 1000 + 301],
+    ['a number before a token', (run) => `INV-2-f3a${run}`, 'INV-1-f3a5'],
     ['a fixed time', () => '2030-01-01 10:00:00', '2030-01-01 11:00:00'],
     ['an amount beside a token', (run) => `80 left, ref ${uuid(run)}`, `90 left, ref ${uuid(5)}`],
     ['JSON in text', (run) => JSON.stringify({ [uuid(run)]: 2 }), JSON.stringify({ [uuid(5)]: 1 })],
