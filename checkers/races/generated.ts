@@ -50,9 +50,11 @@ export class GeneratedValues {
     for (const { location, words } of candidates.filter(({ words }) => words.some((word) => generated.has(word)))) {
       const recurs = (word: string): boolean =>
         all.filter((sample) => sample.words.get(location)?.has(word)).length > 1;
-      const prefixesIn = ({ words }: { words: Words }): Words => new Map([[location, new Set(Array.from(words.get(location) ?? [], prefixOf))]]);
+      const prefixesIn = ({ words }: { words: Words }): Words =>
+        new Map([[location, new Set(Array.from(words.get(location) ?? [], prefixOf))]]);
       this.renamed.add(location);
-      if (words.every(prefixOf) && varyingIn(samples.map((group) => group.map(prefixesIn))).size === 0) this.#numbered.add(location);
+      if (words.every(prefixOf) && varyingIn(samples.map((group) => group.map(prefixesIn))).size === 0)
+        this.#numbered.add(location);
       if (words.some((word) => word.length >= minRecurringLength && recurs(word))) this.recurring.add(location);
     }
   }

@@ -96,7 +96,8 @@ export class Oracle {
   /** Resolves to the execution from which the search continues. */
   async #confirm(first: Examined, order: RaceOrder): Promise<Executed> {
     const { testbed, serial } = this.#parts;
-    if (await testbed.observe(observeMs)) throw new Unrepeatable('statements of an execution also came without a request');
+    if (await testbed.observe(observeMs))
+      throw new Unrepeatable('statements of an execution also came without a request');
     const repeated: Examined[] = [];
     for (;;) {
       if (order.fault !== undefined) await testbed.kill();

@@ -258,7 +258,9 @@ export class Testbed {
     });
     if (missing === undefined) return;
     const crash = this.crashes[this.#restartedCrashes];
-    const cause = crash && `${crash.node} terminated with ${crash.how} before it answered the readiness check (by default, GET /): ${exitMessage(crash.logTail)}`;
+    const cause =
+      crash &&
+      `${crash.node} terminated with ${crash.how} before it answered the readiness check (by default, GET /): ${exitMessage(crash.logTail)}`;
     throw new EnvironmentError(`${cause ?? missing}; see the logs in ${runDirectory}`);
   }
 }

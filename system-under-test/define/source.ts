@@ -12,7 +12,11 @@ export interface Source {
 export function parse<Schema extends z.ZodType>(source: Source, schema: Schema, content: unknown): z.output<Schema> {
   const parsed = schema.safeParse(content, { error: missingField });
   if (parsed.success) return parsed.data;
-  const { path, message } = deepest(parsed.error.issues[0]!);
+  const [first, ...others] = parsed.error.issues;
+  // A misspelt name also leaves a required field missing.
+  const parent = first!.message.startsWith(missing) ? first!.path.slice(0, -1).join() : undefined;
+  const misspelt = others.find(({ code, path }) => code === 'unrecognized_keys' && path.join() === parent);
+  const { path, message } = deepest(misspelt ?? first!);
   throw source.error(path, message);
 }
 
@@ -25,9 +29,11 @@ const typeNames: Readonly<Record<string, string>> = {
   record: 'a mapping',
 };
 
+const missing = 'this required field is missing';
+
 const missingField: z.core.$ZodErrorMap = (issue) =>
   issue.code === 'invalid_type' && issue.input === undefined
-    ? `this required field is missing; expected ${typeNames[issue.expected] ?? 'a value'}`
+    ? `${missing}; expected ${typeNames[issue.expected] ?? 'a value'}`
     : undefined;
 
 /** A strict object schema whose error for an unknown field lists the known ones. */

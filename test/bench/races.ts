@@ -2,6 +2,7 @@
  * The speed of `faultline race` on correct handlers, with and without skipping equivalent orders.
  *
  * `FAULTLINE_RACE_PEER` may name a module to compare with, on the same application. It exports `explorer`, see `Peer`.
+ * `SUITE_ROWS` adds that many rows to the database, which is otherwise almost empty.
  */
 import { resolve } from 'node:path';
 import { race } from '../../harness/api/index.ts';

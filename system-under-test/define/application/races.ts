@@ -42,10 +42,17 @@ export function compileRace(
       async setUp(http) {
         const scope = { ...newScope(), redaction };
         for (const send of [shared.setUp, setUp])
-          await send(scope, http).catch(({ message }: Error) => Promise.reject(new Error(`the setup failed: ${message}`)));
-        const bodies = Object.entries(scope.responses.setup).map(([name, { body }]) => `; ${name}.body is ${redaction.excerpt(body)}`);
+          await send(scope, http).catch(({ message }: Error) =>
+            Promise.reject(new Error(`the setup failed: ${message}`)),
+          );
+        const bodies = Object.entries(scope.responses.setup).map(
+          ([name, { body }]) => `; ${name}.body is ${redaction.excerpt(body)}`,
+        );
         // A template without a value is a mistake in the file, and not an outcome.
-        for (const [seed, request] of requests.entries()) await request.prepare(scope, { seed }).catch(({ message }: Error) => Promise.reject(new Error(message + bodies.join(''))));
+        for (const [seed, request] of requests.entries())
+          await request
+            .prepare(scope, { seed })
+            .catch(({ message }: Error) => Promise.reject(new Error(message + bodies.join(''))));
         return {
           invariants: shared.invariants.map(({ inRun }) => inRun(scope)),
           send: (at, http) => answerTo(requests[at]!, at, { ...scope, session: scope.session.copy() }, http),

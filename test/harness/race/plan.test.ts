@@ -23,7 +23,7 @@ test.each([
 test.each([
   [all('a', 'b', 'c', 'd'), 'expected two or three requests'],
   [all('a', '{{show.body.id}}'), "races.one.concurrent.1.path: 'show.body.id': unknown name"],
-  [{ ...all('a', 'b'), ignored: [] }, 'ignored'],
+  [{ concurent: [] }, 'races.one.concurent: unknown field'],
 ])('an invalid race is refused with its place', (one, message) => {
   expect(() => systemOf(groups.traps!, { races: { one } })).toThrow(message);
 });

@@ -14,4 +14,6 @@ for (const statement of [
   'insert into settings values (1, 10)',
 ])
   await query(statement);
+if (process.env.SUITE_ROWS)
+  await query('insert into settings select generate_series(100, 99 + ?), 1', process.env.SUITE_ROWS);
 await end();

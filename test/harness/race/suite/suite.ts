@@ -175,7 +175,7 @@ export function definitionOf({ service, program, count, background, cache, mock,
     once: true,
     dependsOn: ['db'],
     command: [process.execPath, 'migrate.mjs'],
-    environment: database,
+    environment: { ...database, SUITE_ROWS: process.env.SUITE_ROWS ?? '' },
   } as const;
   const dependencies = {
     db: { service },
