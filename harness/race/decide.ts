@@ -55,6 +55,7 @@ export async function decide({ race, orders }: RaceTask, options: DecideOptions)
       orders,
       restarts,
       lateMs,
+      isFirstAttempt: executions === 0,
       checkLimits,
       onExecution,
     });
@@ -64,7 +65,7 @@ export async function decide({ race, orders }: RaceTask, options: DecideOptions)
     );
   } while (
     doubt instanceof Unrepeatable &&
-    (await isolation.strengthen(doubt.message).catch((error) => !asUndecided(error, signal)))
+    (await isolation.strengthen(doubt).catch((error) => !asUndecided(error, signal)))
   );
 
   const { oracle, counts, faults, limits } = exploration;

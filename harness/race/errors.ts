@@ -12,3 +12,6 @@ export class Undecided extends Error {
 
 /** The same order gave different outcomes. Recognizing more background work, or restarting the application, may help. */
 export class Unrepeatable extends Undecided {}
+
+/** Statements of one request may have been taken for those of the next. */
+export class LateStatements extends Unrepeatable {}

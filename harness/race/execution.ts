@@ -120,6 +120,7 @@ export class Execution implements Scheduler, Trace {
     if (connection.isInTransaction && owner !== undefined && !owner.isDone) return owner;
     const { from } = connection.link;
     const isKnown = testbed.traffic.background.recognizes(step);
+    if (isKnown && !profile.adopted.has(step.shape)) return undefined;
     const possible = this.lanes
       .filter(({ attempts, node }) => attempts > 0 && (node === from || profile.helpers.has(from)))
       .filter((lane) => !isKnown || (lane.isInApplication && profile.expects(lane, step)));
@@ -131,6 +132,7 @@ export class Execution implements Scheduler, Trace {
     const others = this.#allSteps.filter((other) => !lane.held.has(other) && !lane.blocked.has(other));
     this.sharesConnection ||= others.some(({ exchange }) => exchange.connection === connection);
     lane.held.add(step);
+    if (lane.answer !== undefined) lane.late.add(step.shape);
     if (this.#transactions.get(connection)?.lane !== lane) this.#transactions.set(connection, { lane, steps: [] });
     this.#transactions.get(connection)!.steps.push(step);
     this.#options.testbed.traffic.background.addToForeground(step);
@@ -310,6 +312,7 @@ export class Execution implements Scheduler, Trace {
       return false;
     }
     const { connection } = own.exchange;
+    profile.adopted.add(own.shape);
     if (connection.link.from !== lane.node) profile.helpers.add(connection.link.from);
     for (const step of background.take(connection)) this.#assign(step, lane);
     return true;

@@ -12,6 +12,7 @@ import { SerialOrders } from './serial-orders.ts';
 
 export interface ExplorationOptions extends ExecutorOptions {
   readonly settings: RaceSettings;
+  readonly isFirstAttempt: boolean;
   /** For a replay: the only orders to check. */
   readonly orders?: readonly RaceOrder[] | undefined;
 }
@@ -52,7 +53,7 @@ export class Exploration {
     const { complete } = this.#serial;
     if (requests.length === 1 && settings.faults.length === 0)
       throw new Undecided('a single request cannot race; add another, or test it with --nemesis kill,lost-reply');
-    await this.#serial.calibrate();
+    await this.#serial.calibrate(this.#options.isFirstAttempt);
     this.#isCalibrated = true;
     try {
       if (orders !== undefined) return await this.#replay(orders);

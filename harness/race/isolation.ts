@@ -1,4 +1,5 @@
 import type { Race } from '../../system-under-test/contract/race.ts';
+import { LateStatements, type Unrepeatable } from './errors.ts';
 import type { Testbed } from './testbed.ts';
 
 const defaultLateMs = 100;
@@ -24,19 +25,19 @@ export class Isolation {
   }
 
   /** Resolves to false if nothing is left to try. */
-  async strengthen(why: string): Promise<boolean> {
-    const remedy = ++this.#failures > maxFailures ? undefined : await this.#remedy();
+  async strengthen(doubt: Unrepeatable): Promise<boolean> {
+    const remedy = ++this.#failures > maxFailures ? undefined : await this.#remedy(doubt instanceof LateStatements);
     this.#revision = this.#testbed.traffic.background.revision;
-    if (remedy !== undefined) this.notes.add(`${remedy}, because ${why}`);
+    if (remedy !== undefined) this.notes.add(`${remedy}, because ${doubt.message}`);
     return remedy !== undefined;
   }
 
-  async #remedy(): Promise<string | undefined> {
+  async #remedy(isLate: boolean): Promise<string | undefined> {
     const { traffic } = this.#testbed;
     this.lateMs = defaultLateMs;
     await this.#testbed.observe(observeMs);
     const hasLearned = traffic.background.revision > this.#revision;
-    if (hasLearned && this.#failures === 1) {
+    if ((hasLearned || isLate) && this.#failures === 1) {
       traffic.forgetBackground();
       // Statements that stop when the requests do are their late work.
       if (!(await this.#testbed.observe(observeMs))) {

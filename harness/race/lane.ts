@@ -13,6 +13,8 @@ export class Lane {
   readonly counts = new Map<string, number>();
   /** Likewise, since another request last did something new. */
   readonly repeats = new Map<string, number>();
+  /** The shapes that came after its response. */
+  readonly late = new Set<string>();
   attempts = 0;
   answer: RaceAnswer | undefined;
   /** Identifies its place in its code across executions. */

@@ -7,6 +7,8 @@ export class Profile {
   readonly settled = new Set<string>();
   /** The nodes that work for requests without receiving them, such as another service. */
   readonly helpers: Set<string>;
+  /** The shapes in which a request's statements cannot be told from background work. */
+  readonly adopted = new Set<string>();
   readonly #gapsMs = new Map<string, number>();
   readonly #successors = new Set<string>();
   /** The positions after which a request sends a Redis command. */

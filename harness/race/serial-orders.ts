@@ -3,7 +3,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import type { SerialOutcome } from '../../checkers/races/outcome.ts';
 import { Specification } from '../../checkers/races/specification.ts';
 import type { Race } from '../../system-under-test/contract/race.ts';
-import { Undecided, Unrepeatable } from './errors.ts';
+import { LateStatements, Undecided, Unrepeatable } from './errors.ts';
 import type { Executed, Executor } from './executor.ts';
 import { orderText, placesOf, sectionOf } from './findings.ts';
 import { idCountersIn } from './id-counters.ts';
@@ -43,9 +43,16 @@ export class SerialOrders {
     return this.#specification!;
   }
 
-  /** @throws Undecided if the race would test nothing */
-  async calibrate(): Promise<void> {
-    await this.#findIdCounters(await this.#sample(this.complete[0]!));
+  /**
+   * `suspectsLate`: what follows a later response may be delayed work of the first request.
+   * @throws Undecided if the race would test nothing
+   */
+  async calibrate(suspectsLate: boolean): Promise<void> {
+    const first = await this.#sample(this.complete[0]!);
+    const [leader, ...followers] = first.execution.lanes;
+    if (suspectsLate && followers.some(({ late }) => [...late].some((shape) => !leader!.counts.has(shape))))
+      throw new LateStatements('statements came after a response');
+    await this.#findIdCounters(first);
     for (const order of this.complete.slice(1)) await this.#sample(order);
     await this.repeat();
     for (const request of this.#race.requests.keys()) this.#requireTested(request);

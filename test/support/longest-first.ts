@@ -8,6 +8,7 @@ const longest = [
   'package/applications',
   'environments/docker',
   'cli/exit-and-heal',
+  'race/suite',
   'package/package',
   'plug-in/leases',
   'plug-in/etcd',
