@@ -52,7 +52,8 @@ const mysql: Server = {
   osUser: 'mysql',
   login: { user: 'faultline', database: 'faultline' },
   setting: (key, value) => `--${key}=${value}`,
-  // The socket's path is relative to the data directory, because an absolute one may be too long.
+  // The socket's path is relative to the data directory, because an absolute one may be too long. A starting
+  // server deletes the temporary tables in its temporary directory, also those of another server.
   script: `
 set -- --innodb-buffer-pool-size=64M --character-set-server=utf8mb4 --default-time-zone=+00:00 --tmpdir="$PWD" "$@"
 case $("$server" --version) in
@@ -66,7 +67,7 @@ if [ ! -d data ]; then
     PATH=$base/bin:$base/scripts:$PATH
     install=$(command -v mariadb-install-db || command -v mysql_install_db) ||
       { echo "error: expected mariadb-install-db in $base/bin"; exit 1; }
-    "$install" --no-defaults --datadir=./new --auth-root-authentication-method=socket --skip-test-db \\
+    TMPDIR=$PWD "$install" --no-defaults --datadir=./new --auth-root-authentication-method=socket --skip-test-db \\
       --skip-name-resolve --innodb-log-file-size=16M --innodb-flush-log-at-trx-commit=0 > install.log 2>&1
   else
     "$server" --no-defaults "$@" --initialize-insecure --datadir="$PWD/new" > install.log 2>&1
