@@ -5,8 +5,8 @@ import { files } from '../../store/names.ts';
 import type { RaceEvidence, RaceFinding, RaceLine, RaceRecord, RaceVerdict } from '../../store/race-record.ts';
 import { mostSevere } from '../../support/exit-codes.ts';
 import { counted, shellCommand } from '../../support/format.ts';
-import { loadBundle } from '../bundle.ts';
 import { documentHead, escapeHtml } from '../html.ts';
+import { shippedBundle } from '../shipped-bundle.ts';
 import { acceptHint, effortOf, parametersText } from './text.ts';
 
 /** Markup. Any plain string is escaped when it is inserted. */
@@ -44,7 +44,7 @@ const styles = `
 /** Resolves to its path. */
 export async function writeRaceReport(directory: string, record: RaceRecord): Promise<string> {
   const path = join(directory, files.report);
-  await writeFileAtomic(path, racePage(record, (await loadBundle('report')).css));
+  await writeFileAtomic(path, racePage(record, (await shippedBundle('report')).css));
   return path;
 }
 
