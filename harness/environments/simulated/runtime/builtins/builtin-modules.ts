@@ -4,6 +4,7 @@ import { createRequire } from 'node:module';
 import type { PlatformPath } from 'node:path';
 import { outsideSimulation } from '../current.ts';
 import type { SimulatedProcess } from '../simulated-process.ts';
+import { sqliteModuleOf } from '../sqlite/node-sqlite.ts';
 import { type AnyFunction, copyOf, refusing } from './copies.ts';
 import { heapStatistics, osMembers } from './machine.ts';
 import { observerClassOf } from './performance.ts';
@@ -89,16 +90,7 @@ const special: Record<string, (program: Program) => unknown> = {
   // The simulation itself may run in a worker thread.
   worker_threads: () =>
     copyOf(original('worker_threads'), { isMainThread: true, threadId: 0, parentPort: null, workerData: null }),
-  sqlite({ node }) {
-    const real = original<{ DatabaseSync: new (...args: unknown[]) => object }>('sqlite');
-    class DatabaseSync extends real.DatabaseSync {
-      constructor(...args: unknown[]) {
-        if (args[0] !== ':memory:') node.refuse('opens a database file with native code (sqlite.DatabaseSync)');
-        super(...args);
-      }
-    }
-    return copyOf(real, { DatabaseSync, ...refused(node, 'writes a file with native code', 'sqlite', ['backup']) });
-  },
+  sqlite: ({ node, builtin }) => sqliteModuleOf(node, builtin, original('sqlite')),
   inspector: inspectorOf('inspector'),
   'inspector/promises': inspectorOf('inspector/promises'),
   // The originals are not loaded: `domain`, which `repl` loads too, changes every EventEmitter in the thread.
