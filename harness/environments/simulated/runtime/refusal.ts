@@ -7,9 +7,10 @@ const ownDirectory = dirname(fileURLToPath(import.meta.url));
 
 /** A program needs something that would make the simulation depend on the host. The message names the calling line. */
 export class Refusal extends UsageError {
-  /** `what` completes "n1 ...". */
-  constructor(who: string, what: string, place: string | undefined = callingLine()) {
-    super(`cannot simulate: ${who} ${what}${place ? ` at ${place}` : ''}; use --environment local`);
+  /** `what` completes "n1 ...". `advice` is the smallest change that avoids the refusal, such as "use bcryptjs". */
+  constructor(who: string, what: string, place: string | undefined = callingLine(), advice?: string) {
+    const remedy = `${advice ? `${advice}, or ` : ''}use --environment local`;
+    super(`cannot simulate: ${who} ${what}${place ? ` at ${place}` : ''}; ${remedy}`);
   }
 }
 

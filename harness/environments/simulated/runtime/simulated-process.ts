@@ -180,8 +180,8 @@ export class SimulatedProcess {
    * Ends the simulation because the program did something that cannot be simulated, even if it catches the error.
    * `what` completes "n1 ...", as in "starts a child process (child_process.spawn)".
    */
-  refuse(what: string): never {
-    const refusal = new Refusal(this.name, what);
+  refuse(what: string, advice?: string): never {
+    const refusal = new Refusal(this.name, what, undefined, advice);
     if (this.isAlive) this.#context.abort(refusal);
     throw refusal;
   }

@@ -33,9 +33,9 @@ export function copyOf<T extends object>(original: T, overrides: object = {}): T
 }
 
 /** A function or class that refuses to be called. */
-export function refusing(node: SimulatedProcess, what: string): () => never {
+export function refusing(node: SimulatedProcess, what: string, advice?: string): () => never {
   return function refused() {
-    return node.refuse(what);
+    return node.refuse(what, advice);
   };
 }
 
