@@ -11,10 +11,11 @@ import { createInputs, Hosts, shell, typed, writePrograms } from './sandbox.ts';
 
 /** Options that make a command quick and deterministic. If an option is given twice, the last value counts. */
 function shortening({ line, exitCode }: Command): string {
+  const isPlainPass = exitCode === exitCodes.pass && line.includes('--system raft-kv');
   const options: Readonly<Record<string, string>> = {
     campaign: '--environment simulated --seed 1 --shard 1/1000',
     replay: '--environment simulated --times 1',
-    run: `--environment simulated${line.includes('--seed ') ? '' : ' --seed 1'}`,
+    run: `--environment simulated${line.includes('--seed ') ? '' : ' --seed 1'}${isPlainPass ? ' --rate 100' : ''}`,
     serve: '--port 0',
     simulate: `--jobs 1 --no-shrink ${exitCode === exitCodes.pass ? '--seeds 1..3' : '--stop-after 1'}`,
   };
@@ -54,7 +55,7 @@ const repetitive = ofFaultline.filter(
     /^(?:README|CONTRIBUTING|docs\/systems\/)/.test(command.page) &&
     ['run', 'simulate'].includes(commandIn(command.line)),
 );
-const inTurn = shareOf(repetitive, 4);
+const inTurn = shareOf(repetitive, 8);
 const isExecuted = (command: Command): boolean =>
   repetitive.includes(command) ? inTurn.includes(command) : !isOnlyValidated(command);
 

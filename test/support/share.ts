@@ -14,3 +14,7 @@ export function shareOf<Case>(cases: readonly Case[], parts: number, shift = 0):
   if (runsAll || Number.isNaN(commit)) return cases;
   return cases.filter((_, at) => (at + commit + shift) % Math.min(parts, cases.length) === 0);
 }
+
+/** For one expensive test: true on every `parts`-th commit. Tests with different `turn`s alternate. */
+export const isInTurn = (turn: number, parts: number): boolean =>
+  shareOf([...Array(parts).keys()], parts).includes(turn);

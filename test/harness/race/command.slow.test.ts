@@ -43,11 +43,18 @@ describe.runIf(canRun(group))('faultline race', () => {
       accepted: { ...pair('deposit'), accept: ['lost update in accounts.balance', 'crash'] },
       ignored: { ...pair('deposit'), ignore: ['accounts.balance', 'acounts'] },
     };
-    const { code, stdout } = await faultline(...argumentsFor('report', { races }), '--json', '--junit', junit);
+    const invariants = { tokens: { sql: 'select token from orders', unique: 'rows.token' } };
+    const { code, stdout } = await faultline(
+      ...argumentsFor('report', { races, invariants }),
+      '--json',
+      '--junit',
+      junit,
+    );
     const { found, accepted, ignored } = resultsIn(stdout);
     expect([code, found.verdict, accepted.verdict, ignored.verdict]).toEqual([1, 'violation', 'pass', 'pass']);
     expect(accepted.why).toMatch(/^no new violation in \d+ orders with up to 2 preemptions on 1 instance/);
     expect(accepted.limits).toContain("in 'accept', but not found: crash");
+    expect(accepted.limits).toContain('invariants that found no values, and so checked nothing: tokens');
     expect(ignored.limits).toContain("in 'ignore', but matching nothing that changed: acounts");
     expect(readFileSync(junit, 'utf8')).toContain('tests="3" failures="1" errors="0"');
     const page = readFileSync(found.report, 'utf8');

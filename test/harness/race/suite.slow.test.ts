@@ -13,7 +13,7 @@ describe.each(Object.entries(groups))('%s', (_, group) => {
     'every race is found, and no correct handler is accused',
     { timeout: 600_000 },
     async () => {
-      const names = shareOf(Object.keys(group.cases), 3);
+      const names = shareOf(Object.keys(group.cases), 5);
       const { races, explanation } = await race({
         system: systemOf(group),
         races: names,

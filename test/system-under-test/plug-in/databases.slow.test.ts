@@ -1,5 +1,6 @@
 import { afterAll, afterEach, describe, expect, test } from 'vitest';
 import { summaryOfRun, temporaryStore } from '../../support/command-line.ts';
+import { shareOf } from '../../support/share.ts';
 import { filesWithSecrets } from './leaked-secrets.ts';
 import { needs } from './need-program.ts';
 
@@ -13,12 +14,13 @@ const run = (system: string, workload: string, ...more: readonly string[]) =>
 const zookeeper = '/usr/share/zookeeper/bin/zkServer.sh';
 
 describe('with the default options of its plug-in', () => {
-  test.for([
+  const plugIns = [
     ['zookeeper', zookeeper, 'register'],
     ['patroni', 'patroni', 'append'],
     ['galera', 'mariadbd', 'set'],
     ['tarantool', 'tarantool', 'append'],
-  ] as const)('%s passes on two nodes', async ([system, program, workload], context) => {
+  ] as const;
+  test.for(shareOf(plugIns, 2))('%s passes on two nodes', async ([system, program, workload], context) => {
     needs(program)(context);
     const { verdict, why } = await run(system, workload, '--nodes', '2', '--time-limit', '3s');
     expect(verdict, why).toBe('pass');

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { afterAll, beforeEach, describe, expect, test } from 'vitest';
 import { engineFor } from '../../harness/environments/docker/need-engine.ts';
 import { summaryOfRun, temporaryStore } from '../../support/command-line.ts';
-import { shareOf } from '../../support/share.ts';
+import { isInTurn, shareOf } from '../../support/share.ts';
 import { needs } from './need-program.ts';
 
 const store = temporaryStore();
@@ -85,10 +85,13 @@ describe.concurrent('etcd in processes', () => {
   );
 });
 
-test('etcd in containers is linearizable under partitions and member replacement', async (context) => {
-  await engineFor(context);
-  const { verdict, why } = await run(
-    ...(['register', '--nemesis', 'partition,membership', '--environment', 'docker', '--time-limit', '8s'] as const),
-  );
-  expect(verdict, why).toBe('pass');
-});
+test.runIf(isInTurn(0, 3))(
+  'etcd in containers is linearizable under partitions and member replacement',
+  async (context) => {
+    await engineFor(context);
+    const { verdict, why } = await run(
+      ...(['register', '--nemesis', 'partition,membership', '--environment', 'docker', '--time-limit', '8s'] as const),
+    );
+    expect(verdict, why).toBe('pass');
+  },
+);

@@ -1,5 +1,6 @@
 import { afterAll, afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { faultline, temporaryStore } from '../../support/command-line.ts';
+import { isInTurn } from '../../support/share.ts';
 import { filesWithSecrets } from './leaked-secrets.ts';
 import { needs } from './need-program.ts';
 
@@ -25,7 +26,7 @@ describe('Redis with Sentinel', () => {
   });
 });
 
-describe('RabbitMQ', () => {
+describe.runIf(isInTurn(2, 3))('RabbitMQ', () => {
   beforeEach(needs('rabbitmq-server'));
 
   test('keeps acknowledged messages without faults', async () => {
