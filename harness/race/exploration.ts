@@ -78,6 +78,7 @@ export class Exploration {
     const { diverged } = this.counts;
     const lists: Readonly<Record<string, readonly string[]>> = {
       'generated, and compared up to renaming': [...generated.renamed, ...[...this.#executor.counters.values()].flat()],
+      'generated values that recur, so references to them were not compared': [...generated.recurring],
       'not compared': [...race.ignore.filter((pattern) => !ignored.unused.includes(pattern)), ...generated.durations],
       "in 'ignore', but matching nothing that changed": ignored.unused,
       [background.isNeeded ? 'background work, which ran in any order' : 'left out as background work']: Array.from(
@@ -85,6 +86,7 @@ export class Exploration {
         (shape) => race.redactor.text(shape.length > 80 ? `${shape.slice(0, 80)}…` : shape),
       ),
       'invariants that need the responses to a load, and were skipped': [...this.#invariants.skipped],
+      'invariants that found no values, and so checked nothing': this.#invariants.vacuous,
       'no request used': [...databases.keys()].filter((name) => !steps.some(({ role }) => role === name)),
       'could not be forced, because the statements differed': diverged === 0 ? [] : [counted(diverged, 'order')],
     };

@@ -16,12 +16,18 @@ export const pollMs = 100;
 export class RaceInvariants {
   /** These read the responses to the load, and a race has none. */
   readonly skipped = new Set<string>();
+  /** By name, whether any evaluation had values to check. */
+  readonly #hadValues = new Map<string, boolean>();
   readonly #testbed: Testbed;
   readonly #checkLimits: () => void;
 
   constructor(testbed: Testbed, checkLimits: () => void) {
     this.#testbed = testbed;
     this.#checkLimits = checkLimits;
+  }
+
+  get vacuous(): readonly string[] {
+    return [...this.#hadValues].flatMap(([name, hadValues]) => (hadValues || this.skipped.has(name) ? [] : [name]));
   }
 
   /** With `waits`, background work runs until those with a deadline hold. @throws Undecided if one cannot be evaluated */
@@ -44,12 +50,21 @@ export class RaceInvariants {
     }
   }
 
+  /** The evaluation that ends a run rejects if it has no values. */
+  async #evaluate(invariant: Invariant): Promise<Observation> {
+    const { readers } = this.#testbed;
+    if (this.#hadValues.get(invariant.name)) return invariant.evaluate(readers, false);
+    const seen = await invariant.evaluate(readers, true).catch(() => undefined);
+    this.#hadValues.set(invariant.name, seen !== undefined);
+    return seen ?? invariant.evaluate(readers, false);
+  }
+
   async #failureOf(invariant: Invariant): Promise<Observation | undefined> {
     const { name, place } = invariant;
     if (this.skipped.has(name)) return undefined;
     const limit = new TimeLimit(realTime());
     const seen = await limit
-      .within(timeoutMs, invariant.evaluate(this.#testbed.readers, false))
+      .within(timeoutMs, this.#evaluate(invariant))
       .catch(({ message }: Error) =>
         Promise.reject(new Undecided(`${place}: invariant "${name}" cannot be evaluated: ${message}`)),
       )

@@ -114,7 +114,13 @@ export class Oracle {
       if (repeated.length < repetitions.max) continue;
       if (titles.length === 0 && this.#isAccident(first, repeated)) return this.check(first.order);
       // Two values that are derived from the time can be equal by chance.
-      if (titles.length === 0 && finding.anomaly === 'wrong reference') return repeated[0]!;
+      if (titles.length === 0 && finding.anomaly === 'wrong reference') {
+        this.notes.set(
+          'chance',
+          `a possible wrong reference did not recur in ${repetitions.max} repetitions of its order`,
+        );
+        return repeated[0]!;
+      }
       const { title, lines, sections } = finding;
       throw new Unrepeatable(`an order ended in a possible ${title}, which did not repeat`, { lines, sections });
     }

@@ -21,7 +21,7 @@ export function failure(message: string): Reply {
   return { summary: message.length > maxLength.error ? line.replace(/\S*$/, '…') : line, isError: true };
 }
 
-/** A value with a separator in it is shortened too, because redaction could not tell where it ends. */
+/** A value with a separator in it is shortened too, because redaction could not find its end. */
 export function shortValue(value: Json): string {
   const text = typeof value === 'string' ? value : JSON.stringify(value);
   if (text.length <= maxLength.value && !/, |[\r\n]/.test(text)) return text;
