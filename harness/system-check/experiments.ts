@@ -263,7 +263,7 @@ export async function timeoutsAreUnknown(trial: Trial, system: System): Promise<
 const giveUpMs = 12_000;
 
 /** Writes to one node while the others are paused. A timeout there must not be classified as a definite failure. */
-export async function lostMajorityIsUnknown(trial: Trial, { cluster }: RunningCluster): Promise<void> {
+export async function lostMajorityIsUnknown(trial: Trial, { cluster }: RunningCluster): Promise<string | undefined> {
   const target = (await cluster.leader()) ?? trial.nodes[0]!;
   const others = trial.nodes.filter((node) => node !== target);
   const each = (act: (node: string) => Promise<void>) => Promise.all(others.map(act));
@@ -272,7 +272,9 @@ export async function lostMajorityIsUnknown(trial: Trial, { cluster }: RunningCl
     .perform(['write', trial.key('alone'), 1], target, giveUpMs)
     .finally(() => each((node) => cluster.processes!.resume(node)));
   const { outcome, origin } = results;
-  if (origin.status === 0 || outcome.kind !== 'fail' || !/time|deadline/i.test(outcome.error)) return;
+  if (outcome.kind !== 'fail') return undefined;
+  if (origin.status === 0 || !/time|deadline/i.test(outcome.error))
+    return `not tested, because ${target} rejected the write without a timeout: ${outcome.error}`;
   const what = `a write that did not reach a majority counts as failed, but it may still take effect: ${outcome.error}`;
   throw new SystemFileError(origin.rule, what);
 }
