@@ -2,13 +2,20 @@ import { spawnSync } from 'node:child_process';
 import { delimiter, join } from 'node:path';
 import type { TestContext } from 'vitest';
 
-/** The oldest Node 20 on the PATH that the package supports. */
-export const node20: string | undefined = process.env
+const installed = process.env
   .PATH!.split(delimiter)
   .map((directory) => join(directory, 'node'))
-  .map((path) => ({ path, minor: Number(/^v20\.(\d+)/.exec(`${spawnSync(path, ['--version']).stdout}`)?.[1]) }))
-  .filter(({ minor }) => minor >= 19)
-  .sort((a, b) => a.minor - b.minor)[0]?.path;
+  .map((path) => {
+    const [, major, minor] = /^v(\d+)\.(\d+)/.exec(`${spawnSync(path, ['--version']).stdout}`) ?? [];
+    return { path, major: Number(major), minor: Number(minor) };
+  })
+  .filter(({ major, minor }) => major > 20 || minor >= 19)
+  .sort((a, b) => a.minor - b.minor);
+
+/** The oldest Node of a major version on the PATH that the package supports. */
+export const oldestNode = (wanted: number): string | undefined => installed.find(({ major }) => major === wanted)?.path;
+
+export const node20 = oldestNode(20);
 
 export const noNode20 =
   'there is no Node 20.19 or later 20.x on the PATH: run micromamba create -p DIR -c conda-forge nodejs=20.19, and append DIR/bin';

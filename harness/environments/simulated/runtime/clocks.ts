@@ -1,12 +1,16 @@
 /** Makes `Date`, `performance.now` and `process.hrtime` read the clocks of the current process. */
 import { nsPerMs, nsPerSecond } from '../../../support/time.ts';
+import { patchCalendars } from './calendars.ts';
 import { currentProcess } from './current.ts';
+import { inCurrentZone, patchTimeZone } from './time-zone.ts';
 
 /** The monotonic clock of a host starts at its boot, not at that of a process. */
 const hostUptimeNs = 1000 * nsPerSecond;
 
 export function patchClocks(): void {
+  patchTimeZone();
   patchDate();
+  patchCalendars();
   patchPerformance();
   patchHrtime();
 }
@@ -19,7 +23,7 @@ function patchDate(): void {
   function VirtualDate(...args: unknown[]): Date | string {
     if (new.target === undefined) return new RealDate(now()).toString();
     const target = new.target === VirtualDate ? RealDate : new.target;
-    return Reflect.construct(RealDate, args.length === 0 ? [now()] : args, target);
+    return Reflect.construct(RealDate, args.length === 0 ? [now()] : inCurrentZone(args), target);
   }
   RealDate.now = now;
   Object.defineProperties(VirtualDate, Object.getOwnPropertyDescriptors(RealDate));

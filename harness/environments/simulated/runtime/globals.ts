@@ -5,14 +5,27 @@
  */
 import { currentProcess } from './current.ts';
 import type { SimulatedProcess } from './simulated-process.ts';
+import { isStrictAssignment } from './strict-assignment.ts';
 
 type Create = (process: SimulatedProcess) => unknown;
 
 const hostGlobal = globalThis;
-/** For each global that is an accessor: whether the host has a value for it. */
-const virtualized = new Map<PropertyKey, boolean>();
+/** The globals that are accessors. */
+const virtualized = new Set<PropertyKey>();
 /** Marks a global that a process has deleted. */
 const deleted = Symbol('deleted');
+
+/** The host's globals before any code of the user ran. Processes inherit only these. */
+let builtinNames: ReadonlySet<string>;
+const clientsWithOwnGlobals = new WeakSet<SimulatedProcess>();
+
+const hasOwnGlobals = (process: SimulatedProcess): boolean => process.isNode || clientsWithOwnGlobals.has(process);
+
+/** For clients whose modules are loaded for each seed, as those of a node are. */
+export function useOwnGlobals(clients: SimulatedProcess): void {
+  clientsWithOwnGlobals.add(clients);
+  for (const name of ['globalThis', 'global']) defineIn(clients.globals, name, clients.local(globalObjectOf));
+}
 
 /** Gives each process its own initial value of a global, which is created on first use. */
 export function defineProcessGlobal(name: string, create: Create): void {
@@ -24,7 +37,7 @@ function virtualize(name: PropertyKey, create?: Create): void {
   const original = Object.getOwnPropertyDescriptor(hostGlobal, name);
   // Such as the dispatcher of the host's `fetch`. Processes reach it only through their own `globalThis`.
   if (original?.configurable === false) return;
-  virtualized.set(name, original !== undefined);
+  virtualized.add(name);
   let hostValue = original?.value;
   let getHostValue = original?.get;
   const accessor: PropertyDescriptor = {
@@ -46,7 +59,7 @@ function virtualize(name: PropertyKey, create?: Create): void {
     },
     set(value: unknown) {
       const process = currentProcess();
-      if (process?.isNode) process.globals[name] = value;
+      if (process && hasOwnGlobals(process)) process.globals[name] = value;
       else [hostValue, getHostValue] = [value, undefined];
     },
   };
@@ -59,7 +72,7 @@ const defineIn = (globals: object, name: PropertyKey, value: unknown): boolean =
 /** The `globalThis` of one process. Symbols are never inherited from the host, since libraries keep state under them. */
 function globalObjectOf({ globals }: SimulatedProcess): object {
   const isInherited = (name: PropertyKey): boolean =>
-    typeof name === 'string' ? name in hostGlobal && virtualized.get(name) !== false : name === Symbol.toStringTag;
+    typeof name === 'string' ? builtinNames.has(name) || name in Object.prototype : name === Symbol.toStringTag;
   const has = (name: PropertyKey): boolean => (name in globals ? globals[name] !== deleted : isInherited(name));
   const get = (name: PropertyKey): unknown =>
     has(name) ? Reflect.get(name in globals ? globals : hostGlobal, name) : undefined;
@@ -88,7 +101,7 @@ function globalObjectOf({ globals }: SimulatedProcess): object {
   });
 }
 
-/** Client code is loaded once per thread, so it keeps the host's globals. Only the connections of `fetch` are its own. */
+/** Client code that is loaded once per thread keeps the host's globals. Only the connections of `fetch` are its own. */
 function clientsGlobalObjectOf({ globals }: SimulatedProcess): object {
   const holder = (name: PropertyKey): object =>
     typeof name === 'symbol' && name.description?.startsWith('undici.') ? globals : hostGlobal;
@@ -105,6 +118,7 @@ function clientsGlobalObjectOf({ globals }: SimulatedProcess): object {
 }
 
 export function patchGlobals(): void {
+  builtinNames = new Set(Object.getOwnPropertyNames(hostGlobal));
   for (const name of ['globalThis', 'global'])
     defineProcessGlobal(name, (process) => process.local(process.isNode ? globalObjectOf : clientsGlobalObjectOf));
   for (const name of ['process', 'console']) virtualize(name);
@@ -112,7 +126,13 @@ export function patchGlobals(): void {
   const undeclared: ProxyHandler<object> = {
     set(prototype, name, value, receiver) {
       const process = currentProcess();
-      if (!process?.isNode || receiver !== hostGlobal) return Reflect.set(prototype, name, value, receiver);
+      if (!process || !hasOwnGlobals(process) || receiver !== hostGlobal)
+        return Reflect.set(prototype, name, value, receiver);
+      if (typeof name === 'string' && isStrictAssignment(name, undeclared.set!)) {
+        const error = new ReferenceError(`${name} is not defined`);
+        Error.captureStackTrace(error, undeclared.set);
+        throw error;
+      }
       virtualize(name);
       return Reflect.set(process.globals, name, value);
     },

@@ -1,7 +1,9 @@
 import { syncBuiltinESMExports } from 'node:module';
 import { patchBuiltins } from './builtins/shared-patches.ts';
 import { patchClocks } from './clocks.ts';
+import { patchHostFileRequests } from './fs/host-requests.ts';
 import { patchGlobals } from './globals.ts';
+import { patchAllocations } from './memory-limit.ts';
 import { patchNetwork } from './net/patch-network.ts';
 import { patchTimers } from './timers.ts';
 import { patchMicrotasks } from './uncaught.ts';
@@ -17,6 +19,8 @@ export function installPatches(): void {
   patchTimers();
   patchClocks();
   patchBuiltins();
+  patchAllocations();
   patchNetwork();
+  patchHostFileRequests();
   syncBuiltinESMExports();
 }

@@ -14,16 +14,27 @@ export class Refusal extends UsageError {
   }
 }
 
-/** The file and line of the innermost call that is neither in Node nor in the runtime. */
-export function callingLine(): string | undefined {
+/** The calls on the stack that led to `callee`, innermost first. */
+export function callSites(callee: (...args: never[]) => unknown): readonly NodeJS.CallSite[] {
   const { prepareStackTrace, stackTraceLimit } = Error;
   Error.stackTraceLimit = 50;
   Error.prepareStackTrace = (_, sites) => sites;
-  const sites = new Error('stack').stack as unknown as readonly NodeJS.CallSite[];
+  const holder: { stack?: readonly NodeJS.CallSite[] } = {};
+  Error.captureStackTrace(holder, callee);
+  const sites = holder.stack!;
   Object.assign(Error, { prepareStackTrace, stackTraceLimit });
-  for (const site of sites) {
-    const name = site.getFileName() ?? 'node:';
-    const file = name.startsWith('file:') ? fileURLToPath(name) : name;
+  return sites;
+}
+
+export function fileOf(site: NodeJS.CallSite): string {
+  const name = site.getFileName() ?? 'node:';
+  return name.startsWith('file:') ? fileURLToPath(name) : name;
+}
+
+/** The file and line of the innermost call that is neither in Node nor in the runtime. */
+export function callingLine(): string | undefined {
+  for (const site of callSites(callingLine)) {
+    const file = fileOf(site);
     if (!file.startsWith('node:') && !file.startsWith(ownDirectory))
       return `${shortPath(file)}:${site.getLineNumber()}`;
   }

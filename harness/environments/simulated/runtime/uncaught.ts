@@ -1,4 +1,5 @@
 /** Keeps the errors of a simulated process inside it: those of ticks, microtasks and unhandled rejections. */
+import { AsyncResource } from 'node:async_hooks';
 import process from 'node:process';
 import { currentProcess } from './current.ts';
 import type { SimulatedProcess } from './simulated-process.ts';
@@ -13,6 +14,10 @@ let realEmit = process.emit as Emit;
 function runTick(owner: SimulatedProcess, callback: Handler, args: unknown[]): void {
   // The harness's own ticks count as the clients', and must outlive the simulation.
   if (!owner.isAlive && owner.isNode) return;
+  if (owner.heldTicks !== undefined) {
+    owner.heldTicks.push(AsyncResource.bind(() => nextTick(callback, ...args)));
+    return;
+  }
   try {
     callback(...args);
   } catch (error) {

@@ -151,7 +151,7 @@ test.each(Object.entries(loops))('an endless loop in %s ends only its process', 
       await sleep(10);
       return [stuck.exitStatus, await within(other, () => delay(5, 'alive'))];
     },
-    { callbackTimeoutMs: 500 },
+    { callbackTimeoutMs: 200 },
   );
   expect(seen).toEqual([endlessLoop, 'alive']);
 });

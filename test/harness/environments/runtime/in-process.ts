@@ -1,6 +1,7 @@
 import { Runtime } from '../../../../harness/environments/simulated/runtime/runtime.ts';
 import type { SimulatedProcess } from '../../../../harness/environments/simulated/runtime/simulated-process.ts';
 import { Simulation } from '../../../../harness/environments/simulated/simulation.ts';
+import { retryStalled } from '../../../../harness/environments/simulated/stalled.ts';
 
 export interface Scene {
   readonly simulation: Simulation;
@@ -13,7 +14,9 @@ export interface Scene {
 }
 
 /** Runs `script` on virtual time, in the clients' process. */
-export function simulated<T>(
+export const simulated: typeof simulatedOnce = (script, options) => retryStalled(() => simulatedOnce(script, options));
+
+export function simulatedOnce<T>(
   script: (scene: Scene) => Promise<T>,
   { seed = 1, callbackTimeoutMs }: { seed?: number; callbackTimeoutMs?: number } = {},
 ): Promise<T> {

@@ -18,7 +18,7 @@ export const memory = {
     arrayBuffers: 0,
   },
 };
-const cpuCount = 4;
+export const cpuCount = 4;
 const loopback = { mac: '00:00:00:00:00:00', internal: true };
 
 export function osMembers(node: SimulatedProcess): object {

@@ -2,9 +2,18 @@
 import { EventEmitter } from 'node:events';
 import { ClientRequest, IncomingMessage, OutgoingMessage, Server, ServerResponse } from 'node:http';
 import net from 'node:net';
-import { Duplex, Readable, Stream, Transform, Writable } from 'node:stream';
+import {
+  Duplex,
+  getDefaultHighWaterMark,
+  Readable,
+  Stream,
+  setDefaultHighWaterMark,
+  Transform,
+  Writable,
+} from 'node:stream';
 import { inspect } from 'node:util';
 import type { SimulatedProcess } from '../simulated-process.ts';
+import { patchFunction } from './copies.ts';
 
 const classes = [
   ...[Object, Function, Array, String, Number, Boolean, BigInt, Symbol, Date, RegExp, Promise, Error, TypeError],
@@ -30,13 +39,45 @@ function snapshotOf(object: object): () => void {
   };
 }
 
+/** A function, because the global `Date` is replaced after this module has loaded. */
+const sharedObjects = (): readonly object[] => [
+  ...classes.flatMap((shared) => [shared, shared.prototype]),
+  ...[Date, Math, JSON, Reflect, Intl, inspect.defaultOptions],
+];
+
+/** Prevents the changes that could not be undone, and that would fail in the node's next incarnation. */
+export function protectSharedObjects(): void {
+  const shared = new Set<unknown>(sharedObjects());
+  const reversible = (target: unknown, key: unknown, descriptor: unknown): unknown =>
+    Reflect.getOwnPropertyDescriptor(target as object, key as PropertyKey)?.configurable === false
+      ? descriptor
+      : Object.create(descriptor as object, { configurable: { value: true } });
+  for (const namespace of [Object, Reflect]) {
+    patchFunction(namespace, 'defineProperty', (_, [target, key, descriptor], real) =>
+      real(target, key, shared.has(target) ? reversible(target, key, descriptor) : descriptor),
+    );
+    for (const name of ['freeze', 'seal', 'preventExtensions'])
+      patchFunction(namespace, name, (owner, [target], real) =>
+        shared.has(target)
+          ? owner.refuse(`freezes a built-in object, which all nodes share (${name})`, 'skip this hardening in tests')
+          : real(target),
+      );
+  }
+  patchFunction(Object, 'defineProperties', (_, [target, descriptors], real) => {
+    if (!shared.has(target)) return real(target, descriptors);
+    const own: Record<PropertyKey, PropertyDescriptor> = { ...(descriptors as object) };
+    for (const key of Reflect.ownKeys(own)) Object.defineProperty(target, key, own[key]!);
+    return target;
+  });
+}
+
 function snapshot(): () => void {
-  // The global `Date` has been replaced since this module was loaded.
-  const others = [Date, Math, JSON, Reflect, inspect.defaultOptions];
-  const snapshots = [...classes.flatMap((shared) => [shared, shared.prototype]), ...others].map(snapshotOf);
+  const snapshots = sharedObjects().map(snapshotOf);
+  const highWaterMarks = [false, true].map((isObjectMode) => getDefaultHighWaterMark(isObjectMode));
   const { defaultMaxListeners, captureRejections } = EventEmitter;
   return () => {
     for (const restoreOne of snapshots) restoreOne();
+    for (const [mode, mark] of highWaterMarks.entries()) setDefaultHighWaterMark(mode === 1, mark);
     Object.assign(EventEmitter, { defaultMaxListeners, captureRejections });
   };
 }
