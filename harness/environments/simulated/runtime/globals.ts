@@ -19,7 +19,8 @@ const deleted = Symbol('deleted');
 let builtinNames: ReadonlySet<string>;
 const clientsWithOwnGlobals = new WeakSet<SimulatedProcess>();
 
-const hasOwnGlobals = (process: SimulatedProcess): boolean => process.isNode || clientsWithOwnGlobals.has(process);
+export const hasOwnGlobals = (process: SimulatedProcess): boolean =>
+  process.isNode || clientsWithOwnGlobals.has(process);
 
 /** For clients whose modules are loaded for each seed, as those of a node are. */
 export function useOwnGlobals(clients: SimulatedProcess): void {

@@ -2,6 +2,7 @@
 import asyncHooks, { AsyncLocalStorage } from 'node:async_hooks';
 import diagnostics, { type Channel } from 'node:diagnostics_channel';
 import { currentProcess } from '../current.ts';
+import { hasOwnGlobals } from '../globals.ts';
 import type { SimulatedProcess } from '../simulated-process.ts';
 import { type AnyFunction, patchFunction } from './copies.ts';
 
@@ -36,7 +37,7 @@ export function patchRegistrations(): void {
 
 function patchAsyncHooks(): void {
   const enableUntilExit: Parameters<typeof patchFunction>[2] = (owner, args, real, self) => {
-    if (!owner.isNode) return real.apply(self, args);
+    if (!hasOwnGlobals(owner)) return real.apply(self, args);
     if (!owner.isAlive) return self;
     owner.local(enabledOf).add(self as AsyncLocalStorage<unknown>);
     return real.apply(self, args);
@@ -44,7 +45,7 @@ function patchAsyncHooks(): void {
   // Before Node 24, an enabled storage is never collected, and slows down every promise.
   patchFunction(AsyncLocalStorage.prototype, '_enable', enableUntilExit);
   patchFunction(asyncHooks, 'createHook', (owner, [given], real) => {
-    if (!owner.isNode) return real(given);
+    if (!hasOwnGlobals(owner)) return real(given);
     const callbacks = ['init', 'before', 'after', 'destroy', 'promiseResolve'].map((name) => {
       const callback = Reflect.get(given as object, name);
       return [name, typeof callback === 'function' ? onlyIn(owner, callback) : callback];
@@ -62,7 +63,7 @@ function patchDiagnosticsChannels(): void {
   const active = Object.getPrototypeOf(probe);
   probe.unsubscribe(listener);
   patchFunction(active, 'subscribe', (owner, [listener], real, self) => {
-    if (!owner.isNode || typeof listener !== 'function') return real.call(self, listener);
+    if (!hasOwnGlobals(owner) || typeof listener !== 'function') return real.call(self, listener);
     if (!owner.isAlive) return undefined;
     const filtered = onlyIn(owner, listener as AnyFunction);
     owner.local(subscriptionsOf).add({ channel: self as Channel, listener, filtered });
@@ -75,7 +76,7 @@ function patchDiagnosticsChannels(): void {
     return real.call(self, found?.filtered ?? listener);
   });
   patchFunction(active, 'bindStore', (owner, args, real, self) => {
-    if (owner.isNode) owner.onExit(() => (self as Channel).unbindStore(args[0] as AsyncLocalStorage<unknown>));
+    if (hasOwnGlobals(owner)) owner.onExit(() => (self as Channel).unbindStore(args[0] as AsyncLocalStorage<unknown>));
     return real.apply(self, args);
   });
 }
