@@ -215,6 +215,46 @@ test('a slow disk delays syncs, and a full one rejects growth', async () => {
   expect(seen).toEqual({ beforeMs: 0, elapsedMs: 105, afterMs: 105, codes: ['ENOSPC', 'ENOSPC', undefined] });
 });
 
-test('watching files is refused', async () => {
-  await expect(onVolume(1, ({ run }) => run((fs) => fs.watch('.')))).rejects.toThrow('n1 watches files (fs.watch)');
+test('an unsupported function is refused with an alternative', async () => {
+  await expect(onVolume(1, ({ run }) => run((fs) => fs.globSync('*')))).rejects.toThrow(
+    /fs.globSync.*use the package glob/,
+  );
+});
+
+describe('two nodes with a common path', () => {
+  type Work = (fs: Fs) => unknown;
+  const lasting = (work: Work) => (fs: Fs) => {
+    work(fs);
+    return new Promise((resolve) => setTimeout(resolve, 1000));
+  };
+  const both = (first: Work, second: Work) =>
+    onVolume(1, async ({ run, runOnPeer, sleep }) => {
+      await Promise.all([run(lasting(first)), sleep(10).then(() => runOnPeer(lasting(second)))]);
+    });
+  const write: Work = (fs) => fs.writeFileSync('../f', 'x');
+  const append: Work = (fs) => fs.appendFileSync('../app.log', 'x');
+  const lock: Work = (fs) => fs.mkdirSync('../f.lock');
+
+  test.each<[string, Work, Work]>([
+    ['reads /faultline/f', write, (fs) => fs.readFileSync('../f')],
+    ['reads /faultline/n1/f', (fs) => fs.writeFileSync('f', ''), (fs) => fs.readFileSync('../n1/f')],
+    ['reads /faultline/app.log', append, (fs) => [append(fs), fs.readFileSync('../app.log')]],
+    ['checks /faultline/f', write, (fs) => fs.existsSync('../f')],
+    ['checks /faultline/app.log', append, (fs) => fs.existsSync('../app.log')],
+    ['lists /faultline/f', write, (fs) => fs.readdirSync('..')],
+    ['locks /faultline/f', write, (fs) => fs.openSync('../f', 'wx')],
+    ['locks /faultline/f.lock', lock, lock],
+    ['writes /faultline/f', (fs) => fs.watch('..'), write],
+  ])('are refused if one %s', async (what, first, second) => {
+    await expect(both(first, second)).rejects.toThrow(new RegExp(`n2 ${what}, which n1 .*keep each node's files`));
+  });
+
+  test.each<[string, Work]>([
+    ['append to a log', (fs) => fs.stat('../app.log', () => append(fs))],
+    ['create a directory', (fs) => fs.existsSync('../a/b') || fs.mkdirSync('../a/b', { recursive: true })],
+    ['generate the same file', (fs) => [write(fs), fs.readFileSync('../f')]],
+    ['write and remove a file', (fs) => [write(fs), fs.rmSync('../f')]],
+  ])('may both %s', async (_, work) => {
+    await expect(both(work, work)).resolves.toBeUndefined();
+  });
 });

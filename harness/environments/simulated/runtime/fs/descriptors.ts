@@ -5,6 +5,7 @@ import { constants } from './constants.ts';
 import { fail } from './errors.ts';
 import { Device, deviceNames, type Inode, type RegularFile } from './inodes.ts';
 import { Namespace } from './namespace.ts';
+import type { ChangeKind } from './shared-paths.ts';
 import type { Volume } from './volume.ts';
 
 interface OpenFile {
@@ -17,9 +18,18 @@ export type WriteStandardStream = (fd: 1 | 2, text: string) => void;
 
 const { O_RDONLY, O_WRONLY, O_RDWR, O_CREAT, O_EXCL, O_TRUNC, O_APPEND, O_DIRECTORY, O_NOFOLLOW } = constants;
 const accessModeOf = (flags: number): number => flags & (O_WRONLY | O_RDWR);
+const changeKindOf = (flags: number): ChangeKind => (flags & O_APPEND ? 'append' : 'write');
 /** Node's own descriptors come before this one. */
 const firstFd = 17;
 const maxFileBytes = 2 ** 30;
+
+/** The threads of a process share it. */
+const descriptorTable = (): Map<number, OpenFile> =>
+  new Map(
+    deviceNames
+      .slice(0, 3)
+      .map((name, fd) => [fd, { inode: Object.assign(new Device(1, 0o666), { name }), flags: O_RDWR, position: 0 }]),
+  );
 
 /** A process's open files, and the system calls on them. */
 export class Descriptors {
@@ -27,7 +37,7 @@ export class Descriptors {
   readonly volume: Volume;
   readonly paths: Namespace;
   readonly random: Random;
-  readonly #open = new Map<number, OpenFile>();
+  readonly #open: Map<number, OpenFile>;
   readonly #writeStandardStream: WriteStandardStream;
   readonly #decoders = { 1: new StringDecoder(), 2: new StringDecoder() };
 
@@ -37,8 +47,7 @@ export class Descriptors {
     this.paths = new Namespace(process, volume, cwd);
     this.random = process.random('files');
     this.#writeStandardStream = writeStandardStream;
-    for (const [fd, name] of deviceNames.slice(0, 3).entries())
-      this.#open.set(fd, { inode: Object.assign(new Device(1, 0o666), { name }), flags: O_RDWR, position: 0 });
+    this.#open = process.mainThread.local(descriptorTable);
   }
 
   get(fd: number): OpenFile {
@@ -46,12 +55,16 @@ export class Descriptors {
   }
 
   open(path: string, flags: number, mode: number): number {
-    const inode =
-      flags & O_CREAT ? this.#findOrCreate(path, flags, mode) : this.paths.find(path, !(flags & O_NOFOLLOW));
+    const access = accessModeOf(flags) === O_WRONLY ? 'checks' : 'reads';
+    const { inode, isNew } =
+      flags & O_CREAT
+        ? this.#findOrCreate(path, flags, mode)
+        : { inode: this.paths.find(path, !(flags & O_NOFOLLOW), access), isNew: false };
     if (flags & O_DIRECTORY && inode.kind !== 'directory') fail('ENOTDIR');
     if (inode.kind === 'symlink') fail('ELOOP');
     if (inode.kind === 'directory' && flags & (O_WRONLY | O_RDWR | O_CREAT | O_TRUNC)) fail('EISDIR');
-    if (inode.kind === 'file' && flags & O_TRUNC) this.#resize(inode, 0);
+    if (inode.kind === 'file' && flags & O_TRUNC && !isNew) this.#resize(inode, 0);
+    if (inode.kind === 'file' && flags & O_APPEND) this.volume.shared.record(this.process, inode.path, 'append', inode);
     let fd = firstFd;
     while (this.#open.has(fd)) fd++;
     this.#open.set(fd, { inode, flags, position: 0 });
@@ -69,6 +82,7 @@ export class Descriptors {
     if (accessModeOf(file.flags) === O_WRONLY) fail('EBADF');
     if (inode.kind === 'device') return this.#readDevice(inode, into);
     if (inode.kind !== 'file') fail('EISDIR');
+    this.volume.shared.check(this.process, 'reads', inode.path);
     const length = inode.cached.read(into, position ?? file.position);
     if (position === undefined) file.position += length;
     return length;
@@ -87,9 +101,9 @@ export class Descriptors {
     const start = flags & O_APPEND ? inode.size : (position ?? file.position);
     const end = start + bytes.length;
     if (this.volume.isFull && end > inode.size) fail('ENOSPC');
-    if (end > maxFileBytes) this.process.refuse('writes a file larger than 1 GiB');
+    if (end > maxFileBytes) this.process.refuse('writes a file larger than 1 GiB', 'configure smaller files');
+    this.#beforeChange(inode, changeKindOf(flags));
     this.volume.journal.setData(inode, start, bytes);
-    inode.touch(this.paths.nowMs);
     if (position === undefined) file.position = end;
     return bytes.length;
   }
@@ -97,20 +111,30 @@ export class Descriptors {
   truncate(fd: number, size: number): void {
     const { inode, flags } = this.get(fd);
     if (inode.kind !== 'file' || accessModeOf(flags) === O_RDONLY) fail('EINVAL');
-    if (size > maxFileBytes) this.process.refuse('extends a file to more than 1 GiB');
+    if (size > maxFileBytes) this.process.refuse('extends a file to more than 1 GiB', 'configure smaller files');
     this.#resize(inode, size);
   }
 
   #resize(file: RegularFile, size: number): void {
+    this.#beforeChange(file, 'write');
     if (size !== file.size) this.volume.journal.setData(file, size);
+  }
+
+  #beforeChange(file: RegularFile, kind: ChangeKind): void {
+    if (file.database !== undefined)
+      this.process.refuse(`writes ${file.path} while SQLite has it open`, 'close the database first');
+    if (file.links > 0) this.volume.shared.record(this.process, file.path, kind, file);
+    this.volume.notify('data', file);
     file.touch(this.paths.nowMs);
   }
 
-  #findOrCreate(path: string, flags: number, mode: number): Inode {
-    const place = this.paths.locate(path, !(flags & (O_EXCL | O_NOFOLLOW)) && !path.endsWith('/'));
+  #findOrCreate(path: string, flags: number, mode: number): { inode: Inode; isNew: boolean } {
+    const follows = !(flags & O_NOFOLLOW) && !path.endsWith('/');
+    const place = flags & O_EXCL ? this.paths.observe('locks', path, false) : this.paths.locate(path, follows);
     if (place.hasSlash) fail('EISDIR');
-    if (place.inode === undefined) return this.paths.createFile(place, mode);
-    return flags & O_EXCL ? fail('EEXIST') : place.inode;
+    if (place.inode === undefined)
+      return { inode: this.paths.createFile(place, mode, changeKindOf(flags)), isNew: true };
+    return flags & O_EXCL ? fail('EEXIST') : { inode: place.inode, isNew: false };
   }
 
   #readDevice({ name }: Device, into: Uint8Array): number {

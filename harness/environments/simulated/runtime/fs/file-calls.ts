@@ -109,7 +109,7 @@ function copyFile(files: Descriptors, source: unknown, target: unknown, mode?: u
   const { O_WRONLY, O_CREAT, O_EXCL, COPYFILE_EXCL } = constants;
   const flags = O_WRONLY | O_CREAT | (toInteger(mode ?? 0, 'mode', 0, 7) & COPYFILE_EXCL ? O_EXCL : 0);
   const copy = (): void => {
-    const original = files.paths.find(from);
+    const original = files.paths.find(from, true, 'reads');
     const fd = files.open(to, flags, original.permissions);
     try {
       const { inode } = files.get(fd);

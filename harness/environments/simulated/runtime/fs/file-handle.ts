@@ -60,6 +60,10 @@ export class FileHandle extends EventEmitter {
     return this.#fd;
   }
 
+  getAsyncId(): never {
+    return this.#files.process.refuse('uses an unsupported function (FileHandle.getAsyncId)');
+  }
+
   async read(...given: unknown[]): Promise<object> {
     const args = withReadBuffer(given);
     return { bytesRead: await this.#call('read', fileCalls.read, args), buffer: args[0] };

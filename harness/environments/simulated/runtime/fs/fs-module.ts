@@ -1,19 +1,23 @@
 /** Builds a process's `node:fs`, with its synchronous, callback and promise forms, from one table of calls. */
 import fs from 'node:fs';
+import { resolve } from 'node:path';
 import { promisify } from 'node:util';
+import { refusing } from '../builtins/copies.ts';
 import type { SimulatedProcess } from '../simulated-process.ts';
 import { toPath } from './arguments.ts';
 import { constants } from './constants.ts';
 import { Descriptors, type WriteStandardStream } from './descriptors.ts';
 import { Dir, opendir } from './dir.ts';
-import { invalidType } from './errors.ts';
+import { codedError, invalidType } from './errors.ts';
 import { fileCalls } from './file-calls.ts';
 import { type Call, FileHandle, withReadBuffer, writeAll } from './file-handle.ts';
 import { nativeRealpath, pathCalls, tryFind } from './path-calls.ts';
-import { runAsPromise, runLater, runNow } from './steps.ts';
+import { runAsPromise, runLater, runNow, type Steps } from './steps.ts';
 import { streamsOf } from './streams.ts';
 import { treeCalls } from './tree-calls.ts';
 import type { Volume } from './volume.ts';
+import { watch, watchAsIterator } from './watch.ts';
+import { pollingFunctionsOf } from './watch-file.ts';
 
 type Members = Record<string, unknown>;
 
@@ -28,10 +32,15 @@ const transfers: Readonly<Record<string, readonly [count: string, data: string]>
 /** The symbol under which `util.promisify` looks up those names. */
 const resultNames = Object.getOwnPropertySymbols(fs.read).find((key) => key.description === 'customPromisifyArgs');
 /** Members that do no I/O, or that Linux lacks. */
-const sharedNames = ['Stats', 'Dirent', '_toUnixTimestamp', 'F_OK', 'R_OK', 'W_OK', 'X_OK'];
+const sharedNames = ['Stats', 'Dirent', '_toUnixTimestamp'];
 const macOnlyNames = ['lchmod', 'lchmodSync'];
-const moduleNames = Object.keys(fs);
+const moduleNames = Object.getOwnPropertyNames(fs);
 const promiseNames = Object.keys(fs.promises);
+const alternatives: Readonly<Record<string, string>> = {
+  glob: 'use the package glob',
+  openAsBlob: 'use new Blob([fs.readFileSync(path)])',
+};
+const descriptors = new WeakMap<object, Descriptors>();
 
 function callbackForm(files: Descriptors, name: string, call: Call): (...args: unknown[]) => void {
   const transfer = transfers[name];
@@ -77,12 +86,16 @@ function promisesOf(files: Descriptors, module: typeof fs): Members {
       runAsPromise(files.process, call(files, ...args));
   const fdOf = (file: unknown): unknown => (file instanceof FileHandle ? file.fd : file);
   const promises: Members = {};
-  for (const name of promiseNames) promises[name] = refusing(files.process, `promises.${name}`);
+  for (const name of promiseNames) promises[name] = unsupported(files.process, 'fs.promises', name);
   for (const [name, call] of calls) if (name in promises) promises[name] = promiseForm(call);
   for (const name of ['writeFile', 'appendFile'] as const)
     promises[name] = (file: unknown, data: unknown, options?: unknown) =>
       writeAll(files, fileCalls[name], fdOf(file), data, options);
+  if ('mkdtempDisposable' in promises)
+    promises.mkdtempDisposable = promiseForm(disposableDirectory(runAsPromise, Symbol.asyncDispose));
   return Object.assign(promises, {
+    watch: watchAsIterator.bind(undefined, files),
+    lchmod: () => Promise.reject(codedError('ERR_METHOD_NOT_IMPLEMENTED', 'The lchmod() method is not implemented')),
     constants,
     realpath: promiseForm(nativeRealpath),
     readFile: promiseForm((_, file, options) => fileCalls.readFile(files, fdOf(file), options)),
@@ -92,12 +105,21 @@ function promisesOf(files: Descriptors, module: typeof fs): Members {
   });
 }
 
-/** Not an arrow function, because it may replace a class. */
-function refusing(process: SimulatedProcess, name: string): () => never {
-  return function refuse() {
-    return process.refuse(`${/watch/.test(name) ? 'watches files' : 'uses an unsupported function'} (fs.${name})`);
+const unsupported = (process: SimulatedProcess, prefix: string, name: string): (() => never) =>
+  refusing(process, `uses an unsupported function (${prefix}.${name})`, alternatives[name.replace(/Sync$/, '')]);
+
+/** `run` is `runNow` or `runAsPromise`, and `key` the corresponding symbol for disposal. */
+const disposableDirectory = (run: (process: SimulatedProcess, steps: Steps) => unknown, key: symbol): Call =>
+  function* (files, prefix, options) {
+    const cwd = files.paths.cwd();
+    const path = yield* pathCalls.mkdtemp(files, prefix, options);
+    const remove = () =>
+      run(files.process, treeCalls.rm(files, resolve(cwd, String(path)), { recursive: true, force: true }));
+    return { path, remove, [key]: remove };
   };
-}
+
+/** Undefined for the host's module. */
+export const descriptorsOf = (module: unknown): Descriptors | undefined => descriptors.get(module as object);
 
 export function createFsModule(
   process: SimulatedProcess,
@@ -114,15 +136,22 @@ export function createFsModule(
   const module = members as unknown as typeof fs;
   for (const name of moduleNames)
     if (sharedNames.includes(name)) members[name] = Reflect.get(fs, name);
-    else members[name] = macOnlyNames.includes(name) ? undefined : refusing(process, name);
+    else if (name in constants) members[name] = Reflect.get(constants, name);
+    else members[name] = macOnlyNames.includes(name) ? undefined : unsupported(process, 'fs', name);
   for (const [name, call] of calls) {
     members[name] = callbackForm(files, name, call);
     members[`${name}Sync`] = syncForm(call);
   }
   Object.assign(module.realpath, { native: callbackForm(files, 'realpath', nativeRealpath) });
   Object.assign(module.realpathSync, { native: syncForm(nativeRealpath) });
-  // No file can be watched, so there is nothing to stop.
-  const unwatchFile = (): void => undefined;
+  if ('mkdtempDisposableSync' in members)
+    members.mkdtempDisposableSync = syncForm(disposableDirectory(runNow, Symbol.dispose));
+  members.watch = watch.bind(undefined, files);
+  descriptors.set(module, files);
   const promises = promisesOf(files, module);
-  return Object.assign(module, existsForms(files), streamsOf(module), { Dir, constants, promises, unwatchFile });
+  return Object.assign(module, existsForms(files), streamsOf(module), pollingFunctionsOf(files), {
+    Dir,
+    constants,
+    promises,
+  });
 }

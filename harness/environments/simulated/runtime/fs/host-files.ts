@@ -41,6 +41,10 @@ function hostInode(path: string, nextIno: () => number): Inode | undefined {
   if (stats?.isSymbolicLink())
     return Object.assign(new Symlink(nextIno(), 0o777), { target: onHost(() => readlinkSync(hostPath)) ?? '' });
   if (!stats?.isFile()) return undefined;
-  const lower = { size: stats.size, read: () => onHost(() => readFileSync(hostPath)) ?? fail('EACCES') };
+  const lower = {
+    path: hostPath,
+    size: stats.size,
+    read: () => onHost(() => readFileSync(hostPath)) ?? fail('EACCES'),
+  };
   return Object.assign(new RegularFile(nextIno(), stats.mode & 0o777), { lower });
 }

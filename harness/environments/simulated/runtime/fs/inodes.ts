@@ -49,6 +49,8 @@ abstract class Attributes {
   readonly ino: number;
   permissions: number;
   links = 0;
+  /** The entry that was last linked to it. The root has none. */
+  entry: readonly [directory: Directory, name: string] | undefined;
   uid = user.uid;
   gid = user.gid;
   atimeMs: number;
@@ -62,6 +64,10 @@ abstract class Attributes {
     this.atimeMs = this.mtimeMs = this.ctimeMs = this.birthtimeMs = nowMs;
   }
 
+  get path(): string {
+    return this.entry?.[0].pathOf(this.entry[1]) ?? '/';
+  }
+
   touch(nowMs: number): void {
     this.mtimeMs = this.ctimeMs = nowMs;
   }
@@ -70,7 +76,9 @@ abstract class Attributes {
 export class RegularFile extends Attributes {
   readonly kind = 'file';
   /** The host's file, which is read on first use. */
-  lower: { readonly size: number; read(): Uint8Array } | undefined;
+  lower: { readonly path?: string; readonly size: number; read(): Uint8Array } | undefined;
+  /** Set while SQLite has the file open, and so owns its data. */
+  database: { onSync(): void } | undefined;
   #cached: Bytes | undefined;
   #durable: Bytes | undefined;
 
@@ -87,6 +95,12 @@ export class RegularFile extends Attributes {
   get durable(): Bytes {
     this.#durable ??= new Bytes(this.lower?.read());
     return this.#durable;
+  }
+
+  /** Replaces the data durably. The journal must have no changes of it. */
+  reset(lower: RegularFile['lower']): void {
+    this.lower = lower;
+    this.#cached = this.#durable = undefined;
   }
 
   dropCache(): void {
@@ -107,11 +121,9 @@ export class Directory extends Attributes {
   cached = new Map<string, Inode | undefined>();
   readonly durable = new Map<string, Inode | undefined>();
   lower: LowerDirectory | undefined;
-  parent: Directory = this;
-  name = '';
 
-  get path(): string {
-    return this.parent === this ? '/' : this.parent.pathOf(this.name);
+  get parent(): Directory {
+    return this.entry?.[0] ?? this;
   }
 
   pathOf(name: string): string {
@@ -136,7 +148,7 @@ export class Directory extends Attributes {
     this.#put(this.cached, name, inode);
     if (inode === undefined) return;
     inode.links++;
-    if (inode.kind === 'directory') [inode.parent, inode.name] = [this, name];
+    inode.entry = [this, name];
   }
 
   setDurable(name: string, inode: Inode | undefined): void {

@@ -12,6 +12,7 @@
  */
 import { integer, pick, type Random } from '../../../../support/random.ts';
 import type { Simulation } from '../../simulation.ts';
+import { toHostPath } from './host-files.ts';
 import type { Directory, Inode, RegularFile } from './inodes.ts';
 
 /** Sets a name, or removes it. */
@@ -34,7 +35,7 @@ interface DataChange extends Change {
   readonly bytes: Uint8Array | undefined;
 }
 
-const writeBackMs = 30_000;
+export const writeBackMs = 30_000;
 const writeBackIntervalMs = 5000;
 const sectorBytes = 512;
 /** Loss is the common outcome, so that a missing sync shows within a few power losses. */
@@ -42,6 +43,8 @@ const entryFates = ['lost', 'lost', 'lost', 'kept', 'prefix'] as const;
 const dataFates = ['lost', 'lost', 'lost', 'lost', 'lost', 'kept', 'prefix', 'sectors'] as const;
 
 export class Journal {
+  /** Where the volume may differ from the host's files: these paths, and everything below them. */
+  readonly changedPaths = new Set(['/faultline']);
   readonly #simulation: Simulation;
   #entries: EntryChange[] = [];
   readonly #data = new Map<RegularFile, DataChange[]>();
@@ -60,13 +63,17 @@ export class Journal {
   /** Changes entries atomically. */
   setEntries(...entries: Entry[]): void {
     const inodes = entries.flatMap(([directory, name, inode]) => [directory.get(name) ?? [], inode ?? []].flat());
-    for (const [directory, name, inode] of entries) directory.set(name, inode);
+    for (const [directory, name, inode] of entries) {
+      directory.set(name, inode);
+      if (directory.lower !== undefined) this.changedPaths.add(toHostPath(directory.pathOf(name)));
+    }
     const change = { ...this.#nextChange(), entries, inodes };
     this.#entries.push(change);
   }
 
   /** Writes, or without `bytes` truncates. */
   setData(file: RegularFile, position: number, bytes?: Uint8Array): void {
+    if (file.lower?.path !== undefined) this.changedPaths.add(file.lower.path);
     if (bytes === undefined) file.cached.truncate(position);
     else file.cached.write(bytes, position);
     const change = { ...this.#nextChange(), position, bytes: bytes && new Uint8Array(bytes) };

@@ -51,7 +51,10 @@ const stat = (variant: Variant) =>
   };
 
 const setAttributes = (files: Descriptors, variant: Variant, call: string, file: unknown, attributes: object): Steps =>
-  onInode(files, variant, call, file, (inode) => void Object.assign(inode, attributes, { ctimeMs: files.paths.nowMs }));
+  onInode(files, variant, call, file, (inode) => {
+    Object.assign(inode, attributes, { ctimeMs: files.paths.nowMs });
+    files.volume.notify('attributes', inode);
+  });
 
 const chmod = (variant: Variant) => (files: Descriptors, file: unknown, mode: unknown) =>
   setAttributes(files, variant, 'chmod', file, { permissions: toMode(mode) & 0o7777 });
@@ -93,7 +96,8 @@ export function listDirectory(files: Descriptors, syscall: string, path: unknown
   return onPath(syscall, path, (top) => {
     const found: (string | Buffer | Dirent)[] = [];
     const queue = [{ relative: '', directory: files.paths.findDirectory(top) }];
-    for (const { relative, directory } of queue)
+    for (const { relative, directory } of queue) {
+      files.volume.shared.check(files.process, 'lists', directory.path);
       for (const name of directory.names()) {
         const inode = directory.get(name)!;
         const inner = relative === '' ? name : join(relative, name);
@@ -101,6 +105,7 @@ export function listDirectory(files: Descriptors, syscall: string, path: unknown
         else found.push(direntOf(encodeName(name, options), inode, relative === '' ? top : join(top, relative)));
         if (options.recursive && inode.kind === 'directory') queue.push({ relative: inner, directory: inode });
       }
+    }
     return found;
   });
 }

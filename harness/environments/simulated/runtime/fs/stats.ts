@@ -1,7 +1,7 @@
 import fs from 'node:fs';
 import { nsPerMs } from '../../../../support/time.ts';
 import { fileTypes } from './constants.ts';
-import type { Inode } from './inodes.ts';
+import { type Inode, RegularFile } from './inodes.ts';
 
 export const blockBytes = 4096;
 const times = ['atime', 'mtime', 'ctime', 'birthtime'] as const;
@@ -34,6 +34,12 @@ export function statsOf(inode: Inode, isBigInt = false): fs.Stats {
     if (!(time in stats)) stats[time] = new Date(Math.round(ms));
   }
   return stats;
+}
+
+/** What `watchFile` reports for a missing file. */
+export function emptyStats(isBigInt: boolean): fs.Stats {
+  const zeros = { dev: 0, mode: 0, uid: 0, gid: 0, blksize: 0 };
+  return Object.assign(statsOf(new RegularFile(0, 0, 0), isBigInt), isBigInt ? toBigInts(zeros) : zeros);
 }
 
 /** libuv's `uv_dirent_type_t`. */

@@ -31,11 +31,24 @@ function streamClass(base: typeof fs.ReadStream | typeof fs.WriteStream, module:
   return Object.defineProperty(Object.setPrototypeOf(FileStream, base), 'name', { value: base.name });
 }
 
+/** Undefined before Node 24.6. */
+function utf8StreamOf(module: typeof fs): object | undefined {
+  const Base = Reflect.get(fs, 'Utf8Stream') as (new (options: object) => object) | undefined;
+  if (Base === undefined) return undefined;
+  class Utf8Stream extends Base {
+    constructor(options: { fs?: object } = {}) {
+      super({ ...options, fs: { ...module, ...options.fs } });
+    }
+  }
+  return { Utf8Stream };
+}
+
 export function streamsOf(module: typeof fs): object {
   const ReadStream = streamClass(fs.ReadStream, module);
   const WriteStream = streamClass(fs.WriteStream, module);
   return {
     ...{ ReadStream, WriteStream, FileReadStream: ReadStream, FileWriteStream: WriteStream },
+    ...utf8StreamOf(module),
     createReadStream: (...args: unknown[]) => Reflect.construct(ReadStream, args),
     createWriteStream: (...args: unknown[]) => Reflect.construct(WriteStream, args),
   };

@@ -37,7 +37,8 @@ function rmdir(files: Descriptors, given: unknown, options?: unknown): Steps {
 
 function* copyTree(files: Descriptors, from: string, to: string, options: CopySyncOptions): Steps {
   const isIncluded: unknown = options.filter?.(from, to) ?? options.filter === undefined;
-  if (isIncluded instanceof Promise) files.process.refuse('copies files with an asynchronous filter (fs.cp)');
+  if (isIncluded instanceof Promise)
+    files.process.refuse('copies files with an asynchronous filter (fs.cp)', 'use a synchronous filter');
   if (!isIncluded) return;
   const source = (yield* pathCalls[options.dereference ? 'stat' : 'lstat'](files, from))!;
   const target = tryFind(files, to, options.dereference === true);

@@ -5,6 +5,15 @@ import type { Simulation } from '../../simulation.ts';
 import { hostDirectory } from './host-files.ts';
 import { Device, Directory, deviceNames, type Inode, RegularFile } from './inodes.ts';
 import { Journal } from './journal.ts';
+import { SharedPaths } from './shared-paths.ts';
+
+/** In a rename, an inode has `left` one entry and `arrived` at another, whose inode is `replaced`. */
+export interface FileEvent {
+  readonly kind: 'created' | 'removed' | 'left' | 'arrived' | 'replaced' | 'data' | 'attributes';
+  readonly inode: Inode;
+  readonly directory: Directory;
+  readonly name: string;
+}
 
 interface VolumeOptions {
   readonly simulation: Simulation;
@@ -22,6 +31,8 @@ const recentSyncs = 32;
 export class Volume {
   readonly root: Directory;
   readonly journal: Journal;
+  readonly shared: SharedPaths;
+  readonly watchers = new Set<(event: FileEvent) => void>();
   /** Anything that needs space fails with ENOSPC. */
   isFull = false;
   readonly #options: VolumeOptions;
@@ -37,6 +48,7 @@ export class Volume {
     this.#syncRandom = randomFrom(seed, `${name} syncs`);
     this.#powerRandom = randomFrom(seed, `${name} power`);
     this.journal = new Journal(simulation);
+    this.shared = new SharedPaths(simulation, name);
     this.root = new Directory(this.nextIno(), 0o755);
     this.root.links = 1;
     this.root.lower = hostDirectory('', () => this.nextIno());
@@ -64,6 +76,11 @@ export class Volume {
     simulation.after(durationMs, () => recentMs.push(durationMs));
   }
 
+  notify(kind: FileEvent['kind'], inode: Inode, entry = inode.entry): void {
+    if (entry === undefined) return;
+    for (const watcher of this.watchers) watcher({ kind, inode, directory: entry[0], name: entry[1] });
+  }
+
   nextIno(): number {
     return ++this.#inodes;
   }
@@ -75,6 +92,7 @@ export class Volume {
     const durationMs = drawMs(this.#options.sync, this.#syncRandom) + this.#slowMs;
     const complete = (): void => {
       this.journal.sync(inode, order);
+      if (inode.kind === 'file') inode.database?.onSync();
       if (recentMs.push(durationMs) > recentSyncs) recentMs.shift();
     };
     return { durationMs, complete };
