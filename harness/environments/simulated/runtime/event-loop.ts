@@ -50,6 +50,8 @@ export class EventLoop {
   #io: Callback[] = [];
   #immediates: Callback[] = [];
   #closing: Callback[] = [];
+  /** The events of `ioAfter`. */
+  readonly #expected = new Set<ScheduledEvent>();
   #references = 0;
   #blockedUntilMs = 0;
   #busyIterations = 0;
@@ -77,6 +79,31 @@ export class EventLoop {
     return this.#timers.events.some(({ timer }) => timer.isActive && timer.isReferenced);
   }
 
+  /** How far ahead of the simulation its next callback is, unless a packet arrives. Infinite during a callback. */
+  get nextWorkMs(): number {
+    if (this.#state === 'running' || this.#state === 'stopped') return Number.POSITIVE_INFINITY;
+    if (this.#hasReadyCallbacks) return this.blockedMs;
+    const { simulation, clock } = this.#context;
+    let aheadMs = (this.#nextTimer()?.atNs ?? Number.POSITIVE_INFINITY) / nsPerMs - clock.monotonicMs();
+    for (const { atNs } of this.#expected) aheadMs = Math.min(aheadMs, atNs / nsPerMs - simulation.nowMs());
+    return Math.max(aheadMs, this.blockedMs);
+  }
+
+  /** Runs the iteration of `nextWorkMs` now, as synchronous work, because another thread is blocked on this one. */
+  runAhead(): void {
+    this.block(this.nextWorkMs - this.blockedMs + iterationMs);
+    const untilNs = this.#blockedUntilMs * nsPerMs;
+    for (const event of [...this.#expected].filter(({ atNs }) => atNs <= untilNs).sort((a, b) => a.atNs - b.atNs)) {
+      event.run!();
+      event.cancel();
+    }
+    // A regular iteration follows, which sets the alarm and notices an idle loop.
+    this.#wake(0);
+    this.#state = 'running';
+    this.#context.enter(this.#runPhases);
+    if (this.#state === 'running') this.#state = 'scheduled';
+  }
+
   /** The process's monotonic clock. */
   nowNs(): number {
     return Math.round((this.#context.clock.monotonicMs() + this.blockedMs) * nsPerMs);
@@ -85,6 +112,14 @@ export class EventLoop {
   /** Queues a callback for the I/O phase. */
   io(callback: Callback): void {
     this.#enqueue(this.#io, callback);
+  }
+
+  ioAfter(delayMs: number, callback: Callback): void {
+    const event = this.#context.simulation.after(delayMs, () => {
+      this.#expected.delete(event);
+      this.io(callback);
+    });
+    this.#expected.add(event);
   }
 
   immediate(callback: Callback): void {

@@ -37,6 +37,12 @@ export interface ProcessHooks {
   idle(): void;
 }
 
+/** Where a worker thread or a child process comes from. */
+interface Origin {
+  readonly parent: SimulatedProcess;
+  readonly kind: 'thread' | 'process';
+}
+
 /** A request to the thread pool, such as a file operation. */
 const threadPoolLatency: LatencyDistribution = { minMs: 0.02, meanExtraMs: 0.1 };
 /** Reading a clock takes time, so that two readings differ. */
@@ -45,13 +51,20 @@ const clockReadNs = 40;
 const maxQuickClockReads = 10_000;
 const slowClockReadMs = 0.01;
 
-/** One incarnation of a Node.js process on virtual time: its event loop, clocks, randomness and globals. */
+/**
+ * One incarnation of a Node.js process on virtual time, or one of its worker threads: its event loop, clocks, randomness
+ * and globals.
+ */
 export class SimulatedProcess {
   readonly name: string;
   readonly isNode: boolean;
   readonly simulation: Simulation;
   readonly clock: AdjustableClock;
   readonly loop: EventLoop;
+  /** The node's first process. Its descendants have its name, clock and log, and end with it. */
+  readonly root: SimulatedProcess;
+  /** Itself, unless it is a worker thread. */
+  readonly mainThread: SimulatedProcess;
   /** The global variables that this process has set, or that have a value of its own. */
   readonly globals: Record<PropertyKey, unknown> = Object.create(null);
   /** Its `http.globalAgent`, with Node's default options. */
@@ -63,29 +76,44 @@ export class SimulatedProcess {
   softRefusal: Refusal | undefined;
   /** Undefined while it lives; then "exit code 1", "SIGKILL". */
   exitStatus: string | undefined;
+  /** Set while it is blocked and other threads run. Collects its ticks, which share Node's queue with theirs. */
+  heldTicks: (() => void)[] | undefined;
   readonly #context: ProcessContext;
+  /** The live processes and threads of the node. */
+  readonly #tree: Set<SimulatedProcess>;
+  /** Unique in the simulation. */
+  readonly #id: string;
+  #children = 0;
+  #afterUnwinding: (() => void) | undefined;
   readonly #ioRandom: Random;
   readonly #locals = new Map<unknown, unknown>();
   #exitListeners: (() => void)[] = [];
   #clockReads = 0;
   #lastReadNs = 0;
 
-  constructor(context: ProcessContext) {
+  constructor(context: ProcessContext, origin?: Origin) {
     const { simulation, switchTo } = context;
     this.#context = context;
     this.name = context.name;
     this.isNode = context.isNode;
     this.simulation = simulation;
+    const parent = origin?.parent;
+    this.root = parent?.root ?? this;
+    this.mainThread = origin?.kind === 'thread' ? origin.parent.mainThread : this;
+    this.#tree = parent ? parent.#tree.add(this) : new Set([this]);
+    this.#id = parent ? `${parent.#id}.${++parent.#children}` : `${context.name} ${context.incarnation}`;
     this.#ioRandom = this.random('io');
     this.hooks = { uncaught: (error) => context.abort(error as Error), event: () => undefined, idle: () => undefined };
-    this.clock = new AdjustableClock({
-      monotonicMs: () => simulation.nowMs(),
-      wallMs: () => epochMs + simulation.nowMs(),
-      after(delayMs, run) {
-        const event = simulation.after(delayMs, run);
-        return () => event.cancel();
-      },
-    });
+    this.clock =
+      parent?.clock ??
+      new AdjustableClock({
+        monotonicMs: () => simulation.nowMs(),
+        wallMs: () => epochMs + simulation.nowMs(),
+        after(delayMs, run) {
+          const event = simulation.after(delayMs, run);
+          return () => event.cancel();
+        },
+      });
     this.loop = new EventLoop({
       simulation,
       clock: this.clock,
@@ -98,6 +126,7 @@ export class SimulatedProcess {
         this.#clockReads = 0;
         this.guard(callback);
         context.drain();
+        if (this.#afterUnwinding !== undefined) this.#finishUnwinding();
       },
       onIdle: () => this.hooks.idle(),
     });
@@ -109,13 +138,40 @@ export class SimulatedProcess {
    * and no packets.
    */
   get isAlive(): boolean {
-    return this.exitStatus === undefined;
+    return this.exitStatus === undefined && this.#afterUnwinding === undefined;
+  }
+
+  /** The other live threads of its process. */
+  get otherThreads(): SimulatedProcess[] {
+    return [...this.#tree].filter((other) => other !== this && other.mainThread === this.mainThread);
+  }
+
+  /** Creates a worker thread or a child process. It runs nothing until something is queued in its event loop. */
+  spawn(kind: Origin['kind']): SimulatedProcess {
+    const child = new SimulatedProcess(this.#context, { parent: this, kind });
+    child.loop.block(this.loop.blockedMs);
+    (kind === 'thread' ? this : this.root).onExit(() => child.exit('SIGKILL'));
+    if (!this.isAlive) child.exit('SIGKILL');
+    return child;
+  }
+
+  /** Pauses the whole node. */
+  pause(): void {
+    for (const { loop } of this.#tree) loop.pause();
+  }
+
+  resume(): void {
+    for (const { loop } of this.#tree) loop.resume();
+  }
+
+  /** Treats the process as ended for the rest of this callback and its microtasks, and then runs `next` in it. */
+  unwind(next: () => void): void {
+    if (this.isAlive) this.#afterUnwinding = next;
   }
 
   /** Returns a new generator, which is independent of those for other purposes and processes. */
   random(purpose: string): Random {
-    const { seed, name, incarnation } = this.#context;
-    return randomFrom(seed, `${name} ${incarnation} ${purpose}`);
+    return randomFrom(this.#context.seed, `${this.#id} ${purpose}`);
   }
 
   /** Returns this process's result of `create`, which is called once. */
@@ -164,12 +220,16 @@ export class SimulatedProcess {
   request(complete: () => void, extraMs = 0): void {
     const inContext = this.captureContext();
     this.loop.ref();
-    this.simulation.after(this.loop.blockedMs + extraMs + drawMs(threadPoolLatency, this.#ioRandom), () =>
-      this.loop.io(() => {
-        this.loop.unref();
-        inContext(complete);
-      }),
-    );
+    this.loop.ioAfter(this.loop.blockedMs + extraMs + drawMs(threadPoolLatency, this.#ioRandom), () => {
+      this.loop.unref();
+      inContext(complete);
+    });
+  }
+
+  /** Runs `callback` in another thread or process of the node, after a latency that depends on the seed. */
+  notify(receiver: SimulatedProcess, callback: () => void): void {
+    if (receiver === this) this.loop.io(callback);
+    else receiver.loop.ioAfter(this.loop.blockedMs + drawMs(threadPoolLatency, this.#ioRandom), callback);
   }
 
   log(text: string): void {
@@ -182,25 +242,38 @@ export class SimulatedProcess {
    */
   refuse(what: string, advice?: string): never {
     const refusal = new Refusal(this.name, what, undefined, advice);
-    if (this.isAlive) this.#context.abort(refusal);
+    if (this.isAlive) this.abort(refusal);
     throw refusal;
+  }
+
+  /** Ends the simulation without throwing. */
+  abort(refusal: Refusal): void {
+    this.#context.abort(refusal);
   }
 
   /** Listeners run outside any process, in the order they were added. They must not call the program's code. */
   onExit(listener: () => void): void {
-    if (this.isAlive) this.#exitListeners.push(listener);
+    if (this.exitStatus === undefined) this.#exitListeners.push(listener);
   }
 
   /** Ends the process at once, without running its code. */
   exit(status: string): void {
-    if (!this.isAlive) return;
+    if (this.exitStatus !== undefined) return;
     this.exitStatus = status;
+    this.#tree.delete(this);
     this.loop.stop();
     const listeners = this.#exitListeners;
     this.#exitListeners = [];
     const previous = this.#context.switchTo(undefined);
     for (const listener of listeners) listener();
     this.#context.switchTo(previous);
+  }
+
+  #finishUnwinding(): void {
+    const next = this.#afterUnwinding!;
+    this.#afterUnwinding = undefined;
+    this.guard(next);
+    this.#context.drain();
   }
 
   #countClockRead(): void {

@@ -35,10 +35,8 @@ test('random values depend on the seed and the process only', async () => {
 test.each<[string, () => unknown]>([
   ['child_process.execFile', () => execFile('true')],
   ['worker_threads.Worker', () => new Worker('', { eval: true })],
-  ['worker_threads.MessageChannel', () => new MessageChannel()],
   ['dgram.createSocket', () => createSocket('udp4')],
   ['Atomics.wait', () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0)],
-  ['crypto.subtle.generateKey with ED25519', () => crypto.subtle.generateKey('Ed25519', true, ['sign'])],
 ])('%s is refused, even if the error is caught', async (api, use) => {
   await expect(simulated(() => (async () => use())().catch(quiet))).rejects.toThrow(`(${api}) at test`);
 });

@@ -1,16 +1,24 @@
 /** The built-in modules of one node. Each is a shallow copy, so that what a program replaces in it stays in the node. */
-import { EventEmitter } from 'node:events';
 import { createRequire } from 'node:module';
 import type { PlatformPath } from 'node:path';
 import { outsideSimulation } from '../current.ts';
+import { httpsModule, tlsModule } from '../net/settings.ts';
 import type { SimulatedProcess } from '../simulated-process.ts';
 import { sqliteModuleOf } from '../sqlite/node-sqlite.ts';
-import { type AnyFunction, copyOf, refusing } from './copies.ts';
+import { clusterOf } from '../threads/cluster.ts';
+import { forkOf } from '../threads/fork.ts';
+import type { Program } from '../threads/program.ts';
+import { workerThreadsOf } from '../threads/worker.ts';
+import { type AnyFunction, copyOf } from './copies.ts';
 import { heapStatistics, osMembers } from './machine.ts';
 import { observerClassOf } from './performance.ts';
+import { refusedModules } from './refused-modules.ts';
 import { createConsole } from './standard-streams.ts';
+import { withoutUnknownMembers } from './unknown-apis.ts';
 
-interface Program {
+interface Context {
+  /** Undefined for the clients, which cannot start threads or processes. */
+  readonly program: Program | undefined;
   readonly node: SimulatedProcess;
   readonly process: NodeJS.Process;
   createFs(): typeof import('node:fs');
@@ -20,18 +28,9 @@ interface Program {
 const require = createRequire(import.meta.url);
 const original = <T = object>(name: string): T => outsideSimulation(() => require(`node:${name}`));
 
-/** Members that refuse to be called. `what` completes "n1 ...". */
-const refused = (node: SimulatedProcess, what: string, module: string, names: readonly string[]): object =>
-  Object.fromEntries(names.map((name) => [name, refusing(node, `${what} (${module}.${name})`)]));
+const inspectorOf = (name: string) => () => copyOf(original(name), { url: () => undefined, close: () => undefined });
 
-const inspectorOf = (name: string) => (program: Program) =>
-  copyOf(original(name), {
-    ...refused(program.node, 'uses the inspector', 'inspector', ['open', 'waitForDebugger', 'Session']),
-    url: () => undefined,
-    close: () => undefined,
-  });
-
-const special: Record<string, (program: Program) => unknown> = {
+const special: Record<string, (context: Context) => unknown> = {
   process: ({ process }) => process,
   console: ({ process }) => createConsole(process),
   fs: ({ createFs }) => createFs(),
@@ -71,54 +70,53 @@ const special: Record<string, (program: Program) => unknown> = {
         if (node.isAlive) require('node:http').globalAgent = agent;
       },
     }),
-  v8: ({ node }) =>
+  v8: () =>
     copyOf(original('v8'), {
       getHeapStatistics: heapStatistics,
       getHeapSpaceStatistics: () => [],
       // The flags belong to the whole thread.
       setFlagsFromString: () => undefined,
-      ...refused(node, 'inspects the heap', 'v8', ['getHeapSnapshot', 'writeHeapSnapshot', 'queryObjects']),
     }),
-  cluster: ({ node }) =>
-    Object.assign(new EventEmitter(), refused(node, 'starts a child process', 'cluster', ['fork']), {
-      ...{ isPrimary: true, isMaster: true, isWorker: false, workers: {}, settings: {} },
-      ...{ SCHED_NONE: 1, SCHED_RR: 2, schedulingPolicy: 2 },
-      setupPrimary: () => undefined,
-      setupMaster: () => undefined,
-      disconnect: (done?: () => void) => done && process.nextTick(done),
-    }),
-  // The simulation itself may run in a worker thread.
-  worker_threads: () =>
-    copyOf(original('worker_threads'), { isMainThread: true, threadId: 0, parentPort: null, workerData: null }),
+  https: httpsModule,
+  tls: tlsModule,
+  cluster: clusterOf,
+  child_process: ({ program }) => copyOf(original('child_process'), program && { fork: forkOf(program) }),
+  worker_threads: ({ node, program }) => workerThreadsOf(node, program),
   sqlite: ({ node, builtin }) => sqliteModuleOf(node, builtin, original('sqlite')),
   inspector: inspectorOf('inspector'),
   'inspector/promises': inspectorOf('inspector/promises'),
-  // The originals are not loaded: `domain`, which `repl` loads too, changes every EventEmitter in the thread.
-  domain: ({ node }) => ({
-    active: null,
-    ...refused(node, 'uses domains', 'domain', ['create', 'createDomain', 'Domain']),
-  }),
-  repl: ({ node }) => refused(node, 'starts a REPL', 'repl', ['start', 'REPLServer']),
-  wasi: ({ node }) => refused(node, 'uses the WebAssembly System Interface', 'wasi', ['WASI']),
-  trace_events: ({ node }) => refused(node, 'traces events', 'trace_events', ['createTracing']),
+  ...refusedModules,
 };
+/** These have none of the original's functions, or are other names for a module. */
+const rebuilt = [
+  'process',
+  'console',
+  'fs',
+  'fs/promises',
+  'cluster',
+  'sys',
+  'path/posix',
+  ...Object.keys(refusedModules),
+];
 
-function create(name: string, program: Program): unknown {
-  if (Object.hasOwn(special, name)) return special[name]!(program);
-  const real = original<unknown>(name);
+function create(name: string, context: Context): unknown {
+  const own = Object.hasOwn(special, name) ? special[name]!(context) : undefined;
+  if (rebuilt.includes(name)) return own;
+  const real = original(name);
   // A module that is a class, such as `events`, must keep its identity.
-  return typeof real === 'function' ? real : copyOf(real as object);
+  return withoutUnknownMembers(context.node, name, real, own ?? (typeof real === 'function' ? real : copyOf(real)));
 }
 
 /** Returns a function that looks up a module by its name without `node:`. */
 export function builtinModulesOf(
   node: SimulatedProcess,
   process: NodeJS.Process,
-  createFs: Program['createFs'],
-): Program['builtin'] {
+  createFs: Context['createFs'],
+  program?: Program,
+): Context['builtin'] {
   const modules = new Map<string, unknown>();
   const builtin = (name: string): unknown => {
-    if (!modules.has(name)) modules.set(name, create(name, { node, process, createFs, builtin }));
+    if (!modules.has(name)) modules.set(name, create(name, { node, process, createFs, builtin, program }));
     return modules.get(name);
   };
   return builtin;

@@ -131,7 +131,10 @@ export const knownApis: Readonly<Record<string, KnownMembers>> = {
     patched: 'Script compileFunction createContext createScript runInContext runInNewContext runInThisContext',
     pure: 'constants isContext',
   },
-  worker_threads: { pure: 'isMarkedAsUntransferable markAsUncloneable markAsUntransferable' },
+  worker_threads: {
+    patched: 'BroadcastChannel MessageChannel MessagePort Worker receiveMessageOnPort',
+    pure: 'isMarkedAsUntransferable markAsUncloneable markAsUntransferable',
+  },
   zlib: {
     patched: `BrotliCompress BrotliDecompress Deflate DeflateRaw Gunzip Gzip Inflate InflateRaw Unzip ZstdCompress
       ZstdDecompress brotliCompress brotliDecompress createBrotliCompress createBrotliDecompress

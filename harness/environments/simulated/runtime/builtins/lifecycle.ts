@@ -3,11 +3,12 @@ import { dirname } from 'node:path';
 import { version } from 'node:process';
 import { fileURLToPath } from 'node:url';
 import { inspect } from 'node:util';
+import { Refusal } from '../refusal.ts';
 import type { ProcessHooks, SimulatedProcess } from '../simulated-process.ts';
 import { codedError } from './copies.ts';
 
 /** Unwinds the stack of a process that has ended. If the program catches it, what it does next has no effect. */
-const ended = Object.freeze(new Error('the process has exited'));
+export const ended = Object.freeze(new Error('the process has exited'));
 const exitCodes = { uncaught: 1, failedHandler: 7, unsettledAwait: 13 };
 
 /** In the package, this is the directory of the whole bundle. */
@@ -24,11 +25,15 @@ export class Lifecycle implements ProcessHooks {
   /** Becomes the program's `process`. Libraries replace its `emit`, and expect Node to call the replacement. */
   readonly process = new Process();
   captureCallback: ((error: unknown) => void) | null = null;
+  /** The uncaught error that ended it. */
+  crash: { readonly error: unknown } | undefined;
   readonly #node: SimulatedProcess;
   readonly #rejectionMode: string;
+  readonly #writeError: (text: string) => void;
   #isAwaitingMain = false;
 
-  constructor(node: SimulatedProcess, execArgv: readonly string[]) {
+  constructor(node: SimulatedProcess, execArgv: readonly string[], writeError = (text: string) => node.log(text)) {
+    this.#writeError = writeError;
     this.#node = node;
     this.#rejectionMode = /.*--unhandled-rejections[= ](\S+)/.exec(execArgv.join(' '))?.[1] ?? 'throw';
   }
@@ -39,6 +44,7 @@ export class Lifecycle implements ProcessHooks {
       () => (this.#isAwaitingMain = false),
       (error: unknown) => {
         this.#isAwaitingMain = false;
+        this.#refuseGeneratedImport(error);
         this.#raise(error, 'unhandledRejection');
       },
     );
@@ -46,18 +52,37 @@ export class Lifecycle implements ProcessHooks {
 
   /** Ends the process without events. */
   terminate(status: string): never {
-    this.#node.exit(status);
+    if (this.#node.isAlive) this.#node.exit(status);
     throw ended;
   }
 
+  /** `process.exit`. Libraries replace `reallyExit`. */
+  exit(reallyExit: () => void): void {
+    const { exitCode } = this.process;
+    this.#withFreeStack(() => {
+      this.process.exitCode = exitCode;
+      this.#announceExit();
+      reallyExit();
+    });
+    if (!this.#node.isAlive) throw ended;
+  }
+
+  /** An `exit` listener may block on a worker thread to flush a log, and that thread cannot run inside a microtask. */
+  #withFreeStack(finish: () => void): void {
+    const [node, { _exiting }] = [this.#node, this.process];
+    if (!_exiting && this.process.listenerCount('exit') > 0 && node.otherThreads.length > 0) node.unwind(finish);
+    else if (node.isAlive) finish();
+  }
+
   /** Emits `exit`, unless that has happened. */
-  announceExit(): void {
+  #announceExit(): void {
     if (this.process._exiting || !this.#node.isAlive) return;
     this.process._exiting = true;
     this.process.emit('exit', Number(this.process.exitCode ?? 0));
   }
 
   uncaught(error: unknown, promise?: Promise<unknown>): void {
+    this.#refuseGeneratedImport(error);
     if (promise === undefined) this.#raise(error, 'uncaughtException');
     else this.#node.guard(() => this.#onRejection(error, promise));
   }
@@ -74,12 +99,18 @@ export class Lifecycle implements ProcessHooks {
     loop.io(() => {
       if (loop.isAlive) return;
       if (this.#isAwaitingMain && this.process.exitCode == null) {
-        this.#node.log('Warning: Detected unsettled top-level await\n');
+        this.#writeError('Warning: Detected unsettled top-level await\n');
         this.process.exitCode = exitCodes.unsettledAwait;
       }
-      this.#node.guard(() => this.announceExit());
+      this.#node.guard(() => this.#announceExit());
       this.#node.exit(statusOf(this.process.exitCode));
     });
+  }
+
+  #refuseGeneratedImport(error: unknown): void {
+    const node = this.#node;
+    if (error instanceof TypeError && /^ERR_VM_DYNAMIC_IMPORT_CALLBACK_MISSING/.test(Reflect.get(error, 'code')))
+      node.abort(new Refusal(node.name, 'calls import() in generated code', '', 'call import() in a module'));
   }
 
   #onRejection(reason: unknown, promise: Promise<unknown>): void {
@@ -89,7 +120,7 @@ export class Lifecycle implements ProcessHooks {
     const isHandled = this.process.emit('unhandledRejection', reason, promise);
     if (mode === 'none' || (isHandled && mode !== 'warn')) return;
     if (mode === 'throw') this.#raise(errorOfRejection(reason), 'unhandledRejection');
-    else this.#node.log(`UnhandledPromiseRejectionWarning: ${describe(reason)}\n`);
+    else this.#writeError(`UnhandledPromiseRejectionWarning: ${describe(reason)}\n`);
     if (mode === 'warn-with-error-code') this.process.exitCode = exitCodes.uncaught;
   }
 
@@ -103,17 +134,22 @@ export class Lifecycle implements ProcessHooks {
     } catch (second) {
       return void this.#crash(second, exitCodes.failedHandler);
     }
-    try {
-      if (!process._exiting) process.exitCode = exitCodes.uncaught;
-      this.announceExit();
-    } catch {
-      // Node reports only the first error.
-    }
-    this.#crash(error, process.exitCode ?? exitCodes.uncaught);
+    this.#withFreeStack(() => {
+      try {
+        if (!process._exiting) process.exitCode = exitCodes.uncaught;
+        this.#announceExit();
+      } catch {
+        // Node reports only the first error.
+      }
+      this.#crash(error, process.exitCode ?? exitCodes.uncaught);
+    });
   }
 
   #crash(error: unknown, code: number | string): void {
-    if (this.#node.isAlive) this.#node.log(`${describe(error)}\n\nNode.js ${version}\n`);
+    if (!this.#node.isAlive) return;
+    this.crash = { error };
+    // The error of a worker thread goes to its parent.
+    if (this.#node === this.#node.mainThread) this.#writeError(`${describe(error)}\n\nNode.js ${version}\n`);
     this.#node.exit(statusOf(code));
   }
 }

@@ -1,3 +1,4 @@
+import { patchThreads } from '../threads/patch-threads.ts';
 import { patchContexts } from './contexts.ts';
 import { patchCrypto } from './crypto.ts';
 import { patchPerformanceTimeline } from './performance.ts';
@@ -23,5 +24,6 @@ export function patchBuiltins(): void {
   patchContexts();
   patchWebGlobals();
   protectSharedObjects();
+  patchThreads();
   refuseApis();
 }

@@ -1,14 +1,15 @@
 /** Process ids, and `process.kill`. */
+import type { EventEmitter } from 'node:events';
 import { constants } from 'node:os';
 import { integer } from '../../../../support/random.ts';
 import type { Simulation } from '../../simulation.ts';
 import type { SimulatedProcess } from '../simulated-process.ts';
 import { codedError } from './copies.ts';
-import type { Lifecycle } from './lifecycle.ts';
+import { ended } from './lifecycle.ts';
 
 const maxPid = 4_194_304;
-/** Whether the process with each id is alive. */
-const processTables = new WeakMap<Simulation, Map<number, boolean>>();
+/** The id of a process that has exited maps to undefined. */
+const processTables = new WeakMap<Simulation, Map<number, SimulatedProcess | undefined>>();
 /** Node ignores SIGPIPE and SIGXFSZ; for the others that is the default action. */
 const ignored = new Set(['SIGCHLD', 'SIGCONT', 'SIGURG', 'SIGWINCH', 'SIGPIPE', 'SIGXFSZ']);
 /** These stop the process or start the inspector. */
@@ -16,30 +17,38 @@ const unsupported = new Set(['SIGSTOP', 'SIGTSTP', 'SIGTTIN', 'SIGTTOU', 'SIGUSR
 
 /** An id that no other process of the simulation has had. */
 export function pidOf(node: SimulatedProcess): number {
-  const table = processTables.get(node.simulation) ?? new Map<number, boolean>();
+  const table = processTables.get(node.simulation) ?? new Map<number, SimulatedProcess | undefined>();
   processTables.set(node.simulation, table);
   const random = node.random('pid');
   let pid: number;
   do pid = integer(random, 1000, maxPid);
   while (table.has(pid));
-  table.set(pid, true);
-  node.onExit(() => table.set(pid, false));
+  table.set(pid, node);
+  node.onExit(() => table.set(pid, undefined));
   return pid;
 }
 
-export function kill(node: SimulatedProcess, lifecycle: Lifecycle, pid: number, signal: string | number): true {
+export function kill(node: SimulatedProcess, pid: number, signal: string | number): true {
   const signals: Record<string, number> = { ...constants.signals };
   const name = typeof signal === 'number' ? Object.keys(signals).find((key) => signals[key] === signal) : signal;
   if (signal !== 0 && !(name !== undefined && name in signals))
     throw codedError(TypeError, 'ERR_UNKNOWN_SIGNAL', `Unknown signal: ${signal}`);
   // Programs test whether the owner of a lock file is alive.
-  const isAlive = processTables.get(node.simulation)?.get(pid);
-  if (isAlive === false) throw Object.assign(new Error('kill ESRCH'), { errno: -3, code: 'ESRCH', syscall: 'kill' });
-  if (isAlive && name === undefined) return true;
-  if (name === undefined || pid !== node.local(pidOf)) node.refuse('signals another process (process.kill)');
-  if (name !== 'SIGKILL' && lifecycle.process.listenerCount(name) > 0)
-    node.request(() => lifecycle.process.emit(name, name, signals[name]));
-  else if (unsupported.has(name)) node.refuse(`sends itself ${name} (process.kill)`);
-  else if (!ignored.has(name)) lifecycle.terminate(name);
+  const table = processTables.get(node.simulation);
+  const target = table?.get(pid);
+  if (target === undefined && table?.has(pid))
+    throw Object.assign(new Error('kill ESRCH'), { errno: -3, code: 'ESRCH', syscall: 'kill' });
+  if (target?.root === node.root && name !== undefined) deliver(node, target, name, signals[name]!);
+  else if (target === undefined || name !== undefined)
+    node.refuse('signals a process outside the node (process.kill)', 'signal only the process itself and its children');
+  if (!node.isAlive) throw ended;
   return true;
+}
+
+function deliver(sender: SimulatedProcess, target: SimulatedProcess, name: string, number: number): void {
+  const process = target.globals.process as EventEmitter;
+  if (!sender.isAlive) return;
+  if (name !== 'SIGKILL' && process.listenerCount(name) > 0) target.request(() => process.emit(name, name, number));
+  else if (unsupported.has(name)) sender.refuse(`sends ${name} (process.kill)`, 'use SIGUSR2');
+  else if (!ignored.has(name)) target.exit(name);
 }

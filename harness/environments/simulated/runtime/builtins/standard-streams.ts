@@ -32,7 +32,10 @@ export function createInput(): Readable {
 
 export function createConsole({ stdout, stderr }: NodeJS.Process): object {
   const noop = (): void => undefined;
-  const ofInspector = { profile: noop, profileEnd: noop, timeStamp: noop };
+  // Without an inspector, such a console prints nothing.
+  const context = (): object => Object.fromEntries(Object.keys(Console.prototype).map((name) => [name, noop]));
+  const createTask = (): object => ({ run: (work: () => unknown) => work() });
+  const ofInspector = { profile: noop, profileEnd: noop, timeStamp: noop, context, createTask };
   return Object.assign(new Console({ stdout, stderr, colorMode: false }), { Console }, ofInspector);
 }
 
