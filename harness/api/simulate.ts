@@ -1,12 +1,13 @@
 import { availableParallelism } from 'node:os';
 import { resolve } from 'node:path';
-import { isInline, patchNodeFor } from '../campaign/simulate/prepare.ts';
+import { patchNodeFor } from '../campaign/simulate/prepare.ts';
 import { atLeastOne, seedRange } from '../campaign/simulate/seeds.ts';
 import { formatShrunkSeed } from '../campaign/simulate/shrink-seed.ts';
 import { formatSeedsSummary } from '../campaign/simulate/summary.ts';
 import { swarmRequest } from '../campaign/simulate/swarm.ts';
 import { defaultRate, sweep } from '../campaign/simulate/sweep.ts';
 import { LocalExecutor, threadProgramFor } from '../campaign/work/local-executor.ts';
+import { isInline } from '../config/in-use.ts';
 import { defaults, defaultsFor, type RunRequest } from '../run/plan.ts';
 import { UsageError } from '../support/errors.ts';
 import { type RunOptions, settingsOf } from './run.ts';

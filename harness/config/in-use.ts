@@ -20,6 +20,21 @@ export async function activateConfig(path: string | undefined, loadApi: LoadApi)
   if (found === undefined || found === inUse?.path) return;
   const config = await loadConfig(found, loadApi);
   inUse = { path: found, config, isFound: path === undefined };
+  register(config);
+}
+
+/** During `work`, which must be synchronous, workloads and faults are looked up in another evaluation of the config. */
+export function withConfig<T>(config: LoadedConfig | undefined, work: () => T): T {
+  if (config === undefined) return work();
+  register(config);
+  try {
+    return work();
+  } finally {
+    register(configInUse());
+  }
+}
+
+function register(config: LoadedConfig): void {
   registerUserWorkloads((config.workloads ?? []) as readonly Workload[]);
   registerOwnFaults((config.faults ?? []).map(faultIn));
 }
@@ -38,6 +53,9 @@ export const ownSystems = (): readonly System[] => [
   ...registered.values(),
   ...(inUse?.config.systems ?? []).map(systemIn).filter(({ name }) => !registered.has(name)),
 ];
+
+/** True for a system that was passed as an object, which other threads and processes cannot load. */
+export const isInline = (name: string): boolean => registered.has(name);
 
 export const configInUse = (): LoadedConfig => inUse?.config ?? {};
 

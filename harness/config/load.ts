@@ -13,7 +13,7 @@ import type { Config } from './config.ts';
 import { requireConfig, requireSystemNames } from './validate-config.ts';
 
 /** Loads the module that a config file imports as `faultline`. */
-export type LoadApi = () => Promise<unknown>;
+export type LoadApi = () => Promise<object>;
 
 /** Its `systems` are those that the config defines itself. */
 export interface LoadedConfig extends Config {
@@ -21,6 +21,8 @@ export interface LoadedConfig extends Config {
   readonly systemFiles?: ReadonlyMap<string, string>;
   /** The names of both kinds, in the order of the config. */
   readonly systemNames?: readonly string[];
+  /** The modules of faultline that the file was given, by specifier. */
+  readonly provided?: Readonly<Record<string, object>>;
 }
 
 /**
@@ -32,14 +34,22 @@ export async function loadConfig(path: string, loadApi: LoadApi): Promise<Loaded
   const absolute = resolve(path);
   const displayPath = relative('', absolute);
   if (!existsSync(absolute)) throw new UsageError(`config file ${displayPath}: no such file`);
+  // Use this copy of faultline, wherever the project has installed it.
+  const provided = { faultline: await loadApi(), 'faultline/checkers': await import('../../checkers/index.ts') };
   let config: unknown;
   try {
-    config = await importModule(absolute, loadApi);
+    config = await importModule(absolute, provided);
   } catch (error) {
     throw new UsageError(`config file ${displayPath}: ${placeIn(error, absolute)}${messageOf(error)}`, {
       cause: error,
     });
   }
+  return { ...configFrom(config, absolute), provided };
+}
+
+/** Validates and completes the default export of the config file at `absolute`. @throws UsageError */
+export function configFrom(config: unknown, absolute: string): LoadedConfig {
+  const displayPath = relative('', absolute);
   requireConfig(config, displayPath);
   const listed = (config.systems ?? []).map((one) => (typeof one === 'string' ? resolve(dirname(absolute), one) : one));
   const systemNames = listed.map((one, at) =>
@@ -76,16 +86,12 @@ function nameInFile(absolute: string, where: string): string {
 }
 
 /** Returns the module's default export. */
-async function importModule(path: string, loadApi: LoadApi): Promise<unknown> {
+async function importModule(path: string, virtualModules: Record<string, object>): Promise<unknown> {
   const { createJiti } = await import('jiti');
   const jiti = createJiti(pathToFileURL(path).href, {
     interopDefault: true,
     tsconfigPaths: true,
-    // Use this copy of faultline, wherever the project has installed it.
-    virtualModules: {
-      faultline: await loadApi(),
-      'faultline/checkers': await import('../../checkers/index.ts'),
-    },
+    virtualModules,
   });
   return (await jiti.import<{ readonly default?: unknown }>(path)).default;
 }

@@ -13,6 +13,7 @@ import type { Endpoint, Role } from '../../system-under-test/contract/topology.t
 import type { Performer } from '../client/performer.ts';
 import type { Transport } from '../client/transport.ts';
 import type { ResolvedCompose } from '../config/compose-project.ts';
+import type { Definitions } from '../config/definition-file.ts';
 import type { SystemReference } from '../config/systems.ts';
 import type { RecordedStatement } from '../diagnosis/statements.ts';
 import type { MessageCounts } from '../store/run-record.ts';
@@ -79,6 +80,10 @@ export interface Environment {
 }
 
 export interface RunningCluster {
+  /** Present if the environment has evaluated the user's code again. The run must then use these definitions. */
+  readonly definitions?: Definitions | undefined;
+  /** In a simulation: the reason that the clients share their modules with earlier runs, if they do. */
+  readonly whyShared?: string | undefined;
   readonly cluster: Cluster;
   /**
    * Creates the executor of one client's operations. The client closes it when it retires. If clients run in separate

@@ -146,6 +146,12 @@ export function quoteLog(path: string): string {
   return [`its log ${path} ends with:`, ...lines.map((line) => oneLine(line.slice(0, maxMessageLength)))].join('\n  ');
 }
 
+/** Like `describeLog`, for a log in memory. */
+export function describeTail(tail: string): string {
+  const last = oneLine(exitMessage(tail));
+  return last === '' ? 'its log is empty' : `its log ends with: ${last}`;
+}
+
 function firstOfLastErrors(lines: readonly string[]): string | undefined {
   let found = lines.findLastIndex(isErrorLine);
   for (let at = found; at >= 0 && found - at <= maxLinesBetweenErrors; at--) if (isErrorLine(lines[at]!)) found = at;

@@ -207,6 +207,11 @@ function checkEnvironment(environment: EnvironmentDescriptor, system: System): v
     throw new UsageError(`--environment: expected ${expected.join(' or ')} for Maelstrom nodes, found '${name}'`);
   }
   requireField(environment, system);
+  const routed = system.topology?.roles.find(({ hosts }) => hosts !== undefined);
+  if (routed !== undefined && !isSimulated(name))
+    throw new UsageError(
+      `${system.placeOf!(['roles', routed.name, 'hosts'])}: with --environment ${name}, the nodes would call the real ${routed.hosts!.join(', ')}; use --environment simulated, or remove 'hosts' and pass them {{urls.${routed.name}}}`,
+    );
   if (field !== undefined || system.processes !== undefined) return;
   const other = environments.find((one) => one.field !== undefined && system[one.field] !== undefined);
   const instead = other === undefined ? '' : `, or run it with --environment ${other.name}`;

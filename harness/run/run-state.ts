@@ -45,6 +45,10 @@ export interface RunOptions {
    * user.
    */
   readonly stopEarly?: AbortSignal;
+  /** See `Schedule.stopsAtCrash`. */
+  readonly stopsAtCrash?: boolean | undefined;
+  /** The endless loop of an earlier attempt at this run. A loop is a violation only if it repeats this one. */
+  readonly earlierLoop?: Crash | undefined;
   /** The monotonic clock for the checkers' budget, milliseconds. */
   readonly nowMs: () => number;
   readonly loopLag: () => RunRecord['loopLag'];
@@ -66,7 +70,8 @@ export interface PlannedFaults {
 
 /** The state of a run in progress. Each phase adds to it, and the record and verdict are built from it. */
 export class RunState {
-  readonly options: RunOptions;
+  /** The plan changes if the cluster has `definitions`. */
+  options: RunOptions;
   readonly recorder: Recorder;
   /** The keys used so far, oldest first. */
   readonly keys: Value[] = [];
@@ -106,6 +111,7 @@ export class RunState {
   /** See `RunningCluster`. */
   protocolErrors: readonly string[] = [];
   tested: readonly Tested[] = [];
+  whyShared: string | undefined;
   environmentNotes: readonly string[] = [];
   messages: MessageCounts | undefined;
   assertions: AssertionReport | undefined;
@@ -133,6 +139,10 @@ export class RunState {
     return Math.round(this.options.environment.time.nowNs());
   }
 
+  get stopsAtCrash(): boolean {
+    return this.options.stopsAtCrash ?? this.options.schedule?.stopsAtCrash ?? false;
+  }
+
   /** The system's progress bound. Virtual time only, because a real host may be too busy to meet it. */
   get progressWithinMs(): number | undefined {
     const { plan, environment } = this.options;
@@ -141,11 +151,11 @@ export class RunState {
 
   /**
    * Explains how the cluster missed its progress bound. Undefined if it met the bound, has none, or the run was
-   * interrupted.
+   * interrupted or stopped early.
    */
   get notLive(): LivenessFailure | undefined {
     const { progress, progressWithinMs, notReady, notRecovered, notConverged, interrupted, statuses } = this;
-    if (progressWithinMs === undefined || interrupted !== undefined) return undefined;
+    if (progressWithinMs === undefined || (interrupted ?? this.stoppedEarly) !== undefined) return undefined;
     const noRecovery = (why: string | undefined) =>
       why === undefined ? undefined : ({ problem: 'no recovery', why } as const);
     if (notConverged !== undefined)
@@ -163,6 +173,12 @@ export class RunState {
   get interrupted(): string | undefined {
     const { signal } = this.options;
     return signal.aborted ? `the run was interrupted (${String(signal.reason)})` : undefined;
+  }
+
+  /** Skips the remaining phases. */
+  stopEarly(reason: string): void {
+    this.stoppedEarly ??= `stopped early: ${reason}`;
+    this.notRecovered = 'the run was stopped before recovery';
   }
 
   /** Ends the current phase and starts the next. */

@@ -1,6 +1,7 @@
 import type { Statuses } from '../../system-under-test/contract/health.ts';
 import { clientNodes } from '../../system-under-test/contract/topology.ts';
 import { disruptsClients, shapesLinks } from '../config/fault-settings.ts';
+import { withConfig } from '../config/in-use.ts';
 import { environmentNamed, outlivesRun, readyTimeoutMs } from '../environments/catalogue.ts';
 import type { ClusterPlan, Crash, RunningCluster } from '../environments/environment.ts';
 import { exitMessage } from '../environments/node-log.ts';
@@ -18,6 +19,7 @@ import { forLaterPhase, loadWithFaults } from './load-with-faults.ts';
 import { separateFromHost } from './on-virtual-time.ts';
 import { leaderIn, serverIn, untilReady, untilRecovered, type WaitOptions } from './readiness.ts';
 import { recordOf } from './record-run.ts';
+import { reloadedPlan } from './reloaded-plan.ts';
 import { type RunOptions, RunState } from './run-state.ts';
 import { setUp } from './set-up.ts';
 import { openReaders } from './state-readers.ts';
@@ -37,6 +39,7 @@ export interface RunOutcome {
   readonly verdict: VerdictRecord;
   /** The recorded schedule. Undefined if the load never started. */
   readonly schedule: Schedule | undefined;
+  readonly crashes: readonly Crash[];
   /** A failure of the environment or host, not of the system under test. */
   readonly infrastructureError?: string;
 }
@@ -56,7 +59,7 @@ export function runUnchecked(options: RunOptions): Promise<RunState> {
 }
 
 async function runPhases(options: RunOptions): Promise<RunState> {
-  const { plan, schedule, environment } = options;
+  const { schedule, environment } = options;
   const state = new RunState(options);
   await options.persist(recordOf(state));
 
@@ -67,9 +70,13 @@ async function runPhases(options: RunOptions): Promise<RunState> {
   const isHostDiskFull = (crash: Crash): boolean => environment.drive === undefined && isDiskFull(crash);
   try {
     running = await environment.start(clusterPlan(options), options.signal);
+    const { cluster, definitions } = running;
+    const plan = definitions === undefined ? options.plan : reloadedPlan(options.plan, definitions);
+    state.options = { ...options, plan };
+    state.whyShared = running.whyShared;
     state.tested = running.tested?.() ?? [];
     state.environmentNotes = running.notes?.() ?? [];
-    const faults = schedule === undefined ? faultsOf(plan, running.cluster) : [];
+    const faults = schedule === undefined ? withConfig(definitions?.config, () => faultsOf(plan, cluster)) : [];
 
     state.phase('ready');
     const statuses = await waitUntilReady(state, running);
@@ -125,8 +132,8 @@ async function runPhases(options: RunOptions): Promise<RunState> {
 
 /** Checks a finished run. */
 export function outcomeOf(state: RunState): RunOutcome {
-  const { infrastructureError, recording } = state;
-  const outcome = { record: recordOf(state), verdict: checkRun(state), schedule: recording?.schedule };
+  const { infrastructureError, recording, crashes } = state;
+  const outcome = { record: recordOf(state), verdict: checkRun(state), schedule: recording?.schedule, crashes };
   return infrastructureError === undefined ? outcome : { ...outcome, infrastructureError };
 }
 
@@ -218,12 +225,15 @@ async function recover(state: RunState, running: RunningCluster): Promise<void> 
   // Killed nodes must restart, so allow the system's startup time.
   const { system, environment } = state.options.plan;
   const limitMs = state.progressWithinMs ?? readyTimeoutMs(system, environment);
-  const { missing, statuses, divergence } = await untilRecovered({ ...waitFor(state, running), limitMs });
+  const { stopsAtCrash } = state;
+  const { missing, statuses, divergence } = await untilRecovered({ ...waitFor(state, running), limitMs, stopsAtCrash });
   state.statuses = statuses;
   state.divergence = divergence;
   const healErrors = state.nemesis?.healing.troubles ?? [];
   if (healErrors.length > 0) state.notRecovered = `healing failed: ${healErrors.join('; ')}`;
   else if (missing !== undefined) state.notRecovered ??= `after the faults ended, ${missing}`;
+  const [crash] = running.crashes();
+  if (stopsAtCrash && crash !== undefined) state.stopEarly(`${crash.node} crashed`);
 }
 
 async function finalOperations(state: RunState, clients: Clients): Promise<void> {

@@ -48,6 +48,8 @@ export interface Role {
    * if the mock does not respond.
    */
   recordedCalls?(endpoint: Endpoint, send: Send): Promise<readonly MockCall[]>;
+  /** For a mock: the outside host names that lead to it in a simulation, in lowercase. */
+  readonly hosts?: readonly string[];
 }
 
 /** The name in `NodeProcesses.furtherPorts` of a role's second port. */

@@ -63,6 +63,13 @@ const mockRoute = fields({
 
 export type MockRoute = z.output<typeof mockRoute>;
 
+const hostName = z
+  .string()
+  .regex(
+    /^([a-z0-9_-]+\.)*(?!localhost$)[a-z][a-z0-9_-]*$/,
+    'expected an outside host name in lowercase, without a scheme, port or wildcard, such as api.example.test',
+  );
+
 export const roleFields = {
   command: nodeCommand.optional(),
   service: z
@@ -89,6 +96,11 @@ export const roleFields = {
     .record(z.string(), mockRoute)
     .optional()
     .describe('instead of command: the routes of a mock of an outside HTTP API, by name'),
+  hosts: z
+    .array(hostName)
+    .min(1)
+    .optional()
+    .describe('with mock, in a simulation only: outside host names whose HTTP and HTTPS requests go to the mock'),
   once: z
     .boolean()
     .optional()

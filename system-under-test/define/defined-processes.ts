@@ -5,6 +5,7 @@ import { peerPortName, type Role, roleOf, type StartedNode, type Topology } from
 import { type Compiler, type Context, responseVariables } from './compiler.ts';
 import type { Bootstrap, Launch, RoleLaunch, StartCommand } from './definition.ts';
 import { mockStarter } from './mock/mock-role.ts';
+import { callsReader } from './mock/recorded-calls.ts';
 import { launchInRole, parseEndpoint } from './roles.ts';
 import { compileService, dependencyNames, dependencyVariables } from './services.ts';
 import type { Field } from './source.ts';
@@ -19,7 +20,7 @@ export interface Globals extends Context {
 /** A launch with the URLs of the node's dependencies. */
 type FullLaunch = NodeLaunch & Partial<Pick<RoleLaunch, 'urls' | 'services'>>;
 type Starter = (launch: FullLaunch, globals: Globals) => Promise<Command>;
-type RoleHooks = Pick<Role, 'endpoint' | 'isReady' | 'bootstrap' | 'service'>;
+type RoleHooks = Pick<Role, 'endpoint' | 'isReady' | 'bootstrap' | 'service' | 'recordedCalls'>;
 
 export const withOptions =
   (bootstrap: Bootstrap, { options }: Globals) =>
@@ -94,6 +95,8 @@ function compileRole(
       },
     }),
     ...service?.(globals),
+    // A reader caches calls, and cannot distinguish simulated runs, so each plan gets its own.
+    ...(role.mock && { recordedCalls: callsReader(name) }),
     ...(isReady && { isReady: isReady(globals) }),
     ...(bootstrap && { bootstrap: withOptions(bootstrap, globals) }),
   });

@@ -115,6 +115,8 @@ export interface RoleDefinition<Role extends string = string> {
   readonly dependsOn?: readonly Role[];
   /** In place of `start`: the routes of a mock of an outside HTTP API, by name. The mock records its calls. */
   readonly mock?: Readonly<Record<string, MockRouteDefinition<Role>>>;
+  /** With `mock`, in a simulation only: the outside host names whose HTTP and HTTPS requests go to the mock. */
+  readonly hosts?: readonly string[];
   /** True for a migration or a seed script: it must exit with 0 before its dependents start, and gets no faults. */
   readonly once?: boolean;
   /** `0` for workers that do not listen, `2` for a second port for peer traffic. Default: 1. */

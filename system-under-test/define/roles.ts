@@ -3,7 +3,6 @@ import type { Health, Statuses } from '../contract/health.ts';
 import type { NodeLaunch } from '../contract/nodes.ts';
 import type { System } from '../contract/system.ts';
 import { clientNodes, type Endpoint, peerPortName, type Role, type Topology } from '../contract/topology.ts';
-import { callsReader } from './mock/recorded-calls.ts';
 
 /** A role as declared. */
 interface DeclaredRole {
@@ -15,6 +14,7 @@ interface DeclaredRole {
   readonly peers?: boolean | undefined;
   readonly once?: boolean | undefined;
   readonly mock?: Readonly<Record<string, { readonly webhook?: { readonly to: string } | undefined }>> | undefined;
+  readonly hosts?: readonly string[] | undefined;
   readonly ready?: unknown;
   readonly bootstrap?: unknown;
 }
@@ -30,7 +30,7 @@ export class RoleError extends TypeError {
 }
 
 const maxNodes = 9;
-const withMock = ['mock', 'dependsOn'];
+const withMock = ['mock', 'hosts', 'dependsOn'];
 const notWithOnce = ['address', 'count', 'peers', 'ready', 'bootstrap'] as const;
 /** These have a meaning of their own after the name of a fault. `c1` is a client process. */
 const reservedNames = 'one minority majority leader all clients halves bridge delay hang reset c'.split(' ');
@@ -53,7 +53,7 @@ export function topologyOf(given: Readonly<Record<string, DeclaredRole>>, client
   if (total > maxNodes) throw new RoleError(['roles'], `expected at most ${maxNodes} nodes in all, got ${total}`);
   const startOrder = startOrderOf(declared);
   const all = startOrder.flat().map((name): Role => {
-    const { count = 1, dependsOn = [], ports, peers = false, user, mock } = declared[name]!;
+    const { count = 1, dependsOn = [], ports, peers = false, user, hosts } = declared[name]!;
     const nodes = Array.from({ length: count }, (_, at) => `${name}${at + 1}`);
     return {
       ...(user === undefined ? {} : { user }),
@@ -63,7 +63,7 @@ export function topologyOf(given: Readonly<Record<string, DeclaredRole>>, client
       listens: ports !== 0 && !isOnce(name),
       hasPeerPort: ports === 2,
       hasPeers: peers,
-      ...(mock && { recordedCalls: callsReader(name) }),
+      ...(hosts && { hosts }),
     };
   });
   const onceRoles = all.filter(({ name }) => isOnce(name));
@@ -72,7 +72,7 @@ export function topologyOf(given: Readonly<Record<string, DeclaredRole>>, client
 
 function requireRole(
   name: string,
-  { count = 1, dependsOn = [], ports, peers, address }: DeclaredRole,
+  { count = 1, dependsOn = [], ports, peers, address, mock, hosts }: DeclaredRole,
   names: readonly string[],
   declared: Readonly<Record<string, DeclaredRole>>,
 ): void {
@@ -84,6 +84,11 @@ function requireRole(
   if (ports === 0 && peers) fail(['peers'], 'nodes without a port cannot connect to each other');
   if (address !== undefined && (count > 1 || dependsOn.length > 0))
     fail([], 'a role with an address is one service that faultline does not start: remove count and dependsOn');
+  if (hosts !== undefined && mock === undefined) fail(['hosts'], "this field needs 'mock'");
+  for (const host of hosts ?? []) {
+    const first = names.find((one) => declared[one]!.hosts?.includes(host));
+    if (first !== name) fail(['hosts'], `${host} is already routed to '${first}'`);
+  }
   for (const other of dependsOn) {
     if (!names.includes(other)) fail(['dependsOn'], `expected one of ${names.join(', ')}, got '${other}'`);
     if (other === name)

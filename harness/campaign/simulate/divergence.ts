@@ -9,6 +9,8 @@ export interface Divergence {
   /** The event in the first run, as readable text. */
   readonly first: string;
   readonly second: string;
+  /** The reason that both runs used the same client modules, if they did. */
+  readonly whyShared?: string;
 }
 
 /** What two runs of one seed must have in common. */
@@ -16,25 +18,31 @@ export interface Trace {
   /** The text of the history file. */
   readonly history: string;
   readonly crashes: readonly Crash[];
+  readonly whyShared?: string | undefined;
 }
 
 const maxEventLength = 300;
 
 export function divergenceOf(first: Trace, second: Trace): Divergence | undefined {
+  const cause = second.whyShared === undefined ? {} : { whyShared: second.whyShared };
   if (first.history === second.history) {
     const [one, other] = [describeCrashes(first), describeCrashes(second)];
-    return one === other ? undefined : { event: first.history.split('\n').length - 1, ...excerpts(one, other) };
+    return one === other
+      ? undefined
+      : { event: first.history.split('\n').length - 1, ...excerpts(one, other), ...cause };
   }
   const [these, those] = [first.history.split('\n'), second.history.split('\n')];
   const event = these.findIndex((line, at) => line !== those[at]);
-  return { event, ...excerpts(describeEvent(these[event]), describeEvent(those[event])) };
+  return { event, ...excerpts(describeEvent(these[event]), describeEvent(those[event])), ...cause };
 }
 
-export const formatDivergence = ({ event, first, second }: Divergence): string[] => [
+export const formatDivergence = ({ event, first, second, whyShared }: Divergence): string[] => [
   `two runs differ at event ${event} of the history, so the seed cannot be replayed`,
   `first run:  ${first}`,
   `second run: ${second}`,
-  'look for state that outlives a run, such as a counter or a connection pool in a client module',
+  whyShared === undefined
+    ? 'look for state that outlives a run, such as a variable that a client sets in process.env, or a file that changed'
+    : `the clients' modules and their dependencies keep their state from run to run, because ${whyShared}`,
 ];
 
 function describeEvent(line: string | undefined): string {

@@ -1,6 +1,4 @@
 import { systems } from '../../../system-under-test/catalogue.ts';
-import { systemIn } from '../../../system-under-test/define/system-in.ts';
-import { configInUse, ownSystems } from '../../config/in-use.ts';
 import { environmentNamed } from '../../environments/catalogue.ts';
 import type { RunPlan } from '../../run/plan.ts';
 
@@ -16,10 +14,4 @@ export async function patchNodeFor(system: string | undefined): Promise<void> {
 /** Fills the cache, so that threads do not all download the same package. @throws EnvironmentError */
 export async function fetchPackages(plan: RunPlan, notify: (line: string) => void, signal: AbortSignal): Promise<void> {
   await environmentNamed(plan.environment).prepare?.(plan, notify, signal);
-}
-
-/** True for a system that was passed as an object, which other threads and processes cannot load. */
-export function isInline(name: string): boolean {
-  const own = ownSystems().find((system) => system.name === name);
-  return own !== undefined && !configInUse().systems?.map(systemIn).includes(own);
 }

@@ -1,6 +1,6 @@
 import inspector from 'node:inspector';
+import { isInline } from '../../config/in-use.ts';
 import type { SeedResult } from '../simulate/one-run.ts';
-import { isInline } from '../simulate/prepare.ts';
 import { Simulators } from '../simulate/simulators.ts';
 import { runInChildProcess } from './child-run.ts';
 import type { Executor, Leftovers, RunResult, RunUnit, SeedUnit } from './unit.ts';

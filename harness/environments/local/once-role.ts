@@ -5,7 +5,7 @@ import { files } from '../../store/names.ts';
 import { EnvironmentError } from '../../support/errors.ts';
 import { sleep, type Time } from '../../support/time.ts';
 import type { ClusterPlan } from '../environment.ts';
-import { databaseError, quoteLog } from '../node-log.ts';
+import { databaseError, describeTail, quoteLog } from '../node-log.ts';
 import type { NodeProcess } from './node-process.ts';
 
 const minTimeoutMs = 120_000;
@@ -15,6 +15,8 @@ export interface OnceOptions {
   readonly plan: Pick<ClusterPlan, 'system' | 'runDirectory'>;
   readonly time: Time;
   notify(line: string): void;
+  /** For a node whose output is not in the run's directory. */
+  logTail?(): string;
   /** Aborted when the cluster is stopped, which also ends the process. */
   readonly signal: AbortSignal;
 }
@@ -23,7 +25,7 @@ export interface OnceOptions {
 export async function runOnceRole(
   { name }: Pick<Role, 'name'>,
   node: Pick<NodeProcess, 'name' | 'runToCompletion'>,
-  { plan, time, notify, signal }: OnceOptions,
+  { plan, time, notify, logTail, signal }: OnceOptions,
 ): Promise<void> {
   const limitMs = Math.max(minTimeoutMs, plan.system.processes?.readyWithinMs ?? 0);
   const logPath = join(plan.runDirectory, files.nodeLog(node.name));
@@ -45,5 +47,6 @@ export async function runOnceRole(
     const error = databaseError(join(plan.runDirectory, files.nodeLog(database!)));
     return error === undefined ? [] : [`\n  ${database} last logged ${error}`];
   });
-  throw new EnvironmentError(`role '${name}' failed: ${failure}; ${quoteLog(logPath)}${causes.join('')}`);
+  const log = logTail === undefined ? quoteLog(logPath) : describeTail(logTail());
+  throw new EnvironmentError(`role '${name}' failed: ${failure}; ${log}${causes.join('')}`);
 }

@@ -1,6 +1,6 @@
 /** A cluster of unchanged Node.js programs on virtual time. As in the local environment, each has its ports on 127.0.0.1. */
 import { join } from 'node:path';
-import { type Cluster, clientsEnd, type NodeName } from '../../../nemesis/cluster.ts';
+import { type Cluster, clientsEnd, type Link, type NodeName } from '../../../nemesis/cluster.ts';
 import type { NodeStatus } from '../../../system-under-test/contract/health.ts';
 import { clientNodes, roleOf } from '../../../system-under-test/contract/topology.ts';
 import { type Address, HttpTransport } from '../../client/http-transport.ts';
@@ -11,19 +11,21 @@ import { files } from '../../store/names.ts';
 import { EnvironmentError } from '../../support/errors.ts';
 import { sleep } from '../../support/time.ts';
 import type { ClusterPlan, Crash, RunningCluster } from '../environment.ts';
+import { runOnceRole } from '../local/once-role.ts';
 import { NodeControl } from '../node-control.ts';
-import { allPortsOf } from '../ports.ts';
 import { startInOrder } from '../start-order.ts';
 import { linksOfTopology, peerAddressOf, routesBetween } from '../topology-links.ts';
-import { latencyProfileOf } from './latency-profile.ts';
+import { clientSourceOf } from './clients/client-source.ts';
+import { loadClients } from './clients/fresh-clients.ts';
 import { linkCapabilities } from './link-capabilities.ts';
 import { PolledStatuses } from './polled-statuses.ts';
-import { host, type ProgramLaunch, programLaunches } from './program-launch.ts';
+import { host, type ProgramLaunches, programLaunches } from './program-launch.ts';
 import { ProgramLog } from './program-log.ts';
+import { ProgramMachine } from './program-machine.ts';
 import { ProgramNode, programClocks } from './program-node.ts';
-import { Volume } from './runtime/fs/volume.ts';
-import { TcpNetwork } from './runtime/net/tcp-network.ts';
-import { Runtime, type RuntimeOptions } from './runtime/runtime.ts';
+import type { TcpNetwork } from './runtime/net/tcp-network.ts';
+import type { Runtime, RuntimeOptions } from './runtime/runtime.ts';
+import { SimulatedMock } from './simulated-mock.ts';
 import { epochMs, type Simulation } from './simulation.ts';
 
 const readyCheckTimeoutMs = 1000;
@@ -34,53 +36,64 @@ export async function startPrograms(
   options: Omit<RuntimeOptions, 'seed'>,
   signal: AbortSignal,
 ): Promise<RunningCluster> {
-  const launches = await options.simulation.waitFor(programLaunches(plan, signal));
-  const runtime = new Runtime({ ...options, seed: plan.seed });
-  await sleep(options.simulation, 0); // continue inside the runtime
-  const cluster = new ProgramCluster(plan, options.simulation, runtime, launches);
+  const { simulation } = options;
+  // The trial of the clients' modules must not run inside this simulation.
+  const { launches, file, whyShared } = await simulation.waitFor(
+    programLaunches(plan, signal).then(async (launches) => ({
+      launches,
+      ...(await clientSourceOf(plan, launches, options)),
+    })),
+  );
+  const machine = new ProgramMachine({ ...options, seed: plan.seed }, launches);
+  await sleep(simulation, 0); // continue inside the runtime
+  const definitions = file && (await loadClients(machine.runtime.clients, machine.createVolume(clientsEnd), file));
+  const reloaded = definitions && { ...plan, system: definitions.system };
+  // A start command may share a value with the clients, such as a random token.
+  const commands = reloaded ? await programLaunches(reloaded, signal) : launches;
+  const cluster = new ProgramCluster(reloaded ?? plan, machine, commands);
   try {
     await cluster.start(signal);
   } catch (error) {
     await cluster.stop();
     throw error;
   }
-  return cluster;
+  return Object.assign(cluster, { definitions, whyShared });
 }
 
 class ProgramCluster implements RunningCluster {
   readonly cluster: Cluster;
   readonly #plan: ClusterPlan;
   readonly #simulation: Simulation;
-  readonly #launches: ReadonlyMap<NodeName, ProgramLaunch>;
+  readonly #launches: ProgramLaunches;
+  readonly #runtime: Runtime;
   readonly #network: TcpNetwork;
   readonly #nodes = new Map<NodeName, ProgramNode>();
   readonly #control: NodeControl;
   readonly #statuses: PolledStatuses;
   readonly #crashes: Crash[] = [];
+  readonly #mocks: SimulatedMock[] = [];
 
-  constructor(
-    plan: ClusterPlan,
-    simulation: Simulation,
-    runtime: Runtime,
-    launches: ReadonlyMap<NodeName, ProgramLaunch>,
-  ) {
-    const { system, seed, nodes, runDirectory } = plan;
+  constructor(plan: ClusterPlan, machine: ProgramMachine, launches: ProgramLaunches) {
+    const { system, nodes, runDirectory } = plan;
+    const { runtime, network } = machine;
+    const { simulation } = runtime.clients;
     this.#plan = plan;
     this.#simulation = simulation;
     this.#launches = launches;
-    const latencyProfile = latencyProfileOf(seed);
-    const ports = new Map(
-      [...launches].flatMap(([name, { launch }]) => allPortsOf(launch).map((port) => [port, name])),
-    );
-    const network = new TcpNetwork({ runtime, simulation, seed, latencyProfile, ports });
+    this.#runtime = runtime;
     this.#network = network;
-    for (const [name, { launch, command, directory }] of launches) {
-      const volume = new Volume({ simulation, seed, name, sync: latencyProfile.sync, directory: launch.dataDirectory });
+    for (const [name, { launch, command }] of launches) {
+      const { directory } = command;
+      const volume = machine.createVolume(name, launch.dataDirectory);
       const log = new ProgramLog(simulation, runDirectory === '' ? undefined : join(runDirectory, files.nodeLog(name)));
-      const listens = roleOf(system.topology, name)?.listens ?? true;
+      const role = roleOf(system.topology, name);
+      const mock = role?.recordedCalls && new SimulatedMock(role.name);
+      if (mock !== undefined) this.#mocks.push(mock);
+      for (const outside of role?.hosts ?? []) network.ports.route(outside, launch.clientPort);
+      const listens = role?.listens ?? true;
       const onCrash = (crash: Crash): void => void this.#crashes.push(crash);
       const context = { simulation, runtime, network, volume, log, command, directory, listens, onCrash };
-      this.#nodes.set(name, new ProgramNode(name, context));
+      this.#nodes.set(name, new ProgramNode(name, { ...context, builtIn: mock?.run }));
     }
     this.#control = new NodeControl({
       ...{ system, nodes, time: simulation, samples: 1 },
@@ -104,6 +117,11 @@ class ProgramCluster implements RunningCluster {
       plan: this.#plan,
       time: this.#simulation,
       start: (group) => Promise.all(group.map((node) => this.#node(node).start().catch(asEnvironmentError))),
+      runOnce: (role) => {
+        const node = this.#node(role.nodes[0]!);
+        const output = { notify: () => undefined, logTail: () => node.logTail };
+        return runOnceRole(role, node, { plan: this.#plan, time: this.#simulation, signal, ...output });
+      },
       state: (node) => this.#node(node).state,
       isReady: async (node) => (await this.status(node, readyCheckTimeoutMs)) !== undefined,
       describe: (name) => {
@@ -140,12 +158,25 @@ class ProgramCluster implements RunningCluster {
     return [...this.#crashes];
   }
 
+  async usedLinks(): Promise<readonly Link[]> {
+    return this.#network.usedLinks;
+  }
+
+  notes(): readonly string[] {
+    return this.#mocks.flatMap((mock) => mock.notes());
+  }
+
   infrastructureError(): undefined {
     return undefined;
   }
 
   async stop(): Promise<void> {
     await this.#control.close();
+    // Clients that never reached a running node may have needed an addon that they load in `connect`.
+    const { softRefusal } = this.#runtime.clients;
+    const servers = clientNodes(this.#plan.system.topology, this.#plan.nodes).map((name) => this.#node(name));
+    if (softRefusal !== undefined && servers.every(({ state, hasServed }) => state === 'running' && !hasServed))
+      this.#runtime.abort(softRefusal);
     for (const node of this.#nodes.values()) node.kill();
   }
 
@@ -180,8 +211,8 @@ class ProgramCluster implements RunningCluster {
       processes: {
         kill: (node) => act(node, (it) => it.kill()),
         start: (node) => act(node, (it) => it.start()),
-        pause: (node) => act(node, (it) => it.process?.loop.pause()),
-        resume: (node) => act(node, (it) => it.process?.loop.resume()),
+        pause: (node) => act(node, (it) => it.process?.pause()),
+        resume: (node) => act(node, (it) => it.process?.resume()),
         state: async (node) => state(node),
       },
       power: { cut: (node) => act(node, (it) => it.cutPower()) },

@@ -1,4 +1,4 @@
 /** The process of a mock. */
-import { startMock } from './server.ts';
+import { mockConfigIn, startMock } from './server.ts';
 
-startMock(JSON.parse(process.env.FAULTLINE_MOCK!), (line) => console.log(`${new Date().toISOString()} ${line}`));
+startMock(mockConfigIn(process.env), (line) => console.log(`${new Date().toISOString()} ${line}`));

@@ -31,8 +31,14 @@ interface Reply {
 
 const maxPageLength = 1024 * 1024;
 
-export function startMock(config: MockConfig, log: (line: string) => void): Server {
-  const mock = new Mock(config, log);
+export const mockConfigIn = (environment: NodeJS.ProcessEnv): MockConfig => JSON.parse(environment.FAULTLINE_MOCK!);
+
+export function startMock(
+  config: MockConfig,
+  log: (line: string) => void,
+  journal: Journal = openJournal(config.directory),
+): Server {
+  const mock = new Mock(config, log, journal);
   const server = createServer({ keepAliveTimeout: 0 }, async (request, response) => {
     const text = await textOf(request).catch(() => undefined);
     if (text === undefined) return; // the request is incomplete
@@ -58,13 +64,13 @@ class Mock {
   #lastNumber = 0;
   #rewinds = 0;
 
-  constructor(config: MockConfig, log: (line: string) => void) {
+  constructor(config: MockConfig, log: (line: string) => void, journal: Journal) {
     this.#config = config;
     this.#log = log;
     // The templates were checked when the system was loaded.
     const source = { placeOf: String, error: (_: unknown, what: string) => new Error(what) };
     this.#routes = compileRoutes([], config.routes, new Compiler(source, Object.keys(config.globals)));
-    this.#journal = openJournal(config.directory);
+    this.#journal = journal;
     this.webhooks = new Webhooks(config.addresses, this.#journal, log);
     const { entries } = this.#journal;
     const delivered = new Set(entries.flatMap((entry) => (entry.kind === 'delivered' ? [entry.number] : [])));

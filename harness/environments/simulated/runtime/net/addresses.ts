@@ -1,4 +1,4 @@
-import { type AddressInfo, isIPv4, isIPv6 } from 'node:net';
+import { type AddressInfo, isIP, isIPv4, isIPv6 } from 'node:net';
 
 /** A port, or the path of a Unix socket. */
 export type Port = number | string;
@@ -19,3 +19,9 @@ export const addressInfo = (address: string, port: number): AddressInfo => ({
 });
 
 export const hostAndPort = (host: string, port: unknown): string => `${isIPv6(host) ? `[${host}]` : host}:${port}`;
+
+/** How to avoid the refusal of a host outside the cluster. */
+export const routingAdvice = (host: string): string =>
+  isIP(host) === 0
+    ? `add a role with 'mock' and 'hosts: [${host}]'`
+    : "use a host name, and list it in the 'hosts' of a role with 'mock'";

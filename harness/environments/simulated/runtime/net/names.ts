@@ -1,8 +1,9 @@
 /** Resolves the names of the simulated machine, and refuses every other use of the resolver. */
 import dns from 'node:dns';
 import { currentProcess } from '../current.ts';
-import { isLoopback } from './addresses.ts';
+import { isLoopback, routingAdvice } from './addresses.ts';
 import { binding } from './bindings.ts';
+import { currentHost } from './host.ts';
 import { intercept, refuseCalls } from './intercept.ts';
 
 interface LookupRequest {
@@ -15,8 +16,8 @@ export function patchNames(): void {
   intercept(resolver, 'getaddrinfo', (_, args) => {
     const [request, name, family] = args as [LookupRequest, string, number];
     const process = currentProcess()!;
-    if (!isLoopback(name)) process.refuse(`looks up ${name}, outside the cluster (dns.lookup)`);
-    process.request(() => request.oncomplete(0, [family === 6 ? '::1' : '127.0.0.1']));
+    const address = addressOf(name, family);
+    process.request(() => request.oncomplete(0, [address]));
     return 0;
   });
   // This form may have kept the real `getaddrinfo`.
@@ -27,9 +28,33 @@ export function patchNames(): void {
   });
   const { prototype } = resolver.ChannelWrap;
   const queries = Object.getOwnPropertyNames(prototype).filter((name) => /^query|^getHostByAddr$/.test(name));
-  refuseCalls(prototype, queries, (_, [, name]) => `queries a name server for ${name} (dns.resolve or dns.reverse)`);
-  refuseCalls(resolver, ['getnameinfo'], (_, [, address]) => `looks up ${address} (dns.lookupService)`);
-  refuseCalls(dns.promises, ['lookupService'], (_, [address]) => `looks up ${address} (dns.lookupService)`);
+  refuseCalls(
+    prototype,
+    queries,
+    (_, [, name]) => `queries a name server for ${name} (dns.resolve or dns.reverse)`,
+    'use dns.lookup',
+  );
+  refuseCalls(
+    resolver,
+    ['getnameinfo'],
+    (_, [, address]) => `looks up ${address} (dns.lookupService)`,
+    'use the address itself',
+  );
+  refuseCalls(
+    dns.promises,
+    ['lookupService'],
+    (_, [address]) => `looks up ${address} (dns.lookupService)`,
+    'use the address itself',
+  );
+}
+
+function addressOf(name: string, family: number): string {
+  if (isLoopback(name)) return family === 6 ? '::1' : '127.0.0.1';
+  const { network, process } = currentHost()!;
+  const routed = network.ports.routedAddress(name);
+  if (routed === undefined)
+    return process.refuse(`looks up ${name}, outside the cluster (dns.lookup)`, routingAdvice(name));
+  return family === 6 ? process.refuse(`looks up an IPv6 address of ${name} (dns.lookup)`, 'allow IPv4') : routed;
 }
 
 type Settle = (error: Error | null, address: string | dns.LookupAddress[], family?: number) => void;

@@ -17,11 +17,28 @@ export class PortTable<Listener extends Listening = Listening> {
   /** The process that last listened on each port, or the node to which it is assigned. */
   readonly #owners: Map<Port, string>;
   readonly #listeners = new Map<Port, readonly Listener[]>();
+  /** The loopback address of each routed host name. */
+  readonly #hosts = new Map<string, string>();
+  /** The port that receives all connections to each of those addresses. */
+  readonly #routes = new Map<string | undefined, number>();
   #allocated = 0;
 
   constructor(assigned: ReadonlyMap<number, string>) {
     this.#assigned = assigned;
     this.#owners = new Map(assigned);
+  }
+
+  /** Gives an outside host name a loopback address, on which every port leads to `port`. */
+  route(name: string, port: number): void {
+    const number = this.#hosts.size + 1;
+    const address = `127.255.${number >> 8}.${number & 255}`;
+    this.#hosts.set(name, address);
+    this.#routes.set(address, port);
+  }
+
+  /** Takes a routed host's name or address. Undefined for any other host. */
+  routedAddress(host: string): string | undefined {
+    return this.#routes.has(host) ? host : this.#hosts.get(host.toLowerCase().replace(/\.$/, ''));
   }
 
   ephemeral(): number {
@@ -33,12 +50,12 @@ export class PortTable<Listener extends Listening = Listening> {
 
   /** Undefined if the port is not assigned and has never had a listener. */
   owner(port: Port, address?: string): string | undefined {
-    return this.listener(port, address)?.host.process.name ?? this.#owners.get(port);
+    return this.listener(port, address)?.host.process.name ?? this.#owners.get(this.#routes.get(address) ?? port);
   }
 
   /** Every loopback address reaches a port's listener. The address only selects among several. */
   listener(port: Port, address?: string): Listener | undefined {
-    const listeners = this.#listeners.get(port);
+    const listeners = this.#listeners.get(this.#routes.get(address) ?? port);
     return listeners?.find((listener) => listener.address === address) ?? listeners?.[0];
   }
 

@@ -27,7 +27,7 @@ const localLatencyMs = 0.01;
 /** The IP and TCP headers of a segment. */
 const headerBytes = 52;
 /** How long a process may take to listen on a port that is not assigned, after another has dialed it. */
-const unknownPortGraceMs = 5000;
+export const unknownPortGraceMs = 5000;
 
 /** TCP between simulated processes, over the links of a `SimulatedNetwork`. */
 export class TcpNetwork {
@@ -35,6 +35,7 @@ export class TcpNetwork {
   readonly ports: PortTable<ServerHandle>;
   readonly #options: TcpNetworkOptions;
   readonly #disruptors = new Map<string, { readonly link: Link; readonly disruptor: ConnectionDisruptor }>();
+  readonly #usedLinks = new Map<string, Link>();
 
   constructor(options: TcpNetworkOptions) {
     const { simulation, seed, latencyProfile, runtime } = options;
@@ -52,6 +53,11 @@ export class TcpNetwork {
 
   isListening(node: string): boolean {
     return this.ports.isListening(node);
+  }
+
+  /** The links over which a connection has been opened. */
+  get usedLinks(): readonly Link[] {
+    return [...this.#usedLinks.values()];
   }
 
   /** Must be used in the clients' process, whose clock and timers the disruptors use. */
@@ -99,7 +105,7 @@ export class TcpNetwork {
 
   #carry(from: string, to: string, segment: Segment): void {
     if (from === to) this.#options.simulation.after(localLatencyMs, () => this.#deliver(from, to, segment));
-    else this.links.send(from, to, segment, headerBytes + (segment.bytes?.length ?? 0));
+    else this.links.send(from, to, segment, headerBytes + (segment.nominalBytes ?? segment.bytes?.length ?? 0));
   }
 
   #deliver(from: string, to: string, segment: Segment): void {
@@ -120,7 +126,9 @@ export class TcpNetwork {
     }
     listener.establish(dialer);
     const { name } = listener.host.process;
-    if (name !== from) dialer.connection = new Connection(dialer, this.#disruptor(from, name));
+    if (name === from) return;
+    this.#usedLinks.set(`${from}>${name}`, { from, to: name });
+    dialer.connection = new Connection(dialer, this.#disruptor(from, name));
   }
 
   #disruptor(from: string, to: string): ConnectionDisruptor {
