@@ -1,5 +1,6 @@
 import dns from 'node:dns';
 import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
 import http from 'node:http';
 import http2 from 'node:http2';
 import https from 'node:https';
@@ -9,6 +10,7 @@ import tls from 'node:tls';
 import { request } from 'undici';
 import { describe, expect, test } from 'vitest';
 import { latencyProfileOf } from '../../../../harness/environments/simulated/latency-profile.ts';
+import { currentProcess } from '../../../../harness/environments/simulated/runtime/current.ts';
 import { TcpNetwork } from '../../../../harness/environments/simulated/runtime/net/tcp-network.ts';
 import type { SimulatedProcess } from '../../../../harness/environments/simulated/runtime/simulated-process.ts';
 import { type Scene, simulated } from './in-process.ts';
@@ -153,6 +155,75 @@ test('clients that were loaded earlier use the simulated network, and equal seed
   expect(other.atNs).not.toBe(first.atNs);
 });
 
+describe('TLS and HTTP/2', () => {
+  const pem = (name: string) => readFileSync(`${import.meta.dirname}/programs/certificates/${name}.pem`);
+  const [key, cert, shortLived] = [pem('key'), pem('localhost'), pem('short-lived')];
+  const connect = () => http2.connect(`https://localhost:${port}`, { ca: cert });
+  const serverWith = (respond: (stream: http2.ServerHttp2Stream) => void) => () =>
+    http2.createSecureServer({ key, cert }).on('stream', respond);
+
+  test('equal seeds give equal times on a slow link, although handshakes differ in length', async () => {
+    const run = () =>
+      networked(async ({ network, serve, simulation }) => {
+        await serve(serverWith((stream) => stream.end('x'.repeat(20_000))));
+        network.links.shape([route, { from: 'n1', to: 'clients' }], { bytesPerSecond: 1e6 });
+        const seen: unknown[] = [];
+        for (let count = 0; count < 5; count++) {
+          const session = connect();
+          const stream = session.request();
+          seen.push((await once(stream, 'response'))[0].date, (await text(stream)).length);
+          seen.push(await new Promise((resolve) => session.ping((...results) => resolve(results))), simulation.nowNs());
+        }
+        return seen;
+      });
+    const first = await run();
+    expect(first.slice(0, 2)).toEqual(['Thu, 01 Jan 2026 00:00:00 GMT', 20_000]);
+    expect(await Promise.all([run(), run()])).toEqual([first, first]);
+  });
+
+  test('what native code defers runs in its own process, and a kill cancels open streams', () =>
+    networked(async ({ node, serve }) => {
+      let running: SimulatedProcess | undefined;
+      await serve(
+        serverWith((stream) => {
+          stream.respond({}, { waitForTrailers: true });
+          stream.on('wantTrailers', () => (running = currentProcess()));
+          setTimeout(() => stream.end('body'), 100);
+        }),
+      );
+      const stream = connect().request();
+      await once(stream, 'data');
+      expect(running?.name).toBe('n1');
+      node.exit('SIGKILL');
+      await once(stream, 'close');
+      expect(stream.rstCode).toBe(http2.constants.NGHTTP2_CANCEL);
+    }));
+
+  test('HTTPS to a routed host reaches a plain server, through an agent of the process', () =>
+    networked(async ({ network, node, serve, within }) => {
+      network.ports.route('api.invalid', port);
+      await serve(() => http.createServer((request, response) => request.pipe(response)));
+      expect(await (await fetch('https://api.invalid', { method: 'PUT', body: 'a' })).text()).toBe('a');
+      const [response] = await once(https.request('https://api.invalid', { method: 'PUT' }).end('b'), 'response');
+      expect([response.socket.authorized, await text(response)]).toEqual([true, 'b']);
+      expect(await within(node, () => https.globalAgent)).not.toBe(https.globalAgent);
+    }));
+
+  test.each<[string, () => net.Server, () => unknown]>([
+    ['stream.respondWithFile', serverWith((stream) => stream.respondWithFile('none')), () => connect().request()],
+    ['uses HTTP/2 with a mock', echo, () => http2.connect('https://api.invalid')],
+    ['expired only in real time', () => tls.createServer({ key, cert: shortLived }), () => tls.connect(port)],
+  ])('refuses: %s', async (what, create, act) => {
+    const run = networked(async ({ network, serve, sleep }) => {
+      network.ports.route('api.invalid', port);
+      await serve(create);
+      act();
+      await sleep(1000);
+    });
+    await expect(run).rejects.toThrow(what);
+  });
+});
+
 describe('refusals', () => {
   const ignore = () => undefined;
   const refusalOf = (act: () => unknown) =>
@@ -168,13 +239,10 @@ describe('refusals', () => {
     ['listens on db.invalid:7000', () => net.createServer().listen(port, 'db.invalid')],
     ['looks up db.invalid', () => dns.promises.lookup('db.invalid')],
     ['queries a name server for db.invalid', () => dns.resolve4('db.invalid', ignore)],
-    ['uses TLS', () => tls.connect(port)],
-    ['starts a TLS server', () => https.createServer().listen(port)],
-    ['uses HTTP/2', () => http2.connect(url)],
   ])('n1 %s', async (what, act) => {
     const message = await refusalOf(act);
     expect(message).toContain(`n1 ${what}`);
-    expect(message).toMatch(/network\.isolated\.test\.ts:\d+; use --environment local/);
+    expect(message).toMatch(/network\.isolated\.test\.ts:\d+; .+, or use --environment local/);
   });
 
   test('a real server on this machine is never reached', async () => {

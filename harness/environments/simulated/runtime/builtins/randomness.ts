@@ -5,7 +5,7 @@ import type { SimulatedProcess } from '../simulated-process.ts';
 import { type AnyFunction, patchFunction } from './copies.ts';
 
 const mathRandom = (owner: SimulatedProcess) => owner.random('Math.random');
-const cryptoRandom = (owner: SimulatedProcess) => owner.random('crypto');
+export const cryptoRandom = (owner: SimulatedProcess) => owner.random('crypto');
 
 /** Extends a generator of 32 bits to the 53 bits of a double. */
 const fraction = (random: () => number): number => random() + Math.floor(random() * 2 ** 21) / 2 ** 53;
@@ -28,9 +28,10 @@ function fillRange(owner: SimulatedProcess, target: unknown, offset = 0, size?: 
   return target;
 }
 
-function uuid(owner: SimulatedProcess): string {
+function uuid(owner: SimulatedProcess, version: 4 | 7): string {
   const bytes = fillRandomly(owner, Buffer.allocUnsafe(16));
-  bytes[6] = (bytes[6]! & 0x0f) | 0x40;
+  if (version === 7) bytes.writeUIntBE(owner.readWallMs(), 0, 6);
+  bytes[6] = (bytes[6]! & 0x0f) | (version << 4);
   bytes[8] = (bytes[8]! & 0x3f) | 0x80;
   return bytes.toString('hex').replace(/(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');
 }
@@ -65,6 +66,7 @@ export function patchRandomness(): void {
     return min + Math.floor(fraction(owner.local(cryptoRandom)) * (max - min));
   });
   const webCrypto = Object.getPrototypeOf(crypto.webcrypto);
-  for (const target of [crypto, webCrypto]) patchFunction(target, 'randomUUID', uuid);
+  for (const target of [crypto, webCrypto]) patchFunction(target, 'randomUUID', (owner) => uuid(owner, 4));
+  patchFunction(crypto, 'randomUUIDv7', (owner) => uuid(owner, 7));
   patchFunction(webCrypto, 'getRandomValues', (owner, args, real, self) => fillRange(owner, real.apply(self, args)));
 }

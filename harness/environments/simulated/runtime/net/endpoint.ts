@@ -17,7 +17,7 @@ const splitProbability = 0.2;
 
 /** One end of a connection, as the kernel sees it. It works while its process is paused, and runs none of its code. */
 export class Endpoint {
-  readonly host: Host;
+  host: Host;
   state: 'new' | 'connecting' | 'open' | 'reset' | 'closed' = 'new';
   /** The port that this end has dialed. */
   target: Port | undefined;
@@ -85,6 +85,12 @@ export class Endpoint {
     return count;
   }
 
+  /** The length of a TLS handshake depends on OpenSSL's randomness, so it must affect neither timing nor the window. */
+  writeHandshake(bytes: Buffer): void {
+    if (this.state !== 'open' || this.#hasSentFin) return;
+    this.host.send({ kind: 'data', from: this, bytes, nominalBytes: frameBytes, sequence: 0 });
+  }
+
   /** Returns bytes that fill their own `ArrayBuffer`, or a negative error number. Requires `isReadable`. */
   read(maxBytes = maxSegmentBytes): Buffer | number {
     const unread = this.#unread;
@@ -140,7 +146,7 @@ export class Endpoint {
     }
   }
 
-  #apply({ kind, bytes, from }: Segment): void {
+  #apply({ kind, bytes, nominalBytes, from }: Segment): void {
     if (kind === 'reset') {
       this.onReset();
       return;
@@ -153,6 +159,7 @@ export class Endpoint {
       from.connection?.onRequest();
       if (this.connection?.deliversReply() === false) return;
       this.#unread.push(bytes!);
+      if (nominalBytes !== undefined) this.#unreportedBytes -= bytes!.length;
     } else if (kind === 'accept') this.state = 'open';
     else if (kind === 'window') this.#windowBytes += windowStepBytes;
     else this.#hasReceivedFin = true;

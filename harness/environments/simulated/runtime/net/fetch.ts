@@ -68,9 +68,10 @@ function undiciOf({ globals }: SimulatedProcess): Undici {
 /** Finding the calling line is slow, so this is done only for a request that may be refused. */
 function noteCaller(input: unknown): void {
   const text = typeof input === 'string' || input instanceof URL ? String(input) : (input as Request | null)?.url;
-  const [, scheme, name, port = 80] = /^(https?):\/\/\[?([^/?#]*?)\]?(?::(\d+))?(?:[/?#]|$)/i.exec(text ?? '') ?? [];
+  const [, scheme, name, port = scheme === 'https' ? 443 : 80] =
+    /^(https?):\/\/\[?([^/?#]*?)\]?(?::(\d+))?(?:[/?#]|$)/i.exec(text ?? '') ?? [];
   if (name === undefined) return;
   const host = currentHost();
-  if (host && (scheme !== 'http' || !isLoopback(name) || host.network.ports.owner(Number(port)) === undefined))
-    host.fetchCaller = callingLine();
+  if (host === undefined || host.network.ports.routedAddress(name) !== undefined) return;
+  if (!isLoopback(name) || host.network.ports.owner(Number(port)) === undefined) host.fetchCaller = callingLine();
 }

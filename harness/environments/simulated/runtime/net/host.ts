@@ -9,6 +9,8 @@ export interface SegmentFrom<Sender> {
   readonly kind: 'syn' | 'accept' | 'data' | 'window' | 'fin' | 'reset';
   readonly from: Sender;
   readonly bytes: Buffer | undefined;
+  /** Replaces the length of `bytes`, if that differs between runs. */
+  readonly nominalBytes?: number;
   /** Assigned when the segment leaves. */
   sequence: number;
 }
@@ -61,13 +63,13 @@ export class Host {
     simulation.after(blockedMs, this.#sendDelayed);
   }
 
-  refusal(what: string): Refusal {
-    return new Refusal(this.process.name, what, callingLine() ?? this.fetchCaller);
+  refusal(what: string, advice?: string): Refusal {
+    return new Refusal(this.process.name, what, callingLine() ?? this.fetchCaller, advice);
   }
 
   /** Like `process.refuse`, but also finds the caller of `fetch`. */
-  refuse(what: string): never {
-    const refusal = this.refusal(what);
+  refuse(what: string, advice?: string): never {
+    const refusal = this.refusal(what, advice);
     if (this.process.isAlive) this.network.abort(refusal);
     throw refusal;
   }

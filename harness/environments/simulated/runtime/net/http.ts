@@ -67,10 +67,10 @@ function patchDateHeader(): void {
 const isDate = (name: unknown): boolean => typeof name === 'string' && name.length === 4 && /date/i.test(name);
 
 /** Headers are an object, a list of pairs, or a flat list of names and values. */
-function withDate(headers: object, date: string): object {
-  if (!Array.isArray(headers)) return Object.keys(headers).some(isDate) ? headers : { ...headers, Date: date };
-  if (Array.isArray(headers[0])) return headers.some(([name]) => isDate(name)) ? headers : [...headers, ['Date', date]];
-  return headers.some((name, at) => at % 2 === 0 && isDate(name)) ? headers : [...headers, 'Date', date];
+export function withDate(headers: object, date: string, key = 'Date'): object {
+  if (!Array.isArray(headers)) return Object.keys(headers).some(isDate) ? headers : { ...headers, [key]: date };
+  if (Array.isArray(headers[0])) return headers.some(([name]) => isDate(name)) ? headers : [...headers, [key, date]];
+  return headers.some((name, at) => at % 2 === 0 && isDate(name)) ? headers : [...headers, key, date];
 }
 
 function patchParsers(): void {

@@ -24,6 +24,7 @@ export function refuseCalls(
   owner: object,
   names: readonly string[],
   what: (name: string, args: readonly unknown[]) => string,
+  advice?: string,
 ): void {
-  for (const name of names) intercept(owner, name, (_, args) => currentHost()!.refuse(what(name, args)));
+  for (const name of names) intercept(owner, name, (_, args) => currentHost()!.refuse(what(name, args), advice));
 }

@@ -1,14 +1,11 @@
 import type { AddressInfo } from 'node:net';
 import type { SimulatedProcess } from '../simulated-process.ts';
-import { addressInfo, hostAndPort, isLoopback } from './addresses.ts';
-import { streams, uv } from './bindings.ts';
+import { addressInfo, hostAndPort, isLoopback, routingAdvice } from './addresses.ts';
+import { type Request, streams, uv } from './bindings.ts';
 import type { Endpoint } from './endpoint.ts';
+import type { Host } from './host.ts';
 
 type InContext = (callback: () => void) => void;
-
-interface Request {
-  oncomplete(status: number, ...details: unknown[]): void;
-}
 
 /** A request that has not completed. It keeps the process alive, even if its socket is unreferenced. */
 interface Pending {
@@ -24,6 +21,10 @@ const { streamBaseState, kReadBytesOrError, kArrayBufferOffset, kBytesWritten, k
  */
 export class SocketHandle {
   readonly isPipe: boolean;
+  /** TLS and HTTP/2 accept the handle, and get a `NativeStream` for it. */
+  readonly isStreamBase = true;
+  /** Keeps the HTTP parser from reading in native code. */
+  readonly _consumed = true;
   /** Set by Node. Returns the next buffer, if the socket has the option `onread`. */
   onread: ((bytes?: ArrayBufferLike) => Uint8Array | undefined) | undefined;
   reading = false;
@@ -53,6 +54,20 @@ export class SocketHandle {
     return this.#unwritten?.length ?? 0;
   }
 
+  /** Whether the peer is the mock of an outside host. */
+  get isRouted(): boolean {
+    const { host, remote } = this.#endpoint;
+    return remote !== undefined && host.network.ports.routedAddress(remote.address) !== undefined;
+  }
+
+  /** Hands an accepted connection to another process of the node. This handle must not be used again. */
+  moveTo(host: Host): SocketHandle {
+    const endpoint = this.#endpoint;
+    if (endpoint.host.open.delete(endpoint)) host.open.add(endpoint);
+    endpoint.host = host;
+    return new SocketHandle(endpoint, this.isPipe);
+  }
+
   bind(address: string, port: number | undefined): number {
     this.#endpoint.local = addressInfo(address, port || this.#endpoint.host.network.ports.ephemeral());
     return 0;
@@ -66,7 +81,8 @@ export class SocketHandle {
     const endpoint = this.#endpoint;
     if (!this.#process.isAlive) return 0;
     if (port !== undefined) {
-      if (!isLoopback(address)) endpoint.host.refuse(`connects to ${hostAndPort(address, port)}, outside the cluster`);
+      if (!isLoopback(address))
+        endpoint.host.refuse(`connects to ${hostAndPort(address, port)}, outside the cluster`, routingAdvice(address));
       const own = address.includes(':') ? '::1' : '127.0.0.1';
       const specific = (given = own): string => (given === '0.0.0.0' || given === '::' ? own : given);
       const { local } = endpoint;
@@ -113,6 +129,11 @@ export class SocketHandle {
     const bytes = Buffer.allocUnsafeSlow(data.length);
     bytes.set(data);
     return this.#write(request, bytes);
+  }
+
+  writeHandshake(bytes: Buffer): void {
+    this.bytesWritten += bytes.length;
+    this.#endpoint.writeHandshake(bytes);
   }
 
   writeUtf8String(request: Request, text: string): number {

@@ -1,10 +1,8 @@
 /** Gives the sockets and servers of simulated processes simulated handles, and refuses what would need a real one. */
 import dgram from 'node:dgram';
-import http2 from 'node:http2';
 import net from 'node:net';
-import tls from 'node:tls';
 import { currentProcess } from '../current.ts';
-import { hostAndPort, isLoopback } from './addresses.ts';
+import { hostAndPort, isLoopback, routingAdvice } from './addresses.ts';
 import { binding, symbolOf } from './bindings.ts';
 import { Endpoint } from './endpoint.ts';
 import { currentHost, type Host } from './host.ts';
@@ -23,21 +21,32 @@ interface Socket extends net.Socket {
 type Normalized = [options: Options, callback: unknown];
 const { _normalizeArgs: normalize } = net as unknown as { _normalizeArgs(args: unknown[]): Normalized };
 const ipv6OnlyFlag = 1;
+const reusePortFlag = 2;
 
 export function patchSockets(): void {
   patchConnect();
   patchListen();
-  refuseCalls(tls.TLSSocket.prototype, ['_wrapHandle'], () => 'uses TLS (tls.connect or https)');
-  refuseCalls(http2, ['connect', 'createServer', 'createSecureServer'], (name) => `uses HTTP/2 (http2.${name})`);
-  refuseCalls(dgram.Socket.prototype, ['bind', 'connect', 'send'], (name) => `uses UDP (socket.${name})`);
+  refuseCalls(
+    dgram.Socket.prototype,
+    ['bind', 'connect', 'send'],
+    (name) => `uses UDP (socket.${name})`,
+    'turn off the code that uses it',
+  );
   // These are reached only with a handle that was created before the simulation, or without `net.Socket`.
+  const advice = 'pass the address to net.connect or server.listen';
   const opening = ['bind', 'bind6', 'listen', 'connect', 'connect6'];
   const writing = ['writev', 'writeBuffer', 'writeUtf8String', 'writeLatin1String', 'writeAsciiString'];
   const { TCP } = binding<{ TCP: { prototype: object } }>('tcp_wrap');
   const { Pipe } = binding<{ Pipe: { prototype: object } }>('pipe_wrap');
-  refuseCalls(TCP.prototype, opening, () => 'opens a real socket');
-  refuseCalls(TCP.prototype, [...writing, 'writeUcs2String'], () => 'uses a connection from before the simulation');
-  refuseCalls(Pipe.prototype, ['bind', 'listen', 'connect'], () => 'opens a real Unix socket');
+  refuseCalls(TCP.prototype, ['open'], () => 'opens a file descriptor as a socket (net.Socket)', advice);
+  refuseCalls(TCP.prototype, opening, () => 'opens a real socket (net.BoundSocket or a native handle)', advice);
+  refuseCalls(
+    TCP.prototype,
+    [...writing, 'writeUcs2String'],
+    () => 'uses a connection from before the simulation',
+    "connect in the system's 'connect'",
+  );
+  refuseCalls(Pipe.prototype, ['bind', 'listen', 'connect'], () => 'opens a real Unix socket', advice);
 }
 
 function patchConnect(): void {
@@ -76,30 +85,46 @@ function checkDestination(host: Host, { path, port: givenPort, host: givenName, 
   const { network } = host;
   if (path) {
     if (typeof path === 'string' && network.ports.owner(path) === undefined)
-      host.refuse(`connects to the Unix socket ${path}, on which no simulated process listens`);
+      host.refuse(
+        `connects to the Unix socket ${path}, on which no simulated process listens`,
+        'start its server as a role',
+      );
     return;
   }
   const [name, port] = [givenName || 'localhost', Number(givenPort)];
   if (typeof name !== 'string' || !Number.isInteger(port) || port < 0 || port > 65_535) return;
+  if (network.ports.routedAddress(name) !== undefined) return;
   const action = `connects to ${hostAndPort(name, port)}`;
-  if (!isLoopback(name) && (!lookup || net.isIP(name) !== 0)) host.refuse(`${action}, outside the cluster`);
+  if (!isLoopback(name) && (!lookup || net.isIP(name) !== 0))
+    host.refuse(`${action}, outside the cluster`, routingAdvice(name));
   if (port !== 0 && network.ports.owner(port) === undefined)
-    network.expectListener(host, port, host.refusal(`${action}, on which no simulated process listens`));
+    network.expectListener(
+      host,
+      port,
+      host.refusal(`${action}, on which no simulated process listens`, 'start its server or a mock as a role'),
+    );
 }
 
 function patchListen(): void {
   intercept<net.Server>(net.Server.prototype, 'listen', (server, args, listen) => {
     const [{ host: name, port }] = normalize(args);
     const process = currentProcess()!;
-    if (server instanceof tls.Server) process.refuse('starts a TLS server (tls, https or http2)');
     if (name && typeof name === 'string' && !isLoopback(name))
-      process.refuse(`listens on ${hostAndPort(name, port ?? 0)}, which is not a loopback address`);
+      process.refuse(
+        `listens on ${hostAndPort(name, port ?? 0)}, which is not a loopback address`,
+        'listen on 127.0.0.1',
+      );
     return listen.apply(server, args);
   });
-  intercept<{ _handle: unknown }>(net.Server.prototype, '_listen2', (server, args, listen) => {
+  intercept<{ _handle: object | null }>(net.Server.prototype, '_listen2', (server, args, listen) => {
+    // In a cluster worker, this stands in for the primary's handle.
+    if (server._handle && 'isOfPrimary' in server._handle) return listen.apply(server, args);
     const host = currentHost()!;
     const [given, port, type, backlog, fd, flags] = args as [string | null, number, number, number, unknown, number];
-    if (server._handle || typeof fd === 'number') host.refuse('listens on an existing handle or file descriptor');
+    if (server._handle || typeof fd === 'number')
+      host.refuse('listens on an existing handle or file descriptor', 'listen on a port');
+    if ((flags & reusePortFlag) !== 0 && host.network.ports.listener(port) !== undefined)
+      host.refuse(`shares port ${port} with another listener (reusePort)`, 'remove reusePort');
     const address = given ?? '::';
     server._handle = new ServerHandle(host, address, type === -1 ? address : port, (flags & ipv6OnlyFlag) !== 0);
     return listen.call(server, address, port, given === null ? 6 : type, backlog, fd, flags);
