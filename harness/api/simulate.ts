@@ -3,6 +3,7 @@ import { resolve } from 'node:path';
 import { patchNodeFor } from '../campaign/simulate/prepare.ts';
 import { atLeastOne, seedRange } from '../campaign/simulate/seeds.ts';
 import { formatShrunkSeed } from '../campaign/simulate/shrink-seed.ts';
+import { Simulators } from '../campaign/simulate/simulators.ts';
 import { formatSeedsSummary } from '../campaign/simulate/summary.ts';
 import { swarmRequest } from '../campaign/simulate/swarm.ts';
 import { defaultRate, sweep } from '../campaign/simulate/sweep.ts';
@@ -28,6 +29,8 @@ export interface SimulateOptions extends Omit<RunOptions, 'workload' | 'rate' | 
   readonly stopAfter?: number;
   /** Reduces the first failing seed to the smallest run that still fails, and stores that run. Default: true. */
   readonly shrink?: boolean;
+  /** Stops shrinking after this many runs. Default: 3,000, or 100 runs of your own server without progress. */
+  readonly shrinkRuns?: number;
   /** Number of threads. Default: one per core. The result of `defineSystem` always runs in the calling thread. */
   readonly jobs?: number;
   /** Stops the simulation when aborted. The result covers the seeds that have finished. */
@@ -51,12 +54,16 @@ export interface SimulateResult {
   }[];
   /** A hash of all histories. It does not depend on the number of threads. */
   readonly digest: string;
-  /** The smallest failing run that was found, its story line by line, and the command that replays it. */
+  /**
+   * The shrunk run, its story line by line, and the command that replays it. `stoppedEarly` is present if shrinking
+   * ended with smaller runs left to try.
+   */
   readonly shrunk?: {
     readonly seed: number;
     readonly headline: string;
     readonly story: readonly string[];
     readonly replay: string;
+    readonly stoppedEarly?: 'run-limit' | 'interrupted';
   };
   /** The human-readable result, as printed by `faultline simulate`. */
   readonly explanation: string;
@@ -81,18 +88,20 @@ export async function simulate(given: SimulateOptions): Promise<SimulateResult> 
     if (workload === undefined) throw new UsageError('missing workload: name one, or set swarm');
     return { ...chosen, workload, environment: 'simulated', seed };
   };
-  const local = { threadProgram: threadProgramFor(settings.system, jobs, threadProgram), store: resolve(store) };
+  const simulators = new Simulators(jobs, threadProgramFor(settings.system, jobs, threadProgram));
   await using executor = new LocalExecutor({
-    ...local,
+    simulators,
+    store: resolve(store),
     jobs: Math.min(atLeastOne(jobs, 'jobs'), range.to - range.from + 1),
   });
   const { summary, shrunk } = await sweep({
     ...range,
     requestOf,
     executor,
-    usesThreads: local.threadProgram !== undefined,
+    simulators,
     stopAfter: atLeastOne(stopAfter, 'stopAfter'),
     shrink,
+    shrinkRuns: given.shrinkRuns === undefined ? undefined : atLeastOne(given.shrinkRuns, 'shrinkRuns'),
     store: resolve(store),
     signal: given.signal ?? new AbortController().signal,
   });
@@ -108,7 +117,13 @@ export async function simulate(given: SimulateOptions): Promise<SimulateResult> 
     nondeterministic: summary.nondeterministic ?? [],
     digest: summary.digest,
     ...(shrunk && {
-      shrunk: { seed: shrunk.seed, headline: shrunk.headline, story: shrunk.story, replay: shrunk.replay },
+      shrunk: {
+        seed: shrunk.seed,
+        headline: shrunk.headline,
+        story: shrunk.story,
+        replay: shrunk.replay,
+        ...(shrunk.stoppedEarly && { stoppedEarly: shrunk.stoppedEarly }),
+      },
     }),
     explanation: [
       formatSeedsSummary(summary),

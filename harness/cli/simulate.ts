@@ -7,7 +7,9 @@ import { writeShardRecord } from '../campaign/seeds-record.ts';
 import { parseShard, seedRangeOfShard } from '../campaign/shard.ts';
 import type { SeedReport } from '../campaign/simulate/one-run.ts';
 import { atLeastOne, isViolation, seedRange } from '../campaign/simulate/seeds.ts';
+import { defaultShrinkLimits } from '../campaign/simulate/shrink-failure.ts';
 import { formatShrunkSeed } from '../campaign/simulate/shrink-seed.ts';
+import { Simulators } from '../campaign/simulate/simulators.ts';
 import { formatSeedsSummary } from '../campaign/simulate/summary.ts';
 import { swarmRequest } from '../campaign/simulate/swarm.ts';
 import { defaultRate, sweep } from '../campaign/simulate/sweep.ts';
@@ -62,15 +64,22 @@ export const simulate: Command = {
         default: true,
         describe: 'reduce the first failing seed to the smallest run that still fails, and explain it',
       })
+      .option('shrink-runs', {
+        type: 'number',
+        defaultDescription: `${defaultShrinkLimits.runs}, or ${defaultShrinkLimits.runsOfProgramsWithoutProgress} of your own server without progress`,
+        describe: 'stop shrinking after this many runs',
+      })
       .option('json', { type: 'boolean', describe: 'print one JSON object' }),
   async run(args) {
-    const stopAfter = stopAfterOf(args);
+    const stopAfter = countOf(args, 'stop-after');
+    const shrinkRuns = countOf(args, 'shrink-runs');
     if (text(args, 'for') !== undefined) {
       const settings = { requestOf: seedRequests(args), title: titleOf(args), question: settingsKey(args) };
       return (await import('./soak.ts')).runSoak(args, {
         ...settings,
         jobs: threadsOf(args),
         stopAfter,
+        shrinkRuns,
         onError: logError,
       });
     }
@@ -95,17 +104,19 @@ export const simulate: Command = {
     ]);
     const { startedAt } = checkpoint;
     const jobs = Math.min(threadsOf(args), to - from + 1);
-    const local = { jobs, threadProgram: threadProgramFor(system, threadsOf(args), threadProgram) };
-    await using executor = await openResumable(args, checkpoint, local, interrupt.signal);
+    await using simulators = new Simulators(threadsOf(args), threadProgramFor(system, threadsOf(args), threadProgram));
+    await using executor = await openResumable(args, checkpoint, { jobs, simulators }, interrupt.signal);
     const { reports, summary, shrunk } = await sweep({
       requestOf,
       from,
       to,
       executor,
-      usesThreads: local.threadProgram !== undefined || queueUrl(args) !== undefined,
+      simulators,
+      usesQueue: queueUrl(args) !== undefined,
       earlierSeconds: checkpoint.earlierMs / 1000,
       stopAfter: stopAfter ?? 1,
       shrink: flag(args, 'shrink'),
+      shrinkRuns,
       store,
       signal: interrupt.signal,
       onError: logError,
@@ -164,9 +175,9 @@ function titleOf(args: Args): string {
 /** @throws UsageError */
 export const threadsOf = (args: Args): number => atLeastOne(number(args, 'jobs') ?? availableParallelism(), '--jobs');
 
-function stopAfterOf(args: Args): number | undefined {
-  const given = number(args, 'stop-after');
-  return given === undefined ? undefined : atLeastOne(given, '--stop-after');
+function countOf(args: Args, option: string): number | undefined {
+  const given = number(args, option);
+  return given === undefined ? undefined : atLeastOne(given, `--${option}`);
 }
 
 /** Prints failures immediately and, on a terminal, one progress line per second. */

@@ -36,6 +36,7 @@ interface SoakSettings {
   readonly question: string;
   readonly jobs: number;
   readonly stopAfter: number | undefined;
+  readonly shrinkRuns: number | undefined;
   /** Receives an error that ends a soak with failures, which are still reported. */
   onError(error: unknown): void;
 }
@@ -65,7 +66,7 @@ export async function runSoak(args: Args, settings: SoakSettings): Promise<numbe
   await soak({
     ...{ record, executor, requestOf, stopAfter, signal },
     isLocal: queueUrl(args) === undefined,
-    shrink: flag(args, 'shrink') ? shrinkInThread(shrinkProgram, store) : undefined,
+    shrink: flag(args, 'shrink') ? shrinkInThread(shrinkProgram, store, settings.shrinkRuns) : undefined,
     time: realTime(),
     save: saver(store, checkpoint, !json),
     onGroup(group) {

@@ -18,6 +18,7 @@ export class HistoryFile implements HistorySink {
   readonly #unwritten: Uint8Array[] = [];
   #lines = '';
   #scheduled = false;
+  #isClosed = false;
 
   constructor(path: string, onWriteError: (error: unknown) => void, write = writeSync) {
     this.#path = path;
@@ -50,7 +51,10 @@ export class HistoryFile implements HistorySink {
     if (at < bytes.length) this.#unwritten.push(bytes.subarray(at));
   }
 
+  /** Idempotent. */
   close(): void {
+    if (this.#isClosed) return;
+    this.#isClosed = true;
     this.flush();
     closeSync(this.#file);
   }

@@ -45,7 +45,8 @@ export async function loadWithFaults(
   const clientsFailed = new AbortController();
   const found = new AbortController();
   // The run of an application always stops at its first violation.
-  const stopEarly = onViolation ? AbortSignal.any([onViolation, found.signal]) : state.invariants && found.signal;
+  const onFound = state.invariants || state.stopsAtCrash ? found.signal : undefined;
+  const stopEarly = onViolation ? AbortSignal.any([onViolation, found.signal]) : onFound;
   const early = AbortSignal.any(stopEarly === undefined ? [signal] : [signal, stopEarly]);
   const stopLoad = AbortSignal.any([early, loadOver.signal]);
   const stopFaults = AbortSignal.any([early, clientsFailed.signal]);
@@ -94,10 +95,7 @@ export async function loadWithFaults(
   state.hostLoad = stopMeasuring?.();
   recording.end();
   await Promise.all(all);
-  if (stopEarly?.aborted) {
-    state.stoppedEarly = `stopped early: ${String(stopEarly.reason)}`;
-    state.notRecovered = 'the run was stopped before recovery';
-  }
+  if (stopEarly?.aborted) state.stopEarly(String(stopEarly.reason));
 }
 
 const crashPollMs = 250;

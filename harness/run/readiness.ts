@@ -12,6 +12,8 @@ export interface WaitOptions {
   readonly time: Time;
   readonly limitMs: number;
   readonly signal: AbortSignal;
+  /** Gives up once a node has crashed. */
+  readonly stopsAtCrash?: boolean;
 }
 
 export interface WaitResult {
@@ -43,7 +45,8 @@ async function poll(wait: WaitOptions, missingIn: (statuses: Statuses) => string
     const missing = missingIn(statuses);
     const divergence = health.divergence?.(statuses);
     if (missing === undefined || divergence !== undefined) return { missing, statuses, divergence };
-    if (signal.aborted || time.nowNs() >= endNs) {
+    const hasCrashed = wait.stopsAtCrash && wait.running.crashes().length > 0;
+    if (signal.aborted || hasCrashed || time.nowNs() >= endNs) {
       return { missing: `${missing} within ${Math.round(wait.limitMs / 1000)} s`, statuses, divergence };
     }
     await sleep(time, pollMs, signal);

@@ -1,11 +1,13 @@
-import { rm, stat } from 'node:fs/promises';
+import { readdir, rm, stat } from 'node:fs/promises';
 import { cpus } from 'node:os';
 import { join, relative, resolve } from 'node:path';
 import { performance } from 'node:perf_hooks';
 import { configPath } from '../config/in-use.ts';
 import { projectCommit } from '../config/project-commit.ts';
 import { createEnvironment, environmentNamed } from '../environments/catalogue.ts';
+import type { Crash } from '../environments/environment.ts';
 import { FaultJournal } from '../environments/fault-journal.ts';
+import { StalledSimulation } from '../environments/simulated/stalled.ts';
 import { writeReport } from '../report/write-report.ts';
 import type { Schedule } from '../schedule/schedule.ts';
 import { createRunDirectory, markLatest, writeRunRecord, writeSchedule, writeVerdictRecord } from '../store/layout.ts';
@@ -15,6 +17,7 @@ import { EnvironmentError, UsageError } from '../support/errors.ts';
 import { monotonicMs, now, watchLoopLag } from '../support/host.ts';
 import { oneLine } from '../support/terminal.ts';
 import { faultlineVersion } from '../support/version.ts';
+import { repeatAfterLoop } from './endless-loop.ts';
 import { watchForViolation } from './follow/violation-watch.ts';
 import { HistoryFile } from './history-file.ts';
 import type { HostUsage } from './host-load.ts';
@@ -37,6 +40,10 @@ interface StoredRunOptions {
   readonly quiet: boolean;
 }
 
+interface Attempt extends StoredRunOptions {
+  readonly earlierLoop: Crash | undefined;
+}
+
 export interface StoredRun extends RunOutcome {
   readonly directory: string;
   /** Undefined if the report could not be written. */
@@ -51,7 +58,8 @@ export async function runAndStore(work: StoredRunOptions): Promise<StoredRun> {
   const directory = await newDirectory(work.store, work.plan).catch(rethrowStoreError);
   let outcome: RunOutcome;
   try {
-    outcome = await inDirectory(directory, work).catch(rethrowStoreError);
+    const attempt = (earlierLoop: Crash | undefined) => inDirectory(directory, { ...work, earlierLoop });
+    outcome = await repeatAfterLoop(attempt, work.signal).catch(rethrowStoreError);
   } catch (error) {
     // Remove the directory of a run that failed before recording anything. Keep that of a run that failed later,
     // and one with a log that the message names.
@@ -86,17 +94,22 @@ const newDirectory = (store: string, { system, workload, nemesis, seed }: RunPla
 
 const isEmpty = async (path: string): Promise<boolean> => ((await stat(path).catch(() => undefined))?.size ?? 0) === 0;
 
-async function inDirectory(directory: string, given: StoredRunOptions): Promise<RunOutcome> {
+async function inDirectory(directory: string, given: Attempt): Promise<RunOutcome> {
+  // Only the last attempt is stored.
+  for (const name of await readdir(directory)) await rm(join(directory, name), { recursive: true });
   const full = new AbortController();
   const history = new HistoryFile(join(directory, files.history), (error) =>
     full.abort(storeErrorMessage(error) ?? `store: ${String(error)}`),
   );
   const work = { ...given, signal: AbortSignal.any([given.signal, full.signal]) };
-  const outcome = await runWithWatch(directory, work, history);
+  const outcome = await runWithWatch(directory, work, history).catch((error: unknown) => {
+    if (error instanceof StalledSimulation) history.close();
+    throw error;
+  });
   return full.signal.aborted ? { ...outcome, infrastructureError: String(full.signal.reason) } : outcome;
 }
 
-async function runWithWatch(directory: string, work: StoredRunOptions, history: HistoryFile): Promise<RunOutcome> {
+async function runWithWatch(directory: string, work: Attempt, history: HistoryFile): Promise<RunOutcome> {
   const progress = work.quiet ? undefined : new RunProgress(work.plan, directory);
   if (!work.stopOnViolation) return execute(directory, work, history, progress, undefined);
   const request = {
@@ -117,7 +130,7 @@ async function runWithWatch(directory: string, work: StoredRunOptions, history: 
 
 async function execute(
   directory: string,
-  { plan, schedule, store, basePort, campaign, signal }: StoredRunOptions,
+  { plan, schedule, store, basePort, campaign, signal, earlierLoop }: Attempt,
   history: HistoryFile,
   progress: RunProgress | undefined,
   stopEarly: AbortSignal | undefined,
@@ -142,6 +155,7 @@ async function execute(
     ...(campaign === undefined ? {} : { campaign }),
     signal,
     ...(stopEarly === undefined ? {} : { stopEarly }),
+    earlierLoop,
     nowMs: monotonicMs,
     loopLag: watchLoopLag(),
     ...(environment.drive === undefined && { hostUsage }),

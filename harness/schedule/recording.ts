@@ -4,7 +4,7 @@ import type { RunPlan } from '../config/request.ts';
 import { nsPerMs, type Time } from '../support/time.ts';
 import type { Leadership, Schedule, ScheduledOperation } from './schedule.ts';
 
-type FinalPhases = Pick<Schedule, 'majority' | 'final'>;
+type FinalPhases = Pick<Schedule, 'majority' | 'final' | 'stopsAtCrash'>;
 const allFinalPhases: FinalPhases = { majority: true, final: true };
 
 export interface ScheduleRecordingOptions {
@@ -34,7 +34,7 @@ export class ScheduleRecording {
     const beganNs = time.nowNs();
     this.#beganMs = beganNs / nsPerMs;
     this.#request = plan.request;
-    this.#after = { majority: after.majority, final: after.final };
+    this.#after = { majority: after.majority, final: after.final, ...(after.stopsAtCrash && { stopsAtCrash: true }) };
     this.leader = leader;
     this.#nowMs = () => (time.nowNs() - beganNs) / nsPerMs;
     this.#actions = record(cluster, this.#nowMs);

@@ -39,6 +39,8 @@ export interface Schedule {
   readonly majority: boolean;
   /** Whether clients run the workload's final operations after everything is healed. */
   readonly final: boolean;
+  /** The run ends soon after a node has crashed, without recovery and final operations. */
+  readonly stopsAtCrash?: true;
   /** When all faults had ended. Anything still active then is healed. */
   readonly endedMs: number;
   readonly actions: readonly Action[];
@@ -84,6 +86,7 @@ const file = z.strictObject({
   leaders: z.array(z.strictObject({ node, atMs: ms, untilMs: ms })),
   majority: z.boolean(),
   final: z.boolean(),
+  stopsAtCrash: z.literal(true).exactOptional(),
   endedMs: ms,
   deeds: z.array(action),
   operations: z.array(operation),

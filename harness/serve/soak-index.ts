@@ -44,7 +44,11 @@ function viewOf(record: SoakRecord): SoakView {
       const { seed, headline, command, shrunk } = example;
       return {
         ...{ workload, checker, kind, count, firstSeeds, seed, headline, command },
-        shrunk: shrunk && { run: shrunk.run, size: formatSize(shrunk.size) },
+        shrunk: shrunk && {
+          run: shrunk.run,
+          size: formatSize(shrunk.size),
+          ...(shrunk.stoppedEarly && { isPartial: true }),
+        },
       };
     }),
     doubts: doubtsOf(record),

@@ -3,10 +3,10 @@
  * removed. Only a run can show whether the result still fails.
  */
 import type { Action } from '../../../nemesis/actions/action.ts';
-import type { Schedule } from '../../schedule/schedule.ts';
+import type { Schedule, ScheduledOperation } from '../../schedule/schedule.ts';
 import { workloadNamed } from '../../workloads/catalogue.ts';
 import { fewerClients, fewerNodes } from './cluster-size.ts';
-import { cutOut, evenPauses, limitMs, rounded, shorterPauses, timesOf } from './times.ts';
+import { cutOut, evenPauses, limitMs, rounded, shorterPauses, timesOf, withoutLivenessTest } from './times.ts';
 
 export interface ShrinkPass {
   readonly name: string;
@@ -20,14 +20,10 @@ export interface ShrinkPass {
 
 const sliceMs = 250;
 
-/** Drops the liveness test, and treats its actions and operations as part of the ordinary load. */
 const livenessTest: ShrinkPass = {
   name: 'demand',
   size: ({ majority }) => (majority ? 1 : 0),
-  without(schedule) {
-    const endMs = Math.floor(timesOf(schedule).at(-1)!) + 1;
-    return { ...schedule, majority: false, endedMs: endMs, request: { ...schedule.request, timeLimit: `${endMs}ms` } };
-  },
+  without: withoutLivenessTest,
 };
 
 const final: ShrinkPass = {
@@ -55,11 +51,11 @@ const beginning: ShrinkPass = {
   without: (schedule, from) => cutOut(schedule, 0, limitMs(schedule) - 500 * 2 ** from),
 };
 
-const slices: ShrinkPass = {
+const slices = (lengthMs: number): ShrinkPass => ({
   name: 'time',
-  size: (schedule) => Math.ceil(limitMs(schedule) / sliceMs),
-  without: (schedule, from, count) => cutOut(schedule, from * sliceMs, (from + count) * sliceMs),
-};
+  size: (schedule) => Math.ceil(limitMs(schedule) / lengthMs),
+  without: (schedule, from, count) => cutOut(schedule, from * lengthMs, (from + count) * lengthMs),
+});
 
 const actions: ShrinkPass = {
   name: 'actions',
@@ -73,6 +69,25 @@ const operations: ShrinkPass = {
   without: (schedule, from, count) => ({ ...schedule, operations: schedule.operations.toSpliced(from, count) }),
 };
 
+const reads: ShrinkPass = {
+  name: 'reads',
+  size: ({ operations }) => Number(operations.some(({ f }) => f === 'read')),
+  without: (schedule) => ({ ...schedule, operations: schedule.operations.filter(({ f }) => f !== 'read') }),
+};
+
+/** Removes all operations on some keys. Most failures need only one key. */
+const keys: ShrinkPass = {
+  name: 'keys',
+  size: (schedule) => keysIn(schedule).length,
+  without(schedule, from, count) {
+    const kept = new Set(keysIn(schedule).toSpliced(from, count));
+    const operations = schedule.operations.filter((operation) => kept.has(keyOf(operation)));
+    return kept.size === 0 ? undefined : { ...schedule, operations };
+  },
+};
+const keyOf = ({ key = null }: ScheduledOperation): string => JSON.stringify(key);
+const keysIn = ({ operations }: Schedule): string[] => [...new Set(operations.map(keyOf))];
+
 const links: ShrinkPass = {
   name: 'links',
   size: ({ actions }) => actions.reduce((sum, action) => sum + linksIn(action), 0),
@@ -80,7 +95,9 @@ const links: ShrinkPass = {
     let passed = 0;
     const actions = schedule.actions.map((action) => {
       if (!('links' in action)) return action;
-      const links = action.links.filter((_, at) => passed + at < from || passed + at >= from + count);
+      // Both directions of a link are adjacent, so that they can be removed together.
+      const pairs = Map.groupBy(action.links, (ends) => ends.toSorted().join());
+      const links = [...pairs.values()].flat().filter((_, at) => passed + at < from || passed + at >= from + count);
       passed += action.links.length;
       return { ...action, links };
     });
@@ -96,6 +113,12 @@ const clients: ShrinkPass = {
   without: fewerClients,
 };
 
+const allClientsButOne: ShrinkPass = {
+  name: 'all clients but one',
+  size: (schedule) => Number(clients.size(schedule) > 1),
+  without: (schedule) => fewerClients(schedule, 1, clients.size(schedule) - 1),
+};
+
 const pauses = (name: string, without: ShrinkPass['without']): ShrinkPass => ({
   name,
   size: (schedule) => timesOf(schedule).length,
@@ -106,7 +129,23 @@ const pauses = (name: string, without: ShrinkPass['without']): ShrinkPass => ({
 export const suffixPasses: readonly ShrinkPass[] = [livenessTest, final, end];
 export const prefixPasses: readonly ShrinkPass[] = [beginning];
 
-export const removals: readonly ShrinkPass[] = [beginning, slices, actions, operations, nodes, clients, links];
+export const removals: readonly ShrinkPass[] = [beginning, slices(sliceMs), actions, operations, nodes, clients, links];
+
+/** The passes that remove most per run. They leave short idle periods to `simplifications`. */
+export const coarseRemovals: readonly ShrinkPass[] = [
+  livenessTest,
+  final,
+  reads,
+  keys,
+  slices(3000),
+  actions,
+  operations,
+  nodes,
+  allClientsButOne,
+  clients,
+  links,
+];
+export const eventRemovals: readonly ShrinkPass[] = [actions, operations];
 
 /** Passes that simplify times without removing anything. */
 export const simplifications: readonly ShrinkPass[] = [

@@ -1,50 +1,89 @@
-import { asyncProperty, check } from 'fast-check';
+import { createHash } from 'node:crypto';
 import { plan } from '../../run/plan.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
-import { SmallerSchedules } from './smaller.ts';
+import { type Candidate, smallerSchedules, startOfStage } from './smaller.ts';
+import { eventsIn, type ShrinkStage } from './stages.ts';
 
 export interface ShrinkOptions {
-  readonly schedule: Schedule;
+  /** The search starts from the first of these that fails. */
+  readonly starts: readonly Schedule[];
+  readonly stages: readonly ShrinkStage[];
   /** Runs a schedule and returns whether it fails like the original. */
   readonly fails: (schedule: Schedule) => Promise<boolean>;
   readonly maxRuns: number;
   /** Gives up after this many runs in a row that removed no action and no operation. Default: no limit. */
   readonly maxRunsWithoutProgress?: number | undefined;
-  readonly timeLimitMs: number;
-  /** Monotonic. */
-  readonly nowMs: () => number;
+  /** The number of candidates that are tried at once. It does not affect the result. */
+  readonly parallelRuns: number;
   readonly signal: AbortSignal;
   /** Called for each smaller schedule that also fails. */
   readonly onSmaller?: (schedule: Schedule, runs: number) => void;
 }
 
+/** Why a search ended while it had candidates left. */
+export type EarlyStop = 'run-limit' | 'interrupted';
+
 export interface ShrinkResult {
-  /** The smallest failing schedule; undefined if the original did not fail. */
+  /** The smallest failing schedule that was found; undefined if no start failed. */
   readonly schedule: Schedule | undefined;
+  /** Does not include runs that were started ahead and turned out to be unnecessary. */
   readonly runs: number;
+  readonly stoppedEarly?: EarlyStop;
 }
 
-/** Searches for a smaller schedule that still fails, until none is left to try or the limits are reached. */
+interface Attempt {
+  readonly candidate: Candidate;
+  readonly key: string;
+  readonly fails: Promise<boolean>;
+}
+
+/**
+ * Searches for a smaller schedule that still fails, until none is left to try or a limit is reached. Candidates are
+ * started ahead on the assumption that the earlier ones pass, and their results are used strictly in order.
+ */
 export async function shrink(options: ShrinkOptions): Promise<ShrinkResult> {
-  const { fails, maxRuns, timeLimitMs, nowMs, signal, onSmaller, maxRunsWithoutProgress = maxRuns } = options;
-  const endMs = nowMs() + timeLimitMs;
-  let runs = 0;
-  let smallest = { size: Number.POSITIVE_INFINITY, runs };
-  const shouldContinue = (): boolean =>
-    runs < Math.min(maxRuns, smallest.runs + maxRunsWithoutProgress) && nowMs() < endMs && !signal.aborted;
-  const property = asyncProperty(
-    new SmallerSchedules(withFixedConcurrency(options.schedule), shouldContinue),
-    async (schedule) => {
-      runs++;
-      const failed = await fails(schedule);
-      const size = schedule.actions.length + schedule.operations.length;
-      if (failed && size < smallest.size) smallest = { size, runs };
-      if (failed) onSmaller?.(schedule, runs);
-      return !failed;
-    },
-  );
-  const { counterexample } = await check(property, { numRuns: 1 });
-  return { schedule: counterexample?.[0], runs };
+  const { starts, stages, maxRuns, maxRunsWithoutProgress = maxRuns, parallelRuns, signal } = options;
+  const passed = new Set<string>();
+  let candidates: Iterator<Candidate> = starts
+    .map((start) => ({ schedule: withFixedConcurrency(start), position: startOfStage(0) }))
+    .values();
+  let started: Attempt[] = [];
+  let schedule: Schedule | undefined;
+  let [runs, runsAtProgress] = [0, 0];
+
+  function nextUntried(): Omit<Attempt, 'fails'> | undefined {
+    for (let next = candidates.next(); !next.done; next = candidates.next()) {
+      const key = createHash('sha256').update(JSON.stringify(next.value.schedule)).digest('base64');
+      if (!passed.has(key) && !started.some((attempt) => attempt.key === key)) return { candidate: next.value, key };
+    }
+    return undefined;
+  }
+
+  for (;;) {
+    const runsLeft = Math.min(maxRuns, runsAtProgress + maxRunsWithoutProgress) - runs;
+    while (started.length < Math.min(parallelRuns, runsLeft)) {
+      const next = nextUntried();
+      if (next === undefined) break;
+      const fails = options.fails(next.candidate.schedule);
+      fails.catch(() => undefined); // an error counts only if the result is used
+      started.push({ ...next, fails });
+    }
+    const attempt = started.shift();
+    if (attempt === undefined) return { schedule, runs, ...(nextUntried() && { stoppedEarly: 'run-limit' }) };
+    const hasFailed = await attempt.fails;
+    if (signal.aborted) return { schedule, runs, stoppedEarly: 'interrupted' };
+    runs++;
+    if (!hasFailed) {
+      passed.add(attempt.key);
+      continue;
+    }
+    const { candidate } = attempt;
+    if (schedule === undefined || eventsIn(candidate.schedule) < eventsIn(schedule)) runsAtProgress = runs;
+    schedule = candidate.schedule;
+    options.onSmaller?.(schedule, runs);
+    candidates = smallerSchedules(stages, schedule, candidate.position);
+    started = [];
+  }
 }
 
 /** Resolves the concurrency to a number, because `2n` would change when nodes are removed. */

@@ -1,4 +1,13 @@
-import { prefixPasses, removals, type ShrinkPass, simplifications, suffixPasses } from './passes.ts';
+import type { Schedule } from '../../schedule/schedule.ts';
+import {
+  coarseRemovals,
+  eventRemovals,
+  prefixPasses,
+  removals,
+  type ShrinkPass,
+  simplifications,
+  suffixPasses,
+} from './passes.ts';
 
 export interface ShrinkStage {
   readonly passes: readonly ShrinkPass[];
@@ -6,7 +15,11 @@ export interface ShrinkStage {
   readonly extraSeeds: number;
   /** Repeat the stage until a round changes nothing. */
   readonly repeated: boolean;
+  /** Skip the stage if the schedule has fewer actions and operations. */
+  readonly minEvents?: number;
 }
+
+export const eventsIn = ({ actions, operations }: Schedule): number => actions.length + operations.length;
 
 /**
  * A removal changes later events, such as the next election. So where it pays off (most of the time can be cut, or few
@@ -21,4 +34,13 @@ export const stages: readonly ShrinkStage[] = [
   // With longer pauses, some events turn out to be unnecessary.
   { passes: removals, extraSeeds: 8, repeated: true },
   { passes: simplifications, extraSeeds: 0, repeated: false },
+];
+
+/** A run of users' programs takes much longer, so the expensive stages are skipped once the result is short. */
+export const stagesForPrograms: readonly ShrinkStage[] = [
+  { passes: coarseRemovals, extraSeeds: 0, repeated: false },
+  { passes: removals, extraSeeds: 0, repeated: true, minEvents: 6 },
+  { passes: removals, extraSeeds: 8, repeated: true, minEvents: 6 },
+  { passes: simplifications, extraSeeds: 0, repeated: false },
+  { passes: eventRemovals, extraSeeds: 0, repeated: true },
 ];

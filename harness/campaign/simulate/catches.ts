@@ -27,6 +27,7 @@ export function catchesOf({ findings }: VerdictRecord, history: string): Catch[]
   const events = history
     .trimEnd()
     .split('\n')
+    .filter((line) => line !== '')
     .map((line) => JSON.parse(line) as HistoryEvent);
   return violations.map((finding) => catchOf(finding, events));
 }

@@ -1,6 +1,8 @@
 import { createHash } from 'node:crypto';
 import { describeExpected } from '../../diagnosis/expected-violation.ts';
+import type { Crash } from '../../environments/environment.ts';
 import { simulatedEnvironment } from '../../environments/simulated/simulated.ts';
+import { loopAmong, repeatAfterLoop } from '../../run/endless-loop.ts';
 import { HistoryBuffer } from '../../run/history-buffer.ts';
 import { plan, type RunRequest } from '../../run/plan.ts';
 import { outcomeOf, type RunOutcome, runUnchecked } from '../../run/run.ts';
@@ -57,13 +59,13 @@ export interface SeedReport {
 }
 
 export interface SimulationOptions {
-  readonly environment?: ReturnType<typeof simulatedEnvironment>;
+  /** Called for each attempt at the run. */
+  readonly environment?: () => ReturnType<typeof simulatedEnvironment>;
   /** Replaces the load and faults that the request and its seed would generate. */
   readonly schedule?: Schedule;
   /** See `RunOptions`. */
   readonly verdictOnly?: true;
-  /** Ends the run soon after a node has crashed. */
-  readonly stopAtCrash?: boolean;
+  readonly stopsAtCrash?: boolean;
   readonly signal?: AbortSignal;
 }
 
@@ -72,17 +74,23 @@ export const simulatedRun = async (request: RunRequest, options: SimulationOptio
   (await uncheckedRun(request, options)).check();
 
 /** The check is separate, because it must not run inside the simulation, and because a repetition rarely needs it. */
-async function uncheckedRun(
+const uncheckedRun = (request: RunRequest, options: SimulationOptions) =>
+  repeatAfterLoop((earlierLoop) => attemptRun(request, options, earlierLoop), options.signal);
+
+async function attemptRun(
   request: RunRequest,
-  { environment = simulatedEnvironment(), schedule, verdictOnly, stopAtCrash, signal }: SimulationOptions,
+  { environment: create = simulatedEnvironment, schedule, verdictOnly, stopsAtCrash, signal }: SimulationOptions,
+  earlierLoop: Crash | undefined,
 ): Promise<Trace & { check(): SimulatedRun }> {
+  const environment = create();
   const sink = new HistoryBuffer();
   let clockReads = 0;
   const work = runUnchecked({
     plan: plan({ ...request, environment: environment.name }),
     ...(schedule === undefined ? {} : { schedule }),
     ...(verdictOnly && { verdictOnly }),
-    ...(stopAtCrash && { stopEarly: new AbortController().signal }),
+    stopsAtCrash,
+    earlierLoop,
     environment,
     runDirectory: '',
     storeDirectory: '',
@@ -102,9 +110,15 @@ async function uncheckedRun(
   const virtualSeconds = environment.time.nowNs() / nsPerSecond;
   const reached = Object.fromEntries(environment.reached);
   const { events } = sink;
-  const trace = { history: sink.readBack().toString(), crashes: state.crashes };
+  const trace = { history: sink.readBack().toString(), crashes: state.crashes, whyShared: state.whyShared };
   return { ...trace, check: () => ({ ...outcomeOf(state), ...trace, events, virtualSeconds, reached }) };
 }
+
+/** False for a reference system, whose runs take a fraction of the time. */
+export const runsPrograms = (request: RunRequest): boolean => plan(request).system.simulation === undefined;
+
+/** A reference system continues after a crash, because the scorecard lists every checker that catches a bug. */
+export const seedOptions = (request: RunRequest): SimulationOptions => ({ stopsAtCrash: runsPrograms(request) });
 
 export interface SeedJob {
   readonly request: RunRequest;
@@ -119,18 +133,20 @@ export interface SeedResult {
 }
 
 /** @throws EnvironmentError if the run ends with an infrastructure error and no violation. */
-export async function simulateSeed({ request, repeat }: SeedJob, options: SimulationOptions = {}): Promise<SeedResult> {
+export async function simulateSeed({ request, repeat }: SeedJob, given: SimulationOptions = {}): Promise<SeedResult> {
+  const options = { ...seedOptions(request), ...given };
   const startMs = monotonicMs();
   const first = await simulatedRun(request, options);
-  const report = await summariseRun(request.seed, first, startMs);
+  const report = summariseRun(request.seed, first, startMs);
   const isViolation = report.verdict === 'violation';
   if (first.infrastructureError !== undefined && !isViolation) throw new EnvironmentError(first.infrastructureError);
+  if (report.hasEndlessLoop) return { report }; // it has run twice already
   if (repeat === undefined || (repeat === 'on-violation' && !isViolation)) return { report };
   const second = await uncheckedRun(request, options);
   const divergence = divergenceOf(first, second);
   if (divergence === undefined)
     return isViolation ? { report, trace: { history: first.history, crashes: first.crashes } } : { report };
-  const other = isViolation ? report : await summariseRun(request.seed, second.check(), startMs);
+  const other = isViolation ? report : summariseRun(request.seed, second.check(), startMs);
   return { report: { ...(other.verdict === 'violation' ? other : report), divergence } };
 }
 
@@ -138,18 +154,14 @@ export const reportOf = async (request: RunRequest): Promise<SeedReport> => (awa
 
 export const historyDigest = (history: string): string => createHash('sha256').update(history).digest('hex');
 
-async function hasEndlessLoop({ crashes }: Trace): Promise<boolean> {
-  if (crashes.length === 0) return false;
-  // Imported only when needed, because reference systems do not use the runtime.
-  const { endlessLoop } = await import('../../environments/simulated/runtime/runtime.ts');
-  return crashes.some(({ how }) => how === endlessLoop);
-}
-
-async function summariseRun(seed: number, run: SimulatedRun, startMs: number): Promise<SeedReport> {
+function summariseRun(seed: number, run: SimulatedRun, startMs: number): SeedReport {
   const { verdict, history, events, virtualSeconds, reached } = run;
   const { liveness = [], safety = [] } = Object.groupBy(verdict.findings, ({ checker }) =>
     checker === livenessChecker ? 'liveness' : 'safety',
   );
+  // A run that ended at its violation had no chance to meet the requirements.
+  const hasEndedEarly = verdict.vacuity.some(({ name, ok }) => name === 'completed' && !ok);
+  const coverage = hasEndedEarly && verdict.verdict === 'violation' ? [] : verdict.vacuity;
   return {
     seed,
     verdict: verdict.verdict,
@@ -157,14 +169,14 @@ async function summariseRun(seed: number, run: SimulatedRun, startMs: number): P
     ...(verdict.diagnosis && { told: explanationOf(verdict.diagnosis), failureKind: verdict.diagnosis.kind }),
     safety: worstVerdict(safety),
     liveness: worstVerdict(liveness),
-    shown: Object.fromEntries(verdict.vacuity.map(({ name, ok }) => [name, ok])),
+    shown: Object.fromEntries(coverage.map(({ name, ok }) => [name, ok])),
     events,
     virtualSeconds,
     reached,
     catches: catchesOf(verdict, history),
     wallSeconds: (monotonicMs() - startMs) / 1000,
     hash: historyDigest(history),
-    ...((await hasEndlessLoop(run)) && { hasEndlessLoop: true }),
+    ...(loopAmong(run.crashes) && { hasEndlessLoop: true }),
   };
 }
 

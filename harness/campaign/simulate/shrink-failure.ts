@@ -1,12 +1,14 @@
 import { formatStory } from '../../diagnosis/story.ts';
-import { plan, type RunRequest } from '../../run/plan.ts';
+import type { RunRequest } from '../../run/plan.ts';
 import { crashChecker } from '../../run/verdict/check-run.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
-import type { Finding, VerdictRecord } from '../../store/run-record.ts';
 import { UsageError } from '../../support/errors.ts';
-import { shrink } from '../shrinking/shrink.ts';
+import { type EarlyStop, shrink } from '../shrinking/shrink.ts';
+import { stages, stagesForPrograms } from '../shrinking/stages.ts';
+import { endingAt } from '../shrinking/times.ts';
 import { primaryChecker } from './catches.ts';
-import { historyDigest, simulatedRun } from './one-run.ts';
+import { runsPrograms } from './one-run.ts';
+import { inThisThread, type Trial, type TrialJob, type TrialRunner } from './trial.ts';
 
 export interface ScheduleSize {
   /** The number of fault actions. The field name is part of the `--json` output. */
@@ -26,6 +28,7 @@ export interface ShrunkFailure {
   readonly to: ScheduleSize;
   /** The number of runs that shrinking took. */
   readonly runs: number;
+  readonly stoppedEarly?: EarlyStop;
   readonly schedule: Schedule;
   /** The story of the smallest run, line by line. */
   readonly story: readonly string[];
@@ -33,72 +36,79 @@ export interface ShrunkFailure {
   readonly digest: string;
 }
 
-export interface ShrinkLimits {
-  readonly maxRuns: number;
-  readonly timeLimitMs: number;
-  /** Monotonic. */
-  readonly nowMs: () => number;
+export interface ShrinkFailureOptions {
+  /** Replaces both default limits. */
+  readonly maxRuns?: number | undefined;
+  readonly runner?: TrialRunner;
   readonly signal: AbortSignal;
   /** The smaller runs must also have the same kind of diagnosis, not only violate the same checker. */
   readonly keepsKind?: boolean;
   readonly onSmaller?: (size: ScheduleSize, runs: number) => void;
 }
 
-/** Shrinking usually finishes within a few hundred runs and a few seconds, but a user's program can need a minute. */
-export const defaultShrinkLimits: Omit<ShrinkLimits, 'nowMs' | 'signal' | 'onSmaller'> = {
-  maxRuns: 3000,
-  timeLimitMs: 180_000,
-};
+export const defaultShrinkLimits = { runs: 3000, runsOfProgramsWithoutProgress: 100 } as const;
 
 /** Resolves to undefined if the run does not fail, or is interrupted before it fails. */
-export async function shrinkFailure(request: RunRequest, limits: ShrinkLimits): Promise<ShrunkFailure | undefined> {
-  const { signal } = limits;
-  const first = await simulatedRun(request, { signal });
-  if (signal.aborted) return undefined;
-  const checker = primaryChecker(first.verdict.findings.filter(({ verdict }) => verdict === 'violation'));
-  if (checker === undefined || first.schedule === undefined) return undefined;
-  const stopAtCrash = checker === crashChecker;
-  const kind = limits.keepsKind ? first.verdict.diagnosis?.kind : undefined;
-  const options = { stopAtCrash, signal, ...(kind === undefined && { verdictOnly: true as const }) };
-  const { schedule, runs } = await shrink({
-    ...limits,
-    // A run of a user's program takes much longer than that of a reference system.
-    maxRunsWithoutProgress: plan(request).system.simulation === undefined ? 100 : undefined,
-    schedule: first.schedule,
-    async fails(schedule) {
+export async function shrinkFailure(
+  request: RunRequest,
+  options: ShrinkFailureOptions,
+): Promise<ShrunkFailure | undefined> {
+  const { signal, maxRuns, runner = inThisThread } = options;
+  const first = await runner.trial({ kind: 'trial', request }, signal).catch((error: unknown) => {
+    if (!signal.aborted) throw error;
+  });
+  if (signal.aborted || first?.schedule === undefined) return undefined;
+  const checker = primaryChecker(first.violations);
+  if (checker === undefined) return undefined;
+  const violationIn = ({ violations }: Trial, name = checker) => violations.find((one) => one.checker === name);
+  const kind = options.keepsKind ? first.diagnosis?.kind : undefined;
+  const isProgram = runsPrograms(request);
+  const stopsAtCrash = checker === crashChecker || (isProgram && violationIn(first, crashChecker) !== undefined);
+  const whole: Schedule = { ...first.schedule, ...(stopsAtCrash && { stopsAtCrash }) };
+  const cut = endingAt(whole, violationIn(first)!.atMs);
+  const { schedule, ...search } = await shrink({
+    starts: cut === undefined ? [whole] : [{ ...cut, final: checker !== crashChecker }, whole],
+    stages: isProgram ? stagesForPrograms : stages,
+    maxRuns: maxRuns ?? defaultShrinkLimits.runs,
+    maxRunsWithoutProgress:
+      isProgram && maxRuns === undefined ? defaultShrinkLimits.runsOfProgramsWithoutProgress : undefined,
+    parallelRuns: runner.threads,
+    signal,
+    async fails(candidate) {
       try {
-        const { verdict } = await simulatedRun(schedule.request, { schedule, ...options });
-        if (kind !== undefined && verdict.diagnosis?.kind !== kind) return false;
-        return !signal.aborted && violated(verdict, checker) !== undefined;
+        const trial = await runner.trial(
+          { ...jobOf(candidate), ...(kind === undefined && { verdictOnly: true }) },
+          signal,
+        );
+        return violationIn(trial) !== undefined && (kind === undefined || trial.diagnosis?.kind === kind);
       } catch (error) {
         // A smaller run may lead a program to something that the runtime refuses.
-        if (error instanceof UsageError) return false;
+        if (error instanceof UsageError || signal.aborted) return false;
         throw error;
       }
     },
-    onSmaller: (smaller, runs) => limits.onSmaller?.(sizeOf(smaller), runs),
+    onSmaller: (smaller, runs) => options.onSmaller?.(sizeOf(smaller), runs),
   });
   // If the failure does not reproduce from its schedule, report the original run.
-  const again = schedule && (await simulatedRun(schedule.request, { schedule }));
-  const [last, smallest] = again && violated(again.verdict, checker) ? [again, schedule] : [first, first.schedule];
-  const { why } = violated(last.verdict, checker)!;
-  const { headline = why, sentence = '', story = [] } = last.verdict.diagnosis ?? {};
+  const again = schedule && (await runner.trial(jobOf(schedule), new AbortController().signal));
+  const [last, smallest] = again && violationIn(again) ? [again, schedule] : [first, whole];
+  const { why } = violationIn(last)!;
+  const { headline = why, sentence = '', story = [] } = last.diagnosis ?? {};
   return {
     checker,
     why,
     headline,
     sentence,
-    from: sizeOf(first.schedule),
+    from: sizeOf(whole),
     to: sizeOf(smallest),
-    runs,
+    ...search,
     schedule: smallest,
     story: formatStory(story),
-    digest: historyDigest(last.history),
+    digest: last.digest,
   };
 }
 
-export const violated = ({ findings }: VerdictRecord, name: string): Finding | undefined =>
-  findings.find(({ verdict, checker }) => verdict === 'violation' && checker === name);
+const jobOf = (schedule: Schedule): TrialJob => ({ kind: 'trial', request: schedule.request, schedule });
 
 const sizeOf = ({ actions, operations }: Schedule): ScheduleSize => ({
   deeds: actions.length,

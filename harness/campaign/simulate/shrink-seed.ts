@@ -1,46 +1,48 @@
-import { readFile } from 'node:fs/promises';
-import { join } from 'node:path';
 import { commandOf, plan, type RunRequest } from '../../run/plan.ts';
-import { replayCommand, runAndStore } from '../../run/stored-run.ts';
-import { files } from '../../store/names.ts';
-import { errorFields } from '../../store/run-summary.ts';
-import { EnvironmentError, UsageError } from '../../support/errors.ts';
+import { replayCommand } from '../../run/stored-run.ts';
 import { counted, shellCommand } from '../../support/format.ts';
-import { monotonicMs, requireWritable } from '../../support/host.ts';
-import { historyDigest } from './one-run.ts';
-import { defaultShrinkLimits, type ShrunkFailure, shrinkFailure, violated } from './shrink-failure.ts';
+import { monotonicMs } from '../../support/host.ts';
+import type { EarlyStop } from '../shrinking/shrink.ts';
+import { type ShrinkFailureOptions, type ShrunkFailure, shrinkFailure } from './shrink-failure.ts';
+import type { Simulators } from './simulators.ts';
+import type { StoredShrunk } from './store-shrunk.ts';
 
 const progressEveryMs = 1000;
 
-export interface ShrunkSeed extends Omit<ShrunkFailure, 'schedule'> {
+export interface ShrunkSeed extends Omit<ShrunkFailure, 'schedule'>, Omit<StoredShrunk, 'directory'> {
   readonly seed: number;
   /** The command that replays the smallest schedule, or the original seed if the schedule was not stored or not reproduced. */
   readonly replay: string;
-  /** The error that prevented storing the smallest run. */
-  readonly infrastructureError?: string;
-  /** Present if the stored run did not fail again with the same history. */
-  readonly notReproduced?: true;
 }
 
 export const formatSize = ({ deeds, operations }: ShrunkFailure['to']): string =>
   `${counted(deeds, 'fault')}, ${counted(operations, 'operation')}`;
 
-interface ShrinkSeedOptions {
+const earlyStops: Record<EarlyStop, string> = {
+  'run-limit': 'Shrinking stopped early, at its limit of runs. To search longer, raise --shrink-runs.',
+  interrupted: 'Shrinking stopped early, because it was interrupted.',
+};
+
+/** The lines that introduce a shrunk run. Only the result of a complete search is called the smallest. */
+export const shrunkHeading = (details: string, stoppedEarly: EarlyStop | undefined): string[] =>
+  stoppedEarly === undefined
+    ? [`Smallest failing run: ${details}`]
+    : [earlyStops[stoppedEarly], `Partly shrunk run: ${details}`];
+
+interface ShrinkSeedOptions extends Pick<ShrinkFailureOptions, 'maxRuns' | 'signal'> {
+  readonly runner: Simulators;
   readonly store: string;
-  readonly signal: AbortSignal;
   readonly notify: (line: string) => void;
 }
 
 /** Shrinks a failing run and stores the result as a separate run. Resolves to undefined if the run does not fail. */
 export async function shrinkSeed(
   request: RunRequest,
-  { store, signal, notify }: ShrinkSeedOptions,
+  { store, notify, ...options }: ShrinkSeedOptions,
 ): Promise<ShrunkSeed | undefined> {
   let lastPrintedMs = monotonicMs();
   const failure = await shrinkFailure(request, {
-    ...defaultShrinkLimits,
-    nowMs: monotonicMs,
-    signal,
+    ...options,
     onSmaller({ deeds, operations }, runs) {
       if (monotonicMs() - lastPrintedMs < progressEveryMs) return;
       lastPrintedMs = monotonicMs();
@@ -49,38 +51,10 @@ export async function shrinkSeed(
   });
   if (failure === undefined) return undefined;
   const { schedule: _, ...details } = failure;
-  const { directory, ...problems } = await storeShrunk(failure, store);
+  const { directory, ...problems } = await options.runner.store(failure, store);
   const isReplayable = directory !== undefined && problems.notReproduced === undefined;
   const replay = shellCommand(isReplayable ? replayCommand(directory) : commandOf(plan(request)));
   return { seed: request.seed, ...details, replay, ...problems };
-}
-
-/** Runs the smallest schedule again, as a stored run. */
-export async function storeShrunk(
-  failure: ShrunkFailure,
-  store: string,
-): Promise<Pick<ShrunkSeed, 'infrastructureError' | 'notReproduced'> & { readonly directory?: string }> {
-  const { schedule } = failure;
-  const runOptions = {
-    plan: plan(schedule.request),
-    schedule,
-    store,
-    signal: new AbortController().signal,
-    quiet: true,
-  };
-  try {
-    requireWritable(store);
-    const { directory, verdict, infrastructureError } = await runAndStore(runOptions);
-    if (infrastructureError !== undefined) throw new EnvironmentError(infrastructureError);
-    const digest = historyDigest(await readFile(join(directory, files.history), 'utf8'));
-    if (digest !== failure.digest || violated(verdict, failure.checker) === undefined)
-      return { directory, notReproduced: true };
-    return { directory };
-  } catch (error) {
-    // Report the failure even if it cannot be stored.
-    if (!(error instanceof EnvironmentError || error instanceof UsageError)) throw error;
-    return errorFields(error.message);
-  }
 }
 
 export const formatShrunkSeed = ({
@@ -88,6 +62,7 @@ export const formatShrunkSeed = ({
   from,
   to,
   runs,
+  stoppedEarly,
   story,
   headline,
   sentence,
@@ -96,12 +71,15 @@ export const formatShrunkSeed = ({
   notReproduced,
 }: ShrunkSeed): string =>
   [
-    `Smallest failing run: ${formatSize(to)} (seed ${seed} had ${formatSize(from)}; shrunk in ${counted(runs, 'run')})`,
+    ...shrunkHeading(
+      `${formatSize(to)} (seed ${seed} had ${formatSize(from)}; shrunk in ${counted(runs, 'run')})`,
+      stoppedEarly,
+    ),
     ...story.map((line) => `  ${line}`),
     `  ${headline}`,
     ...(sentence === '' ? [] : [`  ${sentence}`]),
     `  ${replay}`,
-    ...(infrastructureError === undefined ? [] : [`  the smallest run was not stored: ${infrastructureError}`]),
-    ...(notReproduced ? ['  the smallest run did not repeat exactly, so this command replays the whole seed'] : []),
+    ...(infrastructureError === undefined ? [] : [`  the shrunk run was not stored: ${infrastructureError}`]),
+    ...(notReproduced ? ['  the shrunk run did not repeat exactly, so this command replays the whole seed'] : []),
     '',
   ].join('\n');

@@ -84,6 +84,15 @@ export function summarise({ system, requestOf, reports, asked: requested, wallSe
 
 const round = (value: number): number => Math.round(value * 1000) / 1000;
 
+/** The end of the verdict's line. Its counts alone do not explain every verdict of undecided. */
+function doubtsOf({ verdict, undecided, nondeterministic, notShown }: SeedsSummary): string {
+  const count = `${undecided.length} undecided`;
+  if (nondeterministic !== undefined) return `${count}, ${nondeterministic.length} not deterministic`;
+  if (verdict !== 'undecided' || undecided.length > 0) return count;
+  if (notShown.length === 0) return 'but not all requested seeds were simulated';
+  return `but most seeds missed coverage that a pass needs: ${notShown.join(', ')}`;
+}
+
 export function formatSeedsSummary(summary: SeedsSummary): string {
   const { seeds, violations, livenessFailures, undecided, notShown, reached } = summary;
   const { virtualSeconds, wallSeconds, events, digest, nondeterministic = [], notShownExample: example } = summary;
@@ -92,7 +101,6 @@ export function formatSeedsSummary(summary: SeedsSummary): string {
     ...livenessFailures.map((one) => ({ kind: 'no progress', ...one })),
     ...undecided.map((one) => ({ kind: 'undecided', ...one })),
   ];
-  const differing = nondeterministic.length === 0 ? '' : `, ${nondeterministic.length} not deterministic`;
   const never = Object.keys(reached).filter((name) => reached[name] === 0);
   return [
     ...failures.map(({ kind, seed, why, headline, sentence, replay }) =>
@@ -102,7 +110,7 @@ export function formatSeedsSummary(summary: SeedsSummary): string {
     ...(notShown.length === 0 ? [] : [`coverage missing in most seeds: ${notShown.join(', ')}`]),
     ...(example === undefined ? [] : [`  seed ${example.seed}: ${example.why}`, `  ${example.replay}`]),
     ...(never.length === 0 ? [] : [`never reached: ${never.join(', ')}`]),
-    `${summary.verdict}  ${counted(seeds, 'seed')}: ${counted(violations.length, 'violation')}, ${counted(livenessFailures.length, 'liveness failure')}, ${undecided.length} undecided${differing}`,
+    `${summary.verdict}  ${counted(seeds, 'seed')}: ${counted(violations.length, 'violation')}, ${counted(livenessFailures.length, 'liveness failure')}, ${doubtsOf(summary)}`,
     `${Math.round((60 * seeds) / wallSeconds)} seeds a minute, ${Math.round(virtualSeconds / wallSeconds)} times real time, ${events} events, digest ${digest.slice(0, 16)}`,
     '',
   ].join('\n');

@@ -4,10 +4,11 @@ import { plan } from '../../run/plan.ts';
 import { monotonicMs } from '../../support/host.ts';
 import type { Executor } from '../work/unit.ts';
 import { divergenceOf, type Trace } from './divergence.ts';
-import { type SeedReport, simulatedRun } from './one-run.ts';
+import { type SeedReport, seedOptions, simulatedRun } from './one-run.ts';
 import { fetchPackages } from './prepare.ts';
 import { isShrinkable, type SeedsOptions, simulateSeeds } from './seeds.ts';
 import { type ShrunkSeed, shrinkSeed } from './shrink-seed.ts';
+import type { Simulators } from './simulators.ts';
 import { type SeedsSummary, summarise } from './summary.ts';
 
 /**
@@ -19,17 +20,20 @@ export const defaultRate = 50;
 export interface SweepOptions
   extends Pick<SeedsOptions, 'requestOf' | 'from' | 'to' | 'stopAfter' | 'signal' | 'onError'> {
   readonly executor: Executor;
-  /** False if the executor simulates in the calling thread. */
-  readonly usesThreads: boolean;
+  /** They shrink the failure. The executor uses them too, unless it uses a queue. */
+  readonly simulators: Simulators;
+  readonly usesQueue?: boolean;
   /** The time spent before it was resumed. */
   readonly earlierSeconds?: number;
   readonly shrink: boolean;
+  /** See `ShrinkFailureOptions.maxRuns`. */
+  readonly shrinkRuns: number | undefined;
   /** Receives the shrunk run. */
   readonly store: string;
   /** Receives progress messages. */
   readonly notify?: (line: string) => void;
   readonly onReport?: (report: SeedReport) => void;
-  /** Called before shrinking, which may take a minute. */
+  /** Called before shrinking. */
   readonly onSummary?: (summary: SeedsSummary) => void;
 }
 
@@ -50,8 +54,8 @@ export async function sweep(options: SweepOptions): Promise<Sweep> {
   const summary = summarise({ system: first.request.system, requestOf, reports, asked: to - from + 1, wallSeconds });
   options.onSummary?.(summary);
   const failing = options.shrink ? reports.find(isShrinkable) : undefined;
-  const shrunk =
-    failing && (await afterViolation(options, shrinkSeed(requestOf(failing.seed), { store, signal, notify })));
+  const shrinking = { store, signal, notify, runner: options.simulators, maxRuns: options.shrinkRuns };
+  const shrunk = failing && (await afterViolation(options, shrinkSeed(requestOf(failing.seed), shrinking)));
   return { reports, summary, shrunk };
 }
 
@@ -60,7 +64,7 @@ const afterViolation = <Result>({ onError }: SweepOptions, work: Promise<Result>
   onError === undefined ? work : work.catch((error: unknown) => void onError(error));
 
 async function checkedReports(options: SweepOptions, hasUserCode: boolean): Promise<SeedReport[]> {
-  const { requestOf, usesThreads, signal } = options;
+  const { requestOf, from, simulators, usesQueue, signal } = options;
   let lowest: { readonly report: SeedReport; readonly trace: Trace } | undefined;
   const onReport = (report: SeedReport, trace: Trace | undefined): void => {
     if (trace !== undefined && isShrinkable(report) && report.seed < (lowest?.report.seed ?? Number.POSITIVE_INFINITY))
@@ -68,10 +72,12 @@ async function checkedReports(options: SweepOptions, hasUserCode: boolean): Prom
     options.onReport?.(report);
   };
   const reports = await simulateSeeds({ ...options, checksDeterminism: true, onReport });
-  if (lowest === undefined || !usesThreads || !hasUserCode || signal.aborted) return reports;
-  // The seed's thread may have run other seeds before. This thread has not, like the process of a later replay.
+  if (lowest === undefined || !hasUserCode || signal.aborted) return reports;
   const { report, trace } = lowest;
-  const again = await afterViolation(options, simulatedRun(requestOf(report.seed), { signal }));
+  if (!usesQueue && (simulators.program === undefined || report.seed === from)) return reports;
+  // The seed's thread may have run other seeds before. This thread has not, like the process of a later replay.
+  const request = requestOf(report.seed);
+  const again = await afterViolation(options, simulatedRun(request, { ...seedOptions(request), signal }));
   const divergence = again && divergenceOf(trace, again);
   if (divergence === undefined || signal.aborted) return reports;
   return reports.map((one) => (one === report ? { ...one, divergence } : one));

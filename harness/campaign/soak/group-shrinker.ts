@@ -4,10 +4,6 @@ import type { Shrink, ShrinkResult } from './shrink-example.ts';
 
 /** Later failures of a group are shrunk only while shrinking has taken less than this share of the time. */
 const maxShare = 0.1;
-/** The search ends itself after a minute, so an attempt that takes this long hangs. */
-const maxAttemptMs = 180_000;
-/** The search time that groups without an attempt share after the deadline. */
-const finalSearchMs = 20_000;
 
 export interface ShrinkerOptions {
   readonly record: SoakRecord;
@@ -21,7 +17,6 @@ export interface ShrinkerOptions {
 interface Attempt {
   readonly group: SoakGroup;
   readonly startMs: number;
-  readonly hurry: AbortController;
   readonly stop: AbortController;
 }
 
@@ -38,23 +33,16 @@ export class GroupShrinker {
     return this.#attempt !== undefined;
   }
 
-  /** Starts or ends an attempt if that is due. `stoppedMs` is when the soak stopped starting seeds. */
-  advance(stoppedMs: number | undefined): void {
-    const { record, nowMs } = this.#options;
-    const waiting = record.groups.filter(({ candidate }) => candidate !== undefined);
-    const untried = waiting.filter(({ shrinkAttempts }) => shrinkAttempts === 0);
-    if (this.#attempt === undefined) {
-      const hasTime = stoppedMs === undefined && record.shrinkingMs < maxShare * record.elapsedMs;
-      const [group] = hasTime ? waiting.sort((a, b) => a.shrinkAttempts - b.shrinkAttempts) : untried;
-      if (group !== undefined) void this.#shrink(group);
-      return;
-    }
-    const { group, startMs, hurry, stop } = this.#attempt;
-    if (nowMs() - startMs > maxAttemptMs) stop.abort(new Error(`it took more than ${maxAttemptMs / 1000} s`));
-    if (stoppedMs === undefined) return;
-    const fromMs = Math.max(startMs, stoppedMs);
-    const shareMs = group.shrinkAttempts > 0 ? 0 : (stoppedMs + finalSearchMs - fromMs) / untried.length;
-    if (nowMs() - fromMs >= shareMs) hurry.abort();
+  /** Starts an attempt if one is due. Once the soak has stopped starting seeds, only first attempts continue. */
+  advance(hasStopped: boolean): void {
+    const { record } = this.#options;
+    if (hasStopped && (this.#attempt?.group.shrinkAttempts ?? 0) > 0) this.abandon();
+    if (this.isBusy) return;
+    const hasTime = !hasStopped && record.shrinkingMs < maxShare * record.elapsedMs;
+    const [group] = record.groups
+      .filter(({ candidate, shrinkAttempts }) => candidate !== undefined && (hasTime || shrinkAttempts === 0))
+      .sort((a, b) => a.shrinkAttempts - b.shrinkAttempts);
+    if (group !== undefined) void this.#shrink(group);
   }
 
   /** The group keeps its candidate, for a resumed soak. */
@@ -67,12 +55,11 @@ export class GroupShrinker {
     const { record, requestOf, shrink, nowMs, onSettled } = this.#options;
     const { seed } = group.candidate!;
     const before = group.example.shrunk;
-    const attempt = { group, startMs: nowMs(), hurry: new AbortController(), stop: new AbortController() };
+    const attempt = { group, startMs: nowMs(), stop: new AbortController() };
     this.#attempt = attempt;
-    const { hurry, stop } = attempt;
     const task = { request: requestOf(seed), toBeat: before?.size };
-    const { example, problem } = await shrink(task, hurry.signal, stop.signal).catch(
-      (error: unknown): ShrinkResult => ({ problem: `shrinking failed: ${stop.signal.reason ?? error}` }),
+    const { example, problem } = await shrink(task, attempt.stop.signal).catch(
+      (error: unknown): ShrinkResult => ({ problem: `shrinking failed: ${error}` }),
     );
     if (this.#attempt !== attempt) return;
     this.#attempt = undefined;

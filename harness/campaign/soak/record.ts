@@ -24,6 +24,8 @@ const example = z.object({
       run: z.string().regex(/^[^./\\][^/\\]*\/\d{8}T[\w.-]+$/),
       size,
       story: z.array(z.string()),
+      /** See `EarlyStop`. */
+      stoppedEarly: z.enum(['run-limit', 'interrupted']).exactOptional(),
     })
     .exactOptional(),
 });

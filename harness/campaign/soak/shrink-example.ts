@@ -7,9 +7,9 @@ import type { RunRequest } from '../../run/plan.ts';
 import { replayCommand } from '../../run/stored-run.ts';
 import { latest } from '../../store/names.ts';
 import { removeRuns } from '../../store/old-passes.ts';
-import { monotonicMs } from '../../support/host.ts';
-import { defaultShrinkLimits, type ScheduleSize, shrinkFailure } from '../simulate/shrink-failure.ts';
-import { storeShrunk } from '../simulate/shrink-seed.ts';
+import { type ScheduleSize, shrinkFailure } from '../simulate/shrink-failure.ts';
+import { threadOptions } from '../simulate/simulators.ts';
+import { storeShrunk } from '../simulate/store-shrunk.ts';
 import type { SoakExample } from './record.ts';
 
 export interface ShrinkTask {
@@ -24,23 +24,21 @@ export interface ShrinkResult {
   readonly problem?: string;
 }
 
-/** `hurry` ends the search with its best result so far, and `signal` abandons it. */
-export type Shrink = (task: ShrinkTask, hurry: AbortSignal, signal: AbortSignal) => Promise<ShrinkResult>;
+/** `signal` abandons the search. */
+export type Shrink = (task: ShrinkTask, signal: AbortSignal) => Promise<ShrinkResult>;
 
 export interface ShrinkJob extends ShrinkTask {
   readonly store: string;
   readonly config: string | undefined;
-  /** Shared memory, because a busy thread receives no messages. Nonzero ends the search. */
-  readonly hurry: Int32Array;
+  readonly maxRuns: number | undefined;
 }
 
 /** Each task gets a new thread, which has no state from other seeds, like the process of a later replay. */
 export const shrinkInThread =
-  (program: URL, store: string): Shrink =>
-  async (task, hurry, signal) => {
-    const job: ShrinkJob = { ...task, store, config: configPath(), hurry: new Int32Array(new SharedArrayBuffer(4)) };
-    hurry.addEventListener('abort', () => Atomics.store(job.hurry, 0, 1));
-    const pool = new Tinypool({ filename: program.href, minThreads: 1, maxThreads: 1 });
+  (program: URL, store: string, maxRuns: number | undefined): Shrink =>
+  async (task, signal) => {
+    const job: ShrinkJob = { ...task, store, config: configPath(), maxRuns };
+    const pool = new Tinypool({ ...threadOptions(program), maxThreads: 1 });
     try {
       return await pool.run(job, { signal });
     } finally {
@@ -48,25 +46,20 @@ export const shrinkInThread =
     }
   };
 
-export async function shrinkExample({ request, toBeat, store, hurry }: ShrinkJob): Promise<ShrinkResult> {
-  let skippedMs = 0;
-  const nowMs = (): number => {
-    if (Atomics.load(hurry, 0) !== 0) skippedMs += defaultShrinkLimits.timeLimitMs;
-    return monotonicMs() + skippedMs;
-  };
+export async function shrinkExample({ request, toBeat, store, maxRuns }: ShrinkJob): Promise<ShrinkResult> {
   const { signal } = new AbortController();
-  const failure = await shrinkFailure(request, { ...defaultShrinkLimits, nowMs, signal, keepsKind: true });
+  const failure = await shrinkFailure(request, { maxRuns, signal, keepsKind: true });
   if (failure === undefined) return { problem: `seed ${request.seed} did not fail again in a new thread` };
-  const { to: size, headline, sentence, story } = failure;
+  const { to: size, headline, sentence, story, stoppedEarly } = failure;
   if (toBeat !== undefined && (size.deeds - toBeat.deeds || size.operations - toBeat.operations) >= 0) return {};
   const { directory, notReproduced, infrastructureError } = await storeShrunk(failure, store);
-  if (directory === undefined) return { problem: `the smallest run was not stored: ${infrastructureError}` };
+  if (directory === undefined) return { problem: `the shrunk run was not stored: ${infrastructureError}` };
   const run = relative(store, directory);
   if (notReproduced) {
     removeExample(store, run);
-    return { problem: 'the smallest run did not repeat exactly' };
+    return { problem: 'the shrunk run did not repeat exactly' };
   }
-  const shrunk = { run, size, story: [...story] };
+  const shrunk = { run, size, story: [...story], ...(stoppedEarly && { stoppedEarly }) };
   return { example: { seed: request.seed, headline, sentence, command: replayCommand(directory), shrunk } };
 }
 

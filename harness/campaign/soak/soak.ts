@@ -13,8 +13,8 @@ import { maxListed } from './tally.ts';
 const tickMs = 250;
 const saveEveryMs = 3000;
 const rateWindowMs = 60_000;
-/** How long after the deadline running seeds are awaited, and how long shrinking may continue. */
-const graceMs = { seeds: 10_000, shrinking: 60_000 };
+/** How long after the deadline running seeds are awaited. */
+const graceMs = 10_000;
 
 export interface SoakOptions {
   /** New or resumed. It is updated in place. */
@@ -70,18 +70,16 @@ export async function soak(options: SoakOptions): Promise<void> {
       else {
         stoppedMs = nowMs();
         record.state = 'finishing';
-        feeder.withdraw(graceMs.seeds);
+        feeder.withdraw(graceMs);
       }
     }
-    const isOver = (afterMs: number): boolean =>
-      stoppedMs !== undefined && (isCutShort() || nowMs() - stoppedMs >= afterMs);
-    if (isOver(graceMs.seeds)) {
+    if (stoppedMs !== undefined && (isCutShort() || nowMs() - stoppedMs >= graceMs)) {
       feeder.abandon(signal.reason);
       // A soak that was cut short has not asked for late violations yet.
       feeder.withdraw(0);
     }
-    if (isOver(graceMs.shrinking)) shrinker?.abandon();
-    else shrinker?.advance(stoppedMs);
+    if (isCutShort()) shrinker?.abandon();
+    else shrinker?.advance(stoppedMs !== undefined);
     if (stoppedMs !== undefined && feeder.isDone && !shrinker?.isBusy) end();
   }
 

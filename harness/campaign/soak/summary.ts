@@ -4,7 +4,7 @@ import { clockTime } from '../../report/overview/soak.ts';
 import type { VerdictKind } from '../../store/run-record.ts';
 import { count, counted, shellCommand } from '../../support/format.ts';
 import type { CiCase, CiProblem, CiResults } from '../ci/results.ts';
-import { formatSize } from '../simulate/shrink-seed.ts';
+import { formatSize, shrunkHeading } from '../simulate/shrink-seed.ts';
 import { reachedBy, unmetRequirements, verdictOf } from '../simulate/totals.ts';
 import type { ListedSeed, SoakGroup, SoakRecord } from './record.ts';
 
@@ -56,9 +56,9 @@ function problemOfGroup(group: SoakGroup): CiProblem {
   const { seed, headline, sentence, command, shrunk } = group.example;
   const text = [
     `${counted(group.count, 'seed')}: ${group.firstSeeds.join(', ')}${group.count > group.firstSeeds.length ? ', ...' : ''}`,
-    shrunk === undefined
-      ? `Example: seed ${seed}, not shrunk${group.shrinkProblem === undefined ? '' : `: ${group.shrinkProblem}`}`
-      : `Smallest failing run: ${formatSize(shrunk.size)}, from seed ${seed}`,
+    ...(shrunk === undefined
+      ? [`Example: seed ${seed}, not shrunk${group.shrinkProblem === undefined ? '' : `: ${group.shrinkProblem}`}`]
+      : shrunkHeading(`${formatSize(shrunk.size)}, from seed ${seed}`, shrunk.stoppedEarly)),
     ...(shrunk?.story ?? []).map((line) => `  ${line}`),
     headline,
     ...(sentence === '' ? [] : [sentence]),
@@ -102,12 +102,16 @@ function tallyOf({ totals, groups, elapsedMs }: SoakRecord): string {
 export function formatSoak(record: SoakRecord): string {
   const { totals, elapsedMs, firstSeed } = record;
   const never = Object.entries(reachedBy(totals, record.system)).flatMap(([name, seeds]) => (seeds > 0 ? [] : [name]));
+  const verdict = soakVerdict(record);
+  const doubts = new Set(doubtsOf(record).map(({ title }) => title));
+  const reason =
+    verdict === 'undecided' && totals.undecided + totals.nondeterministic === 0 ? `; ${[...doubts].join('; ')}` : '';
   return [
     ...[...mostFrequentFirst(record.groups).map(problemOfGroup), ...doubtsOf(record)].map((problem) =>
       [`${problem.verdict}  ${problem.title}`, ...linesOf(problem)].join('\n  '),
     ),
     ...(never.length === 0 || totals.seeds === 0 ? [] : [`never reached: ${never.join(', ')}`]),
-    `${soakVerdict(record)}  ${tallyOf(record)}`,
+    `${verdict}  ${tallyOf(record)}${reason}`,
     `${count(Math.round((60_000 * totals.seeds) / Math.max(1, elapsedMs)))} seeds a minute, ${counted(totals.events, 'event')}, from seed ${firstSeed}`,
     '',
   ].join('\n');

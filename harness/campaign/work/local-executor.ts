@@ -9,6 +9,8 @@ export interface LocalExecutorOptions {
   readonly jobs: number;
   /** Without one, seeds are simulated in the calling thread, one at a time. */
   readonly threadProgram?: URL | undefined;
+  /** Replaces `threadProgram` with threads that the caller also uses. They end with the executor. */
+  readonly simulators?: Simulators;
   /** Receives the runs. */
   readonly store: string;
 }
@@ -24,20 +26,19 @@ export class LocalExecutor implements Executor {
   readonly machineFailures = [];
   readonly workers = [];
   readonly #options: LocalExecutorOptions;
-  #simulators: Simulators | undefined;
+  readonly #simulators: Simulators;
   #inThisThread: Promise<unknown> = Promise.resolve();
 
   constructor(options: LocalExecutorOptions) {
     this.#options = options;
     this.slots = options.jobs;
     this.capacity = options.jobs;
+    this.#simulators = options.simulators ?? new Simulators(options.jobs, options.threadProgram);
   }
 
   simulate({ kind: _, ...job }: SeedUnit, signal: AbortSignal): Promise<SeedResult> {
-    const { jobs, threadProgram } = this.#options;
-    this.#simulators ??= new Simulators(jobs, threadProgram);
     const simulators = this.#simulators;
-    if (threadProgram !== undefined) return simulators.simulate(job, signal);
+    if (simulators.program !== undefined) return simulators.simulate(job, signal);
     const result = this.#inThisThread.then(() => simulators.simulate(job, signal));
     this.#inThisThread = result.catch(() => undefined);
     return result;
@@ -53,6 +54,6 @@ export class LocalExecutor implements Executor {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await this.#simulators?.[Symbol.asyncDispose]();
+    await this.#simulators[Symbol.asyncDispose]();
   }
 }

@@ -45,8 +45,8 @@ export interface SoakGroupView {
   readonly seed: number;
   readonly headline: string;
   readonly command: readonly string[] | undefined;
-  /** The id of the shrunk run, and its size in words. */
-  readonly shrunk: { readonly run: string; readonly size: string } | undefined;
+  /** The id of the shrunk run, and its size in words. It is partial if shrinking stopped early. */
+  readonly shrunk: { readonly run: string; readonly size: string; readonly isPartial?: boolean } | undefined;
 }
 
 export const isLiveSoak = ({ state }: SoakView): boolean => state === 'running' || state === 'finishing';

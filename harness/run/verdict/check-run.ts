@@ -11,6 +11,7 @@ import type { Diagnosis } from '../../store/diagnosis.ts';
 import { type CoverageCheck, findingRecord, type VerdictRecord } from '../../store/run-record.ts';
 import { exceededLimit } from '../../workloads/known-limits.ts';
 import { isOwnChecker } from '../../workloads/own-checkers.ts';
+import { unconfirmedLoop } from '../endless-loop.ts';
 import { defaults } from '../plan.ts';
 import { faultsIn, opsPerSecond, recordOf } from '../record-run.ts';
 import type { RunState } from '../run-state.ts';
@@ -29,6 +30,7 @@ import {
   crashChecker,
   livenessChecker,
   makesProgress,
+  mayHaveLooped,
   replicasAgree,
   replicasChecker,
   stayedUp,
@@ -61,6 +63,9 @@ export function checkRun(state: RunState): VerdictRecord {
   if (read.kind !== 'history') throw new Error(`the recorded history is malformed: ${read.problems[0]?.what}`);
   const { history } = read;
   const { plan } = options;
+  const loop = unconfirmedLoop(state.crashes, options.earlierLoop);
+  // The node was killed in the middle of a callback, which could explain any other violation.
+  if (loop !== undefined) return conclude(history, [mayHaveLooped(loop)], [], { ...checkLimits, now: options.nowMs });
   const endedEarly = state.infrastructureError ?? interrupted ?? state.stoppedEarly;
   const requested = {
     nemesis: plan.nemesis,

@@ -1,6 +1,6 @@
 /** Checkers for the harness's observations outside the history. Diagnosis reads their `details`. */
 import type { Checker, Finding } from '../../../checkers/checker.ts';
-import { pass, violation } from '../../../checkers/verdict.ts';
+import { pass, undecided, violation } from '../../../checkers/verdict.ts';
 import type { Statuses } from '../../../system-under-test/contract/health.ts';
 import type { ProtocolError } from '../../client/client.ts';
 import type { Crash } from '../../environments/environment.ts';
@@ -52,6 +52,11 @@ export function stayedUp(all: readonly Crash[]): Checker {
   const why = first && `${first.node} crashed at ${seconds(first.atNs)} with ${first.how}: ${first.lastWords}${more}`;
   return witness(crashChecker, why, { crashes });
 }
+
+export const mayHaveLooped = (why: string): Checker => ({
+  name: crashChecker,
+  check: () => ({ checker: crashChecker, verdict: undecided(why) }),
+});
 
 const maxListedOperations = 100;
 

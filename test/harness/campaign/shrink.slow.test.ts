@@ -1,9 +1,10 @@
+import { setImmediate } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
 import { requestForBug } from '../../../harness/campaign/scorecard/bug-request.ts';
 import { shrink } from '../../../harness/campaign/shrinking/shrink.ts';
 import { stages } from '../../../harness/campaign/shrinking/stages.ts';
 import { simulatedRun } from '../../../harness/campaign/simulate/one-run.ts';
-import { defaultShrinkLimits, shrinkFailure } from '../../../harness/campaign/simulate/shrink-failure.ts';
+import { shrinkFailure } from '../../../harness/campaign/simulate/shrink-failure.ts';
 import { plan } from '../../../harness/run/plan.ts';
 import { keysOf } from '../../../harness/run/run-state.ts';
 import type { Schedule } from '../../../harness/schedule/schedule.ts';
@@ -12,7 +13,7 @@ import { systems } from '../../../system-under-test/catalogue.ts';
 import { shareOf } from '../../support/share.ts';
 import { simulate } from '../environments/simulation.ts';
 
-const limits = { ...defaultShrinkLimits, nowMs: () => 0, signal: new AbortController().signal };
+const limits = { stages, maxRuns: 3000, parallelRuns: 1, signal: new AbortController().signal };
 
 describe('the search for the smallest schedule that fails', async () => {
   const { schedule } = await simulate({ nemesis: 'all', timeLimit: '12s', seed: 3 });
@@ -27,7 +28,7 @@ describe('the search for the smallest schedule that fails', async () => {
   };
 
   test('keeps exactly the events that the failure needs', async () => {
-    const { schedule, runs } = await shrink({ ...limits, schedule: whole, fails });
+    const { schedule, runs } = await shrink({ ...limits, starts: [whole], fails });
     expect(schedule).toMatchObject({
       request: { nodes: 2, concurrency: '1' },
       actions: [{ kind: 'cut', links: [expect.anything()], atMs: 0 }],
@@ -37,14 +38,43 @@ describe('the search for the smallest schedule that fails', async () => {
   });
 
   test('returns the smallest so far at the run limit', async () => {
-    const { schedule, runs } = await shrink({ ...limits, schedule: whole, fails, maxRuns: 20 });
-    expect(runs).toBe(20);
+    const { schedule, ...search } = await shrink({ ...limits, starts: [whole], fails, maxRuns: 20 });
+    expect(search).toEqual({ runs: 20, stoppedEarly: 'run-limit' });
     expect(schedule!.operations.length).toBeLessThan(whole.operations.length / 2);
     expect(await fails(schedule!)).toBe(true);
   });
 
+  test('is complete if the limit is exactly the number of runs that it needs', async () => {
+    const complete = await shrink({ ...limits, starts: [whole], fails });
+    expect(complete).not.toHaveProperty('stoppedEarly');
+    expect(await shrink({ ...limits, starts: [whole], fails, maxRuns: complete.runs })).toEqual(complete);
+  });
+
+  test('reports an interrupt', async () => {
+    const interrupt = new AbortController();
+    const options = { ...limits, starts: [whole], fails, signal: interrupt.signal, onSmaller: () => interrupt.abort() };
+    expect(await shrink(options)).toMatchObject({ runs: 1, stoppedEarly: 'interrupted' });
+  });
+
+  test.each([20, 3000])('has the same result in parallel, with a limit of %i runs', async (maxRuns) => {
+    const needed = new Set<string>();
+    const options = { ...limits, starts: [whole], maxRuns };
+    const serial = await shrink({
+      ...options,
+      fails: (one) => fails(one).finally(() => needed.add(JSON.stringify(one))),
+    });
+    let started = 0;
+    async function failsLater(candidate: Schedule): Promise<boolean> {
+      for (let turns = (started++ * 5) % 7; turns > 0; turns--) await setImmediate();
+      if (!needed.has(JSON.stringify(candidate))) throw new Error('the result of this run must not be used');
+      return fails(candidate);
+    }
+    expect(await shrink({ ...options, fails: failsLater, parallelRuns: 4 })).toEqual(serial);
+    expect(started).toBeGreaterThan(serial.runs);
+  });
+
   test('finds nothing if the original does not fail', async () => {
-    expect(await shrink({ ...limits, schedule: whole, fails: async () => false })).toEqual({
+    expect(await shrink({ ...limits, starts: [whole], fails: async () => false })).toEqual({
       schedule: undefined,
       runs: 1,
     });

@@ -107,7 +107,7 @@ describe('one seed, one history', () => {
   test.each(['partition,kill,clock', 'all'])('measuring changes nothing: %s', async (nemesis) => {
     const asked = { ...request, nemesis, seed: 14 };
     const before = await simulate(asked);
-    const measured = await simulate(asked, { environment: constantlyProbedEnvironment() });
+    const measured = await simulate(asked, { environment: constantlyProbedEnvironment });
     expect(measured.history === before.history).toBe(true);
   });
 
@@ -116,7 +116,7 @@ describe('one seed, one history', () => {
     async (workload) => {
       const asked = { workload, nemesis: 'all', timeLimit: '12s', options: { 'snapshot-entries': '60' }, seed: 15 };
       const byReference = await simulate(asked);
-      const copied = await simulate(asked, { environment: simulatedEnvironment(throughJson) });
+      const copied = await simulate(asked, { environment: () => simulatedEnvironment(throughJson) });
       expect(copied.history === byReference.history).toBe(true);
     },
   );

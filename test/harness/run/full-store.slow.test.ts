@@ -56,7 +56,7 @@ test('reports a violation even if it cannot be stored', async () => {
   const simulated = ['simulate', '--system', 'raft-kv', '--workload', 'register', ...bug, '--store', taken];
   const { code, stdout } = await faultline(...simulated);
   expect(code).toBe(1);
-  expect(stdout).toContain('the smallest run was not stored');
+  expect(stdout).toContain('the shrunk run was not stored');
 });
 
 test('reports a full disk when writing the report of a file, whatever the verdict', async () => {

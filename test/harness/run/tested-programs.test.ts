@@ -22,7 +22,7 @@ test('the record has what the environment says that its nodes run', async () => 
   const [environment, tested] = [simulatedEnvironment(), [{ name: 'api', digest: 'sha256:12' }]];
   const start = environment.start.bind(environment);
   environment.start = async (...args) => Object.assign(await start(...args), { tested: () => tested });
-  const { record } = await simulatedRun(request, { environment });
+  const { record } = await simulatedRun(request, { environment: () => environment });
   expect(parseRunRecord(serialise(record))).toMatchObject({ record: { tested } });
 });
 

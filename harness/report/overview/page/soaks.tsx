@@ -103,6 +103,7 @@ function Figures({ soak }: { readonly soak: SoakView }) {
 function Group({ group }: { readonly group: SoakGroupView }) {
   const { kind, workload, checker, firstSeeds, seed, headline, command, shrunk } = group;
   const report = reportOf(useContext(Store).base, { id: shrunk?.run ?? '' });
+  const label = shrunk?.isPartial ? 'Partly shrunk example' : 'Smallest example';
   return (
     <li>
       <h3>{kind}</h3>
@@ -111,7 +112,7 @@ function Group({ group }: { readonly group: SoakGroupView }) {
         <span class="muted"> · first: {firstSeeds.join(', ')}</span>
       </p>
       <p class="example">
-        {shrunk ? 'Smallest example' : 'Example'}: {report ? <a href={report}>{headline}</a> : headline}
+        {shrunk ? label : 'Example'}: {report ? <a href={report}>{headline}</a> : headline}
         <span class="muted">{` · seed ${seed} · ${shrunk?.size ?? 'not shrunk'}`}</span>
       </p>
       {command && <Command what="Repeat it:" command={command} />}

@@ -40,8 +40,10 @@ describe('faultline simulate with a system from the config', { timeout: 120_000 
     expect(code).toBe(64);
   });
 
-  test('shrinks a failure to a run that replays with the same digest', async () => {
-    const { shrunk } = JSON.parse((await simulateCommand('forgets', '--seeds', '1', '--json')).stdout);
+  test('shrinks a failure to a run that replays with the same digest, on any number of threads', async () => {
+    const { shrunk } = JSON.parse((await simulateCommand('forgets', '--seeds', '1', '--jobs', '2', '--json')).stdout);
+    const serial = JSON.parse((await simulateCommand('forgets', '--seeds', '1', '--jobs', '1', '--json')).stdout);
+    expect(serial.shrunk).toEqual({ ...shrunk, replay: expect.any(String) });
     expect(shrunk.to.operations).toBeLessThan(10);
     const directory = /^npx faultline replay (\S+)/.exec(shrunk.replay)![1]!;
     const { stdout } = await faultline('replay', directory, '--config', config, '--store', store.path, '--json');
@@ -69,6 +71,16 @@ describe('simulate()', { timeout: 120_000 }, () => {
     expect(result.failures).toMatchObject([{ seed: 1, replay: expect.stringContaining('--seed 1') }]);
     expect(result.shrunk?.replay).toContain('faultline replay');
     expect(() => expect(result).toPass()).toThrow(/seed 1: .*the third write[\s\S]*Smallest failing run/);
+  });
+
+  test('ends a seed at its crash, and reports that shrinking stopped at its limit', async () => {
+    const system = systemNamed(defineSystem, 'crashes');
+    const { shrunk, explanation } = await simulate({ ...options, system, timeLimit: '1m', seeds: 1, shrinkRuns: 2 });
+    expect(shrunk?.stoppedEarly).toBe('run-limit');
+    expect(explanation).toMatch(
+      /raise --shrink-runs.\nPartly shrunk run: .* had 0 faults, \d\d? operations; shrunk in 2 runs/,
+    );
+    expect(explanation).not.toMatch(/smallest|coverage/i);
   });
 
   test('rejects invalid options', async () => {

@@ -44,6 +44,13 @@ describe('the summary of many seeds', () => {
     expect(of([{}, {}], 3).verdict).toBe('undecided');
   });
 
+  test('explains in the line of the verdict why it is undecided although no seed is', () => {
+    expect(formatSeedsSummary(of([open]))).toMatch(
+      /^undecided .* failures, but most seeds missed .*: kill took hold$/m,
+    );
+    expect(formatSeedsSummary(of([{}], 2))).toMatch(/^undecided .* failures, but not all requested seeds/m);
+  });
+
   test('reports safety and liveness separately, and either as a violation', () => {
     const unsafe = of([{ verdict: 'violation', safety: 'violation', why: 'stale' }]);
     expect(unsafe).toMatchObject({

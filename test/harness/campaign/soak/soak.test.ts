@@ -84,10 +84,10 @@ class Fleet {
     return this.saved.at(-1)!;
   }
 
-  /** Takes `seconds` unless it is hurried. The result has `operationsOf(seed)` operations. */
+  /** Takes `seconds` unless it is abandoned. The result has `operationsOf(seed)` operations. */
   shrink(seconds: number, operationsOf: (seed: number) => number = () => 1): Shrink {
-    return async ({ request: { seed }, toBeat }, hurry) => {
-      await sleep(this.time, seconds * 1000, hurry);
+    return async ({ request: { seed }, toBeat }, signal) => {
+      await sleep(this.time, seconds * 1000, signal);
       const size = { deeds: 1, operations: operationsOf(seed) };
       if (toBeat !== undefined && size.operations >= toBeat.operations) return {};
       return {
@@ -199,15 +199,30 @@ test('shrinks later failures within a tenth of the time, keeps the smallest, and
   expect(fleet.deleted).toEqual([`r/${seeds[0]}`, `r/${seeds[1]}`]);
 });
 
-test('after the deadline, groups share 20 s of shrinking, and a hung attempt is abandoned after 60 s', async () => {
+test('after the deadline, each group is shrunk once however long that takes, unless the soak is interrupted', async () => {
   const outcome = (seed: number) => failure(`kind ${seed % 4}`, seed);
   const slow = new Fleet(outcome);
-  const { groups } = await slow.soak(1, { shrink: slow.shrink(60) });
-  expect([groups.filter(({ example }) => example.shrunk).length, Math.floor(slow.seconds)]).toEqual([4, 21]);
-  const hung = new Fleet(outcome);
-  const record = await hung.soak(1, { shrink: (_task, _hurry, signal) => aborted(signal).then(() => ({})) });
-  expect(Math.floor(hung.seconds)).toBe(61);
+  const { groups } = await slow.soak(1, { shrink: slow.shrink(200) });
+  expect([groups.filter(({ example }) => example.shrunk).length, Math.floor(slow.seconds)]).toEqual([4, 800]);
+  const [hung, interrupt] = [new Fleet(outcome), new AbortController()];
+  hung.time.after(5000, () => interrupt.abort());
+  const shrink: Shrink = (_task, signal) => aborted(signal).then(() => ({}));
+  const record = await hung.soak(1, { shrink, signal: interrupt.signal });
   expect(formatSoak(record)).toMatch(/not shrunk\n.*\n {2}npx faultline run .*--seed \d/);
+});
+
+test('a second attempt to shrink a group ends at the deadline', async () => {
+  const fleet = new Fleet((seed) => failure('lost', seed));
+  const seconds = [0.1, 100];
+  await fleet.soak(5, { shrink: (task, signal) => fleet.shrink(seconds.shift()!)(task, signal) });
+  expect([seconds, Math.floor(fleet.seconds)]).toEqual([[], 5]);
+});
+
+test('does not call an example the smallest if shrinking stopped early', () => {
+  const record = storedSoak();
+  record.groups[0]!.example.shrunk!.stoppedEarly = 'run-limit';
+  expect(formatSoak(record)).toContain('Shrinking stopped early');
+  expect(formatSoak(record)).not.toMatch(/smallest/i);
 });
 
 function withLateViolations(...seeds: number[]): Fleet {

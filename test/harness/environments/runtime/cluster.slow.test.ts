@@ -82,7 +82,7 @@ test('a crash is a violation, and the stored log has virtual times', async () =>
 });
 
 test('an endless loop is a violation', async () => {
-  const environment = simulatedEnvironment(undefined, 1000);
+  const environment = () => simulatedEnvironment(undefined, 1000);
   const { verdict } = await simulatedRun(request('none', 'loop'), { environment });
   expect(verdict.why).toMatch(/n1 crashed at \S+ s with an endless loop/);
 });
