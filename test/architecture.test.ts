@@ -25,6 +25,7 @@ const withoutExeca = [
   'harness/environments/docker/inside/slow-syncs.ts',
   'harness/environments/network/chains.ts',
   'harness/environments/simulated/runtime/builtins/refused-apis.ts',
+  'harness/environments/simulated/runtime/threads/fork.ts',
   'harness/support/process-table.ts',
   'harness/support/version.ts',
   'system-under-test/plug-in/gateway/gateway.mjs',

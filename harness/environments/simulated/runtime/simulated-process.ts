@@ -166,7 +166,10 @@ export class SimulatedProcess {
 
   /** Treats the process as ended for the rest of this callback and its microtasks, and then runs `next` in it. */
   unwind(next: () => void): void {
-    if (this.isAlive) this.#afterUnwinding = next;
+    if (!this.isAlive) return;
+    this.#afterUnwinding = next;
+    // Native code may have called the program outside its event loop.
+    this.loop.io(() => undefined);
   }
 
   /** Returns a new generator, which is independent of those for other purposes and processes. */

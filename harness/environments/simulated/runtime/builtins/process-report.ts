@@ -23,6 +23,9 @@ function readLibraryReport(): Report {
 
 export const createReport = (node: SimulatedProcess): object => ({
   ...host.report,
-  getReport: () => structuredClone((libraryReport ??= outsideSimulation(readLibraryReport))),
+  getReport() {
+    libraryReport ??= outsideSimulation(readLibraryReport);
+    return structuredClone(libraryReport);
+  },
   writeReport: refusing(node, 'writes a diagnostic report (process.report.writeReport)', 'skip that call in tests'),
 });

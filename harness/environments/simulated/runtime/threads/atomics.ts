@@ -23,7 +23,7 @@ interface Waiter extends Cell {
 const maxAheadMs = { ofMainThread: 100, ofWorker: 10_000 };
 const maxIterationsAhead = 100_000;
 /** This many equal readings of a cell in one callback are a spin lock. */
-const maxEqualReadings = 2_000_000;
+const maxEqualReadings = 1_000_000;
 const advice = 'use Atomics.waitAsync or a message (with pino, pass a stream instead of a transport)';
 
 const realWait = Atomics.wait as (...args: unknown[]) => string;

@@ -1,4 +1,5 @@
 /** A node's `child_process.fork`. */
+// Not execa: this file takes only a prototype, and starts nothing.
 import { ChildProcess, type ForkOptions } from 'node:child_process';
 import { EventEmitter } from 'node:events';
 import { resolve } from 'node:path';

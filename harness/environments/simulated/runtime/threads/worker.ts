@@ -46,9 +46,9 @@ class WorkerThread extends EventEmitter {
     thread.loop.block(startupMs);
     const [end, { port: parentPort }] = ChannelEnd.pair(node, thread);
     const [stdout, stderr] = [outputPipe(node, thread), outputPipe(node, thread)];
-    const threadId = (this.threadId = ++node.mainThread.local(threadIds).last);
-    const threadName = (this.threadName = options.name ?? '');
-    const resourceLimits = (this.resourceLimits = { ...options.resourceLimits });
+    const threadId = ++node.mainThread.local(threadIds).last;
+    const threadName = options.name ?? '';
+    const resourceLimits = { ...options.resourceLimits };
     const inContext = node.captureContext();
 
     const prepare = ({ builtin, process: own }: Program): void => {
@@ -72,6 +72,9 @@ class WorkerThread extends EventEmitter {
     });
     thread.onExit(() => thread.notify(node, () => inContext(() => this.#onExit(node, child))));
 
+    this.threadId = threadId;
+    this.threadName = threadName;
+    this.resourceLimits = resourceLimits;
     this.stdin = options.stdin ? inputPipe(node, thread, child.process.stdin) : null;
     this.stdout = stdout.stream;
     this.stderr = stderr.stream;

@@ -8,10 +8,11 @@ const start = (role, options, data) => new Worker(__filename, { ...options, work
 const file = `${process.env.DATA}/log`;
 
 function watch(worker) {
-  worker.on('online', () => console.log('online'));
+  let state = 'never online';
+  worker.on('online', () => (state = 'was online'));
   worker.on('message', console.log);
   worker.on('error', (error) => console.log(error.name, error.code));
-  return new Promise((resolve) => worker.on('exit', (code) => resolve(console.log('exit', code, worker.threadId))));
+  return new Promise((resolve) => worker.on('exit', (code) => resolve(console.log(state, code, worker.threadId))));
 }
 
 const roles = {
