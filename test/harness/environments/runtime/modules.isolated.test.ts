@@ -1,29 +1,17 @@
-import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
-import { afterAll, describe, expect, test } from 'vitest';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
 import { runMain } from '../../../../harness/environments/simulated/runtime/modules/loader.ts';
 import { parseNodeCommand } from '../../../../harness/environments/simulated/runtime/modules/node-command.ts';
+import { directoryWith } from './directories.ts';
 import { simulated } from './in-process.ts';
-import { simulateProgram } from './run-program.ts';
+import { runOnRealNode, simulateProgram } from './run-program.ts';
 
-const root = realpathSync(mkdtempSync(join(tmpdir(), 'faultline-test-')));
-afterAll(() => rmSync(root, { recursive: true }));
 const hostRequire = createRequire(import.meta.url);
 
-function directoryWith(files: Record<string, string>): string {
-  const directory = mkdtempSync(join(root, 'program-'));
-  for (const [name, text] of Object.entries(files)) {
-    mkdirSync(dirname(join(directory, name)), { recursive: true });
-    writeFileSync(join(directory, name), text);
-  }
-  return directory;
-}
-
-function parse(line: string, directory = root, environment = {}) {
+function parse(line: string, directory: string) {
   const [program, ...words] = line.split(' ') as [string, ...string[]];
-  return parseNodeCommand('n1', { program, arguments: words, environment }, directory);
+  return parseNodeCommand('n1', { program, arguments: words }, directory);
 }
 
 /** Starts each node in turn, and kills it. Programs report values with the global `report`. */
@@ -44,32 +32,6 @@ function start(line: string, files: Record<string, string>, nodes = ['n1']) {
     return seen;
   });
 }
-
-describe('parseNodeCommand', () => {
-  test('separates flags, the script and its arguments', () => {
-    const directory = directoryWith({ '.env': 'A=file\nB=file' });
-    const environment = { A: 'given', NODE_OPTIONS: '--max_old_space_size=64 -r "./a b.js"' };
-    expect(parse('/usr/bin/node -r ./c --env-file=.env -C x app --watch', directory, environment)).toEqual({
-      script: join(directory, 'app'),
-      args: ['--watch'],
-      execArgv: ['-r', './c', '--env-file=.env', '-C', 'x'],
-      environment: { ...environment, B: 'file' },
-      requires: ['./a b.js', './c'],
-      imports: [],
-      conditions: ['x'],
-      isTsx: false,
-    });
-  });
-
-  test.each([
-    ['python3 app.py', 'runs the program "python3", but only "node SCRIPT" is supported; use --environment local'],
-    ['node -e 1', 'runs Node with -e, but only --require'],
-    ['node --watch app.js', 'runs Node with --watch, but'],
-    ['node --no-warnings', 'runs "node --no-warnings", but'],
-    ['tsx watch app.ts', 'runs "tsx watch app.ts", but'],
-    ['node --env-file=missing app.js', 'has --env-file=missing, but'],
-  ])('refuses %s', (line, message) => expect(() => parse(line)).toThrow(`cannot simulate: n1 ${message}`));
-});
 
 test('nodes and restarts share no module state', async () => {
   const files = {
@@ -94,16 +56,6 @@ test('preloads run first, conditions apply, and the script may be a directory', 
   expect(reports).toEqual(['a', 'b', ['custom', true]]);
 });
 
-test.each(['module', 'commonjs'])('tsx resolves and compiles by its own rules for the type %s', async (type) => {
-  const { reports } = await start('node --import tsx main.ts', {
-    'package.json': JSON.stringify({ type }),
-    'main.ts': "import { Color, Shape } from './a'; import b from './b.js'; report([Color.Blue as Shape, b]);",
-    'a.ts': 'export enum Color { Red, Blue } export type Shape = number;',
-    'b.ts': 'class B { constructor(readonly x: number) {} } export default new B(2).x;',
-  });
-  expect(reports).toEqual([[1, 2]]);
-});
-
 test('a program may survive the refusal of a native addon', async () => {
   const seen = await start('node main.js', {
     'main.js': "try { require('fast'); } catch { report('fallback'); }",
@@ -117,13 +69,14 @@ test('a program may survive the refusal of a native addon', async () => {
 });
 
 test.each([
-  ['main.js', "try { require('module').register('x'); } catch {}", /registers loader hooks .* at .*main.js:1/],
+  ['main.js', "try { require('module')._readPackage('.'); } catch {}", /calls module._readPackage at .*main.js:1/],
+  ['main.js', "require('module').wrap = String;", /replaces module.wrap at .*main.js:1/],
   [
-    'main.ts',
-    'namespace A {\n  export const a = 1;\n}',
-    /cannot simulate: .*main.ts, which has a TypeScript namespace/,
+    'main.mjs',
+    "import { register } from 'module'; register('data:text/javascript,'); import.meta.resolve('fs');",
+    /calls import.meta.resolve\(\) after module.register\(\)/,
   ],
-  ['main.ts', '@sealed\nclass A {}', /cannot simulate: .*main.ts, which has a decorator/],
+  ['main.ts', 'enum A { a }', /enum is not supported in strip-only mode .*main.ts/],
   ['main.js', '\nconst = 1;', /Unexpected token .*main.js:2/],
   ['main.mjs', '\nconst = 1;', /Unexpected token .*main.mjs:2/],
   ['other.js', '', /Cannot find module .*main/],
@@ -131,9 +84,31 @@ test.each([
   await expect(start(`node ${name.replace('other', 'main')}`, { [name]: text })).rejects.toThrow(message);
 });
 
-test.each(['require', 'import'])('%s of a file that the node has written is refused', async (load) => {
-  const text = `const file = process.env.DATA + '/state.js'; require('fs').writeFileSync(file, ''); ${load}(file);`;
-  await expect(simulateProgram(join(directoryWith({ 'main.js': text }), 'main.js'))).rejects.toThrow(
-    /n1 loads a module from its simulated disk .* at .*main.js:1/,
-  );
+test("a node loads what it has written over the host's files, and the next seed does not", async () => {
+  const directory = directoryWith({
+    'main.js': `const fs = require('fs');
+      const load = (name) => (delete require.cache[require.resolve(name)], require(name));
+      console.log(load('./replaced'), load('./edited'));
+      fs.writeFileSync('new', '2'); fs.renameSync('new', 'replaced.json');
+      fs.appendFileSync('edited.js', '0');
+      fs.writeFileSync('hidden.js', 'module.exports = 3');
+      fs.renameSync('lib', 'moved');
+      console.log(load('./replaced'), load('./edited'), load('./hidden'), load('./moved'));
+      try { load('./lib'); } catch (error) { console.log(error.code); }`,
+    'replaced.json': '1',
+    'edited.js': 'module.exports = 1',
+    'hidden.json': '1',
+    'lib/index.js': 'module.exports = 4',
+  });
+  const main = join(directory, 'main.js');
+  const results = [await simulateProgram(main, 1), await simulateProgram(main, 2), await runOnRealNode(main)];
+  expect(results).toEqual(Array(3).fill({ lines: ['1 1', '2 10 3 4', 'MODULE_NOT_FOUND'], status: 'exit code 0' }));
+});
+
+test.each(['list', '__proto__'])('each node gets its own copy of a large JSON file with the key %s', async (key) => {
+  const files = {
+    'main.js': "report(Object.values(require('./data.json'))[0].push(2));",
+    'data.json': `{ "${key}": [1], "padding": "${'x'.repeat(20_000)}" }`,
+  };
+  expect((await start('node main.js', files, ['n1', 'n2', 'n3'])).reports).toEqual([2, 2, 2]);
 });

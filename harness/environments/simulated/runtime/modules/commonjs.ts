@@ -1,31 +1,25 @@
 /** One process's `node:module`. Loading goes through the same private functions as in Node, since packages patch them. */
-import HostModule, { isBuiltin } from 'node:module';
+import { isBuiltin } from 'node:module';
 import { delimiter, dirname, extname, isAbsolute, join, resolve } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
-import type { SimulatedProcess } from '../simulated-process.ts';
-import { refuseAddon } from './addons.ts';
-import type { NodeCommand } from './node-command.ts';
-import { notFound, resolveRequire, searchPathsOf } from './resolution.ts';
-import { type Compiled, compileText, textOf } from './sources.ts';
+import { fileURLToPath } from 'node:url';
+import { loadAddon } from './addons.ts';
+import { redirectImports } from './generated-code.ts';
+import { type Hooks, type Resolved, textOf } from './hooks.ts';
+import type { Loader } from './loader.ts';
+import { addMembers } from './module-members.ts';
+import { searchPathsOf } from './packages.ts';
+import { directoryOf, fileOf, isPath, notFound, urlOf } from './resolution.ts';
+import type { Source } from './sources.ts';
 import { codedError } from './thread-cache.ts';
-
-export interface CommonJsContext {
-  readonly process: SimulatedProcess;
-  readonly command: NodeCommand;
-  readonly directory: string;
-  builtin(name: string): unknown;
-  compile(file: string): Compiled;
-  onMainModule(module: NodeJS.Module): void;
-  importModule(specifier: unknown, parentUrl: string, options?: ImportCallOptions): Promise<unknown>;
-  requireModule(file: string): unknown;
-  onMissing(path: string): void;
-  syncBuiltins(): void;
-}
 
 export interface CommonJs {
   readonly Module: unknown;
-  /** Loads a file that is not required by another module. */
-  load(file: string, isMain: boolean): unknown;
+  /** Loads a file that is not required by another module. With a source, the hooks have already run. */
+  load(file: string, isMain: boolean, source?: Source): unknown;
+  preload(requests: readonly string[]): void;
+  findMain(script: string): string;
+  /** Whether the program has its own handler for such files, other than for JavaScript. */
+  isCompiledByProgram(file: string): boolean;
   createRequire(file: string): (request: string) => unknown;
 }
 
@@ -33,32 +27,44 @@ interface ResolveOptions {
   readonly paths?: readonly string[];
 }
 
-export function parseJson(file: string): unknown {
-  try {
-    return JSON.parse(textOf(file));
-  } catch (error) {
-    throw Object.assign(error as Error, { message: `${file}: ${(error as Error).message}` });
-  }
-}
+const toUrl = (name: string): string =>
+  isBuiltin(name) ? name.replace(/^(node:)?/, 'node:') : isAbsolute(name) ? urlOf(name) : name;
+const fromUrl = (url: string): string => (url.startsWith('file:') ? fileOf(url) : url);
 
-export function createCommonJs(context: CommonJsContext): CommonJs {
-  const { process, command, directory } = context;
-  const nodePath = command.environment.NODE_PATH?.split(delimiter).filter(Boolean) ?? [];
-  const globalPaths = nodePath.map((path) => resolve(directory, path));
+export function createCommonJs(loader: Loader): CommonJs {
+  const { process, resolver, sources, hooks, provided } = loader;
+  const { command, directory, onMainModule } = loader.options;
+  const globalPaths: string[] = [];
+  const setNodePath = (value = ''): void => {
+    globalPaths.length = 0;
+    for (const path of value.split(delimiter)) if (path !== '') globalPaths.push(resolve(directory, path));
+  };
+  setNodePath(command.environment.NODE_PATH);
+  /** What the hooks have returned for the files that are about to be loaded. */
+  const givenSources = new Map<string, Source>();
+  const resolutions = new Map<string, Resolved>();
   let main: Module | undefined;
+  let isPreloading = false;
+
+  const loadScript = (module: Module, file: string): void => {
+    const { source, format } = sourceOf(file);
+    if (format === 'json') module.exports = sources.parseJson(source, file);
+    else module._compile(source, file, format);
+  };
+  const loadNative = (module: Module, file: string): void => {
+    module.exports = loadAddon(process, file, loader.builtin);
+  };
+  const loadJson = (module: Module, file: string): void => {
+    module.exports = sources.parseJson(sourceOf(file).source, file);
+  };
+  const handlers = loader.tool.extensions.map((one) => [
+    one,
+    { '.json': loadJson, '.node': loadNative }[one] ?? loadScript,
+  ]);
 
   class Module {
     static _cache: Record<string, Module | undefined> = Object.create(null);
-    static _extensions: Record<string, (module: Module, file: string) => void> = Object.assign(Object.create(null), {
-      '.js': (module: Module, file: string) => {
-        if (module._compile === originalCompile) run(module, context.compile(file), file);
-        else module._compile(textOf(file), file);
-      },
-      '.json': (module: Module, file: string) => {
-        module.exports = parseJson(file);
-      },
-      '.node': (_: Module, file: string) => refuseAddon(process, file),
-    });
+    static _extensions: Record<string, typeof loadScript> = Object.setPrototypeOf(Object.fromEntries(handlers), null);
 
     id: string;
     path: string;
@@ -67,16 +73,30 @@ export function createCommonJs(context: CommonJsContext): CommonJs {
     loaded = false;
     children: Module[] = [];
     paths: string[] = [];
-    declare parent: Module | null | undefined;
+    #parent: Module | null | undefined;
 
     constructor(id = '', parent?: Module | null) {
       this.id = id;
-      this.path = dirname(id);
-      Object.defineProperty(this, 'parent', { value: parent, writable: true, configurable: true });
+      this.path = directoryOf(id);
+      this.#parent = parent;
       parent?.children?.push(this);
     }
 
-    static _nodeModulePaths = (from: string): string[] => [...searchPathsOf(resolve(directory, from))];
+    get parent(): Module | null | undefined {
+      return #parent in this ? this.#parent : undefined;
+    }
+
+    set parent(parent: Module | null | undefined) {
+      this.#parent = parent;
+    }
+
+    get isPreloading(): boolean {
+      return isPreloading;
+    }
+
+    static _nodeModulePaths = (from: string): string[] => [
+      ...searchPathsOf(isAbsolute(from) ? from : resolve(directory, from)),
+    ];
 
     static _resolveFilename(
       request: string,
@@ -84,33 +104,28 @@ export function createCommonJs(context: CommonJsContext): CommonJs {
       _isMain?: boolean,
       options?: ResolveOptions,
     ): string {
-      if (isBuiltin(request)) return request;
-      const bases = options?.paths?.map((path) => resolve(directory, path));
-      for (const base of bases ?? [parent?.filename ? dirname(parent.filename) : directory]) {
-        const paths = [...(bases ? searchPathsOf(base) : (parent?.paths ?? [])), ...globalPaths];
-        const file = resolveRequire(request, base, paths, command);
-        if (file !== undefined) return file;
-      }
-      if (/^[./]/.test(request)) context.onMissing(resolve(parent?.path ?? directory, request));
-      const stack: string[] = [];
-      for (let one = parent; one; one = one.parent) stack.push(one.filename ?? one.id);
-      throw notFound(request, stack);
+      return findFile(request, parent, options);
     }
 
     static _load(request: string, parent?: Module | null, isMain = false): unknown {
+      if (provided.has(request)) return provided.get(request);
       if (request.startsWith('node:') && !isBuiltin(request))
         throw codedError('ERR_UNKNOWN_BUILTIN_MODULE', `No such built-in module: ${request}`);
-      const file = Module._resolveFilename(request, parent, isMain);
+      const file = givenSources.has(request) ? request : resolveWithHooks(request, parent, isMain);
       const cached = Module._cache[file];
       if (cached !== undefined) {
         if (parent?.children?.includes(cached) === false) parent.children.push(cached);
         return cached.exports;
       }
-      if (isBuiltin(file)) return context.builtin(file.replace(/^node:/, ''));
+      if (isBuiltin(file)) {
+        const source = hooks.isEmpty ? undefined : sourceOf(file);
+        if (source === undefined || source.format === 'builtin') return loader.builtin(file.replace(/^node:/, ''));
+        givenSources.set(file, source);
+      }
       const module = new Module(file, parent);
       if (isMain) {
         main = Object.assign(module, { id: '.' });
-        context.onMainModule(module as unknown as NodeJS.Module);
+        onMainModule?.(module as unknown as NodeJS.Module);
       }
       Module._cache[file] = module;
       try {
@@ -125,7 +140,7 @@ export function createCommonJs(context: CommonJsContext): CommonJs {
 
     load(file: string): void {
       this.filename = file;
-      this.paths = [...searchPathsOf(dirname(file))];
+      this.paths = Module._nodeModulePaths(directoryOf(file));
       (Module._extensions[extname(file)] ?? Module._extensions['.js']!)(this, file);
       this.loaded = true;
     }
@@ -137,31 +152,89 @@ export function createCommonJs(context: CommonJsContext): CommonJs {
       return Module._load(request, this, false);
     }
 
-    _compile(text: string, file: string): unknown {
-      return run(this, compileText(text, file), file);
+    _compile(source: string, file: string, format?: string): unknown {
+      const compiled = sources.compile({ source, format }, file);
+      if (compiled.format === 'module') {
+        this.exports = loader.esModules.require(toUrl(file), compiled);
+        return undefined;
+      }
+      const importModule = (specifier: unknown, options?: ImportCallOptions) =>
+        loader.esModules.import(specifier, urlOf(file), options);
+      const { exports } = this;
+      return compiled.run.call(
+        exports,
+        exports,
+        requireOf(this),
+        this,
+        file,
+        directoryOf(file),
+        importModule,
+        redirectImports,
+      );
     }
   }
-  const originalCompile = Module.prototype._compile;
 
-  function run(module: Module, source: Compiled, file: string): unknown {
-    if (source.format === 'module') {
-      module.exports = context.requireModule(file);
-      return undefined;
+  function findFile(request: string, parent?: Module | null, options?: ResolveOptions, finder = resolver): string {
+    if (isBuiltin(request)) return request;
+    const bases = options?.paths?.map((path) => resolve(directory, path));
+    for (const base of bases ?? [parent?.filename ? directoryOf(parent.filename) : directory]) {
+      const paths = bases || !parent ? searchPathsOf(base) : (parent.paths ?? []);
+      const file = finder.require(
+        request,
+        base,
+        globalPaths.length ? [...paths, ...globalPaths] : paths,
+        Module._extensions,
+      );
+      if (file !== undefined) return file;
     }
-    const importModule = (specifier: unknown, options?: ImportCallOptions) =>
-      context.importModule(specifier, pathToFileURL(file).href, options);
-    const { exports } = module;
-    return source.run.call(exports, exports, requireOf(module), module, file, dirname(file), importModule);
+    const stack: string[] = [];
+    for (let one = parent; one; one = one.parent) stack.push(one.filename ?? one.id);
+    throw notFound(request, stack);
+  }
+
+  function resolveWithHooks(
+    request: string,
+    parent?: Module | null,
+    isMain?: boolean,
+    options?: ResolveOptions,
+  ): string {
+    if (hooks.isEmpty) return Module._resolveFilename(request, parent, isMain, options);
+    const parentURL = parent?.filename ? toUrl(parent.filename) : undefined;
+    const context = { parentURL, conditions: resolver.conditionsOf('require') };
+    const resolved = hooks.run('resolve', request, context, (specifier, { conditions }) => {
+      const finder = resolver.withConditions(conditions);
+      if (finder !== resolver) return { url: toUrl(findFile(specifier, parent, options, finder)) };
+      return { url: toUrl(Module._resolveFilename(specifier, parent, isMain, options)) };
+    });
+    const file = resolved.url === `node:${request}` ? request : fromUrl(resolved.url);
+    resolutions.set(file, resolved);
+    return file;
+  }
+
+  function sourceOf(file: string): Source {
+    const given = givenSources.get(file);
+    givenSources.delete(file);
+    if (given !== undefined || hooks.isEmpty) return given ?? sources.read(file);
+    const { url = toUrl(file), format: hint } = resolutions.get(file) ?? {};
+    const context = { format: hint, conditions: resolver.conditionsOf('require') };
+    const { source, format } = hooks.run('load', url, context, (passed, { format: chosen }) => {
+      if (isBuiltin(passed)) return { source: null, format: 'builtin' };
+      return { ...sources.read(fromUrl(passed)), ...(chosen && { format: chosen }) };
+    });
+    if (source == null && format !== 'builtin')
+      throw codedError('ERR_INVALID_RETURN_PROPERTY_VALUE', 'expected a "source" from the "load" hook', TypeError);
+    return { source: textOf(source ?? ''), format };
+  }
+
+  function lookupPathsOf(request: string, parent?: Module | null): string[] | null {
+    if (isBuiltin(request)) return null;
+    return /^\.\.?(\/|$)/.test(request) ? [parent?.path ?? '.'] : [...(parent?.paths ?? []), ...globalPaths];
   }
 
   function requireOf(module: Module) {
     const require = (request: string): unknown => module.require(request);
-    const find = (request: string, options?: ResolveOptions) =>
-      Module._resolveFilename(request, module, false, options);
-    find.paths = (request: string) => {
-      if (isBuiltin(request)) return null;
-      return /^\.\.?(\/|$)/.test(request) ? [module.path] : [...module.paths, ...globalPaths];
-    };
+    const find = (request: string, options?: ResolveOptions) => resolveWithHooks(request, module, false, options);
+    find.paths = (request: string) => lookupPathsOf(request, module);
     require.resolve = find;
     require.main = main;
     require.extensions = Module._extensions;
@@ -177,28 +250,44 @@ export function createCommonJs(context: CommonJsContext): CommonJs {
     return requireOf(Object.assign(new Module(filename), { filename, paths: [...searchPathsOf(dirname(filename))] }));
   }
 
-  const host = HostModule as unknown as Record<string, unknown>;
-  const refuseHooks = (name: string) => () => process.refuse(`registers loader hooks (module.${name})`);
-  const members = {
-    builtinModules: HostModule.builtinModules,
-    isBuiltin,
+  function preload(requests: readonly string[] = []): void {
+    isPreloading = true;
+    try {
+      for (const request of requests) createRequire(join(directory, 'preload'))(request);
+    } finally {
+      isPreloading = false;
+    }
+  }
+
+  function load(file: string, isMain: boolean, source?: Source): unknown {
+    if (source !== undefined) givenSources.set(file, source);
+    try {
+      return Module._load(file, isMain ? null : undefined, isMain);
+    } finally {
+      givenSources.delete(file);
+    }
+  }
+
+  const processObject = () => loader.builtin('process') as NodeJS.Process;
+  addMembers(Module, process, {
     createRequire,
-    syncBuiltinESMExports: context.syncBuiltins,
-    register: refuseHooks('register'),
-    registerHooks: refuseHooks('registerHooks'),
-    // The status is DISABLED.
-    enableCompileCache: () => ({ status: 3 }),
-    flushCompileCache: () => undefined,
-    getCompileCacheDir: () => undefined,
-    findSourceMap: () => undefined,
-    setSourceMapsSupport: () => undefined,
-    getSourceMapsSupport: () => ({ enabled: false, nodeModules: false, generatedCode: false }),
     globalPaths,
-    Module,
-  };
-  const shared = ['SourceMap', 'constants', 'findPackageJSON', 'stripTypeScriptTypes', 'wrap', 'wrapper'];
-  // Programs test for these members, so only those of this version of Node are present.
-  for (const [name, value] of [...Object.entries(members), ...shared.map((one) => [one, host[one]] as const)])
-    if (name in host) Object.assign(Module, { [name]: value });
-  return { Module, createRequire, load: (file, isMain) => Module._load(file, isMain ? null : undefined, isMain) };
+    register: loader.register,
+    registerHooks: (added: Hooks) => hooks.add(added),
+    runMain: (script = processObject().argv[1]!) => void load(resolve(directory, script), true),
+    syncBuiltinESMExports: () => loader.esModules.syncBuiltins(),
+    _initPaths: () => setNodePath(processObject().env.NODE_PATH),
+    _preloadModules: preload,
+    _resolveLookupPaths: lookupPathsOf,
+    _stat: (path: string) => ({ file: 0, directory: 1, none: -2 })[loader.disk.simulated.kindOf(path) ?? 'none'],
+    _findPath(request: string, paths: readonly string[] | null) {
+      const bases = isPath(request) && !isAbsolute(request) ? (paths ?? []) : [directory];
+      return (
+        bases.map((base) => resolver.require(request, base, paths ?? [], Module._extensions)).find(Boolean) ?? false
+      );
+    },
+  });
+  const isCompiledByProgram = (file: string): boolean =>
+    !/\.[cm]?js$/.test(file) && (Module._extensions[extname(file)] ?? loadScript) !== loadScript;
+  return { Module, createRequire, load, preload, findMain: findFile, isCompiledByProgram };
 }

@@ -2,24 +2,14 @@
 import { isBuiltin } from 'node:module';
 import { dirname, extname } from 'node:path';
 import { versions } from 'node:process';
-import { fileURLToPath, pathToFileURL } from 'node:url';
-import type { SimulatedProcess } from '../simulated-process.ts';
 import { Evaluation, hasAwait } from './evaluation.ts';
+import { type HookContext, type Loaded, type Resolved, textOf } from './hooks.ts';
+import type { Loader } from './loader.ts';
 import { ModuleRecord, type SyntheticModule } from './module-record.ts';
-import { type Dialect, resolveImport } from './resolution.ts';
-import { type Compiled, exportNamesOf } from './sources.ts';
-import { codedError, ThreadCache } from './thread-cache.ts';
-import { compileModule } from './transform.ts';
-
-export interface EsModulesContext {
-  readonly process: SimulatedProcess;
-  readonly dialect: Dialect;
-  builtin(name: string): unknown;
-  compile(file: string): Compiled;
-  loadCommonJs(file: string): unknown;
-  isMain(url: string): boolean;
-  onMissing(path: string): void;
-}
+import { fileOf, urlOf } from './resolution.ts';
+import type { Source } from './sources.ts';
+import { codedError } from './thread-cache.ts';
+import type { CompiledModule } from './transform.ts';
 
 type Exports = Record<string, unknown>;
 
@@ -28,48 +18,52 @@ const hasMetaMain = major > 24 || (major === 24 && minor >= 2) || (major === 22 
 const missingTypeCode = major > 20 ? 'ERR_IMPORT_ATTRIBUTE_MISSING' : 'ERR_IMPORT_ASSERTION_TYPE_MISSING';
 /** The exports that hold all of `module.exports`. */
 const wholeExports = major >= 23 ? ['default', 'module.exports'] : ['default'];
-const files = new ThreadCache<string>();
-const fileOf = (url: string): string => files.get(url, () => fileURLToPath(url));
+const providedScheme = 'provided:';
+
+const requestsOf = ({ source }: ModuleRecord) => (source.format === 'module' ? source.requests : []);
 
 export class EsModules {
-  readonly #context: EsModulesContext;
+  readonly #loader: Loader;
   readonly #records = new Map<string, ModuleRecord>();
-  readonly #urls = new Map<ModuleRecord, string>();
-  readonly #linked = new Set<ModuleRecord>();
   readonly #evaluation = new Evaluation();
   readonly #builtinUpdates: (() => void)[] = [];
 
-  constructor(context: EsModulesContext) {
-    this.#context = context;
+  constructor(loader: Loader) {
+    this.#loader = loader;
   }
 
-  /** Loads and evaluates a module, in microtasks. */
-  async run(url: string, type?: string): Promise<ModuleRecord> {
-    const record = this.#link(url, type);
-    // The body of a module with `await` can be resumed only after a microtask.
-    await undefined;
-    await this.#evaluation.evaluate(record);
-    return record;
+  /** Runs the main module or a preload, in microtasks. */
+  async run(specifier: string, parentUrl: string | undefined, source?: Source): Promise<void> {
+    if (source !== undefined) await this.#evaluate(this.#add(specifier, source));
+    else if (this.#loader.registration) await this.#evaluate(await this.#fetchAsync(specifier, parentUrl, undefined));
+    else await this.#evaluate(this.#fetch(this.#resolve(specifier, parentUrl, undefined), undefined));
   }
 
   /** `import()`. */
   async import(specifier: unknown, parentUrl: string, options?: ImportCallOptions): Promise<unknown> {
-    const { process } = this.#context;
-    const url = this.#resolve(`${specifier}`, parentUrl);
-    const isRead = url.startsWith('file:') && !this.#records.has(url);
+    const { process, registration } = this.#loader;
+    const type = options?.with?.type;
+    const resolved = registration ? undefined : this.#resolve(`${specifier}`, parentUrl, type);
+    const isRead = resolved === undefined || (resolved.url.startsWith('file:') && !this.#records.has(resolved.url));
     await (isRead ? new Promise<void>((resolve) => process.request(resolve)) : undefined);
-    return (await this.run(url, options?.with?.type)).namespace;
+    const record = resolved ? this.#fetch(resolved, type) : await this.#fetchAsync(`${specifier}`, parentUrl, type);
+    await this.#evaluate(record);
+    return record.namespace;
   }
 
   /** `require()` of an ES module. */
-  require(file: string): unknown {
-    const record = this.#link(pathToFileURL(file).href, undefined);
+  require(url: string, source: CompiledModule): unknown {
+    const record = this.#records.get(url) ?? new ModuleRecord(url, source);
+    this.#records.set(url, record);
+    // Node 20 does not call the hooks here.
+    if (major > 20 && !record.isLinked && source.requests.length > 0) this.#refuseAsyncHooks('requires an ES module');
+    this.#link(record);
     if (this.#evaluation.isRunning(record))
-      throw codedError('ERR_REQUIRE_CYCLE_MODULE', `Cannot require() ES Module ${file} in a cycle.`);
+      throw codedError('ERR_REQUIRE_CYCLE_MODULE', `Cannot require() ES Module ${fileOf(url)} in a cycle.`);
     const graph = new Set([record]);
     for (const one of graph) for (const dependency of one.dependencies!) graph.add(dependency);
     if ([...graph].some(hasAwait))
-      throw codedError('ERR_REQUIRE_ASYNC_MODULE', `cannot require() ${file}, which depends on top-level await`);
+      throw codedError('ERR_REQUIRE_ASYNC_MODULE', `cannot require() ${url}, which depends on top-level await`);
     void this.#evaluation.evaluate(record);
     const namespace = record.namespace as Exports;
     if ('module.exports' in namespace) return namespace['module.exports'];
@@ -81,97 +75,195 @@ export class EsModules {
     for (const update of this.#builtinUpdates) update();
   }
 
-  #resolve(specifier: string, parentUrl: string): string {
-    const { dialect, onMissing } = this.#context;
-    try {
-      return resolveImport(specifier, parentUrl, dialect);
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code === 'ERR_MODULE_NOT_FOUND')
-        onMissing(fileOf(resolveImport(specifier, parentUrl, dialect, true)));
-      throw error;
-    }
+  async #evaluate(record: ModuleRecord): Promise<void> {
+    this.#link(record);
+    // The body of a module with `await` can be resumed only after a microtask.
+    await undefined;
+    await this.#evaluation.evaluate(record);
   }
 
-  /** Instantiates nothing unless the whole graph loads. */
-  #link(url: string, type: string | undefined): ModuleRecord {
-    const seen = new Set<ModuleRecord>();
-    const order: ModuleRecord[] = [];
-    const load = (ownUrl: string, ownType: string | undefined): ModuleRecord => {
-      const record = this.#recordOf(ownUrl, ownType);
-      if (this.#linked.has(record) || seen.has(record)) return record;
-      seen.add(record);
-      const requests = record.source.format === 'module' ? record.source.requests : [];
-      record.dependencies = requests.map((request) => load(this.#resolve(request.specifier, ownUrl), request.type));
-      order.push(record);
-      return record;
+  /** Node blocks until the hooks' thread responds, which is impossible on one thread. */
+  #refuseAsyncHooks(what: string): void {
+    const { process, registration } = this.#loader;
+    if (registration !== undefined) process.refuse(`${what} after module.register()`, 'use only module.registerHooks');
+  }
+
+  #contextOf(type: string | undefined, more: Partial<HookContext>): HookContext {
+    return {
+      conditions: this.#loader.resolver.conditionsOf('import'),
+      importAttributes: type ? { type } : {},
+      ...more,
     };
-    const root = load(url, type);
-    for (const record of order) record.checkImports();
-    for (const record of order) {
-      const ownUrl = this.#urls.get(record)!;
-      let meta: object | undefined;
-      record.instantiate(
-        (specifier, options) => this.import(specifier, ownUrl, options),
-        () => (meta ??= this.#metaOf(ownUrl)),
+  }
+
+  #resolve(specifier: string, parentURL: string | undefined, type: string | undefined): Resolved {
+    const { hooks, resolver, provided } = this.#loader;
+    if (provided.has(specifier)) return { url: providedScheme + specifier };
+    if (hooks.isEmpty) return { url: resolver.import(specifier, parentURL ?? specifier) };
+    return hooks.run('resolve', specifier, this.#contextOf(type, { parentURL }), this.#defaultResolve);
+  }
+
+  #fetch({ url, format, importAttributes }: Resolved, written: string | undefined): ModuleRecord {
+    const { hooks } = this.#loader;
+    const type = importAttributes ? importAttributes.type : written;
+    const known = this.#records.get(url);
+    if (hooks.isEmpty) {
+      this.#checkType(url, type);
+      return known ?? this.#add(url, this.#read(url));
+    }
+    return known ?? this.#add(url, hooks.run('load', url, this.#contextOf(type, { format }), this.#defaultLoad));
+  }
+
+  /** Loads a module and its dependencies through the hooks of `module.register`. */
+  async #fetchAsync(
+    specifier: string,
+    parentURL: string | undefined,
+    type: string | undefined,
+    seen = new Set<ModuleRecord>(),
+  ): Promise<ModuleRecord> {
+    const { hooks, asyncHooks, registration, provided } = this.#loader;
+    if (provided.has(specifier)) return this.#fetch({ url: providedScheme + specifier }, type);
+    if (!hooks.isEmpty) this.#refuseAsyncHooks('imports a module through module.registerHooks()');
+    await registration;
+    const resolved = await asyncHooks.runAsync(
+      'resolve',
+      specifier,
+      this.#contextOf(type, { parentURL }),
+      this.#defaultResolve,
+    );
+    const { url, format, importAttributes = { type } } = resolved;
+    if (!this.#records.has(url)) {
+      const loaded = await asyncHooks.runAsync(
+        'load',
+        url,
+        this.#contextOf(importAttributes.type, { format }),
+        (...args) => {
+          const result = this.#defaultLoad(...args);
+          return result.format === 'commonjs' ? { ...result, source: null } : result;
+        },
       );
-      this.#linked.add(record);
+      if (!this.#records.has(url)) this.#add(url, loaded);
     }
-    return root;
+    const record = this.#records.get(url)!;
+    if (record.isLinked || seen.has(record)) return record;
+    seen.add(record);
+    const dependencies: ModuleRecord[] = [];
+    for (const one of requestsOf(record)) dependencies.push(await this.#fetchAsync(one.specifier, url, one.type, seen));
+    record.dependencies ??= dependencies;
+    return record;
   }
 
-  #metaOf(url: string): object {
-    const { dialect, isMain } = this.#context;
-    const paths = url.startsWith('file:') ? { dirname: dirname(fileOf(url)), filename: fileOf(url) } : {};
-    const resolve = (specifier: unknown): string => resolveImport(`${specifier}`, url, dialect, true);
-    return Object.assign(Object.create(null), paths, hasMetaMain && { main: isMain(url) }, { resolve, url });
+  readonly #defaultResolve = (specifier: string, { parentURL, conditions }: HookContext): Resolved => {
+    const { resolver, options } = this.#loader;
+    const url = resolver.withConditions(conditions).import(specifier, parentURL ?? urlOf(`${options.directory}/`));
+    const hasFormat = /^node:|^file:[^?#]*\.([cm]?js|json)($|[?#])/.test(url);
+    return { url, format: hasFormat ? this.#read(url).format : undefined };
+  };
+
+  readonly #defaultLoad = (url: string, { format: chosen, importAttributes }: HookContext): Loaded => {
+    if (!chosen || chosen === 'json') this.#checkType(url, importAttributes?.type);
+    const read = this.#read(url, chosen);
+    const format = chosen ?? read.format ?? this.#loader.sources.compile(read, fileOf(url)).format;
+    return { format, responseURL: url, source: format === 'builtin' ? null : Buffer.from(read.source) };
+  };
+
+  #read(url: string, chosenFormat?: string): Source {
+    const { sources, tool } = this.#loader;
+    if (url.startsWith('file:')) {
+      const file = fileOf(url);
+      const extension = extname(file);
+      if (chosenFormat || /^(\.[cm]?[jt]s|\.json)?$/.test(extension) || (tool.compile && /^\.[jt]sx$/.test(extension)))
+        return sources.read(file);
+      throw codedError('ERR_UNKNOWN_FILE_EXTENSION', `Unknown file extension "${extension}" for ${file}`, TypeError);
+    }
+    if (url.startsWith('node:') || url.startsWith(providedScheme)) return { source: '', format: 'builtin' };
+    const [, encoding, data] = /^data:[^,]*?(;base64)?,(.*)/s.exec(url) ?? [];
+    if (data === undefined)
+      throw codedError('ERR_UNSUPPORTED_ESM_URL_SCHEME', `expected a file:, data: or node: URL, got ${url}`);
+    const source = encoding ? Buffer.from(data, 'base64').toString() : decodeURIComponent(data);
+    return { source, format: url.startsWith('data:application/json') ? 'json' : 'module' };
   }
 
-  #recordOf(url: string, type: string | undefined): ModuleRecord {
-    const isJson = /^file:[^?#]*\.json($|[?#])|^data:application\/json/.test(url);
-    if (isJson && type === undefined && !this.#context.dialect.isTsx) {
-      const message = `Module "${url}" needs an import attribute of "type: json"`;
-      throw codedError(missingTypeCode, message, TypeError);
-    }
+  #checkType(url: string, type: string | undefined): void {
+    const isJson = url.includes('json') && /^file:[^?#]*\.json($|[?#])|^data:application\/json/.test(url);
+    if (isJson && type === undefined && !this.#loader.tool.isLenient)
+      throw codedError(missingTypeCode, `Module "${url}" needs an import attribute of "type: json"`, TypeError);
     if (type !== undefined && !(isJson && type === 'json')) {
       const code = type === 'json' ? 'ERR_IMPORT_ATTRIBUTE_TYPE_INCOMPATIBLE' : 'ERR_IMPORT_ATTRIBUTE_UNSUPPORTED';
       throw codedError(code, `Module "${url}" is not of type "${type}"`, TypeError);
     }
-    let record = this.#records.get(url);
-    if (record === undefined) {
-      record = new ModuleRecord(this.#sourceOf(url, isJson));
-      this.#records.set(url, record);
-      this.#urls.set(record, url);
-    }
+  }
+
+  #add(url: string, loaded: Loaded): ModuleRecord {
+    const record = new ModuleRecord(
+      url,
+      loaded.format === 'builtin' ? this.#builtinOf(url) : this.#compile(url, loaded),
+    );
+    this.#records.set(url, record);
     return record;
   }
 
-  #sourceOf(url: string, isJson: boolean): ModuleRecord['source'] {
-    const { compile, loadCommonJs, dialect } = this.#context;
-    if (url.startsWith('node:')) return this.#builtinOf(url);
-    const [, encoding, data] = /^data:[^,]*?(;base64)?,(.*)/s.exec(url) ?? [];
-    if (data !== undefined) {
-      const text = encoding ? Buffer.from(data, 'base64').toString() : decodeURIComponent(data);
-      return isJson ? wrap(['default'], [], () => JSON.parse(text)) : compileModule(text, url);
+  #compile(url: string, { source: given, format }: Loaded): ModuleRecord['source'] {
+    const { process, sources, commonJs, resolver, tool, mainUrl } = this.#loader;
+    if (format === 'wasm' || format === 'addon')
+      process.refuse(`imports ${url} as ${format}`, 'load it without a hook');
+    const name = url.startsWith('file:') ? fileOf(url) : url;
+    const source = { source: given == null ? sources.read(name).source : textOf(given), format };
+    const load = () => commonJs.load(name, url === mainUrl, source);
+    if (format === 'json') {
+      // With a query, programs read a file again.
+      const data = name === url || url.includes('?') ? sources.parseJson(source.source, name) : load();
+      return wrap(['default'], tool.isLenient ? Object.keys(Object(data)) : [], () => data);
     }
-    if (!url.startsWith('file:'))
-      throw codedError('ERR_UNSUPPORTED_ESM_URL_SCHEME', `expected a file:, data: or node: URL, got ${url}`);
-    const file = fileOf(url);
-    if (isJson) return wrap(['default'], [], () => loadCommonJs(file));
-    if (!/^(\.[cm]?[jt]s)?$/.test(extname(file)))
-      throw codedError(
-        'ERR_UNKNOWN_FILE_EXTENSION',
-        `Unknown file extension "${extname(file)}" for ${file}`,
-        TypeError,
+    const compiled = sources.compile(source, name);
+    if (compiled.format === 'module') return compiled;
+    return { ...wrap(wholeExports, sources.exportNamesOf(compiled, name, resolver), load), isCommonJs: true };
+  }
+
+  /** Instantiates nothing unless the whole graph loads. */
+  #link(root: ModuleRecord): void {
+    const seen = new Set<ModuleRecord>();
+    const order: ModuleRecord[] = [];
+    const visit = (record: ModuleRecord): void => {
+      if (record.isLinked || seen.has(record)) return;
+      seen.add(record);
+      record.dependencies ??= requestsOf(record).map(({ specifier, type }) =>
+        this.#fetch(this.#resolve(specifier, record.url, type), type),
       );
-    const source = compile(file);
-    if (source.format === 'module') return source;
-    return { ...wrap(wholeExports, exportNamesOf(file, dialect), () => loadCommonJs(file)), isCommonJs: true };
+      for (const dependency of record.dependencies) visit(dependency);
+      order.push(record);
+    };
+    visit(root);
+    for (const record of order) record.resolveImports();
+    for (const record of order) {
+      let meta: object | undefined;
+      record.instantiate(
+        (specifier, options) => this.import(specifier, record.url, options),
+        () => (meta ??= this.#metaOf(record.url)),
+      );
+    }
+  }
+
+  #metaOf(url: string): object {
+    const { resolver, hooks, mainUrl } = this.#loader;
+    const paths = url.startsWith('file:') ? { dirname: dirname(fileOf(url)), filename: fileOf(url) } : {};
+    const resolve = (specifier: unknown): string => {
+      this.#refuseAsyncHooks('calls import.meta.resolve()');
+      const last = (passed: string, { parentURL = url }: HookContext) => ({
+        url: resolver.import(passed, parentURL, true),
+      });
+      return hooks.run('resolve', `${specifier}`, this.#contextOf(undefined, { parentURL: url }), last).url;
+    };
+    return Object.assign(Object.create(null), paths, hasMetaMain && { main: url === mainUrl }, { resolve, url });
   }
 
   /** Named imports keep the values from the first import, until `syncBuiltinESMExports`. Accessors stay lazy. */
   #builtinOf(url: string): SyntheticModule {
-    if (!isBuiltin(url)) throw codedError('ERR_UNKNOWN_BUILTIN_MODULE', `No such built-in module: ${url}`);
-    const exports = this.#context.builtin(url.slice('node:'.length)) as Exports;
+    const { provided, builtin } = this.#loader;
+    const name = url.slice(url.indexOf(':') + 1);
+    if (!provided.has(name) && !isBuiltin(url))
+      throw codedError('ERR_UNKNOWN_BUILTIN_MODULE', `No such built-in module: ${url}`);
+    const exports = (provided.get(name) ?? builtin(name)) as Exports;
     const values = new Map<string, unknown>();
     const update = (): void => {
       for (const name of Object.keys(exports)) values.set(name, Object.getOwnPropertyDescriptor(exports, name)?.value);

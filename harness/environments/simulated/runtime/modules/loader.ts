@@ -1,81 +1,127 @@
 /** Loads a node's program. Each process has its own modules, and only their compiled code is shared. */
-import { existsSync } from 'node:fs';
-import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
-import { outsideSimulation } from '../current.ts';
+import { dirname, join } from 'node:path';
 import type { SimulatedProcess } from '../simulated-process.ts';
-import { createCommonJs } from './commonjs.ts';
+import { type CommonJs, createCommonJs } from './commonjs.ts';
 import { EsModules } from './es-modules.ts';
+import { Disk } from './files.ts';
+import { HookChain, type Hooks } from './hooks.ts';
 import type { NodeCommand } from './node-command.ts';
-import { notFound, resolveImport, resolveRequire } from './resolution.ts';
-import { type Compiled, compileFile, unsupportedSyntax } from './sources.ts';
+import { Resolver, urlOf } from './resolution.ts';
+import { Sources } from './sources.ts';
+import { configTool, type TypeScriptTool } from './typescript-tools.ts';
 
-interface MainOptions {
+interface LoaderOptions {
   readonly command: NodeCommand;
   readonly directory: string;
+  /** Where the process's disk may differ from the host's files. Without it, modules are loaded from the host. */
+  readonly changedPaths?: ReadonlySet<string> | undefined;
+  /** The exports of packages that are not loaded, by their specifiers. */
+  readonly provided?: Readonly<Record<string, object>>;
   /** `name` has no `node:` prefix, and is never `module`. */
   builtin(name: string): unknown;
-  onMainModule(module: NodeJS.Module): void;
+  onMainModule?(module: NodeJS.Module): void;
+}
+
+interface RegisterOptions {
+  readonly parentURL?: string | URL;
+  readonly data?: unknown;
+}
+
+/** One graph of modules: what its CommonJS and ES modules have in common. */
+export class Loader {
+  readonly process: SimulatedProcess;
+  readonly options: LoaderOptions;
+  readonly provided: ReadonlyMap<string, object>;
+  readonly tool: TypeScriptTool;
+  readonly disk: Disk;
+  readonly resolver: Resolver;
+  readonly sources: Sources;
+  readonly hooks = new HookChain();
+  readonly asyncHooks = new HookChain();
+  readonly commonJs: CommonJs;
+  readonly esModules: EsModules;
+  /** Settles when the hooks of `module.register` are ready. Undefined if there are none. */
+  registration: Promise<void> | undefined;
+  mainUrl: string | undefined;
+  #hooksLoader: Loader | undefined;
+
+  constructor(process: SimulatedProcess, options: LoaderOptions) {
+    const { command } = options;
+    this.process = process;
+    this.options = options;
+    this.provided = new Map(Object.entries(options.provided ?? {}));
+    this.tool = process.isNode ? command.typeScript : configTool(dirname(command.script));
+    this.disk = new Disk(() => options.builtin('fs') as typeof import('node:fs'), options.changedPaths);
+    this.resolver = new Resolver(process, this.disk, this.tool, command.conditions);
+    this.sources = new Sources(process, this.disk, this.tool);
+    this.commonJs = createCommonJs(this);
+    this.esModules = new EsModules(this);
+  }
+
+  readonly builtin = (name: string): unknown => (name === 'module' ? this.commonJs.Module : this.options.builtin(name));
+
+  import(specifier: string, parentUrl: string): Promise<unknown> {
+    return this.esModules.import(specifier, parentUrl);
+  }
+
+  createRequire(file: string): (request: string) => unknown {
+    return this.commonJs.createRequire(file);
+  }
+
+  /** Node runs these hooks in a thread, and waits for it. Here they get their own modules, and later imports wait. */
+  readonly register = (
+    specifier: string | URL,
+    parent?: string | URL | RegisterOptions,
+    more?: RegisterOptions,
+  ): void => {
+    const isUrl = typeof parent === 'string' || parent instanceof URL;
+    const { parentURL = 'data:', data } = isUrl ? { ...more, parentURL: parent } : (parent ?? more ?? {});
+    const url = this.resolver.import(`${specifier}`, `${parentURL}`);
+    this.#hooksLoader ??= new Loader(this.process, this.options);
+    this.registration = Promise.resolve(this.registration).then(async () => {
+      const hooks = (await this.#hooksLoader!.import(url, url)) as Hooks & { initialize?(data: unknown): unknown };
+      await hooks.initialize?.(data);
+      this.asyncHooks.add(hooks);
+    });
+  };
 }
 
 const moduleSlot = (): { Module?: unknown } => ({});
 
-/** The `node:module` of a process, once `runMain` has been called. */
+/** The `node:module` of a process, once it has a loader. */
 export const moduleBuiltinOf = (process: SimulatedProcess): unknown => process.local(moduleSlot).Module;
 
-/** Call it inside the process. For an ES module, it returns a promise that settles when its top-level awaits have. */
-export function runMain(process: SimulatedProcess, options: MainOptions): Promise<void> | undefined {
-  const { command, directory } = options;
-  const main = resolveRequire(command.script, directory, [], command);
-  const mainUrl = main && pathToFileURL(main).href;
-  const builtin = (name: string): unknown => (name === 'module' ? commonJs.Module : options.builtin(name));
-  const compile = (file: string): Compiled => {
-    try {
-      return compileFile(file, command);
-    } catch (error) {
-      const { code, message } = error as NodeJS.ErrnoException;
-      if (code === unsupportedSyntax) process.refuse(`loads ${file}, which has ${message} and must be compiled first`);
-      throw error;
-    }
-  };
-  // A program that reads its data with `require` would otherwise seem to have lost that data.
-  const onMissing = (path: string): void => {
-    const fs = options.builtin('fs') as typeof import('node:fs');
-    const isWritten = (file: string): boolean => fs.existsSync(file) && !outsideSimulation(() => existsSync(file));
-    const written = [path, `${path}.js`, `${path}.json`].find(isWritten);
-    if (written !== undefined) process.refuse(`loads a module from its simulated disk (${written})`);
-  };
-  const esModules: EsModules = new EsModules({
-    process,
-    dialect: command,
-    builtin,
-    compile,
-    onMissing,
-    loadCommonJs: (file) => commonJs.load(file, file === main),
-    isMain: (url) => url === mainUrl,
-  });
-  const commonJs = createCommonJs({
-    ...options,
-    process,
-    builtin,
-    compile,
-    onMissing,
-    importModule: (specifier, parentUrl, attributes) => esModules.import(specifier, parentUrl, attributes),
-    requireModule: (file) => esModules.require(file),
-    syncBuiltins: () => esModules.syncBuiltins(),
-  });
-  process.local(moduleSlot).Module = commonJs.Module;
+export function createLoader(process: SimulatedProcess, options: LoaderOptions): Loader {
+  const loader = new Loader(process, options);
+  process.local(moduleSlot).Module = loader.commonJs.Module;
+  return loader;
+}
 
-  const preloader = join(directory, 'preload');
-  for (const request of command.requires) commonJs.createRequire(preloader)(request);
-  if (main === undefined) throw notFound(command.script, []);
-  if (command.imports.length === 0 && (/\.(json|node)$/.test(main) || compile(main).format === 'commonjs')) {
-    commonJs.load(main, true);
+/**
+ * Call it inside the process. For an ES module, it returns a promise that settles when its top-level awaits have.
+ * With `source`, it runs that text under the name of the script.
+ */
+export function runMain(
+  process: SimulatedProcess,
+  options: LoaderOptions & { readonly source?: string | undefined },
+): Promise<void> | undefined {
+  const { command, directory, source } = options;
+  const loader = createLoader(process, options);
+  const { commonJs, esModules, sources } = loader;
+  commonJs.preload(command.requires);
+  const given = source === undefined ? undefined : { source, format: undefined };
+  const main = given ? command.script : commonJs.findMain(command.script);
+  loader.mainUrl = urlOf(main);
+  const isCommonJs = (): boolean =>
+    /\.(json|node)$/.test(main) ||
+    commonJs.isCompiledByProgram(main) ||
+    sources.compile(given ?? sources.read(main), main).format === 'commonjs';
+  if (command.imports.length === 0 && loader.registration === undefined && isCommonJs()) {
+    commonJs.load(main, given === undefined, given);
     return undefined;
   }
   return (async () => {
-    for (const specifier of command.imports)
-      await esModules.run(resolveImport(specifier, pathToFileURL(preloader).href, command));
-    await esModules.run(mainUrl!);
+    for (const specifier of command.imports) await esModules.run(specifier, urlOf(join(directory, '/')));
+    await esModules.run(loader.mainUrl!, undefined, given);
   })();
 }

@@ -1,5 +1,6 @@
 /** One process's instance of a module, as ES modules see it. Linking and evaluation follow the ECMAScript standard. */
-import type { CompiledModule, Getter, Imported } from './transform.ts';
+import { redirectImports } from './generated-code.ts';
+import type { CompiledModule, Getter, Imported, ImportModule } from './transform.ts';
 
 /** A module that is not written as an ES module: CommonJS, JSON or built in. */
 export interface SyntheticModule {
@@ -17,26 +18,31 @@ interface Binding {
 }
 
 export class ModuleRecord {
+  readonly url: string;
   readonly source: CompiledModule | SyntheticModule;
   /** One for each request of the source. Undefined until they are loaded. */
   dependencies: readonly ModuleRecord[] | undefined;
   /** The suspended body of an ES module. */
   body: Generator | AsyncGenerator | undefined;
+  isLinked = false;
+  #imports: readonly Binding[] = [];
+  /** For each name that `export *` reaches: the module that exports it, or null if several do. */
+  #starred: Map<string, ModuleRecord | null> | undefined;
   #locals: readonly Getter[] | undefined;
   #namespace: object | undefined;
 
-  constructor(source: CompiledModule | SyntheticModule) {
+  constructor(url: string, source: CompiledModule | SyntheticModule) {
+    this.url = url;
     this.source = source;
   }
 
   /** Throws if an import or re-export does not exist. */
-  checkImports(): void {
+  resolveImports(): void {
     const { source } = this;
     if (source.format === 'synthetic') return;
-    for (const one of [...source.imports, ...source.exports.values()]) {
-      if (typeof one === 'number') continue;
+    const bindingOf = (one: Imported): Binding => {
       const binding = this.#follow(one, []);
-      if (typeof binding === 'object') continue;
+      if (typeof binding === 'object') return binding;
       const { specifier } = source.requests[one.request]!;
       const requested = `The requested module '${specifier}'`;
       if (binding === 'ambiguous')
@@ -45,18 +51,21 @@ export class ModuleRecord {
       if (target.format === 'synthetic' && target.isCommonJs)
         throw new SyntaxError(`Named export '${one.name}' not found. ${requested} is a CommonJS module`);
       throw new SyntaxError(`${requested} does not provide an export named '${one.name}'`);
-    }
+    };
+    this.#imports = source.imports.map(bindingOf);
+    for (const one of source.exports.values()) if (typeof one !== 'number') bindingOf(one);
   }
 
   /** Creates the module's variables and hoists its functions. */
-  instantiate(importModule: Parameters<CompiledModule['instantiate']>[1], meta: () => object): void {
+  instantiate(importModule: ImportModule, meta: () => object): void {
+    this.isLinked = true;
     const { source } = this;
     if (source.format === 'synthetic') return;
     const link = (locals: readonly Getter[]): Getter[] => {
       this.#locals = locals;
-      return source.imports.map((one) => ModuleRecord.#getterOf(this.#follow(one, []) as Binding));
+      return this.#imports.map(ModuleRecord.#getterOf);
     };
-    this.body = source.instantiate.call(undefined, link, importModule, meta);
+    this.body = source.instantiate.call(undefined, link, meta, importModule, redirectImports);
     void this.body.next();
   }
 
@@ -67,7 +76,9 @@ export class ModuleRecord {
 
   createNamespace(extra: Readonly<Record<string, Getter>>): object {
     const namespace = Object.create(null, { [Symbol.toStringTag]: { value: 'Module' } });
-    for (const name of [...new Set([...this.#names(new Set()), ...Object.keys(extra)])].sort()) {
+    for (const name of [
+      ...new Set([...this.#ownNames(), ...this.#starredNames().keys(), ...Object.keys(extra)]),
+    ].sort()) {
       const binding = this.#resolve(name, []);
       const get = typeof binding === 'object' ? ModuleRecord.#getterOf(binding) : undefined;
       if (get !== undefined || Object.hasOwn(extra, name))
@@ -83,13 +94,21 @@ export class ModuleRecord {
     return record.#locals?.[key] ?? (() => record.#locals![key]!());
   }
 
-  #names(seen: Set<ModuleRecord>): readonly string[] {
-    const { source } = this;
-    if (source.format === 'synthetic') return source.names();
-    if (seen.has(this)) return [];
-    seen.add(this);
-    const starred = source.stars.flatMap((request) => this.dependencies![request]!.#names(seen));
-    return [...source.exports.keys(), ...starred.filter((name) => name !== 'default')];
+  #ownNames(): Iterable<string> {
+    return this.source.format === 'synthetic' ? this.source.names() : this.source.exports.keys();
+  }
+
+  #starredNames(): ReadonlyMap<string, ModuleRecord | null> {
+    if (this.#starred !== undefined) return this.#starred;
+    const owners = new Map<string, ModuleRecord | null>();
+    const reached = new Set<ModuleRecord>([this]);
+    for (const record of reached) {
+      if (record !== this) for (const name of record.#ownNames()) owners.set(name, owners.has(name) ? null : record);
+      if (record.source.format === 'module')
+        for (const at of record.source.stars) reached.add(record.dependencies![at]!);
+    }
+    this.#starred = owners;
+    return owners;
   }
 
   #follow({ request, name }: Imported, path: readonly Binding[]): Binding | 'ambiguous' | undefined {
@@ -106,6 +125,8 @@ export class ModuleRecord {
     if (path.some(({ record, key }) => record === this && key === name)) return undefined;
     const longer = [...path, { record: this, key: name }];
     if (own !== undefined) return this.#follow(own, longer);
+    const owner = this.#starredNames().get(name);
+    if (owner !== null) return owner && owner.#resolve(name, longer);
     let found: Binding | undefined;
     for (const request of source.stars) {
       const binding = this.#follow({ request, name }, longer);

@@ -1,79 +1,123 @@
-/** Finds modules on the real disk. The conditions and `NODE_PATH` of the host process have no effect. */
-import { existsSync, readFileSync, statSync } from 'node:fs';
-import { createRequire, isBuiltin } from 'node:module';
-import { basename, dirname, isAbsolute, join, resolve } from 'node:path';
+/** Finds modules. The conditions and `NODE_PATH` of the host process have no effect. */
+import { isBuiltin } from 'node:module';
+import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { moduleResolve } from 'import-meta-resolve';
-import type { NodeCommand } from './node-command.ts';
+import { outsideSimulation } from '../current.ts';
+import type { SimulatedProcess } from '../simulated-process.ts';
+import { type Disk, type Files, hostFiles } from './files.ts';
+import { manifestIn, packageScopeOf, searchPathsOf } from './packages.ts';
 import { codedError, ThreadCache } from './thread-cache.ts';
+import type { TypeScriptTool } from './typescript-tools.ts';
 
-export type Dialect = Pick<NodeCommand, 'conditions' | 'isTsx'>;
-
-interface Manifest {
-  readonly name?: string;
-  readonly type?: string;
-  readonly exports?: unknown;
+/** A result for the host's files. It is valid for a process that has changed nothing at `paths`. */
+interface Found {
+  readonly result: string | undefined;
+  readonly paths: readonly string[];
 }
 
-const manifests = new ThreadCache<Manifest | undefined>();
-const searchPaths = new ThreadCache<readonly string[]>();
-const required = new ThreadCache<string | undefined>();
-const imported = new ThreadCache<string>();
-const hostRequire = createRequire(import.meta.url);
+/** By parent, and then by specifier. Joining the two to one key would cost more than the lookups. */
+type Table = ThreadCache<ThreadCache<Found>>;
 
-const isPath = (request: string): boolean => /^\.\.?([/\\]|$)/.test(request) || isAbsolute(request);
-const isFile = (path: string): boolean => existsSync(path) && statSync(path).isFile();
-const codeOf = (error: unknown): string | undefined => (error as NodeJS.ErrnoException).code;
+const tables = new ThreadCache<{ readonly required: Table; readonly imported: Table }>();
+const newRow = (): ThreadCache<Found> => new ThreadCache();
+const [paths, urls, directories] = [new ThreadCache<string>(), new ThreadCache<string>(), new ThreadCache<string>()];
 
-const manifestIn = (directory: string): Manifest | undefined =>
-  manifests.get(directory, () => {
-    const file = join(directory, 'package.json');
-    return isFile(file) ? JSON.parse(readFileSync(file, 'utf8').replace(/^\uFEFF/, '')) : undefined;
-  });
+export const fileOf = (url: string): string => paths.get(url, fileURLToPath);
+export const urlOf = (file: string): string => urls.get(file, () => pathToFileURL(file).href);
+export const directoryOf = (file: string): string => directories.get(file, dirname);
+export const isPath = (request: string): boolean => /^\.\.?([/\\]|$)/.test(request) || isAbsolute(request);
+const packageOf = (request: string): string => /^(@[^/]*\/)?[^/]*/.exec(request)![0];
 
-/** The nearest `package.json` in or above a directory. */
-export function packageScopeOf(directory: string): Manifest | undefined {
-  if (basename(directory) === 'node_modules') return undefined;
-  return manifestIn(directory) ?? (dirname(directory) === directory ? undefined : packageScopeOf(dirname(directory)));
-}
+export class Resolver {
+  readonly #process: SimulatedProcess;
+  readonly #disk: Disk;
+  readonly #tool: TypeScriptTool;
+  readonly #conditions: readonly string[];
+  readonly #tables: { readonly required: Table; readonly imported: Table };
+  /** As in Node, a request keeps its file after that has been removed. */
+  readonly #ownFiles = new Map<string, string | undefined>();
 
-/** The `node_modules` directories that are searched from a directory, nearest first. */
-export const searchPathsOf = (directory: string): readonly string[] =>
-  searchPaths.get(directory, () => [
-    ...(basename(directory) === 'node_modules' ? [] : [join(directory, 'node_modules')]),
-    ...(dirname(directory) === directory ? [] : searchPathsOf(dirname(directory))),
-  ]);
+  constructor(process: SimulatedProcess, disk: Disk, tool: TypeScriptTool, conditions: readonly string[]) {
+    this.#process = process;
+    this.#disk = disk;
+    this.#tool = tool;
+    this.#conditions = conditions;
+    this.#tables = tables.get(`${tool.key}\0${conditions}`, () => ({
+      required: new ThreadCache(),
+      imported: new ThreadCache(),
+    }));
+  }
 
-const resolveUrl = (specifier: string, base: URL, kind: string, { conditions }: Dialect): URL =>
-  moduleResolve(specifier, base, new Set(['node', 'node-addons', 'module-sync', kind, ...conditions]));
+  conditionsOf(kind: 'import' | 'require'): string[] {
+    return ['node', kind, 'module-sync', 'node-addons', ...this.#conditions];
+  }
 
-/** Returns a file or the name of a built-in module, or undefined if there is none. */
-export function resolveRequire(
-  request: string,
-  directory: string,
-  paths: readonly string[],
-  dialect: Dialect,
-): string | undefined {
-  const isLocal = isPath(request);
-  const key = `${request}\0${directory}\0${isLocal ? '' : paths}\0${dialect.conditions}\0${dialect.isTsx}`;
-  return required.get(key, () => {
-    const suffix = /(^|[/\\])\.{0,2}$/.test(request) ? '/' : '';
-    const fileIn = (base: string): string | undefined => findFile(resolve(base, request) + suffix, dialect);
-    if (isLocal) return fileIn(directory);
-    const mapped = (specifier: string, base: string): string | undefined => {
+  /** For a hook that passes other conditions on. */
+  withConditions(conditions: readonly string[]): Resolver {
+    const added = conditions.filter((one) => !/^(node|import|require|module-sync|node-addons)$/.test(one));
+    return `${added}` === `${this.#conditions}` ? this : new Resolver(this.#process, this.#disk, this.#tool, added);
+  }
+
+  /** Returns a file or the name of a built-in module. `handlers` is `require.extensions`. */
+  require(request: string, directory: string, searched: readonly string[], handlers?: object): string | undefined {
+    const usual = searchPathsOf(directory);
+    const { extensions } = this.#tool;
+    if (usual.every((path, at) => path === searched[at])) {
+      const { result, paths } = this.#tables.required.get(directory, newRow).get(request, () => {
+        const file = this.#findRequired(request, directory, usual, extensions, hostFiles);
+        const stem = isPath(request) ? resolve(directory, request) : (file ?? '');
+        return { result: file, paths: file?.startsWith(stem) === false ? [stem, file] : [stem] };
+      });
+      if (result !== undefined && !paths.some(this.#isChanged)) return result;
+    }
+    const known = handlers === undefined ? extensions : Object.keys(handlers);
+    const key = `${request}\0${directory}\0${searched}`;
+    const file =
+      this.#ownFiles.get(key) ?? this.#findRequired(request, directory, searched, known, this.#disk.simulated);
+    this.#ownFiles.set(key, file);
+    return file;
+  }
+
+  /** Returns a URL. With `mayBeMissing`, as for `import.meta.resolve`, the file need not exist. */
+  import(specifier: string, parentUrl: string, mayBeMissing = false): string {
+    const { result, paths } = this.#tables.imported.get(parentUrl, newRow).get(specifier, () => {
       try {
-        const url = resolveUrl(specifier, pathToFileURL(join(base, 'package.json')), 'require', dialect);
-        return url.protocol === 'file:' ? fileURLToPath(url) : url.href;
-      } catch (error) {
-        if (codeOf(error) === 'ERR_MODULE_NOT_FOUND') return undefined;
-        throw error;
+        const url = this.#findImported(specifier, parentUrl, hostFiles, false);
+        return { result: url, paths: url.startsWith('file:') ? [fileOf(url)] : [] };
+      } catch {
+        return { result: undefined, paths: [] };
       }
+    });
+    if (result !== undefined && !paths.some(this.#isChanged)) return result;
+    return this.#findImported(specifier, parentUrl, this.#disk.simulated, mayBeMissing);
+  }
+
+  readonly #isChanged = (path: string): boolean => this.#disk.isChanged(path);
+
+  #findRequired(
+    request: string,
+    directory: string,
+    searched: readonly string[],
+    extensions: readonly string[],
+    files: Files,
+  ): string | undefined {
+    const suffix = /(^|[/\\])\.{0,2}$/.test(request) ? '/' : '';
+    const fileIn = (base: string) => this.#findFile(resolve(base, request) + suffix, directory, extensions, files);
+    if (isPath(request)) return fileIn(directory);
+    const alias = this.#findAlias(request, directory, files);
+    if (alias !== undefined) return alias;
+    const mapped = (specifier: string, base: string): string | undefined => {
+      const url = this.#locate(specifier, urlOf(join(base, 'package.json')), 'require', files);
+      return url.protocol === 'file:' ? this.#findFile(fileURLToPath(url), directory, [], files) : url.href;
     };
-    const name = /^(@[^/]*\/)?[^/]*/.exec(request)![0];
-    const scope = packageScopeOf(directory);
-    if (request.startsWith('#') || (scope?.name === name && scope.exports != null)) return mapped(request, directory);
-    for (const path of paths.filter((one) => existsSync(one))) {
-      const manifest = manifestIn(join(path, name));
+    const name = packageOf(request);
+    const scope = packageScopeOf(directory, files === hostFiles ? files : this.#disk.filesAt(directory));
+    if (request.startsWith('#') ? scope?.imports != null : scope?.name === name && scope.exports != null)
+      return mapped(request, directory);
+    for (const path of searched) {
+      if (files.kindOf(path) === undefined) continue;
+      const manifest = manifestIn(join(path, name), files);
       // A package can resolve its own name, wherever it is installed.
       if (manifest?.exports != null)
         return mapped((manifest.name ?? name) + request.slice(name.length), join(path, name));
@@ -81,40 +125,72 @@ export function resolveRequire(
       if (file !== undefined) return file;
     }
     return undefined;
-  });
-}
-
-/** Tries extensions, `main` and index files. */
-function findFile(path: string, { isTsx }: Dialect): string | undefined {
-  const typeScript = isTsx ? [path.replace(/\.([cm]?)js$/, '.$1ts'), `${path}.ts`, join(path, 'index.ts')] : [];
-  for (const candidate of [path, ...typeScript]) {
-    try {
-      const file = hostRequire.resolve(candidate);
-      // The host may have registered more extensions than Node has.
-      if (isTsx || /\.(js|json|node)$/.test(file) || isFile(candidate) || manifestIn(candidate)) return file;
-    } catch (error) {
-      if (codeOf(error) !== 'MODULE_NOT_FOUND') throw error;
-    }
   }
-  return undefined;
-}
 
-/** Returns a URL. With `mayBeMissing`, as for `import.meta.resolve`, the file need not exist. */
-export function resolveImport(specifier: string, parentUrl: string, dialect: Dialect, mayBeMissing = false): string {
-  if (isBuiltin(specifier)) return specifier.startsWith('node:') ? specifier : `node:${specifier}`;
-  return imported.get(`${specifier}\0${parentUrl}\0${dialect.conditions}\0${dialect.isTsx}\0${mayBeMissing}`, () => {
+  #findImported(specifier: string, parentUrl: string, files: Files, mayBeMissing: boolean): string {
+    if (isBuiltin(specifier)) return specifier.startsWith('node:') ? specifier : `node:${specifier}`;
+    const parent = parentUrl.startsWith('file:') ? fileOf(parentUrl) : parentUrl;
+    const alias = isPath(specifier) ? undefined : this.#findAlias(specifier, parent, files);
+    if (alias !== undefined) return urlOf(alias);
+    const url = this.#locate(specifier, parentUrl, 'import', files);
+    if (url.protocol !== 'file:') return url.href;
+    const path = fileURLToPath(url);
+    const file = this.#findFile(path, parent, this.#tool.isLenient ? this.#tool.extensions : [], files);
+    if (file !== undefined) return urlOf(file) + url.search + url.hash;
+    if (mayBeMissing) return url.href;
+    const [code, message] = files.kindOf(path)
+      ? ['ERR_UNSUPPORTED_DIR_IMPORT', `Directory import '${path}' is not supported resolving ES modules`]
+      : ['ERR_MODULE_NOT_FOUND', `Cannot find module '${path}'`];
+    throw Object.assign(codedError(code, `${message} imported from ${parent}`), { url: url.href });
+  }
+
+  /** Applies `exports` and `imports`, which only the host's packages can have. The file may not exist. */
+  #locate(specifier: string, parentUrl: string, kind: 'import' | 'require', files: Files): URL {
+    const hasFile = parentUrl.startsWith('file:');
+    if (hasFile && /^(\.{0,2}\/|file:)/.test(specifier)) return new URL(specifier, parentUrl);
+    if (hasFile && files !== hostFiles) {
+      const searched = searchPathsOf(dirname(fileOf(parentUrl)));
+      const roots = searched.map((path) => (specifier[0] === '#' ? dirname(path) : join(path, packageOf(specifier))));
+      const written = roots.find((root) => this.#isChanged(join(root, 'package.json')) && files.kindOf(root));
+      if (written !== undefined)
+        this.#process.refuse(`loads a package that it has written (${written})`, 'load the file by its path');
+    }
     try {
-      return resolveUrl(specifier, new URL(parentUrl), 'import', dialect).href;
+      return outsideSimulation(() => moduleResolve(specifier, new URL(parentUrl), new Set(this.conditionsOf(kind))));
     } catch (error) {
       const { url } = error as { url?: string };
       if (url === undefined) throw error;
-      const file = dialect.isTsx ? findFile(fileURLToPath(url), dialect) : undefined;
-      if (file !== undefined) return pathToFileURL(file).href;
-      if (mayBeMissing) return url;
-      throw error;
+      return new URL(url);
     }
-  });
+  }
+
+  /** Applies `paths` of tsconfig.json. */
+  #findAlias(specifier: string, parent: string, files: Files): string | undefined {
+    if (isInstalled(parent)) return undefined;
+    const candidates = this.#tool.aliasesOf?.(specifier) ?? [];
+    return candidates.map((path) => this.#findFile(path, parent, this.#tool.extensions, files)).find(Boolean);
+  }
+
+  /** If there are extensions, it also tries `main` and index files. */
+  #findFile(path: string, parent: string, extensions: readonly string[], files: Files): string | undefined {
+    const isFile = (candidate: string): boolean => files.kindOf(candidate) === 'file';
+    const extended = (stem: string): string[] => extensions.map((extension) => stem + extension);
+    const sources = this.#tool.sourcesOf?.(path) ?? [];
+    const plain = path.endsWith('/') ? [] : [path, ...extended(path)];
+    let file = (isInstalled(parent) || isInstalled(path) ? [...plain, ...sources] : [...sources, ...plain]).find(
+      isFile,
+    );
+    if (file === undefined && extensions.length > 0 && files.kindOf(path) === 'directory') {
+      const main = manifestIn(path, files)?.main;
+      const entry = typeof main === 'string' && main !== '' ? resolve(path, main) : undefined;
+      const declared = entry === undefined ? [] : [entry, ...extended(entry), ...extended(join(entry, 'index'))];
+      file = [...declared, ...extended(join(path, 'index'))].find(isFile);
+    }
+    return file && files.realPath(file);
+  }
 }
+
+export const isInstalled = (path: string): boolean => /[/\\]node_modules[/\\]/.test(path);
 
 export function notFound(request: string, requireStack: readonly string[]): Error {
   const stack = requireStack.length === 0 ? '' : ['\nRequire stack:', ...requireStack].join('\n- ');

@@ -9,11 +9,11 @@ type Outcome<T> = { readonly value: T } | { readonly error: Error };
 export class ThreadCache<T> {
   readonly #outcomes = new Map<string, Outcome<T>>();
 
-  get(key: string, compute: () => T): T {
+  get(key: string, compute: (key: string) => T): T {
     let outcome = this.#outcomes.get(key);
     if (outcome === undefined) {
       try {
-        outcome = { value: outsideSimulation(compute) };
+        outcome = { value: outsideSimulation(() => compute(key)) };
       } catch (error) {
         outcome = { error: copyOf(error as Error) };
         // Until it is read, the stack retains the functions of the calling process.

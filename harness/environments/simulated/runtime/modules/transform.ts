@@ -17,6 +17,7 @@ import {
 import { declaredBy, walk } from './references.ts';
 
 export type Getter = () => unknown;
+export type ImportModule = (specifier: unknown, options?: ImportCallOptions) => Promise<unknown>;
 
 /** An export of the module at index `request`. Without a name, it is that module's namespace. */
 export interface Imported {
@@ -36,13 +37,16 @@ export interface CompiledModule {
   /** `link` returns a getter for each of `imports`. */
   instantiate(
     link: (locals: readonly Getter[]) => readonly Getter[],
-    importModule: (specifier: unknown, options?: ImportCallOptions) => Promise<unknown>,
     meta: () => object,
+    importModule: ImportModule,
+    redirectImports: (importModule: ImportModule, code: unknown) => unknown,
   ): Generator | AsyncGenerator;
 }
 
 /** As long as the keyword, so that columns are kept. */
-export const importFunction = '$$impt';
+const importFunction = '$$impt';
+const redirectFunction = '$$redirect';
+export const importParameters = [importFunction, redirectFunction];
 const [linkFunction, metaFunction, defaultVariable] = ['$$link', '$$metaOf', '$$default'];
 
 class Edits {
@@ -71,24 +75,48 @@ class Edits {
 
 const nameOf = (node: Identifier | Literal): string => (node.type === 'Identifier' ? node.name : String(node.value));
 
-function rewriteImportCall(node: AnyNode, edits: Edits): void {
-  if (node.type === 'ImportExpression') edits.replace(node.start, node.start + 'import'.length, importFunction);
+function rewriteImportCall(node: AnyNode, edits: Edits, name = importFunction): void {
+  if (node.type === 'ImportExpression') edits.replace(node.start, node.start + 'import'.length, name);
 }
 
-/** Redirects `import()` in CommonJS. Most files mention it only in comments, and are not parsed. */
-export function rewriteDynamicImports(code: string): string {
+/** Passes the code of `eval` and `Function` through `redirectImports`, unless it is a literal without an import. */
+function rewriteGeneratedCode(node: AnyNode, edits: Edits): void {
+  if (node.type !== 'CallExpression' && node.type !== 'NewExpression') return;
+  const callee = node.callee.type === 'SequenceExpression' ? node.callee.expressions.at(-1)! : node.callee;
+  if (callee.type !== 'Identifier' || !/^(eval|(Async)?Function)$/.test(callee.name)) return;
+  const code = node.arguments.at(-1);
+  if (!code || code.type === 'SpreadElement' || (code.type === 'Literal' && !code.raw!.includes('import'))) return;
+  edits.replace(code.start, code.start, `${redirectFunction}(${importFunction}, (`);
+  edits.replace(code.end, code.end, '))');
+}
+
+/**
+ * Redirects `import()` in CommonJS, or in generated code to the expression `target`. Most files mention it only in
+ * comments, and are not parsed.
+ */
+export function rewriteDynamicImports(code: string, target?: string): string {
   const calls = [...code.matchAll(/\bimport\s*(\(|\/\*)/g)];
   const isInComment = ({ index }: RegExpExecArray): boolean =>
     /^\s*(\/\/|\/?\*(?!.*\*\/).*@|\* (?!.*(\*\/|await)))/.test(code.slice(code.lastIndexOf('\n', index) + 1, index));
   if (calls.every(isInComment)) return code;
   let program: Program;
   try {
-    program = parse(code, { ecmaVersion: 'latest', sourceType: 'commonjs' });
+    program = parse(code, {
+      ecmaVersion: 'latest',
+      allowReturnOutsideFunction: true,
+      ...(target ? { allowAwaitOutsideFunction: true } : { sourceType: 'commonjs' }),
+    });
   } catch {
     return code; // V8 reports the error
   }
   const edits = new Edits(code);
-  walk(program, new Set(), { reference: () => undefined, node: (node) => rewriteImportCall(node, edits) });
+  walk(program, new Set(), {
+    reference: () => undefined,
+    node(node) {
+      rewriteImportCall(node, edits, target);
+      if (target === undefined) rewriteGeneratedCode(node, edits);
+    },
+  });
   return edits.apply();
 }
 
@@ -171,12 +199,14 @@ export function compileModule(source: string, url: string): CompiledModule {
   }
 
   let isAsync = false;
+  const mentionsImportCall = /\bimport\s*\(/.test(code);
   walk(program, new Set(imports.keys()), {
     // Unlike parentheses, a tagged template also calls the getter after `new`, and cannot join two statements.
     reference: ({ start, end, name }, isShorthand) =>
       edits.replace(start, end, `${isShorthand ? `${name}: ` : ''}${name}\`\``),
     node(node, isInFunction) {
       rewriteImportCall(node, edits);
+      if (mentionsImportCall) rewriteGeneratedCode(node, edits);
       if (node.type === 'MetaProperty' && node.meta.name === 'import')
         edits.replace(node.start, node.end, `${metaFunction}\`\``);
       isAsync ||=
@@ -196,7 +226,7 @@ export function compileModule(source: string, url: string): CompiledModule {
   const header = `'use strict'; return (${isAsync ? 'async ' : ''}function* () { ${link} ${setup} yield;`;
   const instantiate = compileFunction(
     `${header}\n${edits.apply()}\n})();`,
-    [linkFunction, importFunction, metaFunction],
+    [linkFunction, metaFunction, ...importParameters],
     {
       filename: url,
       lineOffset: -1,
