@@ -13,11 +13,11 @@ type Handler = (...args: unknown[]) => void;
 const virtual = Symbol('virtual');
 const savedArguments = Symbol('arguments');
 
-/** The fields of lib/internal/timers.js, which are the same in Node 20 to 24. */
+/** The fields of lib/internal/timers.js, which are the same in Node 20 to 26. */
 interface Timeout extends NodeJS.Timeout {
   _onTimeout: Handler;
   _idleTimeout: number;
-  _repeat: number | null;
+  _repeat: number | null | undefined;
   _destroyed: boolean;
   [savedArguments]: unknown[] | undefined;
   [virtual]?: VirtualTimeout | undefined;
@@ -61,6 +61,8 @@ class VirtualTimeout implements LoopTimer {
 
   adopt(): void {
     const timeout = this.#timeout;
+    // With null, Node reuses a socket's cleared timer, in the real event loop.
+    timeout._repeat ??= undefined;
     if (timeout._destroyed) return;
     const isNumbered = Reflect.get(timeout, hasNumber) === true;
     this.isReferenced = real.hasRef.call(timeout);
@@ -89,7 +91,7 @@ class VirtualTimeout implements LoopTimer {
     if (isDue) {
       const startedNs = this.process.loop.nowNs();
       this.#inContext(() => timeout._onTimeout(...(timeout[savedArguments] ?? [])));
-      if (timeout._repeat !== null && this.isActive) {
+      if (timeout._repeat && this.isActive) {
         this.#startedNs = startedNs;
         this.order = ++order;
         this.#enqueue();

@@ -41,7 +41,7 @@ export const knownApis: Readonly<Record<string, KnownMembers>> = {
   },
   buffer: {
     patched: 'File',
-    pure: 'Blob Buffer SlowBuffer atob btoa constants isAscii isUtf8 resolveObjectURL transcode',
+    pure: 'Blob Buffer SlowBuffer atob btoa constants isAscii isLatin1 isUtf8 resolveObjectURL transcode',
   },
   child_process: { patched: 'ChildProcess exec execFile execFileSync execSync fork spawn spawnSync' },
   console: { pure: 'Console' },
@@ -77,7 +77,7 @@ export const knownApis: Readonly<Record<string, KnownMembers>> = {
     patched: `Agent ClientRequest Server ServerResponse WebSocket _connectionListener createServer get globalAgent
       request`,
     pure: `CloseEvent IncomingMessage METHODS MessageEvent OutgoingMessage STATUS_CODES setMaxIdleHTTPParsers
-      validateHeaderName validateHeaderValue`,
+      validateHeaderName validateHeaderValue isValidHeaderName isValidHeaderValue websocketMask websocketUnmask`,
   },
   http2: {
     patched: 'connect createSecureServer createServer performServerHandshake',
@@ -120,7 +120,8 @@ export const knownApis: Readonly<Record<string, KnownMembers>> = {
       callbackify convertProcessSignalToExitCode debug debuglog deprecate diff format formatWithOptions
       getCallSite getCallSites getSystemErrorMap getSystemErrorMessage getSystemErrorName inherits inspect
       isArray isBoolean isBuffer isDate isDeepStrictEqual isError isFunction isNull isNullOrUndefined
-      isNumber isObject isPrimitive isRegExp isString isSymbol isUndefined markPromiseAsHandled parseEnv
+      isNumber isObject
+      isPartialDeepStrictEqual isPrimitive isRegExp isString isSymbol isUndefined markPromiseAsHandled parseEnv
       promisify stripVTControlCharacters styleText toUSVString types`,
   },
   v8: {
@@ -141,7 +142,7 @@ export const knownApis: Readonly<Record<string, KnownMembers>> = {
       createDeflate createDeflateRaw createGunzip createGzip createInflate createInflateRaw createUnzip
       createZstdCompress createZstdDecompress deflate deflateRaw gunzip gzip inflate inflateRaw unzip
       zstdCompress zstdDecompress`,
-    pure: `brotliCompressSync brotliDecompressSync codes constants crc32 deflateRawSync deflateSync gunzipSync
+    pure: `brotliCompressSync brotliDecompressSync codes constants crc32 crc32c deflateRawSync deflateSync gunzipSync
       gzipSync inflateRawSync inflateSync unzipSync zstdCompressSync zstdDecompressSync`,
   },
 };
