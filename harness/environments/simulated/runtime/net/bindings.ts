@@ -1,5 +1,5 @@
 /** The parts of Node's internals that a replacement for its socket handles needs. */
-import { Socket, type SocketConstructorOpts } from 'node:net';
+import { Socket } from 'node:net';
 import process from 'node:process';
 
 export const binding = <T>(name: string): T => (process as unknown as { binding(name: string): T }).binding(name);
@@ -13,12 +13,15 @@ export interface Request {
   oncomplete(status: number, ...details: unknown[]): void;
 }
 
+/** 0 or an error number. Node 26 passes no request to a write, and expects a new one if the write is pending. */
+export type WriteResult = number | Request;
+
 /** What native and simulated streams have in common. The methods return 0 or an error number. */
 export interface StreamHandle {
   onread: ((bytes?: ArrayBufferLike) => Uint8Array | undefined) | undefined;
   readStart(): number;
   readStop(): number;
-  writeBuffer(request: Request, bytes: Uint8Array): number;
+  writeBuffer(request: Request, bytes: Uint8Array): WriteResult;
   shutdown(request: Request): number;
   close(callback?: () => void): void;
 }
@@ -40,10 +43,12 @@ export const tlsBinding = binding<{
 
 /** Node's streams read the result of a read or write from `streamBaseState`, at these indexes. */
 export const streams = binding<
-  { streamBaseState: Int32Array; WriteWrap: new () => Request; ShutdownWrap: new () => Request } & Record<
-    'kReadBytesOrError' | 'kArrayBufferOffset' | 'kBytesWritten' | 'kLastWriteWasAsync',
-    number
-  >
+  {
+    streamBaseState: Int32Array;
+    kLastWriteErr?: number;
+    WriteWrap: new () => Request;
+    ShutdownWrap: new () => Request;
+  } & Record<'kReadBytesOrError' | 'kArrayBufferOffset' | 'kBytesWritten' | 'kLastWriteWasAsync', number>
 >('stream_wrap');
 
 /** Finds one of Node's private symbols among the keys of an object. */
@@ -56,6 +61,6 @@ export function symbolOf(object: object, description: string): symbol {
 /** The key under which a handle refers to its socket. */
 export const ownerKey = ((): symbol => {
   const handle = {};
-  new Socket({ handle, manualStart: true } as SocketConstructorOpts);
+  Reflect.construct(Socket, [{ handle, manualStart: true }]);
   return symbolOf(handle, 'owner_symbol');
 })();

@@ -4,7 +4,7 @@
  */
 import { patchFunction } from '../builtins/copies.ts';
 import type { SimulatedProcess } from '../simulated-process.ts';
-import { type Request, streams } from './bindings.ts';
+import { type Request, streams, type WriteResult } from './bindings.ts';
 
 export const requestMethods = `shutdown writev writeBuffer writeUtf8String writeLatin1String writeAsciiString
   writeUcs2String`.split(/\s+/);
@@ -33,22 +33,33 @@ export function removeProperties(object: object): void {
 export function trackRequests(prototype: object): void {
   for (const name of requestMethods)
     patchFunction(prototype, name, (owner, args, start, handle) => {
-      const request = args[0] as Request;
-      const { oncomplete } = request;
-      const cancel = releaseAfterExit(owner, () => {
-        removeProperties(request);
-        request.oncomplete = noop;
-        // Otherwise, the destructor would complete the request during a garbage collection.
-        (handle as { destroySSL?(): void }).destroySSL?.();
-      });
-      request.oncomplete = (...results) => {
-        cancel();
-        oncomplete.apply(request, results);
-      };
-      const status = start.apply(handle, args);
-      if (status !== 0 || (name !== 'shutdown' && streams.streamBaseState[streams.kLastWriteWasAsync] === 0)) cancel();
-      return status;
+      const result = start.apply(handle, args) as WriteResult;
+      const isAsync = name === 'shutdown' || streams.streamBaseState[streams.kLastWriteWasAsync] === 1;
+      const request = result === 0 ? (args[0] as Request | null) : result;
+      if (isAsync && request !== null && typeof request === 'object') track(owner, handle as object, request);
+      return result;
     });
+}
+
+function track(owner: SimulatedProcess, handle: { destroySSL?(): void }, request: Request): void {
+  const cancel = releaseAfterExit(owner, () => {
+    removeProperties(request);
+    request.oncomplete = noop;
+    // Otherwise, the destructor would complete the request during a garbage collection.
+    handle.destroySSL?.();
+  });
+  let { oncomplete } = request;
+  const complete: Request['oncomplete'] = (...results) => {
+    cancel();
+    // Native code may discard an exception.
+    owner.guard(() => oncomplete.apply(request, results));
+  };
+  // Node 26 sets the callback after the write.
+  Object.defineProperty(request, 'oncomplete', {
+    configurable: true,
+    get: () => complete,
+    set: (it) => (oncomplete = it),
+  });
 }
 
 /** Returns a function for native code to hold and call once. */

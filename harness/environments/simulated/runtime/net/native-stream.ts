@@ -2,7 +2,7 @@ import type { EventEmitter } from 'node:events';
 import process from 'node:process';
 import { patchFunction } from '../builtins/copies.ts';
 import { currentProcess } from '../current.ts';
-import { JSStream, type Request, type StreamHandle, streams, uv } from './bindings.ts';
+import { JSStream, type Request, type StreamHandle, streams, uv, type WriteResult } from './bindings.ts';
 
 /** The native protocol that consumes a stream. */
 export interface Protocol {
@@ -11,7 +11,7 @@ export interface Protocol {
   bodyBytes(header: Buffer): number;
   /** Whether a synchronous write completes only with the immediates. */
   readonly defersCompletion: boolean;
-  write(request: Request, bytes: Buffer): number;
+  write(request: Request, bytes: Buffer): WriteResult;
   /** Receives `UV_EOF` or an error number. */
   end(status: number): void;
 }
@@ -116,7 +116,7 @@ export class NativeStream {
     callNativeCode(() => (typeof next === 'number' ? this.#protocol.end(next) : this.native.readBuffer(next)));
   };
 
-  #write(request: Request, bytes: Buffer): number {
+  #write(request: Request, bytes: Buffer): WriteResult {
     if (this.#isClosed || !this.#process.isAlive) return uv.UV_EPIPE;
     const oncomplete = (status: number) => callNativeCode(() => this.native.finishWrite(request, status));
     const status = this.#protocol.write(Object.assign(new streams.WriteWrap(), { oncomplete, bytes }), bytes);

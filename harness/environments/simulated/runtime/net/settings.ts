@@ -43,6 +43,7 @@ function defineSetting(module: object, name: string, create?: () => unknown): vo
 /** Node reads the settings from the original module. */
 function copyWithSettings(module: object, names: readonly string[]): object {
   const copy = copyOf(module);
-  for (const name of names) Object.defineProperty(copy, name, Object.getOwnPropertyDescriptor(module, name)!);
+  for (const name of names)
+    Object.defineProperty(copy, name, { ...Object.getOwnPropertyDescriptor(module, name), configurable: false });
   return copy;
 }

@@ -1,7 +1,7 @@
 import type { AddressInfo } from 'node:net';
 import type { SimulatedProcess } from '../simulated-process.ts';
 import { addressInfo, hostAndPort, isLoopback, routingAdvice } from './addresses.ts';
-import { type Request, streams, uv } from './bindings.ts';
+import { type Request, streams, uv, type WriteResult } from './bindings.ts';
 import type { Endpoint } from './endpoint.ts';
 import type { Host } from './host.ts';
 
@@ -125,7 +125,7 @@ export class SocketHandle {
     this.#userBuffer = buffer;
   }
 
-  writeBuffer(request: Request, data: Uint8Array): number {
+  writeBuffer(request: Request | null, data: Uint8Array): WriteResult {
     const bytes = Buffer.allocUnsafeSlow(data.length);
     bytes.set(data);
     return this.#write(request, bytes);
@@ -136,24 +136,24 @@ export class SocketHandle {
     this.#endpoint.writeHandshake(bytes);
   }
 
-  writeUtf8String(request: Request, text: string): number {
+  writeUtf8String(request: Request | null, text: string): WriteResult {
     return this.writev(request, [text, 'utf8'], false);
   }
 
-  writeLatin1String(request: Request, text: string): number {
+  writeLatin1String(request: Request | null, text: string): WriteResult {
     return this.writev(request, [text, 'latin1'], false);
   }
 
-  writeAsciiString(request: Request, text: string): number {
+  writeAsciiString(request: Request | null, text: string): WriteResult {
     return this.writev(request, [text, 'latin1'], false);
   }
 
-  writeUcs2String(request: Request, text: string): number {
+  writeUcs2String(request: Request | null, text: string): WriteResult {
     return this.writev(request, [text, 'utf16le'], false);
   }
 
   /** Unless all are buffers, each chunk is followed by its encoding. */
-  writev(request: Request, chunks: readonly (Uint8Array | string)[], areAllBuffers: boolean): number {
+  writev(request: Request | null, chunks: readonly (Uint8Array | string)[], areAllBuffers: boolean): WriteResult {
     const step = areAllBuffers ? 1 : 2;
     let size = 0;
     for (let at = 0; at < chunks.length; at += step) {
@@ -230,18 +230,20 @@ export class SocketHandle {
     return 0;
   }
 
-  #write(request: Request, bytes: Buffer): number {
+  #write(request: Request | null, bytes: Buffer): WriteResult {
     const count = this.#endpoint.write(bytes);
     const isAsync = count >= 0 && count < bytes.length;
     this.bytesWritten += bytes.length;
     if (isAsync) {
-      this.#writing = this.#pending(request);
+      this.#writing = this.#pending(request ?? Object.assign(new streams.WriteWrap(), { writeStatus: null }));
       this.#unwritten = bytes.subarray(count);
       this.#update();
     }
     streamBaseState[kBytesWritten] = bytes.length;
     streamBaseState[kLastWriteWasAsync] = isAsync ? 1 : 0;
-    return Math.min(count, 0);
+    if (request !== null || !isAsync) return Math.min(count, 0);
+    streamBaseState[streams.kLastWriteErr!] = 0;
+    return this.#writing!.request;
   }
 
   #pending(request: Request): Pending {
