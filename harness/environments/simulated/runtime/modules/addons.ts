@@ -3,7 +3,7 @@ import { descriptorsOf } from '../fs/fs-module.ts';
 import { Refusal } from '../refusal.ts';
 import type { SimulatedProcess } from '../simulated-process.ts';
 import { betterSqliteAddonOf } from '../sqlite/better-sqlite3.ts';
-import { packageScopeOf } from './resolution.ts';
+import { packageScopeOf } from './packages.ts';
 
 /** By the name of the package that has the binary, which may include the platform. */
 const replacements: readonly (readonly [owner: RegExp, advice: string])[] = [

@@ -77,7 +77,7 @@ function openDatabase(files: Descriptors, library: Library, setup: readonly unkn
       library.setup = setup;
     },
     exec: (sql) => native.exec.call(database, sql),
-    query: (sql) => native.prepare.call(database, sql, {}, false, false).all(),
+    prepare: (sql) => native.prepare.call(database, sql, {}, false, false),
     define: ({ call, name, arity, isDeterministic }) => database.function(call, name, arity, 1, isDeterministic, false),
     isInTransaction: () => database.inTransaction,
     close: () => native.close.call(database),

@@ -21,7 +21,7 @@ export interface Driver {
   /** Called before each use of the native connection. */
   enter?(): void;
   exec(sql: string): void;
-  query(sql: string): object[];
+  prepare(sql: string): { all(): object[] };
   define(definition: SqlFunction): void;
   isInTransaction(): boolean;
   close(): void;
@@ -34,7 +34,7 @@ export interface Driver {
 const impossiblePath = `${devNull}/missing`;
 /**
  * The values that SQLite really has. A busy timeout would sleep in real time, and an untrusted schema could not call
- * the replaced functions.
+ * the replaced functions. Both take effect when they are prepared.
  */
 const fixedPragmas: Readonly<Record<string, number>> = { busy_timeout: 0, trusted_schema: 1 };
 
@@ -75,6 +75,8 @@ export class Connection implements DatabaseUser {
   readonly #pragmas = { ...fixedPragmas };
   #isOpen = false;
   #depth = 0;
+  /** The path that was last opened, for SQLite's message if that fails. */
+  #lastPath = '';
   #nowMs: number | undefined;
 
   constructor(files: Descriptors, driver: Driver) {
@@ -213,17 +215,20 @@ export class Connection implements DatabaseUser {
     if (/_store_directory$|^hard_heap_limit$/.test(pragma))
       this.process.refuse(`configures SQLite for all nodes (PRAGMA ${pragma})`, 'remove the pragma');
     if (!Object.hasOwn(fixedPragmas, pragma)) return call();
-    this.#internally(() => this.#driver.exec(`PRAGMA ${pragma} = ${this.#pragmas[pragma]}`));
+    this.#internally(() => this.#driver.prepare(`PRAGMA ${pragma} = ${this.#pragmas[pragma]}`));
     try {
       return call();
     } finally {
       this.#pragmas[pragma] = this.#readPragma(pragma);
-      this.#internally(() => this.#driver.exec(`PRAGMA ${pragma} = ${fixedPragmas[pragma]}`));
+      this.#internally(() => this.#driver.prepare(`PRAGMA ${pragma} = ${fixedPragmas[pragma]}`));
     }
   }
 
   #onError(error: unknown): void {
-    const code = this.#driver.codeOf(Object(error));
+    if (!(error instanceof Error)) return;
+    if (error.message.endsWith(impossiblePath))
+      error.message = error.message.replace(impossiblePath, () => this.#lastPath);
+    const code = this.#driver.codeOf(error);
     const files = [...this.#schemas.keys()];
     if (code?.startsWith('SQLITE_IOERR') || (code === 'SQLITE_FULL' && this.#readPragma('max_page_count') > 1e9))
       refuseHostError(this.process, error);
@@ -255,6 +260,7 @@ export class Connection implements DatabaseUser {
 
   #acquire(path: string, creates: boolean, schema: string | undefined): string {
     const { paths } = this.#files;
+    this.#lastPath = path;
     try {
       const place = paths.observe('opens the database', path, true);
       const inode = place.inode ?? (creates ? paths.createFile(place, 0o644) : fail('ENOENT'));
@@ -304,7 +310,7 @@ export class Connection implements DatabaseUser {
   }
 
   #query(sql: string): unknown[][] {
-    return this.#internally(() => this.#driver.query(sql)).map(Object.values);
+    return this.#internally(() => this.#driver.prepare(sql).all()).map(Object.values);
   }
 
   #readPragma(name: string): number {

@@ -35,7 +35,7 @@ function driverOf(real: typeof Sqlite, native: () => Sqlite.DatabaseSync): Drive
     hasUris: true,
     original,
     exec: (sql) => native().exec(sql),
-    query: (sql) => native().prepare(sql).all(),
+    prepare: (sql) => native().prepare(sql),
     define({ name, arity, isDeterministic, call }) {
       const options = { deterministic: isDeterministic, varargs: arity < 0, useBigIntArguments: true };
       native().function(name, options, Object.defineProperty(call, 'length', { value: arity }) as () => null);

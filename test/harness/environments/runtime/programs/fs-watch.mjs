@@ -43,7 +43,7 @@ recursive.close();
 const controller = new AbortController();
 const events = fs.promises.watch('folder', { signal: controller.signal });
 setImmediate(() => fs.mkdirSync('folder/e'));
-console.log((await events.next()).value);
+console.log({ ...(await events.next()).value });
 setImmediate(() => controller.abort());
 await events.next().catch(({ code }) => console.log(code));
 
