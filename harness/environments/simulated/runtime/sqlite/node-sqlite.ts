@@ -141,8 +141,11 @@ export function sqliteModuleOf(
   builtin: (name: string) => unknown,
   real: typeof Sqlite,
 ): object {
+  const DatabaseSync = databaseClassOf(descriptorsOf(builtin('fs'))!, real);
   return copyOf(real, {
-    DatabaseSync: databaseClassOf(descriptorsOf(builtin('fs'))!, real),
+    DatabaseSync,
+    // Later versions of Node export the class under both names.
+    ...(Reflect.get(real, 'Database') === real.DatabaseSync ? { Database: DatabaseSync } : {}),
     backup: refusing(node, 'copies a database in a native thread (sqlite.backup)', 'use VACUUM INTO'),
   });
 }
