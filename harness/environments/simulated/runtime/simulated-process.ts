@@ -84,6 +84,7 @@ export class SimulatedProcess {
   /** Unique in the simulation. */
   readonly #id: string;
   #children = 0;
+  #lastArrivalNs = 0;
   #afterUnwinding: (() => void) | undefined;
   readonly #ioRandom: Random;
   readonly #locals = new Map<unknown, unknown>();
@@ -229,10 +230,13 @@ export class SimulatedProcess {
     });
   }
 
-  /** Runs `callback` in another thread or process of the node, after a latency that depends on the seed. */
+  /** Runs `callback` in another thread or process of the node, after a seeded latency, and in the order of the calls. */
   notify(receiver: SimulatedProcess, callback: () => void): void {
-    if (receiver === this) this.loop.io(callback);
-    else receiver.loop.ioAfter(this.loop.blockedMs + drawMs(threadPoolLatency, this.#ioRandom), callback);
+    if (receiver === this) return void this.loop.io(callback);
+    const nowNs = this.simulation.nowNs();
+    const latencyMs = this.loop.blockedMs + drawMs(threadPoolLatency, this.#ioRandom);
+    this.#lastArrivalNs = Math.max(this.#lastArrivalNs, nowNs + Math.round(latencyMs * nsPerMs));
+    receiver.loop.ioAfter((this.#lastArrivalNs - nowNs) / nsPerMs, callback);
   }
 
   log(text: string): void {

@@ -92,8 +92,6 @@ class ForkedProcess extends EventEmitter {
   }
 
   #onExit(): void {
-    // The last messages and `disconnect` come first.
-    if (this.connected) return void this.#parent.request(() => this.#onExit());
     const status = this.#child.exitStatus!;
     if (status.startsWith('SIG')) this.signalCode = status;
     else this.exitCode = Number(status.split(' ').at(-1));

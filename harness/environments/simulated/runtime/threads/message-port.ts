@@ -15,7 +15,8 @@ export type Transfer = Iterable<unknown> | { readonly transfer?: Iterable<unknow
 
 const NodeEventTarget = Object.getPrototypeOf(MessagePort) as typeof EventTarget;
 const dispatch = Symbol.for('nodejs.internal.kHybridDispatch');
-const receivedPorts = Symbol.for('nodejs.internal.kCurrentlyReceivingPorts');
+const receivedPorts = Symbol('received ports');
+const createEvent = symbolOf(EventTarget.prototype, 'kCreateEvent');
 const realClone = structuredClone;
 /** A port that was transferred has none. */
 const ends = new WeakMap<object, ChannelEnd>();
@@ -154,6 +155,12 @@ const portPrototype: object = {
   __proto__: MessagePort.prototype,
   ...listenerHook('kNewListener', 1),
   ...listenerHook('kRemoveListener', 0),
+  // The constructor of Node 20 accepts only native ports.
+  [createEvent](data: unknown, type: string): Event {
+    return Object.defineProperty(new MessageEvent(type, { data }), 'ports', {
+      value: Reflect.get(this, receivedPorts),
+    });
+  },
   postMessage(value: unknown, transfer: Transfer): void {
     endOf(this)?.post(value, transfer);
   },

@@ -4,11 +4,7 @@ import { Reference } from './reference.ts';
 
 /** Returns a function that passes items to another thread or process of the node, in order and without back-pressure. */
 export function pipe<T>(from: SimulatedProcess, to: SimulatedProcess, receive: (item: T) => void): (item: T) => void {
-  const items: T[] = [];
-  return (item) => {
-    items.push(item);
-    from.notify(to, () => receive(items.shift()!));
-  };
+  return (item) => from.notify(to, () => receive(item));
 }
 
 /** The parent's end of a child's standard output or standard error. It ends when the child does. */

@@ -31,7 +31,6 @@ class WorkerThread extends EventEmitter {
   readonly #thread: SimulatedProcess;
   readonly #end: ChannelEnd;
   readonly #reference: Reference;
-  #isOnline = false;
 
   constructor(parent: Program, file: string | URL, options: WorkerOptions) {
     super();
@@ -61,7 +60,7 @@ class WorkerThread extends EventEmitter {
       if (options.stdout) Object.assign(own, { stdout: createOutput(1, (_, text) => stdout.write(text)) });
       if (options.stderr) Object.assign(own, { stderr: createOutput(2, (_, text) => stderr.write(text)) });
       for (const name of unsupportedInWorkers) Reflect.set(own, name, unsupported(name));
-      thread.notify(node, () => inContext(() => this.#announceOnline()));
+      thread.notify(node, () => inContext(() => this.emit('online')));
     };
     const child = parent.start(thread, {
       command,
@@ -118,16 +117,7 @@ class WorkerThread extends EventEmitter {
     this.on('removeListener', (name) => isUnheard(name) && port.off('message', this.#onMessage));
   }
 
-  readonly #onMessage = (data: unknown): void => {
-    this.#announceOnline();
-    this.emit('message', data);
-  };
-
-  #announceOnline(): void {
-    if (this.#isOnline || this.threadId === -1) return;
-    this.#isOnline = true;
-    this.emit('online');
-  }
+  readonly #onMessage = (data: unknown): void => void this.emit('message', data);
 
   /** Each remaining event has its own callback, so that promises settle between them. */
   #onExit(parent: SimulatedProcess, child: Program): void {
@@ -145,7 +135,6 @@ class WorkerThread extends EventEmitter {
       Object.assign(this, { threadId: -1, threadName: null });
       this.emit('exit', isTerminated ? 1 : Number(child.process.exitCode ?? (crash ? 1 : 0)));
     });
-    if (!isTerminated) this.#announceOnline();
     if (crash !== undefined) this.emit('error', crash.error);
   }
 }
