@@ -97,6 +97,8 @@ export const simulate: Command = {
     const interrupt = onInterrupt();
     const store = resolve(text(args, 'store')!);
     const system = text(args, 'system')!;
+    await using simulators = new Simulators(threadsOf(args), threadProgramFor(system, threadsOf(args), threadProgram));
+    if (queueUrl(args) === undefined) simulators.start();
     // Without the last seed, so that a resumed command may go further.
     const checkpoint = await openCheckpoint(args, ['simulate', settingsKey(args), from], () => [
       system,
@@ -104,7 +106,6 @@ export const simulate: Command = {
     ]);
     const { startedAt } = checkpoint;
     const jobs = Math.min(threadsOf(args), to - from + 1);
-    await using simulators = new Simulators(threadsOf(args), threadProgramFor(system, threadsOf(args), threadProgram));
     await using executor = await openResumable(args, checkpoint, { jobs, simulators }, interrupt.signal);
     const { reports, summary, shrunk } = await sweep({
       requestOf,

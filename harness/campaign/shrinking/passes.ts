@@ -69,11 +69,10 @@ const operations: ShrinkPass = {
   without: (schedule, from, count) => ({ ...schedule, operations: schedule.operations.toSpliced(from, count) }),
 };
 
-const reads: ShrinkPass = {
-  name: 'reads',
-  size: ({ operations }) => Number(operations.some(({ f }) => f === 'read')),
-  without: (schedule) => ({ ...schedule, operations: schedule.operations.filter(({ f }) => f !== 'read') }),
-};
+export const withoutReads = (schedule: Schedule): Schedule => ({
+  ...schedule,
+  operations: schedule.operations.filter(({ f }) => f !== 'read'),
+});
 
 /** Removes all operations on some keys. Most failures need only one key. */
 const keys: ShrinkPass = {
@@ -92,14 +91,15 @@ const links: ShrinkPass = {
   name: 'links',
   size: ({ actions }) => actions.reduce((sum, action) => sum + linksIn(action), 0),
   without(schedule, from, count) {
+    if (count === links.size(schedule)) return undefined; // the pass `actions` has tried that
     let passed = 0;
     const actions = schedule.actions.map((action) => {
       if (!('links' in action)) return action;
       // Both directions of a link are adjacent, so that they can be removed together.
       const pairs = Map.groupBy(action.links, (ends) => ends.toSorted().join());
-      const links = [...pairs.values()].flat().filter((_, at) => passed + at < from || passed + at >= from + count);
+      const kept = [...pairs.values()].flat().filter((_, at) => passed + at < from || passed + at >= from + count);
       passed += action.links.length;
-      return { ...action, links };
+      return { ...action, links: kept };
     });
     return { ...schedule, actions: actions.filter((action) => !('links' in action) || action.links.length > 0) };
   },
@@ -125,32 +125,24 @@ const pauses = (name: string, without: ShrinkPass['without']): ShrinkPass => ({
   without,
 });
 
+const longPauses = pauses('long pauses', shorterPauses);
+
 /** Passes that remove events after the failure; `prefixPasses` remove those before it. */
 export const suffixPasses: readonly ShrinkPass[] = [livenessTest, final, end];
 export const prefixPasses: readonly ShrinkPass[] = [beginning];
 
 export const removals: readonly ShrinkPass[] = [beginning, slices(sliceMs), actions, operations, nodes, clients, links];
 
-/** The passes that remove most per run. They leave short idle periods to `simplifications`. */
-export const coarseRemovals: readonly ShrinkPass[] = [
-  livenessTest,
-  final,
-  reads,
-  keys,
-  slices(3000),
-  actions,
-  operations,
-  nodes,
-  allClientsButOne,
-  clients,
-  links,
-];
-export const eventRemovals: readonly ShrinkPass[] = [actions, operations];
+/** The passes that remove most per run. */
+export const coarseRemovals: readonly ShrinkPass[] = [livenessTest, final, keys, slices(3000)];
+export const eventRemovals: readonly ShrinkPass[] = [operations, actions];
+export const clusterRemovals: readonly ShrinkPass[] = [longPauses, nodes, allClientsButOne, clients, links];
 
-/** Passes that simplify times without removing anything. */
-export const simplifications: readonly ShrinkPass[] = [
-  pauses('long pauses', shorterPauses),
+export const roundings: readonly ShrinkPass[] = [
   pauses('uneven pauses', evenPauses),
   pauses('odd times', (schedule, from, count) => rounded(schedule, from, count, 10)),
   pauses('fractions', (schedule, from, count) => rounded(schedule, from, count, 1)),
 ];
+
+/** Passes that simplify times without removing anything. */
+export const simplifications: readonly ShrinkPass[] = [longPauses, ...roundings];

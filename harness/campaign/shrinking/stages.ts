@@ -1,9 +1,11 @@
 import type { Schedule } from '../../schedule/schedule.ts';
 import {
+  clusterRemovals,
   coarseRemovals,
   eventRemovals,
   prefixPasses,
   removals,
+  roundings,
   type ShrinkPass,
   simplifications,
   suffixPasses,
@@ -39,8 +41,9 @@ export const stages: readonly ShrinkStage[] = [
 /** A run of users' programs takes much longer, so the expensive stages are skipped once the result is short. */
 export const stagesForPrograms: readonly ShrinkStage[] = [
   { passes: coarseRemovals, extraSeeds: 0, repeated: false },
-  { passes: removals, extraSeeds: 0, repeated: true, minEvents: 6 },
-  { passes: removals, extraSeeds: 8, repeated: true, minEvents: 6 },
-  { passes: simplifications, extraSeeds: 0, repeated: false },
   { passes: eventRemovals, extraSeeds: 0, repeated: true },
+  { passes: removals, extraSeeds: 0, repeated: true, minEvents: 5 },
+  { passes: removals, extraSeeds: 8, repeated: true, minEvents: 6 },
+  { passes: clusterRemovals, extraSeeds: 0, repeated: false },
+  { passes: roundings, extraSeeds: 0, repeated: false },
 ];

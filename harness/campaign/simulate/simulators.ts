@@ -68,6 +68,19 @@ export class Simulators implements TrialRunner, AsyncDisposable {
     this.program = program;
   }
 
+  /** Starts the first thread, so that it loads its code while the caller prepares the work. Idempotent. */
+  start(): void {
+    this.#pool ??=
+      this.program &&
+      new Tinypool({
+        ...threadOptions(this.program),
+        maxThreads: this.threads,
+        idleTimeout: 2 ** 31 - 1,
+        // Almost all objects die with their run. A large young generation cuts the cost of garbage collection by 10%.
+        resourceLimits: { maxYoungGenerationSizeMb: 192 },
+      });
+  }
+
   simulate(job: SeedJob, signal: AbortSignal): Promise<SeedResult> {
     return this.#run(job, signal);
   }
@@ -86,15 +99,7 @@ export class Simulators implements TrialRunner, AsyncDisposable {
 
   /** @throws any error that the simulation throws, with the seed in its message, or the reason of an abort. */
   async #run<Result extends JobResult>(job: Job, signal: AbortSignal): Promise<Result> {
-    this.#pool ??=
-      this.program &&
-      new Tinypool({
-        ...threadOptions(this.program),
-        maxThreads: this.threads,
-        idleTimeout: 2 ** 31 - 1,
-        // Almost all objects die with their run. A large young generation cuts the cost of garbage collection by 10%.
-        resourceLimits: { maxYoungGenerationSizeMb: 192 },
-      });
+    this.start();
     const prefix = `seed ${job.request.seed}: `;
     const named = (message: string): string => (message.startsWith(prefix) ? message : prefix + message);
     const pending: Promise<ThreadReply> =
