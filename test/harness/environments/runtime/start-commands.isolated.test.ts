@@ -130,7 +130,8 @@ describe('TypeScript', () => {
       }
     }
     const basket = new Basket(new Store());
-    console.log(JSON.stringify([seen, basket, Color.Blue, Limits.max, basket.where(), line(), typeof require]));`;
+    seen.push(basket, Color.Blue, Limits.max, basket.where(), line(), typeof require);
+    import('${store}').then((store) => console.log(JSON.stringify([seen, store.default])));`;
 
   test.each([
     ['node --import tsx main.ts', 'commonjs', '@/store'],
@@ -141,7 +142,8 @@ describe('TypeScript', () => {
       'package.json': JSON.stringify({ type }),
       'base.json': JSON.stringify({ compilerOptions }),
       'tsconfig.json': '{ "extends": "./base", /* comment */ "compilerOptions": { "paths": { "@/*": ["./lib/*"] } } }',
-      'lib/store.ts': 'export enum Color { Red, Blue } export class Store {} export type Shape = number;',
+      'lib/store.ts':
+        'export enum Color { Red, Blue } export class Store {} export type Shape = number; export default 1;',
       'main.ts': program(store),
     });
     mkdirSync(join(directory, 'node_modules'));
@@ -149,10 +151,11 @@ describe('TypeScript', () => {
       symlinkSync(dirname(require.resolve(`${name}/package.json`)), join(directory, 'node_modules', name));
     const command = parse(line, directory);
     const printed: unknown[] = [];
-    await simulated(({ runtime, within }) => {
+    await simulated(async ({ runtime, within, sleep }) => {
       const node = runtime.spawn('n1', 1, () => undefined);
       node.globals.console = { log: (text: string) => printed.push(JSON.parse(text)) };
-      return within(node, () => runMain(node, { command, directory, builtin: require }));
+      await within(node, () => runMain(node, { command, directory, builtin: require }));
+      await sleep(100);
     });
     expect(printed).toEqual([await outputOf(line, directory)]);
   });

@@ -5,10 +5,11 @@ import { fileURLToPath } from 'node:url';
 import { loadAddon } from './addons.ts';
 import { redirectImports } from './generated-code.ts';
 import { type Hooks, type Resolved, textOf } from './hooks.ts';
-import type { Loader } from './loader.ts';
+import type { ModuleGraph } from './module-graph.ts';
 import { addMembers } from './module-members.ts';
 import { searchPathsOf } from './packages.ts';
-import { directoryOf, fileOf, isPath, notFound, urlOf } from './resolution.ts';
+import { directoryOf, fileOf, isPath, urlOf } from './paths.ts';
+import { notFound } from './resolution.ts';
 import type { Source } from './sources.ts';
 import { codedError } from './thread-cache.ts';
 
@@ -31,7 +32,7 @@ const toUrl = (name: string): string =>
   isBuiltin(name) ? name.replace(/^(node:)?/, 'node:') : isAbsolute(name) ? urlOf(name) : name;
 const fromUrl = (url: string): string => (url.startsWith('file:') ? fileOf(url) : url);
 
-export function createCommonJs(loader: Loader): CommonJs {
+export function createCommonJs(loader: ModuleGraph): CommonJs {
   const { process, resolver, sources, hooks, provided } = loader;
   const { command, directory, onMainModule } = loader.options;
   const globalPaths: string[] = [];

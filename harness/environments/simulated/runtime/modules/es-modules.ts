@@ -4,9 +4,9 @@ import { dirname, extname } from 'node:path';
 import { versions } from 'node:process';
 import { Evaluation, hasAwait } from './evaluation.ts';
 import { type HookContext, type Loaded, type Resolved, textOf } from './hooks.ts';
-import type { Loader } from './loader.ts';
+import type { ModuleGraph } from './module-graph.ts';
 import { ModuleRecord, type SyntheticModule } from './module-record.ts';
-import { fileOf, urlOf } from './resolution.ts';
+import { fileOf, urlOf } from './paths.ts';
 import type { Source } from './sources.ts';
 import { codedError } from './thread-cache.ts';
 import type { CompiledModule } from './transform.ts';
@@ -23,12 +23,12 @@ const providedScheme = 'provided:';
 const requestsOf = ({ source }: ModuleRecord) => (source.format === 'module' ? source.requests : []);
 
 export class EsModules {
-  readonly #loader: Loader;
+  readonly #loader: ModuleGraph;
   readonly #records = new Map<string, ModuleRecord>();
   readonly #evaluation = new Evaluation();
   readonly #builtinUpdates: (() => void)[] = [];
 
-  constructor(loader: Loader) {
+  constructor(loader: ModuleGraph) {
     this.#loader = loader;
   }
 
@@ -41,14 +41,14 @@ export class EsModules {
 
   /** `import()`. */
   async import(specifier: unknown, parentUrl: string, options?: ImportCallOptions): Promise<unknown> {
-    const { process, registration } = this.#loader;
+    const { process, registration, tool } = this.#loader;
     const type = options?.with?.type;
     const resolved = registration ? undefined : this.#resolve(`${specifier}`, parentUrl, type);
     const isRead = resolved === undefined || (resolved.url.startsWith('file:') && !this.#records.has(resolved.url));
     await (isRead ? new Promise<void>((resolve) => process.request(resolve)) : undefined);
     const record = resolved ? this.#fetch(resolved, type) : await this.#fetchAsync(`${specifier}`, parentUrl, type);
     await this.#evaluate(record);
-    return record.namespace;
+    return tool.resultOfImport?.(record.namespace) ?? record.namespace;
   }
 
   /** `require()` of an ES module. */

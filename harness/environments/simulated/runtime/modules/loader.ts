@@ -5,30 +5,18 @@ import { type CommonJs, createCommonJs } from './commonjs.ts';
 import { EsModules } from './es-modules.ts';
 import { Disk } from './files.ts';
 import { HookChain, type Hooks } from './hooks.ts';
-import type { NodeCommand } from './node-command.ts';
-import { Resolver, urlOf } from './resolution.ts';
+import type { LoaderOptions, ModuleGraph } from './module-graph.ts';
+import { urlOf } from './paths.ts';
+import { Resolver } from './resolution.ts';
 import { Sources } from './sources.ts';
 import { configTool, type TypeScriptTool } from './typescript-tools.ts';
-
-interface LoaderOptions {
-  readonly command: NodeCommand;
-  readonly directory: string;
-  /** Where the process's disk may differ from the host's files. Without it, modules are loaded from the host. */
-  readonly changedPaths?: ReadonlySet<string> | undefined;
-  /** The exports of packages that are not loaded, by their specifiers. */
-  readonly provided?: Readonly<Record<string, object>>;
-  /** `name` has no `node:` prefix, and is never `module`. */
-  builtin(name: string): unknown;
-  onMainModule?(module: NodeJS.Module): void;
-}
 
 interface RegisterOptions {
   readonly parentURL?: string | URL;
   readonly data?: unknown;
 }
 
-/** One graph of modules: what its CommonJS and ES modules have in common. */
-export class Loader {
+export class Loader implements ModuleGraph {
   readonly process: SimulatedProcess;
   readonly options: LoaderOptions;
   readonly provided: ReadonlyMap<string, object>;
@@ -40,7 +28,6 @@ export class Loader {
   readonly asyncHooks = new HookChain();
   readonly commonJs: CommonJs;
   readonly esModules: EsModules;
-  /** Settles when the hooks of `module.register` are ready. Undefined if there are none. */
   registration: Promise<void> | undefined;
   mainUrl: string | undefined;
   #hooksLoader: Loader | undefined;

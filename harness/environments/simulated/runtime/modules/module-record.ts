@@ -126,7 +126,7 @@ export class ModuleRecord {
     const longer = [...path, { record: this, key: name }];
     if (own !== undefined) return this.#follow(own, longer);
     const owner = this.#starredNames().get(name);
-    if (owner !== null) return owner && owner.#resolve(name, longer);
+    if (owner !== null) return owner === undefined ? undefined : owner.#resolve(name, longer);
     let found: Binding | undefined;
     for (const request of source.stars) {
       const binding = this.#follow({ request, name }, longer);

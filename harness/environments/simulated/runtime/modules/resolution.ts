@@ -1,12 +1,13 @@
 /** Finds modules. The conditions and `NODE_PATH` of the host process have no effect. */
 import { isBuiltin } from 'node:module';
-import { dirname, isAbsolute, join, resolve } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
+import { dirname, join, resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { moduleResolve } from 'import-meta-resolve';
 import { outsideSimulation } from '../current.ts';
 import type { SimulatedProcess } from '../simulated-process.ts';
 import { type Disk, type Files, hostFiles } from './files.ts';
 import { manifestIn, packageScopeOf, searchPathsOf } from './packages.ts';
+import { fileOf, isInstalled, isPath, urlOf } from './paths.ts';
 import { codedError, ThreadCache } from './thread-cache.ts';
 import type { TypeScriptTool } from './typescript-tools.ts';
 
@@ -21,12 +22,6 @@ type Table = ThreadCache<ThreadCache<Found>>;
 
 const tables = new ThreadCache<{ readonly required: Table; readonly imported: Table }>();
 const newRow = (): ThreadCache<Found> => new ThreadCache();
-const [paths, urls, directories] = [new ThreadCache<string>(), new ThreadCache<string>(), new ThreadCache<string>()];
-
-export const fileOf = (url: string): string => paths.get(url, fileURLToPath);
-export const urlOf = (file: string): string => urls.get(file, () => pathToFileURL(file).href);
-export const directoryOf = (file: string): string => directories.get(file, dirname);
-export const isPath = (request: string): boolean => /^\.\.?([/\\]|$)/.test(request) || isAbsolute(request);
 const packageOf = (request: string): string => /^(@[^/]*\/)?[^/]*/.exec(request)![0];
 
 export class Resolver {
@@ -189,8 +184,6 @@ export class Resolver {
     return file && files.realPath(file);
   }
 }
-
-export const isInstalled = (path: string): boolean => /[/\\]node_modules[/\\]/.test(path);
 
 export function notFound(request: string, requireStack: readonly string[]): Error {
   const stack = requireStack.length === 0 ? '' : ['\nRequire stack:', ...requireStack].join('\n- ');

@@ -9,7 +9,7 @@ import { compileFunction } from 'node:vm';
 import { createFilesMatcher, createPathsMatcher, getTsconfig, parseTsconfig } from 'get-tsconfig';
 import { hostFiles } from './files.ts';
 import { onOriginalLines } from './original-lines.ts';
-import { isInstalled, urlOf } from './resolution.ts';
+import { isInstalled, urlOf } from './paths.ts';
 import { stripWithSucrase } from './strip-types.ts';
 import { ThreadCache } from './thread-cache.ts';
 
@@ -29,6 +29,8 @@ export interface TypeScriptTool {
   readonly aliasesOf?: ((specifier: string) => readonly string[]) | null;
   /** The TypeScript files that a path such as `a.js` may stand for. */
   sourcesOf?(path: string): readonly string[];
+  /** What `import()` returns instead of the namespace, if anything. */
+  resultOfImport?(namespace: { readonly default?: unknown }): unknown;
   /** Returns JavaScript with the same line numbers, or undefined for a file that it leaves to Node. */
   compile?(text: string, file: string, type: ModuleType): { source: string; format: ModuleType } | undefined;
 }
@@ -87,6 +89,8 @@ export const tsxTool = (installed: string, directory: string, project: string | 
       ...lenient,
       key,
       aliasesOf: tsconfig && createPathsMatcher(tsconfig),
+      resultOfImport: ({ default: exports }) =>
+        typeof exports === 'object' && exports && '__esModule' in exports ? exports : undefined,
       compile(text, file, type) {
         if (!isTypeScript(file) && (type === 'module' || isScript(text))) return undefined;
         const meta = JSON.stringify({ url: urlOf(file), filename: file, dirname: dirname(file) });
