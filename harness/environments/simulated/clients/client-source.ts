@@ -32,6 +32,7 @@ export async function clientSourceOf(
   launches: ProgramLaunches,
   options: Options,
 ): Promise<ClientSource> {
+  if (plan.reference === undefined) return {};
   if (isInline(plan.reference.name))
     return { whyShared: 'the system was passed as an object, and not as the name of a system in the config file' };
   const key = JSON.stringify([process.cwd(), plan.reference]);

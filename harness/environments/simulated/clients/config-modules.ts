@@ -4,11 +4,12 @@
  */
 import { readFileSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
-import { dirname, extname } from 'node:path';
+import { dirname, extname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { runInThisContext } from 'node:vm';
 import { createJiti, type Jiti } from 'jiti';
 import type { DefinitionFile } from '../../../config/definition-file.ts';
+import { root } from '../../../support/installation.ts';
 import { restartCallbackTimer } from '../runtime/callback-timer.ts';
 import type { createLoader } from '../runtime/modules/loader.ts';
 import { packageScopeOf } from '../runtime/modules/packages.ts';
@@ -18,6 +19,8 @@ type Evaluate = (...args: unknown[]) => Promise<void>;
 
 /** The names that jiti's output uses. */
 const parameters = 'exports, require, module, __filename, __dirname, jitiImport, jitiESMResolve';
+/** The harness would not recognize the errors of a second copy of these. */
+const ownCode = ['harness/', 'system-under-test/', 'dist/'].map((directory) => join(root, directory));
 const compilers = new ThreadCache<Jiti>();
 const resolved = new ThreadCache<string>();
 const compiled = new ThreadCache<Evaluate | undefined>();
@@ -36,9 +39,15 @@ export async function evaluateConfig(
     if (isBuiltin(specifier) || Object.hasOwn(provided, specifier)) return loader.import(specifier, parentUrl);
     const url = resolve(specifier, parentUrl);
     const file = fileURLToPath(url);
+    if (ownCode.some((directory) => file.startsWith(directory)))
+      throw new Error(`it imports ${specifier} instead of 'faultline'`);
     if (extname(file) === '.json') return loader.createRequire(file)(file);
     const evaluate = compiled.get(file, () => compile(jiti, file));
-    if (evaluate === undefined) return loader.import(url, parentUrl);
+    if (evaluate === undefined) {
+      // Unlike a first `import()`, this takes no virtual time, so a seed runs as it does with an inline system.
+      await loader.esModules.run(url, parentUrl);
+      return loader.import(url, parentUrl);
+    }
     if (!modules.has(file)) {
       const module = { exports: {} };
       modules.set(file, module);

@@ -34,6 +34,13 @@ export function patchNames(): void {
     (_, [, name]) => `queries a name server for ${name} (dns.resolve or dns.reverse)`,
     'use dns.lookup',
   );
+  // gRPC clients look for a service configuration.
+  intercept(prototype, 'queryTxt', (channel, args, refuse) => {
+    const [request, name] = args as [{ oncomplete(code: string): void }, string];
+    if (!isLoopback(name)) return refuse.apply(channel, args);
+    currentProcess()!.request(() => request.oncomplete('ENODATA'));
+    return 0;
+  });
   refuseCalls(
     resolver,
     ['getnameinfo'],

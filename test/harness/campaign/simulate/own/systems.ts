@@ -3,7 +3,12 @@ import { json } from 'node:stream/consumers';
 import type { defineSystem } from '../../../../../harness/api/index.ts';
 
 const server = `${import.meta.dirname}/server.mjs`;
-let connections = 0;
+
+/** Unlike modules, the environment outlives a seed. */
+function countConnection(): number {
+  process.env.CONNECTIONS = String(Number(process.env.CONNECTIONS ?? 0) + 1);
+  return Number(process.env.CONNECTIONS);
+}
 
 const request = (url: string): Promise<number | null> =>
   new Promise((resolve, reject) => {
@@ -16,7 +21,10 @@ export const systemNamed = (define: typeof defineSystem, name: string) =>
     name,
     nodes: 1,
     start: ({ port }) => ['node', server, port, name],
-    connect: ({ host, port }) => ({ url: `http://${host}:${port}/`, delayMs: name === 'drifts' ? ++connections : 0 }),
+    connect: ({ host, port }) => ({
+      url: `http://${host}:${port}/`,
+      delayMs: name === 'drifts' ? countConnection() : 0,
+    }),
     status: async ({ url }) => (await request(url)) === null,
     operations: {
       read: ({ url }, { key }) => request(`${url}?key=${key}`),
