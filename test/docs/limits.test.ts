@@ -30,6 +30,7 @@ const inSource = (): Record<string, number> => ({
   '`repeat` in a campaign file': evaluated('harness/campaign/campaign-file.ts', /repeat: .*\.max\((\w+)\)/),
   '`jobs` in a campaign file': evaluated('harness/campaign/campaign-file.ts', /jobs: .*\.max\((\w+)\)/),
   shards: constant('harness/campaign/shard.ts', 'maxShards'),
+  'memory of a simulated node': constant('harness/environments/simulated/runtime/memory-limit.ts', 'maxNodeBytes'),
   'one callback of a simulated node': constant(
     'harness/environments/simulated/runtime/runtime.ts',
     'defaultCallbackTimeoutMs',

@@ -10,7 +10,8 @@ import { Refusal } from './refusal.ts';
 import type { SimulatedProcess } from './simulated-process.ts';
 
 const mebibyte = 2 ** 20;
-const maxNodeMemoryMiB = 1024;
+const maxNodeBytes = 2 ** 30;
+const maxNodeMemoryMiB = maxNodeBytes / mebibyte;
 /** V8 aborts the whole command at its own limit. */
 const maxHeapShare = 0.85;
 

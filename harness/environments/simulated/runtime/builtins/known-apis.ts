@@ -98,9 +98,9 @@ export const knownApis: Readonly<Record<string, KnownMembers>> = {
     pure: `PerformanceEntry PerformanceMark PerformanceMeasure PerformanceObserverEntryList
       PerformanceResourceTiming constants createHistogram importHistogram`,
   },
-  process: { patched: 'hrtime uptime', pure: 'allowedNodeEnvironmentFlags config features release versions' },
+  process: { patched: 'emit hrtime uptime', pure: 'allowedNodeEnvironmentFlags config features release versions' },
   sea: { pure: 'getAsset getAssetAsBlob getAssetKeys getRawAsset isSea' },
-  sqlite: { pure: 'Session StatementSync constants' },
+  sqlite: { pure: 'Session Statement StatementSync constants' },
   timers: {
     patched: `_unrefActive active clearImmediate clearInterval clearTimeout enroll promises setImmediate
       setInterval setTimeout unenroll`,
