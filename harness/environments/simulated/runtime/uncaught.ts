@@ -36,23 +36,20 @@ function emit(name: string, ...args: unknown[]): boolean {
   const owner = currentProcess();
   if (args[0] === interrupted) return true;
   if (owner === undefined || name.endsWith('Listener')) return realEmit.call(process, name, ...args);
-  if (!owner.isAlive) return true;
-  if (name === 'unhandledRejection') owner.hooks.uncaught(args[0], args[1] as Promise<unknown>);
+  if (!owner.isAlive || name === 'uncaughtExceptionMonitor') return true;
+  if (name === 'uncaughtException') owner.hooks.uncaught(args[0]);
+  else if (name === 'unhandledRejection') owner.hooks.uncaught(args[0], args[1] as Promise<unknown>);
   else owner.hooks.event(name, args);
   return true;
 }
 
-/** These patches last for one batch only, because Vitest and other libraries replace the same functions. */
-export function withUncaughtErrors(batch: () => void): void {
+/** Returns the undo. These patches last for one batch, because Vitest and other libraries replace the same functions. */
+export function catchUncaughtErrors(): () => void {
   const before = { nextTick: process.nextTick, emit: process.emit };
   if (before.nextTick !== nextTick) realNextTick = before.nextTick;
   if ((before.emit as Emit) !== emit) realEmit = before.emit as Emit;
   Object.assign(process, { nextTick, emit });
-  try {
-    batch();
-  } finally {
-    Object.assign(process, before);
-  }
+  return () => void Object.assign(process, before);
 }
 
 export function patchMicrotasks(): void {
