@@ -16,3 +16,11 @@ declare namespace NodeJS {
 declare module 'zlib' {
   const createZstdDecompress: ((options?: { chunkSize?: number }) => import('node:stream').Transform) | undefined;
 }
+
+/** Only its types are imported. The module itself loads when a simulated program requires it. */
+declare module 'node:sqlite' {
+  // biome-ignore lint/suspicious/noExplicitAny: the uses are checked against the types of Node 24
+  type DatabaseSync = any;
+  type DatabaseSyncOptions = DatabaseSync;
+  const DatabaseSync: new (path: string | URL, options?: DatabaseSyncOptions) => DatabaseSync;
+}

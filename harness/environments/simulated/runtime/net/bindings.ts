@@ -27,7 +27,7 @@ export interface StreamHandle {
 }
 
 /** A native stream whose I/O is done by JavaScript. */
-interface JsStream {
+export interface JsStream {
   readBuffer(bytes: Uint8Array): void;
   emitEOF(): void;
   finishWrite(request: Request, status: number): void;
