@@ -1,8 +1,9 @@
 import { createHash } from 'node:crypto';
 import { plan } from '../../run/plan.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
+import { withoutReads } from './passes.ts';
 import { type Candidate, smallerSchedules, startOfStage } from './smaller.ts';
-import { eventsIn, type ShrinkStage } from './stages.ts';
+import { quickStages, type ShrinkStage } from './stages.ts';
 
 export interface ShrinkOptions {
   /** The search starts from the first of these that fails. */
@@ -85,6 +86,38 @@ export async function shrink(options: ShrinkOptions): Promise<ShrinkResult> {
     started = [];
   }
 }
+
+/** A result of this many actions and operations is easy to read. */
+const maxShortEvents = 6;
+
+/**
+ * For expensive runs: tries `quickStages` first. If their result is long, it is probably a local minimum, so the given
+ * stages start from the beginning.
+ */
+export async function shrinkQuickly(options: ShrinkOptions): Promise<ShrinkResult> {
+  const { starts, maxRuns, onSmaller, signal } = options;
+  // A crash or a lost write rarely needs the reads, which are often half of the work.
+  const quick = await shrink({ ...options, starts: [withoutReads(starts[0]!), ...starts], stages: quickStages });
+  const best = quick.schedule;
+  if (best === undefined || eventsIn(best) <= maxShortEvents || signal.aborted) return quick;
+  const isBetter = (schedule: Schedule): boolean => eventsIn(schedule) < eventsIn(best);
+  const {
+    schedule = best,
+    runs,
+    stoppedEarly = quick.stoppedEarly,
+  } = await shrink({
+    ...options,
+    maxRuns: maxRuns - quick.runs,
+    onSmaller: (smaller, runs) => isBetter(smaller) && onSmaller?.(smaller, quick.runs + runs),
+  });
+  return {
+    schedule: isBetter(schedule) ? schedule : best,
+    runs: quick.runs + runs,
+    ...(stoppedEarly && { stoppedEarly }),
+  };
+}
+
+const eventsIn = ({ actions, operations }: Schedule): number => actions.length + operations.length;
 
 /** Resolves the concurrency to a number, because `2n` would change when nodes are removed. */
 const withFixedConcurrency = (schedule: Schedule): Schedule => ({

@@ -1,5 +1,5 @@
 import type { Schedule } from '../../schedule/schedule.ts';
-import { eventsIn, type ShrinkStage } from './stages.ts';
+import type { ShrinkStage } from './stages.ts';
 
 interface SearchPosition {
   readonly stage: number;
@@ -31,8 +31,7 @@ export function* smallerSchedules(
   schedule: Schedule,
   from: SearchPosition,
 ): Generator<Candidate> {
-  const { extraSeeds, repeated, minEvents = 0, ...stage } = stages[from.stage]!;
-  const passes = eventsIn(schedule) < minEvents ? [] : stage.passes;
+  const { passes, extraSeeds, repeated } = stages[from.stage]!;
   for (let { pass, chunk, at } = from; pass < passes.length; pass++, chunk = undefined, at = 0) {
     const { size, without, alternatives } = passes[pass]!;
     const all = size(schedule);

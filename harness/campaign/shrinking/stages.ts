@@ -1,4 +1,3 @@
-import type { Schedule } from '../../schedule/schedule.ts';
 import {
   clusterRemovals,
   coarseRemovals,
@@ -17,11 +16,7 @@ export interface ShrinkStage {
   readonly extraSeeds: number;
   /** Repeat the stage until a round changes nothing. */
   readonly repeated: boolean;
-  /** Skip the stage if the schedule has fewer actions and operations. */
-  readonly minEvents?: number;
 }
-
-export const eventsIn = ({ actions, operations }: Schedule): number => actions.length + operations.length;
 
 /**
  * A removal changes later events, such as the next election. So where it pays off (most of the time can be cut, or few
@@ -38,12 +33,10 @@ export const stages: readonly ShrinkStage[] = [
   { passes: simplifications, extraSeeds: 0, repeated: false },
 ];
 
-/** A run of users' programs takes much longer, so the expensive stages are skipped once the result is short. */
-export const stagesForPrograms: readonly ShrinkStage[] = [
+/** A few dozen runs that are enough for most failures. */
+export const quickStages: readonly ShrinkStage[] = [
   { passes: coarseRemovals, extraSeeds: 0, repeated: false },
   { passes: eventRemovals, extraSeeds: 0, repeated: true },
-  { passes: removals, extraSeeds: 0, repeated: true, minEvents: 5 },
-  { passes: removals, extraSeeds: 8, repeated: true, minEvents: 6 },
   { passes: clusterRemovals, extraSeeds: 0, repeated: false },
   { passes: roundings, extraSeeds: 0, repeated: false },
 ];

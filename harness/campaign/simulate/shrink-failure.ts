@@ -3,9 +3,8 @@ import type { RunRequest } from '../../run/plan.ts';
 import { crashChecker } from '../../run/verdict/check-run.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
 import { UsageError } from '../../support/errors.ts';
-import { withoutReads } from '../shrinking/passes.ts';
-import { type EarlyStop, shrink } from '../shrinking/shrink.ts';
-import { stages, stagesForPrograms } from '../shrinking/stages.ts';
+import { type EarlyStop, shrink, shrinkQuickly } from '../shrinking/shrink.ts';
+import { stages } from '../shrinking/stages.ts';
 import { endingAt } from '../shrinking/times.ts';
 import { primaryChecker } from './catches.ts';
 import { runsPrograms } from './one-run.ts';
@@ -67,11 +66,9 @@ export async function shrinkFailure(
   const stopsAtCrash = checker === crashChecker || (isProgram && violationIn(first, crashChecker) !== undefined);
   const whole: Schedule = { ...first.schedule, ...(stopsAtCrash && { stopsAtCrash }) };
   const cut = endingAt(whole, violationIn(first)!.atMs);
-  const start = cut === undefined ? whole : { ...cut, final: checker !== crashChecker };
-  const { schedule, ...search } = await shrink({
-    // A crash or a lost write rarely needs the reads, which are often half of the work.
-    starts: isProgram ? [withoutReads(start), start, whole] : [start, whole],
-    stages: isProgram ? stagesForPrograms : stages,
+  const { schedule, ...search } = await (isProgram ? shrinkQuickly : shrink)({
+    starts: cut === undefined ? [whole] : [{ ...cut, final: checker !== crashChecker }, whole],
+    stages,
     maxRuns: maxRuns ?? defaultShrinkLimits.runs,
     maxRunsWithoutProgress:
       isProgram && maxRuns === undefined ? defaultShrinkLimits.runsOfProgramsWithoutProgress : undefined,

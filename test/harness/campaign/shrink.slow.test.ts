@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
 import { requestForBug } from '../../../harness/campaign/scorecard/bug-request.ts';
-import { shrink } from '../../../harness/campaign/shrinking/shrink.ts';
+import { shrink, shrinkQuickly } from '../../../harness/campaign/shrinking/shrink.ts';
 import { stages } from '../../../harness/campaign/shrinking/stages.ts';
 import { simulatedRun } from '../../../harness/campaign/simulate/one-run.ts';
 import { shrinkFailure } from '../../../harness/campaign/simulate/shrink-failure.ts';
@@ -48,6 +48,19 @@ describe('the search for the smallest schedule that fails', async () => {
     const complete = await shrink({ ...limits, starts: [whole], fails });
     expect(complete).not.toHaveProperty('stoppedEarly');
     expect(await shrink({ ...limits, starts: [whole], fails, maxRuns: complete.runs })).toEqual(complete);
+  });
+
+  test('the quick search ends at a short result, and starts again after a long one', async () => {
+    const options = { ...limits, starts: [whole] };
+    const [quick, thorough] = [await shrinkQuickly({ ...options, fails }), await shrink({ ...options, fails })];
+    expect(quick.schedule!.operations).toHaveLength(1);
+    expect(quick.runs).toBeLessThan(thorough.runs / 2);
+    const needsReadOrTen = async ({ operations }: Schedule) =>
+      operations.length >= 10 || operations.some(({ f }) => f === 'read');
+    const again = await shrinkQuickly({ ...options, fails: needsReadOrTen });
+    expect(again.schedule!.operations).toMatchObject([{ f: 'read' }]);
+    const limited = await shrinkQuickly({ ...options, fails: needsReadOrTen, maxRuns: again.runs - 1 });
+    expect(limited).toMatchObject({ runs: again.runs - 1, stoppedEarly: 'run-limit' });
   });
 
   test('reports an interrupt', async () => {
