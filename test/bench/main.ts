@@ -14,6 +14,7 @@ const benches: ReadonlyMap<string, string> = new Map([
   ['commit', 'commit.ts'],
   ['raft', 'raft.ts'],
   ['simulation', 'simulation.ts'],
+  ['baseline', 'baseline.ts'],
   ['checkers', 'checkers/main.ts'],
   ['compare', 'compare/main.ts'],
   ['transactions', 'checkers/transactions.ts'],
@@ -24,13 +25,12 @@ const benches: ReadonlyMap<string, string> = new Map([
   ['report', 'report/main.ts'],
   ['restore', 'restore.ts'],
 ]);
-/** Skipped by default, because each takes five minutes or more. */
-const onlyWhenNamed = ['compare', 'follow', 'queue'];
+/** Skipped by default, because each takes five minutes or more, or needs arguments. */
+const onlyWhenNamed = ['baseline', 'compare', 'follow', 'queue'];
 const words = process.argv.slice(2);
-/** `compare` has arguments of its own. */
-const isCompare = words[0] === 'compare';
-const wanted = isCompare ? ['compare'] : words.filter((word) => word !== 'small');
-const args = isCompare ? words.slice(1) : words.filter((word) => word === 'small');
+const hasOwnArguments = words[0] === 'compare' || words[0] === 'baseline';
+const wanted = hasOwnArguments ? words.slice(0, 1) : words.filter((word) => word !== 'small');
+const args = hasOwnArguments ? words.slice(1) : words.filter((word) => word === 'small');
 
 for (const name of wanted.length > 0 ? wanted : [...benches.keys()].filter((name) => !onlyWhenNamed.includes(name))) {
   const script = benches.get(name);
