@@ -96,6 +96,9 @@ function uncaughtNodeError(lines: readonly string[]): string {
   const caret = lines.findLastIndex((line, at) => /^\s*\^+$/.test(line) && /:\d+$/.test(lines[at - 2] ?? ''));
   const frame = lines.findIndex((line, at) => at > caret && isFrame(line));
   if (caret >= 0 && frame > caret + 1) return joined(lines.slice(caret + 1, frame));
+  // The simulated loader has no location, and for the main script no stack.
+  const missing = lines.findLast((line) => /^\w*Error\b/.test(line));
+  if (caret < 0 && /: Cannot find (module|package) /.test(missing ?? '')) return missing!;
   const until = lines.findLastIndex(isFrame) + 1 || lines.length;
   return lines.slice(0, until).findLast((line) => !isFrame(line) && !line.startsWith('(Use `node')) ?? '';
 }

@@ -73,6 +73,9 @@ export function currentZone(): TimeZone | undefined {
   if (!zones.has(name))
     try {
       const zone = new TimeZone(name.replace(/^:/, '').replace('/etc/localtime', 'UTC'));
+      // Intl ignores the case, and Node's TZ does not.
+      if (zone.name !== 'UTC' && zone.name !== name && zone.name.toLowerCase() === name.toLowerCase())
+        throw new RangeError(name);
       const hostZone = outsideSimulation(() => new DateTimeFormat().resolvedOptions().timeZone);
       zones.set(name, zone.name === hostZone ? undefined : zone);
     } catch {

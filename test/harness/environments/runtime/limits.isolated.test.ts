@@ -60,6 +60,17 @@ test('every global and every member of a built-in module is simulated, pure or r
 test.each<[string, (process: NodeJS.Process) => unknown]>([
   ['uses Sundial.Now.read, which', () => Reflect.get(globalThis, 'Sundial').Now.read()],
   ['uses util.readSundial, which', (process) => Reflect.get(process.getBuiltinModule('util'), 'readSundial')()],
+  [
+    'reads the clock in an index',
+    (process) =>
+      new (process.getBuiltinModule('node:sqlite').DatabaseSync)(':memory:').exec(
+        "create table t (a check (a < date('now')))",
+      ),
+  ],
+  [
+    'starts a child process in /nope',
+    (process) => process.getBuiltinModule('child_process').fork('a.js', { cwd: '/nope' }),
+  ],
   ['freezes a built-in object', () => Object.freeze(Object.prototype)],
   ['has the unknown time zone TZ=Mars', ({ env }) => Object.assign(env, { TZ: 'Mars' }) && new Date().getHours()],
 ])('a node that %s is refused', async (message, use) => {

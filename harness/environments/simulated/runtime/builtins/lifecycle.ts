@@ -148,6 +148,11 @@ export class Lifecycle implements ProcessHooks {
   #crash(error: unknown, code: number | string): void {
     if (!this.#node.isAlive) return;
     this.crash = { error };
+    const { code: reason, path } = (error instanceof Error ? error : {}) as NodeJS.ErrnoException;
+    if (reason === 'ENOENT' && /^\/(proc|sys)\//.test(path ?? ''))
+      this.#node.abort(
+        new Refusal(this.#node.name, `needs ${path}, which is the host's state`, '', 'catch that error'),
+      );
     // The error of a worker thread goes to its parent.
     if (this.#node === this.#node.mainThread) this.#writeError(`${describe(error)}\n\nNode.js ${version}\n`);
     this.#node.exit(statusOf(code));

@@ -49,6 +49,7 @@ function deliver(sender: SimulatedProcess, target: SimulatedProcess, name: strin
   const process = target.globals.process as EventEmitter;
   if (!sender.isAlive) return;
   if (name !== 'SIGKILL' && process.listenerCount(name) > 0) target.request(() => process.emit(name, name, number));
-  else if (unsupported.has(name)) sender.refuse(`sends ${name} (process.kill)`, 'use SIGUSR2');
+  else if (unsupported.has(name))
+    sender.refuse(`sends ${name} (process.kill)`, name === 'SIGUSR1' ? 'use SIGUSR2' : 'use --nemesis pause');
   else if (!ignored.has(name)) target.exit(name);
 }

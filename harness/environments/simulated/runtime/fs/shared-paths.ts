@@ -24,7 +24,7 @@ const nodesOf = new WeakMap<Simulation, SharedPaths[]>();
 
 const isLog = (path: string): boolean => /log[^/]*(\/[^/]*)?$/i.test(path);
 /** A miss in a cache of compiled code or the like is harmless. */
-const isCache = (path: string): boolean => path.includes('/.cache/') || path.endsWith('/.cache');
+const isCache = (path: string): boolean => /\/node_modules\/\.cache(\/|$)/.test(path);
 const haveEqualData = (one: Inode | undefined, other: Inode | undefined): boolean =>
   one?.kind === 'file' && other?.kind === 'file' && one.cached.slice().equals(other.cached.slice());
 
@@ -40,6 +40,10 @@ export class SharedPaths {
     this.#nodes = nodesOf.get(simulation) ?? [];
     this.#nodes.push(this);
     nodesOf.set(simulation, this.#nodes);
+  }
+
+  get hasChanges(): boolean {
+    return this.#changes.size > 0;
   }
 
   get #others(): SharedPaths[] {

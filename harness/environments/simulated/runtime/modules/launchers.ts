@@ -56,7 +56,8 @@ function executable(invocation: Invocation, refuse: Refuse): Invocation {
   const shimmed = /^\s*exec node +"\$basedir\/([^"]+)"/m.exec(head)?.[1];
   if (shimmed !== undefined) return { ...invocation, words: ['node', join(dirname(file), shimmed), ...args] };
   const interpreter = /^#!\s*(?:\S*\/env +(?:-S +)?)?(.*)/.exec(head)?.[1];
-  if (interpreter === undefined) refuse(`runs the program "${name}", which is not a Node.js script`, startDirectly);
+  if (interpreter === undefined)
+    refuse(`runs the program "${name}", which is not a Node.js script, PostgreSQL, Redis or Valkey`, startDirectly);
   return { ...invocation, words: [...interpreter.trim().split(/\s+/), file, ...args] };
 }
 
@@ -86,10 +87,12 @@ function shell(invocation: Invocation, refuse: Refuse): Invocation {
   const words = invocation.words.slice(1);
   let flags = '';
   while (/^-[ceux]+$/.test(words[0] ?? '')) flags += words.shift();
-  if (flags.includes('c')) return shellScript(words[0] ?? '', words.slice(1), invocation, refuse);
+  const prelude = flags.includes('u') ? 'set -u\n' : '';
+  if (flags.includes('c')) return shellScript(prelude + (words[0] ?? ''), words.slice(1), invocation, refuse);
   const file = resolve(invocation.directory, words[0] ?? '');
   if (hostFiles.kindOf(file) !== 'file') refuse(`runs "${invocation.words.join(' ')}"`, 'use "sh -c COMMAND"');
-  return shellScript(hostFiles.read(file), words, invocation, refuse);
+  if (hostFiles.read(file).includes('\r\n')) refuse(`runs ${file}, which has Windows line endings`, 'save it with LF');
+  return shellScript(prelude + hostFiles.read(file), words, invocation, refuse);
 }
 
 /** Only the last command may start a program. */
@@ -97,9 +100,11 @@ function shellScript(script: string, parameters: readonly string[], outer: Invoc
   let { directory } = outer;
   const variables: Record<string, string> = { ...outer.environment, PWD: directory };
   const exported = new Set([...Object.keys(variables), ...Object.keys(host.env)]);
+  let forbidsUnset = false;
   const context: ShellContext = {
     parameters,
     variable: (name) => variables[name] ?? host.env[name],
+    onUnset: (name) => forbidsUnset && refuse(`reads the unset variable ${name} after "set -u"`, 'set it'),
     refuseSyntax: (syntax) => refuse(`has the shell syntax "${syntax}" in its command`, startDirectly),
   };
   const commands = commandsOf(script, context);
@@ -109,6 +114,7 @@ function shellScript(script: string, parameters: readonly string[], outer: Invoc
     const words = command.flatMap((word) => expand(word, context, command[0] === 'export'));
     const assigned = assignments.map((word) => assign(variables, expand(word, context, true)[0]!));
     const [name, ...args] = words;
+    forbidsUnset ||= name === 'set' && args.some((flags) => /^-\w*u/.test(flags));
     if (name === undefined || /^set( -[eux]+| -[eux]*o pipefail)+$/.test(words.join(' '))) continue;
     if (name === 'export') for (const word of args) exported.add(isAssignment(word) ? assign(variables, word) : word);
     else if (name === 'cd' && args.length === 1) {

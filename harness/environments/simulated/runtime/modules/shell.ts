@@ -4,6 +4,8 @@ export interface ShellContext {
   /** `$0`, `$1` and so on. */
   readonly parameters: readonly string[];
   variable(name: string): string | undefined;
+  /** Called for a variable without a value or a default. */
+  onUnset(name: string): void;
   refuseSyntax(syntax: string): never;
 }
 
@@ -35,6 +37,7 @@ export function expand(word: string, context: ShellContext, isAssigned = false):
     if (text[0] === '\\') return text.slice(1).replace('\n', '');
     const [, name, operator, fallback = ''] = /^\$\{?(\w+)(?:(:?-)(.*)\})?/s.exec(text) ?? context.refuseSyntax(text);
     const value = /^\d+$/.test(name!) ? context.parameters[Number(name)] : context.variable(name!);
+    if (value === undefined && operator === undefined) context.onUnset(name!);
     return value === undefined || (value === '' && operator === ':-') ? fallback : value;
   };
   const fields: (string | undefined)[] = [];

@@ -158,6 +158,11 @@ export class Connection implements DatabaseUser {
   run<T>(sql: Partial<Sql>, call: () => T): T {
     this.#driver.enter?.();
     if (!this.#isOpen) return call();
+    if (sql.hasClockInSchema)
+      this.process.refuse(
+        'reads the clock in an index, CHECK or generated column, which SQLite forbids',
+        'use a trigger',
+      );
     if (sql.writes && this.#files.volume.isFull && this.#schemas.size > 0)
       throw this.#driver.diskFullError('database or disk is full');
     if (this.#depth++ === 0) this.#nowMs = undefined;

@@ -25,7 +25,8 @@ export function originalsOf(prepare: (sql: string) => { get(...args: never[]): u
 }
 
 const randomOf = (process: SimulatedProcess) => process.random('sqlite');
-const keywordOf = (value: unknown): string => (typeof value === 'string' ? value.toLowerCase() : '');
+const keywordOf = (value: unknown): string =>
+  typeof value === 'string' || value instanceof Uint8Array ? Buffer.from(value).toString().toLowerCase() : '';
 
 /** Replaces the modifiers `localtime` and `utc` by the offset of the process's time zone. */
 function withoutZones(original: Original, [time, ...modifiers]: readonly unknown[]): unknown[] {

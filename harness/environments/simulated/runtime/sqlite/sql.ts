@@ -9,6 +9,8 @@ export interface Sql {
   readonly changesFiles: boolean;
   /** Its result may have file names. */
   readonly listsFiles: boolean;
+  /** SQLite would reject rows for this schema, but does not with the replaced functions. */
+  readonly hasClockInSchema: boolean;
   readonly pragma: string | undefined;
 }
 
@@ -24,6 +26,12 @@ const tokenPattern =
   /(--[^\n]*|\/\*.*?(?:\*\/|$)|\ufeff)|'[^']*'|"[^"]*"|`[^`]*`|\[[^\]]*\]|[:@]?[\w$\x80-\uffff]+|\S/gs;
 const writePattern =
   /^(with .*\b)?(insert|update|delete|replace into) |^(alter|vacuum|reindex)\b|^(create|drop) (?!.*\bif )/s;
+
+const clockCall = String.raw`(date|time|julianday|unixepoch)\s*\([^()]*'(now|localtime|utc)'`;
+const clockInSchema = new RegExp(
+  String.raw`\bcreate\s+(unique\s+)?index\b.*${clockCall}|\b(create|alter)\s+table\b.*\b(check|as)\s*\(([^()]|\([^()]*\))*${clockCall}`,
+  'is',
+);
 
 const wordsOf = (tokens: readonly Token[]): string =>
   tokens.map(({ word }) => (/^\w/.test(word) ? word : '?')).join(' ');
@@ -57,6 +65,7 @@ function describe(source: string, start: number, end: number, tokens: readonly T
     writes: writePattern.test(wordsOf(tokens)),
     changesFiles: name.length > 0 || tokens[0]?.word === 'detach',
     listsFiles: /database_list/i.test(text),
+    hasClockInSchema: /^(create|alter)$/.test(tokens[0]?.word ?? '') && clockInSchema.test(text),
     pragma: pragma && unquote(pragma.word),
   };
 }

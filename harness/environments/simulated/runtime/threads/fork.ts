@@ -38,6 +38,8 @@ class ForkedProcess extends EventEmitter {
     const modes = modesOf(node, options);
     const { execArgv = process.execArgv, env = process.env } = options;
     const directory = resolve(process.cwd(), pathOf(options.cwd ?? ''));
+    if (!(parent.builtin('fs') as typeof import('node:fs')).existsSync(directory))
+      node.refuse(`starts a child process in ${directory}, which does not exist (child_process.fork)`, 'create it');
     const command = commandOfChild(parent, { script: resolve(directory, file), args, execArgv, env }, directory);
     const child = node.spawn('process');
     child.loop.block(startupMs);
