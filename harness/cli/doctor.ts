@@ -39,6 +39,8 @@ export const doctor: Command = {
       printSection(environment.name, [...(await toolsOf(environment)), ...faults]);
       found.push(...faults);
     }
+    for (const environment of environments.filter(({ nodes }) => nodes === 'virtual'))
+      printSection(environment.name, await toolsOf(environment));
     return exitCodeOf(found);
   },
 };

@@ -141,6 +141,7 @@ function formatReplay(replay: Replay): string {
   return [
     ...outcomeLines(record, verdict, painter(wantsColour(process.stdout))),
     '',
+    ...(verdict.notes ?? []).map((note) => printable(`note: ${note}`)),
     `a violation in ${failures(replay)} of ${tries}${same}`,
     ...(digest === undefined ? [] : [`digest  ${digest.slice(0, 16)}`]),
     ...(reportPath === undefined ? [] : [`report  ${reportPath}`]),

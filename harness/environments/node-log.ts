@@ -98,7 +98,7 @@ function uncaughtNodeError(lines: readonly string[]): string {
   if (caret >= 0 && frame > caret + 1) return joined(lines.slice(caret + 1, frame));
   // The simulated loader has no location, and for the main script no stack.
   const missing = lines.findLast((line) => /^\w*Error\b/.test(line));
-  if (caret < 0 && /: Cannot find (module|package) /.test(missing ?? '')) return missing!;
+  if (caret < 0 && /: Cannot find (module|package) /.test(missing ?? '')) return missing!.replace(/ \{$/, '');
   const until = lines.findLastIndex(isFrame) + 1 || lines.length;
   return lines.slice(0, until).findLast((line) => !isFrame(line) && !line.startsWith('(Use `node')) ?? '';
 }

@@ -124,16 +124,27 @@ async function runPhases(options: RunOptions): Promise<RunState> {
     state.messages = running?.messageCounts?.();
     state.statements = running?.statements?.();
     state.assertions = running?.assertions?.();
-    state.environmentNotes = [...(running?.notes?.() ?? []), ...(state.assertions?.notes ?? [])];
+    state.environmentNotes = [
+      ...(running?.notes?.() ?? []),
+      ...(state.assertions?.notes ?? []),
+      ...changedServers(state),
+    ];
     state.end();
   }
   return state;
 }
 
+const changedServers = ({ options, tested }: RunState): string[] =>
+  tested
+    .filter(({ name, digest }) => options.schedule?.servers?.some((one) => one.name === name && one.digest !== digest))
+    .map(({ name }) => `${name} is another build than in the recorded run, so this replay may differ`);
+
 /** Checks a finished run. */
 export function outcomeOf(state: RunState): RunOutcome {
-  const { infrastructureError, recording, crashes } = state;
-  const outcome = { record: recordOf(state), verdict: checkRun(state), schedule: recording?.schedule, crashes };
+  const { infrastructureError, recording, crashes, tested } = state;
+  const servers = state.options.environment.drive !== undefined && tested.length > 0 && { servers: tested };
+  const schedule = recording && { ...recording.schedule, ...servers };
+  const outcome = { record: recordOf(state), verdict: checkRun(state), schedule, crashes };
   return infrastructureError === undefined ? outcome : { ...outcome, infrastructureError };
 }
 

@@ -41,6 +41,8 @@ export interface Schedule {
   readonly final: boolean;
   /** The run ends soon after a node has crashed, without recovery and final operations. */
   readonly stopsAtCrash?: true;
+  /** The digests of the database servers that ran in the simulation. Other builds may give another history. */
+  readonly servers?: readonly { readonly name: string; readonly digest: string }[];
   /** When all faults had ended. Anything still active then is healed. */
   readonly endedMs: number;
   readonly actions: readonly Action[];
@@ -87,6 +89,7 @@ const file = z.strictObject({
   majority: z.boolean(),
   final: z.boolean(),
   stopsAtCrash: z.literal(true).exactOptional(),
+  servers: z.array(z.object({ name: z.string(), digest: z.string() })).exactOptional(),
   endedMs: ms,
   deeds: z.array(action),
   operations: z.array(operation),

@@ -1,9 +1,9 @@
 import { createHash, randomUUID } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { mkdir, rename, rm, symlink, writeFile } from 'node:fs/promises';
-import { homedir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { EnvironmentError } from '../../support/errors.ts';
+import { userCache } from '../../support/installation.ts';
 import type { ClusterPlan, NpmPackage, UpgradePlan } from '../environment.ts';
 import { fileNameOf, lockFileOf, manifestOf, packageNameOf } from './npm-locks.ts';
 import { type NpmContext, type NpmSettings, npmSettings, runNpm } from './npm-settings.ts';
@@ -61,7 +61,7 @@ export async function npmPackage(
     const lockFile = lockFileOf(spec, options.locksDirectory);
     const lock = existsSync(lockFile) ? readFileSync(lockFile, 'utf8') : undefined;
     const source = createHash('sha256').update(JSON.stringify([settings.registries, lock]));
-    const home = join(downloadCache(), 'npm', `${fileNameOf(spec)}-${source.digest('hex').slice(0, 16)}`);
+    const home = join(userCache(), 'npm', `${fileNameOf(spec)}-${source.digest('hex').slice(0, 16)}`);
     const path = join('node_modules', packageNameOf(spec));
     if (!existsSync(join(home, path))) {
       notify(`fetching ${spec} from npm`);
@@ -74,12 +74,6 @@ export async function npmPackage(
     const { message, code } = error as NodeJS.ErrnoException;
     throw new EnvironmentError(`cannot fetch ${spec} from npm: ${message}${adviceFor(code ?? '')}`, { cause: error });
   }
-}
-
-/** Holds fetched packages. It is outside the installation, which may be read-only and which `npm ci` empties. */
-function downloadCache(): string {
-  const { FAULTLINE_CACHE_DIR: chosen, XDG_CACHE_HOME: userCache } = process.env;
-  return resolve(chosen || join(userCache || join(homedir(), '.cache'), 'faultline'));
 }
 
 interface Installation {

@@ -2,9 +2,17 @@
 import type { Json } from '../../../system-under-test/contract/json.ts';
 import type { Database } from '../../../system-under-test/contract/role-state.ts';
 import { queryTimeoutMs } from './rows.ts';
-import type { Server, Session, Target } from './server.ts';
+import type { Driver, Server, Session, Target } from './server.ts';
 
 const logOutTimeoutMs = 200;
+
+const drivers = new Map<Server, Promise<Driver>>();
+
+/** Once it has resolved, it does no more I/O, so a simulation may call it. */
+export function loadDriver(server: Server): Promise<Driver> {
+  if (!drivers.has(server)) drivers.set(server, server.driver());
+  return drivers.get(server)!;
+}
 
 /** Calls run one after another. The first failure closes the connection. */
 export class Connection implements Database {
@@ -21,7 +29,7 @@ export class Connection implements Database {
   }
 
   static async open(server: Server, target: Target, timeoutMs = queryTimeoutMs): Promise<Connection> {
-    const driver = await server.driver();
+    const driver = await loadDriver(server);
     const connection = new Connection(target, timeoutMs);
     connection.#session = await connection.#call(() => driver.open(target, connection.#closed.signal));
     return connection;

@@ -28,10 +28,10 @@ export function serviceProvider({ nodes }: Pick<EnvironmentDescriptor, 'nodes'>)
   const provided = new Map<string, Provided>();
   return (system) => {
     const declared = serviceRoles(system.topology);
-    if (declared.length === 0 || nodes === 'existing' || nodes === 'virtual') return system;
+    if (declared.length === 0 || nodes === 'existing') return system;
     const inContainers = nodes === 'containers';
     for (const role of declared.filter(({ name }) => !provided.has(name)))
-      provided.set(role.name, role.service!.url ? onExistingServer(role) : onOwnServer(role, inContainers));
+      provided.set(role.name, role.service!.url ? onExistingServer(role) : onOwnServer(role, nodes));
     const [topology, processes] = [system.topology!, system.processes!];
     async function command(launch: NodeLaunch): Promise<Command> {
       const { name: role, service } = roleOf(topology, launch.id)!;
@@ -47,10 +47,12 @@ export function serviceProvider({ nodes }: Pick<EnvironmentDescriptor, 'nodes'>)
   };
 }
 
-function onOwnServer(role: Role, inContainers: boolean): Provided {
+function onOwnServer(role: Role, nodes: EnvironmentDescriptor['nodes']): Provided {
   const server = servers[role.service!.kind];
+  // A simulated server opens no port, and each run must be the same.
+  const secret = nodes === 'virtual' ? Buffer.alloc(16) : randomBytes(16);
   // Letters and digits need no quoting in URLs, SQL or config files.
-  const login = { ...server.login, password: passwordPrefix + randomBytes(16).toString('hex') };
+  const login = { ...server.login, password: passwordPrefix + secret.toString('hex') };
   const connect = (endpoint: Endpoint) => Connection.open(server, { ...endpoint, ...login });
   const isReady = (_: string, endpoint: Endpoint) =>
     withConnection(connect(endpoint), (connection) => connection.execute(server.probe)).then(() => true);
@@ -59,7 +61,7 @@ function onOwnServer(role: Role, inContainers: boolean): Provided {
     login: async () => login,
     async command({ host, clientPort: port, dataDirectory: directory }, service) {
       const common = { host, port, directory, password: login.password, config: await service.config() };
-      if (inContainers) return serverCommand(server, { ...common, mayLosePower: true });
+      if (nodes === 'containers') return serverCommand(server, { ...common, mayLosePower: true });
       if (imageOf(service) === undefined) return serverCommand(server, { ...common, program: findServer(server) });
       return serverCommand(server, { ...common, ...inOwnContainer(service) });
     },

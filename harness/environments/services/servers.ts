@@ -34,7 +34,7 @@ if [ ! -d data ]; then
   flush
 fi
 rm -f data/postmaster.pid
-( (
+[ -n "\${FAULTLINE_LOCKSTEP-}" ] || ( (
   until segment=$(sed -n '7s/.* //p' data/postmaster.pid) && [ -n "$segment" ]; do kill -0 $$; sleep 0.05; done
   [ "$(uname)" != Linux ] || ipcrm -m "$segment"
 ) > /dev/null 2>&1 & )

@@ -13,5 +13,6 @@ export const simulated: EnvironmentDescriptor = {
         await (await import('../local/npm-package.ts')).npmPackage(spec, notify, signal && { signal });
     }
   },
+  checkTools: async () => (await import('./lockstep/doctor.ts')).checkLockstep(),
   create: async () => (await import('./simulated.ts')).simulatedEnvironment(),
 };

@@ -1,4 +1,4 @@
-/** A cluster of unchanged Node.js programs on virtual time. As in the local environment, each has its ports on 127.0.0.1. */
+/** A cluster of unchanged programs on virtual time. As in the local environment, each has its ports on 127.0.0.1. */
 import { join } from 'node:path';
 import { type Cluster, clientsEnd, type Link, type NodeName } from '../../../nemesis/cluster.ts';
 import type { NodeStatus } from '../../../system-under-test/contract/health.ts';
@@ -7,60 +7,35 @@ import { type Address, HttpTransport } from '../../client/http-transport.ts';
 import { DirectPerformer, type Performer } from '../../client/performer.ts';
 import { TimeLimit } from '../../client/time-limit.ts';
 import type { Transport } from '../../client/transport.ts';
+import type { RecordedStatement } from '../../diagnosis/statements.ts';
 import { files } from '../../store/names.ts';
+import type { Tested } from '../../store/run-record.ts';
 import { EnvironmentError } from '../../support/errors.ts';
 import { sleep } from '../../support/time.ts';
 import type { ClusterPlan, Crash, RunningCluster } from '../environment.ts';
 import { runOnceRole } from '../local/once-role.ts';
 import { NodeControl } from '../node-control.ts';
 import { startInOrder } from '../start-order.ts';
+import { StatementRecorder } from '../statements/recorder.ts';
 import { linksOfTopology, peerAddressOf, routesBetween } from '../topology-links.ts';
-import { clientSourceOf } from './clients/client-source.ts';
-import { loadClients } from './clients/fresh-clients.ts';
 import { linkCapabilities } from './link-capabilities.ts';
+import { LockstepServer } from './lockstep/lockstep-server.ts';
+import type { PreparedServers } from './lockstep/prepared-servers.ts';
+import type { ServerCommand } from './lockstep/server-command.ts';
 import { PolledStatuses } from './polled-statuses.ts';
-import { host, type ProgramLaunches, programLaunches } from './program-launch.ts';
+import { host, type ProgramLaunches } from './program-launch.ts';
 import { ProgramLog } from './program-log.ts';
-import { ProgramMachine } from './program-machine.ts';
+import type { ProgramMachine } from './program-machine.ts';
 import { ProgramNode, programClocks } from './program-node.ts';
+import type { Volume } from './runtime/fs/volume.ts';
 import type { TcpNetwork } from './runtime/net/tcp-network.ts';
-import type { Runtime, RuntimeOptions } from './runtime/runtime.ts';
+import type { Runtime } from './runtime/runtime.ts';
 import { SimulatedMock } from './simulated-mock.ts';
 import { epochMs, type Simulation } from './simulation.ts';
 
 const readyCheckTimeoutMs = 1000;
 
-/** @throws Refusal if the system cannot be simulated; EnvironmentError if a node does not start */
-export async function startPrograms(
-  plan: ClusterPlan,
-  options: Omit<RuntimeOptions, 'seed'>,
-  signal: AbortSignal,
-): Promise<RunningCluster> {
-  const { simulation } = options;
-  // The trial of the clients' modules must not run inside this simulation.
-  const { launches, file, whyShared } = await simulation.waitFor(
-    programLaunches(plan, signal).then(async (launches) => ({
-      launches,
-      ...(await clientSourceOf(plan, launches, options)),
-    })),
-  );
-  const machine = new ProgramMachine({ ...options, seed: plan.seed }, launches);
-  await sleep(simulation, 0); // continue inside the runtime
-  const definitions = file && (await loadClients(machine.runtime.clients, machine.createVolume(clientsEnd), file));
-  const reloaded = definitions && { ...plan, system: definitions.system };
-  // A start command may share a value with the clients, such as a random token.
-  const commands = reloaded ? await programLaunches(reloaded, signal) : launches;
-  const cluster = new ProgramCluster(reloaded ?? plan, machine, commands);
-  try {
-    await cluster.start(signal);
-  } catch (error) {
-    await cluster.stop();
-    throw error;
-  }
-  return Object.assign(cluster, { definitions, whyShared });
-}
-
-class ProgramCluster implements RunningCluster {
+export class ProgramCluster implements RunningCluster {
   readonly cluster: Cluster;
   readonly #plan: ClusterPlan;
   readonly #simulation: Simulation;
@@ -72,28 +47,34 @@ class ProgramCluster implements RunningCluster {
   readonly #statuses: PolledStatuses;
   readonly #crashes: Crash[] = [];
   readonly #mocks: SimulatedMock[] = [];
+  readonly #servers: PreparedServers;
+  readonly #statements = new StatementRecorder(() => this.#simulation.nowNs());
 
-  constructor(plan: ClusterPlan, machine: ProgramMachine, launches: ProgramLaunches) {
+  constructor(plan: ClusterPlan, machine: ProgramMachine, launches: ProgramLaunches, servers: PreparedServers) {
     const { system, nodes, runDirectory } = plan;
     const { runtime, network } = machine;
     const { simulation } = runtime.clients;
     this.#plan = plan;
+    this.#servers = servers;
     this.#simulation = simulation;
     this.#launches = launches;
     this.#runtime = runtime;
     this.#network = network;
     for (const [name, { launch, command }] of launches) {
-      const { directory } = command;
       const volume = machine.createVolume(name, launch.dataDirectory);
       const log = new ProgramLog(simulation, runDirectory === '' ? undefined : join(runDirectory, files.nodeLog(name)));
       const role = roleOf(system.topology, name);
-      const mock = role?.recordedCalls && new SimulatedMock(role.name);
+      const mock = role?.recordedCalls && new SimulatedMock(role.name, command.environment);
       if (mock !== undefined) this.#mocks.push(mock);
       for (const outside of role?.hosts ?? []) network.ports.route(outside, launch.clientPort);
       const listens = role?.listens ?? true;
       const onCrash = (crash: Crash): void => void this.#crashes.push(crash);
-      const context = { simulation, runtime, network, volume, log, command, directory, listens, onCrash };
-      this.#nodes.set(name, new ProgramNode(name, { ...context, builtIn: mock?.run }));
+      const context = { simulation, runtime, network, volume, log, directory: command.directory, listens, onCrash };
+      const program = 'words' in command ? this.#serverOf(name, command, volume) : (mock ?? command);
+      this.#nodes.set(name, new ProgramNode(name, { ...context, command: program }));
+      if (!servers.migrated.has(name)) continue;
+      log.write(servers.migrated.get(name)!);
+      log.flush();
     }
     this.#control = new NodeControl({
       ...{ system, nodes, time: simulation, samples: 1 },
@@ -101,7 +82,7 @@ class ProgramCluster implements RunningCluster {
       wallMs: () => epochMs + simulation.nowMs(),
       transport: () => this.transport(),
       addressOf: this.#addressOf,
-      state: (node) => this.#node(node).state,
+      state: (node) => this.node(node).state,
       restartWithoutData: keepsItsData,
       wipe: keepsItsData,
     });
@@ -116,19 +97,20 @@ class ProgramCluster implements RunningCluster {
     await startInOrder({
       plan: this.#plan,
       time: this.#simulation,
-      start: (group) => Promise.all(group.map((node) => this.#node(node).start().catch(asEnvironmentError))),
-      runOnce: (role) => {
-        const node = this.#node(role.nodes[0]!);
+      start: (group) => Promise.all(group.map((node) => this.node(node).start().catch(asEnvironmentError))),
+      runOnce: async (role) => {
+        const node = this.node(role.nodes[0]!);
+        if (this.#servers.migrated.has(node.name)) return;
         const output = { notify: () => undefined, logTail: () => node.logTail };
         return runOnceRole(role, node, { plan: this.#plan, time: this.#simulation, signal, ...output });
       },
-      state: (node) => this.#node(node).state,
+      state: (node) => this.node(node).state,
       isReady: async (node) => (await this.status(node, readyCheckTimeoutMs)) !== undefined,
       describe: (name) => {
         const { launch } = this.#launches.get(name)!;
         return { name, host, port: launch.clientPort, address: peerAddressOf(this.#plan.system, name, launch) };
       },
-      logTail: (node) => this.#node(node).logTail,
+      logTail: (node) => this.node(node).logTail,
       signal,
     });
   }
@@ -149,7 +131,7 @@ class ProgramCluster implements RunningCluster {
 
   async status(node: NodeName, timeoutMs: number): Promise<NodeStatus | undefined> {
     const status = await this.#control.status(node, timeoutMs);
-    if (status !== undefined) this.#node(node).hasServed = true;
+    if (status !== undefined) this.node(node).hasServed = true;
     if (status?.role !== undefined) this.#statuses.start();
     return status;
   }
@@ -160,6 +142,14 @@ class ProgramCluster implements RunningCluster {
 
   async usedLinks(): Promise<readonly Link[]> {
     return this.#network.usedLinks;
+  }
+
+  tested(): readonly Tested[] {
+    return Array.from(this.#servers.homes, ([node, { digest }]) => ({ name: `the server of ${node}`, digest }));
+  }
+
+  statements(): readonly RecordedStatement[] {
+    return this.#statements.statements;
   }
 
   notes(): readonly string[] {
@@ -174,7 +164,7 @@ class ProgramCluster implements RunningCluster {
     await this.#control.close();
     // Clients that never reached a running node may have needed an addon that they load in `connect`.
     const { softRefusal } = this.#runtime.clients;
-    const servers = clientNodes(this.#plan.system.topology, this.#plan.nodes).map((name) => this.#node(name));
+    const servers = clientNodes(this.#plan.system.topology, this.#plan.nodes).map((name) => this.node(name));
     if (softRefusal !== undefined && servers.every(({ state, hasServed }) => state === 'running' && !hasServed))
       this.#runtime.abort(softRefusal);
     for (const node of this.#nodes.values()) node.kill();
@@ -186,13 +176,21 @@ class ProgramCluster implements RunningCluster {
     return { host, port: this.#launches.get(node)!.launch.clientPort, connectTimeoutMs: 0, ...(tls && { tls }) };
   };
 
+  /** Only a stored run has a report that could show statements. */
+  #serverOf(to: NodeName, command: ServerCommand, volume: Volume): LockstepServer {
+    const { nodes, runDirectory } = this.#plan;
+    const tap = (from: string) =>
+      runDirectory !== '' && nodes.includes(from) ? this.#statements.tap({ from, to }, command.protocol) : undefined;
+    return new LockstepServer({ home: this.#servers.homes.get(to)!, command, volume, tap });
+  }
+
   #capabilities(): Cluster {
     const { system, nodes } = this.#plan;
     const { roles = {} } = system.health;
     const simulation = this.#simulation;
     const act = <T>(node: NodeName, action: (node: ProgramNode) => T | Promise<T>): Promise<T> =>
-      simulation.atOnce(() => action(this.#node(node)));
-    const state = (node: NodeName) => this.#node(node).state;
+      simulation.atOnce(() => action(this.node(node)));
+    const state = (node: NodeName) => this.node(node).state;
     const nodesIn = async (role: string): Promise<readonly NodeName[]> =>
       system.topology?.roles.find(({ name }) => name === role)?.nodes ??
       roles[role]?.(await this.#statuses.next()) ??
@@ -216,20 +214,20 @@ class ProgramCluster implements RunningCluster {
         state: async (node) => state(node),
       },
       power: { cut: (node) => act(node, (it) => it.cutPower()) },
-      clocks: programClocks(simulation, (node) => this.#node(node)),
+      clocks: programClocks(simulation, (node) => this.node(node)),
       disks: {
         slowSync: (node, delayMs) => act(node, (it) => it.slowSync(delayMs)),
-        syncMs: async (node) => this.#node(node).syncMs,
+        syncMs: async (node) => this.node(node).syncMs,
       },
       space: {
         fill: (node) => act(node, (it) => it.setDiskFull(true)),
         free: (node) => act(node, (it) => it.setDiskFull(false)),
-        leftBytes: async (node) => this.#node(node).leftBytes,
+        leftBytes: async (node) => this.node(node).leftBytes,
       },
     };
   }
 
-  #node(name: NodeName): ProgramNode {
+  node(name: NodeName): ProgramNode {
     const node = this.#nodes.get(name);
     if (node === undefined) throw new EnvironmentError(`unknown node ${name}`);
     return node;

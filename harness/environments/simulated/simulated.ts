@@ -42,7 +42,7 @@ export function simulatedEnvironment(wire: Wire = (value) => value, callbackTime
         return startSimulatedNodes(plan, { simulation, callbackTimeoutMs }, signal);
       }
       if (plan.system.simulation === undefined) {
-        const { startPrograms } = await simulation.waitFor(import('./program-cluster.ts'));
+        const { startPrograms } = await simulation.waitFor(import('./start-programs.ts'));
         return startPrograms(plan, { simulation, callbackTimeoutMs }, signal);
       }
       const note = (milestone: string): void => void reached.set(milestone, (reached.get(milestone) ?? 0) + 1);

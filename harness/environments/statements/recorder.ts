@@ -13,12 +13,17 @@ const bytesPerRecord = 200;
 export const monotonicNs = (): number => Number(process.hrtime.bigint());
 
 export class StatementRecorder {
+  readonly #nowNs: () => number;
   #older: RecordedStatement[] = [];
   #newer: RecordedStatement[] = [];
   #newerBytes = 0;
   #transactions = 0;
 
-  /** The latest ones, with times from `monotonicNs`. */
+  constructor(nowNs = monotonicNs) {
+    this.#nowNs = nowNs;
+  }
+
+  /** The latest ones. */
   get statements(): RecordedStatement[] {
     return this.#older.concat(this.#newer);
   }
@@ -33,7 +38,7 @@ export class StatementRecorder {
         call.isSent = true;
         if (!decoder!.isInTransaction) transaction = ++this.#transactions;
         for (const statement of call.statements.slice(-max.batch))
-          awaited.set(call, this.#add({ ...link, transaction, atNs: monotonicNs(), ...bounded(statement) }));
+          awaited.set(call, this.#add({ ...link, transaction, atNs: this.#nowNs(), ...bounded(statement) }));
         if (awaited.has(call)) awaited.get(call)!.result = 'no reply';
       },
       reply: (call, { summary }) => {

@@ -1,6 +1,7 @@
 /** Gives the clients of each seed their own modules, globals and disk, by evaluating the system's definition again. */
 import process from 'node:process';
 import type { DefinitionFile, Definitions } from '../../../config/definition-file.ts';
+import { serviceProvider } from '../../services/provide.ts';
 import { builtinModulesOf } from '../runtime/builtins/builtin-modules.ts';
 import { restoreSharedObjectsAfter } from '../runtime/builtins/shared-objects.ts';
 import { currentProcess, outsideSimulation } from '../runtime/current.ts';
@@ -33,7 +34,8 @@ export async function loadClients(
     provided: file.provided,
     changedPaths: volume.journal.changedPaths,
   });
-  return file.definitionsIn(await withoutConsole(clients, () => evaluateConfig(file, loader)));
+  const definitions = file.definitionsIn(await withoutConsole(clients, () => evaluateConfig(file, loader)));
+  return { ...definitions, system: serviceProvider({ nodes: 'virtual' })(definitions.system) };
 }
 
 /** What the modules log while they load was printed when the command started. A logger may keep these methods. */

@@ -254,8 +254,8 @@ export class SimulatedProcess {
   }
 
   /** Ends the simulation without throwing. */
-  abort(refusal: Refusal): void {
-    this.#context.abort(refusal);
+  abort(error: Error): void {
+    this.#context.abort(error);
   }
 
   /** Listeners run outside any process, in the order they were added. They must not call the program's code. */

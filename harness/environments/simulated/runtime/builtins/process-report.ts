@@ -21,11 +21,13 @@ function readLibraryReport(): Report {
   };
 }
 
+export function hostLibraries(): Report {
+  libraryReport ??= outsideSimulation(readLibraryReport);
+  return libraryReport;
+}
+
 export const createReport = (node: SimulatedProcess): object => ({
   ...host.report,
-  getReport() {
-    libraryReport ??= outsideSimulation(readLibraryReport);
-    return structuredClone(libraryReport);
-  },
+  getReport: () => structuredClone(hostLibraries()),
   writeReport: refusing(node, 'writes a diagnostic report (process.report.writeReport)', 'skip that call in tests'),
 });

@@ -54,6 +54,11 @@ export class SocketHandle {
     return this.#unwritten?.length ?? 0;
   }
 
+  /** The node at the other end of an accepted connection. */
+  get peerName(): string {
+    return this.#endpoint.peer?.host.process.name ?? '';
+  }
+
   /** Whether the peer is the mock of an outside host. */
   get isRouted(): boolean {
     const { host, remote } = this.#endpoint;

@@ -11,7 +11,7 @@ const minFreeBytes = 2 ** 30;
 const prefixKey = 'faultline.scratch';
 
 /** In memory, SQLite's syncs take no real time. Containers often have too little of it. */
-function parentDirectory(): string {
+export function scratchParent(): string {
   try {
     accessSync(memoryDirectory, constants.W_OK);
     const { bavail, bsize } = statfsSync(memoryDirectory);
@@ -28,7 +28,7 @@ function parentDirectory(): string {
 export function ownScratchDirectories(): string {
   const known = getEnvironmentData(prefixKey) as string | undefined;
   if (known !== undefined) return known;
-  const [parent, prefix] = [parentDirectory(), `faultline-sqlite-${randomUUID()}-`];
+  const [parent, prefix] = [scratchParent(), `faultline-sqlite-${randomUUID()}-`];
   setEnvironmentData(prefixKey, join(parent, prefix));
   process.on('exit', () => {
     for (const name of existsSync(parent) ? readdirSync(parent) : [])
