@@ -15,6 +15,7 @@ const benches: ReadonlyMap<string, string> = new Map([
   ['raft', 'raft.ts'],
   ['simulation', 'simulation.ts'],
   ['baseline', 'baseline.ts'],
+  ['lockstep', 'lockstep.ts'],
   ['checkers', 'checkers/main.ts'],
   ['compare', 'compare/main.ts'],
   ['transactions', 'checkers/transactions.ts'],
@@ -26,7 +27,7 @@ const benches: ReadonlyMap<string, string> = new Map([
   ['restore', 'restore.ts'],
 ]);
 /** Skipped by default, because each takes five minutes or more, or needs arguments. */
-const onlyWhenNamed = ['baseline', 'compare', 'follow', 'queue'];
+const onlyWhenNamed = ['baseline', 'compare', 'follow', 'lockstep', 'queue'];
 const words = process.argv.slice(2);
 const hasOwnArguments = words[0] === 'compare' || words[0] === 'baseline';
 const wanted = hasOwnArguments ? words.slice(0, 1) : words.filter((word) => word !== 'small');

@@ -58,7 +58,7 @@ describe('the commands of a README exit as they promise', { timeout: 600_000 }, 
     symlinkSync('../node_modules', join(cwd, 'node_modules'));
     const lines = commandsOf(readFileSync(join(cwd, 'README.md'), 'utf8'));
     expect(new Set(lines.map(promisedExitCode))).toEqual(new Set([exitCodes.pass, exitCodes.violation]));
-    for (const line of shareOf(lines, 4, example.length)) {
+    for (const line of shareOf(lines, 5, example.length)) {
       const run = (command: string) => execa('sh', ['-c', command], { cwd, env, all: true, reject: false });
       const promised = promisedExitCode(line);
       const short = line.includes(' simulate ')

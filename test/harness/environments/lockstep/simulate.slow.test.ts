@@ -13,7 +13,7 @@ installPatches();
 process.env.FAULTLINE_SANITIZE = '1';
 const store = temporaryStore();
 afterAll(store.remove);
-for (const program of ['pg_ctlcluster', 'redis-server']) beforeEach(needs(program));
+for (const program of ['pg_ctlcluster', 'redis-server'] as const) beforeEach(needs(program));
 
 const seedOf = (db: object, nemesis: string, timeLimit = '6s') =>
   reportOf({

@@ -77,7 +77,7 @@ describe('start commands', () => {
   });
 
   test.each([
-    ['cat app.js', 'runs the program "cat", which is not a Node.js script; start the server with "node SCRIPT"'],
+    ['cat app.js', 'runs the program "cat", which is not a Node.js script, PostgreSQL, Redis or Valkey'],
     ['npx no-such-program', 'runs the program "no-such-program", which was not found; install it'],
     ['node -e 1', 'runs node with -e; put the code in a file'],
     ['node --watch app.js', 'runs node with --watch; remove that flag'],
