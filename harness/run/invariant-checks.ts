@@ -13,6 +13,8 @@ const loadIntervalMs = 500;
 /** Slow invariants are evaluated less often, so that they take at most a fifth of the time. */
 const restPerWork = 4;
 const finalIntervalMs = 200;
+/** A long wait is polled less often, at this share of the time that has passed. */
+const finalIntervalShare = 0.02;
 /** For one evaluation, which may be user code that never returns. */
 const timeoutMs = 15_000;
 /** How long after recovery, or after its deadline, an invariant is tried again if it cannot be evaluated. */
@@ -96,7 +98,12 @@ export class InvariantChecks {
     const waiting = new Set(application.invariants.filter(({ withinMs }) => withinMs !== undefined));
     /** These could not be evaluated at their deadline, so holding later does not show that they met it. */
     const unobserved = new Set<Invariant>();
-    for (let errorsSinceMs = startMs; !signal.aborted; await sleep(time, finalIntervalMs, signal)) {
+    const intervalMs = (): number => {
+      const afterMs = this.#nowMs - startMs;
+      const untilDeadlinesMs = Array.from(waiting, ({ withinMs }) => withinMs! - afterMs);
+      return Math.max(finalIntervalMs, Math.min(finalIntervalShare * afterMs, ...untilDeadlinesMs));
+    };
+    for (let errorsSinceMs = startMs; !signal.aborted; await sleep(time, intervalMs(), signal)) {
       let hasErrors = false;
       for (const invariant of [...waiting, ...always]) {
         const { withinMs = 0 } = invariant;

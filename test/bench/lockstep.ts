@@ -33,12 +33,24 @@ let seed = 0;
 for (const last of process.argv.includes('small') ? [1, 10, 50] : [1, 100, 1000]) {
   const [count, startMs] = [last - seed, performance.now()];
   while (seed < last) {
-    const { infrastructureError } = await simulatedRun({ ...defaults, ...load, system, seed: ++seed, bugs: [], options: {} });
+    const { infrastructureError } = await simulatedRun({
+      ...defaults,
+      ...load,
+      system,
+      seed: ++seed,
+      bugs: [],
+      options: {},
+    });
     if (infrastructureError !== undefined) throw new Error(infrastructureError);
   }
   const ms = Math.round((performance.now() - startMs) / count);
   collectGarbage();
   const { heapUsed, external } = process.memoryUsage();
-  rows.push({ seeds: last, 'ms per seed': ms, 'live MiB': mebibytes(heapUsed + external), 'disk MiB': mebibytes(scratchBytes()) });
+  rows.push({
+    seeds: last,
+    'ms per seed': ms,
+    'live MiB': mebibytes(heapUsed + external),
+    'disk MiB': mebibytes(scratchBytes()),
+  });
 }
 print('Seeds of 1 s at 20 operations/s, with PostgreSQL and a migration', rows);

@@ -10,6 +10,7 @@ import { type ProgramLaunches, programLaunches } from './program-launch.ts';
 import { ProgramMachine } from './program-machine.ts';
 import type { RuntimeOptions } from './runtime/runtime.ts';
 import { Simulation } from './simulation.ts';
+import { retryStalled } from './stalled.ts';
 
 type Options = Omit<RuntimeOptions, 'seed'>;
 
@@ -42,11 +43,12 @@ export async function startPrograms(plan: ClusterPlan, options: Options, signal:
 async function prepare(plan: ClusterPlan, options: Options, signal: AbortSignal) {
   const launches = await programLaunches(plan, signal);
   const source = await clientSourceOf(plan, launches, options);
-  const servers = await borrowServers(plan.system.topology, launches, (fresh, migrations) => {
+  const inOwnSimulation = (fresh: PreparedServers, migrations: Migrations) => {
     const simulation = new Simulation();
     const machine = new ProgramMachine({ ...options, simulation, seed: 0, wallOffsetMs: -migrationLeadMs }, launches);
     return simulation.drive(migrate(plan, machine, launches, fresh, migrations));
-  });
+  };
+  const servers = await retryStalled(() => borrowServers(plan.system.topology, launches, inOwnSimulation));
   return { launches, servers, ...source };
 }
 

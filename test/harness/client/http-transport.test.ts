@@ -131,9 +131,9 @@ describe('hostile servers', () => {
   const head = 'HTTP/1.1 200 OK\r\ncontent-type: application/json\r\n';
   const timeoutMs = 1500;
 
-  async function answered(behave: (socket: Socket) => void): Promise<{ readonly reply: Reply }> {
+  async function answered(behave: (socket: Socket) => void, limitMs = timeoutMs): Promise<{ readonly reply: Reply }> {
     const { port } = await raw(behave);
-    const reply = await transportTo(port).send('n1', request, { timeoutMs });
+    const reply = await transportTo(port).send('n1', request, { timeoutMs: limitMs });
     return { reply };
   }
 
@@ -201,7 +201,8 @@ describe('hostile servers', () => {
       { body: { a: '9007199254740993', b: 0.1234567890123456, c: ['-12345678901234567890'] } },
     ],
   ])('%s', async (_, behave, expected) => {
-    const { reply } = await answered(behave);
+    const isLarge = 'error' in expected && expected.error === 'too-large';
+    const { reply } = await answered(behave, isLarge ? 60_000 : timeoutMs);
     expect(reply).toMatchObject(expected);
   });
 

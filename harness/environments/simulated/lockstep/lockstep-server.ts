@@ -3,6 +3,7 @@ import net from 'node:net';
 import { constants } from 'node:os';
 import type { Remains } from '../../../../nemesis/cluster.ts';
 import type { Timer } from '../../../../system-under-test/contract/world.ts';
+import { EnvironmentError } from '../../../support/errors.ts';
 import { nsPerMs } from '../../../support/time.ts';
 import type { Tap } from '../../network/link-proxy.ts';
 import type { BuiltInProgram } from '../program-node.ts';
@@ -103,6 +104,8 @@ export class LockstepServer implements BuiltInProgram {
     const process = this.#process;
     if (kind === 'idle') this.#setAlarm(deadlineNs);
     else if (kind === 'log') process.log(bytes.toString());
+    else if (kind === 'exited' && exitStatusOf(reply) === 'SIGKILL')
+      throw new EnvironmentError(`the server of ${process.name} was killed from outside the simulation`);
     else if (kind === 'exited') process.exit(exitStatusOf(reply));
     else if (kind === 'refused') throw refusalOf(process.name, reply);
     else if (kind === 'close') {

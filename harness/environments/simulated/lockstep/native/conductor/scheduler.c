@@ -89,7 +89,7 @@ void signal_task(Task *task, int number) {
 static char *next_word(char *word) { return word + strlen(word) + 1; }
 
 /* The words are the working directory, the environment, an empty word and the command. */
-static _Noreturn void exec_server(char *word, const char *end, int log) {
+static _Noreturn void exec_server(char *word, const char *end, int log, pid_t conductor) {
   CHECK(setpgid(0, 0));
   world->group = getpid();
   move_fd(CHECK(open("/dev/null", O_RDONLY)), STDIN_FILENO);
@@ -102,6 +102,7 @@ static _Noreturn void exec_server(char *word, const char *end, int log) {
     CHECK(setuid(server_uid));
   }
   prctl(PR_SET_PDEATHSIG, SIGKILL);
+  if (getppid() != conductor) _exit(1);
   /* Lua can print addresses. */
   personality(ADDR_NO_RANDOMIZE);
   clearenv();
@@ -122,8 +123,8 @@ void start_server(char *words, size_t size, int log) {
   world->seed = choices = strtoull(words, NULL, 10);
   world->ahead_ns = world->forks = 0;
   reset_connections();
-  pid_t pid = CHECK(fork());
-  if (pid == 0) exec_server(next_word(words), words + size, log);
+  pid_t conductor = getpid(), pid = CHECK(fork());
+  if (pid == 0) exec_server(next_word(words), words + size, log, conductor);
   close(LISTENER_FD);
   pidfds[0] = CHECK(syscall(SYS_pidfd_open, pid, 0));
   for (int seconds = 1, without_library = 0; !*world->refusal && await_progress(pidfds[0]) == STILL_RUNNING; seconds++) {
