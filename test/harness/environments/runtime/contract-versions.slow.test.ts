@@ -5,13 +5,16 @@ import { rolldown } from 'rolldown';
 import { afterAll, expect, test } from 'vitest';
 import { temporaryStore } from '../../../support/command-line.ts';
 import { needsNode20, oldestNode } from '../../../support/oldest-node.ts';
+import { shareOf } from '../../../support/share.ts';
 import { runOnRealNode } from './run-program.ts';
 
 const directory = join(import.meta.dirname, 'programs');
 const output = temporaryStore();
 afterAll(output.remove);
 
-test.for([20, 22, 26])('on Node %i, the contract holds and every API is classified', async (major, context) => {
+const versions = [20, ...shareOf([22, 26], 2)];
+
+test.for(versions)('on Node %i, the contract holds and every API is classified', async (major, context) => {
   if (major === 20) needsNode20(context);
   const node = oldestNode(major) ?? context.skip(`there is no Node ${major} on the PATH`);
   const input = join(import.meta.dirname, 'simulate-programs.ts');
