@@ -1,5 +1,6 @@
 import { defineConfig } from 'vitest/config';
 import { LongestFirst } from './test/support/longest-first.ts';
+import { filesOutOfTurn } from './test/support/share.ts';
 
 const slow = 'test/**/*.slow.test.ts';
 const long = 'test/**/*.long.test.ts';
@@ -29,7 +30,13 @@ export default defineConfig({
       },
       {
         extends: true,
-        test: { name: 'slow', include: [slow], globalSetup: 'test/support/slow-setup.ts', ...nodeLoader },
+        test: {
+          name: 'slow',
+          include: [slow],
+          exclude: ['**/node_modules/**', ...filesOutOfTurn()],
+          globalSetup: 'test/support/slow-setup.ts',
+          ...nodeLoader,
+        },
       },
       { extends: true, test: { name: 'slow-shared', include: [long], ...sharing } },
     ],

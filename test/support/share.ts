@@ -18,3 +18,17 @@ export function shareOf<Case>(cases: readonly Case[], parts: number, shift = 0):
 /** For one expensive test: true on every `parts`-th commit. Tests with different `turn`s alternate. */
 export const isInTurn = (turn: number, parts: number): boolean =>
   shareOf([...Array(parts).keys()], parts).includes(turn);
+
+/** End-to-end files, in two groups of about equal cost. Each group installs and uses the package. */
+const alternating = [
+  `docs/tutorial docs/pictures ssh/restore plug-in/etcd plug-in/databases plug-in/ready-to-run cli/exit-and-heal
+    cli/control-characters queue/commands queue/schedules ci/docs`,
+  `docs/commands package/package package/applications environments/docker environments/compose-network
+    environments/roles compose/project compose/race plug-in/leases system-check/system-check work/other-code`,
+];
+
+/** The files that this commit leaves out. Its first digit decides, so the choice is independent of `shareOf`. */
+export function filesOutOfTurn(): string[] {
+  if (!process.env.FAULTLINE_ALTERNATE || runsAll || Number.isNaN(commit)) return [];
+  return alternating[(commit >> 20) % 2]!.split(/\s+/).map((name) => `test/**/${name}.slow.test.ts`);
+}
