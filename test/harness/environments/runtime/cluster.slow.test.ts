@@ -95,12 +95,12 @@ test('a server that cannot start is an error that quotes its log', async () => {
 
 test('a refusal names the line', async () => {
   await expect(simulatedRun(request('none', 'child'))).rejects.toThrow(
-    /n1 .*child_process.* at .*server\.cjs:14; use --environment local/,
+    /n1 .*child_process.* at .*server\.cjs:14; .*use --environment local/,
   );
 });
 
 test.each([
-  [{ start: () => ['redis-server'] }, /role 'db' .*redis-server.*--environment local/],
+  [{ start: () => ['mongod'] }, /role 'db' .*mongod.*--environment local/],
   [{ address: '127.0.0.1:5432' }, /role 'db' is a service outside the cluster.*--environment local/],
 ])('a role that is not a Node.js program is refused', async (db, message) => {
   const system = defineSystem({
