@@ -22,9 +22,12 @@ export const isInTurn = (turn: number, parts: number): boolean =>
 /** End-to-end files, in two groups of about equal cost. Each group installs and uses the package. */
 const alternating = [
   `docs/tutorial docs/pictures ssh/restore plug-in/etcd plug-in/databases plug-in/ready-to-run cli/exit-and-heal
-    cli/control-characters queue/commands queue/schedules ci/docs`,
+    cli/control-characters queue/commands queue/schedules ci/docs docs/first-example schedule/command-line
+    yaml/bound-roles plug-in/renames plug-in/upgrade cli/resume cli/existing-clusters`,
   `docs/commands package/package package/applications environments/docker environments/compose-network
-    environments/roles compose/project compose/race plug-in/leases system-check/system-check work/other-code`,
+    environments/roles compose/project compose/race plug-in/leases system-check/system-check work/other-code
+    runtime/contract-versions run/applications report/page overview/page environments/external
+    environments/npm-registries ssh/ssh`,
 ];
 
 /** The files that this commit leaves out. Its first digit decides, so the choice is independent of `shareOf`. */
