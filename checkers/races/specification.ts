@@ -6,7 +6,7 @@ import type { Outcome, RaceResponse, SerialOutcome } from './outcome.ts';
 
 /** A harmless difference from the serial order. */
 export type Remark =
-  | { readonly kind: 'other-error' | 'server-error'; readonly request: number }
+  | { readonly kind: 'other-error' | 'server-error' | 'other-response' | 'repeated-removal'; readonly request: number }
   | { readonly kind: 'queue-order' | 'expiring-keys'; readonly places: readonly string[] };
 
 export type Judgement =
@@ -23,23 +23,36 @@ export interface Mismatch {
 export class Specification {
   readonly generated: GeneratedValues;
   readonly ignored: Ignored;
+  /** Only if it is lenient: the bodies of responses differ between repetitions, and are not compared. */
+  readonly responsesVary: boolean;
+  /** A difference that is only in the responses is a remark. */
+  readonly #isLenient: boolean;
   /** The repetitions of each order. Orders with more requests come first. */
   readonly #groups: readonly (readonly SerialOutcome[])[];
 
   /** Each order must be in `serial` at least twice. Orders of fewer requests make refusals legal. */
-  constructor(serial: readonly SerialOutcome[], ignore: readonly string[]) {
+  constructor(serial: readonly SerialOutcome[], ignore: readonly string[], isLenient = false) {
+    this.#isLenient = isLenient;
     const sorted = serial.toSorted((a, b) => b.order.length - a.order.length);
     this.#groups = [...Map.groupBy(sorted, ({ order, settledBy }) => `${order} ${settledBy}`).values()];
     this.ignored = new Ignored(ignore);
     this.generated = new GeneratedValues(this.#groups, this.ignored);
+    this.responsesVary = isLenient && this.#firstDifference(true) !== undefined;
   }
 
   /** Two repetitions of an order that differ. Nothing can be judged then. */
   unrepeatable(): Mismatch | undefined {
+    return this.#isLenient && !this.responsesVary ? undefined : this.#firstDifference(!this.#isLenient);
+  }
+
+  #firstDifference(withBodies: boolean): Mismatch | undefined {
     for (const [serial, ...others] of this.#groups)
       for (const other of others) {
         const requests = other.order.filter(
-          (at) => other.responses[at]!.kind === 'ok' || other.responses[at]!.status !== serial!.responses[at]!.status,
+          (at) =>
+            (withBodies && other.responses[at]!.kind === 'ok') ||
+            other.responses[at]!.kind !== serial!.responses[at]!.kind ||
+            other.responses[at]!.status !== serial!.responses[at]!.status,
         );
         const difference = this.#compare(other, serial!, { requests, withoutQueueOrder: true });
         // Two short random values may be equal by chance.
@@ -51,7 +64,9 @@ export class Specification {
   judge(outcome: Outcome): Judgement {
     const requests = [...outcome.responses.keys()].filter((at) => outcome.responses[at] !== null);
     // After a fault, a correct application may well answer that the work was already done.
-    const compared = requests.filter((at) => outcome.responses[at]!.kind === 'ok' && at !== outcome.faulted);
+    const compared = requests.filter(
+      (at) => !this.responsesVary && outcome.responses[at]!.kind === 'ok' && at !== outcome.faulted,
+    );
     const candidates = this.#groups
       .flatMap((group) => group.slice(-2))
       .map((serial) => ({ serial, clashing: requests.filter((at) => !mayStandFor(outcome, serial, at)) }));
@@ -67,6 +82,14 @@ export class Specification {
         }
         return { isLegal: true, serial, remarks };
       }
+    for (const { serial, clashing } of this.#isLenient ? candidates : []) {
+      const differsIn = (requests: readonly number[]): boolean =>
+        this.#compare(outcome, serial, { requests, withoutExpiring, withoutQueueOrder: true }) !== undefined;
+      if (!clashing.every((at) => isRepeatedRemoval(outcome, serial, at)) || differsIn([])) continue;
+      const kind = clashing.length > 0 ? 'repeated-removal' : 'other-response';
+      const request = clashing[0] ?? compared.find((at) => differsIn([at])) ?? compared[0]!;
+      return { isLegal: true, serial, remarks: [{ kind, request }] };
+    }
     const mismatches = candidates.map(({ serial, clashing }) => {
       const how = { requests: [...new Set([...compared, ...clashing])], withoutExpiring } as const;
       const difference = this.#compare(outcome, serial, how) ?? noDifference;
@@ -92,6 +115,13 @@ function mayStandFor(outcome: Outcome, serial: Outcome, request: number): boolea
   if (found.kind !== 'failed') return found.kind === 'unknown' || expected === 'ok';
   // A retry may be refused as a duplicate, but then the first attempt must have happened.
   return found.isRetry ? expected !== undefined || isTemporary(found, outcome) : expected !== 'ok';
+}
+
+/** It succeeded, where in `serial` it no longer finds what another request has removed. */
+function isRepeatedRemoval({ responses, changes }: Outcome, serial: Outcome, request: number): boolean {
+  const expected = serial.responses[request];
+  if (responses[request]!.kind !== 'ok' || !expected) return false;
+  return expected.status === 404 || expected.status === 410 || changes.some(({ after }) => after === undefined);
 }
 
 /** The client can log in again, or wait until the lock of its first attempt expires. */

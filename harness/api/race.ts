@@ -10,19 +10,31 @@ import { useConfig } from './use-config.ts';
 
 /** Options of `race`. They match the flags of `faultline race`. */
 export interface RaceOptions {
-  /** A system with `races`: the result of `defineSystem`, a name, or the path of a system file. */
+  /** An application: the result of `defineSystem`, a name, or the path of a system file. */
   readonly system: DefinedSystem | string;
   /** The names of the races. Default: all. */
   readonly races?: OneOrMore<string>;
+  /** Derives the races from the requests that this shell command sends to `BASE_URL`. */
+  readonly record?: string;
+  /** Derives the races from this HAR file. */
+  readonly har?: string;
+  /** With `har`: the application's origin, if the file has several. */
+  readonly origin?: string;
+  /** Derives the races from the system's `requests`. */
+  readonly fromRequests?: boolean;
+  /** In derived races: the tables, columns and keys that are not compared. */
+  readonly ignore?: readonly string[];
+  /** In derived races: the titles of known findings, which do not fail. */
+  readonly accept?: readonly string[];
   /** Faults to inject, one at every step. Default: none. */
   readonly nemesis?: OneOrMore<'kill' | 'lost-reply'>;
-  /** Max switches away from a request that could continue. Default: 2. */
+  /** Max switches away from a request that could continue. Default: 2, or 1 in derived races. */
   readonly preemptions?: number;
   /** Also executes orders that differ only in independent statements. */
   readonly allOrders?: boolean;
   /** Makes notes fail, such as a deadlock that surfaces as a 500. */
   readonly strict?: boolean;
-  /** Max duration of each race. Default: `'5m'`. */
+  /** Max duration of each race. Default: `'5m'`, or `'10m'` for all derived races together. */
   readonly timeLimit?: string;
   /** Where the nodes run. Default: `'local'`. */
   readonly environment?: 'local' | 'compose';
@@ -40,7 +52,7 @@ export interface RaceOptions {
 export interface RaceResult {
   /** The most severe verdict of the races. */
   readonly verdict: 'pass' | 'violation' | 'undecided';
-  /** The result of each race. `why` is the title of its finding, or the bounds of its pass. */
+  /** The result of each race, or the findings of a recording and then its summary. `why` is the title of its finding, or the bounds of its pass. */
   readonly races: readonly {
     readonly race: string;
     readonly verdict: RaceResult['verdict'];
@@ -65,11 +77,11 @@ export async function race(given: RaceOptions): Promise<RaceResult> {
     store = 'store',
     signal = new AbortController().signal,
   } = given;
-  const { environment = raceDefaults.environment, preemptions = raceDefaults.preemptions } = given;
+  const { environment = raceDefaults.environment, preemptions, timeLimit } = given;
   await useConfig(given.config);
-  const { system, options, nemesis, timeLimit } = { ...raceDefaults, ...settingsOf(given) };
+  const { system, options, nemesis } = { ...raceDefaults, ...settingsOf(given) };
   const request = { system, options, nemesis, timeLimit, environment, preemptions, strict, reduces: !allOrders };
-  const { record, directory, report } = await runRaces(planRaces(request, asList(races)), {
+  const { record, directory, report } = await runRaces(planRaces({ ...request, recording: given }, asList(races)), {
     store: resolve(store),
     signal,
   });

@@ -34,7 +34,11 @@ export const commandGroups: readonly CommandGroup[] = [
       {
         usage: 'race [name..]',
         summary: "find the races of a web application, by forcing the orders of its requests' statements",
-        examples: ['race --system tickets.yaml', 'race --system tickets.yaml same-seat --nemesis kill,lost-reply'],
+        examples: [
+          "race --system tickets.yaml --record 'npm test'",
+          'race --system tickets.yaml',
+          'race --system tickets.yaml same-seat --nemesis kill,lost-reply',
+        ],
         hasVerdict: true,
         load: async () => (await import('./race.ts')).race,
       },

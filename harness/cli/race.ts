@@ -1,7 +1,7 @@
 import { join, resolve } from 'node:path';
 import type { Argv } from 'yargs';
 import { type CiResults, resultsOfError, tally } from '../campaign/ci/results.ts';
-import { planRaces, planReplay, type RacePlan, raceDefaults } from '../race/plan.ts';
+import { auditDefaults, planRaces, planReplay, type RacePlan, raceDefaults } from '../race/plan.ts';
 import { runRaces } from '../race/run-races.ts';
 import { detailLines, raceLines } from '../report/race/text.ts';
 import { files } from '../store/names.ts';
@@ -19,13 +19,30 @@ import { storeOption } from './store-option.ts';
 
 const title = 'faultline race';
 const maxWidth = 160;
+/** Without a terminal, as in CI. */
+const logEveryMs = 30_000;
 
 /** `faultline race`: tries the orders of concurrent requests, and compares their outcomes with those of serial orders. */
 export const race: Command = {
   options: (argv: Argv) =>
     ciOptions(storeOption(argv))
       .positional('name', { type: 'string', describe: 'races of the system; default: all' })
-      .option('system', { type: 'string', demandOption: true, describe: "a system with 'races'" })
+      .option('system', { type: 'string', demandOption: true, describe: 'an application with a database' })
+      .option('record', {
+        type: 'string',
+        describe: 'derive the races from the requests that this shell command sends to BASE_URL',
+      })
+      .option('har', { type: 'string', describe: "derive the races from a browser's HAR file" })
+      .option('origin', { type: 'string', describe: "with --har: the application's origin, if the file has several" })
+      .option('from-requests', { type: 'boolean', describe: "derive the races from the system's 'requests'" })
+      .option('ignore', {
+        type: 'string',
+        describe: 'in derived races, do not compare this table, column or key; repeatable',
+      })
+      .option('accept', {
+        type: 'string',
+        describe: 'in derived races, tolerate the finding with this title; repeatable',
+      })
       .option('nemesis', {
         type: 'string',
         default: raceDefaults.nemesis,
@@ -33,7 +50,7 @@ export const race: Command = {
       })
       .option('preemptions', {
         type: 'number',
-        default: raceDefaults.preemptions,
+        defaultDescription: `${raceDefaults.preemptions}, or ${auditDefaults.preemptions} in derived races`,
         describe: 'max switches away from a request that could continue',
       })
       .option('all-orders', {
@@ -41,7 +58,11 @@ export const race: Command = {
         describe: 'also execute orders that differ only in independent statements',
       })
       .option('strict', { type: 'boolean', describe: 'fail on notes too, such as a deadlock that surfaces as a 500' })
-      .option('time-limit', { type: 'string', default: raceDefaults.timeLimit, describe: 'max duration of each race' })
+      .option('time-limit', {
+        type: 'string',
+        defaultDescription: `${raceDefaults.timeLimit}, or ${auditDefaults.timeLimit}`,
+        describe: 'max duration of each race, or of all derived races together',
+      })
       .option('environment', {
         type: 'string',
         default: raceDefaults.environment,
@@ -54,10 +75,14 @@ export const race: Command = {
       ...{ system: text(args, 'system')!, environment: text(args, 'environment')!, options: givenOptions(args) },
       ...{
         nemesis: text(args, 'nemesis')!,
-        preemptions: number(args, 'preemptions')!,
-        timeLimit: text(args, 'time-limit')!,
+        preemptions: number(args, 'preemptions'),
+        timeLimit: text(args, 'time-limit'),
       },
       ...{ reduces: !flag(args, 'all-orders'), strict: flag(args, 'strict') },
+      recording: {
+        ...{ record: text(args, 'record'), har: text(args, 'har'), origin: text(args, 'origin') },
+        ...{ fromRequests: flag(args, 'from-requests'), ignore: texts(args, 'ignore'), accept: texts(args, 'accept') },
+      },
     };
     return execute(planRaces(request, texts(args, 'name')), args);
   },
@@ -90,9 +115,16 @@ async function execute(plan: RacePlan, args: Args): Promise<number> {
         : raceLines(result, layout),
     );
   }
+  let loggedMs = performance.now();
+  function onProgress(line: string): void {
+    status.show(line);
+    if (status.rewrites || line === '' || plan.audit === undefined || performance.now() - loggedMs < logEveryMs) return;
+    loggedMs = performance.now();
+    status.log(line);
+  }
   const { signal, done } = onInterrupt();
   const store = resolve(text(args, 'store')!);
-  const { record, report } = await runRaces(plan, { store, signal, onResult, onProgress: (line) => status.show(line) })
+  const { record, report, saved } = await runRaces(plan, { store, signal, onResult, onProgress })
     .finally(() => {
       status.clear();
       done();
@@ -106,7 +138,9 @@ async function execute(plan: RacePlan, args: Args): Promise<number> {
   const replay = record.results.some(({ findings }) => findings.length > 0)
     ? [`replay  ${shellCommand(record.replay)}`]
     : [];
-  if (!json) print(['', tally(verdicts, 'race'), `report  ${report}`, ...replay].map(oneLine));
+  const totals = plan.audit === undefined ? [tally(verdicts, 'race')] : [];
+  if (!json)
+    print(['', ...totals, `report  ${report}`, ...(saved ? [`races   ${saved}`] : []), ...replay].map(oneLine));
   return exitCodes[mostSevere([...verdicts, await reporter.report(ciResultsOf(record), 'race')])];
 }
 

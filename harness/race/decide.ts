@@ -3,12 +3,12 @@ import { formatList } from '../diagnosis/grammar.ts';
 import type { RaceOrder, RaceSettings, RaceVerdict } from '../store/race-record.ts';
 import { EnvironmentError } from '../support/errors.ts';
 import { count, counted } from '../support/format.ts';
-import { Undecided, Unrepeatable } from './errors.ts';
-import { Exploration } from './exploration.ts';
+import { CutShort, Undecided, Unrepeatable } from './errors.ts';
+import { Exploration, type ExplorationOptions } from './exploration.ts';
 import { Isolation } from './isolation.ts';
 import type { Testbed } from './testbed.ts';
 
-export interface RaceTask {
+export interface RaceTask extends Pick<ExplorationOptions, 'enter' | 'isSymmetric'> {
   readonly race: Race;
   /** For a replay. */
   readonly orders?: readonly RaceOrder[];
@@ -21,8 +21,15 @@ export interface DecideOptions {
   onProgress(text: string): void;
 }
 
+export interface Decision {
+  readonly result: RaceVerdict;
+  /** Why the exploration ended early. */
+  readonly doubt: Undecided | undefined;
+}
+
 /** Explores a race, and starts again with stronger isolation if its executions do not repeat. */
-export async function decide({ race, orders }: RaceTask, options: DecideOptions): Promise<RaceVerdict> {
+export async function decide(task: RaceTask, options: DecideOptions): Promise<Decision> {
+  const { race, orders } = task;
   const { testbed, settings, signal, onProgress } = options;
   const { servers } = testbed;
   const requests = race.requests.map((one, at) => ({
@@ -38,7 +45,7 @@ export async function decide({ race, orders }: RaceTask, options: DecideOptions)
     if (performance.now() - startMs < settings.timeLimitMs) return;
     const { completed } = exploration.counts;
     const done = completed < 1 ? '' : `, after all orders with up to ${counted(completed, 'preemption')}`;
-    throw new Undecided(
+    throw new CutShort(
       `the search was cut short${done}; raise --time-limit (${settings.timeLimitMs / 1000}s) or lower --preemptions`,
     );
   }
@@ -48,11 +55,10 @@ export async function decide({ race, orders }: RaceTask, options: DecideOptions)
   do {
     const { restarts, lateMs } = isolation;
     exploration = new Exploration({
+      ...task,
       testbed,
-      race,
       requests,
       settings,
-      orders,
       restarts,
       lateMs,
       isFirstAttempt: executions === 0,
@@ -79,7 +85,7 @@ export async function decide({ race, orders }: RaceTask, options: DecideOptions)
   const bounds = orders
     ? 'the stored order shows no violation; run faultline race to try all orders'
     : boundsOf(exploration, requests, settings);
-  return {
+  const result: RaceVerdict = {
     race: race.name,
     verdict: violation !== undefined ? 'violation' : doubt === undefined ? 'pass' : 'undecided',
     why: violation ?? (doubt === undefined ? bounds : race.redactor.text(doubt.message) + advice),
@@ -90,10 +96,11 @@ export async function decide({ race, orders }: RaceTask, options: DecideOptions)
     orders: { executed: counts.executed, skipped: counts.skipped },
     seconds: Math.round(performance.now() - startMs) / 1000,
   };
+  return { result, doubt };
 }
 
 /** A database that cannot be restored spoils only this race, because the next one starts with new processes. */
-function asUndecided(error: unknown, signal: AbortSignal): Undecided {
+export function asUndecided(error: unknown, signal: AbortSignal): Undecided {
   if (signal.aborted) return new Undecided(String(signal.reason));
   if (error instanceof Undecided) return error;
   if (error instanceof EnvironmentError) return new Undecided(error.message);

@@ -10,6 +10,20 @@ export class Undecided extends Error {
   }
 }
 
+/** The time limit is reached. */
+export class CutShort extends Undecided {}
+
+/** The requests cannot both succeed from this state, or none of them writes. */
+export class NothingToRace extends Undecided {
+  /** The one that never succeeded. */
+  readonly request: number | undefined;
+
+  constructor(why: string, evidence?: RaceEvidence, request?: number) {
+    super(why, evidence);
+    this.request = request;
+  }
+}
+
 /** The same order gave different outcomes. Recognizing more background work, or restarting the application, may help. */
 export class Unrepeatable extends Undecided {}
 

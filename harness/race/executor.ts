@@ -15,6 +15,8 @@ export interface ExecutorOptions extends Pick<ExecutionOptions, 'requests' | 'la
   readonly race: Race;
   /** Each execution gets new processes and its own setup, since they may keep sessions in memory. */
   readonly restarts: boolean;
+  /** Reaches and checkpoints the state after the race's setup, faster than new processes would. */
+  readonly enter?: (() => Promise<PreparedRace>) | undefined;
   onExecution(): void;
 }
 
@@ -79,8 +81,9 @@ export class Executor {
   }
 
   async #prepare(): Promise<void> {
-    const { testbed, race, restarts } = this.#options;
-    if (this.#prepared === undefined || restarts) {
+    const { testbed, race, restarts, enter } = this.#options;
+    if (this.#prepared === undefined && !restarts && enter !== undefined) this.#prepared = await enter();
+    else if (this.#prepared === undefined || restarts) {
       this.#prepared = await testbed.reset((http) =>
         race.setUp(http).catch(({ message }: Error) => Promise.reject(new Undecided(message))),
       );

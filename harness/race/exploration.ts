@@ -13,6 +13,7 @@ import { SerialOrders } from './serial-orders.ts';
 export interface ExplorationOptions extends ExecutorOptions {
   readonly settings: RaceSettings;
   readonly isFirstAttempt: boolean;
+  readonly isSymmetric?: boolean | undefined;
   /** For a replay: the only orders to check. */
   readonly orders?: readonly RaceOrder[] | undefined;
 }
@@ -73,13 +74,14 @@ export class Exploration {
     if (!this.#isCalibrated) return [];
     const { testbed, race } = this.#options;
     const { background, databases } = testbed.traffic;
-    const { generated, ignored } = this.#serial.specification;
+    const { generated, ignored, responsesVary } = this.#serial.specification;
     const steps = [...this.#serial.latest.values()].flatMap(({ execution }) => execution.steps);
     const { diverged } = this.counts;
     const lists: Readonly<Record<string, readonly string[]>> = {
       'generated, and compared up to renaming': [...generated.renamed, ...[...this.#executor.counters.values()].flat()],
       'generated values that recur, so references to them were not compared': [...generated.recurring],
       'not compared': [...race.ignore.filter((pattern) => !ignored.unused.includes(pattern)), ...generated.durations],
+      'not compared, because they differ between serial executions': responsesVary ? ['the bodies of responses'] : [],
       "in 'ignore', but matching nothing that changed": ignored.unused,
       [background.isNeeded ? 'background work, which ran in any order' : 'left out as background work']: Array.from(
         background.shapes,
@@ -122,11 +124,12 @@ export class Exploration {
   }
 
   async #search(): Promise<void> {
-    const { settings, requests, checkLimits } = this.#options;
-    // Requests on one node also share its memory, which no statement shows.
-    const sharesMemory = new Set(requests.map(({ node }) => node)).size < requests.length;
+    const { settings, requests, checkLimits, isSymmetric, enter } = this.#options;
+    // Requests on one node also share its memory, which no statement shows. A recording has too many races to allow for that.
+    const sharesMemory = enter === undefined && new Set(requests.map(({ node }) => node)).size < requests.length;
     await search(
       {
+        isSymmetric,
         maxPreemptions: settings.preemptions,
         reducesFrom: !settings.reduces ? Infinity : sharesMemory ? 2 : 1,
         execute: async (prefix) => (await this.#check({ isSerial: false, requests: prefix })).execution,

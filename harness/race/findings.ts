@@ -68,10 +68,12 @@ export function mismatchFinding(race: Race, executed: Executed, mismatch: Mismat
     hasRepeatedWrite: new Set(writes).size < writes.length,
   });
   const found = difference.isInReferences ? 'Here, with other references between generated values' : 'Only here';
-  return findingOf(race, executed, anomaly, `${anomaly} in ${placesOf(difference)}`, () => [
+  const finding = findingOf(race, executed, anomaly, `${anomaly} in ${placesOf(difference)}`, () => [
     sectionOf(found, difference.found, race),
     sectionOf(`Only in the nearest serial outcome (${orderText(serial.order, race)})`, difference.expected, race),
   ]);
+  const rows = [...difference.found, ...difference.expected].filter(({ owner }) => typeof owner === 'string');
+  return { ...finding, tables: [...new Set(rows.map(({ subject }) => subject))] };
 }
 
 export const invariantFinding = (race: Race, executed: Executed, { name, rows }: BrokenInvariant): RaceFinding =>
@@ -103,6 +105,16 @@ export function noteOf(
     return { key: text, text };
   }
   const { request } = remark;
+  if (remark.kind === 'other-response' || remark.kind === 'repeated-removal') {
+    const what =
+      remark.kind === 'other-response'
+        ? 'get a response that no serial order has'
+        : 'succeed after its row was removed';
+    return {
+      key: remark.kind,
+      text: `${race.requests[request]!.name} can ${what}; the data is as after a serial order`,
+    };
+  }
   const response = outcome.responses[request]!;
   const error = execution.steps.findLast((step) => step.request === request && step.exchange.reply?.isError)?.exchange
     .reply;

@@ -2,38 +2,59 @@
 import { clientNodes, mockRoles, serviceRoles } from '../../system-under-test/contract/topology.ts';
 import { environmentNamed, environments } from '../environments/catalogue.ts';
 import { clusterOf } from '../run/plan.ts';
-import type { RaceRecord, RaceSettings } from '../store/race-record.ts';
+import type { RaceRecord, RaceSettings, RaceVerdict } from '../store/race-record.ts';
 import { UsageError, unknownName } from '../support/errors.ts';
 import { durationMs } from '../support/units.ts';
 import type { RaceTask } from './decide.ts';
+import type { AuditPlan } from './derive/audit.ts';
+import { storedRaces } from './derive/saved-races.ts';
+import { type RecordingRequest, sourceOf } from './derive/source.ts';
 
 export const raceDefaults = { environment: 'local', nemesis: 'none', preemptions: 2, timeLimit: '5m' } as const;
+/** A recording has many races, and its time limit is for all of them. */
+export const auditDefaults = { preemptions: 1, timeLimit: '10m' } as const;
 
 const faultNames = ['kill', 'lost-reply'] as const;
 const maxPreemptions = 100;
 
-export interface RaceRequest extends Omit<RaceSettings, 'faults' | 'timeLimitMs'> {
+export interface RaceRequest extends Omit<RaceSettings, 'faults' | 'timeLimitMs' | 'preemptions'> {
   readonly nemesis: string;
-  readonly timeLimit: string;
+  readonly preemptions?: number | undefined;
+  readonly timeLimit?: string | undefined;
+  readonly recording?: RecordingRequest;
 }
 
 export interface RacePlan {
   readonly settings: RaceSettings;
   readonly cluster: ReturnType<typeof clusterOf>;
   readonly tasks: readonly RaceTask[];
+  /** In place of `tasks`. */
+  readonly audit?: AuditPlan;
 }
 
 /** Without `names`, all races. @throws UsageError */
-export function planRaces({ nemesis, timeLimit, ...rest }: RaceRequest, names: readonly string[]): RacePlan {
+export function planRaces({ nemesis, recording = {}, ...request }: RaceRequest, names: readonly string[]): RacePlan {
+  const source = sourceOf(recording);
+  const defaults = source === undefined ? raceDefaults : auditDefaults;
+  const { timeLimit = defaults.timeLimit, preemptions = defaults.preemptions, ...rest } = request;
   const given: readonly string[] =
     nemesis === 'all' ? faultNames : nemesis === 'none' ? [] : nemesis.split(',').map((name) => name.trim());
   const unknown = given.find((name) => !faultNames.some((known) => known === name));
   if (unknown !== undefined) throw unknownName('fault of a race', unknown, faultNames);
-  const { preemptions } = rest;
   if (!Number.isInteger(preemptions) || preemptions < 1 || preemptions > maxPreemptions)
     throw new UsageError(`--preemptions: expected a whole number from 1 to ${maxPreemptions}, found ${preemptions}`);
   const faults = faultNames.filter((name) => given.includes(name));
-  return planOf({ ...rest, faults, timeLimitMs: durationMs(timeLimit, '--time-limit') }, names);
+  const settings = { ...rest, preemptions, faults, timeLimitMs: durationMs(timeLimit, '--time-limit') };
+  if (source === undefined) return planOf(settings, names);
+  if (names.length > 0)
+    throw new UsageError(`expected no names of races with a recording, found '${names[0]}'; put a command in quotes`);
+  const cluster = clusterFor(settings);
+  requireRestorable(cluster);
+  const { name, application, raceClient } = cluster.system;
+  if (source.kind === 'requests' && application === undefined)
+    throw new UsageError(`--from-requests: system '${name}' has no 'requests'`);
+  const { ignore = [], accept = [] } = recording;
+  return { settings, cluster, tasks: [], audit: { source, ignore, accept, client: raceClient!() } };
 }
 
 /** Repeats the orders of the stored findings. @throws UsageError */
@@ -46,6 +67,7 @@ export function planReplay(
   const plan = planOf(
     { ...settings, ...changed },
     found.map(({ race }) => race),
+    found.filter(({ entry }) => entry !== undefined),
   );
   const tasks = plan.tasks.map(({ race }): RaceTask => {
     const { findings, restarts, requests } = found.find((result) => result.race === race.name)!;
@@ -60,21 +82,33 @@ export function planReplay(
   return { ...plan, tasks };
 }
 
-function planOf(settings: RaceSettings, names: readonly string[]): RacePlan {
+function clusterFor(settings: RaceSettings): RacePlan['cluster'] {
   if (!environmentNamed(settings.environment).intercepts) {
     const expected = environments.filter(({ intercepts }) => intercepts).map(({ name }) => name);
     throw new UsageError(`--environment: expected ${expected.join(' or ')} for races, found '${settings.environment}'`);
   }
-  const cluster = clusterOf(settings);
-  const { name, races = [], topology } = cluster.system;
-  if (races.length === 0)
-    throw new UsageError(`system '${name}' has no 'races'; docs/guide/races.md shows how to list them`);
+  return clusterOf(settings);
+}
+
+function requireRestorable(cluster: RacePlan['cluster']): void {
+  const { name, topology } = cluster.system;
   if (serviceRoles(topology).length + mockRoles(topology).length === 0)
     throw new UsageError(`system '${name}': races need a role with 'service', as in db: { service: postgres }`);
   if (cluster.compose?.olderData !== undefined)
     throw new UsageError(
       `races rewrite the database, so they need a Compose project with its own data, but ${cluster.compose.olderData}`,
     );
+}
+
+function planOf(settings: RaceSettings, names: readonly string[], derived: readonly RaceVerdict[] = []): RacePlan {
+  const cluster = clusterFor(settings);
+  const { name, topology } = cluster.system;
+  const races = derived.length > 0 ? storedRaces(cluster.system, derived) : (cluster.system.races ?? []);
+  if (races.length === 0)
+    throw new UsageError(
+      `system '${name}' has no 'races'; derive them with --record, --har or --from-requests, or list them as in docs/guide/races.md`,
+    );
+  requireRestorable(cluster);
   const known = races.map((race) => race.name);
   const unknown = names.find((one) => !known.includes(one));
   if (unknown !== undefined) throw unknownName('race', unknown, known);

@@ -8,6 +8,8 @@ import { files } from '../store/names.ts';
 import type { RaceRecord, RaceVerdict } from '../store/race-record.ts';
 import { now, requireWritable } from '../support/host.ts';
 import { decide } from './decide.ts';
+import { Audit } from './derive/audit.ts';
+import { saveRaces } from './derive/saved-races.ts';
 import type { RacePlan } from './plan.ts';
 import { Testbed } from './testbed.ts';
 
@@ -22,10 +24,12 @@ export interface StoredRaces {
   readonly record: RaceRecord;
   readonly directory: string;
   readonly report: string;
+  /** The file with the findings of a recording, as entries under `races`. */
+  readonly saved: string | undefined;
 }
 
 /** Starts the system once, decides each race, and stores the results. @throws EnvironmentError if it does not start */
-export async function runRaces({ settings, cluster, tasks }: RacePlan, run: RaceRun): Promise<StoredRaces> {
+export async function runRaces({ settings, cluster, tasks, audit }: RacePlan, run: RaceRun): Promise<StoredRaces> {
   const { store, signal, onProgress = () => undefined, onResult } = run;
   const { name } = cluster.system;
   const startedAt = now();
@@ -35,15 +39,18 @@ export async function runRaces({ settings, cluster, tasks }: RacePlan, run: Race
   const where = { environment: settings.environment, runDirectory: directory, storeDirectory: store };
   const testbed = new Testbed({ ...cluster, ...where, bugs: [], seed: 0, clientProcesses: 0 }, signal);
   const results: RaceVerdict[] = [];
+  function add(result: RaceVerdict): void {
+    results.push(result);
+    onResult?.(result, directory);
+  }
   let notes: readonly string[];
   try {
     onProgress(`starting ${name}`);
     // After an interrupt, every race is undecided.
     await testbed.start().catch((error: unknown) => (signal.aborted ? undefined : Promise.reject(error)));
-    for (const task of tasks) {
-      results.push(await decide(task, { testbed, settings, signal, onProgress }));
-      onResult?.(results.at(-1)!, directory);
-    }
+    const options = { testbed, settings, signal, onProgress };
+    for (const task of tasks) add((await decide(task, options)).result);
+    if (audit !== undefined) await new Audit(audit, options, add).run();
   } finally {
     notes = await testbed.stop();
   }
@@ -52,5 +59,5 @@ export async function runRaces({ settings, cluster, tasks }: RacePlan, run: Race
   await writeFileAtomic(join(directory, files.races), `${JSON.stringify(record, null, 2)}\n`);
   const report = await writeRaceReport(directory, record);
   await markLatest(store, directory);
-  return { record, directory, report };
+  return { record, directory, report, saved: await saveRaces(directory, results) };
 }

@@ -27,6 +27,8 @@ export interface SearchOptions {
   readonly maxPreemptions: number;
   /** Orders with fewer preemptions are always executed. */
   readonly reducesFrom: number;
+  /** The requests are identical, so it does not matter which one starts. */
+  readonly isSymmetric?: boolean | undefined;
   /** Follows `prefix`, and then `nextRequest`. */
   execute(prefix: readonly number[]): Promise<Trace>;
   /** Called before each order. Rejects to end the search. */
@@ -82,7 +84,7 @@ export async function search(options: SearchOptions, counts: SearchCounts): Prom
         choices = follows(trace) ? trace.events : [];
       } else counts.skipped++;
       const order = choices.map(({ request }) => request);
-      for (let at = prefix.length; at < choices.length; at++) {
+      for (let at = Math.max(prefix.length, options.isSymmetric ? 1 : 0); at < choices.length; at++) {
         const cost = preemptions + Number(isPreemptive(choices, at));
         for (const last of cost > maxPreemptions ? [] : choices[at]!.enabled.filter((other) => other !== order[at])) {
           levels[cost] ??= [];

@@ -3,7 +3,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import type { SerialOutcome } from '../../checkers/races/outcome.ts';
 import { Specification } from '../../checkers/races/specification.ts';
 import type { Race } from '../../system-under-test/contract/race.ts';
-import { LateStatements, Undecided, Unrepeatable } from './errors.ts';
+import { LateStatements, NothingToRace, Undecided, Unrepeatable } from './errors.ts';
 import type { Executed, Executor } from './executor.ts';
 import { orderText, placesOf, sectionOf } from './findings.ts';
 import { idCountersIn } from './id-counters.ts';
@@ -57,13 +57,13 @@ export class SerialOrders {
     await this.repeat();
     for (const request of this.#race.requests.keys()) this.#requireTested(request);
     if (![...this.latest.values()].some(({ execution }) => execution.steps.some(({ kind }) => kind === 'write')))
-      throw new Undecided('no request wrote through the proxy, so nothing could race');
+      throw new NothingToRace('no request wrote through the proxy, so nothing could race');
   }
 
   /** @throws Unrepeatable */
   async repeat(orders = this.complete): Promise<void> {
     for (const order of orders) await this.#sample(order);
-    this.#specification = new Specification(this.#outcomes, this.#race.ignore);
+    this.#specification = new Specification(this.#outcomes, this.#race.ignore, this.#race.lenient);
     const mismatch = this.#specification.unrepeatable();
     if (mismatch === undefined) return;
     const { serial, difference } = mismatch;
@@ -130,12 +130,13 @@ export class SerialOrders {
       !mistakenStatuses.includes(first!.status!) &&
       steps.some(({ kind }) => kind === 'write');
     if (!isDeliberate && !answers.some(({ kind }) => kind === 'ok'))
-      throw new Undecided(
+      throw new NothingToRace(
         `${place}: ${name} succeeded in no serial order: ${first!.request}: ${responseText(first!, redactor)}`,
         {
           lines: executions[0]!.transcript.lines(redactor),
           sections: [],
         },
+        request,
       );
     if (steps.length === 0)
       throw new Undecided(

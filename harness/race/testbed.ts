@@ -47,6 +47,8 @@ export class Testbed {
   /** No request has been sent yet. */
   #isFresh = true;
   seesCpu = false;
+  /** Rises whenever processes lose their memory. */
+  incarnation = 0;
 
   constructor(plan: TestbedPlan, signal: AbortSignal) {
     this.#plan = plan;
@@ -116,8 +118,18 @@ export class Testbed {
     return (request) => {
       if (!this.#transports.has(client)) this.#transports.set(client, this.#running.transport());
       const context = { node, nodes: this.servers, transport: this.#transports.get(client)!, time: this.#time };
-      return new RequestContext({ ...context, timeoutMs: requestTimeoutMs }).http(request);
+      const headers = { ...request.headers };
+      // A check against request forgery compares these with the node's address, which no file can know.
+      for (const name of ['origin', 'referer'].filter((name) => headers[name]?.startsWith('/')))
+        headers[name] = `http://${this.hostOf(node)}${name === 'origin' ? '' : headers[name]}`;
+      return new RequestContext({ ...context, timeoutMs: requestTimeoutMs }).http({ ...request, headers });
     };
+  }
+
+  /** With the port. Undefined if the node is down. */
+  hostOf(node: string): string | undefined {
+    const address = this.#running.cluster.addressOf?.(node);
+    return address && `${address.host}:${address.port}`;
   }
 
   isBusy(nodes: readonly string[]): boolean {
@@ -165,6 +177,17 @@ export class Testbed {
       await this.startKilled();
     }
     this.#isFresh = false;
+    return this.#serve(setUp);
+  }
+
+  /** Continues from the checkpoint, with the same processes, and with the ids that would have come next. */
+  async advance<Result>(setUp: (http: StateReaders['http']) => Promise<Result>): Promise<Result> {
+    await this.restore();
+    for (const database of this.traffic.databases.values()) await database.rewindIds?.();
+    return this.#serve(setUp);
+  }
+
+  async #serve<Result>(setUp: (http: StateReaders['http']) => Promise<Result>): Promise<Result> {
     await this.runBackground();
     this.traffic.mode = 'serving';
     const result = await setUp(this.http(0, this.servers[0]!));
@@ -221,6 +244,7 @@ export class Testbed {
     const killed = [...this.#killed];
     this.#killed.clear();
     if (killed.length === 0) return;
+    this.incarnation++;
     this.traffic.mode = 'free';
     for (const { nodes } of this.#plan.system.topology!.roles) {
       const own = nodes.filter((node) => killed.includes(node));
@@ -239,8 +263,8 @@ export class Testbed {
     return this.#running.cluster.nodes.filter((node) => this.servers.includes(node) || this.traffic.nodes.has(node));
   }
 
-  async untilIdle(): Promise<void> {
-    await wait(graceMs);
+  async untilIdle(minMs = graceMs): Promise<void> {
+    if (minMs > 0) await wait(minMs);
     await whileBusy(() => this.isBusy(this.#application));
   }
 

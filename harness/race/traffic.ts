@@ -33,6 +33,8 @@ export class Traffic implements ProxyListener {
   /** The nodes that have connected to a database or mock. */
   readonly nodes = new Set<string>();
   unreadable: string | undefined;
+  /** Receives the steps of requests in the mode `serving`. */
+  onServed: ((step: Step) => void) | undefined;
   readonly #topology: Topology;
   readonly #connections = new Set<ProxiedConnection>();
   /** The exchanges that run without being scheduled, and that their client is about to follow with more. */
@@ -87,8 +89,10 @@ export class Traffic implements ProxyListener {
     if (mode === 'idle' && step.kind !== 'end') this.background.learn(step);
     // A transaction that is left open would block the restore.
     const mayHold = typeof mode === 'object' || (mode === 'held' && !isContinued);
-    if (mode === 'serving' && !this.background.recognizes(step)) forward(step);
-    else if (typeof mode === 'object' && mode.claim(step)) {
+    if (mode === 'serving' && !this.background.recognizes(step)) {
+      this.onServed?.(step);
+      forward(step);
+    } else if (typeof mode === 'object' && mode.claim(step)) {
       // Replies keep their order, so a held statement would hold the request's too.
       this.release(connection);
       this.#inBackground.delete(connection);

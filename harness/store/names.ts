@@ -17,6 +17,8 @@ export const files = {
   report: 'report.html',
   /** In place of the first four, for `faultline race`. */
   races: 'races.json',
+  /** The findings of a recording, as entries for the system's file. */
+  savedRaces: 'races.yaml',
   /** Only for Maelstrom nodes. */
   messages: 'messages.jsonl',
   nodeLog: (node: string): string => `${fileName(node)}.log`,

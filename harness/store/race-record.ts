@@ -46,6 +46,19 @@ const finding = evidence.extend({
   remedies: texts,
   order,
   isAccepted: z.boolean(),
+  /** The tables, families of keys and routes of mocks that differ. */
+  tables: texts.optional(),
+});
+
+const route = z.object({
+  route: z.string(),
+  requests: index,
+  /** The races with it that were decided, and those that were not. */
+  explored: index,
+  unexplored: index,
+  findings: texts,
+  /** Why it was not explored, or not completely. */
+  why: z.string().optional(),
 });
 
 const result = z.object({
@@ -66,6 +79,10 @@ const result = z.object({
   orders: z.object({ executed: z.number(), skipped: z.number() }),
   faults: z.number(),
   seconds: z.number(),
+  /** Of a race that was derived from a recording: its entry under `races`. */
+  entry: z.unknown().optional(),
+  /** Of the last result of a recording, which sums up all of its races. */
+  routes: z.array(route).optional(),
 });
 
 const settings = z.object({
@@ -95,6 +112,7 @@ export type RaceOrder = z.infer<typeof order>;
 export type RaceLine = z.infer<typeof line>;
 export type RaceEvidence = z.infer<typeof evidence>;
 export type RaceFinding = z.infer<typeof finding>;
+export type RouteCoverage = z.infer<typeof route>;
 export type RaceVerdict = z.infer<typeof result>;
 export type RaceSettings = z.infer<typeof settings>;
 export type RaceRecord = z.infer<typeof raceRecord>;

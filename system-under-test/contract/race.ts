@@ -1,5 +1,6 @@
 /** Requests of an application that `faultline race` runs against each other. */
 import type { Invariant, Redactor, StateReaders } from './application.ts';
+import type { HttpRequest, HttpResponse } from './http.ts';
 import type { Json } from './json.ts';
 
 type Http = StateReaders['http'];
@@ -15,6 +16,8 @@ export interface Race {
   readonly withinMs: number | undefined;
   /** The application is restarted before every execution. */
   readonly restart: boolean;
+  /** A difference that is only in the responses is a note. */
+  readonly lenient: boolean;
   readonly redactor: Redactor;
   /** Sends the system's setup and then the race's own, with new cookies. @throws if a request fails */
   setUp(http: Http): Promise<PreparedRace>;
@@ -43,4 +46,46 @@ export interface RaceAnswer {
   /** Absent if there was no response. The body is then the reason. */
   readonly status?: number;
   readonly body: Json;
+}
+
+/** A request as a system file states it, with templates. */
+export interface RequestEntry extends Pick<HttpRequest, 'method' | 'path' | 'headers' | 'body' | 'text'> {
+  readonly name?: string;
+  readonly client?: string;
+  readonly form?: Readonly<Record<string, string>>;
+  readonly status?: number;
+  readonly answers?: readonly Json[];
+}
+
+/** An entry of `races`. */
+export interface RaceEntry extends Partial<Pick<Race, 'ignore' | 'accept' | 'restart' | 'lenient'>> {
+  readonly setup?: readonly RequestEntry[];
+  readonly concurrent: readonly RequestEntry[];
+}
+
+export interface HttpExchange {
+  readonly request: HttpRequest;
+  readonly response: HttpResponse;
+  /** The owner of its cookies, if that is known. */
+  readonly client?: string | undefined;
+  /** Set for a request of the system's setup. */
+  readonly setupName?: string | undefined;
+}
+
+/** Sends and races requests that are not in the system's definition. */
+export interface RaceClient {
+  readonly redactor: Redactor;
+  /** By name. */
+  readonly secrets: Readonly<Record<string, string>>;
+  addSecret(name: string, value: string): void;
+  /** Forgets all cookies and responses, and sends the system's setup. @throws if that fails */
+  begin(http: Http): Promise<void>;
+  /** Sends each of the system's `requests` a few times. The result starts with the named requests of the setup. */
+  sample(http: Http): Promise<HttpExchange[]>;
+  /** Later requests can use the response by the entry's name. `cookies` are the names of those that it changed. */
+  send(entry: RequestEntry, http: Http): Promise<RaceAnswer & { readonly cookies: readonly string[] }>;
+  /** A race without a setup, which uses the latest cookies and responses. */
+  continuedRace(name: string, entry: RaceEntry): Race;
+  /** A race as if it were in the system's definition. @throws if the entry is invalid */
+  race(name: string, entry: unknown): Race;
 }

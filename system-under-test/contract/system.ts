@@ -13,7 +13,7 @@ import type { NodeProcesses, ProgramCommand } from './nodes.ts';
 import type { NodeContext, Perform } from './operation.ts';
 import type { OptionDeclaration } from './options.ts';
 import type { PlantedBug } from './planted-bug.ts';
-import type { Race } from './race.ts';
+import type { Race, RaceClient } from './race.ts';
 import type { Simulation } from './simulation.ts';
 import type { Endpoint, StartedNode, Topology } from './topology.ts';
 import type { WatchGuarantees } from './watch.ts';
@@ -40,6 +40,7 @@ export interface System<Connection = unknown> {
   /** Present if it declares `requests`. It holds the state of one run. */
   readonly application?: Application;
   readonly races?: readonly Race[];
+  readonly raceClient?: () => RaceClient;
   readonly health: Health;
   /** Absent if the system does not define how to start its nodes. */
   readonly processes?: NodeProcesses;

@@ -22,12 +22,14 @@ const benches: ReadonlyMap<string, string> = new Map([
   ['watch', 'checkers/watch.ts'],
   ['follow', 'checkers/follow.ts'],
   ['races', 'races.ts'],
+  ['derived-races', 'derived-races.ts'],
+  ['long-recording', 'long-recording/main.ts'],
   ['queue', 'queue.ts'],
   ['report', 'report/main.ts'],
   ['restore', 'restore.ts'],
 ]);
 /** Skipped by default, because each takes five minutes or more, or needs arguments. */
-const onlyWhenNamed = ['baseline', 'compare', 'follow', 'lockstep', 'queue'];
+const onlyWhenNamed = ['baseline', 'compare', 'derived-races', 'follow', 'lockstep', 'long-recording', 'queue'];
 const words = process.argv.slice(2);
 const hasOwnArguments = words[0] === 'compare' || words[0] === 'baseline';
 const wanted = hasOwnArguments ? words.slice(0, 1) : words.filter((word) => word !== 'small');

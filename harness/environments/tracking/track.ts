@@ -20,7 +20,7 @@ export async function trackDatabase(role: Role, running: RunningCluster): Promis
     throw new EnvironmentError(`role '${role.name}': cannot ${what}: ${cause.message}`, { cause });
   };
   const server = await serverOf(role, running).catch(cannot('connect to its database'));
-  const database = (await trackers[role.service!.kind]()).track(server);
+  const database: TrackedDatabase & { start(): Promise<void> } = (await trackers[role.service!.kind]()).track(server);
   await database.start().catch(async (error: Error) => {
     await database.close();
     cannot('track its changes')(error);
@@ -33,6 +33,7 @@ export async function trackDatabase(role: Role, running: RunningCluster): Promis
     restore: () => database.restore().catch(cannot('restore its data')),
     reset: () => database.reset().catch(cannot('reset its data')),
     spreadIds: (round, counters) => database.spreadIds(round, counters).catch(cannot('advance its ids')),
+    rewindIds: async () => database.rewindIds?.().catch(cannot('rewind its ids')),
     close: () => database.close(),
   };
 }

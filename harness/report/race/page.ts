@@ -7,7 +7,7 @@ import { mostSevere } from '../../support/exit-codes.ts';
 import { counted, shellCommand } from '../../support/format.ts';
 import { documentHead, escapeHtml } from '../html.ts';
 import { shippedBundle } from '../shipped-bundle.ts';
-import { acceptHint, effortOf, parametersText } from './text.ts';
+import { acceptHint, effortOf, parametersText, routeTable } from './text.ts';
 
 /** Markup. Any plain string is escaped when it is inserted. */
 interface Html {
@@ -51,24 +51,36 @@ export async function writeRaceReport(directory: string, record: RaceRecord): Pr
 export function racePage({ name, startedAt, results, replay, notes }: RaceRecord, css: string): string {
   const verdict = mostSevere(results.map(({ verdict }) => verdict));
   const sorted = ['violation', 'undecided', 'pass'].flatMap((kind) =>
-    results.filter(({ verdict }) => verdict === kind),
+    results.filter(({ verdict, routes }) => verdict === kind && routes === undefined),
   );
+  const summary = results.find(({ routes }) => routes !== undefined);
   const { length } = results.filter((result) => result.verdict === verdict);
   const ending = verdict === 'pass' ? 'passed' : verdict === 'violation' ? 'failed' : 'could not be decided';
   const body = h`<main>
 <header class="banner ${verdict}">
 <p class="subject"><strong>${verdict}</strong> · ${name} · ${startedAt}</p>
-<h1>${`${length} of ${counted(results.length, 'race')} ${ending}`}</h1>
+<h1>${summary?.why ?? `${length} of ${counted(results.length, 'race')} ${ending}`}</h1>
 ${results.some(({ findings }) => findings.length > 0) && h`<p>To repeat the orders below: <code>${shellCommand(replay)}</code></p>`}
 ${list(notes, 'problems')}
 </header>
-${sorted.map(section)}
+${summary && overview(summary, sorted)}${sorted.map(section)}
 </main>`;
   return `${documentHead(`${verdict} · races of ${name}`, css + styles)}\n<body>\n${body.markup}\n</body>\n</html>\n`;
 }
 
 const list = (items: readonly string[], name = ''): Content =>
   items.length > 0 && h`<ul class="${name}">${items.map((item) => h`<li>${item}</li>`)}</ul>`;
+
+function overview(summary: RaceVerdict, results: readonly RaceVerdict[]): Html {
+  const { header, rows } = routeTable(summary.routes!);
+  return h`<section class="race"><h2>Overview <span class="muted">· ${effortOf(summary)}</span></h2>
+<ul>${results.map(({ race, why }) => h`<li><a href="#race-${race}">${race}</a>: ${why}</li>`)}</ul>
+<table><tr>${header.map((name) => h`<th scope="col">${name}</th>`)}</tr>
+${rows.map((row) => h`<tr>${row.map((text) => h`<td>${text}</td>`)}</tr>\n`)}</table>
+${list(summary.notes.map((note) => `Note: ${note}`))}
+<details><summary>What was renamed, ignored or left out</summary>${list(summary.limits, 'hint')}</details>
+</section>`;
+}
 
 const section = (result: RaceVerdict): Html => h`<section class="race" id="race-${result.race}">
 <h2><span class="verdict-word ${result.verdict}">${result.verdict}</span> ${result.race}</h2>
@@ -85,7 +97,7 @@ ${list(result.notes.map((note) => `Note: ${note}`))}${list(result.limits, 'hint'
 const finding = (one: RaceFinding, result: RaceVerdict): Html => h`<p>${one.summary}</p>
 ${evidence(one, result)}
 ${one.remedies.length > 0 && h`<h3>Usual remedies</h3>${list(one.remedies)}`}
-${!one.isAccepted && h`<p class="hint">To tolerate it, add to the race: <code>${acceptHint(one)}</code></p>`}`;
+${!one.isAccepted && h`<p class="hint">To tolerate it, add to the ${result.entry ? 'command' : 'race'}: <code>${result.entry ? shellCommand(['--accept', one.title]) : acceptHint(one)}</code></p>`}`;
 
 const evidence = ({ lines, sections }: RaceEvidence, { requests }: RaceVerdict): Content => [
   lines.length > 0 &&

@@ -1,7 +1,7 @@
 /** The result of a race in the terminal. */
-import type { RaceEvidence, RaceFinding, RaceLine, RaceVerdict } from '../../store/race-record.ts';
+import type { RaceEvidence, RaceFinding, RaceLine, RaceVerdict, RouteCoverage } from '../../store/race-record.ts';
 import { counted } from '../../support/format.ts';
-import { oneLine, type Paint, painter, verdictStyle } from '../../support/terminal.ts';
+import { oneLine, type Paint, painter, table, verdictStyle } from '../../support/terminal.ts';
 import { wrapText, wrapWithPrefix } from '../wrap.ts';
 
 export interface Layout {
@@ -12,6 +12,7 @@ export interface Layout {
 const plain: Layout = { width: 120, paint: painter(false) };
 const styles = { request: 'bold', statement: 'reset', wait: 'yellow', fault: 'red', response: 'bold' } as const;
 const maxStatementLength = 300;
+const maxOutlined = 3;
 
 export const effortOf = ({ executions, seconds }: RaceVerdict): string =>
   `${counted(executions, 'execution')} in ${seconds.toFixed(1)} s`;
@@ -36,8 +37,22 @@ export function raceLines(result: RaceVerdict, layout = plain): string[] {
 }
 
 export function detailLines(result: RaceVerdict, layout = plain): string[] {
-  const { findings, evidence, notes, limits } = result;
+  const { findings, evidence, notes, limits, entry, routes } = result;
   const wrap = (head: string, text: string): string[] => wrapWithPrefix(head, oneLine(text), layout.width);
+  if (routes !== undefined)
+    return [
+      ...notes.flatMap((note) => wrap('  note     ', note)),
+      ...(routes.length === 0 ? [] : ['', ...table(routeTable(routes), layout.paint)]),
+    ];
+  // A recording can have many findings, each with hundreds of statements. The report has those.
+  if (entry !== undefined)
+    return [
+      ...[...findings.filter(({ isAccepted }) => !isAccepted), ...(evidence ? [evidence] : [])].flatMap((one) =>
+        outline(one, layout),
+      ),
+      ...findings.flatMap(({ isAccepted, title }) => (isAccepted ? wrap('  accepted ', title) : [])),
+      '',
+    ];
   const explain = (finding: RaceFinding): string[] => [
     ...['', ...wrap('  ', finding.summary), ...evidenceLines(finding, result, layout)],
     ...(finding.remedies.length === 0
@@ -51,6 +66,29 @@ export function detailLines(result: RaceVerdict, layout = plain): string[] {
     ...notes.flatMap((note) => wrap('  note     ', note)),
     ...limits.flatMap((limit) => wrap(' '.repeat(11), limit)).map((line) => layout.paint('dim', line)),
   ];
+}
+
+export const routeTable = (routes: readonly RouteCoverage[]) => ({
+  header: ['route', 'requests', 'races', 'result'],
+  numeric: [1, 2],
+  rows: routes.map(({ route, requests, explored, unexplored, findings, why }) => {
+    const found = findings.length > 0 ? [`found: ${findings.join(', ')}`] : [];
+    const open = why === undefined ? [] : [`${explored === 0 ? 'not explored' : 'incomplete'}: ${why}`];
+    const races = unexplored === 0 ? `${explored}` : `${explored} of ${explored + unexplored}`;
+    return [route, `${requests}`, races, [...found, ...open].join('; ') || 'no finding'].map(oneLine);
+  }),
+});
+
+function outline({ lines, sections }: RaceEvidence, { width }: Layout): string[] {
+  const shown = [
+    ...lines.flatMap(({ kind, text }) => (kind === 'request' || kind === 'fault' ? [`  ${oneLine(text)}`] : [])),
+    ...sections.flatMap(({ title, items }) => [
+      `  ${oneLine(title)}:${items.length === 0 ? ' nothing' : ''}`,
+      ...items.slice(0, maxOutlined).map(({ subject, text }) => `    ${oneLine(subject)}  ${oneLine(text)}`),
+      ...(items.length > maxOutlined ? ['    …'] : []),
+    ]),
+  ];
+  return shown.map((line) => (line.length > width ? `${line.slice(0, width - 1)}…` : line));
 }
 
 function evidenceLines(

@@ -7,6 +7,7 @@ import type { Compiler } from '../compiler.ts';
 import type { ValidApplication } from './fields.ts';
 import { HttpSession } from './http-session.ts';
 import { compileInvariant, type ReadableRoles } from './invariants.ts';
+import { raceClient } from './race-client.ts';
 import { compileRace } from './races.ts';
 import { Redaction } from './redaction.ts';
 import type { RunScope } from './request-template.ts';
@@ -16,7 +17,7 @@ import { compileSetup } from './setup.ts';
 
 type Roles = Readonly<Record<string, { readonly service?: string | undefined; readonly mock?: object | undefined }>>;
 
-type ApplicationParts = Pick<System, 'operations' | 'application' | 'races' | 'setUp'>;
+type ApplicationParts = Pick<System, 'operations' | 'application' | 'races' | 'raceClient' | 'setUp'>;
 
 const reservedNames = 'options secrets cookies client rows status headers body calls responses unknown'.split(' ');
 
@@ -61,6 +62,7 @@ export function compileApplication(
       operations: Object.fromEntries(operations),
       ...(setup.length > 0 && { setUp: ({ http }) => setUp(scope, http) }),
       ...(races && { races: compiledRaces.map((inRun) => inRun(newScope)) }),
+      raceClient: () => raceClient(shared, compiledRequests, newScope),
       ...(load.size > 0 && {
         application: {
           requests: compiledRequests,

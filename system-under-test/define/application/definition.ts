@@ -88,6 +88,8 @@ export type RequestDefinition = SendRequest | (RequestSettings & (TemplatedReque
 export type SetupRequest = TemplatedRequest & {
   /** The name of its response in templates. */
   readonly name?: string;
+  /** An error status that does not end the run. */
+  readonly status?: number;
 };
 
 interface RaceSettings extends Omit<RequestSettings, 'weight'> {
@@ -111,6 +113,8 @@ export interface RaceDefinition {
   readonly within?: string;
   /** Restarts the application before every execution. Default: only if serial executions differ. */
   readonly restart?: boolean;
+  /** Makes a difference that is only in the responses a note. */
+  readonly lenient?: boolean;
 }
 
 /** The argument of an invariant that is a function. */

@@ -54,6 +54,7 @@ const setupRequest = fields({
   name: name.optional().describe('later requests can use the response, as in {{NAME.body.id}}'),
   ...httpFields,
   variables,
+  status: z.int().min(400).max(599).optional().describe('an error status that does not end the run'),
 }).refine(hasOneBody, oneBody);
 
 const within = duration.optional().describe('it need only hold this long after the faults have ended, such as 10s');
@@ -126,9 +127,10 @@ const raceOf = <Request extends z.ZodType>(request: Request) =>
     accept: z.array(z.string().min(1)).default([]).describe('the titles of known findings, which then do not fail'),
     within: duration.optional().describe('how long recovery may take after a fault; default: 2s'),
     restart: z.boolean().default(false).describe('restart the application before every execution'),
+    lenient: z.boolean().default(false).describe('a difference that is only in the responses is a note'),
   });
 
-const raceWithFunctions = raceOf(orFunction(racingRequest, racingFunction, 'send'));
+export const raceWithFunctions = raceOf(orFunction(racingRequest, racingFunction, 'send'));
 
 export const applicationFields = {
   headers: templates.default({}).describe('sent with every request'),
@@ -153,4 +155,4 @@ export type ValidRace = z.output<typeof raceWithFunctions>;
 export type ValidRequest = z.output<typeof templatedRequest | typeof functionRequest>;
 export type ValidInvariant = z.output<typeof declaredInvariant | typeof functionInvariant>;
 export type DeclaredInvariant = z.output<typeof declaredInvariant>;
-export type TemplatedRequest = Omit<z.output<typeof setupRequest>, 'name'>;
+export type TemplatedRequest = Omit<z.output<typeof setupRequest>, 'name' | 'status'>;

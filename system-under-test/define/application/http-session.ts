@@ -50,7 +50,7 @@ export class HttpSession {
   }
 }
 
-function encode({ method = 'GET', path, headers = {}, body, text, form }: AppRequest): HttpRequest {
+export function encode({ method = 'GET', path, headers = {}, body, text, form }: AppRequest): HttpRequest {
   const given = Object.entries(headers).map(([name, value]) => [name.toLowerCase(), value ?? undefined] as const);
   const fields = form && Object.entries(form).map(([name, value]): [string, string] => [name, String(value)]);
   return {

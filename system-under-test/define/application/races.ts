@@ -3,6 +3,7 @@ import { parseDurationMs } from '../../contract/duration.ts';
 import type { Json } from '../../contract/json.ts';
 import type { Race, RaceAnswer } from '../../contract/race.ts';
 import type { Compiler } from '../compiler.ts';
+import type { AppResponse } from './definition.ts';
 import type { ValidApplication, ValidRace } from './fields.ts';
 import type { Http } from './http-session.ts';
 import type { CompiledInvariant } from './invariants.ts';
@@ -21,7 +22,7 @@ export interface SharedParts {
 export function compileRace(
   compiler: Compiler,
   name: string,
-  { setup, concurrent, ignore, accept, within, restart }: ValidRace,
+  { setup, concurrent, ignore, accept, within, restart, lenient }: ValidRace,
   shared: SharedParts,
 ): (newScope: () => RunScope) => Race {
   const field = ['races', name];
@@ -38,21 +39,22 @@ export function compileRace(
   return (newScope) => {
     const { redaction } = newScope();
     return {
-      ...{ name, requests, ignore, accept, restart, redactor: redaction, withinMs: parseDurationMs(within) },
+      ...{ name, requests, ignore, accept, restart, lenient, redactor: redaction, withinMs: parseDurationMs(within) },
       async setUp(http) {
         const scope = { ...newScope(), redaction };
         for (const send of [shared.setUp, setUp])
           await send(scope, http).catch(({ message }: Error) =>
             Promise.reject(new Error(`the setup failed: ${message}`)),
           );
-        const bodies = Object.entries(scope.responses.setup).map(
-          ([name, { body }]) => `; ${name}.body is ${redaction.excerpt(body)}`,
-        );
+        const bodies = (): string[] =>
+          Object.entries(scope.responses.setup).map(
+            ([name, { body }]) => `; ${name}.body is ${redaction.excerpt(body)}`,
+          );
         // A template without a value is a mistake in the file, and not an outcome.
         for (const [seed, request] of requests.entries())
           await request
             .prepare(scope, { seed })
-            .catch(({ message }: Error) => Promise.reject(new Error(message + bodies.join(''))));
+            .catch(({ message }: Error) => Promise.reject(new Error(message + bodies().join(''))));
         return {
           invariants: shared.invariants.map(({ inRun }) => inRun(scope)),
           send: (at, http) => answerTo(requests[at]!, at, { ...scope, session: scope.session.copy() }, http),
@@ -62,7 +64,13 @@ export function compileRace(
   };
 }
 
-async function answerTo(request: CompiledRequest, seed: number, scope: RunScope, http: Http): Promise<RaceAnswer> {
+export async function answerTo(
+  request: CompiledRequest,
+  seed: number,
+  scope: RunScope,
+  http: Http,
+  onResponse?: (response: AppResponse) => void,
+): Promise<RaceAnswer> {
   const attempt: Attempt = { exchanges: [] };
   const { redaction, globals } = scope;
   function describe(): string {
@@ -73,6 +81,7 @@ async function answerTo(request: CompiledRequest, seed: number, scope: RunScope,
   }
   try {
     const response = await (await request.prepare(scope, { seed })).send(http, attempt);
+    onResponse?.(response);
     const { kind, isDefault } = await request.classify(response, globals);
     const { status, headers, body = null } = response;
     // A form answers with a redirect. Its target is compared like a body, so it does not matter what it means.

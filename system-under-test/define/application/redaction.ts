@@ -1,9 +1,11 @@
 /** What the history shows of requests, responses and rows. */
 import type { Redactor, ShownStatement } from '../../contract/application.ts';
 import type { Json } from '../../contract/json.ts';
+import type { AppResponse } from './definition.ts';
 
 /** Credentials that the application issues, or that the file states in plain text, are known only by their names. */
-const secretName = 'password|passwd|secret|token|authorization|cookie|api[-_]?key|session[-_]?(?:id|key)|jwt';
+const secretName =
+  'password|passwd|passphrase|pwd|secret|token|authorization|cookie|api[-_]?key|session[-_]?(?:id|key)|jwt';
 const secretField = new RegExp(secretName, 'i');
 const secretParameter = new RegExp(`((?:^|[?&])[\\w.%-]{0,40}(?:${secretName})[\\w.%-]{0,40}=)[^&\\s]+`, 'gi');
 
@@ -16,6 +18,8 @@ const maxParameters = 20;
 
 /** The parts of a credential that are recognized when they appear under another name. */
 const longWord = /[\w.~-]{12,}/g;
+/** A shorter credential may be part of any word. */
+const minHiddenLength = 6;
 const maxKnownWords = 100_000;
 
 const maxLength = 2000;
@@ -27,6 +31,7 @@ export class Redaction implements Redactor {
   readonly #redact: (text: string) => string;
   /** Oldest first. Short credentials are in it whole, and are recognized only as the values of a statement. */
   readonly #knownWords = new Set<string>();
+  readonly #hidden = new Set<string>();
 
   /** `redact` removes the declared secrets. */
   constructor(redact: (text: string) => string) {
@@ -34,7 +39,8 @@ export class Redaction implements Redactor {
   }
 
   text(text: string): string {
-    return this.#redact(text)
+    return [...this.#hidden]
+      .reduce((rest, credential) => rest.replaceAll(credential, '***'), this.#redact(text))
       .replaceAll(secretParameter, '$1***')
       .replaceAll(secretProperty, '$1***')
       .replaceAll(secretKey, '$1***')
@@ -82,6 +88,16 @@ export class Redaction implements Redactor {
   /** Hides the credentials in this response wherever they appear later. */
   learnFrom(body: unknown): void {
     this.value(body);
+  }
+
+  learnFromExchange({ request, headers, body }: AppResponse): void {
+    this.value([body, request, headers, { cookie: [headers['set-cookie'] ?? []].flat().join() }]);
+  }
+
+  /** Hides a credential whose name does not show that it is one. */
+  hide(credential: string): void {
+    this.#remember(credential);
+    if (credential.length >= minHiddenLength) this.#hidden.add(credential);
   }
 
   /** One line for an error message. Of an HTML page, only the text. */

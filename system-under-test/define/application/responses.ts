@@ -36,6 +36,10 @@ export class Responses {
       this.#recent.set(key, [...(this.#recent.get(key) ?? []), response].slice(-maxRecent));
   }
 
+  hasSucceeded(name: string): boolean {
+    return this.#recent.has(name);
+  }
+
   addUnknown(name: string, seed: number, request: Unanswered): void {
     if (this.#keepsAll) this.#unknown.get(name)!.set(seed, request);
   }

@@ -29,9 +29,9 @@ export function compileSetup(
       );
       const { status, body, request } = response;
       // With 409, the resource already exists.
-      if (status >= 400 && status !== 409)
+      if (status >= 400 && status !== 409 && status !== setup[at]!.status)
         throw new Error(`${request.method} ${redaction.text(request.path)}: HTTP ${status} ${redaction.excerpt(body)}`);
-      redaction.learnFrom([body, request, { cookie: [response.headers['set-cookie'] ?? []].flat().join() }]);
+      redaction.learnFromExchange(response);
       const { name } = setup[at]!;
       if (name !== undefined) responses.setup[name] = { ...response, ...built };
     }

@@ -31,6 +31,7 @@ export class TrackedSql implements TrackedDatabase {
   readonly #dialect: Dialect;
   readonly #deltas: Deltas = { earlier: new Delta(), recent: new Delta() };
   #sequences: readonly Sequence[] = [];
+  #beforeSpread: readonly Sequence[] = [];
 
   constructor(role: string, dialect: Dialect) {
     this.#role = role;
@@ -84,7 +85,12 @@ export class TrackedSql implements TrackedDatabase {
   }
 
   async spreadIds(round: number, _counters?: readonly string[]): Promise<void> {
-    await this.#dialect.setSequences(spread(await this.#dialect.sequences(), round));
+    this.#beforeSpread = await this.#dialect.sequences();
+    await this.#dialect.setSequences(spread(this.#beforeSpread, round));
+  }
+
+  rewindIds(): Promise<void> {
+    return this.#dialect.setSequences(this.#beforeSpread);
   }
 
   close(): Promise<void> {

@@ -1,5 +1,7 @@
 /** Races with known answers. The names from G0 to G2 are those of Kleppmann's Hermitage. */
+import { join } from 'node:path';
 import { defineSystem, type RaceDefinition, type RaceOptions } from '../../../../harness/api/index.ts';
+import { shellCommand } from '../../../../harness/support/format.ts';
 
 /** `pass`, `note`, or the beginning of the finding's title. */
 type Case = readonly [expected: string, race: RaceDefinition];
@@ -210,3 +212,11 @@ export const answerOf = ({
   notes: readonly string[];
 }): string =>
   verdict === 'pass' ? (notes.length === 0 ? 'pass' : 'note') : verdict === 'violation' ? why : `undecided: ${why}`;
+
+/** The command that sends the requests of a race one after another. */
+export const sequentially = ({ setup = [], concurrent }: RaceDefinition): string =>
+  shellCommand([
+    process.execPath,
+    join(import.meta.dirname, 'sequential.mjs'),
+    JSON.stringify([...setup, ...concurrent]),
+  ]);

@@ -1,0 +1,239 @@
+/** Records requests, explores the races between them, and reports each cause once. */
+import type { Race, RaceClient, RaceEntry } from '../../../system-under-test/contract/race.ts';
+import { formatList } from '../../diagnosis/grammar.ts';
+import type { RaceFinding, RaceVerdict } from '../../store/race-record.ts';
+import { counted } from '../../support/format.ts';
+import { asUndecided, type DecideOptions, type Decision, decide, type RaceTask } from '../decide.ts';
+import { CutShort, NothingToRace } from '../errors.ts';
+import { type Candidate, candidatesOf, fallbackOf, inOrder, maxPartners } from './candidates.ts';
+import { Cursor } from './cursor.ts';
+import { namesOfRoute } from './routes.ts';
+import { scriptOf } from './script.ts';
+import { setupsOf } from './setups.ts';
+import { record, type Source, undecided } from './source.ts';
+import { Summary } from './summary.ts';
+import { type SurveyedRequest, survey } from './survey.ts';
+
+export interface AuditPlan extends Pick<Race, 'ignore' | 'accept'> {
+  readonly source: Source;
+  readonly client: RaceClient;
+}
+
+interface Cause {
+  readonly race: string;
+  readonly routes: readonly string[];
+  readonly finding: RaceFinding;
+}
+
+/** One slow race must not use up the time of the others. */
+const maxShareOfRace = 0.2;
+const outOfTime = 'the time limit was reached';
+
+export class Audit {
+  readonly #plan: AuditPlan;
+  readonly #options: DecideOptions;
+  readonly #onResult: (result: RaceVerdict) => void;
+  readonly #summary: Summary;
+  readonly #causes: Cause[] = [];
+  readonly #names = new Set(['recording']);
+  /** The routes of the undecided races that have been shown. */
+  readonly #doubted = new Set<string>();
+  #script: readonly SurveyedRequest[] = [];
+  #cursor!: Cursor;
+  #queue: Candidate[] = [];
+
+  constructor(plan: AuditPlan, options: DecideOptions, onResult: (result: RaceVerdict) => void) {
+    this.#plan = plan;
+    this.#options = options;
+    this.#onResult = onResult;
+    this.#summary = new Summary(plan, options.settings);
+  }
+
+  async run(): Promise<void> {
+    const { signal: interrupt, settings } = this.#options;
+    const limit = new AbortController();
+    const signal = AbortSignal.any([interrupt, limit.signal]);
+    const timer = setTimeout(() => limit.abort(outOfTime), Math.min(settings.timeLimitMs, 2 ** 31 - 1));
+    try {
+      await this.#prepare(signal);
+      while (this.#queue.length > 0 && !signal.aborted) await this.#explore(this.#queue.shift()!, signal);
+      for (const at of this.#cursor.unreliable)
+        this.#summary.notes.add(
+          `${this.#script[at]!.route} did not always get the same status, so some races started from another state`,
+        );
+    } catch (error) {
+      this.#summary.doubts.push(asUndecided(error, signal).message);
+    } finally {
+      clearTimeout(timer);
+    }
+    if (signal.aborted && this.#queue.length > 0) this.#summary.doubts.push(String(signal.reason));
+    for (const candidate of this.#queue)
+      this.#summary.coverage.addRace(this.#routesOf(candidate), String(signal.reason));
+    this.#onResult(this.#summary.result(this.#causes.map(({ finding }) => finding)));
+  }
+
+  async #prepare(signal: AbortSignal): Promise<void> {
+    const { source, client } = this.#plan;
+    const { testbed, settings, onProgress } = this.#options;
+    const { coverage, notes, doubts } = this.#summary;
+    signal.throwIfAborted();
+    onProgress('');
+    // From here on, the application shows more than its idle work.
+    testbed.traffic.forgetBackground();
+    const recording = await record(source, testbed, client, signal);
+    for (const note of recording.notes) notes.add(note);
+    if (recording.doubt !== undefined) doubts.push(recording.doubt);
+    const script = scriptOf(recording.exchanges.splice(0), client);
+    this.#script = await survey(script, testbed, client, (at) => {
+      signal.throwIfAborted();
+      onProgress(`replaying request ${at + 1} of ${script.length}`);
+    });
+    for (const { node, how } of testbed.crashes.slice(0, 1))
+      doubts.push(`${node} terminated with ${how} without any concurrency`);
+    coverage.addRequests(this.#script, recording.leftOut);
+    const { all, crowded } = candidatesOf(this.#script, settings.faults.length > 0);
+    if (crowded.length > 0)
+      notes.add(
+        `in ${formatList(crowded)}, each request was paired only with the ${maxPartners} kinds of request before it`,
+      );
+    this.#queue = all;
+    this.#cursor = new Cursor(this.#script, testbed, client, signal);
+  }
+
+  async #explore(candidate: Candidate, signal: AbortSignal): Promise<void> {
+    const { client } = this.#plan;
+    const routes = this.#routesOf(candidate);
+    const entry = this.#entryOf(candidate);
+    const race = client.continuedRace([...new Set(routes)].join(' and '), entry);
+    const isAlone = new Set(candidate.requests).size === 1;
+    const task: RaceTask = {
+      race: { ...race, setUp: (http) => this.#cursor.replay(candidate, http).then(() => race.setUp(http)) },
+      enter: () =>
+        this.#cursor.moveTo(candidate).then(() => race.setUp(this.#options.testbed.readers.http).catch(undecided(''))),
+      isSymmetric: isAlone,
+    };
+    let { result, doubt } = await this.#decide(task, signal);
+    // It succeeded from this state in the survey, so an earlier race may have ended a session or reached a rate limit.
+    if (
+      doubt instanceof NothingToRace &&
+      candidate.requests[doubt.request ?? -1] === candidate.position &&
+      this.#script[candidate.position]!.kind === 'ok'
+    ) {
+      this.#cursor.invalidate();
+      ({ result, doubt } = await this.#decide(task, signal));
+    }
+    if (doubt instanceof NothingToRace && !isAlone) return this.#skip(candidate);
+    // Its requests may still be running.
+    if (doubt !== undefined) this.#cursor.invalidate();
+    this.#summary.addDetails(result, routes);
+    const { sent } = this.#cursor;
+    const fresh = result.findings.filter((finding) => this.#causeOf(finding, routes) === undefined);
+    if (fresh.length > 0) result = await this.#reproduce({ ...result, findings: fresh }, candidate, sent, signal);
+    for (const finding of result.findings)
+      this.#summary.coverage.addFinding(routes, this.#causeOf(finding, routes)!.race);
+    const why = doubt instanceof CutShort ? 'a race took over a fifth of the time limit' : result.why;
+    this.#summary.coverage.addRace(routes, result.verdict === 'undecided' ? why : undefined);
+    if (result.evidence === undefined || routes.some((route) => this.#doubted.has(route))) return;
+    for (const route of routes) this.#doubted.add(route);
+    this.#onResult({ ...result, race: this.#newName(routes), entry });
+  }
+
+  #skip(candidate: Candidate): void {
+    const fallback = fallbackOf(this.#script, candidate);
+    if (fallback === undefined) this.#summary.impossible++;
+    else this.#queue.splice(this.#queue.findLastIndex((other) => inOrder(other, fallback) <= 0) + 1, 0, fallback);
+  }
+
+  /** Repeats new findings as an ordinary race on new processes, with the shortest setup that shows them. */
+  async #reproduce(
+    found: RaceVerdict,
+    candidate: Candidate,
+    sent: readonly number[],
+    signal: AbortSignal,
+  ): Promise<RaceVerdict> {
+    const routes = this.#routesOf(candidate);
+    const name = this.#newName(routes);
+    const orders = found.findings.map(({ order }) => order);
+    const entries = setupsOf(this.#script, sent, candidate.requests).map((setup) => ({
+      ...(setup.length > 0 && { setup }),
+      ...this.#entryOf(candidate),
+      ...(found.restarts && { restart: true }),
+    }));
+    const report = (result: RaceVerdict, entry: RaceEntry): RaceVerdict => {
+      for (const finding of result.findings) this.#causes.push({ race: name, routes, finding });
+      this.#onResult({ ...result, race: name, entry });
+      return result;
+    };
+    // Accepted findings recur in every run, and need no proof.
+    if (found.findings.every(({ isAccepted }) => isAccepted)) return report(found, entries.at(-1)!);
+    const { title, lines, sections } = found.findings.at(-1)!;
+    let why = '';
+    for (const entry of entries) {
+      const { result } = await this.#decide({ race: this.#plan.client.race(name, entry), orders }, signal);
+      if (result.findings.some((one) => one.title === title))
+        return report({ ...found, findings: result.findings }, entry);
+      why = result.verdict === 'pass' ? '' : `: ${result.why}`;
+    }
+    return {
+      ...found,
+      verdict: 'undecided',
+      why: `a possible ${title} was not confirmed on new processes${why}`,
+      findings: [],
+      evidence: { lines, sections },
+    };
+  }
+
+  /** Findings are taken to have one cause if they share a route, and a table that differs. */
+  #causeOf({ title, tables = [], order, isAccepted }: RaceFinding, routes: readonly string[]): Cause | undefined {
+    return this.#causes.find(
+      ({ finding, routes: known }) =>
+        known.some((route) => routes.includes(route)) &&
+        finding.order.isSerial === order.isSerial &&
+        finding.isAccepted === isAccepted &&
+        (finding.title === title || tables.some((table) => finding.tables?.includes(table))),
+    );
+  }
+
+  async #decide(task: RaceTask, signal: AbortSignal): Promise<Decision> {
+    const { settings, onProgress } = this.#options;
+    const { explored, unexplored } = this.#summary.coverage;
+    const number = explored + unexplored + 1;
+    const progress = `race ${number} of ${number + this.#queue.length}, ${counted(this.#causes.length, 'finding')}`;
+    const faults = task.race.requests.length === 1 ? settings.faults : [];
+    const decision = await decide(task, {
+      ...{ ...this.#options, signal },
+      settings: { ...settings, faults, timeLimitMs: maxShareOfRace * settings.timeLimitMs },
+      onProgress: (text) => onProgress(`${progress}; ${text}`),
+    });
+    this.#summary.addEffort(decision.result);
+    return decision;
+  }
+
+  #entryOf({ requests }: Candidate): RaceEntry {
+    const { ignore, accept } = this.#plan;
+    return {
+      concurrent: requests.map((at, lane) => {
+        const { name: _, ...entry } = this.#script[at]!.entry;
+        return { name: lane === 0 ? 'first' : 'second', ...entry };
+      }),
+      ...(!this.#options.settings.strict && { lenient: true }),
+      ...(ignore.length > 0 && { ignore }),
+      ...(accept.length > 0 && { accept }),
+    };
+  }
+
+  #routesOf({ requests }: Candidate): string[] {
+    return requests.map((at) => this.#script[at]!.route);
+  }
+
+  #newName(routes: readonly string[]): string {
+    const parts = routes.map(
+      (route) => `${route.split(' ')[0]!.toLowerCase()}-${namesOfRoute(route)[0]?.match(/[\w-]+/)?.[0] ?? 'root'}`,
+    );
+    const base = [...new Set(parts)].join('-and-');
+    let name = base;
+    for (let number = 2; this.#names.has(name); number++) name = `${base}-${number}`;
+    this.#names.add(name);
+    return name;
+  }
+}

@@ -1,0 +1,126 @@
+/** Chooses the races of a recording, and their order. */
+import { type SurveyedRequest, sharedRows } from './survey.ts';
+
+/** A state of the application: after the requests before `position`, and then `early`. */
+export interface Start {
+  readonly position: number;
+  /** Later requests that the race needs, such as another user's login. */
+  readonly early: readonly number[];
+}
+
+export interface Candidate extends Start {
+  /** One request is checked for atomicity. */
+  readonly requests: readonly number[];
+  /** The likeliest candidates have the lowest. */
+  readonly rank: number;
+}
+
+/** For each table, a request is paired with the latest requests of this many shapes. That keeps the work linear. */
+export const maxPartners = 16;
+const maxEarly = 6;
+
+const ranks = { likely: 0, mutual: 1, oneWay: 2, unlikely: 3 };
+
+export interface Candidates {
+  readonly all: Candidate[];
+  /** The tables and keys with more than `maxPartners` shapes. */
+  readonly crowded: readonly string[];
+}
+
+export function candidatesOf(script: readonly SurveyedRequest[], withFaults: boolean): Candidates {
+  const best = new Map<string, Candidate>();
+  const shapes = new Map(script.map(({ shape }, at) => [shape, at]));
+  const [writers, users] = [new Latest(), new Latest()];
+  function offer(candidate: Candidate): void {
+    const { requests } = candidate;
+    const key = `${new Set(requests).size} ${requests.map((at) => shapes.get(script[at]!.shape)).sort()}`;
+    if (!best.has(key) || passOf(candidate) < passOf(best.get(key)!)) best.set(key, candidate);
+  }
+  for (const [at, request] of script.entries()) {
+    const { kind, writes, readsFirst, failure, footprint, shape } = request;
+    if (failure !== undefined || request.status === undefined) continue;
+    if (writes && kind === 'ok') {
+      offer({ position: at, early: [], requests: [at, at], rank: readsFirst ? ranks.likely : ranks.mutual });
+      if (withFaults) offer({ position: at, early: [], requests: [at], rank: ranks.mutual });
+    }
+    const used = [...footprint.reads, ...footprint.writes];
+    for (const other of new Set([...writers.of(used), ...(writes ? users.of(footprint.writes) : [])])) {
+      const pair = footprint.conflictsWith(script[other]!.footprint) ? pairOf(script, other, at) : undefined;
+      if (pair !== undefined) offer(pair);
+    }
+    if (writes) writers.add(footprint.writes, shape, at);
+    if (writes || kind === 'ok') users.add(used, shape, at);
+  }
+  return { all: [...best.values()].sort(inOrder), crowded: [...writers.crowded] };
+}
+
+/** One pass walks through the recording once. Early requests and faults disturb that walk, and so have their own. */
+const passOf = ({ rank, early, requests }: Candidate): number =>
+  3 * rank + (requests.length === 1 ? 2 : Number(early.length > 0));
+
+export const inOrder = (a: Candidate, b: Candidate): number =>
+  passOf(a) - passOf(b) || a.position - b.position || a.requests.at(-1)! - b.requests.at(-1)!;
+
+/** If the later request cannot come first, the earlier one is repeated in the state of the later one. */
+export function fallbackOf(
+  script: readonly SurveyedRequest[],
+  { requests, position, rank }: Candidate,
+): Candidate | undefined {
+  const later = requests.at(-1)!;
+  if (position === later || script[later]!.kind !== 'ok') return undefined;
+  return { requests, position: later, early: [], rank: rank + 1 };
+}
+
+function pairOf(script: readonly SurveyedRequest[], first: number, second: number): Candidate | undefined {
+  const [a, b] = [script[first]!, script[second]!];
+  const rank = rankOf(a, b);
+  if (rank === undefined || sentBy(a) === sentBy(b)) return undefined;
+  const early = new Set([second]);
+  for (const at of early) {
+    const { needs, cookiesFrom, entry } = script[at]!;
+    // The same client already has cookies.
+    for (const needed of entry.client === a.entry.client ? needs : [...needs, ...cookiesFrom])
+      if (needed >= first && early.size <= maxEarly + 1) early.add(needed);
+  }
+  early.delete(second);
+  const pair = { requests: [first, second], position: first, early: [...early].sort((x, y) => x - y), rank };
+  return early.has(first) || early.size > maxEarly ? fallbackOf(script, pair) : pair;
+}
+
+const sentBy = ({ entry }: SurveyedRequest): string => JSON.stringify({ ...entry, name: undefined });
+
+function rankOf(a: SurveyedRequest, b: SurveyedRequest): number | undefined {
+  const directions = [sharedRows(a, b), sharedRows(b, a)].filter(({ length }) => length > 0).length;
+  // The first request may have caused the refusal, as by taking the last seat.
+  if (b.kind !== 'ok' && a.kind === 'ok' && a.writes) {
+    if (a.route === b.route) return directions > 0 ? ranks.likely : ranks.mutual;
+    return directions > 0 ? ranks.oneWay : undefined;
+  }
+  if (directions === 0 || !a.writes || !b.writes || a.kind !== 'ok') return ranks.unlikely;
+  return (directions === 2 ? ranks.mutual : ranks.oneWay) - Number(a.route === b.route && a.readsFirst);
+}
+
+/** By table or key, the latest request of each recent shape. */
+class Latest {
+  readonly crowded = new Set<string>();
+  readonly #byName = new Map<string, Map<string, number>>();
+
+  add(names: Iterable<string>, shape: string, at: number): void {
+    for (const name of [...names].flatMap((name) => [name, roleOf(name)])) {
+      const latest = this.#byName.get(name) ?? new Map<string, number>();
+      latest.delete(shape);
+      this.#byName.set(name, latest.set(shape, at));
+      if (latest.size <= maxPartners) continue;
+      latest.delete(latest.keys().next().value!);
+      if (name !== roleOf(name)) this.crowded.add(name);
+    }
+  }
+
+  of(names: Iterable<string>): number[] {
+    return [...names]
+      .flatMap((name) => (name === `${roleOf(name)}/*` ? [roleOf(name)] : [name, `${roleOf(name)}/*`]))
+      .flatMap((name) => [...(this.#byName.get(name)?.values() ?? [])]);
+  }
+}
+
+const roleOf = (name: string): string => name.split('/', 1)[0]!;

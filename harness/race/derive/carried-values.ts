@@ -1,0 +1,177 @@
+/**
+ * Finds the response from which a request took a value. A token is recognized by its value. A small id is ambiguous, so
+ * the names around it must match too. A wrong guess yields another request, but never a wrong verdict on that request.
+ */
+import type { HttpResponse } from '../../../system-under-test/contract/http.ts';
+import type { Json } from '../../../system-under-test/contract/json.ts';
+
+export interface Carried {
+  /** The index of the response. */
+  readonly from: number;
+  /** JSONata for the value, from the name of that response. */
+  expression(name: string): string;
+  readonly isNumber: boolean;
+}
+
+/** Names from the inside out: a field, its parents, and the route. */
+export type Names = readonly string[];
+
+/** Base64 has characters that separate the parts of a URL, so text is split in both ways. */
+export const wordPatterns = ['[\\w+\\/.~-]+=*', '[\\w.~-]+'] as const;
+
+const idWords = new Set(
+  [
+    'id',
+    'pk',
+    'iid',
+    'uuid',
+    'number',
+    'index',
+    'slug',
+    'key',
+    'code',
+    'token',
+    'nonce',
+    'version',
+    'revision',
+    'etag',
+  ].map(stem),
+);
+const emptyWords = new Set(
+  [
+    'id',
+    'pk',
+    'iid',
+    'uuid',
+    'number',
+    'data',
+    'result',
+    'input',
+    'variable',
+    'parent',
+    'json',
+    'api',
+    'graphql',
+    'create',
+    'update',
+    'delete',
+    'add',
+    'edit',
+    'to',
+    'by',
+  ].map(stem),
+);
+const maxContextLength = 40;
+const maxDepth = 20;
+
+function stem(word: string): string {
+  return word
+    .toLowerCase()
+    .replace(/ies$/, 'y')
+    .replace(/e?s$|e$/, '');
+}
+
+const wordsOf = (name = ''): string[] => (name.match(/[A-Z]?[a-z]+|[A-Z]+(?![a-z])/g) ?? []).map(stem);
+const isIdName = (name: string | undefined): boolean => idWords.has(wordsOf(name).at(-1)!);
+
+/** What an id identifies: `show` for `showId`, `show.id` and `/shows/7`. The noun of a compound comes first. */
+const subjectsOf = (names: Names): string[] =>
+  names
+    .map((name) =>
+      wordsOf(name)
+        .filter((word) => !emptyWords.has(word))
+        .reverse(),
+    )
+    .find(({ length }) => length > 0) ?? [];
+
+export const looksGenerated = (value: string): boolean =>
+  value.length >= 8 &&
+  !/\s/.test(value) &&
+  /\d|[A-Z][a-z]?[A-Z].*[a-z]|[a-z].*[A-Z][a-z]?[A-Z]|^[a-f]+$|[a-z]{20}/.test(value);
+
+export class CarriedValues {
+  /** By value if it is distinctive, and otherwise by subject and value. Null for what the client chose itself. */
+  readonly #sources = new Map<string, Carried | null>();
+
+  /** `names` are absent for a word inside a text. */
+  find(value: string, names?: Names): Carried | undefined {
+    const subjects = names === undefined ? [] : subjectsOf(names);
+    const mayBeId = names !== undefined && value.length > 1 && (isIdName(names[0]) || names[0] === 'parent');
+    const keys = [value, ...[...subjects, ...(mayBeId ? ['*'] : [])].map((subject) => `${subject} ${value}`)];
+    return keys.map((key) => this.#sources.get(key)).find((source) => source !== undefined) ?? undefined;
+  }
+
+  /** A successful request has used the value before any response had it. */
+  addLiteral(value: string, names: Names = []): void {
+    if (!/^\d{1,7}$/.test(value)) this.#add(value, null);
+    else for (const subject of subjectsOf(names).slice(0, 1)) this.#add(`${subject} ${value}`, null);
+  }
+
+  addResponse(from: number, { headers = {}, body }: HttpResponse, route: Names): void {
+    const own = Object.entries(headers).filter(
+      ([name]) => !/^(set-cookie|date|server|content-(type|length))$/.test(name),
+    );
+    // Breadth first, because a shallow field is the least likely to move.
+    const queue: [value: Json | undefined, path: string, names: Names][] = [
+      [body, '.body', route],
+      [Object.fromEntries(own), '.headers', route],
+    ];
+    const texts: [text: string, path: string][] = [];
+    for (const [value, path, names] of queue) {
+      if (typeof value === 'string') texts.push([value, path]);
+      if (typeof value === 'string' || typeof value === 'number')
+        this.#addValue(String(value), path === '.body' ? ['id', ...names] : names, {
+          from,
+          isNumber: typeof value === 'number',
+          expression: (name) => name + path,
+        });
+      else if (Array.isArray(value))
+        for (const [at, element] of value.entries()) queue.push([element, `${path}[${at}]`, names]);
+      else if (names.length < maxDepth)
+        for (const [field, inner] of Object.entries(value ?? {}).filter(([field]) => !/[`{}]/.test(field)))
+          queue.push([
+            inner,
+            `${path}.${/^(?!(true|false|null|in|and|or)$)[a-z_]\w*$/i.test(field) ? field : `\`${field}\``}`,
+            [field, ...names],
+          ]);
+    }
+    for (const [text, path] of texts) this.#addText(from, text, path);
+  }
+
+  #addValue(value: string, names: Names, source: Carried): void {
+    const isId = isIdName(names[0]) && /^\S+$/.test(value) && value !== '0';
+    if (looksGenerated(value) || (isId && value.length > 5)) this.#add(value, source);
+    else if (isId) for (const subject of [...subjectsOf(names), '*']) this.#add(`${subject} ${value}`, source);
+  }
+
+  #addText(from: number, text: string, path: string): void {
+    const sourceAt = (index: number, pattern: string): Carried => ({
+      ...{ from, isNumber: false },
+      expression: (name) => extraction(name + path, text, index, pattern),
+    });
+    for (const pattern of wordPatterns)
+      for (const { 0: word, index } of text.matchAll(new RegExp(pattern, 'g')))
+        if (looksGenerated(word) && !/^\/.*\//.test(word.length < 40 ? word : ''))
+          this.#add(word, sourceAt(index, pattern));
+    for (const { 1: name, 2: id, index } of text.matchAll(/\b([a-z_-]{2,30})[/=](\d{1,7})\b/gi))
+      for (const subject of subjectsOf([name!]))
+        this.#add(`${subject} ${id}`, sourceAt(index + name!.length + 1, '\\d+'));
+  }
+
+  #add(key: string, source: Carried | null): void {
+    if (!this.#sources.has(key)) this.#sources.set(key, source);
+  }
+}
+
+/** Identifies a place in a text by the constant characters before it, and by the number of earlier places with the same. */
+function extraction(subject: string, text: string, index: number, pattern: string): string {
+  const before = text.slice(Math.max(0, index - 5 * maxContextLength), index);
+  const context = before
+    .replaceAll(/[\w+~-]+/g, (word) => (/\d/.test(word) || looksGenerated(word) ? '\0' : word))
+    .split(/[^ -~]|[<{}()[\]\\]/)
+    .at(-1)!
+    .slice(-maxContextLength);
+  const source = `${context.replaceAll(/[.*+?^$|/]/g, '\\$&')}(${pattern})`;
+  const { length } = [...text.slice(0, index).matchAll(new RegExp(source, 'g'))];
+  return `$match(${subject}, /${source}/)[${length}].groups[0]`;
+}

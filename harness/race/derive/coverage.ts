@@ -1,0 +1,64 @@
+/** What was and was not explored, by route. It decides whether a recording without a finding is a pass. */
+import type { RouteCoverage } from '../../store/race-record.ts';
+import { isSafeMethod, type Recording } from './recording.ts';
+import { routeOf } from './routes.ts';
+import type { SurveyedRequest } from './survey.ts';
+
+const maxReasonLength = 160;
+
+export class Coverage {
+  explored = 0;
+  unexplored = 0;
+  /** Requests that may write, but could not be sent again with success. */
+  lost = 0;
+  readonly #routes = new Map<string, RouteCoverage>();
+  /** By route, why it has no race. */
+  readonly #idle = new Map<string, string>();
+
+  addRequests(script: readonly SurveyedRequest[], leftOut: Recording['leftOut']): void {
+    for (const [route, own] of Map.groupBy(script, ({ route }) => route)) {
+      const failed = own.filter(({ failure }) => failure !== undefined);
+      Object.assign(this.#row(route), { requests: own.length, why: failed[0]?.failure });
+      this.lost += failed.filter(({ entry }) => !isSafeMethod(entry.method)).length;
+      this.#idle.set(route, idleReason(own));
+    }
+    for (const { why, ...request } of leftOut) {
+      const row = this.#row(routeOf(request));
+      row.requests++;
+      row.why ??= why;
+      if (!isSafeMethod(request.method)) this.lost++;
+    }
+  }
+
+  /** `why` is set if the race was not decided. */
+  addRace(routes: readonly string[], why?: string): void {
+    const count = why === undefined ? 'explored' : 'unexplored';
+    this[count]++;
+    for (const row of Array.from(new Set(routes), (route) => this.#row(route))) {
+      row[count]++;
+      row.why ??= why;
+    }
+  }
+
+  addFinding(routes: readonly string[], race: string): void {
+    for (const row of routes.map((route) => this.#row(route))) row.findings = [...new Set([...row.findings, race])];
+  }
+
+  get routes(): RouteCoverage[] {
+    return Array.from(this.#routes.values(), (row) => {
+      const why = row.why ?? (row.explored === 0 ? this.#idle.get(row.route) : undefined);
+      return { ...row, why: why && why.length > maxReasonLength ? `${why.slice(0, maxReasonLength)}…` : why };
+    }).sort((a, b) => Number(a.explored === 0) - Number(b.explored === 0));
+  }
+
+  #row(route: string): RouteCoverage {
+    if (!this.#routes.has(route))
+      this.#routes.set(route, { route, requests: 0, explored: 0, unexplored: 0, findings: [] });
+    return this.#routes.get(route)!;
+  }
+}
+
+function idleReason(requests: readonly SurveyedRequest[]): string {
+  if (!requests.some(({ kind }) => kind === 'ok')) return `never succeeded (HTTP ${requests[0]!.status})`;
+  return requests.some(({ values }) => values.size > 0) ? 'only reads' : 'sent no statement';
+}

@@ -1,0 +1,112 @@
+/** Moves the application forward through a script, so that a race does not have to repeat all requests before it. */
+import type { StateReaders } from '../../../system-under-test/contract/application.ts';
+import type { RaceClient } from '../../../system-under-test/contract/race.ts';
+import { EnvironmentError } from '../../support/errors.ts';
+import { NothingToRace } from '../errors.ts';
+import type { Testbed } from '../testbed.ts';
+import type { Candidate, Start } from './candidates.ts';
+import { isSafeMethod } from './recording.ts';
+import { undecided } from './source.ts';
+import { lateMs, type SurveyedRequest } from './survey.ts';
+
+type Http = StateReaders['http'];
+
+export class Cursor {
+  /** The requests that have led to the current state. */
+  sent: number[] = [];
+  /** The requests whose status differed from the survey's, although the application was new. */
+  readonly unreliable = new Set<number>();
+  readonly #script: readonly SurveyedRequest[];
+  readonly #testbed: Testbed;
+  readonly #client: RaceClient;
+  readonly #signal: AbortSignal;
+  /** The writes that were sent before their turn. */
+  readonly #early = new Set<number>();
+  #position = 0;
+  /** Of the processes that hold this state. Undefined if the checkpoint does not. */
+  #incarnation: number | undefined;
+  #canRewind = true;
+  #hasFailedEarly = false;
+
+  constructor(script: readonly SurveyedRequest[], testbed: Testbed, client: RaceClient, signal: AbortSignal) {
+    this.#script = script;
+    this.#testbed = testbed;
+    this.#client = client;
+    this.#signal = signal;
+  }
+
+  /** Makes the start of the candidate the testbed's checkpoint. @throws Undecided */
+  async moveTo(candidate: Candidate): Promise<void> {
+    const { position, early, requests } = candidate;
+    const testbed = this.#testbed;
+    await testbed.startKilled();
+    const isAhead =
+      this.#incarnation === testbed.incarnation &&
+      position >= this.#position &&
+      !requests.some((at) => this.#early.has(at));
+    if (isAhead && position === this.#position && early.length === 0) return testbed.restore();
+    this.invalidate();
+    if (!(isAhead && (await this.#advance(candidate)))) await testbed.reset((http) => this.replay(candidate, http));
+    await testbed.checkpoint();
+    this.#incarnation = testbed.incarnation;
+    if (this.#hasFailedEarly) throw new NothingToRace('a request that it needs cannot be sent earlier');
+  }
+
+  /** The next move starts with new processes. */
+  invalidate(): void {
+    this.#incarnation = undefined;
+  }
+
+  /** From the migrated database. */
+  async replay(start: Start, http: Http): Promise<void> {
+    this.sent = [];
+    this.#position = 0;
+    this.#early.clear();
+    await this.#client.begin(http).catch(undecided('the setup failed: '));
+    for (const at of await this.#sendUpTo(start, http)) this.unreliable.add(at);
+  }
+
+  /** Resolves to false if earlier races have left something in the application's memory, or its tokens have expired. */
+  async #advance(start: Start): Promise<boolean> {
+    if (!this.#canRewind) return false;
+    try {
+      const differing = await this.#testbed.advance((http) => this.#sendUpTo(start, http));
+      return differing.every((at) => this.unreliable.has(at));
+    } catch (error) {
+      // MySQL cannot lower a counter while the application keeps a transaction open.
+      if (!(error instanceof EnvironmentError)) throw error;
+      this.#canRewind = false;
+      return false;
+    }
+  }
+
+  /** Resolves to the requests that did not behave as in the survey. */
+  async #sendUpTo({ position, early }: Start, http: Http): Promise<number[]> {
+    const differing: number[] = [];
+    for (; this.#position < position; this.#position++) {
+      const at = this.#position;
+      if (!this.#early.delete(at) && mayMatter(this.#script[at]!) && !(await this.#send(at, http))) differing.push(at);
+    }
+    this.#hasFailedEarly = false;
+    for (const at of early.filter((one) => !this.#early.has(one))) {
+      this.#hasFailedEarly ||= !(await this.#send(at, http));
+      if (!this.#hasFailedEarly && this.#script[at]!.writes) this.#early.add(at);
+    }
+    return differing;
+  }
+
+  async #send(at: number, http: Http): Promise<boolean> {
+    this.#signal.throwIfAborted();
+    const { entry, status, kind, isLate } = this.#script[at]!;
+    const answer = await this.#client.send(entry, http);
+    if (isLate) await this.#testbed.untilIdle(lateMs);
+    const isSame = answer.status === status && answer.kind === kind;
+    if (isSame) this.sent.push(at);
+    return isSame;
+  }
+}
+
+/** A write without a statement may have changed the application's memory. */
+const mayMatter = ({ entry, writes, setsCookies, kind, status }: SurveyedRequest): boolean =>
+  status !== undefined &&
+  (writes || setsCookies || entry.name !== undefined || (kind === 'ok' && !isSafeMethod(entry.method)));

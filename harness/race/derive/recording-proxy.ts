@@ -1,0 +1,128 @@
+/** A reverse proxy that records. It forwards one request at a time, so that the recorded order is the order of effects. */
+import { once } from 'node:events';
+import {
+  createServer,
+  request as forward,
+  type IncomingHttpHeaders,
+  type IncomingMessage,
+  type ServerResponse,
+} from 'node:http';
+import { type AddressInfo, connect } from 'node:net';
+import type { Duplex } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
+import { pipeline } from 'node:stream/promises';
+import { setTimeout as wait } from 'node:timers/promises';
+import { isSafeMethod, type RawRequest, type RawResponse, Recording } from './recording.ts';
+
+/** A long poll may be waiting for the next request. */
+const maxTurnMs = 2000;
+
+export class RecordingProxy {
+  readonly recording = new Recording();
+  /** Aborted if the recording cannot go on. */
+  readonly failure = new AbortController();
+  readonly #target: string;
+  readonly #server = createServer();
+  readonly #sockets = new Set<Duplex>();
+  #host = '';
+  #turn: Promise<unknown> = Promise.resolve();
+
+  /** `target` is the application's host and port. */
+  constructor(target: string) {
+    this.#target = target;
+    this.#server.on('connection', (socket) =>
+      this.#sockets.add(socket.once('close', () => this.#sockets.delete(socket))),
+    );
+    this.#server.on(
+      'request',
+      (request, response) => void this.#serve(request, response).catch(() => response.destroy()),
+    );
+    this.#server.on('upgrade', (request, socket, head) => this.#tunnel(request, socket, head));
+  }
+
+  /** Resolves to its origin. */
+  async listen(): Promise<string> {
+    await once(this.#server.listen(0, '127.0.0.1'), 'listening');
+    this.#host = `127.0.0.1:${(this.#server.address() as AddressInfo).port}`;
+    return `http://${this.#host}`;
+  }
+
+  async close(): Promise<void> {
+    this.#server.close();
+    for (const socket of this.#sockets) socket.destroy();
+    await this.#turn;
+  }
+
+  async #serve(incoming: IncomingMessage, outgoing: ServerResponse): Promise<void> {
+    const request = requestOf(incoming, await buffer(incoming));
+    this.#turn = this.#turn.then(() => {
+      const done = this.#forward(request, outgoing)
+        .catch(() => void outgoing.destroy())
+        .then((response) => this.#record(request, response));
+      return Promise.race([done, wait(maxTurnMs, undefined, { ref: false })]);
+    });
+  }
+
+  /** Each side sees only the address that it knows, so that links lead through the proxy and origin checks pass. */
+  async #forward(request: RawRequest, outgoing: ServerResponse): Promise<RawResponse | undefined> {
+    const { method, path, body } = request;
+    if (outgoing.destroyed) return undefined;
+    const cacheHeaders = isSafeMethod(method) ? ['if-none-match', 'if-modified-since'] : [];
+    const sent = rewritten(request.headers, this.#host, this.#target, ['accept-encoding', 'expect', ...cacheHeaders]);
+    if (body!.length > 0) sent['content-length'] = String(body!.length);
+    const upstream = forward(`http://${this.#target}`, { method, path, headers: sent, agent: false }).end(body);
+    upstream.on('error', () => outgoing.destroy());
+    outgoing.once('close', () => upstream.destroy());
+    const [response] = (await once(upstream, 'response')) as [IncomingMessage];
+    const status = response.statusCode!;
+    const headers = rewritten(response.headers, this.#target, this.#host, []);
+    const type = headers['content-type'] ?? '';
+    if (type.includes('event-stream')) {
+      outgoing.writeHead(status, headers).flushHeaders();
+      void pipeline(response, outgoing).catch(() => undefined);
+      return { status, headers, body: undefined };
+    }
+    let content: Buffer = await buffer(response);
+    if (/json|html/.test(type))
+      content = Buffer.from(content.toString('latin1').replaceAll(this.#target, this.#host), 'latin1');
+    if (content.length > 0) headers['content-length'] = String(content.length);
+    outgoing.writeHead(status, headers).end(content);
+    return { status, headers, body: content };
+  }
+
+  #tunnel(incoming: IncomingMessage, client: Duplex, head: Buffer): void {
+    this.#record(requestOf(incoming, undefined), undefined);
+    const { hostname, port } = new URL(`http://${this.#target}`);
+    const headers = { ...rewritten(incoming.headers, this.#host, this.#target, []), connection: 'upgrade' };
+    const lines = Object.entries(headers).map(([name, value]) => `${name}: ${value}\r\n`);
+    const server = connect(Number(port), hostname);
+    server.write(`${incoming.method} ${incoming.url} HTTP/1.1\r\n${lines.join('')}\r\n`, 'latin1');
+    server.write(head);
+    void pipeline(client, server, client).catch(() => undefined);
+  }
+
+  #record(request: RawRequest, response: RawResponse | undefined): void {
+    try {
+      this.recording.add(`http://${this.#host}`, request, response);
+    } catch (error) {
+      this.failure.abort(error);
+    }
+  }
+}
+
+const requestOf = ({ method, url, headers }: IncomingMessage, body: Buffer | undefined): RawRequest => ({
+  ...{ method: method!, headers, body },
+  path: url!.replace(/^(https?:\/\/[^/]*)?\/?/, '/'),
+});
+
+function rewritten(
+  headers: RawRequest['headers'],
+  from: string,
+  to: string,
+  dropped: readonly string[],
+): IncomingHttpHeaders {
+  const kept = Object.entries(headers)
+    .filter(([name]) => !['connection', 'keep-alive', 'transfer-encoding', ...dropped].includes(name))
+    .map(([name, value]) => [name, typeof value === 'string' ? value.replaceAll(from, to) : value]);
+  return Object.fromEntries(kept);
+}

@@ -1,0 +1,101 @@
+/** The HTTP traffic of sequential tests or of a browser. It has credentials, and so stays in memory. */
+import { isUtf8 } from 'node:buffer';
+import { parseJson } from '../../../checkers/history/tables/exact-number.ts';
+import { type HttpResponse, methods } from '../../../system-under-test/contract/http.ts';
+import type { Json } from '../../../system-under-test/contract/json.ts';
+import type { HttpExchange } from '../../../system-under-test/contract/race.ts';
+import { UsageError } from '../../support/errors.ts';
+import { count } from '../../support/format.ts';
+
+export const maxRecordedRequests = 20_000;
+export const maxRecordedBodyBytes = 2 * 2 ** 20;
+
+export interface RawMessage {
+  /** Names are in lower case. */
+  readonly headers: Readonly<Record<string, string | readonly string[] | undefined>>;
+  /** Undefined if it is incomplete. */
+  readonly body: Buffer | undefined;
+}
+
+export interface RawRequest extends RawMessage {
+  readonly method: string;
+  readonly path: string;
+}
+
+export interface RawResponse extends RawMessage {
+  readonly status: number;
+}
+
+/** They describe the connection, the browser or its cache. */
+const droppedHeader =
+  /^(:|sec-|proxy-|(host|connection|keep-alive|te|expect|transfer-encoding|content-length|accept-encoding|cache-control|pragma|priority|dnt|upgrade-insecure-requests|if-modified-since|traceparent)$)/;
+const assetType = /^(image|font|audio|video)\/|css|javascript|wasm/;
+
+export const isSafeMethod = (method: string): boolean => method === 'GET' || method === 'HEAD';
+
+export class Recording {
+  readonly exchanges: HttpExchange[] = [];
+  /** The requests that cannot be sent again. */
+  readonly leftOut: { readonly method: string; readonly path: string; readonly why: string }[] = [];
+  readonly notes: string[] = [];
+  /** Why it may lack requests, which rules out a pass. */
+  doubt: string | undefined;
+
+  /** `origin` is the application's, as the client saw it. @throws UsageError beyond the limit */
+  add(origin: string, request: RawRequest, response: RawResponse | undefined, client?: string): void {
+    const { method, path, body } = request;
+    const type = String(response?.headers['content-type']);
+    if (method === 'OPTIONS' || (isSafeMethod(method) && assetType.test(type))) return;
+    if (this.exchanges.length + this.leftOut.length >= maxRecordedRequests)
+      throw new UsageError(
+        `expected a recording of at most ${count(maxRecordedRequests)} requests; record fewer tests`,
+      );
+    const known = methods.find((one) => one === method);
+    const [why] =
+      Object.entries({
+        'streams are not recorded': request.headers.upgrade !== undefined || type.includes('event-stream'),
+        'its method is not supported': known === undefined,
+        'its body is missing or too large': body === undefined || body.length > maxRecordedBodyBytes,
+        'its body is binary': body !== undefined && !isUtf8(body),
+        'it got no response': response === undefined,
+      }).find(([, applies]) => applies) ?? [];
+    if (why !== undefined) this.leftOut.push({ method, path, why });
+    else
+      this.exchanges.push({
+        request: {
+          method: known!,
+          path,
+          headers: headersOf(request, origin),
+          ...(body!.length > 0 && { text: body!.toString() }),
+        },
+        response: {
+          status: response!.status,
+          headers: response!.headers as NonNullable<HttpResponse['headers']>,
+          body: contentOf(response!.body),
+        },
+        client,
+      });
+  }
+}
+
+function headersOf({ method, headers }: RawRequest, origin: string): Record<string, string> {
+  const kept = Object.entries(headers).flatMap(([name, given]) => {
+    const value = [given].flat().join(name === 'cookie' ? '; ' : ', ');
+    if (droppedHeader.test(name) || (name === 'if-none-match' && isSafeMethod(method))) return [];
+    if (/^(accept \*\/\*|accept-language \*|user-agent (node|undici|curl\/.*))$/.test(`${name} ${value}`)) return [];
+    const isOwn = (name === 'origin' || name === 'referer') && `${value}/`.startsWith(`${origin}/`);
+    return [[name, isOwn ? value.slice(origin.length) || '/' : value]];
+  });
+  return Object.fromEntries(kept);
+}
+
+/** As templates see it: JSON, or else text. */
+function contentOf(body: Buffer | undefined): Json | undefined {
+  if (body === undefined || body.length > maxRecordedBodyBytes || !isUtf8(body)) return undefined;
+  const text = body.toString();
+  try {
+    return parseJson(text) as Json;
+  } catch {
+    return text;
+  }
+}

@@ -1,0 +1,195 @@
+/** Writes one recorded request as a system file would state it, with a template for each value that can change. */
+import type { HttpRequest } from '../../../system-under-test/contract/http.ts';
+import type { Json } from '../../../system-under-test/contract/json.ts';
+import type { RequestEntry } from '../../../system-under-test/contract/race.ts';
+import { type CarriedValues, looksGenerated, type Names, wordPatterns } from './carried-values.ts';
+import { type Credentials, namedValue } from './credentials.ts';
+import { decoded, isForm, jsonOf } from './routes.ts';
+
+export interface WriterOptions {
+  readonly carried: CarriedValues;
+  readonly credentials: Credentials;
+  /** The cookies that the request sends from its client's jar, by name. */
+  readonly cookies: ReadonlyMap<string, string>;
+  readonly route: Names;
+  /** The name of an earlier response. */
+  nameOf(index: number): string;
+}
+
+interface Reference {
+  readonly expression: string;
+  readonly isNumber?: boolean;
+}
+
+type Piece = string | Reference;
+
+const constantHeader = /^(accept|content-type|user-agent|origin)/;
+
+export class RequestWriter {
+  /** The responses that the request uses. */
+  readonly needs = new Set<number>();
+  /** The values that came from no response. */
+  readonly literals: [value: string, names: Names | undefined][] = [];
+  /** The names in its query and its body. */
+  readonly fields = new Set<string>();
+  readonly #options: WriterOptions;
+
+  constructor(options: WriterOptions) {
+    this.#options = options;
+  }
+
+  write(request: HttpRequest): RequestEntry {
+    const path = this.#url(request.path);
+    const content = this.#content(request);
+    const defaultType =
+      'body' in content ? 'application/json' : 'form' in content ? 'application/x-www-form-urlencoded' : '';
+    const headers = Object.entries(request.headers ?? {})
+      .filter(([name, value]) => name !== 'content-type' || value !== defaultType)
+      .map(([name, value]) => [name, this.#header(name, value)]);
+    return {
+      method: request.method,
+      path,
+      ...(headers.length > 0 && { headers: Object.fromEntries(headers) }),
+      ...content,
+    };
+  }
+
+  #header(name: string, value: string): string {
+    if (constantHeader.test(name)) return template([value]);
+    if (name === 'referer') return this.#url(value);
+    const [scheme = ''] = (name === 'authorization' && /^\w+ /.exec(value)) || [];
+    return template([scheme, ...this.#value(value.slice(scheme.length), [name])]);
+  }
+
+  #content(request: HttpRequest): Pick<RequestEntry, 'body' | 'form' | 'text'> {
+    const { text } = request;
+    const { route, carried } = this.#options;
+    const json = jsonOf(request);
+    // A body can have neither a template as a key nor a number beyond a double.
+    const needsText = (given: string): boolean =>
+      /[:,[]\s*-?[\d.]{16}/.test(given) ||
+      [...given.matchAll(/"([\w-]{8,})"\s*:/g)].some(([, key]) => looksGenerated(key!) && carried.find(key!));
+    if (json !== undefined && !needsText(text ?? '')) return { body: this.#json(json, route) };
+    if (text === undefined) return {};
+    if (!isForm(request)) return { text: template(this.#text(text)) };
+    const fields = [...new URLSearchParams(text)];
+    if (new Map(fields).size < fields.length) return { text: template(this.#query(text)) };
+    return { form: this.#json(Object.fromEntries(fields), route) as Record<string, string> };
+  }
+
+  #json(value: Json, names: Names): Json {
+    if (typeof value === 'string') return template(this.#value(value, names));
+    if (typeof value === 'number') {
+      const found = this.#whole(String(value), names);
+      return found === undefined ? value : `{{${found.isNumber ? found.expression : `$number(${found.expression})`}}}`;
+    }
+    if (Array.isArray(value)) return value.map((element) => this.#json(element, names));
+    if (value === null || typeof value !== 'object') return value;
+    for (const field of Object.keys(value)) this.fields.add(field);
+    return Object.fromEntries(
+      Object.entries(value).map(([field, inner]) => [field, this.#json(inner as Json, [field, ...names])]),
+    );
+  }
+
+  #url(url: string): string {
+    const [path, query] = url.split(/\?(.*)/s);
+    const segments = path!.split('/');
+    const pieces = segments.flatMap((segment, at): Piece[] => {
+      const [, value, extension] = /^(.*?)(\.(?:json|xml|html)|)$/s.exec(segment)!;
+      const names = ['id', ...segments.slice(0, at).reverse()];
+      return [at === 0 ? '' : '/', ...this.#encoded(value!, decoded(value!), names), extension!];
+    });
+    return template(query === undefined ? pieces : [...pieces, '?', ...this.#query(query)]);
+  }
+
+  #query(query: string): Piece[] {
+    return query.split('&').flatMap((pair, at) => {
+      const [name, value] = pair.split(/=(.*)/s);
+      const names = [decoded(name!), ...this.#options.route];
+      this.fields.add(names[0]!);
+      const rest =
+        value === undefined ? [] : ['=', ...this.#encoded(value, decoded(value.replaceAll('+', ' ')), names)];
+      return [at === 0 ? '' : '&', name!, ...rest];
+    });
+  }
+
+  #encoded(raw: string, value: string, names: Names): Piece[] {
+    const pieces = this.#value(value, names);
+    if (pieces.every((piece) => typeof piece === 'string')) return [raw];
+    if (/^[\da-f-]+$/.test(raw)) return pieces;
+    return pieces.map((piece) =>
+      typeof piece === 'string'
+        ? encodeURIComponent(piece)
+        : piece.isNumber
+          ? piece
+          : { expression: `$encodeUrlComponent(${piece.expression})` },
+    );
+  }
+
+  #value(value: string, names: Names): Piece[] {
+    const whole = this.#whole(value, names);
+    return whole === undefined ? this.#text(value) : [whole];
+  }
+
+  #text(text: string): Piece[] {
+    const pieces: Piece[] = [];
+    let from = 0;
+    for (const match of text.matchAll(namedValue)) {
+      const [start, end] = match.indices!.slice(2).find(Boolean)!;
+      const found = this.#whole(text.slice(start, end), [match[1]!, ...this.#options.route]);
+      if (found === undefined) continue;
+      pieces.push(...this.#words(text.slice(from, start), 0), found);
+      from = end;
+    }
+    return [...pieces, ...this.#words(text.slice(from), 0)];
+  }
+
+  #words(text: string, level: number): Piece[] {
+    if (level === wordPatterns.length) return [text];
+    return text
+      .split(new RegExp(`(${wordPatterns[level]})`))
+      .flatMap((word, at) =>
+        at % 2 === 0 || !looksGenerated(word) ? [word] : (this.#whole(word) ?? this.#words(word, level + 1)),
+      );
+  }
+
+  #whole(value: string, names?: Names): Reference | undefined {
+    const { carried, credentials, cookies, nameOf } = this.#options;
+    if (value === '') return undefined;
+    for (const [name, sent] of looksGenerated(value) ? cookies : []) {
+      const expression = `cookies.\`${name}\``;
+      if (sent === value) return { expression };
+      if (decoded(sent) === value) return { expression: `$decodeUrlComponent(${expression})` };
+    }
+    const source = carried.find(value, names);
+    if (source !== undefined) {
+      this.needs.add(source.from);
+      return { expression: source.expression(nameOf(source.from)), isNumber: source.isNumber };
+    }
+    this.literals.push([value, names]);
+    const expression = credentials.expressionFor(value, names?.[0]);
+    return expression === undefined ? undefined : { expression };
+  }
+}
+
+/** Recorded text stays text: no brace of it opens or closes an expression, and no space around one is trimmed. */
+function template(given: readonly Piece[]): string {
+  const pieces: Piece[] = [];
+  for (const piece of given.filter((one) => one !== ''))
+    pieces.push(typeof piece === 'string' && typeof pieces.at(-1) === 'string' ? pieces.pop() + piece : piece);
+  const [first] = pieces;
+  if (pieces.length === 1 && typeof first === 'object')
+    return `{{${first.isNumber ? `$string(${first.expression})` : first.expression}}}`;
+  const text = pieces
+    .map((piece, at) =>
+      typeof piece === 'string'
+        ? piece.replaceAll(at === pieces.length - 1 ? /\{{2,}/g : /\{{2,}|\{$/g, ({ length }) =>
+            '{{"{"}}'.repeat(length),
+          )
+        : `{{${piece.expression}}}`,
+    )
+    .join('');
+  return /^\s*\{\{/.test(text) && text.trimEnd().endsWith('}}') && text.indexOf('{{') === text.lastIndexOf('{{')
+    ? `${text}{{""}}`
+    : text;
+}

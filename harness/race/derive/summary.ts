@@ -1,0 +1,93 @@
+/** Sums up the races of a recording in one result. */
+import type { Race } from '../../../system-under-test/contract/race.ts';
+import { formatList } from '../../diagnosis/grammar.ts';
+import type { RaceFinding, RaceSettings, RaceVerdict } from '../../store/race-record.ts';
+import { count, counted } from '../../support/format.ts';
+import { Coverage } from './coverage.ts';
+
+export class Summary {
+  readonly coverage = new Coverage();
+  readonly notes = new Set<string>();
+  /** Each rules out a pass. */
+  readonly doubts: string[] = [];
+  /** The pairs whose requests could not both succeed. */
+  impossible = 0;
+  readonly #given: Pick<Race, 'ignore' | 'accept'>;
+  readonly #settings: RaceSettings;
+  readonly #startMs = performance.now();
+  /** By route and kind of note. */
+  readonly #remarks = new Map<string, string>();
+  readonly #limits = new Set<string>();
+  readonly #titles = new Set<string>();
+  readonly #effort = { executions: 0, faults: 0, restarts: false, orders: { executed: 0, skipped: 0 } };
+
+  constructor(given: Pick<Race, 'ignore' | 'accept'>, settings: RaceSettings) {
+    this.#given = given;
+    this.#settings = settings;
+  }
+
+  addEffort({ executions, faults, restarts, orders }: RaceVerdict): void {
+    const effort = this.#effort;
+    effort.executions += executions;
+    effort.faults += faults;
+    effort.restarts ||= restarts;
+    effort.orders.executed += orders.executed;
+    effort.orders.skipped += orders.skipped;
+  }
+
+  addDetails({ race, notes, limits, findings }: RaceVerdict, routes: readonly string[]): void {
+    for (const { title } of findings) this.#titles.add(title);
+    for (const limit of limits) if (!limit.startsWith("in '")) this.#limits.add(limit);
+    for (const note of notes) {
+      const [, lane, rest = note] = /^(first|second) (.*)/s.exec(note) ?? [];
+      const [own, other] = lane === 'second' ? routes.toReversed() : routes;
+      const key = `${own} ${rest.slice(0, 'can get HTTP 500'.length)}`;
+      const subject =
+        lane === undefined || other === undefined
+          ? `${race}:`
+          : `${own}, racing with ${other === own ? 'itself' : other},`;
+      if (!this.#remarks.has(key)) this.#remarks.set(key, `${subject} ${rest}`);
+    }
+  }
+
+  result(findings: readonly RaceFinding[]): RaceVerdict {
+    const { explored, unexplored, lost, routes } = this.coverage;
+    const { strict, preemptions } = this.#settings;
+    const { ignore, accept } = this.#given;
+    const { length } = findings.filter(({ isAccepted }) => !isAccepted);
+    const doubts = [
+      ...this.doubts,
+      ...(lost === 0 ? [] : [`${counted(lost, 'request')} could not be replayed`]),
+      ...(unexplored === 0 ? [] : [`${counted(unexplored, 'race')} left undecided`]),
+    ];
+    if (explored === 0 && doubts.length === 0) doubts.push('no request both succeeded and wrote through the proxy');
+    const failingNotes = strict ? this.#remarks.size : 0;
+    const found = [
+      length > 0 ? counted(length, 'finding') : `no ${findings.length > 0 ? 'new ' : ''}finding`,
+      ...(failingNotes > 0 ? [counted(failingNotes, 'note')] : []),
+    ];
+    const scope = `${counted(explored, 'race')} on ${count(routes.filter((one) => one.explored > 0).length)} of ${counted(routes.length, 'route')}`;
+    return {
+      race: 'recording',
+      verdict: length + failingNotes > 0 ? 'violation' : doubts.length > 0 ? 'undecided' : 'pass',
+      why: [
+        ...(explored === 0
+          ? []
+          : [`${formatList(found)} in ${scope}, with up to ${counted(preemptions, 'preemption')}`]),
+        ...doubts,
+      ].join('; '),
+      notes: [
+        ...this.#remarks.values(),
+        ...this.notes,
+        ...(this.impossible === 0
+          ? []
+          : [`skipped ${counted(this.impossible, 'pair')} whose requests could not both succeed`]),
+        ...(ignore.length === 0 ? [] : [`not compared: ${formatList(ignore)}`]),
+        ...accept.flatMap((title) => (this.#titles.has(title) ? [] : [`accepted, but not found: ${title}`])),
+        ...(this.#limits.size === 0 ? [] : ['the report lists what was renamed or left out']),
+      ],
+      ...{ requests: [], findings: [], limits: [...this.#limits].sort(), routes, ...this.#effort },
+      seconds: Math.round(performance.now() - this.#startMs) / 1000,
+    };
+  }
+}

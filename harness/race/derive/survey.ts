@@ -1,0 +1,120 @@
+/** Sends a script once, and notes what each request reads and writes. */
+import type { RaceAnswer, RaceClient } from '../../../system-under-test/contract/race.ts';
+import { Undecided } from '../errors.ts';
+import { Footprint } from '../footprint.ts';
+import type { Step } from '../step.ts';
+import type { Testbed } from '../testbed.ts';
+import { responseText } from '../transcript.ts';
+import { hasErrors, type ScriptedRequest } from './script.ts';
+import { undecided } from './source.ts';
+
+export interface SurveyedRequest extends ScriptedRequest, Pick<RaceAnswer, 'kind'> {
+  readonly status: number | undefined;
+  /** Set if it had succeeded in the recording, but did not now. */
+  readonly failure: string | undefined;
+  /** The earlier requests that set its cookies. */
+  readonly cookiesFrom: readonly number[];
+  readonly setsCookies: boolean;
+  readonly footprint: Footprint;
+  /** By table or key, the values in its statements. They approximate the rows. */
+  readonly values: ReadonlyMap<string, ReadonlySet<string>>;
+  readonly writes: boolean;
+  /** It writes a table that an earlier statement of it has read. */
+  readonly readsFirst: boolean;
+  /** It sends statements after its response. */
+  readonly isLate: boolean;
+  /** Equal for requests that probably run the same code. */
+  readonly shape: string;
+}
+
+export const lateMs = 120;
+
+/** `onRequest` throws to end the survey. @throws Undecided */
+export function survey(
+  script: readonly ScriptedRequest[],
+  testbed: Testbed,
+  client: RaceClient,
+  onRequest: (at: number) => void,
+): Promise<SurveyedRequest[]> {
+  const nodes = [...testbed.servers, ...testbed.helpers];
+  /** By route. Waiting after every request would take most of the time. */
+  const lateness = new Map<string, boolean>();
+  /** By client and cookie. */
+  const setters = new Map<string | undefined, Map<string, number>>();
+  const surveyed: SurveyedRequest[] = [];
+  return testbed.reset(async (http) => {
+    await client.begin(http).catch(undecided('the setup failed: '));
+    await testbed.untilIdle();
+    for (const [at, request] of script.entries()) {
+      onRequest(at);
+      const { entry, route, recorded } = request;
+      const steps: Step[] = [];
+      testbed.traffic.onServed = (step) =>
+        void (nodes.includes(step.exchange.connection.link.from) && steps.push(step));
+      const answer = await client.send(entry, http);
+      const { length } = steps;
+      await testbed.untilIdle(lateness.get(route) === false ? 0 : lateMs);
+      testbed.traffic.onServed = undefined;
+      if (testbed.failure !== undefined) throw new Undecided(testbed.failure);
+      const { kind, status, cookies } = answer;
+      const isLate = steps.length > length;
+      if (kind === 'ok') lateness.set(route, isLate || lateness.get(route) === true);
+      const own = setters.get(entry.client) ?? new Map<string, number>();
+      const isSame =
+        status === recorded.status
+          ? recorded.hasErrors || !hasErrors(answer.body)
+          : recorded.status === 304 && kind === 'ok';
+      const written = new Set(steps.flatMap((step) => (step.kind === 'write' ? [step.shape] : [])));
+      surveyed.push({
+        ...{ ...request, kind, status, isLate, ...accessOf(steps), writes: written.size > 0 },
+        failure:
+          isSame || recorded.status >= 400
+            ? undefined
+            : `recorded with ${recorded.status}, but replayed with ${responseText(answer, client.redactor)}`,
+        ...{ cookiesFrom: [...new Set(own.values())], setsCookies: cookies.length > 0 },
+        shape: [route, request.fields, kind, status, ...[...written].sort()].join('\n'),
+      });
+      for (const name of cookies) setters.set(entry.client, own.set(name, at));
+    }
+    return surveyed;
+  });
+}
+
+const sqlLiteral = /\b(?:limit|offset|select)\s+\d+|'((?:[^'\\]|''|\\.){1,200})'|(?<![\w"`$.])(\d+)\b/gi;
+
+function accessOf(steps: readonly Step[]): Pick<SurveyedRequest, 'footprint' | 'values' | 'readsFirst'> {
+  const footprint = new Footprint();
+  const values = new Map<string, Set<string>>();
+  let readsFirst = false;
+  for (const { footprint: own, exchange, kind } of steps) {
+    readsFirst ||= kind === 'write' && [...footprint.reads].some((name) => own.mayWrite(name));
+    footprint.add(own);
+    // A key or a mock has no rows.
+    const statements = ['redis', 'http'].includes(exchange.connection.protocol) ? [] : exchange.statements;
+    const found = statements
+      .flatMap(({ text, parameters }) => [
+        ...parameters.flat(),
+        ...Array.from(text.matchAll(sqlLiteral), ([, text, number]) => text ?? number),
+      ])
+      .flatMap((value) => (typeof value === 'string' || typeof value === 'number' ? [String(value).slice(0, 200)] : []))
+      .filter((value) => !/^(|0|t|f|true|false)$/.test(value));
+    for (const name of [...own.reads, ...own.writes]) {
+      const known = values.get(name) ?? new Set<string>();
+      for (const value of found.length === 0 ? [anyRow] : found) known.add(value);
+      values.set(name, known);
+    }
+  }
+  return { footprint, values, readsFirst };
+}
+
+const anyRow = '';
+
+/** The tables and keys in which `writer` probably changes a row that `other` uses. */
+export function sharedRows(writer: SurveyedRequest, other: SurveyedRequest): string[] {
+  return [...writer.footprint.writes].filter((name) => {
+    const [written, used] = [writer.values.get(name)!, other.values.get(name)];
+    return (
+      used !== undefined && (written.has(anyRow) || used.has(anyRow) || [...written].some((value) => used.has(value)))
+    );
+  });
+}
