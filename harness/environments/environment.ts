@@ -98,9 +98,9 @@ export interface RunningCluster {
   connect?(role: Role, endpoint: Endpoint): Promise<Database>;
   /** Unexpected node exits so far: crashes and failed invariants. A run must report them. */
   crashes(): readonly Crash[];
-  /** Present if the harness can tell: the links over which a connection has been opened. */
+  /** Present if the harness can observe them: the links over which a connection has been opened. */
   usedLinks?(): Promise<readonly Link[]>;
-  /** Whether a thread of the node is running or waiting for a CPU. Undefined if the harness cannot tell. */
+  /** Whether a thread of the node is running or waiting for a CPU. Undefined if the harness cannot observe it. */
   isBusy?(node: string): boolean | undefined;
   /** Present if the harness routes the nodes' messages. */
   messageCounts?(): MessageCounts;

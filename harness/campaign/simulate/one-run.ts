@@ -56,6 +56,8 @@ export interface SeedReport {
   readonly divergence?: Divergence;
   /** A node's callback never returned. Every run of such a seed waits for the timeout in real time. */
   readonly hasEndlessLoop?: true;
+  /** Those of its verdict. */
+  readonly notes?: readonly string[];
 }
 
 export interface SimulationOptions {
@@ -177,6 +179,7 @@ function summariseRun(seed: number, run: SimulatedRun, startMs: number): SeedRep
     wallSeconds: (monotonicMs() - startMs) / 1000,
     hash: historyDigest(history),
     ...(loopAmong(run.crashes) && { hasEndlessLoop: true }),
+    ...(verdict.notes && { notes: verdict.notes }),
   };
 }
 

@@ -4,7 +4,16 @@ import { counted, shellCommand } from '../../support/format.ts';
 import { type Divergence, formatDivergence } from './divergence.ts';
 import type { SeedReport } from './one-run.ts';
 import { digestOf } from './seeds.ts';
-import { addReport, isUndecided, noTotals, reachedBy, unmetRequirements, verdictOf } from './totals.ts';
+import {
+  addReport,
+  isUndecided,
+  noTotals,
+  noteLines,
+  reachedBy,
+  type Totals,
+  unmetRequirements,
+  verdictOf,
+} from './totals.ts';
 
 export interface SeedFailure {
   readonly seed: number;
@@ -17,7 +26,7 @@ export interface SeedFailure {
 }
 
 /** The combined result of many seeds. */
-export interface SeedsSummary {
+export interface SeedsSummary extends Pick<Totals, 'notes'> {
   readonly verdict: VerdictKind;
   readonly seeds: number;
   readonly violations: readonly SeedFailure[];
@@ -74,6 +83,7 @@ export function summarise({ system, requestOf, reports, asked: requested, wallSe
     ...(nondeterministic.length > 0 && { nondeterministic }),
     notShown,
     ...(notShownExample && { notShownExample }),
+    ...(totals.notes && { notes: totals.notes }),
     reached: reachedBy(totals, system),
     virtualSeconds: round(totals.virtualSeconds),
     wallSeconds: round(wallSeconds),
@@ -101,6 +111,7 @@ export function formatSeedsSummary(summary: SeedsSummary): string {
     ...livenessFailures.map((one) => ({ kind: 'no progress', ...one })),
     ...undecided.map((one) => ({ kind: 'undecided', ...one })),
   ];
+  const speed = virtualSeconds / wallSeconds;
   const never = Object.keys(reached).filter((name) => reached[name] === 0);
   return [
     ...failures.map(({ kind, seed, why, headline, sentence, replay }) =>
@@ -109,9 +120,10 @@ export function formatSeedsSummary(summary: SeedsSummary): string {
     ...nondeterministic.map((one) => `not deterministic  seed ${one.seed}: ${formatDivergence(one).join('\n  ')}`),
     ...(notShown.length === 0 ? [] : [`coverage missing in most seeds: ${notShown.join(', ')}`]),
     ...(example === undefined ? [] : [`  seed ${example.seed}: ${example.why}`, `  ${example.replay}`]),
+    ...noteLines(summary),
     ...(never.length === 0 ? [] : [`never reached: ${never.join(', ')}`]),
     `${summary.verdict}  ${counted(seeds, 'seed')}: ${counted(violations.length, 'violation')}, ${counted(livenessFailures.length, 'liveness failure')}, ${doubtsOf(summary)}`,
-    `${Math.round((60 * seeds) / wallSeconds)} seeds a minute, ${Math.round(virtualSeconds / wallSeconds)} times real time, ${events} events, digest ${digest.slice(0, 16)}`,
+    `${Math.round((60 * seeds) / wallSeconds)} seeds a minute, ${speed.toFixed(speed < 1 ? 2 : 0)} times real time, ${events} events, digest ${digest.slice(0, 16)}`,
     '',
   ].join('\n');
 }

@@ -16,6 +16,8 @@ export const totalsSchema = z.object({
   coverage: z.record(z.string(), z.number()),
   /** The number of seeds that reached each milestone. */
   reached: z.record(z.string(), z.number()),
+  /** The first few distinct notes, each with a seed that has it. */
+  notes: z.array(z.object({ seed: z.number(), text: z.string() })).optional(),
 });
 
 export type Totals = z.infer<typeof totalsSchema>;
@@ -39,7 +41,18 @@ export function addReport(totals: Totals, report: SeedReport): void {
   totals.virtualSeconds += report.virtualSeconds;
   for (const [name, ok] of Object.entries(report.shown)) coverage[name] = (coverage[name] ?? 0) + (ok ? 1 : -1);
   for (const [name, times] of Object.entries(report.reached)) if (times > 0) reached[name] = (reached[name] ?? 0) + 1;
+  for (const text of report.notes ?? []) {
+    totals.notes ??= [];
+    const isKnown = totals.notes.some((note) => withoutNumbers(note.text) === withoutNumbers(text));
+    if (!isKnown && totals.notes.length < maxNotes) totals.notes.push({ seed: report.seed, text });
+  }
 }
+
+const maxNotes = 20;
+const withoutNumbers = (text: string): string => text.replaceAll(/\d+/g, '');
+
+export const noteLines = ({ notes = [] }: Pick<Totals, 'notes'>): string[] =>
+  notes.map(({ seed, text }) => `note  seed ${seed}: ${text}`);
 
 /**
  * A single run is undecided if it misses a coverage requirement (a fault took effect, operations ran during it). Across

@@ -5,7 +5,7 @@ import type { VerdictKind } from '../../store/run-record.ts';
 import { count, counted, shellCommand } from '../../support/format.ts';
 import type { CiCase, CiProblem, CiResults } from '../ci/results.ts';
 import { formatSize, shrunkHeading } from '../simulate/shrink-seed.ts';
-import { reachedBy, unmetRequirements, verdictOf } from '../simulate/totals.ts';
+import { noteLines, reachedBy, unmetRequirements, verdictOf } from '../simulate/totals.ts';
 import type { ListedSeed, SoakGroup, SoakRecord } from './record.ts';
 
 export const soakVerdict = ({ totals, state, givenUp, errors }: SoakRecord): VerdictKind =>
@@ -35,6 +35,7 @@ export function soakJson(record: SoakRecord): object {
     undecided: listed(totals.undecided, record.undecided),
     nondeterministic: listed(totals.nondeterministic, record.nondeterministic),
     errors: listed(errors.count, errors.first),
+    ...(totals.notes && { notes: totals.notes }),
     ...{ givenUp, machineFailures, notShown: unmetRequirements(totals), reached: reachedBy(totals, record.system) },
     virtualSeconds: Math.round(totals.virtualSeconds),
     wallSeconds: record.elapsedMs / 1000,
@@ -110,6 +111,7 @@ export function formatSoak(record: SoakRecord): string {
     ...[...mostFrequentFirst(record.groups).map(problemOfGroup), ...doubtsOf(record)].map((problem) =>
       [`${problem.verdict}  ${problem.title}`, ...linesOf(problem)].join('\n  '),
     ),
+    ...noteLines(totals),
     ...(never.length === 0 || totals.seeds === 0 ? [] : [`never reached: ${never.join(', ')}`]),
     `${verdict}  ${tallyOf(record)}${reason}`,
     `${count(Math.round((60_000 * totals.seeds) / Math.max(1, elapsedMs)))} seeds a minute, ${counted(totals.events, 'event')}, from seed ${firstSeed}`,

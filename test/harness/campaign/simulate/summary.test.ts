@@ -36,6 +36,13 @@ describe('the summary of many seeds', () => {
     expect(of([{}, open, open])).toMatchObject({ verdict: 'undecided', notShown: ['kill took hold'] });
   });
 
+  test('shows each kind of note once, with a seed that has it', () => {
+    const text = formatSeedsSummary(
+      of([{}, { notes: ['3 calls had no route'] }, { notes: ['4 calls had no route', 'other'] }]),
+    );
+    expect(text.match(/^note.*/gm)).toEqual(['note  seed 1: 3 calls had no route', 'note  seed 2: other']);
+  });
+
   test('is undecided if a checker could not decide one seed', () => {
     expect(of([{}, {}, { verdict: 'undecided', safety: 'undecided' }]).verdict).toBe('undecided');
   });
