@@ -10,7 +10,7 @@ const folders = ['checkers', 'nemesis', 'system-under-test', 'harness'] as const
 
 /** Packages that only these files may import, because they talk to processes and container engines. */
 const restrictedPackages: Record<string, RegExp> = {
-  execa: /^harness\/(environments|campaign|cli|config|support|package)\//,
+  execa: /^harness\/(environments|campaign|cli|config|support|package|race\/derive)\//,
   dockerode: /^harness\/environments\/(compose|docker)\//,
 };
 

@@ -2,12 +2,12 @@
 import { type Comparison, compare, type Difference } from './compare.ts';
 import { GeneratedValues } from './generated.ts';
 import { Ignored } from './items.ts';
-import type { Outcome, RaceResponse, SerialOutcome } from './outcome.ts';
+import type { Outcome, RaceResponse, RowChange, SerialOutcome } from './outcome.ts';
 
 /** A harmless difference from the serial order. */
 export type Remark =
   | { readonly kind: 'other-error' | 'server-error' | 'other-response' | 'repeated-removal'; readonly request: number }
-  | { readonly kind: 'queue-order' | 'expiring-keys'; readonly places: readonly string[] };
+  | { readonly kind: 'queue-order' | 'expiring-keys' | 'log-rows'; readonly places: readonly string[] };
 
 export type Judgement =
   | { readonly isLegal: true; readonly serial: SerialOutcome; readonly remarks: readonly Remark[] }
@@ -25,7 +25,7 @@ export class Specification {
   readonly ignored: Ignored;
   /** Only if it is lenient: the bodies of responses differ between repetitions, and are not compared. */
   readonly responsesVary: boolean;
-  /** A difference that is only in the responses is a remark. */
+  /** A difference that is only in responses or logs is a remark. */
   readonly #isLenient: boolean;
   /** The repetitions of each order. Orders with more requests come first. */
   readonly #groups: readonly (readonly SerialOutcome[])[];
@@ -83,12 +83,17 @@ export class Specification {
         return { isLegal: true, serial, remarks };
       }
     for (const { serial, clashing } of this.#isLenient ? candidates : []) {
-      const differsIn = (requests: readonly number[]): boolean =>
-        this.#compare(outcome, serial, { requests, withoutExpiring, withoutQueueOrder: true }) !== undefined;
-      if (!clashing.every((at) => isRepeatedRemoval(outcome, serial, at)) || differsIn([])) continue;
-      const kind = clashing.length > 0 ? 'repeated-removal' : 'other-response';
-      const request = clashing[0] ?? compared.find((at) => differsIn([at])) ?? compared[0]!;
-      return { isLegal: true, serial, remarks: [{ kind, request }] };
+      if (!clashing.every((at) => isRepeatedRemoval(outcome, serial, at))) continue;
+      const differenceIn = (requests: readonly number[]): Difference | undefined =>
+        this.#compare(outcome, serial, { requests, withoutExpiring, withoutQueueOrder: true });
+      const inRows = differenceIn([]);
+      if (inRows === undefined) {
+        const kind = clashing.length > 0 ? 'repeated-removal' : 'other-response';
+        const request = clashing[0] ?? compared.find((at) => differenceIn([at])) ?? compared[0]!;
+        return { isLegal: true, serial, remarks: [{ kind, request }] };
+      }
+      if (this.#differsOnlyInLogs(outcome, serial))
+        return { isLegal: true, serial, remarks: [{ kind: 'log-rows', places: inRows.places }] };
     }
     const mismatches = candidates.map(({ serial, clashing }) => {
       const how = { requests: [...new Set([...compared, ...clashing])], withoutExpiring } as const;
@@ -98,6 +103,15 @@ export class Specification {
       return { isLegal: false as const, serial, difference, distance };
     });
     return mismatches.reduce((nearest, one) => (one.distance < nearest.distance ? one : nearest));
+  }
+
+  /** A log that is the only effect of the requests is their data. */
+  #differsOnlyInLogs(outcome: Outcome, serial: Outcome): boolean {
+    const [found, expected] = [outcome, serial].map((one) => ({
+      ...one,
+      changes: one.changes.filter((row) => !isLogEntry(row)),
+    }));
+    return found!.changes.length > 0 && this.#compare(found!, expected!, { requests: [] }) === undefined;
   }
 
   #compare(found: Outcome, expected: Outcome, how: Omit<Comparison, 'generated' | 'ignored'>): Difference | undefined {
@@ -116,6 +130,12 @@ function mayStandFor(outcome: Outcome, serial: Outcome, request: number): boolea
   // A retry may be refused as a duplicate, but then the first attempt must have happened.
   return found.isRetry ? expected !== undefined || isTemporary(found, outcome) : expected !== 'ok';
 }
+
+const isLogEntry = ({ table = '', before }: RowChange): boolean =>
+  before === undefined &&
+  /(^|[_.])(logs?|audits?|history|activit(y|ies))($|_)|(?<!b|cata)logentr/i.test(
+    table.replaceAll(/(?<=[a-z])(?=[A-Z])/g, '_'),
+  );
 
 /** It succeeded, where in `serial` it no longer finds what another request has removed. */
 function isRepeatedRemoval({ responses, changes }: Outcome, serial: Outcome, request: number): boolean {

@@ -13,6 +13,12 @@ const special =
 /** Includes the alphabets of Base64 and of password hashes, so that a random token is always one word. */
 const word = /([\w+/=.$%~-]+)/;
 
+/** Its punctuation varies too, so it must be one word. */
+const isRandomPassword = (text: string): boolean =>
+  text.length <= 128 &&
+  new Set(text.match(/[^\w\s"'{}:;,./-]/g)?.filter((one) => one <= '~')).size >= 4 &&
+  !/[a-z]{9}|^\w+:\/\/|[a-z]{3} [a-z]{3}/.test(text);
+
 const dayMs = 86_400_000;
 
 /** Seconds, milliseconds, microseconds or nanoseconds since 1970. A Snowflake id resembles the last, years apart. */
@@ -33,6 +39,7 @@ export class Tokenizer {
   }
 
   tokensOf(text: string): Token[] {
+    if (isRandomPassword(text)) return [{ kind: 'word', text }];
     const tokens: Token[] = [];
     let from = 0;
     const addWordsUpTo = (to: number): void => {

@@ -169,7 +169,11 @@ function dispatch(
         },
         onResponseEnd() {
           const isEmpty = request.method === 'HEAD' || statusesWithoutBody.includes(status);
-          const content = isEmpty ? { body: null } : wholeContentOf(chunks, responseHeaders);
+          const content = isEmpty
+            ? { body: null }
+            : request.acceptsUnframed
+              ? contentOf(chunks)
+              : wholeContentOf(chunks, responseHeaders);
           settle({ kind: 'response', status, headers: responseHeaders, ...content });
         },
         onResponseError(_controller, error) {

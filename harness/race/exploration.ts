@@ -124,9 +124,11 @@ export class Exploration {
   }
 
   async #search(): Promise<void> {
-    const { settings, requests, checkLimits, isSymmetric, enter } = this.#options;
-    // Requests on one node also share its memory, which no statement shows. A recording has too many races to allow for that.
-    const sharesMemory = enter === undefined && new Set(requests.map(({ node }) => node)).size < requests.length;
+    const { settings, requests, checkLimits, isSymmetric, enter, restarts } = this.#options;
+    // Requests on one node also share its memory, which no statement shows. The many races of a recording allow for
+    // that only if the memory is seen to matter.
+    const sharesMemory =
+      (enter === undefined || restarts) && new Set(requests.map(({ node }) => node)).size < requests.length;
     await search(
       {
         isSymmetric,

@@ -1,8 +1,8 @@
 /** Puts what the checker found into the user's terms. */
 import { type Anomaly, anomalies, anomalyOf } from '../../checkers/races/anomaly.ts';
 import type { Difference } from '../../checkers/races/compare.ts';
-import type { Item } from '../../checkers/races/items.ts';
-import type { Fields, RaceResponse, SerialOutcome } from '../../checkers/races/outcome.ts';
+import { type Item, isFields } from '../../checkers/races/items.ts';
+import type { Data, Fields, RaceResponse, SerialOutcome } from '../../checkers/races/outcome.ts';
 import type { Mismatch, Remark } from '../../checkers/races/specification.ts';
 import type { Race } from '../../system-under-test/contract/race.ts';
 import { formatList } from '../diagnosis/grammar.ts';
@@ -17,23 +17,40 @@ import { responseText } from './transcript.ts';
 type Section = RaceEvidence['sections'][number];
 
 const maxItems = 12;
+const maxNarrowLength = 100;
 
 export const orderText = (order: readonly number[], { requests }: Race): string =>
   order.map((request) => requests[request]!.name).join(', then ') || 'no request';
 
 export const placesOf = ({ places }: Difference): string => formatList(places.length > 0 ? places : ['a response']);
 
-export function sectionOf(title: string, all: readonly Item[], { requests, redactor }: Race): Section {
+export function sectionOf(
+  title: string,
+  all: readonly Item[],
+  { requests, redactor }: Race,
+  places: readonly string[] = [],
+): Section {
   const items = all.slice(0, maxItems).map(({ subject, owner, value, isKey }) => {
     if (typeof owner === 'number')
       return { subject: requests[owner]!.name, text: responseText(value as unknown as RaceResponse, redactor) };
     const { key, value: content, expires } = value as Fields;
     const shown = redactor.value(
-      isKey ? { [redactor.text(String(key))]: content, ...(expires === true && { expires }) } : value,
+      isKey
+        ? { [redactor.text(String(key))]: content, ...(expires === true && { expires }) }
+        : withDifferencesFirst(value, subject, places),
     );
     return { subject: isKey ? owner : subject, text: typeof shown === 'string' ? shown : JSON.stringify(shown) };
   });
   return { title: all.length > maxItems ? `${title} (${maxItems} of ${all.length})` : title, items };
+}
+
+/** A wide row is shortened when it is shown. */
+function withDifferencesFirst(row: Data, table: string, places: readonly string[]): Data {
+  if (!isFields(row) || JSON.stringify(row).length <= maxNarrowLength) return row;
+  return {
+    ...Object.fromEntries(Object.entries(row).filter(([column]) => places.includes(`${table}.${column}`))),
+    ...row,
+  };
 }
 
 function findingOf(
@@ -69,11 +86,18 @@ export function mismatchFinding(race: Race, executed: Executed, mismatch: Mismat
   });
   const found = difference.isInReferences ? 'Here, with other references between generated values' : 'Only here';
   const finding = findingOf(race, executed, anomaly, `${anomaly} in ${placesOf(difference)}`, () => [
-    sectionOf(found, difference.found, race),
-    sectionOf(`Only in the nearest serial outcome (${orderText(serial.order, race)})`, difference.expected, race),
+    sectionOf(found, difference.found, race, difference.places),
+    sectionOf(
+      `Only in the nearest serial outcome (${orderText(serial.order, race)})`,
+      difference.expected,
+      race,
+      difference.places,
+    ),
   ]);
-  const rows = [...difference.found, ...difference.expected].filter(({ owner }) => typeof owner === 'string');
-  return { ...finding, tables: [...new Set(rows.map(({ subject }) => subject))] };
+  const held = executed.order.isSerial
+    ? undefined
+    : steps.find(({ request }, at) => request !== steps[at + 1]?.request);
+  return { ...finding, heldAfter: held && race.redactor.text(held.shape) };
 }
 
 export const invariantFinding = (race: Race, executed: Executed, { name, rows }: BrokenInvariant): RaceFinding =>
@@ -100,7 +124,11 @@ export function noteOf(
   remark: Remark,
 ): { key: string; text: string } {
   if ('places' in remark) {
-    const what = remark.kind === 'queue-order' ? 'the order of the elements' : 'keys that expire';
+    const what = {
+      'queue-order': 'the order of the elements',
+      'expiring-keys': 'keys that expire',
+      'log-rows': 'new rows of a log',
+    }[remark.kind];
     const text = `an outcome differs from a serial one only in ${what}: ${formatList(remark.places)}`;
     return { key: text, text };
   }

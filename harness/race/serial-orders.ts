@@ -72,7 +72,10 @@ export class SerialOrders {
       `two serial executions (${orderText(serial.order, race)}) differ in ${placesOf(difference)}`,
       {
         lines: [],
-        sections: [sectionOf('In one', difference.expected, race), sectionOf('In the other', difference.found, race)],
+        sections: [
+          sectionOf('In one', difference.expected, race, difference.places),
+          sectionOf('In the other', difference.found, race, difference.places),
+        ],
       },
     );
   }

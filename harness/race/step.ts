@@ -27,7 +27,8 @@ export function stepOf(exchange: Exchange, role: string, accessOf: (statement: S
   };
 }
 
-const sqlValue = /\/\*.*?\*\/|'(?:[^'\\]|''|\\.)*'|(?<![\w"`])[-$]?\d[\w.]*|(?<=savepoint\s)\S+/gis;
+const sqlValue =
+  /\/\*.*?\*\/|'(?:[^'\\]|''|\\.)*'|(?<![\w"`])[-$]?\d[\w.]*|(?<=(?:savepoint|^declare|^fetch [\w ]{0,20}from)\s)\S+/gis;
 const generatedWord = /[\w-]{16,}|[a-z]*\d[\da-z]*/gi;
 const maxShapeLength = 20_000;
 

@@ -122,7 +122,12 @@ export class Testbed {
       // A check against request forgery compares these with the node's address, which no file can know.
       for (const name of ['origin', 'referer'].filter((name) => headers[name]?.startsWith('/')))
         headers[name] = `http://${this.hostOf(node)}${name === 'origin' ? '' : headers[name]}`;
-      return new RequestContext({ ...context, timeoutMs: requestTimeoutMs }).http({ ...request, headers });
+      // Only a fault can truncate a response, and that one is not compared.
+      return new RequestContext({ ...context, timeoutMs: requestTimeoutMs }).http({
+        ...request,
+        headers,
+        acceptsUnframed: true,
+      });
     };
   }
 

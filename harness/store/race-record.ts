@@ -46,8 +46,8 @@ const finding = evidence.extend({
   remedies: texts,
   order,
   isAccepted: z.boolean(),
-  /** The tables, families of keys and routes of mocks that differ. */
-  tables: texts.optional(),
+  /** The last statement before the first preemption, without its values. It is usually the read that became outdated. */
+  heldAfter: z.string().optional(),
 });
 
 const route = z.object({

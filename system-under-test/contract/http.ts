@@ -15,6 +15,8 @@ export interface HttpRequest {
   readonly harmless?: boolean;
   /** Leaves out the default header `content-type: application/json`. */
   readonly withoutDefaultType?: boolean;
+  /** Returns an `unframed` body too. */
+  readonly acceptsUnframed?: boolean;
 }
 
 export interface HttpResponse {

@@ -16,7 +16,7 @@ export interface Race {
   readonly withinMs: number | undefined;
   /** The application is restarted before every execution. */
   readonly restart: boolean;
-  /** A difference that is only in the responses is a note. */
+  /** A difference that is only in responses or log tables is a note. */
   readonly lenient: boolean;
   readonly redactor: Redactor;
   /** Sends the system's setup and then the race's own, with new cookies. @throws if a request fails */

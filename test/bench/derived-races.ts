@@ -11,15 +11,14 @@ try {
   for (const [title, group] of Object.entries(groups).filter(([, group]) => canRun(group)))
     for (const [name, [expected, requests]] of Object.entries(group.cases)) {
       if (requests.concurrent.length !== 2) continue;
-      const { races, verdict } = await race({
-        system: systemOf(group),
-        record: sequentially(requests),
-        store: store.path,
-      });
-      const isNoted = races.at(-1)!.notes.some((note) => note.includes('no serial order has'));
-      const found =
-        verdict === 'pass' ? (isNoted ? 'pass, with a note on a response' : 'pass') : `${verdict}: ${races[0]!.why}`;
-      rows.push({ case: `${title} ${name}`, expected, found });
+      const run = (strict: boolean) =>
+        race({ system: systemOf(group), record: sequentially(requests), strict, store: store.path });
+      const first = await run(false);
+      const isNoted =
+        first.verdict === 'pass' && first.races.at(-1)!.notes.some((note) => note.includes('no serial order has'));
+      const { verdict, races } = isNoted ? await run(true) : first;
+      const found = verdict === 'pass' ? verdict : `${verdict}: ${races[0]!.why}`;
+      rows.push({ case: `${title} ${name}`, expected, found: isNoted ? `a note; with --strict, ${found}` : found });
     }
 } finally {
   store.remove();

@@ -1,13 +1,13 @@
 /** Records requests, explores the races between them, and reports each cause once. */
 import type { Race, RaceClient, RaceEntry } from '../../../system-under-test/contract/race.ts';
 import { formatList } from '../../diagnosis/grammar.ts';
-import type { RaceFinding, RaceVerdict } from '../../store/race-record.ts';
+import type { RaceFinding, RaceSettings, RaceVerdict } from '../../store/race-record.ts';
 import { counted } from '../../support/format.ts';
 import { asUndecided, type DecideOptions, type Decision, decide, type RaceTask } from '../decide.ts';
 import { CutShort, NothingToRace } from '../errors.ts';
 import { type Candidate, candidatesOf, fallbackOf, inOrder, maxPartners } from './candidates.ts';
 import { Cursor } from './cursor.ts';
-import { namesOfRoute } from './routes.ts';
+import { raceNameOf } from './routes.ts';
 import { scriptOf } from './script.ts';
 import { setupsOf } from './setups.ts';
 import { record, type Source, undecided } from './source.ts';
@@ -26,7 +26,7 @@ interface Cause {
 }
 
 /** One slow race must not use up the time of the others. */
-const maxShareOfRace = 0.2;
+const raceLimitMs = ({ timeLimitMs }: RaceSettings): number => Math.max(30_000, timeLimitMs / 10);
 const outOfTime = 'the time limit was reached';
 
 export class Audit {
@@ -131,7 +131,7 @@ export class Audit {
     if (fresh.length > 0) result = await this.#reproduce({ ...result, findings: fresh }, candidate, sent, signal);
     for (const finding of result.findings)
       this.#summary.coverage.addFinding(routes, this.#causeOf(finding, routes)!.race);
-    const why = doubt instanceof CutShort ? 'a race took over a fifth of the time limit' : result.why;
+    const why = doubt instanceof CutShort ? 'a race needed more than its share of --time-limit' : result.why;
     this.#summary.coverage.addRace(routes, result.verdict === 'undecided' ? why : undefined);
     if (result.evidence === undefined || routes.some((route) => this.#doubted.has(route))) return;
     for (const route of routes) this.#doubted.add(route);
@@ -169,9 +169,14 @@ export class Audit {
     const { title, lines, sections } = found.findings.at(-1)!;
     let why = '';
     for (const entry of entries) {
-      const { result } = await this.#decide({ race: this.#plan.client.race(name, entry), orders }, signal);
+      const { result, doubt } = await this.#decide({ race: this.#plan.client.race(name, entry), orders }, signal);
       if (result.findings.some((one) => one.title === title))
         return report({ ...found, findings: result.findings }, entry);
+      // The finding has already repeated on the earlier processes.
+      if (signal.aborted || doubt instanceof CutShort) {
+        this.#summary.notes.add(`there was no time to shorten and test the saved entry of ${name}`);
+        return report(found, entries.at(-1)!);
+      }
       why = result.verdict === 'pass' ? '' : `: ${result.why}`;
     }
     return {
@@ -183,15 +188,16 @@ export class Audit {
     };
   }
 
-  /** Findings are taken to have one cause if they share a route, and a table that differs. */
-  #causeOf({ title, tables = [], order, isAccepted }: RaceFinding, routes: readonly string[]): Cause | undefined {
-    return this.#causes.find(
-      ({ finding, routes: known }) =>
-        known.some((route) => routes.includes(route)) &&
-        finding.order.isSerial === order.isSerial &&
-        finding.isAccepted === isAccepted &&
-        (finding.title === title || tables.some((table) => finding.tables?.includes(table))),
-    );
+  /** Two findings are taken to have one cause if they share two of a route, a title and the statement that was overtaken. */
+  #causeOf({ title, heldAfter, isAccepted }: RaceFinding, routes: readonly string[]): Cause | undefined {
+    return this.#causes.find(({ finding, routes: known }) => {
+      const shared = [
+        known.some((route) => routes.includes(route)),
+        finding.title === title,
+        heldAfter !== undefined && finding.heldAfter === heldAfter,
+      ];
+      return finding.isAccepted === isAccepted && shared.filter(Boolean).length >= 2;
+    });
   }
 
   async #decide(task: RaceTask, signal: AbortSignal): Promise<Decision> {
@@ -202,7 +208,7 @@ export class Audit {
     const faults = task.race.requests.length === 1 ? settings.faults : [];
     const decision = await decide(task, {
       ...{ ...this.#options, signal },
-      settings: { ...settings, faults, timeLimitMs: maxShareOfRace * settings.timeLimitMs },
+      settings: { ...settings, faults, timeLimitMs: raceLimitMs(settings) },
       onProgress: (text) => onProgress(`${progress}; ${text}`),
     });
     this.#summary.addEffort(decision.result);
@@ -227,10 +233,7 @@ export class Audit {
   }
 
   #newName(routes: readonly string[]): string {
-    const parts = routes.map(
-      (route) => `${route.split(' ')[0]!.toLowerCase()}-${namesOfRoute(route)[0]?.match(/[\w-]+/)?.[0] ?? 'root'}`,
-    );
-    const base = [...new Set(parts)].join('-and-');
+    const base = [...new Set(routes.map(raceNameOf))].join('-and-');
     let name = base;
     for (let number = 2; this.#names.has(name); number++) name = `${base}-${number}`;
     this.#names.add(name);

@@ -31,6 +31,7 @@ export function candidatesOf(script: readonly SurveyedRequest[], withFaults: boo
   const best = new Map<string, Candidate>();
   const shapes = new Map(script.map(({ shape }, at) => [shape, at]));
   const [writers, users] = [new Latest(), new Latest()];
+  const common = commonTables(script);
   function offer(candidate: Candidate): void {
     const { requests } = candidate;
     const key = `${new Set(requests).size} ${requests.map((at) => shapes.get(script[at]!.shape)).sort()}`;
@@ -45,13 +46,19 @@ export function candidatesOf(script: readonly SurveyedRequest[], withFaults: boo
     }
     const used = [...footprint.reads, ...footprint.writes];
     for (const other of new Set([...writers.of(used), ...(writes ? users.of(footprint.writes) : [])])) {
-      const pair = footprint.conflictsWith(script[other]!.footprint) ? pairOf(script, other, at) : undefined;
+      const pair = footprint.conflictsWith(script[other]!.footprint) ? pairOf(script, other, at, common) : undefined;
       if (pair !== undefined) offer(pair);
     }
     if (writes) writers.add(footprint.writes, shape, at);
     if (writes || kind === 'ok') users.add(used, shape, at);
   }
-  return { all: [...best.values()].sort(inOrder), crowded: [...writers.crowded] };
+  return {
+    all: [...best.values()].sort(inOrder),
+    crowded: [
+      ...writers.crowded,
+      ...[...users.crowded].filter((name) => writers.has(name) && !writers.crowded.has(name)),
+    ],
+  };
 }
 
 /** One pass walks through the recording once. Early requests and faults disturb that walk, and so have their own. */
@@ -71,9 +78,29 @@ export function fallbackOf(
   return { requests, position: later, early: [], rank: rank + 1 };
 }
 
-function pairOf(script: readonly SurveyedRequest[], first: number, second: number): Candidate | undefined {
+/** A table that most routes write, as for the last use of a session, is weak evidence of a conflict. */
+function commonTables(script: readonly SurveyedRequest[]): Set<string> {
+  const routes = [
+    ...Map.groupBy(
+      script.filter(({ writes }) => writes),
+      ({ route }) => route,
+    ).values(),
+  ];
+  const written = routes.flatMap((own) => [...new Set(own.flatMap(({ footprint }) => [...footprint.writes]))]);
+  const common = [...Map.groupBy(written, String)].filter(
+    ([, { length }]) => length > Math.max(5, 0.75 * routes.length),
+  );
+  return new Set(common.map(([name]) => name));
+}
+
+function pairOf(
+  script: readonly SurveyedRequest[],
+  first: number,
+  second: number,
+  common: ReadonlySet<string>,
+): Candidate | undefined {
   const [a, b] = [script[first]!, script[second]!];
-  const rank = rankOf(a, b);
+  const rank = rankOf(a, b, common);
   if (rank === undefined || sentBy(a) === sentBy(b)) return undefined;
   const early = new Set([second]);
   for (const at of early) {
@@ -89,12 +116,14 @@ function pairOf(script: readonly SurveyedRequest[], first: number, second: numbe
 
 const sentBy = ({ entry }: SurveyedRequest): string => JSON.stringify({ ...entry, name: undefined });
 
-function rankOf(a: SurveyedRequest, b: SurveyedRequest): number | undefined {
-  const directions = [sharedRows(a, b), sharedRows(b, a)].filter(({ length }) => length > 0).length;
+function rankOf(a: SurveyedRequest, b: SurveyedRequest, common: ReadonlySet<string>): number | undefined {
+  const shared = [sharedRows(a, b), sharedRows(b, a)];
+  const directions = shared.filter((names) => names.some((name) => a.route === b.route || !common.has(name))).length;
   // The first request may have caused the refusal, as by taking the last seat.
   if (b.kind !== 'ok' && a.kind === 'ok' && a.writes) {
     if (a.route === b.route) return directions > 0 ? ranks.likely : ranks.mutual;
-    return directions > 0 ? ranks.oneWay : undefined;
+    if (directions > 0) return ranks.oneWay;
+    return shared.flat().length > 0 ? ranks.unlikely : undefined;
   }
   if (directions === 0 || !a.writes || !b.writes || a.kind !== 'ok') return ranks.unlikely;
   return (directions === 2 ? ranks.mutual : ranks.oneWay) - Number(a.route === b.route && a.readsFirst);
@@ -114,6 +143,10 @@ class Latest {
       latest.delete(latest.keys().next().value!);
       if (name !== roleOf(name)) this.crowded.add(name);
     }
+  }
+
+  has(name: string): boolean {
+    return this.#byName.has(name);
   }
 
   of(names: Iterable<string>): number[] {

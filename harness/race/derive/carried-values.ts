@@ -84,8 +84,10 @@ const subjectsOf = (names: Names): string[] =>
     )
     .find(({ length }) => length > 0) ?? [];
 
+export const minTokenLength = 8;
+
 export const looksGenerated = (value: string): boolean =>
-  value.length >= 8 &&
+  value.length >= minTokenLength &&
   !/\s/.test(value) &&
   /\d|[A-Z][a-z]?[A-Z].*[a-z]|[a-z].*[A-Z][a-z]?[A-Z]|^[a-f]+$|[a-z]{20}/.test(value);
 

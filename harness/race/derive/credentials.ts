@@ -8,7 +8,7 @@ export const isCredentialName = (name: string): boolean => credentialName.test(n
 
 /** A name and its value in GraphQL, JSON, a URL, XML or a multipart form. */
 export const namedValue =
-  /\b([\w-]{1,60})(?:(?:"?\s{0,9}[:=]\s{0,9}")((?:[^"\\]|\\.)+)|\]?"\r\n\r\n([^\r]+)|=([^&\s";]+)|>([^<>]+)(?=<\/)|"?: ?(\d+)\b)/dg;
+  /(?<!form-data; )\b([\w-]{1,60})(?:(?:"?\s{0,9}[:=]\s{0,9}")((?:[^"\\]|\\.)+)|\]?"\r\n\r\n([^\r]+)|=([^&\s";]+)|>([^<>]+)(?=<\/)|"?: ?(\d+)\b)/dg;
 
 const minReusedLength = 8;
 

@@ -1,8 +1,8 @@
 /** Writes one recorded request as a system file would state it, with a template for each value that can change. */
 import type { HttpRequest } from '../../../system-under-test/contract/http.ts';
-import type { Json } from '../../../system-under-test/contract/json.ts';
+import { fieldsIn, type Json } from '../../../system-under-test/contract/json.ts';
 import type { RequestEntry } from '../../../system-under-test/contract/race.ts';
-import { type CarriedValues, looksGenerated, type Names, wordPatterns } from './carried-values.ts';
+import { type CarriedValues, looksGenerated, minTokenLength, type Names, wordPatterns } from './carried-values.ts';
 import { type Credentials, namedValue } from './credentials.ts';
 import { decoded, isForm, jsonOf } from './routes.ts';
 
@@ -33,6 +33,8 @@ export class RequestWriter {
   /** The names in its query and its body. */
   readonly fields = new Set<string>();
   readonly #options: WriterOptions;
+  /** By GraphQL variable, its argument, which has the more precise name. */
+  readonly #arguments = new Map<string, string>();
 
   constructor(options: WriterOptions) {
     this.#options = options;
@@ -65,6 +67,9 @@ export class RequestWriter {
     const { text } = request;
     const { route, carried } = this.#options;
     const json = jsonOf(request);
+    const { query } = fieldsIn(json);
+    for (const [, argument, variable] of typeof query === 'string' ? query.matchAll(/\b(\w+)\s*:\s*\[?\$(\w+)/g) : [])
+      this.#arguments.set(variable!, argument!);
     // A body can have neither a template as a key nor a number beyond a double.
     const needsText = (given: string): boolean =>
       /[:,[]\s*-?[\d.]{16}/.test(given) ||
@@ -87,7 +92,10 @@ export class RequestWriter {
     if (value === null || typeof value !== 'object') return value;
     for (const field of Object.keys(value)) this.fields.add(field);
     return Object.fromEntries(
-      Object.entries(value).map(([field, inner]) => [field, this.#json(inner as Json, [field, ...names])]),
+      Object.entries(value).map(([field, inner]) => [
+        field,
+        this.#json(inner as Json, [(names[0] === 'variables' && this.#arguments.get(field)) || field, ...names]),
+      ]),
     );
   }
 
@@ -149,7 +157,7 @@ export class RequestWriter {
     return text
       .split(new RegExp(`(${wordPatterns[level]})`))
       .flatMap((word, at) =>
-        at % 2 === 0 || !looksGenerated(word) ? [word] : (this.#whole(word) ?? this.#words(word, level + 1)),
+        at % 2 === 0 || word.length < minTokenLength ? [word] : (this.#whole(word) ?? this.#words(word, level + 1)),
       );
   }
 

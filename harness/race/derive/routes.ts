@@ -54,3 +54,12 @@ export const namesOfRoute = (route: string): string[] =>
     .slice(1)
     .filter((part) => part !== '' && !part.startsWith(':'))
     .reverse();
+
+/** `post-shows-seats` */
+export function raceNameOf(route: string): string {
+  const [method, , operation] = route.split(' ');
+  const words = namesOfRoute(route)
+    .filter((name) => !/^(api|v\d+)$/.test(name))
+    .slice(0, operation === undefined ? 2 : 1);
+  return [method!.toLowerCase(), ...words.reverse().flatMap((name) => name.match(/[\w-]+/) ?? [])].join('-');
+}

@@ -77,7 +77,6 @@ export class Summary {
         ...doubts,
       ].join('; '),
       notes: [
-        ...this.#remarks.values(),
         ...this.notes,
         ...(this.impossible === 0
           ? []
@@ -85,6 +84,7 @@ export class Summary {
         ...(ignore.length === 0 ? [] : [`not compared: ${formatList(ignore)}`]),
         ...accept.flatMap((title) => (this.#titles.has(title) ? [] : [`accepted, but not found: ${title}`])),
         ...(this.#limits.size === 0 ? [] : ['the report lists what was renamed or left out']),
+        ...this.#remarks.values(),
       ],
       ...{ requests: [], findings: [], limits: [...this.#limits].sort(), routes, ...this.#effort },
       seconds: Math.round(performance.now() - this.#startMs) / 1000,

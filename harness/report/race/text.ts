@@ -12,6 +12,7 @@ export interface Layout {
 const plain: Layout = { width: 120, paint: painter(false) };
 const styles = { request: 'bold', statement: 'reset', wait: 'yellow', fault: 'red', response: 'bold' } as const;
 const maxStatementLength = 300;
+const maxNotes = 8;
 const maxOutlined = 3;
 
 export const effortOf = ({ executions, seconds }: RaceVerdict): string =>
@@ -41,7 +42,8 @@ export function detailLines(result: RaceVerdict, layout = plain): string[] {
   const wrap = (head: string, text: string): string[] => wrapWithPrefix(head, oneLine(text), layout.width);
   if (routes !== undefined)
     return [
-      ...notes.flatMap((note) => wrap('  note     ', note)),
+      ...notes.slice(0, maxNotes).flatMap((note) => wrap('  note     ', note)),
+      ...(notes.length > maxNotes ? [`  the report has ${counted(notes.length - maxNotes, 'more note')}`] : []),
       ...(routes.length === 0 ? [] : ['', ...table(routeTable(routes), layout.paint)]),
     ];
   // A recording can have many findings, each with hundreds of statements. The report has those.

@@ -113,7 +113,7 @@ export interface RaceDefinition {
   readonly within?: string;
   /** Restarts the application before every execution. Default: only if serial executions differ. */
   readonly restart?: boolean;
-  /** Makes a difference that is only in the responses a note. */
+  /** Makes a difference that is only in responses or log tables a note. */
   readonly lenient?: boolean;
 }
 

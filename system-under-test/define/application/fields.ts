@@ -127,7 +127,7 @@ const raceOf = <Request extends z.ZodType>(request: Request) =>
     accept: z.array(z.string().min(1)).default([]).describe('the titles of known findings, which then do not fail'),
     within: duration.optional().describe('how long recovery may take after a fault; default: 2s'),
     restart: z.boolean().default(false).describe('restart the application before every execution'),
-    lenient: z.boolean().default(false).describe('a difference that is only in the responses is a note'),
+    lenient: z.boolean().default(false).describe('a difference that is only in responses or log tables is a note'),
   });
 
 export const raceWithFunctions = raceOf(orFunction(racingRequest, racingFunction, 'send'));

@@ -28,12 +28,13 @@ const outcome = (run: number, changes: RowChange[], responses: Outcome['response
   ...{ startMs: epochMs + 60_000 * run, endMs: epochMs + 60_000 * run + 50 },
 });
 
-const specificationOf = (orders: Record<string, (run: number) => Outcome>, ignore: string[] = []) =>
+const specificationOf = (orders: Record<string, (run: number) => Outcome>, ignore: string[] = [], isLenient = false) =>
   new Specification(
     Object.entries(orders).flatMap(([order, at]) =>
       [0, 1].map((run) => ({ ...at(run), order: Array.from(order, Number) })),
     ),
     ignore,
+    isLenient,
   );
 
 const permutations = (items: number[]): number[][] =>
@@ -128,4 +129,40 @@ test('the order of a list matters in a row, gets a remark in Redis, and does not
     remarks: [{ kind: 'queue-order' }],
   });
   expect(swapped((list) => outcome(0, [], [ok(list)]))).toMatchObject({ remarks: [] });
+});
+
+describe('a lenient specification', () => {
+  const [update, removal] = [row({ n: 1 }, { n: 0 }), { role: 'db', table: 't', before: { n: 0 } }];
+  const entry = (table: string) => ({ ...row({ what: 'edit' }), table });
+  const log = entry('AuditLog');
+
+  test.each([
+    ['another body', [update], ok(2), [update], 'other-response'],
+    ['two removals', [removal], error(400), [removal], 'repeated-removal'],
+    ['a second entry in a log', [update, log], ok(), [update, log, log], 'log-rows'],
+    ['two winners', [update], error(409), [update], 'illegal'],
+    ['two winners with entries in a log', [update, log], error(409), [update, log, log], 'illegal'],
+    ['other data beside a log', [update, log], ok(), [row({ n: 2 }, { n: 0 }), log, log], 'illegal'],
+    ['a log that is the only effect', [log], ok(), [log, log], 'illegal'],
+    ['a catalog', [update], ok(), [update, entry('catalog_entries')], 'illegal'],
+  ])('%s', (_, serialRows, second, foundRows, expected) => {
+    const orders = { '01': (run: number) => outcome(run, serialRows, [ok(), second]) };
+    const found = outcome(2, foundRows, [ok(), ok()]);
+    const judgement = specificationOf(orders, [], true).judge(found);
+    expect(judgement.isLegal ? judgement.remarks[0]!.kind : 'illegal').toBe(expected);
+    expect(specificationOf(orders).judge(found).isLegal).toBe(false);
+  });
+
+  test('tolerates bodies that vary between serial executions, but not statuses', () => {
+    const varying = (at: (run: number) => RaceResponse) =>
+      specificationOf({ 0: (run) => outcome(run, [update], [at(run)]) }, [], true);
+    expect(varying((run) => ok({ hits: run })).unrepeatable()).toBeUndefined();
+    expect(varying((run) => (run === 0 ? ok() : error(429))).unrepeatable()).toBeDefined();
+  });
+});
+
+test('a random password with punctuation is one generated value', () => {
+  const passwords = ['Em;*R%=#{9$pX#L>2w4g', 'tzm)D  iH~G:*V n;0*@', 'l2sL[HEF9]?vk/x9!BD.$'];
+  const of = (run: number) => outcome(run, [row({ value: passwords[run]! })]);
+  expect(specificationOf({ 0: of }).judge(of(2)).isLegal).toBe(true);
 });

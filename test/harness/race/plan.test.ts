@@ -15,6 +15,9 @@ test.each([
   [{ nemesis: 'kill,partition' }, [], "unknown fault of a race 'partition'"],
   [{ preemptions: 0 }, [], '--preemptions: expected a whole number from 1'],
   [{ environment: 'docker' }, [], 'expected local or compose for races'],
+  [{ recording: { record: 'npm' } }, ['test'], 'put a command in quotes'],
+  [{ recording: { record: 'a', fromRequests: true } }, [], 'expected only one of'],
+  [{ recording: { ignore: ['logs'] } }, [], 'are for derived races'],
   [{ system: 'raft-kv' }, [], "system 'raft-kv' has no 'races'"],
 ])('%o %o is refused before anything starts', (changed, names, message) => {
   expect(() => planRaces({ ...request, ...changed }, names)).toThrow(message);

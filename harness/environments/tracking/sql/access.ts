@@ -24,7 +24,7 @@ export interface Names {
 
 const inert = wordSet('savepoint release listen unlisten deallocate discard show reset use close');
 const ending = wordSet('commit rollback end abort');
-const queries = wordSet('select with values table set explain describe desc');
+const queries = wordSet('select with values table set explain describe desc declare');
 const changing = wordSet('insert update delete replace merge');
 const catalogs = wordSet('pg_catalog information_schema performance_schema');
 const opaqueFunction =
@@ -74,6 +74,8 @@ export class SqlAccess {
     if (/^ (\w+ prepared|begin not|set (constraints|global|persist|statement)) /.test(code)) return writesAll;
     if (/^ (begin|start transaction) /.test(code)) return code.includes(' consistent snapshot ') ? readsAll : noAccess;
     if (inert.has(verb)) return noAccess;
+    // The declaration of a cursor accounts for its locks and writes.
+    if (verb === 'fetch' || verb === 'move') return readsAll;
     if (ending.has(verb)) return { ...noAccess, kind: 'end' };
     if (!(queries.has(verb) || changing.has(verb)) || this.#callsOpaqueFunction(tokens)) return writesAll;
 

@@ -1,0 +1,134 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { race } from '../../../../harness/api/index.ts';
+import { shellCommand } from '../../../../harness/support/format.ts';
+import { identify } from '../../../../harness/support/process-table.ts';
+import { faultline, temporaryStore } from '../../../support/command-line.ts';
+import { shareOf } from '../../../support/share.ts';
+import { canRun } from '../suite/installed.ts';
+import { all, groups, post, sequentially, systemOf } from '../suite/suite.ts';
+
+const store = temporaryStore();
+afterAll(store.remove);
+const example = join(import.meta.dirname, '../../../../examples/gift-cards');
+const system = join(example, 'system.yaml');
+const record = shellCommand([process.execPath, join(example, 'test.js')]);
+const title = 'lost update in cards.balance';
+
+const cases = {
+  async 'a HAR file from another database is explored, and what is accepted does not fail'() {
+    const id = '5f0c1c9e-52c5-4a55-9f0e-0d1c2b3a4f5e';
+    const entries = [
+      ['/cards', 50, 201],
+      [`/cards/${id}/spend`, 20, 200],
+    ].map(([path, amount, status]) => ({
+      request: {
+        method: 'POST',
+        url: `https://cards.test${path}`,
+        headers: [{ name: 'X-Api-Key', value: 'example-key' }],
+        postData: { text: JSON.stringify({ amount }) },
+      },
+      response: { status, content: { text: JSON.stringify({ id }) } },
+    }));
+    const har = join(store.path, 'cards.har');
+    writeFileSync(har, JSON.stringify({ log: { entries } }));
+    const { races, explanation } = await race({ system, har, accept: [title], store: store.path });
+    expect(races.at(-1), explanation).toMatchObject({
+      verdict: 'pass',
+      why: expect.stringMatching(/^no new finding .* 2 of 2 routes/),
+    });
+  },
+  async 'correct handlers have no finding, but failing tests are no pass'() {
+    const { races } = await race({ system, record: `${record}; exit 7`, options: { bug: 'none' }, store: store.path });
+    expect(races).toMatchObject([
+      { verdict: 'undecided', why: expect.stringMatching(/^no finding .*; the command ended with exit code 7$/) },
+    ]);
+  },
+  async "the system's own requests are checked for atomicity"() {
+    const own = systemOf(groups.traps!, { requests: { transfer: post('transfer?level=none') } });
+    const { races, explanation } = await race({
+      system: own,
+      fromRequests: true,
+      nemesis: 'lost-reply',
+      store: store.path,
+    });
+    expect(races[0]!.why, explanation).toBe('partial write in accounts.balance');
+  },
+  async 'a refused request leads to the race for the last place'() {
+    const record = sequentially(all('limited', 'limited', 'limited'));
+    const { races, explanation } = await race({ system: systemOf(groups.traps!), record, store: store.path });
+    expect(races[0], explanation).toMatchObject({
+      why: 'check-then-act in bookings',
+      entry: { setup: [{ path: '/limited?who=alice' }] },
+    });
+  },
+  async 'the time limit ends the process tree of the command'() {
+    const file = join(store.path, 'pid');
+    const { races } = await race({
+      system,
+      record: `sleep 600 & echo $! > ${file}; wait`,
+      timeLimit: '3s',
+      store: store.path,
+    });
+    expect(races).toMatchObject([{ verdict: 'undecided', why: 'the time limit was reached' }]);
+    await expect.poll(() => identify(Number(readFileSync(file, 'utf8'))), { timeout: 30_000 }).toBeUndefined();
+  },
+  async 'a command that sends nothing is an error'() {
+    await expect(race({ system, record: 'true', store: store.path })).rejects.toThrow(
+      'sent no request to the URL in BASE_URL',
+    );
+  },
+};
+
+describe.runIf(canRun(groups.traps!))('races from a recording', () => {
+  test('a cause is reported once, without the credential, and its saved entry is a regression test', async () => {
+    const { code, stdout, stderr } = await faultline(
+      'race',
+      '--system',
+      system,
+      '--record',
+      record,
+      '--store',
+      store.path,
+      '--json',
+    );
+    const results = stdout
+      .trim()
+      .split('\n')
+      .map((line) => JSON.parse(line));
+    expect(code, stderr).toBe(1);
+    expect(results).toMatchObject([
+      { why: title },
+      {
+        routes: [
+          { route: 'POST /cards', findings: [] },
+          { route: 'POST /cards/:id/spend', findings: ['post-cards-spend'] },
+        ],
+      },
+    ]);
+    const [saved, ...others] = ['races.yaml', 'races.json', 'report.html'].map((name) =>
+      readFileSync(join(results[0].dir, name), 'utf8'),
+    );
+    expect([stdout, saved, ...others].join()).not.toContain('example-key');
+    expect((await faultline('replay', results[0].dir)).stderr).toContain('set RACE_X_API_KEY');
+
+    vi.stubEnv('RACE_X_API_KEY', 'example-key');
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const extended = join(store.path, 'extended.yaml');
+    writeFileSync(extended, readFileSync(system, 'utf8').replace('server.js', join(example, 'server.js')) + saved);
+    for (const command of shareOf(
+      [
+        ['race', '--system', extended],
+        ['replay', results[0].dir],
+      ],
+      2,
+    ))
+      expect(await faultline(...command, '--store', store.path)).toMatchObject({
+        code: 1,
+        stdout: expect.stringContaining(title),
+      });
+  });
+
+  test.each(shareOf(Object.entries(cases), 3))('%s', (_, run) => run());
+});

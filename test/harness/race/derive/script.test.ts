@@ -1,0 +1,190 @@
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { Recording } from '../../../../harness/race/derive/recording.ts';
+import { routeOf } from '../../../../harness/race/derive/routes.ts';
+import { scriptOf } from '../../../../harness/race/derive/script.ts';
+import { clusterOf } from '../../../../harness/run/plan.ts';
+import type { HttpRequest } from '../../../../system-under-test/contract/http.ts';
+
+const { system } = clusterOf({
+  system: `${import.meta.dirname}/../../../../examples/tickets/tickets.yaml`,
+  environment: 'local',
+  options: {},
+});
+
+type Step = [
+  request: Partial<HttpRequest>,
+  response?: { status?: number; headers?: Record<string, string>; body?: unknown },
+];
+
+const textOf = (body: unknown) => (typeof body === 'string' ? body : (JSON.stringify(body) ?? ''));
+const onTheWire = ({ path = '/', headers = {}, body, text }: Partial<HttpRequest>) => ({
+  path,
+  headers,
+  text: text ?? textOf(body),
+});
+const form = (fields: string[][]) => ({
+  headers: { 'content-type': 'application/x-www-form-urlencoded' },
+  text: String(new URLSearchParams(fields as [string, string][])),
+});
+
+/** Records one conversation, and replays it against the responses of another. It must then send that one's requests. */
+async function expectReplay(recorded: Step[], later = recorded) {
+  const recording = new Recording();
+  for (const [request, { status = 200, headers = {}, body = {} } = {}] of recorded) {
+    const { text, ...sent } = onTheWire(request);
+    recording.add(
+      'http://app',
+      { ...sent, method: 'POST', body: Buffer.from(text) },
+      { status, headers, body: Buffer.from(textOf(body)) },
+    );
+  }
+  const client = system.raceClient!();
+  const script = scriptOf(recording.exchanges, client);
+  const sent: object[] = [];
+  for (const [at, { entry }] of script.entries())
+    await client.send(entry, async (request) => {
+      sent.push(onTheWire(request));
+      return { status: 200, body: {}, ...later[at]![1] } as never;
+    });
+  expect(sent, JSON.stringify(script)).toEqual(later.map(([request]) => onTheWire(request)));
+  return { saved: JSON.stringify(script), client };
+}
+
+const token = (encoding: BufferEncoding) =>
+  fc
+    .noBias(fc.uint8Array({ minLength: 20, maxLength: 20 }))
+    .map((bytes) => `a1${Buffer.from(bytes).toString(encoding)}`);
+const id = fc.integer({ min: 1, max: 3 });
+const values = fc.noShrink(
+  fc.record({
+    show: id,
+    order: id,
+    page: id,
+    bearer: token('base64url'),
+    csrf: token('base64'),
+    alice: token('hex'),
+    bob: token('hex'),
+    link: token('hex'),
+  }),
+);
+
+const conversation = ({
+  show,
+  order,
+  page,
+  bearer,
+  csrf,
+  alice,
+  bob,
+  link,
+}: Record<string, string | number>): Step[] => [
+  [{ path: '/login' }, { headers: { 'set-cookie': `sid=${alice}; Path=/`, 'x-auth-token': `${bearer}` } }],
+  [{ path: '/login' }, { headers: { 'set-cookie': `sid=${bob}; Path=/` } }],
+  [
+    { path: '/shows', headers: { cookie: `sid=${alice}`, 'x-xsrf-token': `${alice}` } },
+    { body: { data: { id: show } } },
+  ],
+  [
+    { path: '/graphql', body: { query: 'mutation { createOrder { id } }' } },
+    { body: { data: { createOrder: { id: `${order}` } } } },
+  ],
+  [
+    {
+      path: `/shows/${show}/seats/2`,
+      headers: { cookie: `sid=${bob}` },
+      body: { orderId: order, show_ids: [`${show}`], quantity: 1 },
+    },
+  ],
+  [
+    {
+      path: '/graphql',
+      body: { query: `mutation { cancelOrder(id: "${order}") }` },
+      headers: { authorization: `Bearer ${bearer}` },
+    },
+  ],
+  [
+    { path: '/form' },
+    { body: `<html><input name="a" value="b"><input name="csrf" value="${csrf}"><a href="/invite/${link}">` },
+  ],
+  [
+    { path: '/pages', ...form([['csrf', `${csrf}`]]) },
+    { status: 302, headers: { location: `/pages/${page}/edit` } },
+  ],
+  [
+    {
+      path: `/pages/${page}.json?invite=${link}`,
+      ...form([
+        ['tag', 'a b'],
+        ['tag', 'c'],
+        ['csrf', `${csrf}`],
+      ]),
+    },
+  ],
+  [{ path: '/keys', body: { [link!]: 1 } }],
+];
+
+test('ids, tokens and cookies are carried to where the client had put them', () =>
+  fc.assert(
+    fc.asyncProperty(values, values, async (first, second) => {
+      const { saved } = await expectReplay(conversation(first), conversation(second));
+      for (const value of Object.values(first).filter((one) => typeof one === 'string'))
+        expect(saved).not.toContain(value);
+    }),
+    { seed: 1, numRuns: 25 },
+  ));
+
+test('recorded text stays text, also next to a carried value', () => {
+  const pieces = fc.array(
+    fc.constantFrom('{', '}', '{{', '}}', ' ', '"', '$uuid()', 'é', '\n', ',ID,', '{ID}', ' ID '),
+    { minLength: 1, maxLength: 5 },
+  );
+  const steps = (text: string, id: string): Step[] => [
+    [{}, { body: { id } }],
+    [{ body: { note: text.replaceAll('ID', id) } }],
+  ];
+  return fc.assert(
+    fc.asyncProperty(
+      pieces,
+      async (all) => void (await expectReplay(steps(all.join(''), 'ab12cd34'), steps(all.join(''), 'ef56ab78'))),
+    ),
+    { seed: 2, numRuns: 300 },
+  );
+});
+
+test('a number beyond a double keeps its digits', () => expectReplay([[{ text: '{"id":9007199254740993}' }]]));
+
+test.each<Partial<HttpRequest>>([
+  { body: { user: { password: 'hunter2' } } },
+  { body: { query: 'mutation { login(user: "a", password: "hunter2") }' } },
+  { body: { query: 'mutation ($p: String!) { login(password: $p) }', variables: { p: 'hunter2' } } },
+  { body: { passwords: ['hunter2'] } },
+  { path: '/?api_key=hunter2' },
+  { headers: { authorization: 'Basic hunter2' } },
+  { headers: { 'x-parse-master-key': 'hunter2' } },
+  { headers: { cookie: 'sid=hunter2' } },
+  form([['user[password]', 'hunter2']]),
+  form([
+    ['pwd', 'hunter2'],
+    ['a', ''],
+    ['a', ''],
+  ]),
+  { text: '--x\r\nContent-Disposition: form-data; name="user[password]"\r\n\r\nhunter2\r\n--x--' },
+  { text: '<user><password>hunter2</password></user>' },
+])('the credential in %j is sent, but not saved', async (request) => {
+  const { saved, client } = await expectReplay([[request]]);
+  expect(saved).not.toContain('hunter2');
+  expect(client.redactor.excerpt(request)).not.toContain('hunter2');
+});
+
+test.each([
+  [{ path: '/api/v1/shows/17/seats?page=2' }, 'POST /api/v1/shows/:id/seats'],
+  [{ path: '/issues/7.json' }, 'POST /issues/:id.json'],
+  [
+    { path: '/graphql', body: { query: 'mutation Add($id: ID!) { alias: addItem(id: $id) { id } }' } },
+    'POST /graphql addItem',
+  ],
+  [{ path: '/ajax.php', ...form([['action', 'vote']]) }, 'POST /ajax.php vote'],
+])('%j has the route %s', (request, route) => {
+  expect(routeOf({ method: 'POST', ...request })).toBe(route);
+});
