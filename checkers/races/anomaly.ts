@@ -99,7 +99,9 @@ export function anomalyOf(outcome: Outcome, { serial, difference }: Mismatch, co
   const inserts = (items: readonly Item[]): number => items.filter(({ isNew }) => isNew).length;
   if (hasExtraWinner)
     return updates(outcome) > updates(serial) && inserts(found) === 0 ? 'write skew' : 'check-then-act';
-  if (rows.length === 0) return 'inconsistent read';
+  // GraphQL refuses with the status of a success.
+  const wasRefused = responses.some((one, at) => one?.kind === 'ok' && serial.responses[at]?.kind !== 'ok');
+  if (rows.length === 0) return wasRefused ? 'check-then-act' : 'inconsistent read';
   if (responses.some((one) => one?.kind === 'unknown')) return 'partial write';
   if (responses.some((one) => one?.kind === 'failed')) return 'effect of a refusal';
   if (difference.isInReferences) return 'wrong reference';

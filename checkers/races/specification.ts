@@ -2,12 +2,13 @@
 import { type Comparison, compare, type Difference } from './compare.ts';
 import { GeneratedValues } from './generated.ts';
 import { Ignored } from './items.ts';
-import type { Outcome, RaceResponse, RowChange, SerialOutcome } from './outcome.ts';
+import { isRepeatedRemoval, withoutBookkeeping } from './leniency.ts';
+import type { Outcome, RaceResponse, SerialOutcome } from './outcome.ts';
 
 /** A harmless difference from the serial order. */
 export type Remark =
   | { readonly kind: 'other-error' | 'server-error' | 'other-response' | 'repeated-removal'; readonly request: number }
-  | { readonly kind: 'queue-order' | 'expiring-keys' | 'log-rows'; readonly places: readonly string[] };
+  | { readonly kind: 'queue-order' | 'expiring-keys' | 'bookkeeping'; readonly places: readonly string[] };
 
 export type Judgement =
   | { readonly isLegal: true; readonly serial: SerialOutcome; readonly remarks: readonly Remark[] }
@@ -92,8 +93,10 @@ export class Specification {
         const request = clashing[0] ?? compared.find((at) => differenceIn([at])) ?? compared[0]!;
         return { isLegal: true, serial, remarks: [{ kind, request }] };
       }
-      if (this.#differsOnlyInLogs(outcome, serial))
-        return { isLegal: true, serial, remarks: [{ kind: 'log-rows', places: inRows.places }] };
+      const essential = withoutBookkeeping(outcome);
+      // A log that is the only effect of the requests is their data.
+      if (essential.changes.length > 0 && !this.#compare(essential, withoutBookkeeping(serial), { requests: [] }))
+        return { isLegal: true, serial, remarks: [{ kind: 'bookkeeping', places: inRows.places }] };
     }
     const mismatches = candidates.map(({ serial, clashing }) => {
       const how = { requests: [...new Set([...compared, ...clashing])], withoutExpiring } as const;
@@ -103,15 +106,6 @@ export class Specification {
       return { isLegal: false as const, serial, difference, distance };
     });
     return mismatches.reduce((nearest, one) => (one.distance < nearest.distance ? one : nearest));
-  }
-
-  /** A log that is the only effect of the requests is their data. */
-  #differsOnlyInLogs(outcome: Outcome, serial: Outcome): boolean {
-    const [found, expected] = [outcome, serial].map((one) => ({
-      ...one,
-      changes: one.changes.filter((row) => !isLogEntry(row)),
-    }));
-    return found!.changes.length > 0 && this.#compare(found!, expected!, { requests: [] }) === undefined;
   }
 
   #compare(found: Outcome, expected: Outcome, how: Omit<Comparison, 'generated' | 'ignored'>): Difference | undefined {
@@ -129,19 +123,6 @@ function mayStandFor(outcome: Outcome, serial: Outcome, request: number): boolea
   if (found.kind !== 'failed') return found.kind === 'unknown' || expected === 'ok';
   // A retry may be refused as a duplicate, but then the first attempt must have happened.
   return found.isRetry ? expected !== undefined || isTemporary(found, outcome) : expected !== 'ok';
-}
-
-const isLogEntry = ({ table = '', before }: RowChange): boolean =>
-  before === undefined &&
-  /(^|[_.])(logs?|audits?|history|activit(y|ies))($|_)|(?<!b|cata)logentr/i.test(
-    table.replaceAll(/(?<=[a-z])(?=[A-Z])/g, '_'),
-  );
-
-/** It succeeded, where in `serial` it no longer finds what another request has removed. */
-function isRepeatedRemoval({ responses, changes }: Outcome, serial: Outcome, request: number): boolean {
-  const expected = serial.responses[request];
-  if (responses[request]!.kind !== 'ok' || !expected) return false;
-  return expected.status === 404 || expected.status === 410 || changes.some(({ after }) => after === undefined);
 }
 
 /** The client can log in again, or wait until the lock of its first attempt expires. */

@@ -3,7 +3,7 @@ import { UsageError } from '../support/errors.ts';
 import type { Args } from './command.ts';
 
 /** Positionals and options that accumulate when repeated. For all others, the last value wins. */
-const accumulating: readonly string[] = ['_', 'file', 'what', 'name', 'stores', 'bug', 'option'];
+const accumulating: readonly string[] = ['_', 'file', 'what', 'name', 'stores', 'bug', 'option', 'ignore', 'accept'];
 
 /** Its value is optional, and may contain a password. */
 const queue = 'queue';

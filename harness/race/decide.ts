@@ -21,7 +21,7 @@ export interface DecideOptions {
   onProgress(text: string): void;
 }
 
-export interface Decision {
+export interface Decision extends Pick<Exploration, 'ignored'> {
   readonly result: RaceVerdict;
   /** Why the exploration ended early. */
   readonly doubt: Undecided | undefined;
@@ -96,7 +96,7 @@ export async function decide(task: RaceTask, options: DecideOptions): Promise<De
     orders: { executed: counts.executed, skipped: counts.skipped },
     seconds: Math.round(performance.now() - startMs) / 1000,
   };
-  return { result, doubt };
+  return { result, doubt, ignored: exploration.ignored };
 }
 
 /** A database that cannot be restored spoils only this race, because the next one starts with new processes. */

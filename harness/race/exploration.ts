@@ -69,6 +69,14 @@ export class Exploration {
     }
   }
 
+  /** The patterns in `ignore` that have matched something. */
+  get ignored(): string[] {
+    const { ignore } = this.#options.race;
+    return this.#isCalibrated
+      ? ignore.filter((pattern) => !this.#serial.specification.ignored.unused.includes(pattern))
+      : [];
+  }
+
   /** What was guessed, ignored or left out. */
   get limits(): string[] {
     if (!this.#isCalibrated) return [];
@@ -80,7 +88,7 @@ export class Exploration {
     const lists: Readonly<Record<string, readonly string[]>> = {
       'generated, and compared up to renaming': [...generated.renamed, ...[...this.#executor.counters.values()].flat()],
       'generated values that recur, so references to them were not compared': [...generated.recurring],
-      'not compared': [...race.ignore.filter((pattern) => !ignored.unused.includes(pattern)), ...generated.durations],
+      'not compared': [...this.ignored, ...generated.durations],
       'not compared, because they differ between serial executions': responsesVary ? ['the bodies of responses'] : [],
       "in 'ignore', but matching nothing that changed": ignored.unused,
       [background.isNeeded ? 'background work, which ran in any order' : 'left out as background work']: Array.from(

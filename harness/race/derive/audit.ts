@@ -10,7 +10,7 @@ import { Cursor } from './cursor.ts';
 import { raceNameOf } from './routes.ts';
 import { scriptOf } from './script.ts';
 import { setupsOf } from './setups.ts';
-import { record, type Source, undecided } from './source.ts';
+import { record, type Source } from './source.ts';
 import { Summary } from './summary.ts';
 import { type SurveyedRequest, survey } from './survey.ts';
 
@@ -27,6 +27,9 @@ interface Cause {
 
 /** One slow race must not use up the time of the others. */
 const raceLimitMs = ({ timeLimitMs }: RaceSettings): number => Math.max(30_000, timeLimitMs / 10);
+/** A list that was requested early lacks the row that the race is about to create. */
+const missingValue = ({ message }: Error): Promise<never> =>
+  Promise.reject(new NothingToRace(message.replace(/(?<=has no value).*/s, '')));
 const outOfTime = 'the time limit was reached';
 
 export class Audit {
@@ -84,6 +87,10 @@ export class Audit {
     for (const note of recording.notes) notes.add(note);
     if (recording.doubt !== undefined) doubts.push(recording.doubt);
     const script = scriptOf(recording.exchanges.splice(0), client);
+    // The other sources have the same ids in the replay.
+    for (const { route, ambiguous } of source.kind === 'har' ? script : [])
+      for (const field of ambiguous)
+        notes.add(`${route}: '${field}' was sent unchanged, although it equals a recorded id`);
     this.#script = await survey(script, testbed, client, (at) => {
       signal.throwIfAborted();
       onProgress(`replaying request ${at + 1} of ${script.length}`);
@@ -109,7 +116,7 @@ export class Audit {
     const task: RaceTask = {
       race: { ...race, setUp: (http) => this.#cursor.replay(candidate, http).then(() => race.setUp(http)) },
       enter: () =>
-        this.#cursor.moveTo(candidate).then(() => race.setUp(this.#options.testbed.readers.http).catch(undecided(''))),
+        this.#cursor.moveTo(candidate).then(() => race.setUp(this.#options.testbed.readers.http).catch(missingValue)),
       isSymmetric: isAlone,
     };
     let { result, doubt } = await this.#decide(task, signal);
@@ -130,7 +137,10 @@ export class Audit {
     const fresh = result.findings.filter((finding) => this.#causeOf(finding, routes) === undefined);
     if (fresh.length > 0) result = await this.#reproduce({ ...result, findings: fresh }, candidate, sent, signal);
     for (const finding of result.findings)
-      this.#summary.coverage.addFinding(routes, this.#causeOf(finding, routes)!.race);
+      this.#summary.coverage.addFinding(
+        routes,
+        this.#causeOf(finding, routes)!.race + (finding.isAccepted ? ' (accepted)' : ''),
+      );
     const why = doubt instanceof CutShort ? 'a race needed more than its share of --time-limit' : result.why;
     this.#summary.coverage.addRace(routes, result.verdict === 'undecided' ? why : undefined);
     if (result.evidence === undefined || routes.some((route) => this.#doubted.has(route))) return;
@@ -169,11 +179,11 @@ export class Audit {
     const { title, lines, sections } = found.findings.at(-1)!;
     let why = '';
     for (const entry of entries) {
-      const { result, doubt } = await this.#decide({ race: this.#plan.client.race(name, entry), orders }, signal);
+      const { result } = await this.#decide({ race: this.#plan.client.race(name, entry), orders }, signal);
       if (result.findings.some((one) => one.title === title))
         return report({ ...found, findings: result.findings }, entry);
       // The finding has already repeated on the earlier processes.
-      if (signal.aborted || doubt instanceof CutShort) {
+      if (signal.aborted) {
         this.#summary.notes.add(`there was no time to shorten and test the saved entry of ${name}`);
         return report(found, entries.at(-1)!);
       }
@@ -208,10 +218,11 @@ export class Audit {
     const faults = task.race.requests.length === 1 ? settings.faults : [];
     const decision = await decide(task, {
       ...{ ...this.#options, signal },
-      settings: { ...settings, faults, timeLimitMs: raceLimitMs(settings) },
+      settings: { ...settings, faults, ...(task.orders === undefined && { timeLimitMs: raceLimitMs(settings) }) },
       onProgress: (text) => onProgress(`${progress}; ${text}`),
     });
     this.#summary.addEffort(decision.result);
+    for (const pattern of decision.ignored) this.#summary.ignored.add(pattern);
     return decision;
   }
 

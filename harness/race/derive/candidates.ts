@@ -32,8 +32,7 @@ export function candidatesOf(script: readonly SurveyedRequest[], withFaults: boo
   const shapes = new Map(script.map(({ shape }, at) => [shape, at]));
   const [writers, users] = [new Latest(), new Latest()];
   const common = commonTables(script);
-  function offer(candidate: Candidate): void {
-    const { requests } = candidate;
+  function offer(candidate: Candidate, requests = candidate.requests): void {
     const key = `${new Set(requests).size} ${requests.map((at) => shapes.get(script[at]!.shape)).sort()}`;
     if (!best.has(key) || passOf(candidate) < passOf(best.get(key)!)) best.set(key, candidate);
   }
@@ -47,13 +46,14 @@ export function candidatesOf(script: readonly SurveyedRequest[], withFaults: boo
     const used = [...footprint.reads, ...footprint.writes];
     for (const other of new Set([...writers.of(used), ...(writes ? users.of(footprint.writes) : [])])) {
       const pair = footprint.conflictsWith(script[other]!.footprint) ? pairOf(script, other, at, common) : undefined;
-      if (pair !== undefined) offer(pair);
+      if (pair !== undefined) offer(pair, [other, at]);
     }
     if (writes) writers.add(footprint.writes, shape, at);
     if (writes || kind === 'ok') users.add(used, shape, at);
   }
+  const distinct = Map.groupBy([...best.values()].sort(inOrder), ({ requests }) => `${requests}`);
   return {
-    all: [...best.values()].sort(inOrder),
+    all: Array.from(distinct.values(), ([first]) => first!),
     crowded: [
       ...writers.crowded,
       ...[...users.crowded].filter((name) => writers.has(name) && !writers.crowded.has(name)),
@@ -101,7 +101,12 @@ function pairOf(
 ): Candidate | undefined {
   const [a, b] = [script[first]!, script[second]!];
   const rank = rankOf(a, b, common);
-  if (rank === undefined || sentBy(a) === sentBy(b)) return undefined;
+  if (rank === undefined) return undefined;
+  // The same request has behaved differently, so the state before the first one is on a boundary.
+  if (sentBy(a) === sentBy(b))
+    return a.shape !== b.shape && a.writes && a.kind === 'ok'
+      ? { requests: [first, first], position: first, early: [], rank }
+      : undefined;
   const early = new Set([second]);
   for (const at of early) {
     const { needs, cookiesFrom, entry } = script[at]!;
@@ -120,7 +125,8 @@ function rankOf(a: SurveyedRequest, b: SurveyedRequest, common: ReadonlySet<stri
   const shared = [sharedRows(a, b), sharedRows(b, a)];
   const directions = shared.filter((names) => names.some((name) => a.route === b.route || !common.has(name))).length;
   // The first request may have caused the refusal, as by taking the last seat.
-  if (b.kind !== 'ok' && a.kind === 'ok' && a.writes) {
+  const isRefused = b.kind !== 'ok' || (a.route === b.route && !b.writes);
+  if (isRefused && a.kind === 'ok' && a.writes) {
     if (a.route === b.route) return directions > 0 ? ranks.likely : ranks.mutual;
     if (directions > 0) return ranks.oneWay;
     return shared.flat().length > 0 ? ranks.unlikely : undefined;

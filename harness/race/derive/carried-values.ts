@@ -61,6 +61,8 @@ const emptyWords = new Set(
     'by',
   ].map(stem),
 );
+/** These refer to a row, but do not name its kind. */
+const referenceName = /^(parent|to|from|source|target|owner|author|assignee|sender|recipient)(_?id)?$/i;
 const maxContextLength = 40;
 const maxDepth = 20;
 
@@ -98,9 +100,15 @@ export class CarriedValues {
   /** `names` are absent for a word inside a text. */
   find(value: string, names?: Names): Carried | undefined {
     const subjects = names === undefined ? [] : subjectsOf(names);
-    const mayBeId = names !== undefined && value.length > 1 && (isIdName(names[0]) || names[0] === 'parent');
+    const mayBeId =
+      names !== undefined && (referenceName.test(names[0] ?? '') || (value.length > 1 && isIdName(names[0])));
     const keys = [value, ...[...subjects, ...(mayBeId ? ['*'] : [])].map((subject) => `${subject} ${value}`)];
     return keys.map((key) => this.#sources.get(key)).find((source) => source !== undefined) ?? undefined;
+  }
+
+  /** Whether any response had this small id. */
+  hasId(value: string): boolean {
+    return this.#sources.has(`* ${value}`);
   }
 
   /** A successful request has used the value before any response had it. */
@@ -128,7 +136,8 @@ export class CarriedValues {
           expression: (name) => name + path,
         });
       else if (Array.isArray(value))
-        for (const [at, element] of value.entries()) queue.push([element, `${path}[${at}]`, names]);
+        for (const [at, element] of value.entries())
+          queue.push([element, `${path}[${at > 0 && at === value.length - 1 ? -1 : at}]`, names]);
       else if (names.length < maxDepth)
         for (const [field, inner] of Object.entries(value ?? {}).filter(([field]) => !/[`{}]/.test(field)))
           queue.push([
@@ -165,7 +174,10 @@ export class CarriedValues {
   }
 }
 
-/** Identifies a place in a text by the constant characters before it, and by the number of earlier places with the same. */
+/**
+ * Identifies a place in a text by the constant characters before it, and by its position among such places. A new
+ * row is usually the first or the last, however many there are.
+ */
 function extraction(subject: string, text: string, index: number, pattern: string): string {
   const before = text.slice(Math.max(0, index - 5 * maxContextLength), index);
   const context = before
@@ -174,6 +186,9 @@ function extraction(subject: string, text: string, index: number, pattern: strin
     .at(-1)!
     .slice(-maxContextLength);
   const source = `${context.replaceAll(/[.*+?^$|/]/g, '\\$&')}(${pattern})`;
-  const { length } = [...text.slice(0, index).matchAll(new RegExp(source, 'g'))];
-  return `$match(${subject}, /${source}/)[${length}].groups[0]`;
+  const matches = [...text.matchAll(new RegExp(source, 'g'))];
+  const at = matches.findLastIndex((match) => match.index + context.length <= index);
+  // A row of a list often has several links with its id.
+  const isInLast = at > 0 && matches[at]![1] === matches.at(-1)![1];
+  return `$match(${subject}, /${source}/)[${isInLast ? -1 : at}].groups[0]`;
 }

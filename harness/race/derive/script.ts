@@ -15,6 +15,8 @@ export interface ScriptedRequest {
   readonly fields: string;
   /** The indexes of the requests whose responses it uses. */
   readonly needs: readonly number[];
+  /** The fields whose value is sent unchanged, although an earlier response had it as an id. */
+  readonly ambiguous: readonly string[];
   readonly recorded: { readonly status: number; readonly hasErrors: boolean };
 }
 
@@ -43,6 +45,7 @@ export function scriptOf(
     const writer = new RequestWriter({ carried, credentials, cookies, route: words, nameOf: (from) => names[from]! });
     const written = setupName === undefined ? writer.write(request) : undefined;
     for (const from of writer.needs) used.add(from);
+    const ambiguous = writer.literals.flatMap(([value, around]) => (carried.hasId(value) ? (around?.[0] ?? []) : []));
     if (response.status < 400) {
       for (const [value, around] of writer.literals) {
         carried.addLiteral(value, around);
@@ -61,6 +64,7 @@ export function scriptOf(
           fields: [...new Set(Array.from(writer.fields, (name) => name.replaceAll(/\d+/g, '')))].sort().join(),
         },
         needs: [...writer.needs].flatMap((from) => (from < offset ? [] : [from - offset])),
+        ambiguous,
         recorded: { status: response.status, hasErrors: hasErrors(response.body) },
       },
     ];

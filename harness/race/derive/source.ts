@@ -72,7 +72,9 @@ export const undecided =
 async function recordCommand(command: string, target: string, signal: AbortSignal): Promise<Recording> {
   signal.throwIfAborted();
   const proxy = new RecordingProxy(target);
-  const env = { BASE_URL: await proxy.listen() };
+  const url = await proxy.listen();
+  // Vitest overwrites BASE_URL with Vite's base path.
+  const env = { BASE_URL: url, FAULTLINE_URL: url };
   // Standard output is for the results. The command leads a process group, so that its process tree can be ended.
   const child = execa(command, { shell: true, env, stdio: ['ignore', 2, 2], detached: true, reject: false });
   const stop = (): void => void (child.pid !== undefined && killOrphans(child.pid));
@@ -86,7 +88,7 @@ async function recordCommand(command: string, target: string, signal: AbortSigna
   const ending = `ended with ${killedBy ?? `exit code ${exitCode}`}`;
   if (recording.exchanges.length + recording.leftOut.length === 0)
     throw new UsageError(
-      `--record: the command ${ending}, and sent no request to the URL in BASE_URL; if it uses $BASE_URL itself, put it in single quotes`,
+      `--record: the command ${ending}, and sent no request to the URL in BASE_URL; in Vitest, read FAULTLINE_URL instead, and put a command that contains $BASE_URL in single quotes`,
     );
   if (exitCode !== 0) recording.doubt = `the command ${ending}`;
   return recording;

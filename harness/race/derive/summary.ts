@@ -8,6 +8,8 @@ import { Coverage } from './coverage.ts';
 export class Summary {
   readonly coverage = new Coverage();
   readonly notes = new Set<string>();
+  /** The patterns that have matched something. */
+  readonly ignored = new Set<string>();
   /** Each rules out a pass. */
   readonly doubts: string[] = [];
   /** The pairs whose requests could not both succeed. */
@@ -81,7 +83,10 @@ export class Summary {
         ...(this.impossible === 0
           ? []
           : [`skipped ${counted(this.impossible, 'pair')} whose requests could not both succeed`]),
-        ...(ignore.length === 0 ? [] : [`not compared: ${formatList(ignore)}`]),
+        ...(this.ignored.size === 0 ? [] : [`not compared: ${formatList([...this.ignored])}`]),
+        ...ignore.flatMap((pattern) =>
+          this.ignored.has(pattern) ? [] : [`ignored, but matching nothing that changed: ${pattern}`],
+        ),
         ...accept.flatMap((title) => (this.#titles.has(title) ? [] : [`accepted, but not found: ${title}`])),
         ...(this.#limits.size === 0 ? [] : ['the report lists what was renamed or left out']),
         ...this.#remarks.values(),

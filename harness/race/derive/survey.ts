@@ -70,7 +70,7 @@ export function survey(
         failure:
           isSame || recorded.status >= 400
             ? undefined
-            : `recorded with ${recorded.status}, but replayed with ${responseText(answer, client.redactor)}`,
+            : `recorded with ${recorded.status}, but ${String(answer.body).endsWith('has no value') ? 'an earlier response now lacks a value that it needs' : `replayed with ${responseText(answer, client.redactor)}`}`,
         ...{ cookiesFrom: [...new Set(own.values())], setsCookies: cookies.length > 0 },
         shape: [route, request.fields, kind, status, ...[...written].sort()].join('\n'),
       });

@@ -83,7 +83,9 @@ export const routeTable = (routes: readonly RouteCoverage[]) => ({
 
 function outline({ lines, sections }: RaceEvidence, { width }: Layout): string[] {
   const shown = [
-    ...lines.flatMap(({ kind, text }) => (kind === 'request' || kind === 'fault' ? [`  ${oneLine(text)}`] : [])),
+    ...lines.flatMap(({ kind, text }, at) =>
+      kind === 'request' || kind === 'fault' || lines[at + 1]?.kind === 'fault' ? [`  ${oneLine(text)}`] : [],
+    ),
     ...sections.flatMap(({ title, items }) => [
       `  ${oneLine(title)}:${items.length === 0 ? ' nothing' : ''}`,
       ...items.slice(0, maxOutlined).map(({ subject, text }) => `    ${oneLine(subject)}  ${oneLine(text)}`),

@@ -5,8 +5,8 @@ import type { AppResponse } from './definition.ts';
 
 /** Credentials that the application issues, or that the file states in plain text, are known only by their names. */
 const secretName =
-  'password|passwd|passphrase|pwd|secret|token|authorization|cookie|api[-_]?key|session[-_]?(?:id|key)|jwt';
-const secretField = new RegExp(secretName, 'i');
+  'password|passwd|passphrase|pwd|[cx]srf|secret|token|authorization|cookie|api[-_]?key|session[-_]?(?:id|key)|jwt';
+const secretField = new RegExp(`${secretName}|^refresh$`, 'i');
 const secretParameter = new RegExp(`((?:^|[?&])[\\w.%-]{0,40}(?:${secretName})[\\w.%-]{0,40}=)[^&\\s]+`, 'gi');
 
 const secretColumn = new RegExp(`((?:${secretName})\\w{0,40}=)[^,]+`, 'gi');
@@ -18,8 +18,8 @@ const maxParameters = 20;
 
 /** The parts of a credential that are recognized when they appear under another name. */
 const longWord = /[\w.~-]{12,}/g;
-/** A shorter credential may be part of any word. */
-const minHiddenLength = 6;
+/** A shorter credential may be any value, or part of any text. */
+const minHiddenLength = { value: 3, inText: 6 };
 const maxKnownWords = 100_000;
 
 const maxLength = 2000;
@@ -40,6 +40,7 @@ export class Redaction implements Redactor {
 
   text(text: string): string {
     return [...this.#hidden]
+      .filter(({ length }) => length >= minHiddenLength.inText)
       .reduce((rest, credential) => rest.replaceAll(credential, '***'), this.#redact(text))
       .replaceAll(secretParameter, '$1***')
       .replaceAll(secretProperty, '$1***')
@@ -51,6 +52,7 @@ export class Redaction implements Redactor {
   value(given: unknown, max = maxLength): Json {
     const json = JSON.stringify(given ?? null, (name, value) => {
       if (typeof value === 'bigint') return String(value);
+      if (typeof value !== 'object' && this.#hidden.has(String(value))) return '***';
       if (typeof value !== 'string') return value;
       if (!secretField.test(name)) return this.text(value);
       this.#remember(value);
@@ -97,7 +99,7 @@ export class Redaction implements Redactor {
   /** Hides a credential whose name does not show that it is one. */
   hide(credential: string): void {
     this.#remember(credential);
-    if (credential.length >= minHiddenLength) this.#hidden.add(credential);
+    if (credential.length >= minHiddenLength.value) this.#hidden.add(credential);
   }
 
   /** One line for an error message. Of an HTML page, only the text. */

@@ -139,7 +139,8 @@ describe('a lenient specification', () => {
   test.each([
     ['another body', [update], ok(2), [update], 'other-response'],
     ['two removals', [removal], error(400), [removal], 'repeated-removal'],
-    ['a second entry in a log', [update, log], ok(), [update, log, log], 'log-rows'],
+    ['a second entry in a log', [update, log], ok(), [update, log, log], 'bookkeeping'],
+    ['the time of a change', [row({ n: 1, updatedAt: 1 })], ok(), [row({ n: 1, updatedAt: 2 })], 'bookkeeping'],
     ['two winners', [update], error(409), [update], 'illegal'],
     ['two winners with entries in a log', [update, log], error(409), [update, log, log], 'illegal'],
     ['other data beside a log', [update, log], ok(), [row({ n: 2 }, { n: 0 }), log, log], 'illegal'],

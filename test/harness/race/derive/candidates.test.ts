@@ -52,6 +52,15 @@ test('a write races with itself and with what conflicts, likeliest first', () =>
   ]);
 });
 
+test.each([{ status: 409 }, { shape: 'no write' }])(
+  'a repeated request also races for the last place, before %j',
+  (refusal) => {
+    const book = request('book', ['seats'], ['seats']);
+    const { all } = candidatesOf([book, book, book, request('book', ['seats'], [], refusal)], false);
+    expect(all.map(({ requests }) => `${requests}`)).toEqual(['0,0', '2,2']);
+  },
+);
+
 test('with faults, each write is also tried alone', () => {
   const alone = candidatesOf(script, true).all.filter(({ requests }) => requests.length === 1);
   expect(alone.flatMap(({ requests }) => requests)).toEqual([0, 1, 2]);

@@ -152,6 +152,28 @@ test('recorded text stays text, also next to a carried value', () => {
   );
 });
 
+test('the last row of a list is found in a shorter list too', () => {
+  const steps = (ids: number[]): Step[] => [
+    [{ path: '/shows' }, { body: ids.map((id) => ({ id })) }],
+    [{}, { body: ids.map((id) => `<a href="/halls/${id}"><a href="/halls/${id}/edit">`).join('') }],
+    [{ path: `/shows/${ids.at(-1)}/halls/${ids.at(-1)}` }],
+  ];
+  return expectReplay(steps([4, 9]), steps([1]));
+});
+
+test('a credential that is a number is hidden too', async () => {
+  const { saved, client } = await expectReplay([[{ body: { pin: 4829 } }]]);
+  expect(saved + client.redactor.excerpt({ pin: 4829 })).not.toContain('4829');
+});
+
+test('a reference is carried by its value, and another field with that value is marked', async () => {
+  const steps = (id: number): Step[] => [
+    [{ path: '/users' }, { body: { id } }],
+    [{ path: '/send', body: { to: id, amount: 4 } }],
+  ];
+  expect((await expectReplay(steps(4), steps(2))).saved).toContain('"ambiguous":["amount"]');
+});
+
 test('a number beyond a double keeps its digits', () => expectReplay([[{ text: '{"id":9007199254740993}' }]]));
 
 test.each<Partial<HttpRequest>>([
