@@ -3,7 +3,9 @@ import { UsageError } from '../support/errors.ts';
 import type { Args } from './command.ts';
 
 /** Positionals and options that accumulate when repeated. For all others, the last value wins. */
-const accumulating: readonly string[] = ['_', 'file', 'what', 'name', 'stores', 'bug', 'option', 'ignore', 'accept'];
+const accumulating: readonly string[] = ['_', 'file', 'what', 'name', 'stores', 'bug', 'option'];
+/** In `check`, `--ignore` takes a list instead. */
+const accumulatingInRace: readonly string[] = [...accumulating, 'ignore', 'accept'];
 
 /** Its value is optional, and may contain a password. */
 const queue = 'queue';
@@ -20,10 +22,11 @@ export function resolveRepeatedOptions(args: Args, given: readonly string[], war
     if (name !== queue && Object.hasOwn(args, name) && values.some((value) => value === undefined || value === ''))
       throw emptyOption(name);
   }
+  const kept = [args._].flat()[0] === 'race' ? accumulatingInRace : accumulating;
   return Object.fromEntries(
     Object.entries(args).map(([name, parsed]) => {
       const value = typeof parsed === 'number' ? numbersTyped(name, given, parsed) : parsed;
-      if (!Array.isArray(value) || accumulating.includes(name)) return [name, value];
+      if (!Array.isArray(value) || kept.includes(name)) return [name, value];
       const last: unknown = value.at(-1);
       if (value.some((other) => other !== last)) warn(repeatedOptionWarning(name, value.map(String)));
       return [name, last];

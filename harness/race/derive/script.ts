@@ -1,7 +1,7 @@
 /** Turns a recording into requests that can be sent again, although the application then generates other values. */
 import type { Json } from '../../../system-under-test/contract/json.ts';
 import type { HttpExchange, RaceClient, RequestEntry } from '../../../system-under-test/contract/race.ts';
-import { CarriedValues } from './carried-values.ts';
+import { CarriedValues, looksGenerated } from './carried-values.ts';
 import { Credentials } from './credentials.ts';
 import { isSafeMethod } from './recording.ts';
 import { RequestWriter } from './request-writer.ts';
@@ -64,7 +64,7 @@ export function scriptOf(
           fields: [...new Set(Array.from(writer.fields, (name) => name.replaceAll(/\d+/g, '')))].sort().join(),
         },
         needs: [...writer.needs].flatMap((from) => (from < offset ? [] : [from - offset])),
-        ambiguous,
+        ambiguous: ambiguous.filter((field) => !looksGenerated(field)),
         recorded: { status: response.status, hasErrors: hasErrors(response.body) },
       },
     ];

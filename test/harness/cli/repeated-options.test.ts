@@ -60,3 +60,9 @@ test('--queue needs no value, and its password is not repeated in a warning', ()
   );
   expect(warnings).toEqual(['warning: --queue was given 2 times; using the last value']);
 });
+
+test('--ignore accumulates only in race', () => {
+  const resolved = (command: string) =>
+    resolveRepeatedOptions({ _: [command], ignore: ['a', 'b'] }, [], () => undefined).ignore;
+  expect(['race', 'check'].map(resolved)).toEqual([['a', 'b'], 'b']);
+});

@@ -93,7 +93,7 @@ const conversation = ({
     {
       path: `/shows/${show}/seats/2`,
       headers: { cookie: `sid=${bob}` },
-      body: { orderId: order, show_ids: [`${show}`], quantity: 1 },
+      body: { orderId: order!, show_ids: [`${show}`], quantity: 1 },
     },
   ],
   [
