@@ -4,7 +4,9 @@ import { pool } from './database.js';
 
 const { BUG, PAYMENTS_URL } = process.env;
 
-const due = 'SELECT order_id FROM outbox WHERE due <= now() ORDER BY due LIMIT 50 FOR UPDATE SKIP LOCKED';
+// A time beyond any claim was written before the database's clock was set back.
+const due = `SELECT order_id FROM outbox WHERE due <= now() OR due > now() + interval '10 seconds'
+  ORDER BY due LIMIT 50 FOR UPDATE SKIP LOCKED`;
 // A claimed message stays in the outbox, and is due again in three seconds unless it has been delivered by then.
 const claim =
   BUG === 'delete-first'
