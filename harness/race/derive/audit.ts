@@ -5,7 +5,7 @@ import type { RaceFinding, RaceSettings, RaceVerdict } from '../../store/race-re
 import { counted } from '../../support/format.ts';
 import { asUndecided, type DecideOptions, type Decision, decide, type RaceTask } from '../decide.ts';
 import { CutShort, NothingToRace } from '../errors.ts';
-import { type Candidate, candidatesOf, fallbackOf, inOrder, maxPartners } from './candidates.ts';
+import { type Candidate, candidatesOf, fallbackOf, inOrder, maxPartners, postponing } from './candidates.ts';
 import { Cursor } from './cursor.ts';
 import { raceNameOf } from './routes.ts';
 import { scriptOf } from './script.ts';
@@ -132,6 +132,7 @@ export class Audit {
     if (doubt instanceof NothingToRace && !isAlone) return this.#skip(candidate);
     // Its requests may still be running.
     if (doubt !== undefined) this.#cursor.invalidate();
+    if (doubt !== undefined && isAlone) this.#queue = postponing(candidate.position, this.#queue);
     this.#summary.addDetails(result, routes);
     const { sent } = this.#cursor;
     const fresh = result.findings.filter((finding) => this.#causeOf(finding, routes) === undefined);

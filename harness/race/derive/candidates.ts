@@ -19,7 +19,7 @@ export interface Candidate extends Start {
 export const maxPartners = 16;
 const maxEarly = 6;
 
-const ranks = { likely: 0, mutual: 1, oneWay: 2, unlikely: 3 };
+const ranks = { likely: 0, mutual: 1, oneWay: 2, unlikely: 3, slow: 5 };
 
 export interface Candidates {
   readonly all: Candidate[];
@@ -67,6 +67,10 @@ const passOf = ({ rank, early, requests }: Candidate): number =>
 
 export const inOrder = (a: Candidate, b: Candidate): number =>
   passOf(a) - passOf(b) || a.position - b.position || a.requests.at(-1)! - b.requests.at(-1)!;
+
+/** The other races of a request that was too slow or unrepeatable in one will probably be so too. */
+export const postponing = (request: number, queue: readonly Candidate[]): Candidate[] =>
+  queue.map((one) => (one.requests.includes(request) ? { ...one, rank: one.rank + ranks.slow } : one)).sort(inOrder);
 
 /** If the later request cannot come first, the earlier one is repeated in the state of the later one. */
 export function fallbackOf(

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { candidatesOf, maxPartners } from '../../../../harness/race/derive/candidates.ts';
+import { candidatesOf, maxPartners, postponing } from '../../../../harness/race/derive/candidates.ts';
 import { setupsOf } from '../../../../harness/race/derive/setups.ts';
 import type { SurveyedRequest } from '../../../../harness/race/derive/survey.ts';
 import { Footprint } from '../../../../harness/race/footprint.ts';
@@ -60,6 +60,11 @@ test.each([{ status: 409 }, { shape: 'no write' }])(
     expect(all.map(({ requests }) => `${requests}`)).toEqual(['0,0', '2,2']);
   },
 );
+
+test('the races of a slow request go last, in their order', () => {
+  const queue = postponing(1, candidatesOf(script, false).all);
+  expect(queue.map(({ requests }) => `${requests}`)).toEqual(['0,0', '2,2', '1,1', '1,3', '0,1', '1,4']);
+});
 
 test('with faults, each write is also tried alone', () => {
   const alone = candidatesOf(script, true).all.filter(({ requests }) => requests.length === 1);
