@@ -182,7 +182,7 @@ export class Audit {
     for (const entry of entries) {
       const { result } = await this.#decide({ race: this.#plan.client.race(name, entry), orders }, signal);
       if (result.findings.some((one) => one.title === title))
-        return report({ ...found, findings: result.findings }, entry);
+        return report({ ...found, findings: result.findings, restarts: result.restarts }, entry);
       // The finding has already repeated on the earlier processes.
       if (signal.aborted) {
         this.#summary.notes.add(`there was no time to shorten and test the saved entry of ${name}`);

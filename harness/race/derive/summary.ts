@@ -43,7 +43,7 @@ export class Summary {
     for (const note of notes) {
       const [, lane, rest = note] = /^(first|second) (.*)/s.exec(note) ?? [];
       const [own, other] = lane === 'second' ? routes.toReversed() : routes;
-      const key = `${own} ${rest.slice(0, 'can get HTTP 500'.length)}`;
+      const key = `${own} ${/^can get HTTP \d+/.exec(rest) ?? rest}`;
       const subject =
         lane === undefined || other === undefined
           ? `${race}:`
@@ -88,7 +88,6 @@ export class Summary {
           this.ignored.has(pattern) ? [] : [`ignored, but matching nothing that changed: ${pattern}`],
         ),
         ...accept.flatMap((title) => (this.#titles.has(title) ? [] : [`accepted, but not found: ${title}`])),
-        ...(this.#limits.size === 0 ? [] : ['the report lists what was renamed or left out']),
         ...this.#remarks.values(),
       ],
       ...{ requests: [], findings: [], limits: [...this.#limits].sort(), routes, ...this.#effort },

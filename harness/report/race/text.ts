@@ -44,6 +44,7 @@ export function detailLines(result: RaceVerdict, layout = plain): string[] {
     return [
       ...notes.slice(0, maxNotes).flatMap((note) => wrap('  note     ', note)),
       ...(notes.length > maxNotes ? [`  the report has ${counted(notes.length - maxNotes, 'more note')}`] : []),
+      ...(limits.length > 0 ? [layout.paint('dim', '  the report lists what was renamed or left out')] : []),
       ...(routes.length === 0 ? [] : ['', ...table(routeTable(routes), layout.paint)]),
     ];
   // A recording can have many findings, each with hundreds of statements. The report has those.
