@@ -15,7 +15,7 @@ export class CutShort extends Undecided {}
 
 /** The requests cannot both succeed from this state, or none of them writes. */
 export class NothingToRace extends Undecided {
-  /** The one that never succeeded. */
+  /** The one that never succeeded, or never reached a database. */
   readonly request: number | undefined;
 
   constructor(why: string, evidence?: RaceEvidence, request?: number) {

@@ -3,7 +3,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import type { SerialOutcome } from '../../checkers/races/outcome.ts';
 import { Specification } from '../../checkers/races/specification.ts';
 import type { Race } from '../../system-under-test/contract/race.ts';
-import { LateStatements, NothingToRace, Undecided, Unrepeatable } from './errors.ts';
+import { LateStatements, NothingToRace, Unrepeatable } from './errors.ts';
 import type { Executed, Executor } from './executor.ts';
 import { orderText, placesOf, sectionOf } from './findings.ts';
 import { idCountersIn } from './id-counters.ts';
@@ -142,8 +142,10 @@ export class SerialOrders {
         request,
       );
     if (steps.length === 0)
-      throw new Undecided(
+      throw new NothingToRace(
         `${place}: no statement of ${name} passed through the proxy; the application must connect to the address that it is given, as in {{urls.db}}`,
+        undefined,
+        request,
       );
   }
 }
