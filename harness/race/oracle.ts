@@ -45,11 +45,20 @@ export class Oracle {
     const { serial } = this.#parts;
     if (order.fault !== undefined) await serial.addPartial();
     const examined = await this.#examine(order);
+    // More samples may show that a value in the response is generated, such as the current second.
+    if (this.#hasNewResponse(examined)) await serial.repeat();
     if (this.#findingOf(examined) === undefined) return examined;
     if (examined.outcome.responses.some((response) => response?.kind !== 'ok')) await serial.addPartial();
     const finding = this.#findingOf(examined);
     if (finding === undefined || this.findings.some(({ title }) => title === finding.title)) return examined;
     return this.#confirm(examined, finding.order);
+  }
+
+  #hasNewResponse({ outcome }: Examined): boolean {
+    const { race, serial } = this.#parts;
+    if (!race.lenient || this.notes.has('other-response')) return false;
+    const judgement = serial.specification.judge(outcome);
+    return judgement.isLegal && judgement.remarks.some(({ kind }) => kind === 'other-response');
   }
 
   async #examine(order: RaceOrder): Promise<Examined> {
