@@ -10,10 +10,17 @@ type Emit = (name: string, ...args: unknown[]) => boolean;
 const interrupted = new Error('a simulated process was interrupted');
 let realNextTick = process.nextTick;
 let realEmit = process.emit as Emit;
+let ticksLeft = Number.POSITIVE_INFINITY;
+
+/** Discards the ticks of all simulated processes after the next `max`. */
+export function limitTicks(max: number): void {
+  ticksLeft = max;
+}
 
 function runTick(owner: SimulatedProcess, callback: Handler, args: unknown[]): void {
   // The harness's own ticks count as the clients', and must outlive the simulation.
   if (!owner.isAlive && owner.isNode) return;
+  if (ticksLeft-- <= 0) return;
   if (owner.heldTicks !== undefined) {
     owner.heldTicks.push(AsyncResource.bind(() => nextTick(callback, ...args)));
     return;

@@ -1,8 +1,8 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { setTimeout as delay } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
-import { endlessLoop } from '../../../../harness/environments/simulated/runtime/runtime.ts';
 import { epochMs } from '../../../../harness/environments/simulated/simulation.ts';
+import { endlessLoop } from '../../../../harness/environments/simulated/stalled.ts';
 import { simulated } from './in-process.ts';
 
 const quiet = () => undefined;

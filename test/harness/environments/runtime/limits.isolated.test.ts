@@ -1,6 +1,6 @@
 import { expect, test, vi } from 'vitest';
 import { realNowMs } from '../../../../harness/environments/simulated/runtime/callback-timer.ts';
-import { outsideSimulation } from '../../../../harness/environments/simulated/runtime/current.ts';
+import { currentProcess, outsideSimulation } from '../../../../harness/environments/simulated/runtime/current.ts';
 import { StalledSimulation } from '../../../../harness/environments/simulated/stalled.ts';
 import { type Scene, simulated, simulatedOnce } from './in-process.ts';
 import { inNode } from './run-program.ts';
@@ -29,9 +29,41 @@ test('an endless loop names the limit, which a variable sets', async () => {
   vi.unstubAllEnvs();
 });
 
-test('a suspended callback voids the run, and is no endless loop', async () => {
-  const suspend = () => outsideSimulation(() => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0));
+/** Endless within a simulation. Outside it, the chain ends and sets `escaped`, so that the test fails and does not hang. */
+function endlessChain(queue: (next: () => void) => void) {
+  const chain = {
+    escaped: false,
+    next() {
+      if (currentProcess() === undefined) chain.escaped = true;
+      else queue(chain.next);
+    },
+  };
+  return chain;
+}
+
+test.each<[string, (next: () => void) => void]>([
+  ['ticks', (next) => process.nextTick(next)],
+  ['promises', (next) => void Promise.resolve().then(next)],
+])('the %s that an interrupted client has queued stay in the simulation', async (_, queue) => {
+  const chain = endlessChain(queue);
+  const client = async ({ sleep }: Scene) => {
+    setTimeout(() => {
+      for (chain.next(); ; );
+    });
+    await sleep(10);
+  };
+  await expect(simulatedOnce(client, { callbackTimeoutMs: 50 })).rejects.toThrow(/endless loop|interrupted/);
+  expect(chain.escaped).toBe(false);
+});
+
+test('a suspended callback voids the run, and its ticks stay in the simulation', async () => {
+  const chain = endlessChain((next) => process.nextTick(next));
+  const suspend = () => {
+    chain.next();
+    outsideSimulation(() => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0));
+  };
   await expect(simulatedOnce(running(suspend), { callbackTimeoutMs: 100 })).rejects.toThrow(StalledSimulation);
+  expect(chain.escaped).toBe(false);
 });
 
 test('many slow callbacks in one iteration are no endless loop', async () => {
