@@ -1,6 +1,7 @@
 import { defineConfig } from 'vitest/config';
 import { LongestFirst } from './test/support/longest-first.ts';
 import { filesOutOfTurn } from './test/support/share.ts';
+import { StuckFiles } from './test/support/stuck-files.ts';
 
 const slow = 'test/**/*.slow.test.ts';
 const long = 'test/**/*.long.test.ts';
@@ -48,7 +49,7 @@ export default defineConfig({
     // Only tests that wait for other processes are marked concurrent.
     maxConcurrency: 3,
     sequence: { sequencer: LongestFirst },
-    reporters: ['default', 'json'],
+    reporters: ['default', 'json', new StuckFiles()],
     outputFile: 'node_modules/.cache/test-results.json',
     coverage: {
       include: ['{checkers,harness,nemesis,system-under-test}/**/*.{ts,tsx}'],
