@@ -1,13 +1,13 @@
-/** Records requests, explores the races between them, and reports each cause once. */
+/** Records requests, and explores the races between them. */
 import type { Race, RaceClient, RaceEntry } from '../../../system-under-test/contract/race.ts';
 import { formatList } from '../../diagnosis/grammar.ts';
-import type { RaceFinding, RaceSettings, RaceVerdict } from '../../store/race-record.ts';
+import type { RaceSettings, RaceVerdict } from '../../store/race-record.ts';
 import { counted } from '../../support/format.ts';
 import { asUndecided, type DecideOptions, type Decision, decide, type RaceTask } from '../decide.ts';
 import { CutShort, NothingToRace } from '../errors.ts';
 import { type Candidate, candidatesOf, fallbackOf, inOrder, maxPartners, postponing } from './candidates.ts';
 import { Cursor } from './cursor.ts';
-import { raceNameOf } from './routes.ts';
+import { Findings } from './findings.ts';
 import { scriptOf } from './script.ts';
 import { setupsOf } from './setups.ts';
 import { record, type Source } from './source.ts';
@@ -17,12 +17,6 @@ import { type SurveyedRequest, survey } from './survey.ts';
 export interface AuditPlan extends Pick<Race, 'ignore' | 'accept'> {
   readonly source: Source;
   readonly client: RaceClient;
-}
-
-interface Cause {
-  readonly race: string;
-  readonly routes: readonly string[];
-  readonly finding: RaceFinding;
 }
 
 /** One slow race must not use up the time of the others. */
@@ -37,10 +31,7 @@ export class Audit {
   readonly #options: DecideOptions;
   readonly #onResult: (result: RaceVerdict) => void;
   readonly #summary: Summary;
-  readonly #causes: Cause[] = [];
-  readonly #names = new Set(['recording']);
-  /** The routes of the undecided races that have been shown. */
-  readonly #doubted = new Set<string>();
+  readonly #findings: Findings;
   #script: readonly SurveyedRequest[] = [];
   #cursor!: Cursor;
   #queue: Candidate[] = [];
@@ -50,6 +41,7 @@ export class Audit {
     this.#options = options;
     this.#onResult = onResult;
     this.#summary = new Summary(plan, options.settings);
+    this.#findings = new Findings(onResult, this.#summary.notes);
   }
 
   async run(): Promise<void> {
@@ -72,7 +64,7 @@ export class Audit {
     if (signal.aborted && this.#queue.length > 0) this.#summary.doubts.push(String(signal.reason));
     for (const candidate of this.#queue)
       this.#summary.coverage.addRace(this.#routesOf(candidate), String(signal.reason));
-    this.#onResult(this.#summary.result(this.#causes.map(({ finding }) => finding)));
+    this.#onResult(this.#summary.result(this.#findings.all));
   }
 
   async #prepare(signal: AbortSignal): Promise<void> {
@@ -134,19 +126,16 @@ export class Audit {
     if (doubt !== undefined) this.#cursor.invalidate();
     if (doubt !== undefined && isAlone) this.#queue = postponing(candidate.position, this.#queue);
     this.#summary.addDetails(result, routes);
-    const { sent } = this.#cursor;
-    const fresh = result.findings.filter((finding) => this.#causeOf(finding, routes) === undefined);
-    if (fresh.length > 0) result = await this.#reproduce({ ...result, findings: fresh }, candidate, sent, signal);
+    const fresh = result.findings.filter((finding) => this.#findings.causeOf(finding, routes) === undefined);
+    if (fresh.length > 0) result = await this.#confirm({ ...result, findings: fresh }, candidate, signal);
     for (const finding of result.findings)
       this.#summary.coverage.addFinding(
         routes,
-        this.#causeOf(finding, routes)!.race + (finding.isAccepted ? ' (accepted)' : ''),
+        this.#findings.causeOf(finding, routes)!.race + (finding.isAccepted ? ' (accepted)' : ''),
       );
     const why = doubt instanceof CutShort ? 'a race needed more than its share of --time-limit' : result.why;
     this.#summary.coverage.addRace(routes, result.verdict === 'undecided' ? why : undefined);
-    if (result.evidence === undefined || routes.some((route) => this.#doubted.has(route))) return;
-    for (const route of routes) this.#doubted.add(route);
-    this.#onResult({ ...result, race: this.#newName(routes), entry });
+    if (result.evidence !== undefined) this.#findings.addUndecided(result, routes, entry);
   }
 
   #skip(candidate: Candidate): void {
@@ -155,59 +144,18 @@ export class Audit {
     else this.#queue.splice(this.#queue.findLastIndex((other) => inOrder(other, fallback) <= 0) + 1, 0, fallback);
   }
 
-  /** Repeats new findings as an ordinary race on new processes, with the shortest setup that shows them. */
-  async #reproduce(
-    found: RaceVerdict,
-    candidate: Candidate,
-    sent: readonly number[],
-    signal: AbortSignal,
-  ): Promise<RaceVerdict> {
-    const routes = this.#routesOf(candidate);
-    const name = this.#newName(routes);
+  #confirm(found: RaceVerdict, candidate: Candidate, signal: AbortSignal): Promise<RaceVerdict> {
     const orders = found.findings.map(({ order }) => order);
-    const entries = setupsOf(this.#script, sent, candidate.requests).map((setup) => ({
-      ...(setup.length > 0 && { setup }),
-      ...this.#entryOf(candidate),
-      ...(found.restarts && { restart: true }),
-    }));
-    const report = (result: RaceVerdict, entry: RaceEntry): RaceVerdict => {
-      for (const finding of result.findings) this.#causes.push({ race: name, routes, finding });
-      this.#onResult({ ...result, race: name, entry });
-      return result;
-    };
-    // Accepted findings recur in every run, and need no proof.
-    if (found.findings.every(({ isAccepted }) => isAccepted)) return report(found, entries.at(-1)!);
-    const { title, lines, sections } = found.findings.at(-1)!;
-    let why = '';
-    for (const entry of entries) {
-      const { result } = await this.#decide({ race: this.#plan.client.race(name, entry), orders }, signal);
-      if (result.findings.some((one) => one.title === title))
-        return report({ ...found, findings: result.findings, restarts: result.restarts }, entry);
-      // The finding has already repeated on the earlier processes.
-      if (signal.aborted) {
-        this.#summary.notes.add(`there was no time to shorten and test the saved entry of ${name}`);
-        return report(found, entries.at(-1)!);
-      }
-      why = result.verdict === 'pass' ? '' : `: ${result.why}`;
-    }
-    return {
-      ...found,
-      verdict: 'undecided',
-      why: `a possible ${title} was not confirmed on new processes${why}`,
-      findings: [],
-      evidence: { lines, sections },
-    };
-  }
-
-  /** Two findings are taken to have one cause if they share two of a route, a title and the statement that was overtaken. */
-  #causeOf({ title, heldAfter, isAccepted }: RaceFinding, routes: readonly string[]): Cause | undefined {
-    return this.#causes.find(({ finding, routes: known }) => {
-      const shared = [
-        known.some((route) => routes.includes(route)),
-        finding.title === title,
-        heldAfter !== undefined && finding.heldAfter === heldAfter,
-      ];
-      return finding.isAccepted === isAccepted && shared.filter(Boolean).length >= 2;
+    return this.#findings.confirm(found, {
+      routes: this.#routesOf(candidate),
+      entries: setupsOf(this.#script, this.#cursor.sent, candidate.requests).map((setup) => ({
+        ...(setup.length > 0 && { setup }),
+        ...this.#entryOf(candidate),
+        ...(found.restarts && { restart: true }),
+      })),
+      signal,
+      run: async (name, entry) =>
+        (await this.#decide({ race: this.#plan.client.race(name, entry), orders }, signal)).result,
     });
   }
 
@@ -215,7 +163,7 @@ export class Audit {
     const { settings, onProgress } = this.#options;
     const { explored, unexplored } = this.#summary.coverage;
     const number = explored + unexplored + 1;
-    const progress = `race ${number} of ${number + this.#queue.length}, ${counted(this.#causes.length, 'finding')}`;
+    const progress = `race ${number} of ${number + this.#queue.length}, ${counted(this.#findings.all.length, 'finding')}`;
     const faults = task.race.requests.length === 1 ? settings.faults : [];
     const decision = await decide(task, {
       ...{ ...this.#options, signal },
@@ -242,13 +190,5 @@ export class Audit {
 
   #routesOf({ requests }: Candidate): string[] {
     return requests.map((at) => this.#script[at]!.route);
-  }
-
-  #newName(routes: readonly string[]): string {
-    const base = [...new Set(routes.map(raceNameOf))].join('-and-');
-    let name = base;
-    for (let number = 2; this.#names.has(name); number++) name = `${base}-${number}`;
-    this.#names.add(name);
-    return name;
   }
 }

@@ -1,0 +1,96 @@
+/** Confirms the findings of a recording's races, and reports each cause once. */
+import type { RaceEntry } from '../../../system-under-test/contract/race.ts';
+import type { RaceFinding, RaceVerdict } from '../../store/race-record.ts';
+import { raceNameOf } from './routes.ts';
+
+interface Cause {
+  readonly race: string;
+  readonly routes: readonly string[];
+  readonly finding: RaceFinding;
+}
+
+export interface Confirmation {
+  readonly routes: readonly string[];
+  /** The race with each of its possible setups, shortest first. */
+  readonly entries: readonly RaceEntry[];
+  readonly signal: AbortSignal;
+  /** Runs an entry on new processes, in the orders of the findings. */
+  run(name: string, entry: RaceEntry): Promise<RaceVerdict>;
+}
+
+export class Findings {
+  readonly #onResult: (result: RaceVerdict) => void;
+  readonly #notes: Set<string>;
+  readonly #causes: Cause[] = [];
+  readonly #names = new Set(['recording']);
+  /** The routes of the undecided races that have been shown. */
+  readonly #doubted = new Set<string>();
+
+  constructor(onResult: (result: RaceVerdict) => void, notes: Set<string>) {
+    this.#onResult = onResult;
+    this.#notes = notes;
+  }
+
+  get all(): RaceFinding[] {
+    return this.#causes.map(({ finding }) => finding);
+  }
+
+  /** Two findings are taken to have one cause if they share two of a route, a title and the statement that was overtaken. */
+  causeOf({ title, heldAfter, isAccepted }: RaceFinding, routes: readonly string[]): Cause | undefined {
+    return this.#causes.find(({ finding, routes: known }) => {
+      const shared = [
+        known.some((route) => routes.includes(route)),
+        finding.title === title,
+        heldAfter !== undefined && finding.heldAfter === heldAfter,
+      ];
+      return finding.isAccepted === isAccepted && shared.filter(Boolean).length >= 2;
+    });
+  }
+
+  /** Repeats new findings as an ordinary race, and reports them with the shortest setup that shows them. */
+  async confirm(found: RaceVerdict, { routes, entries, signal, run }: Confirmation): Promise<RaceVerdict> {
+    const name = this.#newName(routes);
+    const report = (result: RaceVerdict, entry: RaceEntry): RaceVerdict => {
+      for (const finding of result.findings) this.#causes.push({ race: name, routes, finding });
+      this.#onResult({ ...result, race: name, entry });
+      return result;
+    };
+    // Accepted findings recur in every run, and need no proof.
+    if (found.findings.every(({ isAccepted }) => isAccepted)) return report(found, entries.at(-1)!);
+    const { title, lines, sections } = found.findings.at(-1)!;
+    let why = '';
+    for (const entry of entries) {
+      const result = await run(name, entry);
+      if (result.findings.some((one) => one.title === title))
+        return report({ ...found, findings: result.findings, restarts: result.restarts }, entry);
+      // The finding has already repeated on the earlier processes.
+      if (signal.aborted) {
+        this.#notes.add(`there was no time to shorten and test the saved entry of ${name}`);
+        return report(found, entries.at(-1)!);
+      }
+      why = result.verdict === 'pass' ? '' : `: ${result.why}`;
+    }
+    return {
+      ...found,
+      verdict: 'undecided',
+      why: `a possible ${title} was not confirmed on new processes${why}`,
+      findings: [],
+      evidence: { lines, sections },
+    };
+  }
+
+  /** Reports the evidence of an undecided race, once per route. */
+  addUndecided(result: RaceVerdict, routes: readonly string[], entry: RaceEntry): void {
+    if (routes.some((route) => this.#doubted.has(route))) return;
+    for (const route of routes) this.#doubted.add(route);
+    this.#onResult({ ...result, race: this.#newName(routes), entry });
+  }
+
+  #newName(routes: readonly string[]): string {
+    const base = [...new Set(routes.map(raceNameOf))].join('-and-');
+    let name = base;
+    for (let number = 2; this.#names.has(name); number++) name = `${base}-${number}`;
+    this.#names.add(name);
+    return name;
+  }
+}
