@@ -17,10 +17,13 @@ export class CutShort extends Undecided {}
 export class NothingToRace extends Undecided {
   /** The one that never succeeded, or never reached a database. */
   readonly request: number | undefined;
+  /** It was never refused, but always got a 5xx or no response. */
+  readonly isError: boolean;
 
-  constructor(why: string, evidence?: RaceEvidence, request?: number) {
+  constructor(why: string, evidence?: RaceEvidence, request?: number, isError = false) {
     super(why, evidence);
     this.request = request;
+    this.isError = isError;
   }
 }
 

@@ -140,6 +140,7 @@ export class SerialOrders {
           sections: [],
         },
         request,
+        answers.every(({ status }) => status === undefined || status >= 500),
       );
     if (steps.length === 0)
       throw new NothingToRace(

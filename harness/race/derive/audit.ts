@@ -7,6 +7,7 @@ import { asUndecided, type DecideOptions, type Decision, decide, type RaceTask }
 import { CutShort, NothingToRace } from '../errors.ts';
 import { type Candidate, candidatesOf, fallbackOf, inOrder, maxPartners, postponing } from './candidates.ts';
 import { Cursor } from './cursor.ts';
+import { withMissingWrites } from './divergence.ts';
 import { Findings } from './findings.ts';
 import { scriptOf } from './script.ts';
 import { setupsOf } from './setups.ts';
@@ -77,16 +78,24 @@ export class Audit {
     testbed.traffic.forgetBackground();
     const recording = await record(source, testbed, client, signal);
     for (const note of recording.notes) notes.add(note);
+    if (recording.omitted > 0)
+      notes.add(`left out ${counted(recording.omitted, 'request')} for images, scripts, styles or OPTIONS`);
     if (recording.doubt !== undefined) doubts.push(recording.doubt);
     const script = scriptOf(recording.exchanges.splice(0), client);
     // The other sources have the same ids in the replay.
     for (const { route, ambiguous } of source.kind === 'har' ? script : [])
       for (const field of ambiguous)
         notes.add(`${route}: '${field}' was sent unchanged, although it equals a recorded id`);
-    this.#script = await survey(script, testbed, client, (at) => {
+    const replay = await survey(script, testbed, client, (at) => {
       signal.throwIfAborted();
       onProgress(`replaying request ${at + 1} of ${script.length}`);
     });
+    const { script: checked, others } = withMissingWrites(replay, recording.writes);
+    this.#script = checked;
+    if (others.length > 0)
+      notes.add(
+        `not explored, because only the recording had it: ${client.redactor.excerpt(others[0])}${others.length > 1 ? `, and ${counted(others.length - 1, 'other write')}` : ''}`,
+      );
     for (const { node, how } of testbed.crashes.slice(0, 1))
       doubts.push(`${node} terminated with ${how} without any concurrency`);
     coverage.addRequests(this.#script, recording.leftOut);
@@ -112,16 +121,13 @@ export class Audit {
       isSymmetric: isAlone,
     };
     let { result, doubt } = await this.#decide(task, signal);
-    // It succeeded from this state in the survey, so an earlier race may have ended a session or reached a rate limit.
-    if (
-      doubt instanceof NothingToRace &&
-      candidate.requests[doubt.request ?? -1] === candidate.position &&
-      this.#script[candidate.position]!.kind === 'ok'
-    ) {
+    // An earlier race may have ended a session or reached a rate limit.
+    if (doubt instanceof NothingToRace && this.#hadSucceeded(candidate, doubt)) {
       this.#cursor.invalidate();
       ({ result, doubt } = await this.#decide(task, signal));
     }
-    if (doubt instanceof NothingToRace && !isAlone) return this.#skip(candidate);
+    if (doubt instanceof NothingToRace && !isAlone && !(doubt.isError && this.#hadSucceeded(candidate, doubt)))
+      return this.#skip(candidate, doubt);
     // Its requests may still be running.
     if (doubt !== undefined) this.#cursor.invalidate();
     if (doubt !== undefined && isAlone) this.#queue = postponing(candidate.position, this.#queue);
@@ -138,7 +144,13 @@ export class Audit {
     if (result.evidence !== undefined) this.#findings.addUndecided(result, routes, entry);
   }
 
-  #skip(candidate: Candidate): void {
+  /** Whether the failing request succeeded from the same state in the survey. */
+  #hadSucceeded({ requests, position }: Candidate, { request = -1 }: NothingToRace): boolean {
+    return requests[request] === position && this.#script[position]!.kind === 'ok';
+  }
+
+  #skip(candidate: Candidate, { isError, request }: NothingToRace): void {
+    if (isError) this.#summary.erring.add(this.#routesOf(candidate)[request!]!);
     const fallback = fallbackOf(this.#script, candidate);
     if (fallback === undefined) this.#summary.impossible++;
     else this.#queue.splice(this.#queue.findLastIndex((other) => inOrder(other, fallback) <= 0) + 1, 0, fallback);

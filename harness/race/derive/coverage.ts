@@ -11,6 +11,8 @@ export class Coverage {
   unexplored = 0;
   /** Requests that may write, but could not be sent again with success. */
   lost = 0;
+  /** The routes whose method suggests a write, but that succeeded without one. */
+  readonly writeless: string[] = [];
   readonly #routes = new Map<string, RouteCoverage>();
   /** By route, why it has no race. */
   readonly #idle = new Map<string, string>();
@@ -20,6 +22,9 @@ export class Coverage {
       const failed = own.filter(({ failure }) => failure !== undefined);
       Object.assign(this.#row(route), { requests: own.length, why: failed[0]?.failure });
       this.lost += failed.filter(({ entry }) => !isSafeMethod(entry.method)).length;
+      const succeeded = own.filter(({ kind, entry }) => kind === 'ok' && !isSafeMethod(entry.method));
+      if (failed.length === 0 && succeeded.length > 0 && !succeeded.some(({ writes }) => writes))
+        this.writeless.push(route);
       this.#idle.set(route, idleReason(own));
     }
     for (const { why, ...request } of leftOut) {

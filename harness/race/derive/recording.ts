@@ -38,6 +38,10 @@ export class Recording {
   /** The requests that cannot be sent again. */
   readonly leftOut: { readonly method: string; readonly path: string; readonly why: string }[] = [];
   readonly notes: string[] = [];
+  /** By the shape of a writing statement, the exchange during which it was first sent. Only for a command. */
+  readonly writes = new Map<string, number>();
+  /** The number of requests for assets, and with the method OPTIONS. */
+  omitted = 0;
   /** Why it may lack requests, which rules out a pass. */
   doubt: string | undefined;
 
@@ -45,7 +49,10 @@ export class Recording {
   add(origin: string, request: RawRequest, response: RawResponse | undefined, client?: string): void {
     const { method, path, body } = request;
     const type = String(response?.headers['content-type']);
-    if (method === 'OPTIONS' || (isSafeMethod(method) && assetType.test(type))) return;
+    if (method === 'OPTIONS' || (isSafeMethod(method) && assetType.test(type))) {
+      this.omitted++;
+      return;
+    }
     if (this.exchanges.length + this.leftOut.length >= maxRecordedRequests)
       throw new UsageError(
         `expected a recording of at most ${count(maxRecordedRequests)} requests; record fewer tests`,

@@ -17,7 +17,7 @@ export interface ScriptedRequest {
   readonly needs: readonly number[];
   /** The fields whose value is sent unchanged, although an earlier response had it as an id. */
   readonly ambiguous: readonly string[];
-  readonly recorded: { readonly status: number; readonly hasErrors: boolean };
+  readonly recorded: { readonly status: number; readonly hasErrors: boolean; readonly redirect?: string };
 }
 
 const identifyingField = /^(id|slug|name|identifier|key|code|sku|handle|login|user_?name)$/i;
@@ -56,6 +56,7 @@ export function scriptOf(
     }
     if (written === undefined) return [];
     const answers = answersOf(exchange);
+    const redirect = response.status >= 300 && response.status < 400 && response.headers?.location;
     return [
       {
         entry: { ...(owner !== undefined && { client: owner }), ...written, ...(answers.length > 0 && { answers }) },
@@ -65,7 +66,11 @@ export function scriptOf(
         },
         needs: [...writer.needs].flatMap((from) => (from < offset ? [] : [from - offset])),
         ambiguous: ambiguous.filter((field) => !looksGenerated(field)),
-        recorded: { status: response.status, hasErrors: hasErrors(response.body) },
+        recorded: {
+          status: response.status,
+          hasErrors: hasErrors(response.body),
+          ...(redirect && { redirect: String(redirect) }),
+        },
       },
     ];
   });

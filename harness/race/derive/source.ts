@@ -56,7 +56,7 @@ export async function record(
   if (source.kind === 'har') return source.recording;
   return testbed.reset(async (http) => {
     await client.begin(http).catch(undecided('the setup failed: '));
-    if (source.kind === 'command') return recordCommand(source.command, testbed.hostOf(testbed.servers[0]!)!, signal);
+    if (source.kind === 'command') return recordCommand(source.command, testbed, signal);
     const recording = new Recording();
     recording.exchanges.push(...(await client.sample(http).catch(undecided(''))));
     return recording;
@@ -69,9 +69,15 @@ export const undecided =
     throw new Undecided(prefix + message);
   };
 
-async function recordCommand(command: string, target: string, signal: AbortSignal): Promise<Recording> {
+async function recordCommand(command: string, testbed: Testbed, signal: AbortSignal): Promise<Recording> {
+  await testbed.untilIdle();
   signal.throwIfAborted();
-  const proxy = new RecordingProxy(target);
+  const proxy = new RecordingProxy(testbed.hostOf(testbed.servers[0]!)!);
+  const { recording } = proxy;
+  testbed.traffic.onServed = ({ kind, shape, exchange }) => {
+    if (kind === 'write' && testbed.servers.includes(exchange.connection.link.from) && !recording.writes.has(shape))
+      recording.writes.set(shape, recording.exchanges.length);
+  };
   const url = await proxy.listen();
   // Vitest overwrites BASE_URL with Vite's base path.
   const env = { BASE_URL: url, FAULTLINE_URL: url };
@@ -83,8 +89,8 @@ async function recordCommand(command: string, target: string, signal: AbortSigna
   signal.removeEventListener('abort', stop);
   stop();
   await proxy.close();
+  testbed.traffic.onServed = undefined;
   for (const one of [signal, proxy.failure.signal]) one.throwIfAborted();
-  const { recording } = proxy;
   const ending = `ended with ${killedBy ?? `exit code ${exitCode}`}`;
   if (recording.exchanges.length + recording.leftOut.length === 0)
     throw new UsageError(

@@ -14,6 +14,8 @@ export class Summary {
   readonly doubts: string[] = [];
   /** The pairs whose requests could not both succeed. */
   impossible = 0;
+  /** The routes that got only server errors in a skipped pair. */
+  readonly erring = new Set<string>();
   readonly #given: Pick<Race, 'ignore' | 'accept'>;
   readonly #settings: RaceSettings;
   readonly #startMs = performance.now();
@@ -53,7 +55,7 @@ export class Summary {
   }
 
   result(findings: readonly RaceFinding[]): RaceVerdict {
-    const { explored, unexplored, lost, routes } = this.coverage;
+    const { explored, unexplored, lost, routes, writeless } = this.coverage;
     const { strict, preemptions } = this.#settings;
     const { ignore, accept } = this.#given;
     const { length } = findings.filter(({ isAccepted }) => !isAccepted);
@@ -83,6 +85,14 @@ export class Summary {
         ...(this.impossible === 0
           ? []
           : [`skipped ${counted(this.impossible, 'pair')} whose requests could not both succeed`]),
+        ...(this.erring.size === 0
+          ? []
+          : [`skipped pairs in which ${formatList([...this.erring])} got a 5xx or no response in each order`]),
+        ...(writeless.length === 0
+          ? []
+          : [
+              `no write of ${formatList(writeless)} was seen; data in files, in memory or in a store without a role is not checked`,
+            ]),
         ...(this.ignored.size === 0 ? [] : [`not compared: ${formatList([...this.ignored])}`]),
         ...ignore.flatMap((pattern) =>
           this.ignored.has(pattern) ? [] : [`ignored, but matching nothing that changed: ${pattern}`],

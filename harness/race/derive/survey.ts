@@ -5,7 +5,8 @@ import { Footprint } from '../footprint.ts';
 import type { Step } from '../step.ts';
 import type { Testbed } from '../testbed.ts';
 import { responseText } from '../transcript.ts';
-import { hasErrors, type ScriptedRequest } from './script.ts';
+import { isSameResponse } from './divergence.ts';
+import type { ScriptedRequest } from './script.ts';
 import { undecided } from './source.ts';
 
 export interface SurveyedRequest extends ScriptedRequest, Pick<RaceAnswer, 'kind'> {
@@ -19,6 +20,8 @@ export interface SurveyedRequest extends ScriptedRequest, Pick<RaceAnswer, 'kind
   /** By table or key, the values in its statements. They approximate the rows. */
   readonly values: ReadonlyMap<string, ReadonlySet<string>>;
   readonly writes: boolean;
+  /** The shapes of its writing statements. */
+  readonly written: ReadonlySet<string>;
   /** It writes a table that an earlier statement of it has read. */
   readonly readsFirst: boolean;
   /** It sends statements after its response. */
@@ -60,24 +63,33 @@ export function survey(
       const isLate = steps.length > length;
       if (kind === 'ok') lateness.set(route, isLate || lateness.get(route) === true);
       const own = setters.get(entry.client) ?? new Map<string, number>();
-      const isSame =
-        status === recorded.status
-          ? recorded.hasErrors || !hasErrors(answer.body)
-          : recorded.status === 304 && kind === 'ok';
+      const access = accessOf(steps);
       const written = new Set(steps.flatMap((step) => (step.kind === 'write' ? [step.shape] : [])));
       surveyed.push({
-        ...{ ...request, kind, status, isLate, ...accessOf(steps), writes: written.size > 0 },
+        ...{ ...request, kind, status, isLate, ...access, written, writes: written.size > 0 },
         failure:
-          isSame || recorded.status >= 400
+          isSameResponse(recorded, answer) || recorded.status >= 400
             ? undefined
-            : `recorded with ${recorded.status}, but ${String(answer.body).endsWith('has no value') ? 'an earlier response now lacks a value that it needs' : `replayed with ${responseText(answer, client.redactor)}`}`,
+            : `recorded with ${recorded.status}${recorded.redirect ? ' to another page' : ''}, but ${String(answer.body).endsWith('has no value') ? 'an earlier response now lacks a value that it needs' : `replayed with ${responseText(answer, client.redactor)}`}`,
         ...{ cookiesFrom: [...new Set(own.values())], setsCookies: cookies.length > 0 },
-        shape: [route, request.fields, kind, status, ...[...written].sort()].join('\n'),
+        shape: [route, request.fields, kind, status, ...decisiveShapes(steps, access.footprint)].join('\n'),
       });
       for (const name of cookies) setters.set(entry.client, own.set(name, at));
     }
     return surveyed;
   });
+}
+
+/** The statements that decide whether a request has a race: its writes, and the reads, locks and transactions for them. */
+function decisiveShapes(steps: readonly Step[], whole: Footprint): string[] {
+  const decisive = steps.filter(
+    ({ kind, shape, footprint }) =>
+      kind === 'write' ||
+      kind === 'lock' ||
+      /^(begin|start transaction|set transaction)\b/i.test(shape) ||
+      [...footprint.reads].some((name) => whole.mayWrite(name)),
+  );
+  return [...new Set(decisive.map(({ shape }) => shape))].sort();
 }
 
 const sqlLiteral = /\b(?:limit|offset|select)\s+\d+|'((?:[^'\\]|''|\\.){1,200})'|(?<![\w"`$.])(\d+)\b/gi;

@@ -16,6 +16,13 @@ const system = join(example, 'system.yaml');
 const record = shellCommand([process.execPath, join(example, 'test.js')]);
 const title = 'lost update in cards.balance';
 
+function misleading(...paths: string[]) {
+  const app = join(import.meta.dirname, 'misleading-app.mjs');
+  const file = join(store.path, 'misleading.yaml');
+  writeFileSync(file, readFileSync(system, 'utf8').replace('server.js', app));
+  return race({ system: file, record: shellCommand([process.execPath, app, ...paths]), store: store.path });
+}
+
 const cases = {
   async 'a HAR file from another database is explored, and what is accepted does not fail'() {
     const id = '5f0c1c9e-52c5-4a55-9f0e-0d1c2b3a4f5e';
@@ -62,6 +69,22 @@ const cases = {
       why: 'check-then-act in bookings',
       entry: { setup: [{ path: '/limited?who=alice' }] },
     });
+  },
+  async 'handlers that differ only in their locks are both explored'() {
+    const { races, explanation } = await misleading('/add/1-locked', '/add/2');
+    expect(races[0]!.why, explanation).toBe('lost update in counter.n');
+  },
+  async 'what the replay did not repeat is shown, and is no pass'() {
+    const { races, explanation } = await misleading('/pixel', '/add/1-locked', '/signed', '/form', '/memory');
+    expect(races, explanation).toMatchObject([
+      {
+        verdict: 'undecided',
+        why: expect.stringContaining('2 requests could not be replayed'),
+        notes: [/left out 1 request/, /only the recording had it: .*views/, /no write of POST \/memory/].map((note) =>
+          expect.stringMatching(note),
+        ),
+      },
+    ]);
   },
   async 'the time limit ends the process tree of the command'() {
     const file = join(store.path, 'pid');
@@ -130,5 +153,5 @@ describe.runIf(canRun(groups.traps!))('races from a recording', () => {
       });
   });
 
-  test.each(shareOf(Object.entries(cases), 3))('%s', (_, run) => run());
+  test.each(shareOf(Object.entries(cases), 4))('%s', (_, run) => run());
 });

@@ -1,0 +1,48 @@
+/** Handlers whose responses hide what they did. With paths as arguments, it is their client. */
+import { randomUUID } from 'node:crypto';
+import { createServer } from 'node:http';
+import pg from 'pg';
+
+const { BASE_URL, DATABASE_URL, PORT } = process.env;
+const sign = (challenge) => [...challenge].reverse().join('');
+
+async function request(paths) {
+  const headers = { proof: sign(await (await fetch(`${BASE_URL}/challenge`)).text()) };
+  for (const path of paths)
+    await fetch(BASE_URL + path, { method: path === '/pixel' ? 'GET' : 'POST', headers, redirect: 'manual' });
+}
+
+async function serve() {
+  const pool = new pg.Pool({ connectionString: DATABASE_URL });
+  await pool.query(`create table if not exists counter (id int primary key, n int, views int, signed int);
+    insert into counter values (1, 0, 0, 0) on conflict do nothing`);
+  let challenge = '';
+  async function add(lock) {
+    const client = await pool.connect();
+    await client.query('begin');
+    const { rows } = await client.query(`select n from counter ${lock}`);
+    await client.query('update counter set n = $1', [rows[0].n + 1]);
+    await client.query('commit');
+    client.release();
+  }
+  const handlers = {
+    '/challenge'(response) {
+      challenge = randomUUID();
+      response.write(challenge);
+    },
+    '/add/1-locked': () => add('for update'),
+    '/add/2': () => add(''),
+    '/pixel'(response) {
+      response.setHeader('content-type', 'image/gif');
+      return pool.query('update counter set views = views + 1');
+    },
+    '/signed': (_, isSigned) => isSigned && pool.query('update counter set signed = signed + 1'),
+    '/form': (response, isSigned) => response.writeHead(303, { location: isSigned ? '/done' : '/login' }),
+  };
+  createServer(async ({ url, headers }, response) => {
+    await handlers[url]?.(response, headers.proof === sign(challenge));
+    response.end();
+  }).listen(PORT, '127.0.0.1');
+}
+
+await (process.argv.length > 2 ? request(process.argv.slice(2)) : serve());
