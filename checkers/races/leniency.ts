@@ -6,11 +6,11 @@ const timeOfChange = /^_?(date_?|last_?)?(updated|modified)_?(at|on|date|time|un
 const withoutTimes = (row: Fields): Fields =>
   Object.fromEntries(Object.entries(row).filter(([column]) => !timeOfChange.test(column)));
 
-/** Without the new rows of logs, and the times at which rows last changed. */
+/** Without the new rows of logs, the content of sessions, and the times at which rows last changed. */
 export const withoutBookkeeping = (outcome: Outcome): Outcome => ({
   ...outcome,
   changes: outcome.changes
-    .filter((change) => !isLogEntry(change))
+    .filter((change) => !isLogEntry(change) && !isSessionUpdate(change))
     .map(({ before, after, ...rest }) => ({
       ...rest,
       ...(before && { before: withoutTimes(before) }),
@@ -23,6 +23,12 @@ const isLogEntry = ({ table = '', before }: RowChange): boolean =>
   /(^|[_.])(logs?|audits?|history|activit(y|ies))($|_)|(?<!b|cata)logentr/i.test(
     table.replaceAll(/(?<=[a-z])(?=[A-Z])/g, '_'),
   );
+
+/** Frameworks load and save a session whole, so concurrent requests overwrite each other's flash messages. */
+const isSessionUpdate = ({ table = '', before, after }: RowChange): boolean =>
+  before !== undefined &&
+  /^(\w+\.)?((django|user)_)?sessions?$/i.test(table) &&
+  ['sess', 'data', 'payload', 'session_data'].some((column) => after?.[column] !== undefined);
 
 /** It succeeded, where in `serial` it no longer finds what another request has removed. */
 export function isRepeatedRemoval({ responses, changes }: Outcome, serial: Outcome, request: number): boolean {

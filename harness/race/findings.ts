@@ -127,7 +127,7 @@ export function noteOf(
     const what = {
       'queue-order': 'the order of the elements',
       'expiring-keys': 'keys that expire',
-      bookkeeping: 'a log, or the time of a change',
+      bookkeeping: 'a log, a session, or the time of a change',
     }[remark.kind];
     const text = `an outcome differs from a serial one only in ${what}: ${formatList(remark.places)}`;
     return { key: text, text };

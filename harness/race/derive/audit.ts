@@ -94,7 +94,7 @@ export class Audit {
     this.#script = checked;
     if (others.length > 0)
       notes.add(
-        `not explored, because only the recording had it: ${client.redactor.excerpt(others[0])}${others.length > 1 ? `, and ${counted(others.length - 1, 'other write')}` : ''}`,
+        `not explored: a write that only the recording had, perhaps from a timer, ${client.redactor.excerpt(others[0])}${others.length > 1 ? `, and ${counted(others.length - 1, 'other write')}` : ''}`,
       );
     for (const { node, how } of testbed.crashes.slice(0, 1))
       doubts.push(`${node} terminated with ${how} without any concurrency`);

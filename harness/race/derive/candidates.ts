@@ -13,6 +13,8 @@ export interface Candidate extends Start {
   readonly requests: readonly number[];
   /** The likeliest candidates have the lowest. */
   readonly rank: number;
+  /** Equally likely pairs of the same shapes, for when a refused request of this one cannot succeed in any order. */
+  readonly substitutes?: readonly Candidate[];
 }
 
 /** For each table, a request is paired with the latest requests of this many shapes. That keeps the work linear. */
@@ -28,13 +30,14 @@ export interface Candidates {
 }
 
 export function candidatesOf(script: readonly SurveyedRequest[], withFaults: boolean): Candidates {
-  const best = new Map<string, Candidate>();
+  const offers = new Map<string, Candidate[]>();
   const shapes = new Map(script.map(({ shape }, at) => [shape, at]));
   const [writers, users] = [new Latest(), new Latest()];
   const common = commonTables(script);
   function offer(candidate: Candidate, requests = candidate.requests): void {
     const key = `${new Set(requests).size} ${requests.map((at) => shapes.get(script[at]!.shape)).sort()}`;
-    if (!best.has(key) || passOf(candidate) < passOf(best.get(key)!)) best.set(key, candidate);
+    if (!offers.has(key)) offers.set(key, []);
+    offers.get(key)!.push(candidate);
   }
   for (const [at, request] of script.entries()) {
     const { kind, writes, readsFirst, failure, footprint, shape } = request;
@@ -51,7 +54,14 @@ export function candidatesOf(script: readonly SurveyedRequest[], withFaults: boo
     if (writes) writers.add(footprint.writes, shape, at);
     if (writes || kind === 'ok') users.add(used, shape, at);
   }
-  const distinct = Map.groupBy([...best.values()].sort(inOrder), ({ requests }) => `${requests}`);
+  const best = Array.from(offers.values(), (same): Candidate => {
+    const [first, ...rest] = same.sort((a, b) => passOf(a) - passOf(b));
+    return {
+      ...first!,
+      substitutes: rest.filter(({ rank, requests }) => rank === first!.rank && script[requests.at(-1)!]!.kind !== 'ok'),
+    };
+  });
+  const distinct = Map.groupBy(best.sort(inOrder), ({ requests }) => `${requests}`);
   return {
     all: Array.from(distinct.values(), ([first]) => first!),
     crowded: [
@@ -72,13 +82,13 @@ export const inOrder = (a: Candidate, b: Candidate): number =>
 export const postponing = (request: number, queue: readonly Candidate[]): Candidate[] =>
   queue.map((one) => (one.requests.includes(request) ? { ...one, rank: one.rank + ranks.slow } : one)).sort(inOrder);
 
-/** If the later request cannot come first, the earlier one is repeated in the state of the later one. */
+/** If the later request cannot come first, the earlier one is repeated in its state. A refused one has substitutes. */
 export function fallbackOf(
   script: readonly SurveyedRequest[],
-  { requests, position, rank }: Candidate,
+  { requests, position, rank, substitutes: [next, ...substitutes] = [] }: Candidate,
 ): Candidate | undefined {
   const later = requests.at(-1)!;
-  if (position === later || script[later]!.kind !== 'ok') return undefined;
+  if (position === later || script[later]!.kind !== 'ok') return next && { ...next, substitutes };
   return { requests, position: later, early: [], rank: rank + 1 };
 }
 

@@ -63,6 +63,8 @@ const emptyWords = new Set(
 );
 /** These refer to a row, but do not name its kind. */
 const referenceName = /^(parent|to|from|source|target|owner|author|assignee|sender|recipient)(_?id)?$/i;
+/** With the segment before it, which is a plural or an abbreviation. */
+const lastSegment = /^[^?#]*\/([a-z-]+s|[a-z])\/([\w-]{5,})(?=\/?([?#]|$))/;
 const maxContextLength = 40;
 const maxDepth = 20;
 
@@ -167,6 +169,10 @@ export class CarriedValues {
     for (const { 1: name, 2: id, index } of text.matchAll(/\b([a-z_-]{2,30})[/=](\d{1,7})\b/gi))
       for (const subject of subjectsOf([name!]))
         this.#add(`${subject} ${id}`, sourceAt(index + name!.length + 1, '\\d+'));
+    // A random slug can look like any word.
+    const slug = path === '.headers.location' ? lastSegment.exec(text) : null;
+    for (const subject of subjectsOf([slug?.[1] ?? '']))
+      this.#add(`${subject} ${slug![2]}`, sourceAt(slug![0].length - slug![2]!.length, '[\\w-]+'));
   }
 
   #add(key: string, source: Carried | null): void {

@@ -15,7 +15,13 @@ export function isSameResponse(recorded: ScriptedRequest['recorded'], { status, 
 function isSamePage(recorded: string, replayed: string): boolean {
   const [before, now] = [partsOf(recorded), partsOf(replayed)];
   return (
-    before.length === now.length && before.every((part, at) => part === now[at] || [part, now[at]!].every(mayBeId))
+    before.length === now.length &&
+    before.every(
+      (part, at) =>
+        part === now[at] ||
+        [part, now[at]!].every(mayBeId) ||
+        (at > 0 && at < before.indexOf('?') && areSlugs(part, now[at]!)),
+    )
   );
 }
 
@@ -28,7 +34,11 @@ function partsOf(location: string): string[] {
 const mayBeId = (part: string): boolean =>
   /\d|[A-Z][a-z]?[A-Z]|^[a-z].*[A-Z]|[A-Z]$/.test(part) || looksGenerated(part);
 
-interface Replayed extends Pick<ScriptedRequest, 'entry' | 'recorded'> {
+/** A random slug may have only letters, but its length is constant. */
+const areSlugs = (a: string, b: string): boolean =>
+  a.length === b.length && a.length >= 5 && !/(log|sign).?in|error/i.test(b);
+
+interface Replayed extends Pick<ScriptedRequest, 'entry' | 'route' | 'recorded'> {
   readonly failure: string | undefined;
   /** The shapes of its writing statements. */
   readonly written: ReadonlySet<string>;
@@ -50,7 +60,7 @@ export function withMissingWrites<Request extends Replayed>(
     if (repeated.has(shape) || request?.failure !== undefined) continue;
     if (request?.written.size === 0 && request.recorded.status < 400 && !isSafeMethod(request.entry.method))
       script[at] = { ...request, failure: 'it wrote in the recording, but not in the replay' };
-    else others.push(shape);
+    else others.push(`${at === 0 ? 'at the start' : `after ${replay[at - 1]!.route}`}: ${shape}`);
   }
   return { script, others };
 }

@@ -135,6 +135,10 @@ describe('a lenient specification', () => {
   const [update, removal] = [row({ n: 1 }, { n: 0 }), { role: 'db', table: 't', before: { n: 0 } }];
   const entry = (table: string) => ({ ...row({ what: 'edit' }), table });
   const log = entry('AuditLog');
+  const session = (value: string, column = 'sess') => ({
+    ...row({ [column]: value }, { [column]: '' }),
+    table: 'session',
+  });
 
   test.each([
     ['another body', [update], ok(2), [update], 'other-response'],
@@ -145,6 +149,9 @@ describe('a lenient specification', () => {
     ['two winners with entries in a log', [update, log], error(409), [update, log, log], 'illegal'],
     ['other data beside a log', [update, log], ok(), [row({ n: 2 }, { n: 0 }), log, log], 'illegal'],
     ['a log that is the only effect', [log], ok(), [log, log], 'illegal'],
+    ['a flash message', [update, session('Full')], ok(), [update, session('Joined')], 'bookkeeping'],
+    ['a session that is the only effect', [session('two')], ok(), [session('one')], 'illegal'],
+    ['a conference session', [update, session('two', 'seats')], ok(), [update, session('one', 'seats')], 'illegal'],
     ['a catalog', [update], ok(), [update, entry('catalog_entries')], 'illegal'],
   ])('%s', (_, serialRows, second, foundRows, expected) => {
     const orders = { '01': (run: number) => outcome(run, serialRows, [ok(), second]) };

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { candidatesOf, maxPartners, postponing } from '../../../../harness/race/derive/candidates.ts';
+import { candidatesOf, fallbackOf, maxPartners, postponing } from '../../../../harness/race/derive/candidates.ts';
 import { setupsOf } from '../../../../harness/race/derive/setups.ts';
 import type { SurveyedRequest } from '../../../../harness/race/derive/survey.ts';
 import { Footprint } from '../../../../harness/race/footprint.ts';
@@ -60,6 +60,17 @@ test.each([{ status: 409 }, { shape: 'no write' }])(
     expect(all.map(({ requests }) => `${requests}`)).toEqual(['0,0', '2,2']);
   },
 );
+
+test('a refusal that never succeeds does not hide a later one of the same shape', () => {
+  const withdrawals = ['1', '2'].flatMap((row) => [
+    request('withdraw', ['wallets'], ['wallets'], { row }),
+    request('withdraw', ['wallets'], [], { row, client: 'bob', status: 409 }),
+  ]);
+  const first = candidatesOf(withdrawals, false).all.find(({ requests }) => `${requests}` === '0,1')!;
+  const second = fallbackOf(withdrawals, first)!;
+  expect(second).toMatchObject({ requests: [2, 3], position: 2 });
+  expect(fallbackOf(withdrawals, second)).toBeUndefined();
+});
 
 test('the races of a slow request go last, in their order', () => {
   const queue = postponing(1, candidatesOf(script, false).all);

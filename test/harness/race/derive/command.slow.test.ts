@@ -80,7 +80,7 @@ const cases = {
       {
         verdict: 'undecided',
         why: expect.stringContaining('2 requests could not be replayed'),
-        notes: [/left out 1 request/, /only the recording had it: .*views/, /no write of POST \/memory/].map((note) =>
+        notes: [/left out 1 request/, /only the recording had, .*views/, /no write of POST \/memory/].map((note) =>
           expect.stringMatching(note),
         ),
       },

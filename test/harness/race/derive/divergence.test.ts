@@ -5,6 +5,8 @@ test.each([
   ['https://shop.test/orders/7#top', '/orders/12', true],
   ['/s/aBcdEf', '/s/x9Kq2p', true],
   ['/post.php?post=4&done=1', '/post.php?done=1&post=9', true],
+  ['/events/night-ebrsy', '/events/night-fbu7n', true],
+  ['/account/posts', '/account/login', false],
   ['/orders/7', '/orders/new', false],
   ['/Home/Index', '/Account/Login', false],
   ['/', '/login', false],
@@ -17,12 +19,12 @@ test.each([
 test('a missing write fails only a request that should write and no longer does', () => {
   const request = (method: 'GET' | 'POST', ...written: string[]) => ({
     ...{ entry: { method, path: '/' }, recorded: { status: 200, hasErrors: false } },
-    ...{ failure: undefined, written: new Set(written) },
+    ...{ route: method, failure: undefined, written: new Set(written) },
   });
   const { script, others } = withMissingWrites(
     [request('POST', 'late'), request('POST'), request('POST'), request('GET')],
     new Map(Object.entries({ timer: 0, late: 1, refused: 2, cache: 3, last: 4 })),
   );
   expect(script.map(({ failure }) => failure !== undefined)).toEqual([false, false, true, false]);
-  expect(others).toEqual(['timer', 'cache', 'last']);
+  expect(others).toEqual(['at the start: timer', 'after POST: cache', 'after GET: last']);
 });

@@ -210,3 +210,11 @@ test.each([
 ])('%j has the route %s', (request, route) => {
   expect(routeOf({ method: 'POST', ...request })).toBe(route);
 });
+
+test.each(['/events/game-night-', '/e/'])('a slug of only letters is carried from a redirect to %s', async (prefix) => {
+  const steps = (slug: string): Step[] => [
+    [{ path: '/events' }, { status: 302, headers: { location: prefix + slug } }],
+    [{ path: `${prefix}${slug}/join` }],
+  ];
+  await expectReplay(steps('ebrsy'), steps('fbu7n'));
+});
