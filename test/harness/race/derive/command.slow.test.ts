@@ -91,7 +91,7 @@ const cases = {
     const { races } = await race({
       system,
       record: `sleep 600 & echo $! > ${file}; wait`,
-      timeLimit: '3s',
+      timeLimit: '10s',
       store: store.path,
     });
     expect(races).toMatchObject([{ verdict: 'undecided', why: 'the time limit was reached' }]);
