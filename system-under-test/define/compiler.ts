@@ -64,9 +64,17 @@ export class Compiler {
    * @throws FileError
    */
   template(field: Field, given: Json, known: readonly string[], optional?: readonly string[]): Program<Json> {
-    const slots: string[] = [];
-    const places: Field[] = [];
-    const build = this.#part(field, given, known, slots, places);
+    return this.#compile(field, given, { known, slots: [], places: [] }, optional);
+  }
+
+  /** Like `template`, for the fields of a request. It also omits list elements and query parameters without a value. */
+  requestFields(field: Field, given: Json, known: readonly string[], optional?: readonly string[]): Program<Json> {
+    return this.#compile(field, given, { known, slots: [], places: [], request: field }, optional);
+  }
+
+  #compile(field: Field, given: Json, template: Template, optional: readonly string[] | undefined): Program<Json> {
+    const build = this.#part(field, given, template);
+    const { known, slots, places } = template;
     const isNeeded = slots.map((source) => optional !== undefined && !mayFindNothing(source, optional));
     const whole = (values: readonly (Json | undefined)[]): readonly (Json | undefined)[] => {
       const at = values.findIndex((value, slot) => value === undefined && isNeeded[slot]);
@@ -98,7 +106,7 @@ export class Compiler {
     const { method, ...rest } = given;
     const headers = { ...inLowerCase(shared), ...inLowerCase(rest.headers ?? {}) };
     const all = { ...rest, ...(Object.keys(headers).length === 0 ? {} : { headers }) };
-    const fill = this.template(field, all as Json, known, optionalArguments);
+    const fill = this.requestFields(field, all as Json, known, optionalArguments);
     return async (context) => {
       const filled = (await fill(context)) as unknown as Omit<HttpRequest, 'method'>;
       // A template that is a single expression can produce a value of any type.
@@ -106,19 +114,26 @@ export class Compiler {
     };
   }
 
-  #part(field: Field, given: Json, known: readonly string[], slots: string[], places: Field[]): Part {
-    if (typeof given === 'string') return this.#text(field, given, known, slots, places);
+  #part(field: Field, given: Json, template: Template): Part {
+    if (typeof given === 'string') return this.#text(field, given, template);
     if (typeof given !== 'object' || given === null) return () => given;
     const parts = Object.entries(given).map(
-      ([name, value]) => [name, this.#part([...field, name], value, known, slots, places)] as const,
+      ([name, value]) => [name, this.#part([...field, name], value, template)] as const,
     );
-    if (Array.isArray(given)) return (values) => parts.map(([, part]) => part(values) ?? null);
-    return (values) => Object.fromEntries(parts.map(([name, part]) => [name, part(values)])) as Json;
+    if (!Array.isArray(given))
+      return (values) =>
+        Object.fromEntries(
+          parts.map(([name, part]) => [name, part(values)]).filter(([, value]) => value !== undefined),
+        );
+    // Other lists are positional, such as the parameters of a statement.
+    if (template.request === undefined) return (values) => parts.map(([, part]) => part(values) ?? null);
+    return (values) => parts.map(([, part]) => part(values)).filter((value) => value !== undefined);
   }
 
-  #text(field: Field, given: string, known: readonly string[], slots: string[], places: Field[]): Part {
-    const slotOf = (expression: string): number => {
-      const source = this.source(field, expression.trim(), known);
+  #text(field: Field, given: string, { known, slots, places, request }: Template): Part {
+    const requestPart = request && field[request.length];
+    const sourceOf = (expression: string): string => this.source(field, expression.trim(), known);
+    const slotOf = (source: string): number => {
       if (!slots.includes(source) || randomCall.test(source)) {
         slots.push(source);
         places.push(field);
@@ -127,12 +142,33 @@ export class Compiler {
     };
     const whole = wholeTemplate.exec(given.trim())?.[1];
     if (whole !== undefined) {
-      const slot = slotOf(whole);
+      const slot = slotOf(requestPart === 'headers' ? nullIfMissing(sourceOf(whole)) : sourceOf(whole));
       return (values) => values[slot];
     }
-    const pieces = given.split(/\{\{(.*?)\}\}/s).map((piece, at) => (at % 2 === 0 ? piece : slotOf(piece)));
-    return (values) => pieces.map((piece) => (typeof piece === 'string' ? piece : inText(values[piece]))).join('');
+    const pieces = given.split(/\{\{(.*?)\}\}/s).map((piece, at) => (at % 2 === 0 ? piece : slotOf(sourceOf(piece))));
+    const join = requestPart === 'path' ? joinPath : joinText;
+    return (values) => join(pieces.map((piece) => (typeof piece === 'string' ? piece : values[piece])));
   }
+}
+
+/** A template during its compilation. */
+interface Template {
+  readonly known: readonly string[];
+  /** The sources of its expressions, and the location of each. */
+  readonly slots: string[];
+  readonly places: Field[];
+  /** The location of the request, if the template is one. */
+  readonly request?: Field;
+}
+
+const joinText = (pieces: readonly (Json | undefined)[]): string => pieces.map(inText).join('');
+
+/** Omits a query parameter whose whole value is absent. The noncharacter U+FFFF marks the absent pieces. */
+function joinPath(pieces: readonly (Json | undefined)[]): string {
+  if (!pieces.includes(undefined)) return joinText(pieces);
+  const [path = '', query] = joinText(pieces.map((piece) => (piece === undefined ? '\uffff' : piece))).split(/\?(.*)/s);
+  const parameters = query?.split('&').filter((one) => !/^([^=]*=)?\uffff+$/.test(one)) ?? [];
+  return (parameters.length === 0 ? path : `${path}?${parameters.join('&')}`).replaceAll('\uffff', '');
 }
 
 /** Each occurrence has its own value. */
@@ -231,21 +267,35 @@ interface Node {
   readonly value?: unknown;
   /** Set for a block. */
   readonly expressions?: readonly Node[];
-  /** Set for a condition. */
+  /** Set for a condition, whose position is the offset after its question mark. */
+  readonly position?: number;
+  readonly then?: Node;
   readonly else?: Node;
 }
 
 /** Whether an expression is allowed to have no value. */
 function mayFindNothing(source: string, optional: readonly string[]): boolean {
   const tree = jsonata(source).ast() as unknown as Node;
-  return lacksElse(tree) || referencedNames(tree).some((name) => optional.includes(name));
+  return openCondition(tree) !== undefined || referencedNames(tree).some((name) => optional.includes(name));
 }
 
-/** Whether the expression ends in a condition without an else branch. */
-const lacksElse = ({ type, expressions, else: otherwise }: Node): boolean =>
-  type === 'block'
-    ? expressions?.at(-1) !== undefined && lacksElse(expressions.at(-1)!)
-    : type === 'condition' && (otherwise === undefined || lacksElse(otherwise));
+/** The condition without an else branch in which the expression ends, if any. */
+function openCondition(node: Node | undefined): Node | undefined {
+  if (node?.type === 'block') return openCondition(node.expressions?.at(-1));
+  if (node?.type !== 'condition') return undefined;
+  return node.else === undefined ? (openCondition(node.then) ?? node) : openCondition(node.else);
+}
+
+/**
+ * Makes `condition ? value` null if the condition holds but the value is missing. A request with a null header is not
+ * sent, whereas omitting the header could make a conditional write unconditional.
+ */
+function nullIfMissing(source: string): string {
+  const at = openCondition(jsonata(source).ast() as unknown as Node)?.position;
+  if (at === undefined) return source;
+  // Only closing parentheses follow the value, so the new ones can close at the end.
+  return `${source.slice(0, at)} (function($value) { $exists($value) ? $value : null })((${source.slice(at)}))`;
+}
 
 /** Whether an expression reads fields of the variable `name`. */
 export function readsFieldsOf(given: Expression, name: string): boolean {

@@ -136,8 +136,10 @@ function starterOf(
     const context = { ...variablesOf(launch), ...globals };
     // A template that is a single expression keeps the type of its value, which may be a list or absent.
     const command = ((await words(context)) as readonly Json[]).flat().filter((word) => word !== null);
-    const given = Object.entries((await variables(context)) as object).filter(([, value]) => value !== undefined);
-    return commandOf({ command: command.map(String), environment: Object.fromEntries(given) });
+    return commandOf({
+      command: command.map(String),
+      environment: (await variables(context)) as Record<string, string>,
+    });
   };
 }
 

@@ -34,7 +34,7 @@ function compileWebhook(
   { to, ...request }: NonNullable<MockRoute['webhook']>,
   compiler: Compiler,
 ): Program<Webhook> {
-  const fill = compiler.template(field, request as Json, [...callNames, 'response']);
+  const fill = compiler.requestFields(field, request as Json, [...callNames, 'response']);
   return async (context) => ({ to, request: (await fill(context)) as unknown as HttpRequest });
 }
 

@@ -101,7 +101,7 @@ function send(address: string, { method, path, headers = {}, body }: HttpRequest
       resolve(response.statusCode!);
     }).on('error', reject);
     if (body !== undefined) request.setHeader('content-type', 'application/json');
-    for (const [name, value] of Object.entries(headers)) request.setHeader(name, String(value));
+    for (const [name, value] of Object.entries(headers)) if (value !== null) request.setHeader(name, String(value));
     request.end(body === undefined ? undefined : JSON.stringify(body));
   });
 }

@@ -158,7 +158,11 @@ function clientsIn(
   const { clients } = compiled;
   if (clients === undefined)
     return { operations: operationsOf(file, setting, globals), health: healthOf(file, globals) };
-  const command = async () => ((await clients(globals)) as readonly Json[]).flat().map(String);
+  const command = async () =>
+    ((await clients(globals)) as readonly Json[])
+      .flat()
+      .filter((word) => word !== null)
+      .map(String);
   const side = clientSide(
     clientsOf({ command, operations: binding.clients!.operations, directory }),
     setting,

@@ -55,11 +55,11 @@ export function compileWatch(
       return { when: program(`$boolean(${source('when')})`), outcome, value: program(source(outcome)), place };
     });
   const fill = requestAt([...field, 'request'], request, known);
-  const send = watch.send && compiler.template([...field, 'send'], watch.send as Json, known, []);
+  const send = watch.send && compiler.requestFields([...field, 'send'], watch.send as Json, known, []);
   return {
     async request(context) {
       const { headers = {}, ...rest } = await fill(context);
-      const given = Object.entries(headers).filter(([, value]) => value !== undefined && value !== null);
+      const given = Object.entries(headers).filter(([, value]) => value !== null);
       const values = (await send?.(context)) as readonly Json[] | undefined;
       const filled = { ...rest, format, headers: Object.fromEntries(given) };
       return values === undefined ? filled : { ...filled, send: values.filter((value) => value !== null) };
