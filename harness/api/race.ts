@@ -36,6 +36,8 @@ export interface RaceOptions {
   readonly strict?: boolean;
   /** Max duration of each race. Default: `'5m'`, or `'10m'` for all derived races together. */
   readonly timeLimit?: string;
+  /** How long the requests may make no progress. Default: that of the system. At least 10 s are allowed. */
+  readonly requestTimeout?: string;
   /** Where the nodes run. Default: `'local'`. */
   readonly environment?: 'local' | 'compose';
   /** Values for the system's options. */
@@ -77,11 +79,12 @@ export async function race(given: RaceOptions): Promise<RaceResult> {
     store = 'store',
     signal = new AbortController().signal,
   } = given;
-  const { environment = raceDefaults.environment, preemptions, timeLimit } = given;
+  const { environment = raceDefaults.environment, preemptions, timeLimit, requestTimeout } = given;
   await useConfig(given.config);
   const { system, options, nemesis } = { ...raceDefaults, ...settingsOf(given) };
   const request = { system, options, nemesis, timeLimit, environment, preemptions, strict, reduces: !allOrders };
-  const { record, directory, report } = await runRaces(planRaces({ ...request, recording: given }, asList(races)), {
+  const plan = planRaces({ ...request, requestTimeout, recording: given }, asList(races));
+  const { record, directory, report } = await runRaces(plan, {
     store: resolve(store),
     signal,
   });

@@ -29,6 +29,8 @@ export interface RunOptions {
   readonly rate?: number;
   /** How long clients issue operations. Default: `'20s'`. */
   readonly timeLimit?: string;
+  /** How long a client waits for a response, as in `'5s'`. Default: set by the system or the workload. */
+  readonly requestTimeout?: string;
   /** Seed for all random choices. Default: a random seed. */
   readonly seed?: number;
   /** Where the nodes run. Default: `'local'`. */
@@ -116,6 +118,7 @@ export function settingsOf(
     ...{ workload, nodes, rate, timeLimit, isolation },
     nemesis: nemesis === undefined ? undefined : asList(nemesis).join(',') || defaults.nemesis,
     concurrency: concurrency?.toString(),
+    requestTimeout: given.requestTimeout,
   };
   return {
     ...Object.fromEntries(Object.entries(optional).filter(([, value]) => value !== undefined)),

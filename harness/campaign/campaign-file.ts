@@ -40,6 +40,7 @@ const matrix = fields({
   concurrency: scalar.optional(),
   rate: numeral.optional(),
   'time-limit': scalar.optional(),
+  'request-timeout': scalar.optional(),
   seed: numeral.optional(),
   repeat: numeral.pipe(z.int().min(1).max(10_000)).optional(),
   jobs: numeral.pipe(z.int().min(1).max(64)).optional(),
@@ -88,6 +89,7 @@ export interface CampaignOverrides {
   readonly environment?: string | undefined;
   readonly seed?: number | undefined;
   readonly isolation?: string | undefined;
+  readonly requestTimeout?: string | undefined;
 }
 
 /** Bounded because all runs are planned and validated before the first one starts. */
@@ -123,7 +125,7 @@ export function expandCampaign(
 /** The runs of one repetition. */
 function cellsOf(
   given: Matrix,
-  { system: only, environment, isolation }: CampaignOverrides,
+  { system: only, environment, isolation, requestTimeout = given['request-timeout'] }: CampaignOverrides,
 ): Omit<RunRequest, 'seed'>[] {
   const common = {
     environment: environment ?? given.environment ?? defaults.environment,
@@ -131,6 +133,7 @@ function cellsOf(
     timeLimit: given['time-limit'] ?? defaults.timeLimit,
     bugs: given.bugs ?? [],
     options: given.options ?? {},
+    ...(requestTimeout !== undefined && { requestTimeout }),
   };
   return (only === undefined ? (given.systems ?? [defaults.system]) : [only]).flatMap((system) =>
     (given.workloads ?? defaultWorkloads(system)).flatMap((workload) =>

@@ -11,10 +11,11 @@ export function configCampaign(): readonly Matrix[] | undefined {
   const { campaign, systemNames: systems = [] } = configInUse();
   if (campaign === undefined) return undefined;
   const own = systems.length === 0 ? {} : { systems };
-  const matrices = asList(campaign).map(({ timeLimit, ...given }) => ({
+  const matrices = asList(campaign).map(({ timeLimit, requestTimeout, ...given }) => ({
     ...own,
     ...given,
     ...(timeLimit === undefined ? {} : { 'time-limit': timeLimit }),
+    ...(requestTimeout === undefined ? {} : { 'request-timeout': requestTimeout }),
   }));
   const path = relative('', configPath()!);
   try {

@@ -80,7 +80,7 @@ function commandFor(
   file: string | undefined,
   matrices: readonly Matrix[],
   firstSeed: number,
-  { seed, system, environment, isolation }: CampaignOverrides,
+  { seed, system, environment, isolation, requestTimeout }: CampaignOverrides,
 ): string[] {
   const hasOwnSeed = seed === undefined && matrices[0]?.seed !== undefined;
   return [
@@ -89,6 +89,7 @@ function commandFor(
     ...(system === undefined ? [] : ['--system', system]),
     ...(environment === undefined ? [] : ['--environment', environment]),
     ...(isolation === undefined ? [] : ['--isolation', isolation]),
+    ...(requestTimeout === undefined ? [] : ['--request-timeout', requestTimeout]),
     ...(hasOwnSeed ? [] : ['--seed', String(firstSeed)]),
     ...configArguments(),
   ];

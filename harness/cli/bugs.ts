@@ -6,6 +6,7 @@ import { documentedOptionName } from '../config/option-aliases.ts';
 import { defaults } from '../run/plan.ts';
 import { unknownName } from '../support/errors.ts';
 import { exitCodes } from '../support/exit-codes.ts';
+import { shellCommand } from '../support/format.ts';
 import { columns } from './columns.ts';
 import { type Command, flag, text, texts } from './command.ts';
 
@@ -34,13 +35,14 @@ export const bugs: Command = {
 };
 
 /** Omits options that have their default value. */
-export function commandCatching(system: string, bug: PlantedBug, workload?: string): string {
+export function commandCatching(system: string, bug: PlantedBug, workload?: string, requestTimeout?: string): string {
   const { workload: defaultWorkload, nemesis, nodes, timeLimit, options } = requestForBug(system, bug);
   return [
     `npx faultline run --system ${system} --workload ${workload ?? defaultWorkload} --nemesis ${documentedNemesis(nemesis)}`,
     ...(nodes === defaults.nodes ? [] : [`--nodes ${nodes}`]),
     ...(timeLimit === defaults.timeLimit ? [] : [`--time-limit ${timeLimit}`]),
     ...Object.entries(options).map(([name, value]) => `--option ${documentedOptionName(system, name)}=${value}`),
+    ...(requestTimeout === undefined ? [] : [shellCommand(['--request-timeout', requestTimeout])]),
     `--bug ${bug.name}`,
   ].join(' ');
 }

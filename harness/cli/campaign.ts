@@ -21,6 +21,7 @@ import { commandCatching } from './bugs.ts';
 import { CiReporter, ciOptions } from './ci-reporter.ts';
 import { type Command, flag, logToStderr, number, text } from './command.ts';
 import { endExecution, executionOptions, openCheckpoint, openResumable, queueUrl } from './execution.ts';
+import { requestTimeoutOption } from './run-options.ts';
 import { storeOption } from './store-option.ts';
 
 /**
@@ -40,6 +41,7 @@ export const campaign: Command = {
         type: 'string',
         describe: 'isolation level to check; overrides the campaign file',
       })
+      .option('request-timeout', requestTimeoutOption)
       .option('jobs', {
         type: 'number',
         describe: 'number of parallel runs; on an existing cluster, one at a time',
@@ -54,6 +56,7 @@ export const campaign: Command = {
       system: text(args, 'system'),
       environment: text(args, 'environment'),
       isolation: text(args, 'isolation'),
+      requestTimeout: text(args, 'request-timeout'),
       seed: number(args, 'seed'),
     };
     const seed = freshSeed();

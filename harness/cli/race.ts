@@ -3,6 +3,7 @@ import type { Argv } from 'yargs';
 import { type CiResults, resultsOfError, tally } from '../campaign/ci/results.ts';
 import { auditDefaults, planRaces, planReplay, type RacePlan, raceDefaults } from '../race/plan.ts';
 import { runRaces } from '../race/run-races.ts';
+import { minHangMs } from '../race/testbed.ts';
 import { detailLines, raceLines } from '../report/race/text.ts';
 import { files } from '../store/names.ts';
 import { type RaceRecord, type RaceVerdict, readRaceRecord } from '../store/race-record.ts';
@@ -63,6 +64,10 @@ export const race: Command = {
         defaultDescription: `${raceDefaults.timeLimit}, or ${auditDefaults.timeLimit}`,
         describe: 'max duration of each race, or of all derived races together',
       })
+      .option('request-timeout', {
+        type: 'string',
+        describe: `how long the requests may make no progress; at least ${minHangMs / 1000}s`,
+      })
       .option('environment', {
         type: 'string',
         default: raceDefaults.environment,
@@ -79,6 +84,7 @@ export const race: Command = {
         timeLimit: text(args, 'time-limit'),
       },
       ...{ reduces: !flag(args, 'all-orders'), strict: flag(args, 'strict') },
+      requestTimeout: text(args, 'request-timeout'),
       recording: {
         ...{ record: text(args, 'record'), har: text(args, 'har'), origin: text(args, 'origin') },
         ...{ fromRequests: flag(args, 'from-requests'), ignore: texts(args, 'ignore'), accept: texts(args, 'accept') },
@@ -92,8 +98,9 @@ export const race: Command = {
 export function replayRaces(path: string, args: Args): Promise<number> {
   const record = readRaceRecord(path);
   const environment = text(args, 'environment') ?? record.settings.environment;
+  const requestTimeout = text(args, 'request-timeout') ?? record.settings.requestTimeout;
   return execute(
-    planReplay(record, { environment, options: { ...record.settings.options, ...givenOptions(args) } }),
+    planReplay(record, { environment, requestTimeout, options: { ...record.settings.options, ...givenOptions(args) } }),
     args,
   );
 }

@@ -7,6 +7,12 @@ import { UsageError } from '../support/errors.ts';
 import { type Args, number, text, texts } from './command.ts';
 import { storeOption } from './store-option.ts';
 
+export const requestTimeoutOption = {
+  type: 'string',
+  defaultDescription: 'set by the system or the workload',
+  describe: 'how long a client waits for a response, such as 5s',
+} as const;
+
 export function runOptions(argv: Argv): Argv {
   return choiceOptions(storeOption(argv))
     .option('environment', {
@@ -51,6 +57,7 @@ export function choiceOptions(argv: Argv, { systemDemanded: requireSystem = true
       defaultDescription: defaults.timeLimit,
       describe: 'duration of the load; up to twice as long if a slow machine needs it to inject each fault',
     })
+    .option('request-timeout', requestTimeoutOption)
     .option('isolation', {
       type: 'string',
       defaultDescription: 'the level that the system declares, or strict-serializable',
@@ -73,6 +80,7 @@ export function givenSettings(args: Args): Partial<RunRequest> & Pick<RunRequest
     rate: number(args, 'rate'),
     timeLimit: text(args, 'time-limit'),
     isolation: text(args, 'isolation'),
+    requestTimeout: text(args, 'request-timeout'),
   };
   return {
     ...(Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined)) as Partial<RunRequest>),

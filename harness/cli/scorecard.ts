@@ -19,6 +19,7 @@ import { wantsColour } from '../support/terminal.ts';
 import { commandCatching } from './bugs.ts';
 import { type Args, type Command, flag, logToStderr, number, text, texts } from './command.ts';
 import { endExecution, executionOptions, openCheckpoint, openResumable, queueUrl } from './execution.ts';
+import { requestTimeoutOption } from './run-options.ts';
 import { threadsOf } from './simulate.ts';
 import { storeOption } from './store-option.ts';
 
@@ -42,6 +43,7 @@ export const scorecard: Command = {
         default: 'simulated',
         describe: 'simulated, or real processes: local or docker',
       })
+      .option('request-timeout', requestTimeoutOption)
       .option('jobs', { type: 'number', describe: 'number of parallel runs; default: one per core' })
       .option('page', { type: 'string', describe: 'also write an HTML report to this file' })
       .option('json', { type: 'boolean', describe: 'print one JSON object per bug' }),
@@ -55,12 +57,19 @@ export const scorecard: Command = {
     const interrupt = onInterrupt();
     const { signal } = interrupt;
     const workload = text(args, 'workload');
-    const checkpoint = await openCheckpoint(args, ['scorecard', system.name, environment, workload], () => [
-      system.name,
-    ]);
+    const requestTimeout = text(args, 'request-timeout');
+    const settings = ['scorecard', system.name, environment, workload, ...texts(args, 'request-timeout')];
+    const checkpoint = await openCheckpoint(args, settings, () => [system.name]);
     await using executor = await openResumable(args, checkpoint, { jobs: threadsOf(args), threadProgram }, signal);
     const runTrials = (isSimulated(environment) ? inSimulation : onProcesses)(executor, signal);
-    const measureOptions: MeasureOptions = { system: system.name, environment, workload, runTrials, ...limits(args) };
+    const measureOptions: MeasureOptions = {
+      system: system.name,
+      environment,
+      workload,
+      requestTimeout,
+      runTrials,
+      ...limits(args),
+    };
     const scores: Score[] = [];
     for (const bug of bugs) {
       const score = await measureBug(bug, measureOptions);
@@ -73,7 +82,7 @@ export const scorecard: Command = {
     interrupt.done();
     if (!json) process.stdout.write(`\n${scorecardTable(scores, { colour: wantsColour(process.stdout) })}`);
     const page = text(args, 'page');
-    const commandOf = (bug: PlantedBug): string => commandCatching(system.name, bug, workload);
+    const commandOf = (bug: PlantedBug): string => commandCatching(system.name, bug, workload, requestTimeout);
     if (page !== undefined)
       await writeFile(page, scorecardPage({ system: system.name, environment, scores, bugs, commandOf }));
     if (signal.aborted || executor.machineFailures.some(({ isFinal }) => isFinal)) return exitCodes.undecided;

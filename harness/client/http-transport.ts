@@ -139,9 +139,10 @@ function dispatch(
       resolve(reply);
     };
     const timer = setTimeout(() => {
+      const missing = status === 0 ? 'no response' : `HTTP ${status}, but no complete body`;
       resolve(
         started
-          ? failedReply('timeout', `no response within ${timeoutMs} ms`)
+          ? failedReply('timeout', `${missing} within ${timeoutMs} ms`)
           : failedReply('connect-timeout', `no connection within ${timeoutMs} ms`),
       );
       void client.destroy();

@@ -22,6 +22,8 @@ export interface CampaignConfig {
   readonly rate?: number;
   /** How long clients issue operations, as in `20s`. */
   readonly timeLimit?: string;
+  /** How long a client waits for a response, as in `'5s'`. Default: set by the system or the workload. */
+  readonly requestTimeout?: string;
   /** The isolation level to check, in workloads that check one. */
   readonly isolation?: IsolationName;
   /** Seed of the first run; each later run adds 1. */

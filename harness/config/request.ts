@@ -19,6 +19,8 @@ export interface RunRequest {
   readonly options: Readonly<Record<string, string>>;
   /** The isolation level to check, instead of the one that the system or the workload names. */
   readonly isolation?: string;
+  /** How long a client waits for a response, instead of the timeout of the system or the workload. */
+  readonly requestTimeout?: string;
 }
 
 /** A validated request with its names resolved. */

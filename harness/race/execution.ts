@@ -32,7 +32,6 @@ const silenceMs = { parallel: 3, afterResponse: 10, waiting: 15 };
 const blindFactor = 5;
 /** For a request that is expected to move. */
 const patienceMs = 1000;
-export const hangMs = 10_000;
 const retryDelayMs = 100;
 
 export class Execution implements Scheduler, Trace {
@@ -290,7 +289,7 @@ export class Execution implements Scheduler, Trace {
   async #untilProgress(): Promise<void> {
     const { testbed, profile, checkLimits } = this.#options;
     const earlier = testbed.traffic.background.held;
-    const endMs = performance.now() + hangMs;
+    const endMs = performance.now() + testbed.hangMs;
     for (let ms = patienceMs + profile.gapMs(this.#current!.state); !(await this.#hasProgressed(ms)); ms = 20) {
       checkLimits();
       this.hasHung = performance.now() > endMs;

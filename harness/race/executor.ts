@@ -2,10 +2,11 @@
 import type { Outcome } from '../../checkers/races/outcome.ts';
 import type { Invariant } from '../../system-under-test/contract/application.ts';
 import type { PreparedRace, Race } from '../../system-under-test/contract/race.ts';
+import { timeoutSetting } from '../client/request-timeout.ts';
 import type { Crash } from '../environments/environment.ts';
 import type { RaceOrder } from '../store/race-record.ts';
 import { Undecided } from './errors.ts';
-import { Execution, type ExecutionOptions, hangMs } from './execution.ts';
+import { Execution, type ExecutionOptions } from './execution.ts';
 import { type Counters, drawnIds } from './id-counters.ts';
 import { Profile } from './profile.ts';
 import type { Testbed } from './testbed.ts';
@@ -59,7 +60,7 @@ export class Executor {
     this.#isStuck = execution.hasHung;
     if (execution.hasHung && execution.faulted === undefined)
       throw new Undecided(
-        `no request moved for ${hangMs / 1000} s in this order; they may be waiting for each other, as for the last connection of a pool`,
+        `no request moved for ${testbed.hangMs / 1000} s in this order; they may be waiting for each other, as for the last connection of a pool; if they are only slow, raise ${timeoutSetting}`,
         { lines: execution.transcript.lines(race.redactor), sections: [] },
       );
     if (execution.lanes.some(({ answer }) => answer && answer.status === undefined) && execution.faulted === undefined)

@@ -1,5 +1,6 @@
 /** Validates what `faultline race` is asked to do, before anything starts. */
 import { clientNodes, mockRoles, serviceRoles } from '../../system-under-test/contract/topology.ts';
+import { withRequestTimeout } from '../client/request-timeout.ts';
 import { environmentNamed, environments } from '../environments/catalogue.ts';
 import { clusterOf } from '../run/plan.ts';
 import type { RaceRecord, RaceSettings, RaceVerdict } from '../store/race-record.ts';
@@ -60,7 +61,7 @@ export function planRaces({ nemesis, recording = {}, ...request }: RaceRequest, 
 /** Repeats the orders of the stored findings. @throws UsageError */
 export function planReplay(
   { settings, results }: RaceRecord,
-  changed: Pick<RaceSettings, 'environment' | 'options'>,
+  changed: Pick<RaceSettings, 'environment' | 'options' | 'requestTimeout'>,
 ): RacePlan {
   const found = results.filter(({ findings }) => findings.length > 0);
   if (found.length === 0) throw new UsageError('these races have no finding, so there is no order to replay');
@@ -87,7 +88,8 @@ function clusterFor(settings: RaceSettings): RacePlan['cluster'] {
     const expected = environments.filter(({ intercepts }) => intercepts).map(({ name }) => name);
     throw new UsageError(`--environment: expected ${expected.join(' or ')} for races, found '${settings.environment}'`);
   }
-  return clusterOf(settings);
+  const cluster = clusterOf(settings);
+  return { ...cluster, system: withRequestTimeout(cluster.system, settings.requestTimeout) };
 }
 
 function requireRestorable(cluster: RacePlan['cluster']): void {

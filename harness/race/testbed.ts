@@ -4,6 +4,7 @@ import type { RowChange } from '../../checkers/races/outcome.ts';
 import type { StateReaders } from '../../system-under-test/contract/application.ts';
 import { clientNodes, mockRoles, roleOf, serviceRoles } from '../../system-under-test/contract/topology.ts';
 import { RequestContext } from '../client/request-context.ts';
+import { timeoutOfAtLeast } from '../client/request-timeout.ts';
 import type { Transport } from '../client/transport.ts';
 import { createEnvironment, readyTimeoutMs } from '../environments/catalogue.ts';
 import type { ClusterPlan, Crash, RunningCluster } from '../environments/environment.ts';
@@ -26,11 +27,14 @@ export type TestbedPlan = ClusterPlan & { readonly environment: string };
 const idleMs = 1100;
 /** For what a request does after its response. */
 const graceMs = 50;
-/** A request is held while the others run, so `Execution` notices a hang long before this. */
-const requestTimeoutMs = 120_000;
+export const minHangMs = 10_000;
+/** A request is held while the others run, so it times out long after `Execution` would notice a hang. */
+const hangsPerTimeout = 12;
 
 export class Testbed {
   readonly traffic: Traffic;
+  /** How long the requests of an execution may make no progress. */
+  readonly hangMs: number;
   /** The nodes that receive requests. */
   readonly servers: readonly string[];
   readonly #plan: TestbedPlan;
@@ -53,6 +57,7 @@ export class Testbed {
   constructor(plan: TestbedPlan, signal: AbortSignal) {
     this.#plan = plan;
     this.#signal = signal;
+    this.hangMs = timeoutOfAtLeast(minHangMs, plan.system);
     this.servers = clientNodes(plan.system.topology, plan.nodes);
     this.traffic = new Traffic(plan.system.topology!);
     this.#proxy = new StatementProxy(this.traffic);
@@ -69,7 +74,7 @@ export class Testbed {
     await this.#untilReady(this.#running.cluster.nodes);
     this.seesCpu = this.#running.isBusy?.(this.servers[0]!) !== undefined;
     await this.untilIdle();
-    this.#readers = openReaders(topology, this.#running, this.#time);
+    this.#readers = openReaders(topology, this.#running, this.#time, this.#plan.system.requestTimeoutMs);
     for (const role of serviceRoles(topology))
       this.traffic.databases.set(role.name, await trackDatabase(role, this.#running));
     this.#mocks = await Promise.all(mockRoles(topology).map((role) => TrackedMock.open(role, this.#running)));
@@ -123,7 +128,7 @@ export class Testbed {
       for (const name of ['origin', 'referer'].filter((name) => headers[name]?.startsWith('/')))
         headers[name] = `http://${this.hostOf(node)}${name === 'origin' ? '' : headers[name]}`;
       // Only a fault can truncate a response, and that one is not compared.
-      return new RequestContext({ ...context, timeoutMs: requestTimeoutMs }).http({
+      return new RequestContext({ ...context, timeoutMs: hangsPerTimeout * this.hangMs }).http({
         ...request,
         headers,
         acceptsUnframed: true,
@@ -279,6 +284,7 @@ export class Testbed {
     const health = { status: system.health.status };
     const { missing } = await untilReady({
       running: this.#running,
+      system,
       health,
       nodes,
       time: this.#time,

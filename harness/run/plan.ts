@@ -6,6 +6,7 @@ import { fitsTimeLimit } from '../../nemesis/schedule.ts';
 import type { OptionDeclaration } from '../../system-under-test/contract/options.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
 import { clientNodes, managedNodes } from '../../system-under-test/contract/topology.ts';
+import { withRequestTimeout } from '../client/request-timeout.ts';
 import { faultSettingsFor } from '../config/fault-settings.ts';
 import { configArguments } from '../config/in-use.ts';
 import { declaredOptionName, documentedOptionName } from '../config/option-aliases.ts';
@@ -86,12 +87,13 @@ export function plan(request: RunRequest): RunPlan {
   const requested = concurrency(request.concurrency, clientNodes(topology, nodes).length, '--concurrency');
   const reference = referenceTo(request.system, options, scope, bugs);
   const isolation = isolationFor(request, configured, workload);
+  const timed = withRequestTimeout(configured, request.requestTimeout);
   return {
     request,
-    system: configured,
+    system: timed,
     reference,
     ...resolved,
-    workload: atIsolation(workload, isolation),
+    workload: withTimeoutOf(timed, atIsolation(workload, isolation)),
     ...(isolation === undefined ? {} : { isolation }),
     nemesis: request.nemesis,
     environment: request.environment,
@@ -113,6 +115,9 @@ export function plan(request: RunRequest): RunPlan {
       : {}),
   };
 }
+
+export const withTimeoutOf = ({ requestTimeoutMs }: System, workload: Workload): Workload =>
+  requestTimeoutMs === undefined ? workload : { ...workload, timeoutMs: requestTimeoutMs };
 
 /** The part of a plan that starts a system with roles, for a command without a workload. @throws UsageError */
 export function clusterOf(
@@ -304,6 +309,7 @@ export function argumentsOf(request: RunRequest): string[] {
     ...request.bugs.flatMap((bug) => ['--bug', bug]),
     ...Object.entries(request.options).flatMap(([name, value]) => ['--option', `${name}=${value}`]),
     ...(request.isolation === undefined ? [] : ['--isolation', request.isolation]),
+    ...(request.requestTimeout === undefined ? [] : ['--request-timeout', request.requestTimeout]),
     ...configArguments(),
   ];
 }

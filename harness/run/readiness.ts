@@ -1,13 +1,16 @@
 import type { Health, Statuses } from '../../system-under-test/contract/health.ts';
+import type { System } from '../../system-under-test/contract/system.ts';
+import { statusTimeoutMs, whyNotReady } from '../client/why-not-ready.ts';
 import type { RunningCluster } from '../environments/environment.ts';
 import { nsPerMs, sleep, type Time } from '../support/time.ts';
 
 const pollMs = 50;
-const statusTimeoutMs = 1000;
 
 export interface WaitOptions {
   readonly running: RunningCluster;
   readonly health: Health;
+  /** Provides the request timeout, and the reason that a node is not ready. */
+  readonly system?: System;
   readonly nodes: readonly string[];
   readonly time: Time;
   readonly limitMs: number;
@@ -32,8 +35,9 @@ export const untilReady = (wait: WaitOptions): Promise<WaitResult> =>
 export const untilRecovered = (wait: WaitOptions): Promise<WaitResult> =>
   poll(wait, (statuses) => unresponsiveNodes(statuses) ?? (wait.health.unrecovered ?? wait.health.unready)?.(statuses));
 
-export async function queryStatuses({ running, nodes }: Pick<WaitOptions, 'running' | 'nodes'>): Promise<Statuses> {
-  const responses = await Promise.all(nodes.map((node) => running.status(node, statusTimeoutMs)));
+export async function queryStatuses(wait: Pick<WaitOptions, 'running' | 'nodes' | 'system'>): Promise<Statuses> {
+  const { running, nodes, system } = wait;
+  const responses = await Promise.all(nodes.map((node) => running.status(node, statusTimeoutMs(system))));
   return new Map(nodes.map((node, i) => [node, responses[i]]));
 }
 
@@ -47,14 +51,38 @@ async function poll(wait: WaitOptions, missingIn: (statuses: Statuses) => string
     if (missing === undefined || divergence !== undefined) return { missing, statuses, divergence };
     const hasCrashed = wait.stopsAtCrash && wait.running.crashes().length > 0;
     if (signal.aborted || hasCrashed || time.nowNs() >= endNs) {
-      return { missing: `${missing} within ${Math.round(wait.limitMs / 1000)} s`, statuses, divergence };
+      const within = `within ${Math.round(wait.limitMs / 1000)} s`;
+      const explained = signal.aborted || hasCrashed ? undefined : await explainUnready(wait, statuses, within);
+      return { missing: explained ?? `${missing} ${within}`, statuses, divergence };
     }
     await sleep(time, pollMs, signal);
   }
 }
 
+/** Undefined if every node has a status, or for a built-in system, whose nodes never reject a status request. */
+async function explainUnready(wait: WaitOptions, statuses: Statuses, within: string): Promise<string | undefined> {
+  const { system, running, time } = wait;
+  const unready = withoutStatus(statuses);
+  if (system?.placeOf === undefined || unready.length === 0) return undefined;
+  const reasons = await Promise.all(
+    unready.map((node) =>
+      whyNotReady({ system, node, endpoint: running.cluster.addressOf?.(node), transport: running.transport(), time }),
+    ),
+  );
+  return [...Map.groupBy(unready, (_, at) => reasons[at])]
+    .map(([reason, nodes]) =>
+      reason === undefined
+        ? `${nodes.join(', ')} did not respond ${within}`
+        : `${nodes.join(', ')} did not become ready ${within}: ${reason}`,
+    )
+    .join('; ');
+}
+
+const withoutStatus = (statuses: Statuses): string[] =>
+  [...statuses].filter(([, status]) => status === undefined).map(([node]) => node);
+
 function unresponsiveNodes(statuses: Statuses): string | undefined {
-  const silent = [...statuses].filter(([, status]) => status === undefined).map(([node]) => node);
+  const silent = withoutStatus(statuses);
   return silent.length === 0 ? undefined : `${silent.join(', ')} did not respond`;
 }
 

@@ -34,6 +34,7 @@ export function recordOf(state: RunState): RunRecord {
     concurrency: plan.concurrency,
     rate: plan.rate,
     timeLimitMs: plan.timeLimitMs,
+    requestTimeoutMs: plan.workload.timeoutMs,
     seed: plan.seed,
     bugs: [...plan.bugs],
     options: { ...plan.options, ...plan.workloadOptions },

@@ -192,7 +192,14 @@ function clusterPlan({ plan, runDirectory, storeDirectory, basePort, journal }: 
 
 const waitFor = ({ options }: RunState, running: RunningCluster): Omit<WaitOptions, 'limitMs'> => {
   const { plan, environment, signal } = options;
-  return { running, health: plan.system.health, nodes: plan.nodes, time: environment.time, signal };
+  return {
+    running,
+    system: plan.system,
+    health: plan.system.health,
+    nodes: plan.nodes,
+    time: environment.time,
+    signal,
+  };
 };
 
 /** Resolves to the nodes' statuses, or to undefined if the cluster never became ready. */
@@ -210,7 +217,8 @@ function invariantChecks({ options, recorder }: RunState, running: RunningCluste
   const { application, topology } = plan.system;
   if (application === undefined || plan.workload.object !== 'request') return undefined;
   const { time } = environment;
-  return new InvariantChecks({ application, readers: openReaders(topology, running, time), recorder, time, signal });
+  const readers = openReaders(topology, running, time, plan.system.requestTimeoutMs);
+  return new InvariantChecks({ application, readers, recorder, time, signal });
 }
 
 async function checkInvariantsAfterLoad(state: RunState): Promise<void> {

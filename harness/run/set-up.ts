@@ -1,12 +1,13 @@
 import type { System } from '../../system-under-test/contract/system.ts';
 import { clientNodes } from '../../system-under-test/contract/topology.ts';
 import { RequestContext } from '../client/request-context.ts';
+import { explainTimeout, timeoutOfAtLeast } from '../client/request-timeout.ts';
 import type { RunningCluster } from '../environments/environment.ts';
 import { EnvironmentError } from '../support/errors.ts';
 import { sleep, type Time } from '../support/time.ts';
 
 /** Timeout for each request. */
-const timeoutMs = 10_000;
+const minTimeoutMs = 10_000;
 /** Timeout for the whole set-up, which may be user code that never returns. */
 const limitMs = 300_000;
 
@@ -21,6 +22,7 @@ export async function setUp(
   if (system.setUp === undefined) return;
   const transport = running.transport();
   const nodes = clientNodes(system.topology, running.cluster.nodes);
+  const timeoutMs = timeoutOfAtLeast(minTimeoutMs, system);
   const over = new AbortController();
   const giveUp = async (): Promise<never> => {
     await sleep(time, limitMs, AbortSignal.any(signal === undefined ? [over.signal] : [over.signal, signal]));
@@ -30,7 +32,7 @@ export async function setUp(
     await Promise.race([system.setUp(new RequestContext({ node, nodes, transport, time, timeoutMs })), giveUp()]);
   } catch (error) {
     // biome-ignore lint/style/useErrorCause: the cause names the request, whose path may contain a secret
-    throw new EnvironmentError(`setup: on ${node}: ${(error as Error).message}`);
+    throw new EnvironmentError(`setup: on ${node}: ${explainTimeout((error as Error).message, timeoutMs)}`);
   } finally {
     over.abort('done');
     await transport.close();

@@ -16,7 +16,7 @@ import type { RunningCluster } from '../environments/environment.ts';
 import type { Time } from '../support/time.ts';
 import { DataChanges } from './data-changes.ts';
 
-const timeoutMs = 5000;
+const minTimeoutMs = 5000;
 
 export interface OpenReaders extends StateReaders {
   /**
@@ -32,7 +32,13 @@ export interface OpenReaders extends StateReaders {
 const neverConnected = (name: string): string =>
   `the application never connected to ${name}; pass it {{urls.${name}}} in the variable that it reads`;
 
-export function openReaders(topology: Topology | undefined, running: RunningCluster, time: Time): OpenReaders {
+export function openReaders(
+  topology: Topology | undefined,
+  running: RunningCluster,
+  time: Time,
+  requestTimeoutMs = 0,
+): OpenReaders {
+  const timeoutMs = Math.max(minTimeoutMs, requestTimeoutMs);
   const transport = running.transport();
   const nodes = clientNodes(topology, running.cluster.nodes);
   const databases = new Map<string, Promise<Database>>();

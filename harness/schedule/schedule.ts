@@ -80,6 +80,7 @@ const request = z.strictObject({
   bugs: z.array(z.string()),
   options: z.record(z.string(), z.string()),
   isolation: z.string().exactOptional(),
+  requestTimeout: z.string().exactOptional(),
 } satisfies Record<keyof RunRequest, z.ZodType>);
 
 const file = z.strictObject({

@@ -94,6 +94,7 @@ const settings = z.object({
   reduces: z.boolean(),
   strict: z.boolean(),
   timeLimitMs: z.number().positive(),
+  requestTimeout: z.string().optional(),
 });
 
 const raceRecord = z.object({

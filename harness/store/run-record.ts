@@ -99,6 +99,8 @@ export const runRecordSchema = z.object({
   /** The requested operations per second. Absent means as fast as possible. */
   rate: z.number().exactOptional(),
   timeLimitMs: z.number(),
+  /** How long a client waited for a response. */
+  requestTimeoutMs: z.number().exactOptional(),
   seed: z.number(),
   bugs: z.array(z.string()),
   options: z.record(z.string(), z.string()),

@@ -35,6 +35,8 @@ export interface System<Connection = unknown> {
    * The isolation level that its transactions guarantee, named as for `--isolation`. Default: `strict-serializable`.
    */
   readonly isolation?: string;
+  /** How long a client waits for a response. Default: the timeout of the workload. */
+  readonly requestTimeoutMs?: number;
   readonly jobs?: JobGuarantees;
   readonly watch?: WatchGuarantees;
   /** Present if it declares `requests`. It holds the state of one run. */

@@ -1,4 +1,6 @@
 /** Builds a `System` from a definition, whether it was written in TypeScript or compiled from YAML. */
+
+import { parseDurationMs } from '../contract/duration.ts';
 import type { NodeProcesses } from '../contract/nodes.ts';
 import type { System } from '../contract/system.ts';
 import { compileApplication } from './application/application.ts';
@@ -31,6 +33,7 @@ export function assemble(
   const processesFor = compileProcesses(definition, declared, compiler);
   const clientsFor = compileClients(compiler);
   const applicationFor = compileApplication(definition, compiler);
+  const requestTimeoutMs = parseDurationMs(definition.requestTimeout);
   const inFolder = directory === undefined ? {} : { folder: directory };
 
   function systemOf(setting: Setting): System {
@@ -57,6 +60,7 @@ export function assemble(
       ...(topology && { topology, health: healthWithRoles(clients.health, topology), ...echoProbe }),
       ...(bootstrap && { bootstrap: withOptions(bootstrap, globals) }),
       ...(isolation && { isolation: typeof isolation === 'function' ? isolation(setting.options) : isolation }),
+      ...(requestTimeoutMs !== undefined && { requestTimeoutMs }),
       ...(jobs && { jobs }),
       ...(watch && { watch }),
       ...(compose && { compose: { ...compose, ...inFolder } }),

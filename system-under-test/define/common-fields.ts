@@ -139,6 +139,9 @@ const watchGuarantees = z.strictObject({
 });
 
 export const commonFields = {
+  requestTimeout: duration
+    .optional()
+    .describe('how long a client waits for a response, such as 5s; default: set by the workload'),
   jobs: fields({
     effects: z
       .enum(['at-least-once', 'at-most-once', 'exactly-once'])

@@ -261,6 +261,8 @@ interface SystemParts<Client, Role extends string> {
   readonly ports?: 1 | 2;
   /** How long a new cluster may take to become ready, in milliseconds. Default: 15 000. */
   readonly readyWithinMs?: number;
+  /** How long a client waits for a response, as in `'5s'`. Default: set by the workload. */
+  readonly requestTimeout?: string;
   /**
    * The isolation level that the system guarantees, such as `'snapshot-isolation'`, or a function that returns it for the
    * options of a run. Default: `'strict-serializable'`.

@@ -59,6 +59,7 @@ const optionalFields = {
   ...{ readyWithinMs: true, isolation: true, jobs: true, watch: true, close: true, status: true, setUp: true },
   ...{ ownOperations: true, options: true, probe: true },
   ...{ headers: true, setup: true, requests: true, invariants: true, races: true },
+  requestTimeout: true,
 } satisfies Record<Exclude<keyof SystemDefinition<unknown>, keyof typeof fields>, boolean>;
 
 export const hasOwnClient = <Client>({

@@ -20,6 +20,7 @@ export interface MeasureOptions {
   readonly environment: string;
   /** Overrides the workload that each bug specifies. */
   readonly workload?: string | undefined;
+  readonly requestTimeout?: string | undefined;
   readonly maxSeeds: number;
   /** Stop after catching a bug this many times. */
   readonly enough: number;
@@ -28,9 +29,9 @@ export interface MeasureOptions {
 
 /** Scores one bug, and the correct build with the same seeds. The result does not depend on the number of threads. */
 export async function measureBug(bug: PlantedBug, options: MeasureOptions): Promise<Score> {
-  const { system, environment, workload, maxSeeds, enough, runTrials } = options;
+  const { system, environment, workload, requestTimeout, maxSeeds, enough, runTrials } = options;
   const usual = requestForBug(system, bug, environment);
-  const request = { ...usual, workload: workload ?? usual.workload };
+  const request = { ...usual, workload: workload ?? usual.workload, ...(requestTimeout && { requestTimeout }) };
   const caught = ({ catches }: Trial): boolean => catches.some(({ evidence }) => isValidEvidence(bug, evidence));
   const trials = trimTrials(await runTrials(request, { maxSeeds, enough, caught }), enough, caught);
   const alarmed = ({ catches }: Trial): boolean => catches.length > 0;

@@ -43,6 +43,7 @@ export const testFlags = {
   seed: { describe: 'seed of all random choices; default: a new one' },
   store,
   environment: { describe: 'local (processes) or simulated (virtual time; for Node programs)', default: 'local' },
+  'request-timeout': { describe: 'how long a client waits for a reply, in seconds; default: set by the workload' },
   rest: { describe: 'seconds between healing and the final reads; default: 10' },
   'max-msgs-per-op': { describe: 'max messages between servers per operation' },
   'max-median-latency': { describe: 'max median stable latency, in ms' },

@@ -24,6 +24,7 @@ export function requestOf(given: TestArguments, seed: number, warn: (line: strin
   const names = count === undefined ? nodeNames(given) : undefined;
   const nodes = count ?? names!.length;
   const timeLimit = given.last('time-limit')!;
+  const requestTimeout = given.last('request-timeout');
   const faults = {
     faults: listIn(given.all('nemesis').slice(-1)),
     nodes,
@@ -43,6 +44,7 @@ export function requestOf(given: TestArguments, seed: number, warn: (line: strin
     seed: wholeNumber(given, 'seed', 0) ?? seed,
     bugs: [],
     options: { ...(names && { 'node-names': names.join(',') }), ...optionsOf(given, system) },
+    ...(requestTimeout !== undefined && { requestTimeout }),
     ...(models.length > 0 && { isolation: strongestOf(models) }),
   };
 }

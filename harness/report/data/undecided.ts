@@ -30,6 +30,8 @@ function adviceFor({ name, cause, what }: CoverageCheck): string {
   if (name === 'completed' && what.includes('never connected to')) return "Correct the role's environment.";
   if (name === 'completed' && what.includes('the request never succeeded'))
     return "Correct the request's path, body or login; the node logs may show more.";
+  if (what.includes('--request-timeout'))
+    return 'Requests timed out. If the system is only slow, raise --request-timeout; otherwise see the node logs.';
   if (name === 'answered') return 'The application did not recover from the faults; see the node logs.';
   if (cause === 'errors')
     return 'Most of these operations ended with an error. Fix its cause in the workload, the client or the system; the node logs may show more.';

@@ -25,6 +25,7 @@ import { latenciesOf } from './latencies.ts';
 import { minCountsOf } from './min-counts.ts';
 import { overloadCheck } from './overload.ts';
 import { requestCoverage } from './request-coverage.ts';
+import { checksNamingTimeout, namingTimeout } from './timeouts.ts';
 import { type LoadStats, weaknesses } from './weak-evidence.ts';
 import {
   crashChecker,
@@ -76,7 +77,7 @@ export function checkRun(state: RunState): VerdictRecord {
   const errors = frequentErrors(history);
   const failedFinal =
     endedEarly === undefined ? failedFinalOperations(history, plan.workload, state.clients?.finalTargets) : undefined;
-  const coverage = [
+  const checks = [
     ...coverageChecks({
       ...claimsOf(requested, history.named, options.environment.time.nowNs()),
       history,
@@ -93,6 +94,9 @@ export function checkRun(state: RunState): VerdictRecord {
     ...(plan.workload.object === 'request' ? requestCoverage(history, plan.workload.operations) : []),
     ...weaknesses(loadOf(state)),
   ];
+  const { timeoutMs } = plan.workload;
+  const coverage = checksNamingTimeout(checks, errors, timeoutMs);
+  const whyFinalFailed = failedFinal && namingTimeout(failedFinal, errors, timeoutMs);
   const protocolErrors = [
     ...state.protocolErrors.map((error) => ({ error })),
     ...(state.clients?.protocolErrors ?? []),
@@ -100,7 +104,7 @@ export function checkRun(state: RunState): VerdictRecord {
   const ofWorkload = plan.workload.checkers();
   const checkers = [
     // This comes first, because it usually explains why a checker could not decide.
-    ...finalCheckers(notRecovered === undefined && notLive === undefined ? failedFinal : undefined),
+    ...finalCheckers(notRecovered === undefined && notLive === undefined ? whyFinalFailed : undefined),
     ...ofWorkload,
     ...assertionCheckers(state.assertions?.results ?? []),
     ...(state.divergence !== undefined || hasComparableReplicas([...state.statuses.values()])

@@ -9,7 +9,7 @@ export interface LoadStats {
   /** The rate that the user requested, in operations per second. Absent for the default rate. */
   readonly requestedRate?: number | undefined;
   readonly opsPerSecond: number;
-  /** The share of client time, from 0 to 1, spent in operations that got no response. */
+  /** The share of client time, from 0 to 1, spent in operations with an unknown outcome. */
   readonly indeterminateShare: number;
   /** See `overloadCheck`. */
   readonly overload?: CoverageCheck | undefined;
@@ -41,7 +41,7 @@ export function weaknesses({
   if (indeterminateShare > maxIndeterminateShare)
     add(
       'answers',
-      `clients spent ${Math.floor(indeterminateShare * 100)}% of their time in operations that got no response`,
+      `clients spent ${Math.floor(indeterminateShare * 100)}% of their time in operations with an unknown outcome`,
     );
   if (overload === undefined && opsPerSecond < Math.min(requestedRate / 10, enoughPerSecond)) {
     const done = count(Math.round(opsPerSecond));

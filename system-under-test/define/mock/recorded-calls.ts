@@ -1,6 +1,7 @@
 /** How the harness fetches the calls of a mock, without fetching any twice. */
 import type { MockCall } from '../../contract/role-state.ts';
 import type { Role } from '../../contract/topology.ts';
+import { describeResponse } from '../excerpt.ts';
 
 /** Takes `run` and `from`, the number of calls that the reader has of that run. */
 export const callsPath = '/__faultline/calls';
@@ -29,7 +30,9 @@ export function callsReader(role: string): NonNullable<Role['recordedCalls']> {
     for (let total = Number.POSITIVE_INFINITY; calls.length < total; ) {
       const path = `${callsPath}?run=${encodeURIComponent(run)}&from=${calls.length}`;
       const response = await send(endpoint, { method: 'GET', path });
-      if (response?.status !== 200 || response.body === undefined) throw new Error(`mock '${role}' did not respond`);
+      if (response === undefined) throw new Error(`mock '${role}' did not respond`);
+      if (response.status !== 200 || response.body === undefined)
+        throw new Error(`mock '${role}': expected its calls, got ${describeResponse(response)}`);
       const page = response.body as unknown as CallsPage;
       calls = page.from === 0 ? page.calls : [...calls, ...page.calls];
       total = Math.min(total, page.total);

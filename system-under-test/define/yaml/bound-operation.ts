@@ -12,6 +12,7 @@ import {
   type Seen,
 } from '../../contract/operation.ts';
 import { type Context, MissingValueError, responseVariables } from '../compiler.ts';
+import { excerpt } from '../excerpt.ts';
 import { argumentsOf, formOf, type OperationName, parseResult } from '../operation-forms.ts';
 import type { CompiledStep, Reading } from './compiled-binding.ts';
 import type { NumericStrings } from './numeric-strings.ts';
@@ -189,8 +190,3 @@ const describeContent = ({ status, text, unframed }: HttpResponse): string =>
   unframed
     ? `HTTP ${status}, whose body is delimited by connection close and may be truncated: the server should send Content-Length`
     : `HTTP ${status}, whose body is not JSON: ${excerpt(text ?? 'invalid UTF-8')}`;
-
-export const excerpt = (value: unknown): string => {
-  const text = typeof value === 'string' ? value : (JSON.stringify(value) ?? 'nothing');
-  return text.length <= 200 ? text : `${text.slice(0, 200)}…`;
-};

@@ -15,11 +15,12 @@ import { assemble, type ClientParts } from '../assemble.ts';
 import { type ClientDefinition, clientSide } from '../client-side.ts';
 import { type Context, type Program, responseVariables } from '../compiler.ts';
 import type { Setting } from '../defined-operation.ts';
+import { describeResponse, excerpt } from '../excerpt.ts';
 import { type OperationName, parseResult } from '../operation-forms.ts';
 import { redactOperations } from '../redact-operations.ts';
 import { scoped, unscoped } from '../scoped.ts';
 import type { Definition } from '../validate-definition.ts';
-import { BoundOperation, customSignature, excerpt, signatureOf } from './bound-operation.ts';
+import { BoundOperation, customSignature, signatureOf } from './bound-operation.ts';
 import { boundWatch } from './bound-watch.ts';
 import { type CompiledBinding, compileBinding } from './compiled-binding.ts';
 import { type Binding, bindingSchema, usesRunSecret } from './format.ts';
@@ -128,15 +129,18 @@ function rejectHttpFields(yaml: LocatedYaml): void {
     );
 }
 
+type Redact = (text: string) => string;
+
 function partsOf(file: BoundFile, setting: Setting, globals: Context): ClientParts {
   const { binding, compiled, tls } = file;
   const { members, clock } = compiled;
+  const redact: Redact = (text) => redacted(text, file.secrets);
   return {
     ...clientsIn(file, setting, globals),
     processes: processesOf(file, globals),
     ...(binding.external === undefined ? {} : { external: externalOf(file, binding.external.urls, globals) }),
-    ...(members === undefined ? {} : { members: membersOf(members, globals) }),
-    ...(clock === undefined ? {} : { clocks: clocksOf(clock, globals) }),
+    ...(members === undefined ? {} : { members: membersOf(members, globals, redact) }),
+    ...(clock === undefined ? {} : { clocks: clocksOf(clock, globals, redact) }),
     linkProbe(nonce) {
       const { probe } = binding;
       if (probe !== undefined) return { request: probe.send, reply: probe.expect };
@@ -145,7 +149,7 @@ function partsOf(file: BoundFile, setting: Setting, globals: Context): ClientPar
     },
     ...(tls === undefined ? {} : { tls }),
     ...(usesRunSecret(binding) ? { runSecret: file.secrets.run! } : {}),
-    redact: (text) => redacted(text, file.secrets),
+    redact,
   };
 }
 
@@ -247,16 +251,16 @@ const externalOf = ({ compiled, folder }: BoundFile, urls: readonly string[], gl
   hook: async (name, about) => String(await compiled.hooks[name]!({ ...about, ...globals })),
 });
 
-function membersOf(compiled: NonNullable<CompiledBinding['members']>, globals: Context): Members {
+function membersOf(compiled: NonNullable<CompiledBinding['members']>, globals: Context, redact: Redact): Members {
   const { request, voters, remove, add, transfer } = compiled;
   const sendMemberChange =
     (buildRequest: Program<HttpRequest>) => async (leader: NodeContext, candidate: Candidate) => {
       const { node, peer, name } = candidate;
       const built = await buildRequest({ node, peer, member: name, ...globals });
-      const { status, body } = await leader.http(built);
-      if (status !== 200)
+      const response = await leader.http(built);
+      if (response.status !== 200)
         throw new Error(
-          `${built.method} ${built.path} on ${leader.node}: expected HTTP 200, got ${status} ${excerpt(body)}`,
+          `${built.method} ${built.path} on ${leader.node}: expected HTTP 200, got ${describeResponse(response, redact)}`,
         );
     };
   return {
@@ -264,7 +268,9 @@ function membersOf(compiled: NonNullable<CompiledBinding['members']>, globals: C
       const response = await leader.http(await request(globals));
       const given = await voters({ ...responseVariables(response), ...globals });
       if (typeof given !== 'object' || given === null || Array.isArray(given))
-        throw new Error(`expected the members as an object, got ${excerpt(given)}`);
+        throw new Error(
+          `expected the members as an object, got ${excerpt(given)} from ${describeResponse(response, redact)}`,
+        );
       const names = given as Readonly<Record<string, Json>>;
       return Object.entries(peers).flatMap(([node, peer]) => {
         const name = names[node] ?? names[peer];
@@ -277,11 +283,15 @@ function membersOf(compiled: NonNullable<CompiledBinding['members']>, globals: C
   };
 }
 
-const clocksOf = ({ request, milliseconds }: NonNullable<CompiledBinding['clock']>, globals: Context): NodeClocks => ({
+const clocksOf = (
+  { request, milliseconds }: NonNullable<CompiledBinding['clock']>,
+  globals: Context,
+  redact: Redact,
+): NodeClocks => ({
   async read({ http }) {
     const response = await http(await request(globals));
     const given = await milliseconds({ ...responseVariables(response), ...globals });
     if (typeof given === 'number') return { wallMs: given };
-    throw new Error(`expected the time as a number, got ${excerpt(given)}`);
+    throw new Error(`expected the time as a number, got ${excerpt(given)} from ${describeResponse(response, redact)}`);
   },
 });

@@ -3,9 +3,9 @@ import { isList, type Json } from '../../contract/json.ts';
 import { isNestedTooDeeply, maxNesting } from '../../contract/nesting.ts';
 import { OperationError, type Perform } from '../../contract/operation.ts';
 import { type Context, responseVariables } from '../compiler.ts';
+import { excerpt } from '../excerpt.ts';
 import { argumentsOf } from '../operation-forms.ts';
 import { scoped, unscopedMessage } from '../scoped.ts';
-import { excerpt } from './bound-operation.ts';
 import type { CompiledWatch, WatchRule } from './compiled-watch.ts';
 
 /**

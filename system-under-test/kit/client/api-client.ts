@@ -80,9 +80,11 @@ const hasNoLogFields = ({ role, digest, term, commit, applied, leader }: ReturnT
 
 /** @throws OperationError if the response is not a success */
 function valueIn(response: HttpResponse): Json {
-  const { status, body } = response;
+  const { status, body, text } = response;
   if (body === undefined)
-    throw new OperationError(`HTTP ${status} without a JSON body`, { brokenContract: status === 200 });
+    throw new OperationError(`HTTP ${status} without a JSON body${text ? `: ${brief(text)}` : ''}`, {
+      brokenContract: status === 200,
+    });
   const { ok, value, error } = fieldsIn(body);
   if (ok === false) throw refusal(status, fieldsIn(error));
   if (status === 200 && ok === true && value !== undefined) return value;

@@ -29,7 +29,7 @@ test('conditional operations may fail without weakening the evidence', () => {
 
 test('clients that mostly get no response are weak evidence', () => {
   expect(reasonsFor({ indeterminateShare: 0.934 })).toEqual([
-    'clients spent 93% of their time in operations that got no response',
+    'clients spent 93% of their time in operations with an unknown outcome',
   ]);
 });
 

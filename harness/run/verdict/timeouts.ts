@@ -1,0 +1,26 @@
+/** Names the request timeout where it explains missing evidence. */
+import { isTimeout, withTimeoutHint } from '../../client/request-timeout.ts';
+import type { CoverageCheck, FrequentError } from '../../store/run-record.ts';
+
+/** Adds the hint if `text` ends with the error of operations that timed out. */
+export const namingTimeout = (text: string, errors: readonly FrequentError[], timeoutMs: number): string =>
+  errors.some(({ example }) => isTimeout(example) && text.endsWith(`: ${example}`))
+    ? withTimeoutHint(text, timeoutMs)
+    : text;
+
+/** Adds the hint to the first unmet or weak check that timeouts explain. `errors` has the most frequent first. */
+export function checksNamingTimeout(
+  checks: readonly CoverageCheck[],
+  errors: readonly FrequentError[],
+  timeoutMs: number,
+): readonly CoverageCheck[] {
+  const isExplained = ({ name, ok, weak, what }: CoverageCheck): boolean => {
+    if (ok && !weak) return false;
+    const concerned = errors.find(({ f, outcome }) =>
+      name === 'answers' ? outcome === 'unknown' : [`enough ${f}`, `most ${f}`, 'most requests'].includes(name),
+    );
+    return concerned === undefined ? namingTimeout(what, errors, timeoutMs) !== what : isTimeout(concerned.example);
+  };
+  const first = checks.find(isExplained);
+  return checks.map((check) => (check === first ? { ...check, what: withTimeoutHint(check.what, timeoutMs) } : check));
+}
