@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { configArguments } from '../config/in-use.ts';
+import { whyNoWorkload } from '../run/no-workload.ts';
 import { commandOf, type RunPlan } from '../run/plan.ts';
 import { UsageError } from '../support/errors.ts';
 import {
@@ -33,13 +34,21 @@ export interface PlannedCampaign extends Pick<CampaignRecord, 'command' | 'plann
   /** The runs of this shard. */
   readonly runs: readonly PlannedRun[];
   readonly jobs: number;
+  /** One for each system that is left out. */
+  readonly warnings: readonly string[];
 }
 
 /** @throws UsageError naming the file and the field */
 export function planCampaign({ file, shard, freshSeed, ...overrides }: CampaignRequest): PlannedCampaign {
   const matrices = file === undefined ? (configCampaign() ?? defaultCampaign(overrides)) : readCampaignFile(file);
   const all = withFileContext(file, () => expandCampaign(matrices, freshSeed, overrides));
-  const common = { command: commandFor(file, matrices, all[0]!.seed, overrides), jobs: matrices[0]?.jobs ?? 1 };
+  const warnings = systemsWithoutRuns(matrices, overrides);
+  if (all.length === 0) throw new UsageError(['the campaign has no runs', ...warnings].join('; '));
+  const common = {
+    warnings,
+    command: commandFor(file, matrices, all[0]!.seed, overrides),
+    jobs: matrices[0]?.jobs ?? 1,
+  };
   const runs = withPlaces(all);
   if (shard === undefined) return { ...common, runs, planned: all.length };
   const own = parseShard(shard);
@@ -48,6 +57,14 @@ export function planCampaign({ file, shard, freshSeed, ...overrides }: CampaignR
   const part = itemsOfShard(runs, own, expectedMs);
   const sharding = { of: own.of, here: [own.index], plan: digestOf(all), planned: all.length };
   return { ...common, runs: part, planned: part.length, sharding };
+}
+
+function systemsWithoutRuns(matrices: readonly Matrix[], { system }: CampaignOverrides): string[] {
+  const open = matrices.filter(({ workloads }) => workloads === undefined);
+  // The default campaign has a matrix for each workload, so it may have none.
+  if (matrices.length > 0 && open.length === 0) return [];
+  const names = system === undefined ? open.flatMap(({ systems = [] }) => systems) : [system];
+  return [...new Set(names)].flatMap((name) => whyNoWorkload(name) ?? []);
 }
 
 /** Approximate time to start a cluster, wait for recovery and check the history, regardless of the load. */

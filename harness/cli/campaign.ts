@@ -11,7 +11,7 @@ import { CampaignRecordWriter } from '../campaign/record-writer.ts';
 import { resultsOf } from '../campaign/results.ts';
 import { formatCampaign } from '../campaign/summary.ts';
 import { configInUse } from '../config/in-use.ts';
-import { environmentNamed } from '../environments/catalogue.ts';
+import { environmentNamed, outlivesRun } from '../environments/catalogue.ts';
 import type { RunPlan } from '../run/plan.ts';
 import { type ExitOutcome, exitCodes, mostSevere } from '../support/exit-codes.ts';
 import { clustersThatFit, freshSeed, now, requireWritable } from '../support/host.ts';
@@ -19,7 +19,7 @@ import { onInterrupt } from '../support/interrupt.ts';
 import { printable, wantsColour } from '../support/terminal.ts';
 import { commandCatching } from './bugs.ts';
 import { CiReporter, ciOptions } from './ci-reporter.ts';
-import { type Command, flag, logToStderr, number, text } from './command.ts';
+import { type Command, flag, logToStderr, number, text, warn } from './command.ts';
 import { endExecution, executionOptions, openCheckpoint, openResumable, queueUrl } from './execution.ts';
 import { requestTimeoutOption } from './run-options.ts';
 import { storeOption } from './store-option.ts';
@@ -67,8 +67,9 @@ export const campaign: Command = {
     const checkpoint = await openCheckpoint(args, ['campaign', request], systemsOf);
     const { choices, startedAt } = checkpoint;
     choices.seed ??= seed;
-    const { runs, jobs, ...beginning } =
+    const { runs, jobs, warnings, ...beginning } =
       choices.seed === seed ? fresh : planCampaign({ ...request, freshSeed: Number(choices.seed) });
+    for (const line of warnings) warn(line);
     const plans = runs.map(({ plan }) => plan);
     const store = resolve(text(args, 'store')!);
     requireWritable(store);
@@ -80,6 +81,7 @@ export const campaign: Command = {
     const writer = await CampaignRecordWriter.begin(store, { startedAt, ...beginning }, choices.id?.toString());
     choices.id = writer.id;
     const local = { jobs: jobsThatFit(number(args, 'jobs') ?? jobs, plans) };
+    if (queueUrl(args) === undefined) warnAboutJobs(number(args, 'jobs'), local.jobs, plans);
     await using executor = await openResumable(args, checkpoint, local, interrupt.signal);
     // In order, because a run may replace an earlier one.
     let writing = Promise.resolve();
@@ -136,6 +138,14 @@ async function prepareEnvironments(plans: readonly RunPlan[]): Promise<void> {
 
 const jobsThatFit = (jobs: number, plans: readonly RunPlan[]): number =>
   Math.min(Math.max(1, Math.floor(jobs)), clustersThatFit(Math.max(...plans.map(({ nodes }) => nodes.length))));
+
+function warnAboutJobs(given: number | undefined, used: number, plans: readonly RunPlan[]): void {
+  if (given === undefined) return;
+  if (given > 1 && plans.every(({ environment }) => outlivesRun(environment)))
+    warn('--jobs is ignored: runs on an existing cluster execute one at a time');
+  else if (!Number.isInteger(given) || given < 1) warn(`--jobs: expected a whole number of at least 1; using ${used}`);
+  else if (used < Math.min(given, plans.length)) warn(`--jobs is reduced to ${used}: no more clusters fit into memory`);
+}
 
 const jsonOf = (run: FinishedRun): object => {
   const { plan, result } = run;

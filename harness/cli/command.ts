@@ -36,3 +36,10 @@ export const flag = (args: Args, name: string): boolean => args[name] === true;
 
 /** For progress and warnings: standard output is reserved for results. */
 export const logToStderr = (line: string): void => void process.stderr.write(`${printable(line)}\n`);
+
+export const warn = (line: string): void => logToStderr(`faultline: warning: ${line}`);
+
+/** Warns about each of these flags that was given. They must have no default value. */
+export function warnIgnored(args: Args, names: readonly string[], why: string): void {
+  for (const name of names) if (args[name] !== undefined) warn(`--${name} is ignored: ${why}`);
+}

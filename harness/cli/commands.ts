@@ -7,6 +7,8 @@ export interface CommandEntry {
   readonly examples: readonly string[];
   /** Exit code 0 means "pass", so a closed pipe or a hangup must not produce it. */
   readonly hasVerdict?: true;
+  /** Nothing in a config file affects the command. */
+  readonly ignoresConfig?: true;
   /** Commands are imported on demand, which keeps `--help` fast. */
   readonly load: () => Promise<Command>;
 }
@@ -101,6 +103,7 @@ export const commandGroups: readonly CommandGroup[] = [
         usage: 'runs',
         summary: 'list stored runs, newest first',
         examples: ['runs --verdict violation'],
+        ignoresConfig: true,
         load: async () => (await import('./runs.ts')).runs,
       },
       {
@@ -165,12 +168,14 @@ export const commandGroups: readonly CommandGroup[] = [
         usage: 'bugs [name..]',
         summary: 'list the planted bugs, each with a command that catches it',
         examples: ['bugs --system raft-kv', 'bugs stale-follower-read'],
+        ignoresConfig: true,
         load: async () => (await import('./bugs.ts')).bugs,
       },
       {
         usage: 'models',
         summary: 'list the models and properties for check --model',
         examples: ['models --json'],
+        ignoresConfig: true,
         load: async () => (await import('./lists.ts')).models,
       },
     ],
@@ -182,6 +187,7 @@ export const commandGroups: readonly CommandGroup[] = [
         usage: 'init [path]',
         summary: 'inspect a web application and write a system file that tests it with its database',
         examples: ['init', 'init services/api --openapi docs/api.yaml'],
+        ignoresConfig: true,
         load: async () => (await import('./init/init.ts')).init,
       },
       {
@@ -202,6 +208,7 @@ export const commandGroups: readonly CommandGroup[] = [
         usage: 'docker <build>',
         summary: 'build the container image for nodes',
         examples: ['docker build'],
+        ignoresConfig: true,
         load: async () => (await import('./docker.ts')).docker,
       },
       {
@@ -214,6 +221,7 @@ export const commandGroups: readonly CommandGroup[] = [
         usage: 'prune',
         summary: 'delete old runs that passed; failures are kept',
         examples: ['prune'],
+        ignoresConfig: true,
         load: async () => (await import('./prune.ts')).prune,
       },
     ],

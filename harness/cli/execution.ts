@@ -12,7 +12,7 @@ import { UsageError } from '../support/errors.ts';
 import { counted } from '../support/format.ts';
 import { oneLine } from '../support/terminal.ts';
 import { durationMs } from '../support/units.ts';
-import { type Args, flag, logToStderr, text } from './command.ts';
+import { type Args, flag, logToStderr, text, warn } from './command.ts';
 
 export const queueVariable = 'FAULTLINE_QUEUE';
 
@@ -66,6 +66,7 @@ export async function selectedExecutor(
   const [url, timeout] = [queueUrl(args), text(args, 'job-timeout')];
   if (url === undefined && timeout !== undefined) throw new UsageError('--job-timeout applies only with --queue');
   if (url === undefined) return watchingLocally(new LocalExecutor({ ...local, store }), watch, logToStderr);
+  if (args.jobs !== undefined) warn('--jobs does not apply to the work on --queue: pass it to faultline worker');
   const jobTimeoutMs = timeout === undefined ? undefined : durationMs(timeout, '--job-timeout');
   const { openQueue } = await import('../campaign/queue/queue-executor.ts');
   const queue = await openQueue({ url, submission, store, jobTimeoutMs, signal, notify: logToStderr });

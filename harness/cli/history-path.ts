@@ -13,8 +13,7 @@ const historyFileNames = ['history.jsonl', 'history.edn', 'history.txt', 'jepsen
  * @throws UsageError
  */
 export function historyPath(argument: string, store: string): string {
-  const inStore = join(store, argument);
-  const given = !existsSync(argument) && existsSync(inStore) ? inStore : argument;
+  const given = inStoreOrAsGiven(argument, store);
   if (argument === latest && !existsSync(given)) throw new UsageError(`latest: no runs in '${store}'`);
   if (!isDirectory(given)) return given;
   const found = historyFileNames.map((name) => join(given, name)).find((path) => existsSync(path));
@@ -26,6 +25,11 @@ export function historyPath(argument: string, store: string): string {
     );
   const hint = existsSync(join(given, files.verdict)) ? ' (a worker does not send the history of a pass)' : '';
   throw new UsageError(`'${given}' has no history: expected one of ${historyFileNames.join(', ')}${hint}`);
+}
+
+export function inStoreOrAsGiven(argument: string, store: string): string {
+  const inStore = join(store, argument);
+  return !existsSync(argument) && existsSync(inStore) ? inStore : argument;
 }
 
 function isDirectory(path: string): boolean {

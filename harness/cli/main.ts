@@ -5,7 +5,7 @@ import { describeDiskError } from '../support/disk-errors.ts';
 import { EnvironmentError, UsageError } from '../support/errors.ts';
 import { exitCodes } from '../support/exit-codes.ts';
 import { faultlineVersion } from '../support/version.ts';
-import { type Args, logToStderr, text } from './command.ts';
+import { type Args, logToStderr, text, warnIgnored } from './command.ts';
 import { type CommandEntry, commands } from './commands.ts';
 import { Exit } from './exit.ts';
 import { commandUsage, mainUsage } from './help.ts';
@@ -27,10 +27,11 @@ try {
   exit.fail(isParseError ? await (await import('./advice.ts')).explainUsageError(given, error.message) : error);
 }
 
-async function execute({ hasVerdict, load }: CommandEntry, args: Args): Promise<number> {
+async function execute({ hasVerdict, ignoresConfig, load }: CommandEntry, args: Args): Promise<number> {
   exit.exitCodeIsVerdict = hasVerdict === true;
   const { run, simulates } = await load();
   const settled = resolveRepeatedOptions(args, given, (line) => logToStderr(`faultline: ${line}`));
+  if (ignoresConfig) warnIgnored(settled, ['config'], 'this command uses nothing from a config file');
   const config = text(settled, 'config');
   const usesConfig = (config ?? configIn(process.cwd())) !== undefined;
   const [system, environment] = [text(settled, 'system'), text(settled, 'environment')];

@@ -7,7 +7,7 @@ import { counted } from '../support/format.ts';
 import { now } from '../support/host.ts';
 import { painter, table } from '../support/terminal.ts';
 import { durationMs, lacksUnit } from '../support/units.ts';
-import { type Command, flag, logToStderr, text } from './command.ts';
+import { type Command, flag, logToStderr, text, warnIgnored } from './command.ts';
 import { existingStore, storeOption } from './store-option.ts';
 
 /** `faultline prune`: deletes old passing runs. Failed, undecided and unfinished runs are kept. */
@@ -32,6 +32,7 @@ export const prune: Command = {
       );
     const runs = oldPasses(store, { olderThanMs, nowMs: now().getTime() });
     const isDryRun = flag(args, 'dry-run');
+    if (isDryRun) warnIgnored(args, ['yes'], '--dry-run deletes nothing');
     // Finish any confirmed deletion that was interrupted earlier.
     if (!isDryRun) {
       finishRemoving(store);

@@ -14,7 +14,8 @@ import { onInterrupt } from '../support/interrupt.ts';
 import { StatusLine } from '../support/status-line.ts';
 import { oneLine, painter, printable, wantsColour } from '../support/terminal.ts';
 import { CiReporter, ciOptions } from './ci-reporter.ts';
-import { type Args, type Command, flag, logToStderr, number, text, texts } from './command.ts';
+import { type Args, type Command, flag, logToStderr, number, text, texts, warnIgnored } from './command.ts';
+import { recordedFlags } from './replay-settings.ts';
 import { givenOptions } from './run-options.ts';
 import { storeOption } from './store-option.ts';
 
@@ -97,6 +98,7 @@ export const race: Command = {
 /** `faultline replay` on the path of a `races.json`. */
 export function replayRaces(path: string, args: Args): Promise<number> {
   const record = readRaceRecord(path);
+  warnIgnored(args, [...recordedFlags, 'bug', 'isolation'], 'a replay of races repeats their stored orders');
   const environment = text(args, 'environment') ?? record.settings.environment;
   const requestTimeout = text(args, 'request-timeout') ?? record.settings.requestTimeout;
   return execute(
@@ -106,6 +108,8 @@ export function replayRaces(path: string, args: Args): Promise<number> {
 }
 
 async function execute(plan: RacePlan, args: Args): Promise<number> {
+  if ((plan.cluster.system.requestTimeoutMs ?? minHangMs) < minHangMs)
+    warnIgnored(args, ['request-timeout'], `a race holds requests, so it waits at least ${minHangMs / 1000} s`);
   const reporter = new CiReporter(args);
   const json = flag(args, 'json');
   const layout = {

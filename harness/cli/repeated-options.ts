@@ -1,6 +1,6 @@
 import { faultNameIn } from '../../nemesis/fault-length.ts';
 import { UsageError } from '../support/errors.ts';
-import type { Args } from './command.ts';
+import { type Args, texts } from './command.ts';
 
 /** Positionals and options that accumulate when repeated. For all others, the last value wins. */
 const accumulating: readonly string[] = ['_', 'file', 'what', 'name', 'stores', 'bug', 'option'];
@@ -22,6 +22,9 @@ export function resolveRepeatedOptions(args: Args, given: readonly string[], war
     if (name !== queue && Object.hasOwn(args, name) && values.some((value) => value === undefined || value === ''))
       throw emptyOption(name);
   }
+  const assignments = new Set(texts(args, 'option'));
+  for (const [name, values] of Map.groupBy(assignments, (one) => one.split('=')[0]))
+    if (values.length > 1) warn(`warning: --option ${name} was given different values; using the last one`);
   const kept = [args._].flat()[0] === 'race' ? accumulatingInRace : accumulating;
   return Object.fromEntries(
     Object.entries(args).map(([name, parsed]) => {

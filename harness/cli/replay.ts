@@ -3,6 +3,7 @@ import { join, resolve } from 'node:path';
 import type { Argv } from 'yargs';
 import { historyDigest, simulatedRun } from '../campaign/simulate/one-run.ts';
 import { atLeastOne } from '../campaign/simulate/seeds.ts';
+import { defaultRate } from '../campaign/simulate/sweep.ts';
 import { isSimulated } from '../environments/simulated/is-simulated.ts';
 import { outcomeLines } from '../report/run-text.ts';
 import { plan } from '../run/plan.ts';
@@ -17,6 +18,7 @@ import { requireWritable } from '../support/host.ts';
 import { onInterrupt } from '../support/interrupt.ts';
 import { painter, printable, wantsColour } from '../support/terminal.ts';
 import { type Command, flag, logToStderr, number, text, texts } from './command.ts';
+import { recordedFlags } from './replay-settings.ts';
 import { resolveSchedule } from './resolve-schedule.ts';
 import { choiceOptions } from './run-options.ts';
 import { storeOption } from './store-option.ts';
@@ -31,13 +33,18 @@ export const replay: Command = {
         type: 'string',
         describe: 'where nodes run, as for run; default: as in the original run',
       })
+      .option('rate', { type: 'number', defaultDescription: `${defaultRate}, or 100 for requests` })
+      .group(recordedFlags, 'Only for seeds, as given to simulate:')
       .option('times', {
         type: 'number',
         default: 1,
         describe: 'number of attempts; runs on real processes are not deterministic',
       })
       .option('swarm', { type: 'boolean', describe: 'the seeds come from simulate --swarm' })
-      .option('json', { type: 'boolean', describe: 'print one JSON object' }),
+      .option('json', {
+        type: 'boolean',
+        describe: 'print a JSON array with one object per replay; for races, one object per line',
+      }),
   async run(args) {
     const store = resolve(text(args, 'store')!);
     requireWritable(store);

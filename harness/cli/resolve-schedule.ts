@@ -9,6 +9,8 @@ import { EnvironmentError, UsageError, unknownName } from '../support/errors.ts'
 import { oneLine } from '../support/terminal.ts';
 import { readTextFile } from '../support/text-file.ts';
 import { type Args, text } from './command.ts';
+import { warnIgnoredForSeeds } from './ignored-settings.ts';
+import { replayRequest } from './replay-settings.ts';
 import { seedRequests } from './simulate.ts';
 
 /**
@@ -25,17 +27,14 @@ export async function resolveSchedule(given: string, args: Args): Promise<Schedu
   if (!existsSync(file)) throw new UsageError(`the run at '${given}' cannot be replayed: it has no ${files.schedule}`);
   const read = parseSchedule(readTextFile(file, 'schedule'));
   if ('problem' in read) throw new UsageError(`${file} is not a schedule: ${oneLine(read.problem)}`);
-  requireKnownOperations(read.schedule, file, text(args, 'environment'));
-  return read.schedule;
+  const schedule = { ...read.schedule, request: replayRequest(read.schedule.request, given, args) };
+  requireKnownOperations(schedule, file);
+  return schedule;
 }
 
 /** An unknown operation would merely fail, so the replay could pass without executing the schedule. */
-function requireKnownOperations(
-  { request, operations }: Schedule,
-  file: string,
-  environment = request.environment,
-): void {
-  const { workload, system } = plan({ ...request, environment });
+function requireKnownOperations({ request, operations }: Schedule, file: string): void {
+  const { workload, system } = plan(request);
   const isKnown = (f: string): boolean =>
     workload.operations.includes(f) ||
     // These lists include operations that need not succeed.
@@ -51,7 +50,9 @@ function requireKnownOperations(
 async function scheduleOfSeed(seed: number, args: Args): Promise<Schedule> {
   if (text(args, 'system') === undefined)
     throw new UsageError(`missing --system: to replay seed ${seed}, pass the same options as to 'faultline simulate'`);
-  const { schedule, verdict, infrastructureError } = await simulatedRun(seedRequests(args)(seed));
+  const request = seedRequests(args)(seed);
+  warnIgnoredForSeeds(args, plan(request));
+  const { schedule, verdict, infrastructureError } = await simulatedRun(request);
   if (schedule === undefined && infrastructureError !== undefined) throw new EnvironmentError(infrastructureError);
   if (schedule === undefined) throw new UsageError(`seed ${seed} produced no schedule: ${verdict.why}`);
   return schedule;

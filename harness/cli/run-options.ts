@@ -2,6 +2,7 @@ import type { Argv } from 'yargs';
 import { requestForBug } from '../campaign/scorecard/bug-request.ts';
 import { systemNamed } from '../config/systems.ts';
 import { environments } from '../environments/catalogue.ts';
+import { whyNoWorkload } from '../run/no-workload.ts';
 import { defaults, defaultsFor, type RunRequest } from '../run/plan.ts';
 import { UsageError } from '../support/errors.ts';
 import { type Args, number, text, texts } from './command.ts';
@@ -102,7 +103,8 @@ export function runRequest(args: Args, seed: number, commandDefaults: Partial<Ru
     ...recipe,
     ...choices,
   };
-  if (workload === undefined) throw new UsageError('missing --workload; see faultline workloads');
+  if (workload === undefined)
+    throw new UsageError(`missing --workload; ${whyNoWorkload(choices.system) ?? 'see faultline workloads'}`);
   const options = { ...recipe.options, ...choices.options };
   return { ...chosen, workload, environment, options, bugs: choices.bugs ?? [], seed: number(args, 'seed') ?? seed };
 }

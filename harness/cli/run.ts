@@ -10,6 +10,7 @@ import { freshSeed, requireWritable } from '../support/host.ts';
 import { onInterrupt } from '../support/interrupt.ts';
 import { printable, wantsColour } from '../support/terminal.ts';
 import { type Command, flag, logToStderr, number, text } from './command.ts';
+import { warnIgnoredSettings } from './ignored-settings.ts';
 import { runOptions, runRequest } from './run-options.ts';
 
 /** `faultline run`: executes one run, from cluster startup to the report. */
@@ -38,6 +39,8 @@ export const run: Command = {
         `--base-port: expected a port from 1 to ${65_536 - plan.nodes.length} for ${plan.nodes.length} nodes, got ${basePort}`,
       );
     }
+    // A campaign passes every setting, including the defaults.
+    if (!flag(args, 'end-with-stdin')) warnIgnoredSettings(args, plan);
     const stopOnViolation = flag(args, 'stop-on-violation');
     const store = resolve(text(args, 'store')!);
     requireWritable(store);

@@ -15,7 +15,7 @@ import { swarmRequest } from '../campaign/simulate/swarm.ts';
 import { defaultRate, sweep } from '../campaign/simulate/sweep.ts';
 import { threadProgramFor } from '../campaign/work/local-executor.ts';
 import type { Executor } from '../campaign/work/unit.ts';
-import { defaults, type RunRequest } from '../run/plan.ts';
+import { defaults, plan, type RunRequest } from '../run/plan.ts';
 import { UsageError } from '../support/errors.ts';
 import { exitCodes, mostSevere } from '../support/exit-codes.ts';
 import { counted } from '../support/format.ts';
@@ -23,8 +23,9 @@ import { monotonicMs } from '../support/host.ts';
 import { onInterrupt } from '../support/interrupt.ts';
 import { printable } from '../support/terminal.ts';
 import { CiReporter, ciOptions } from './ci-reporter.ts';
-import { type Args, type Command, flag, logToStderr, number, text } from './command.ts';
+import { type Args, type Command, flag, logToStderr, number, text, warnIgnored } from './command.ts';
 import { endExecution, executionOptions, openCheckpoint, openResumable, queueUrl } from './execution.ts';
+import { warnIgnoredForSeeds } from './ignored-settings.ts';
 import { choiceOptions, givenSettings, runRequest } from './run-options.ts';
 import { storeOption } from './store-option.ts';
 
@@ -46,7 +47,7 @@ export const simulate: Command = {
       })
       .option('rate', {
         type: 'number',
-        defaultDescription: String(defaultRate),
+        defaultDescription: `${defaultRate}, or 100 for requests`,
         describe: 'total operations per second across all clients',
       })
       .option('shard', { type: 'string', describe: 'simulate one shard of the seeds: 2/5 is the second of five' })
@@ -73,6 +74,7 @@ export const simulate: Command = {
   async run(args) {
     const stopAfter = countOf(args, 'stop-after');
     const shrinkRuns = countOf(args, 'shrink-runs');
+    if (!flag(args, 'shrink')) warnIgnored(args, ['shrink-runs'], '--no-shrink is set');
     if (text(args, 'for') !== undefined) {
       const settings = { requestOf: seedRequests(args), title: titleOf(args), question: settingsKey(args) };
       return (await import('./soak.ts')).runSoak(args, {
@@ -92,6 +94,7 @@ export const simulate: Command = {
     const shard = parseShard(text(args, 'shard') ?? '1/1');
     const { from, to } = seedRangeOfShard(whole, shard);
     const requestOf = seedRequests(args);
+    warnIgnoredForSeeds(args, plan(requestOf(from)));
     const json = flag(args, 'json');
     const ci = new CiReporter(args);
     const interrupt = onInterrupt();

@@ -28,6 +28,7 @@ import { durationMs } from '../support/units.ts';
 import { CiReporter } from './ci-reporter.ts';
 import { type Args, flag, logToStderr, text } from './command.ts';
 import { formatMachineFailures, queueUrl, selectedExecutor } from './execution.ts';
+import { warnIgnoredForSeeds } from './ignored-settings.ts';
 
 interface SoakSettings {
   readonly requestOf: (seed: number) => RunRequest;
@@ -51,6 +52,7 @@ export async function runSoak(args: Args, settings: SoakSettings): Promise<numbe
   const store = resolve(text(args, 'store')!);
   const [record, checkpoint] = await openSoak(args, settings, store);
   const first = plan(requestOf(record.firstSeed)); // validates the request before any work starts
+  warnIgnoredForSeeds(args, first);
   requireWritable(store);
   const interrupt = onInterrupt();
   const { signal } = interrupt;

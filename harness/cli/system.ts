@@ -14,7 +14,7 @@ import { printable } from '../support/terminal.ts';
 import { checkSystem, type SystemCheck } from '../system-check/check-system.ts';
 import { workloadNamed } from '../workloads/catalogue.ts';
 import { fitToSystem } from '../workloads/fit-to-system.ts';
-import { type Command, text } from './command.ts';
+import { type Command, text, warnIgnored } from './command.ts';
 import { defaultCommand, defaultComposeStarter, initSystem } from './system-init.ts';
 
 const initialWorkload = 'register';
@@ -33,7 +33,7 @@ export const system: Command = {
       })
       .option('environment', {
         type: 'string',
-        default: 'local',
+        defaultDescription: 'local',
         choices: checkable.map(({ name }) => name),
         describe: 'check: where nodes run; it kills and pauses them',
       })
@@ -57,8 +57,12 @@ export const system: Command = {
     const file = text(args, 'file') ?? (fromCompose ? defaultComposeStarter : undefined);
     if (file === undefined) throw new UsageError('missing argument: faultline system <action> <file>');
     const workload = text(args, 'workload');
-    if (args.action === 'init') return initSystem({ ...args, workload: workload ?? initialWorkload }, file);
-    return check(systemNamed(file), text(args, 'environment')!, workload);
+    if (args.action === 'init') {
+      warnIgnored(args, ['environment'], 'it applies only to check');
+      return initSystem({ ...args, workload: workload ?? initialWorkload }, file);
+    }
+    warnIgnored(args, ['command'], 'it applies only to init');
+    return check(systemNamed(file), text(args, 'environment') ?? 'local', workload);
   },
 };
 

@@ -117,9 +117,11 @@ async function runWithWatch(directory: string, work: Attempt, history: HistoryFi
     workload: work.plan.request.workload,
     isolation: work.plan.isolation,
   };
-  const watch = watchForViolation(request, (why) =>
-    progress?.print(`no longer checked during the run (${why}); checked at the end`),
-  );
+  const watch = watchForViolation(request, (why) => {
+    const line = `--stop-on-violation: no longer checked during the run (${why}); checked at the end`;
+    if (progress === undefined) process.stderr.write(`${oneLine(line)}\n`);
+    else progress.print(line);
+  });
   watch.seen.addEventListener('abort', () => progress?.print(`stopping early after a violation: ${watch.seen.reason}`));
   try {
     return await execute(directory, work, history, progress, watch.seen);

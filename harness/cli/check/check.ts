@@ -13,7 +13,7 @@ import { now } from '../../support/host.ts';
 import { onInterrupt } from '../../support/interrupt.ts';
 import { durationMs, sizeBytes } from '../../support/units.ts';
 import { CiReporter, ciOptions } from '../ci-reporter.ts';
-import { type Args, type Command, flag, logToStderr, text, texts } from '../command.ts';
+import { type Args, type Command, flag, logToStderr, text, texts, warnIgnored } from '../command.ts';
 import { historyPath } from '../history-path.ts';
 import { storeOption } from '../store-option.ts';
 import type { FileLimits } from './budget.ts';
@@ -22,6 +22,7 @@ import { caseOfFile, caseOfInvalidFile, resultsOfFiles } from './ci-results.ts';
 import type { FollowRequest } from './follow.ts';
 import { followOptions } from './follow-options.ts';
 import { hintsFor } from './hints.ts';
+import { warnIgnoredChecks } from './ignored-flags.ts';
 import { withInferredModel } from './maelstrom-store.ts';
 import { modelOptions } from './model-options.ts';
 import { formatCheckedFile } from './print.ts';
@@ -53,6 +54,7 @@ export const check: Command = {
 };
 
 async function checkFiles(args: Args): Promise<number> {
+  warnIgnored(args, ['idle'], 'it applies only with --follow');
   const files = texts(args, 'file');
   const plans = await plansOf(files, args);
   const report = text(args, 'report');
@@ -209,6 +211,7 @@ async function requestOf(file: string, property: PropertyCheck | undefined, args
   if (path === standardInput && property === undefined && text(args, 'workload') === undefined)
     throw new UsageError('standard input requires --model; see faultline models');
   const properties = property === undefined ? await checksWithoutModel(path, args) : [property];
+  warnIgnoredChecks(args, displayPath(file), properties);
   const explain = args.explain !== false;
   return { file: displayPath(file), path, reading: readingOf(args, property), properties, explain };
 }

@@ -18,8 +18,11 @@ import { monotonicMs } from '../../support/host.ts';
 import { onInterrupt } from '../../support/interrupt.ts';
 import { oneLine, printable } from '../../support/terminal.ts';
 import { durationMs, sizeBytes } from '../../support/units.ts';
+import { workloadNamed } from '../../workloads/catalogue.ts';
 import { type Args, flag, text } from '../command.ts';
+import { inStoreOrAsGiven } from '../history-path.ts';
 import { FollowProgress } from './follow-progress.ts';
+import { warnIgnoredChecks } from './ignored-flags.ts';
 import type { PropertyCheck } from './property-check.ts';
 import { workloadOf } from './run-checks.ts';
 
@@ -56,7 +59,7 @@ export async function checkFollowing(request: FollowRequest, args: Args): Promis
   const interrupt = onInterrupt();
   const { signal } = interrupt;
   try {
-    const path = await historyIn(request.file, signal);
+    const path = await historyIn(inStoreOrAsGiven(request.file, text(args, 'store')!), signal);
     const properties = await request.propertiesAt(path);
     const { reading } = request;
     const follower = await followerOf(properties, path, args, { reading, mayHang: !properties.every(isTrusted) });
@@ -73,6 +76,7 @@ export async function checkFollowing(request: FollowRequest, args: Args): Promis
     progress?.print(describeEnd(followed));
     const isConclusive = properties.length === 1 && isTrusted(properties[0]!) && !flag(args, 'per-key');
     if (isConclusive && followed.verdict.kind === 'pass' && follower?.isVerdictComplete === true) {
+      warnIgnoredChecks(args, request.file, properties);
       printPass(request.file, follower, flag(args, 'json'), followed.workMs);
       return exitCodes.pass;
     }
@@ -104,6 +108,8 @@ async function followerOf(
   args: Args,
   options: FollowOptions,
 ): Promise<Follower | undefined> {
+  const workload = text(args, 'workload');
+  if (workload !== undefined) return followerOfRun(workloadNamed(workload), options, text(args, 'isolation'));
   if (text(args, 'model') === undefined) {
     const run = await readRunRecord(dirname(path));
     return run.ok

@@ -6,6 +6,8 @@ interface FaultRequest {
   readonly faults: readonly string[];
   readonly nodes: number;
   readonly intervalMs: number;
+  /** False for the default interval, which is shortened without a warning. */
+  readonly isIntervalGiven?: boolean;
   readonly timeLimitMs: number;
 }
 
@@ -13,6 +15,8 @@ interface FaultRequest {
 const soloShare = 0.2;
 /** Holds and gaps vary by at least this share of their mean. */
 const spread = 0.2;
+
+export const hasOwnTiming = (fault: string): boolean => /^(all|none)$|=/.test(fault);
 
 /**
  * Translates Maelstrom's faults into a value for `run --nemesis`. Holds and gaps average the interval, but at most a
@@ -26,8 +30,10 @@ export function nemesisFor(request: FaultRequest, warn: (line: string) => void):
     return !needsPeers;
   });
   const meanMs = Math.min(request.intervalMs, request.timeLimitMs / 4);
+  if (request.isIntervalGiven && meanMs < request.intervalMs && !faults.every(hasOwnTiming))
+    warn(`--nemesis-interval is reduced to ${meanMs / 1000} s, a quarter of --time-limit`);
   const minMs = Math.min((1 - spread) * meanMs, (soloShare * request.timeLimitMs) / faults.length);
   const range = [minMs, 2 * meanMs - minMs].map((ms) => `${Math.max(1, Math.round(ms)) / 1000}s`).join('..');
-  const timed = faults.map((fault) => (/^(all|none)$|=/.test(fault) ? fault : `${fault}=${range}+${range}`));
+  const timed = faults.map((fault) => (hasOwnTiming(fault) ? fault : `${fault}=${range}+${range}`));
   return timed.join(',') || 'none';
 }

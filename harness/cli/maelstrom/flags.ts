@@ -15,6 +15,15 @@ type Flags = Readonly<Record<string, Flag>>;
 const ignored = { describe: 'accepted for compatibility; has no effect' };
 const store = { describe: 'directory of stored runs', default: 'store' };
 
+export const compatibilityFlags = {
+  'leave-db-running': { ...ignored, type: 'boolean' },
+  username: ignored,
+  password: ignored,
+  'no-ssh': { ...ignored, type: 'boolean' },
+  'ssh-private-key': ignored,
+  'strict-host-key-checking': { ...ignored, type: 'boolean' },
+} as const satisfies Flags;
+
 export const testFlags = {
   bin: { describe: "path of the node's executable; required" },
   workload: { describe: "one of Maelstrom's workloads", alias: 'w', default: 'lin-kv' },
@@ -48,12 +57,7 @@ export const testFlags = {
   'max-msgs-per-op': { describe: 'max messages between servers per operation' },
   'max-median-latency': { describe: 'max median stable latency, in ms' },
   'max-latency': { describe: 'max stable latency, in ms' },
-  'leave-db-running': { ...ignored, type: 'boolean' },
-  username: ignored,
-  password: ignored,
-  'no-ssh': { ...ignored, type: 'boolean' },
-  'ssh-private-key': ignored,
-  'strict-host-key-checking': { ...ignored, type: 'boolean' },
+  ...compatibilityFlags,
 } as const satisfies Flags;
 
 export const serveFlags = {
@@ -66,6 +70,8 @@ interface Parsed<Name extends string> {
   /** Every value of the flag in order, or else its default. A flag without a value has the value `true`. */
   all(name: Name): readonly string[];
   last(name: Name): string | undefined;
+  /** Whether the flag was given. */
+  has(name: Name): boolean;
   readonly positionals: readonly string[];
 }
 
@@ -94,7 +100,12 @@ export function parseFlags<Known extends Flags>(words: readonly string[], flags:
     values.set(name, [...(values.get(name) ?? []), value]);
   }
   const all = (name: string): readonly string[] => values.get(name) ?? [flags[name]!.default ?? []].flat();
-  return { all, last: (name) => all(name).at(-1), positionals: [...positionals, ...rest] };
+  return {
+    all,
+    last: (name) => all(name).at(-1),
+    has: (name) => values.has(name),
+    positionals: [...positionals, ...rest],
+  };
 }
 
 /** Splits `--rate=5`, `-wecho` and `-w=echo`. */

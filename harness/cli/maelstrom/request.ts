@@ -29,6 +29,7 @@ export function requestOf(given: TestArguments, seed: number, warn: (line: strin
     faults: listIn(given.all('nemesis').slice(-1)),
     nodes,
     intervalMs: durationMs(given.last('nemesis-interval')!, '--nemesis-interval'),
+    isIntervalGiven: given.has('nemesis-interval'),
     timeLimitMs: durationMs(timeLimit, '--time-limit'),
   };
   const models = workload.startsWith('txn-') ? listIn(given.all('consistency-models').slice(-1)) : [];

@@ -12,9 +12,10 @@ import { type ExitOutcome, exitCodes } from '../../support/exit-codes.ts';
 import { freshSeed, now, requireWritable } from '../../support/host.ts';
 import { onInterrupt } from '../../support/interrupt.ts';
 import { printable, wantsColour } from '../../support/terminal.ts';
-import { logToStderr } from '../command.ts';
+import { logToStderr, warn } from '../command.ts';
 import { prettyEdn } from './edn.ts';
 import type { TestArguments } from './flags.ts';
+import { flagWarnings } from './ignored-flags.ts';
 import { requestOf, wholeNumber } from './request.ts';
 import { resultsOf } from './results.ts';
 import { historyOf, linkNodeLogs, logEntry, writeHistories } from './store-files.ts';
@@ -29,7 +30,8 @@ const lastLines: Readonly<Record<ExitOutcome, string>> = {
 
 /** `faultline maelstrom test`. Resolves to one of faultline's exit codes. */
 export async function runTests(given: TestArguments): Promise<number> {
-  const request = requestOf(given, freshSeed(), (line) => logToStderr(`faultline: warning: ${line}`));
+  const request = requestOf(given, freshSeed(), warn);
+  for (const line of flagWarnings(given, request)) warn(line);
   const count = wholeNumber(given, 'test-count', 1)!;
   if (isSimulated(request.environment)) await patchNodeFor(request.system);
   const store = resolve(given.last('store')!);

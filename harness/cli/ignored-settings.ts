@@ -1,0 +1,38 @@
+/** Warns about the settings of a run that its system, workload or environment overrides. */
+
+import { clientNodes } from '../../system-under-test/contract/topology.ts';
+import { environmentNamed } from '../environments/catalogue.ts';
+import type { RunPlan } from '../run/plan.ts';
+import { counted } from '../support/format.ts';
+import { concurrency } from '../support/units.ts';
+import { type Args, number, warn, warnIgnored } from './command.ts';
+import { unusedOptions } from './maelstrom/ignored-flags.ts';
+import { givenOptions } from './run-options.ts';
+
+export function warnIgnoredSettings(args: Args, plan: RunPlan): void {
+  const { system, workload, nodes, request, environment } = plan;
+  if (number(args, 'nodes') !== nodes.length)
+    warnIgnored(args, ['nodes'], `system '${system.name}' defines ${counted(nodes.length, 'node')}`);
+  const clients = concurrency(request.concurrency, clientNodes(system.topology, nodes).length, '--concurrency');
+  if (clients > plan.concurrency)
+    warnIgnored(
+      args,
+      ['concurrency'],
+      `workload '${workload.name}' has at most ${counted(plan.concurrency, 'client')}`,
+    );
+  if (system.maelstrom !== undefined) {
+    warnIgnored(args, ['base-port'], 'Maelstrom nodes have no ports');
+    for (const [name, why] of unusedOptions(request))
+      if (Object.hasOwn(givenOptions(args), name)) warn(`--option ${name} is ignored: ${why}`);
+  } else if (!['processes', 'containers'].includes(environmentNamed(environment).nodes) && plan.compose === undefined)
+    warnIgnored(args, ['base-port'], `faultline assigns no ports with --environment ${environment}`);
+}
+
+/** `first` is the plan of the first seed. In a swarm, other seeds may have other workloads. */
+export function warnIgnoredForSeeds(args: Args, first: RunPlan): void {
+  warnIgnoredSettings(args, first);
+  if (first.request.isolation === undefined && args.isolation !== undefined)
+    warn(
+      `--isolation is ignored for the seeds whose workload checks no isolation level, such as '${first.workload.name}'`,
+    );
+}

@@ -1,0 +1,12 @@
+import { systemNamed } from '../config/systems.ts';
+import { workloadsFor } from '../workloads/catalogue.ts';
+
+/** Explains what to do with a system that supports no built-in workload. Undefined for any other system. */
+export function whyNoWorkload(name: string): string | undefined {
+  const system = systemNamed(name);
+  if (system.maelstrom !== undefined || workloadsFor(system).length > 0) return undefined;
+  if (Object.keys(system.operations).length > 0)
+    return `system '${system.name}' has the operations of no built-in workload: add them (see faultline workloads), or name a workload of your own`;
+  const race = system.topology === undefined ? '' : ', or test it with faultline race';
+  return `system '${system.name}' has no workload: add 'operations' or 'requests' to it${race}`;
+}
