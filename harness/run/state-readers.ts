@@ -11,6 +11,7 @@ import {
   type Topology,
 } from '../../system-under-test/contract/topology.ts';
 import { RequestContext } from '../client/request-context.ts';
+import { explainTimeout } from '../client/request-timeout.ts';
 import { sendOnce } from '../client/send-once.ts';
 import type { RunningCluster } from '../environments/environment.ts';
 import type { Time } from '../support/time.ts';
@@ -97,7 +98,10 @@ export function openReaders(
 
   function http(request: HttpRequest): Promise<HttpResponse> {
     const node = nodes[requests++ % nodes.length]!;
-    return new RequestContext({ node, nodes, transport, time, timeoutMs }).http(request);
+    return new RequestContext({ node, nodes, transport, time, timeoutMs }).http(request).catch((error: Error) => {
+      error.message = explainTimeout(error.message, timeoutMs);
+      throw error;
+    });
   }
 
   async function calls(name: string): Promise<readonly MockCall[]> {

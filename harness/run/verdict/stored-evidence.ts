@@ -10,6 +10,7 @@ import { claimsOf } from './claimed-faults.ts';
 import { coverageChecks, mayFailIn } from './coverage.ts';
 import { failedFinalOperations } from './final-operations.ts';
 import { requestCoverage } from './request-coverage.ts';
+import { checksNamingTimeout } from './timeouts.ts';
 
 /** The stored records of a run, and its workload. */
 export interface StoredEvidence {
@@ -65,6 +66,8 @@ function coverageVerdict({ run, verdict, workload }: StoredEvidence, history: Hi
       ...(verdict?.vacuity.filter(({ name }) => name.startsWith('enough ')) ?? []),
       ...requestCoverage(history, []),
     );
-  const why = missingCoverage(checks) ?? failedFinalOperations(history, workload);
+  const { requestTimeoutMs = workload.timeoutMs } = run;
+  const explained = checksNamingTimeout(checks, verdict?.errors ?? [], requestTimeoutMs);
+  const why = missingCoverage(explained) ?? failedFinalOperations(history, workload);
   return why === undefined ? pass : undecided(why);
 }

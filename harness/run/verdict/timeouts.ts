@@ -1,5 +1,5 @@
 /** Names the request timeout where it explains missing evidence. */
-import { isTimeout, withTimeoutHint } from '../../client/request-timeout.ts';
+import { isTimeout, timeoutSetting, withTimeoutHint } from '../../client/request-timeout.ts';
 import type { CoverageCheck, FrequentError } from '../../store/run-record.ts';
 
 /** Adds the hint if `text` ends with the error of operations that timed out. */
@@ -21,6 +21,8 @@ export function checksNamingTimeout(
     );
     return concerned === undefined ? namingTimeout(what, errors, timeoutMs) !== what : isTimeout(concerned.example);
   };
+  // A stored check has the hint already.
+  if (checks.some(({ what }) => what.includes(timeoutSetting))) return checks;
   const first = checks.find(isExplained);
   return checks.map((check) => (check === first ? { ...check, what: withTimeoutHint(check.what, timeoutMs) } : check));
 }

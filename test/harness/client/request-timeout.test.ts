@@ -1,0 +1,35 @@
+import { expect, test } from 'vitest';
+import { settingsOf } from '../../../harness/api/run.ts';
+import { expandCampaign } from '../../../harness/campaign/campaign-file.ts';
+import { isTimeout, withRequestTimeout } from '../../../harness/client/request-timeout.ts';
+import type { System } from '../../../system-under-test/contract/system.ts';
+import { defineSystem } from '../../../system-under-test/define/define-system.ts';
+
+const systemWith = (requestTimeout: string) =>
+  defineSystem({
+    name: 'it',
+    start: () => ['it'],
+    connect: () => 0,
+    operations: {},
+    requestTimeout,
+  }) as unknown as System;
+
+test('the flag overrides the field of a system, and both are validated', () => {
+  expect(withRequestTimeout(systemWith('3s'), undefined).requestTimeoutMs).toBe(3000);
+  expect(withRequestTimeout(systemWith('3s'), '0.5').requestTimeoutMs).toBe(500);
+  expect(() => withRequestTimeout(systemWith('3s'), '2h')).toThrow('--request-timeout: expected a timeout of at most');
+  expect(() => systemWith('soon')).toThrow(/requestTimeout: expected a duration/);
+});
+
+test('the flag overrides a campaign file', () => {
+  const matrix = { workloads: ['register'], nemeses: ['none'], 'request-timeout': '3s' };
+  expect(expandCampaign([matrix], 1, { requestTimeout: '4s' })[0]!.workload.timeoutMs).toBe(4000);
+});
+
+test('the API passes it on', () =>
+  expect(settingsOf({ system: 'raft-kv', requestTimeout: '4s' }).requestTimeout).toBe('4s'));
+
+test("a server's own timeout is not the request timeout", () => {
+  const errors = ['timeout', 'timeout: no reply within 1000 ms', 'HTTP 504: timeout', 'timeout: no quorum'];
+  expect(errors.map(isTimeout)).toEqual([true, true, false, false]);
+});
