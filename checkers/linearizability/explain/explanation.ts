@@ -12,6 +12,7 @@ import { locateViolation } from './locate.ts';
 import { misreported } from './misreported.ts';
 import { misreportedClause, paragraph, placeholderClause } from './paragraph.ts';
 import { type Shrunk, shrink } from './shrink.ts';
+import { sourcesOf } from './sources.ts';
 import { operationsCitedBy, returnedBefore, type ValueReason, valueReason } from './value-reason.ts';
 
 export type { Attempt } from './dead-end.ts';
@@ -41,9 +42,11 @@ export interface Explanation {
   /**
    * The operations to look at first, ascending.
    *
-   * The definite operations of the shrunk history, `operation` and `misreported`.
+   * The definite operations of the shrunk history, `operation`, `misreported` and `sources`.
    */
   readonly involved: readonly number[];
+  /** Acknowledged operations of `shrunk.maybe` that wrote the values which the others observed. */
+  readonly sources?: readonly number[];
   /** Operations that were reported as failed, but plausibly took effect, which would explain the violation. */
   readonly misreported: readonly number[];
   /** A linearization of the history up to that point; missing if the limits left no time to find one. */
@@ -198,6 +201,11 @@ function* explainFully(attempt: PartAttempt, illegal: Illegal, shared: CheckCont
   yield;
   const why = sentence(history, { unexplained, ruledOutByResult, misreported: failures, reason }, whole);
   const end = reachableDeadEnd(shrunk, small, whole);
+  const sources =
+    shrunkHistory === undefined || reason !== undefined
+      ? []
+      : sourcesOf(subproblem, shrunkHistory.core, shrunkHistory.maybe);
+  const sourceOps = sources.map(({ op }) => op);
   const findings = { history, ruledOutByResult, end, endIsOfWhole: end === whole, reason, misreported: failures };
   return {
     operation,
@@ -207,13 +215,15 @@ function* explainFully(attempt: PartAttempt, illegal: Illegal, shared: CheckCont
       operation,
       last,
       ...failures,
+      ...sourceOps,
     ]),
+    ...(sources.length > 0 && { sources: sourceOps }),
     misreported: failures,
     prefix: whole?.prefix,
     states: whole?.states ?? [],
     attempts: whole?.attempts ?? [],
     why,
-    paragraph: isSmall || reason !== undefined ? paragraph({ ...findings, shrunk }) : `${capitalised(why)}.`,
+    paragraph: isSmall || reason !== undefined ? paragraph({ ...findings, shrunk, sources }) : `${capitalised(why)}.`,
     shrunk: shrunkHistory,
   };
 }

@@ -1,4 +1,4 @@
-import type { History } from '../../history/history.ts';
+import { type History, OK } from '../../history/history.ts';
 import { isPlaceholder } from '../../history/placeholders.ts';
 import { show } from '../../models/value.ts';
 import type { Subproblem } from '../procedure.ts';
@@ -6,6 +6,7 @@ import { eventPositions } from './cuts.ts';
 import type { DeadEnd } from './dead-end.ts';
 import { capitalised, describeInvocation, describeWithTimes, listed, mention } from './describe.ts';
 import type { Shrunk } from './shrink.ts';
+import type { Source } from './sources.ts';
 import type { ValueReason } from './value-reason.ts';
 
 /** If a shrunk history has more definite operations than this, only the last ones are described. */
@@ -22,6 +23,7 @@ export interface Findings {
   readonly endIsOfWhole: boolean;
   readonly reason: ValueReason | undefined;
   readonly misreported: readonly number[];
+  readonly sources: readonly Source[];
 }
 
 /** The contradiction in English, for a reader who knows the object and not the checker. */
@@ -29,7 +31,7 @@ export function paragraph(findings: Findings): string {
   const { history, reason, shrunk } = findings;
   const main =
     reason === undefined
-      ? [...start(shrunk), ...story(shrunk), ...ending(findings), ...others(shrunk)]
+      ? [...start(shrunk), ...story(shrunk), ...describeSources(findings), ...ending(findings), ...others(findings)]
       : byValue(history, reason);
   const placeholder =
     findings.misreported.length > 0 ? [] : placeholderClause(reason).map((text) => `${capitalised(text)}.`);
@@ -104,11 +106,22 @@ function start({ subproblem, anchor, anchored, facets }: Shrunk): string[] {
   return sentences;
 }
 
-function others({ subproblem: { part } }: Shrunk): string[] {
-  const unknown = part.definite.filter((definite) => definite === 0).length;
-  if (unknown === 0) return [];
-  const [many, they] = unknown === 1 ? ['operation', 'it'] : [`${unknown} operations`, 'they'];
-  return [`The other ${many} cannot explain it either, whether ${they} took effect or not.`];
+function describeSources({ history, sources }: Findings): string[] {
+  return sources.map(({ op, value, replaced, isOnly }) => {
+    const what = replaced === undefined ? 'write' : `swap of ${show(replaced)} for ${show(value)}`;
+    return `${isOnly ? 'The' : 'One'} source of ${show(value)} is ${describeWithTimes(history, op)}, an acknowledged ${what}.`;
+  });
+}
+
+function others({ history, shrunk, sources }: Findings): string[] {
+  const { part } = shrunk.subproblem;
+  const weakened = part.ops.filter((_, own) => part.definite[own] === 0);
+  const count = weakened.length - sources.length;
+  if (count === 0) return [];
+  const [many, they] = count === 1 ? ['operation', 'it'] : [`${count} operations`, 'they'];
+  const hasAcknowledged = weakened.filter((op) => history.outcome[op] === OK).length > sources.length;
+  const condition = hasAcknowledged ? 'in any order' : `whether ${they} took effect or not`;
+  return [`The other ${many} cannot explain it either, ${condition}.`];
 }
 
 /** Describes the operation of the shrunk history that cannot be linearized, and why. */

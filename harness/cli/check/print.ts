@@ -165,7 +165,7 @@ function resultLines({ verdict, perKey, weaker, isolation, unexplained }: Violat
   const { explanation } = primary;
   const ops = listedOperations(explanation);
   const others = violated.length - 1;
-  const maybe = explanation.shrunk?.maybe ?? [];
+  const maybe = explanation.shrunk?.maybe.filter((op) => !explanation.sources?.includes(op)) ?? [];
   return [
     ...wrapped(explanation.paragraph),
     '',
@@ -187,9 +187,9 @@ const weakerOutcome = (op: number, history: History): string =>
   history.outcome[op] === UNKNOWN ? ' (maybe)' : ' (at any time)';
 
 /** The conflicting operations, the offending operation, and the misreported operations that explain it. */
-function listedOperations({ shrunk, involved, operation, misreported }: Explanation): readonly number[] {
+function listedOperations({ shrunk, involved, operation, misreported, sources = [] }: Explanation): readonly number[] {
   const ops = (shrunk?.core ?? involved).slice(-maxListedOperations);
-  return [...new Set([...ops, operation, ...misreported])].sort((a, b) => a - b);
+  return [...new Set([...ops, operation, ...misreported, ...sources])].sort((a, b) => a - b);
 }
 
 /** The reason and the operations it refers to. */

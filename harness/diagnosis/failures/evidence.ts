@@ -57,9 +57,9 @@ export class Evidence {
   /** The checker's explanations of the keys that are not linearizable. */
   explained(): readonly KeyExplanation[] {
     return recordsIn(this.details.keysExplained).flatMap(({ explanation }) => {
-      const { operation, involved, shrunk, attempts } = fieldsOf(explanation);
+      const { operation, involved, shrunk, attempts, sources } = fieldsOf(explanation);
       const core = numbersIn(fieldsOf(shrunk).core);
-      const few = core.length > 0 ? core : numbersIn(involved);
+      const few = core.length > 0 ? [...core, ...numbersIn(sources).reverse()] : numbersIn(involved);
       if (typeof operation !== 'number' || operation >= this.history.length) return [];
       const refusals = recordsIn(attempts).filter((attempt) => attempt.operation === operation);
       const refusal = refusals.map((attempt) => attempt.refusal).find((reason) => typeof reason === 'string');

@@ -22,11 +22,8 @@ const maxCandidates = 500;
 export function findOverwrite(history: History, read: number): Overwrite | undefined {
   const found = valueRead(history, read);
   if (found === undefined) return undefined;
-  const own: number[] = [];
-  for (let op = 0; op < history.length && history.invokedAt[op]! < history.completedAt[read]!; op++) {
-    if (history.key[op] === history.key[read] && op !== read) own.push(op);
-  }
-  const writers = own.filter((op) => history.outcome[op] !== FAILED && isValue(valueWritten(history, op), found));
+  const own = startedOnKey(history, read);
+  const writers = writersOf(history, own, found);
   const readers = writers.length > 1 ? [] : own.filter((op) => isValue(valueRead(history, op), found));
   const before = own.filter((op) => history.outcome[op] === OK && history.precedes(op, read)).slice(-maxCandidates);
   const isWrite = (op: number): boolean => valueWritten(history, op) !== undefined;
@@ -39,6 +36,26 @@ export function findOverwrite(history: History, read: number): Overwrite | undef
   }
   return undefined;
 }
+
+/** The acknowledged swap that wrote the value which an operation found, unless another operation may have written it. */
+export function findSourceSwap(history: History, read: number): number | undefined {
+  const found = valueRead(history, read);
+  if (found === undefined) return undefined;
+  const [writer, ...others] = writersOf(history, startedOnKey(history, read), found);
+  return writer !== undefined && others.length === 0 && valueRead(history, writer) !== undefined ? writer : undefined;
+}
+
+/** The other operations on the key of a read that started before it completed. */
+function startedOnKey(history: History, read: number): number[] {
+  const own: number[] = [];
+  for (let op = 0; op < history.length && history.invokedAt[op]! < history.completedAt[read]!; op++) {
+    if (history.key[op] === history.key[read] && op !== read) own.push(op);
+  }
+  return own;
+}
+
+const writersOf = (history: History, operations: readonly number[], value: Value): number[] =>
+  operations.filter((op) => history.outcome[op] !== FAILED && isValue(valueWritten(history, op), value));
 
 const isValue = (one: Value | undefined, other: Value): boolean => one !== undefined && same(one, other);
 

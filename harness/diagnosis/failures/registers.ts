@@ -4,7 +4,7 @@ import { canonical, isList } from '../../../checkers/history/tables/values.ts';
 import type { Failure } from '../failure.ts';
 import { buildFailure, formatValue, inFigures } from './build-failure.ts';
 import type { Evidence } from './evidence.ts';
-import { findOverwrite } from './overwrite.ts';
+import { findOverwrite, findSourceSwap } from './overwrite.ts';
 import { failedWritesTookEffect, lostWrites, phantomHeadline, staleReadsHeadline } from './sets.ts';
 
 /** Explains a linearizability violation in which one operation on a register contradicts another. */
@@ -21,7 +21,8 @@ function lost(evidence: Evidence): Failure | undefined {
   if (write === undefined) return undefined;
   const isOnKey = (op: number): boolean => history.key[op] === history.key[write];
   const culprit = evidence.affected('stale').findLast(isOnKey);
-  return buildFailure(history, { ...loss, culprit, causes: [write] });
+  const witnesses = culprit === undefined ? [] : [findSourceSwap(history, culprit)];
+  return buildFailure(history, { ...loss, culprit, causes: [write], witnesses });
 }
 
 function unwritten(evidence: Evidence): Failure | undefined {
@@ -85,7 +86,7 @@ function stale(evidence: Evidence): Failure | undefined {
     affected,
     culprit: isRead && answer !== undefined ? { op: culprit, answer } : culprit,
     causes: newer === undefined ? others.filter((op) => history.precedes(op, culprit)) : [newer.cause],
-    witnesses: newer === undefined ? others : [newer.witness],
+    witnesses: [...(newer === undefined ? others : [newer.witness]), findSourceSwap(history, culprit)],
   });
 }
 

@@ -177,10 +177,22 @@ const claims: readonly [RegExp, (example: Case, ...text: string[]) => boolean][]
     ({ explanation, all, ends }) => ends(explanation.shrunk!.core.map((own) => inOrder(all)[own]!)).size === 0,
   ],
   [
+    sentence('(The|One) source of VALUE is OP, an acknowledged (?:write|swap of VALUE for \\2)'),
+    ({ at, known }, article, value, a, replaced) =>
+      at(a!).outcome === 'ok' &&
+      writes(value!)(at(a!)) &&
+      (replaced === undefined ? at(a!).f === 'write' : found(at(a!)) === replaced) &&
+      (article === 'One' || !others(known, at(a!)).some(writes(value!))),
+  ],
+  [
     sentence(
-      'The other (?:(\\d+) operations|operation) cannot explain it either, whether (?:it|they) took effect or not',
+      'The other (?:(\\d+) operations|operation) cannot explain it either, (in any order|whether (?:it|they) took effect or not)',
     ),
-    ({ explanation }, count) => explanation.shrunk!.maybe.length === Number(count ?? 1),
+    ({ explanation: { shrunk, sources }, all }, count, condition) => {
+      const rest = shrunk!.maybe.filter((own) => !sources?.includes(own));
+      const hasAcknowledged = rest.some((own) => inOrder(all)[own]!.outcome === 'ok');
+      return rest.length === Number(count ?? 1) && hasAcknowledged === (condition === 'in any order');
+    },
   ],
 ];
 
