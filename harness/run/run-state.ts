@@ -1,4 +1,4 @@
-import type { HistoryEvent, Value } from '../../checkers/history/operation.ts';
+import type { HistoryEvent } from '../../checkers/history/operation.ts';
 import type { Journal } from '../../nemesis/journal.ts';
 import type { NemesisReport } from '../../nemesis/nemesis.ts';
 import type { Statuses } from '../../system-under-test/contract/health.ts';
@@ -14,6 +14,7 @@ import type { InvariantChecks } from './invariant-checks.ts';
 import { disrupted, type LivenessFailure, type LivenessResult, stalled } from './liveness.ts';
 import type { RunPlan } from './plan.ts';
 import { type HistorySink, Recorder } from './recorder.ts';
+import { UsedKeys } from './used-keys.ts';
 
 /** The inputs and host services that a run needs. */
 export interface RunOptions {
@@ -73,8 +74,7 @@ export class RunState {
   /** The plan changes if the cluster has `definitions`. */
   options: RunOptions;
   readonly recorder: Recorder;
-  /** The keys used so far, oldest first. */
-  readonly keys: Value[] = [];
+  readonly keys = new UsedKeys();
   readonly phases: { name: string; startNs: number; endNs?: number }[] = [];
 
   /** The reason that the load never started. */
@@ -100,6 +100,8 @@ export class RunState {
   notRecovered: string | undefined;
   /** Describes the limit at which the final operations were abandoned. */
   finalTimeout: string | undefined;
+  /** The keys that the final operations left out. */
+  finalNotes: readonly string[] = [];
   /** The time of the last successful client operation. */
   succeededNs = 0;
   /** The statuses that the nodes reported after the faults. */
@@ -122,16 +124,10 @@ export class RunState {
 
   constructor(options: RunOptions) {
     this.options = options;
-    const seen = new Set<Value>();
     this.recorder = new Recorder(options.environment.time, options.history, (event) => {
       options.onEvent?.(event);
       if (event.type === 'ok') this.succeededNs = event.time;
-      if (event.type !== 'invoke') return;
-      for (const key of keysOf(event)) {
-        if (seen.has(key)) continue;
-        seen.add(key);
-        this.keys.push(key);
-      }
+      this.keys.record(event);
     });
   }
 
@@ -200,14 +196,4 @@ export class RunState {
     const open = this.phases.at(-1);
     if (open !== undefined && open.endNs === undefined) open.endNs = this.nowNs;
   }
-}
-
-const noKeys: readonly Value[] = [];
-
-/** The keys that an operation touches. A transaction without a key lists them in its steps. */
-export function keysOf({ f, key, value }: Pick<HistoryEvent, 'f' | 'key' | 'value'>): readonly Value[] {
-  if (key !== undefined) return [key];
-  return f === 'txn' && Array.isArray(value)
-    ? (value as readonly (readonly Value[])[]).map((step) => step[1]!)
-    : noKeys;
 }

@@ -10,6 +10,7 @@ import { ScheduleRecording } from '../schedule/recording.ts';
 import type { Schedule } from '../schedule/schedule.ts';
 import type { RunRecord, VerdictRecord } from '../store/run-record.ts';
 import { EnvironmentError } from '../support/errors.ts';
+import { randomFrom } from '../support/random.ts';
 import { nsPerMs, sleep } from '../support/time.ts';
 import { Clients } from './clients.ts';
 import { healJournal } from './heal-journal.ts';
@@ -31,7 +32,10 @@ import { checkRun } from './verdict/check-run.ts';
  * there may be many.
  */
 const finalIdleTimeoutMs = 15_000;
-/** An overall limit, because clients that get wrong responses may continue indefinitely. */
+/**
+ * Clients that get wrong responses may continue indefinitely. This limit restarts with each key that is read back, so that a
+ * slow system has time for all of them.
+ */
 const finalLimitMs = 60_000;
 
 export interface RunOutcome {
@@ -128,6 +132,7 @@ async function runPhases(options: RunOptions): Promise<RunState> {
       ...(running?.notes?.() ?? []),
       ...(state.assertions?.notes ?? []),
       ...changedServers(state),
+      ...state.finalNotes,
     ];
     state.end();
   }
@@ -272,22 +277,22 @@ async function finalOperations(state: RunState, clients: Clients): Promise<void>
     await sleep(time, settleMs, state.options.signal);
   state.phase('final');
   const startNs = state.nowNs;
+  const remainingMs = (): number => limitMs - (state.nowNs - Math.max(startNs, state.keys.progressNs)) / nsPerMs;
   const scheduleCheck = (ms: number) => time.after(ms, checkDeadline);
   let timer = scheduleCheck(finalIdleTimeoutMs);
   function checkDeadline(): void {
     const idleMs = (state.nowNs - Math.max(startNs, state.succeededNs)) / nsPerMs;
-    const leftMs = limitMs - (state.nowNs - startNs) / nsPerMs;
+    const leftMs = remainingMs();
     if (idleMs < finalIdleTimeoutMs && leftMs > 0) timer = scheduleCheck(Math.min(finalIdleTimeoutMs - idleMs, leftMs));
     else late.abort();
   }
-  await clients.work(
-    'final',
-    forLaterPhase(plan.workload, plan.workload.final(clients.nodes, state.keys)),
-    late.signal,
-  );
+  const keys = plan.workload.finalSample ? state.keys.sample(randomFrom(plan.seed, 'final sample')) : state.keys.all;
+  await clients.work('final', forLaterPhase(plan.workload, plan.workload.final(clients.nodes, keys)), late.signal);
   timer.cancel();
+  // The state of an application is read by its invariants.
+  if (state.invariants === undefined) state.finalNotes = state.keys.notes();
   if (!late.signal.aborted) return;
-  const isOver = (state.nowNs - startNs) / nsPerMs >= limitMs;
+  const isOver = remainingMs() <= 0;
   state.finalTimeout = isOver
     ? `the final operations did not finish within ${limitMs / 1000} s`
     : `no final operation succeeded for ${finalIdleTimeoutMs / 1000} s`;

@@ -206,7 +206,7 @@ export const verdictRecordSchema = z.object({
   figures: figures.exactOptional(),
   /** Unusual responses among those that a violation depends on. */
   unusualAnswers: z.array(unusualResponse).exactOptional(),
-  /** Doubts about what the environment tested. They do not change the verdict. */
+  /** Doubts about what the run tested. They do not change the verdict. */
   notes: z.array(z.string()).exactOptional(),
   /** Most frequent first. Absent if every operation succeeded. */
   errors: z.array(frequentError).exactOptional(),

@@ -4,7 +4,7 @@ import { operationName } from '../../system-under-test/contract/operation.ts';
 import { operationForms } from '../../system-under-test/define/operation-forms.ts';
 import { Client } from '../client/client.ts';
 import { drive } from '../run/load.ts';
-import { keysOf } from '../run/run-state.ts';
+import { keysOf } from '../run/used-keys.ts';
 import { randomFrom } from '../support/random.ts';
 import { nsPerMs, type Time } from '../support/time.ts';
 import { finalRequirement } from '../workloads/final-reads.ts';

@@ -8,7 +8,6 @@ import type { Workload } from './workload.ts';
 const operationsPerRegister = 20;
 /** Clients revisit this many of the most recent registers. */
 const registersAlive = 100;
-const finalRegisters = 200;
 
 /**
  * `register` finds bugs under contention for a few keys. This workload finds damage to cold data: a lost disk, a
@@ -23,7 +22,8 @@ export const archive: Workload = {
   attempts: 1,
   timeoutMs: 1500,
   load: (series = '') => fill(series, 0),
-  final: (nodes, keys) => finalReads(nodes, keys.slice(-finalRegisters)),
+  final: (nodes, keys) => finalReads(nodes, keys),
+  finalSample: true,
   checkers: () => [linearizable('kv', { vacuous: 'pass' })],
 };
 

@@ -4,6 +4,7 @@ import { integer } from '../support/random.ts';
 import { finalReads } from './final-reads.ts';
 import { each, mix, perKey } from './generator/combinators.ts';
 import type { ClientOperation } from './generator/generator.ts';
+import { convergenceMs, lostKeys } from './lost-keys.ts';
 import type { Workload } from './workload.ts';
 
 /** Few banks are active at once, because reads are only useful while transfers are in flight. */
@@ -21,11 +22,12 @@ export const bank: Workload = {
   sessions: true,
   attempts: 2,
   timeoutMs: 1000,
+  settleMs: convergenceMs,
   load: (series = '') =>
     perKey({ active: activeBanks, operationsPerKey: operationsPerBank, start: (n) => oneBank(`b${series}${n}`) }),
   final: (nodes, keys) => finalReads(nodes, keys, readAll),
   // Accounts start at zero and may go negative.
-  checkers: () => [conservesMoney({ total: 0, negativeBalances: true })],
+  checkers: () => [conservesMoney({ total: 0, negativeBalances: true }), lostKeys({ perKey: true })],
 };
 
 const oneBank = (key: string) =>

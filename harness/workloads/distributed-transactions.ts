@@ -10,8 +10,6 @@ const operationsPerGroup = 100;
 const accounts = 5;
 /** Status queries target one of this many most recent transactions. */
 const recentWindow = 10;
-/** The final phase queries at most this many transactions; the account reads cover all of them. */
-const maxFinalQueries = 50;
 const retryPolicy = { attempts: 20, restMs: 100 };
 const idSeparator = '#';
 
@@ -68,10 +66,10 @@ export const distributedTransactions = ({
       }),
     final(_nodes, keys) {
       const names = keys.map(String);
-      const last = names.filter((name) => name.includes(idSeparator)).slice(-maxFinalQueries);
+      const started = names.filter((name) => name.includes(idSeparator));
       const groups = [...new Set(names.map((name) => name.replace(/[/#].*/, '')))];
       return phases([
-        insist(last.map(statusOf), { ...retryPolicy, enough: ({ value }) => value !== pendingState }),
+        insist(started.map(statusOf), { ...retryPolicy, enough: ({ value }) => value !== pendingState }),
         insist(groups.flatMap(allAccounts).map(readOf), retryPolicy),
       ]);
     },

@@ -9,8 +9,6 @@ import type { Workload } from './workload.ts';
 const keysPerSecond = 30;
 const maxRetries = 8;
 const retryMs = 100;
-/** Older keys were read during the load. */
-const maxFinalReads = 3000;
 
 export const idempotencyWorkload: Workload = {
   name: 'idempotency',
@@ -33,9 +31,10 @@ export const idempotencyWorkload: Workload = {
     }),
   final: (_nodes, keys) =>
     insist(
-      [...new Set(keys)].slice(-maxFinalReads).map((key) => ({ f: 'idempotent-effects', key })),
+      [...new Set(keys)].map((key) => ({ f: 'idempotent-effects', key })),
       { attempts: 20, restMs: 100 },
     ),
+  finalSample: true,
   checkers: () => [idempotency()],
 };
 

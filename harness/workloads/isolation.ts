@@ -1,12 +1,14 @@
 import type { Checker } from '../../checkers/checker.ts';
 import { type IsolationChecker, isolated } from '../../checkers/transactions/checker.ts';
 import {
+  forbids,
   type Isolation,
   type IsolationName,
   isolationNamed,
   isolationNames,
 } from '../../checkers/transactions/isolation.ts';
 import { UsageError, unknownName } from '../support/errors.ts';
+import { convergenceMs, lostKeys } from './lost-keys.ts';
 import { multiRegister } from './multi-register.ts';
 import type { Workload } from './workload.ts';
 
@@ -34,11 +36,23 @@ export function atIsolation(workload: Workload, name: string | undefined): Workl
       `--isolation: expected a workload that checks an isolation level (append, wr, write-skew, long-fork, multi-register), found '${workload.name}'`,
     );
   if (level === own) return workload;
-  if (isMultiRegister(workload)) return { ...workload, checkers: () => [isolated('rw-register', level)] };
+  if (isMultiRegister(workload)) return checkedBy(workload, level, () => [isolated('rw-register', level)]);
   const atLevel = (checker: Checker): Checker => {
     if (!checksIsolation(checker)) return checker;
     const { model, initial } = checker.isolates;
     return isolated(model, level, initial === undefined ? {} : { initial });
   };
-  return { ...workload, checkers: () => workload.checkers().map(atLevel) };
+  return checkedBy(workload, level, () => workload.checkers().map(atLevel));
+}
+
+/** Without real-time order, a final read that finds nothing could be ordered before all writes, so a loss would pass. */
+function checkedBy(workload: Workload, level: Isolation, checkers: Workload['checkers']): Workload {
+  if (forbids(level, 'G1c-realtime')) return { ...workload, checkers };
+  // Maelstrom accepts nodes that do not replicate at these levels, and a user's workload chooses what must hold.
+  const onlyNotes = workload.maelstrom !== undefined || workload.isOwn === true;
+  return {
+    ...workload,
+    ...(!onlyNotes && { settleMs: convergenceMs }),
+    checkers: () => [...checkers(), lostKeys({ onlyNotes })],
+  };
 }

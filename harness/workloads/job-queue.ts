@@ -5,7 +5,7 @@ import { type JobGuarantees, jobGuaranteesError } from '../../system-under-test/
 import { fieldsIn, type Json } from '../../system-under-test/contract/json.ts';
 import { UsageError } from '../support/errors.ts';
 import { nsPerMs } from '../support/time.ts';
-import { insist } from './generator/combinators.ts';
+import { insist, phases } from './generator/combinators.ts';
 import { conversations, type Round } from './generator/conversations.ts';
 import type { ClientOperation, Completed, Generator } from './generator/generator.ts';
 import type { Workload } from './workload.ts';
@@ -16,8 +16,8 @@ const firstPollMs = 100;
 const maxPollMs = 1000;
 /** After this many reads, a job is left to the final reads, so that stuck jobs do not stop the load. */
 const maxPolls = 30;
-/** Older jobs were read during the load. */
-const maxFinalJobs = 5000;
+/** Older jobs are read afterwards, so that they do not delay the reads that must precede a deadline. */
+const maxUrgentJobs = 5000;
 const finalWaitMs = 20_000;
 const finalPollMs = 250;
 /** Reads continue for this long after a deadline, because one that fails proves nothing. */
@@ -44,18 +44,24 @@ export const jobQueueWorkload: Workload = {
         };
       },
     }),
-  final: (_nodes, keys) => finalStatuses(finalJobs(keys), ({ nowMs }) => nowMs >= finalWaitMs),
+  final: (_nodes, keys) => finalStatuses([...new Set(keys)], ({ nowMs }) => nowMs >= finalWaitMs),
   configured(_options, { jobs }) {
     const withinMs = parseDurationMs(jobs?.within);
     if (withinMs === undefined || this.final !== jobQueueWorkload.final) return {};
     const isOver: IsOver = ({ roundStartMs }) => roundStartMs >= withinMs + afterDeadlineMs;
     // The newest jobs come first: the load has not seen them finish, so they need a read before the deadline.
-    return { final: (_nodes, keys) => finalStatuses(finalJobs(keys).reverse(), isOver) };
+    return {
+      final(_nodes, keys) {
+        const jobs = [...new Set(keys)].reverse();
+        return phases(
+          [jobs.slice(0, maxUrgentJobs), jobs.slice(maxUrgentJobs)].map((some) => finalStatuses(some, isOver)),
+        );
+      },
+    };
   },
+  finalSample: true,
   checkers: () => [jobQueue()],
 };
-
-const finalJobs = (keys: readonly Value[]): Value[] => [...new Set(keys)].slice(-maxFinalJobs);
 
 const statusOf = (key: Value): ClientOperation => ({ f: 'job-status', key });
 

@@ -1,7 +1,7 @@
 import type { Value } from '../../checkers/history/operation.ts';
 import { integer, pick } from '../support/random.ts';
 import { nsPerMs } from '../support/time.ts';
-import { eachProcess } from './generator/combinators.ts';
+import { eachProcess, followed } from './generator/combinators.ts';
 import type { ClientOperation, Completed, Context, Generator, Next } from './generator/generator.ts';
 
 export interface LockCycleOptions {
@@ -47,8 +47,19 @@ export function lockCycle(process: number, options: LockCycleOptions): Generator
  * Every lock must be available again after the faults. The clients divide the locks among themselves and retry until
  * granted.
  */
-export const everyLockOnce = (locks: readonly string[], options: (lock: string) => LockCycleOptions): Generator =>
-  eachProcess((process, worker) => lockCycle(process, options(locks[worker % locks.length]!)));
+export const everyLockOnce = (locks: readonly string[], options: (lock: string) => LockCycleOptions): Generator => ({
+  next(context) {
+    const locksOf = (worker: number) => locks.filter((_, at) => at % context.workers === worker % locks.length);
+    return eachProcess((process, worker) =>
+      locksOf(worker)
+        .map((lock) => lockCycle(process, options(lock)))
+        .reduce(followed),
+    ).next(context);
+  },
+  update() {
+    return this;
+  },
+});
 
 function idle(owner: string, options: LockCycleOptions, cycles: number, notBeforeNs: number): Generator {
   return {

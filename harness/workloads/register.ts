@@ -1,7 +1,6 @@
 import type { Value } from '../../checkers/history/operation.ts';
 import { linearizable } from '../../checkers/index.ts';
-import { finalReads } from './final-reads.ts';
-import { perKey } from './generator/combinators.ts';
+import { insist, perKey } from './generator/combinators.ts';
 import type { ClientOperation, Completed, Generator } from './generator/generator.ts';
 import type { Workload } from './workload.ts';
 
@@ -20,7 +19,13 @@ export const register: Workload = {
   timeoutMs: 1500,
   load: (series = '') =>
     perKey({ active: activeKeys, operationsPerKey, start: (number) => registerKey(`r${series}${number}`, 1, null) }),
-  final: (nodes, keys) => finalReads(nodes, keys.slice(-4 * activeKeys)),
+  // Keys are so few that every node can read all of them.
+  final: (nodes, keys) =>
+    insist(
+      keys.flatMap((key) => nodes.map((node) => ({ f: 'read', key, node }))),
+      { attempts: 20, restMs: 100 },
+    ),
+  finalSample: true,
   checkers: () => [linearizable('kv', { vacuous: 'pass' })],
 };
 

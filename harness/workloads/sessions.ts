@@ -2,6 +2,7 @@ import { monotonicReads, monotonicWrites, readYourWrites, writesFollowReads } fr
 import { finalReads } from './final-reads.ts';
 import { perKey } from './generator/combinators.ts';
 import type { Generator } from './generator/generator.ts';
+import { convergenceMs, lostKeys } from './lost-keys.ts';
 import type { Workload } from './workload.ts';
 
 const activeSets = 3;
@@ -23,10 +24,17 @@ export const sessions: Workload = {
   sessions: false,
   attempts: 1,
   timeoutMs: 1000,
+  settleMs: convergenceMs,
   load: (series = '') =>
     perKey({ active: activeSets, operationsPerKey: operationsPerSet, start: (n) => setKey(`v${series}${n}`, 1) }),
   final: finalReads,
-  checkers: () => [readYourWrites(), monotonicReads(), monotonicWrites(), writesFollowReads()],
+  checkers: () => [
+    readYourWrites(),
+    monotonicReads(),
+    monotonicWrites(),
+    writesFollowReads(),
+    lostKeys({ perKey: true }),
+  ],
 };
 
 /**

@@ -9,8 +9,6 @@ const startShare = 0.05;
 const getShare = 0.1;
 /** Reads during the load target one of this many most recent snapshots. */
 const recentWindow = 8;
-/** The final phase reads at most this many of the most recent snapshots. */
-const maxFinalReads = 500;
 const finalSnapshots = 3;
 
 export const snapshotWorkload: Workload = {
@@ -24,9 +22,7 @@ export const snapshotWorkload: Workload = {
   load: (series = '', nodes = []) => work({ series, nodes }, 0),
   // Some snapshots complete only after clients stopped polling them. New snapshots expose any lasting damage.
   final: (nodes, keys) => {
-    const gets = keys
-      .slice(-maxFinalReads)
-      .map((key, at) => ({ f: 'get-snapshot', key, node: nodes[at % nodes.length]! }));
+    const gets = keys.map((key, at) => ({ f: 'get-snapshot', key, node: nodes[at % nodes.length]! }));
     const names = Array.from({ length: finalSnapshots }, (_, at) => `final${at}`);
     const starts = names.map((key, at) => ({ f: 'start-snapshot', key, node: nodes[at % nodes.length]! }));
     const complete = names.map((key) => ({ f: 'get-snapshot', key }));
@@ -36,6 +32,7 @@ export const snapshotWorkload: Workload = {
       insist(complete, { attempts: 100, restMs: 100, enough }),
     ]);
   },
+  finalSample: true,
   checkers: () => [consistentCut()],
 };
 

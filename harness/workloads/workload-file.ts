@@ -77,6 +77,7 @@ const rules: Readonly<Record<Field, Rule>> = {
   ...{ onRequest: flag, roaming: flag, sessions: flag, finalIsLoad: flag },
   ...{ concurrencyMax: positive, attempts: positive, timeoutMs: positive, leaseMs: positive, settleMs: delay },
   ...{ options: record, maelstrom: record },
+  finalSample: flag,
   clients: ["'in-process' or 'processes'", (value) => value === 'in-process' || value === 'processes'],
 };
 

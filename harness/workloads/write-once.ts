@@ -8,7 +8,6 @@ import type { Workload } from './workload.ts';
 const operationsPerRegister = 8;
 /** Clients revisit this many of the most recent registers, to check that decided values never change. */
 const registersAlive = 100;
-const finalRegisters = 200;
 
 export const writeOnce: Workload = {
   name: 'write-once',
@@ -20,7 +19,8 @@ export const writeOnce: Workload = {
   attempts: 1,
   timeoutMs: 1500,
   load: (series = '') => race(series, 0),
-  final: (nodes, keys) => finalReads(nodes, keys.slice(-finalRegisters), (key) => ({ f: 'get', key })),
+  final: (nodes, keys) => finalReads(nodes, keys, (key) => ({ f: 'get', key })),
+  finalSample: true,
   checkers: () => [linearizable('write-once', { vacuous: 'pass' })],
 };
 

@@ -168,6 +168,8 @@ function snapshotsIn(
     const cut = skipped.operation(op, () => parseCut(op, history, notes));
     if (cut === undefined) {
       if (!snapshots.has(key) && !started.has(key) && outputOf(history, op) !== null) pending.set(key, op);
+      if (snapshots.has(key) && history.phase(op) === 'final' && outputOf(history, op) === null)
+        notes.add('gone', () => [`${nameOf(key)} was complete, but a final read did not find it`, op]);
       continue;
     }
     const name = nameOf(key);

@@ -26,6 +26,8 @@ export class Coverage {
   private readonly finalAttempts: readonly Change[];
   private readonly watchers = new Map<number, Watcher>();
   private readonly delivered = new Set<Change>();
+  /** Final subscriptions from the start of the feed that neither reached its end nor were cancelled. */
+  private readonly partialReads: number[] = [];
 
   constructor(context: FeedContext) {
     const { history, log } = context;
@@ -45,7 +47,10 @@ export class Coverage {
     watcher.subscriptions.push(subscription);
     watcher.hasEvents ||= delivered.size > 0;
     if (!watcher.hasEvents && end === undefined) watcher.due ??= this.dueChange(delivery);
-    watcher.hasFinalWrite ||= this.finalAttempts.some((change) => delivered.has(change));
+    const hasFinalWrite = this.finalAttempts.some((change) => delivered.has(change));
+    const isReread = watcher.hasFinalWrite && after === 0 && isFinal(this.context.history, subscription.op);
+    if (isReread && !hasFinalWrite && !end?.isCancelled) this.partialReads.push(subscription.op);
+    watcher.hasFinalWrite ||= hasFinalWrite;
     watcher.isEstablished = after !== null || establishedAt !== NEVER;
     watcher.awaitsFinalWrite =
       end !== undefined ||
@@ -61,6 +66,8 @@ export class Coverage {
       return `no events were delivered${commonEnd(all.flatMap(({ subscriptions }) => subscriptions))}`;
     if (this.finalAttempts.length === 0) return this.doubtWithoutFinalWrite(notes);
     if (this.finalChanges.length === 0) return 'no final write was acknowledged';
+    for (const op of this.partialReads)
+      notes.add('partial read', () => ['the final read of the whole feed did not reach its end', op]);
     for (const number of finalWatchers)
       if (!this.watchers.has(number)) return `watcher ${number} received no final write: it has no subscription`;
     for (const [number, watcher] of this.watchers) {

@@ -55,32 +55,31 @@ export function insist(
     enough = () => true,
   }: { readonly attempts: number; readonly restMs: number; readonly enough?: (completed: Completed) => boolean },
 ): Generator {
-  const go = (queue: readonly Attempt[], open: readonly Attempt[], notBeforeNs: number): Generator => ({
+  const all = operations.map((operation): Attempt => ({ operation, left: attempts, startedNs: 0 }));
+  const go = (at: number, retries: readonly Attempt[], open: readonly Attempt[], notBeforeNs: number): Generator => ({
     next(context) {
-      const [first, ...others] = queue;
+      const first = all[at] ?? retries[0];
       if (first === undefined) return open.length === 0 ? done : { kind: 'wait', rest: this };
       if (context.nowNs < notBeforeNs) return { kind: 'wait', untilNs: notBeforeNs, rest: this };
+      const waiting = at < all.length ? retries : retries.slice(1);
       return {
         kind: 'operation',
         worker: context.free[0]!,
         operation: first.operation,
-        rest: go(others, [...open, { ...first, startedNs: context.nowNs }], notBeforeNs),
+        rest: go(at + 1, waiting, [...open, { ...first, startedNs: context.nowNs }], notBeforeNs),
       };
     },
     update(completed) {
       const ended = open.find((attempt) => attempt.operation === completed.operation);
       if (ended === undefined) return this;
       const stillOpen = open.filter((attempt) => attempt !== ended);
-      if ((completed.type === 'ok' && enough(completed)) || ended.left <= 1) return go(queue, stillOpen, notBeforeNs);
+      if ((completed.type === 'ok' && enough(completed)) || ended.left <= 1)
+        return go(at, retries, stillOpen, notBeforeNs);
       const again = { ...ended, left: ended.left - 1 };
-      return go([...queue, again], stillOpen, Math.max(notBeforeNs, ended.startedNs + restMs * nsPerMs));
+      return go(at, [...retries, again], stillOpen, Math.max(notBeforeNs, ended.startedNs + restMs * nsPerMs));
     },
   });
-  return go(
-    operations.map((operation) => ({ operation, left: attempts, startedNs: 0 })),
-    [],
-    0,
-  );
+  return go(0, [], [], 0);
 }
 
 interface Attempt {

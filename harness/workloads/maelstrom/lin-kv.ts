@@ -3,10 +3,11 @@ import { linearizable } from '../../../checkers/index.ts';
 import type { MaelstromSettings } from '../../../system-under-test/contract/maelstrom.ts';
 import type { Operation, Seen } from '../../../system-under-test/contract/operation.ts';
 import { integer, type Random } from '../../support/random.ts';
-import { list, perKey } from '../generator/combinators.ts';
+import { perKey } from '../generator/combinators.ts';
 import type { ClientOperation, Generator } from '../generator/generator.ts';
 import type { Workload } from '../workload.ts';
 import { anyValue } from './fields.ts';
+import { linKvFinalReads } from './lin-kv-final-reads.ts';
 import { emptyReply, errorCodes, RpcError, readOnly, replyWith } from './protocol.ts';
 import type { Rpc } from './rpc.ts';
 import { maelstromDefaults } from './settings.ts';
@@ -23,9 +24,8 @@ export const linKv = ({ latencyMs }: MaelstromSettings): Workload => ({
   operations: ['read', 'write', 'cas'],
   timeoutMs: Math.max(1000, 10 * latencyMs),
   load: () => perKey({ active: activeKeys, operationsPerKey, start: (key) => register(key, null, 0) }),
-  // Maelstrom sets no deadline for recovery, so these reads need not succeed.
-  final: (nodes, keys) =>
-    list(keys.slice(-activeKeys).flatMap((key) => nodes.map((node) => ({ f: 'read', key, node })))),
+  final: (nodes, keys) => linKvFinalReads(nodes, keys),
+  finalSample: true,
   checkers: () => [linearizable('cas-register', { vacuous: 'pass' })],
   maelstrom: { client: () => perform },
 });

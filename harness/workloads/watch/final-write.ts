@@ -1,4 +1,7 @@
-/** After healing, one write must reach the watchers of the load, and a new watcher on every node. */
+/**
+ * After healing, one write must reach the watchers of the load, and a new watcher on every node. Then one watcher reads the
+ * feed from its start.
+ */
 import type { WatchGuarantees } from '../../../system-under-test/contract/watch.ts';
 import { nsPerMs } from '../../support/time.ts';
 import type { ClientOperation, Completed, Generator } from '../generator/generator.ts';
@@ -10,6 +13,7 @@ const maxWriteAttempts = 20;
 const intervalMs = 100;
 /** The time for a subscription to be established. */
 const connectMs = 500;
+const maxRereadMs = 10_000;
 
 /** Yields operations, which give their outcome, and delays in milliseconds. */
 type Script<Result> = globalThis.Generator<ClientOperation | number, Result, Completed>;
@@ -32,7 +36,17 @@ function* rounds(nodes: readonly string[], guarantees: WatchGuarantees, withinMs
     if (value === undefined) return;
     const open = watchers.filter((watcher) => !ended.includes(watcher));
     watchers = [...ended, ...(yield* awaitValue(open, value, withinMs))];
+    if (watchers.length === 0 && guarantees.resumable !== false) yield* reread(value, guarantees);
   }
+}
+
+/** Exposes the loss of old changes. A server that has compacted them cancels the subscription. */
+function* reread(lastValue: string, guarantees: WatchGuarantees): Script<void> {
+  const watcher = 0;
+  yield subscription({ watcher, after: 0 }, guarantees, prefixes[0]);
+  yield* awaitValue([watcher], lastValue, maxRereadMs);
+  // A pause exempts the subscription from `withinMs`, which is not meant for a backlog of the whole run.
+  yield { f: 'watch', value: { watcher, pause: true } };
 }
 
 const take = (watcher: number): ClientOperation => ({ f: 'watch', value: { watcher } });

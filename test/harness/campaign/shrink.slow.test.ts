@@ -6,7 +6,7 @@ import { stages } from '../../../harness/campaign/shrinking/stages.ts';
 import { simulatedRun } from '../../../harness/campaign/simulate/one-run.ts';
 import { shrinkFailure } from '../../../harness/campaign/simulate/shrink-failure.ts';
 import { plan } from '../../../harness/run/plan.ts';
-import { keysOf } from '../../../harness/run/run-state.ts';
+import { keysOf } from '../../../harness/run/used-keys.ts';
 import type { Schedule } from '../../../harness/schedule/schedule.ts';
 import { workloads, workloadsFor } from '../../../harness/workloads/catalogue.ts';
 import { systems } from '../../../system-under-test/catalogue.ts';

@@ -6,11 +6,13 @@ import { graver, pass, type Verdict } from '../../../checkers/verdict.ts';
 import type { ClientResult } from '../../../harness/client/client.ts';
 import { drive } from '../../../harness/run/load.ts';
 import { Recorder } from '../../../harness/run/recorder.ts';
+import { UsedKeys } from '../../../harness/run/used-keys.ts';
 import { randomFrom } from '../../../harness/support/random.ts';
 import { nsPerSecond } from '../../../harness/support/time.ts';
-import { workloads } from '../../../harness/workloads/catalogue.ts';
+import { workloadNamed, workloads } from '../../../harness/workloads/catalogue.ts';
 import { stagger, until } from '../../../harness/workloads/generator/combinators.ts';
 import type { ClientOperation } from '../../../harness/workloads/generator/generator.ts';
+import { atIsolation } from '../../../harness/workloads/isolation.ts';
 import type { Workload } from '../../../harness/workloads/workload.ts';
 import { VirtualTime } from '../../support/virtual-time.ts';
 
@@ -202,6 +204,13 @@ class SingleCopy {
     }
   }
 
+  /** A key such as `b0/1` is lost with its whole group. */
+  forgetOldestKey(): void {
+    const groupOf = (name: string) => name.split('/')[0];
+    const names = [...this.values.keys()];
+    for (const name of names) if (groupOf(name) === groupOf(names[0]!)) this.values.delete(name);
+  }
+
   /** One block per transaction. */
   #submit(transaction: Transaction, strikes: boolean): Value {
     const known = this.#blocks.findIndex(({ transactions }) => transactions.some(({ id }) => id === transaction.id));
@@ -276,7 +285,7 @@ class SingleCopy {
   }
 }
 
-type Fault = 'none' | 'lost update' | 'done twice' | 'stale read' | 'two holders' | 'no fencing';
+type Fault = 'none' | 'lost key' | 'lost update' | 'done twice' | 'stale read' | 'two holders' | 'no fencing';
 
 /**
  * Runs the workload for five virtual seconds plus its final phase, with some indeterminate operations and paused
@@ -287,12 +296,8 @@ async function verdictOf(workload: Workload, fault: Fault, seed: number): Promis
   const random = randomFrom(seed, 'world');
   const copy = new SingleCopy(() => time.nowNs(), fault);
   const lines: string[] = [];
-  const keys = new Set<Value>();
-  const recorder = new Recorder(
-    time,
-    { append: (line) => lines.push(line) },
-    ({ key }) => key !== undefined && keys.add(key),
-  );
+  const keys = new UsedKeys();
+  const recorder = new Recorder(time, { append: (line) => lines.push(line) }, (event) => keys.record(event));
   const processes = Array.from({ length: workers }, (_, i) => i);
   const wait = (ms: number) => new Promise<void>((resolve) => time.after(ms, resolve));
   const stale = new Map<string, { value?: Value; result?: Value }>();
@@ -331,7 +336,12 @@ async function verdictOf(workload: Workload, fault: Fault, seed: number): Promis
     );
   await go(until(5 * nsPerSecond, stagger(400, workload.load(undefined, nodes))));
   recorder.phase = 'final';
-  await go(until(20 * nsPerSecond, workload.final(nodes, [...keys])));
+  if (fault === 'lost key') {
+    copy.forgetOldestKey();
+    // New clients have no session that would remember the key.
+    for (const worker of processes.keys()) processes[worker]! += workers;
+  }
+  await go(until(20 * nsPerSecond, workload.final(nodes, keys.all)));
 
   const read = readHistory(`${lines.join('\n')}\n`, { format: 'jsonl' });
   if (read.kind !== 'history') throw new Error(JSON.stringify(read.problems));
@@ -379,6 +389,20 @@ const faultsOf: Record<string, readonly Fault[]> = {
 // A watch needs streams. It is tested with the reference service and its planted bugs. `requests` needs an application.
 const requestBased = workloads.filter(({ object }) => object !== 'feed' && object !== 'request');
 
+/** These store no values by key, except `snapshot`, whose snapshots may become unavailable. */
+const withoutDurableKeys = ['lock', 'unique-ids', 'placement', 'ledger', 'calls', 'snapshot'];
+
+test.each(['append', 'wr', 'multi-register'])('%s detects a lost key at weaker isolation levels', async (name) => {
+  for (const level of ['serializable', 'read-committed']) {
+    const workload = atIsolation(workloadNamed(name), level);
+    expect(await verdictOf(workload, 'none', 1)).toEqual(pass);
+    expect(await verdictOf(workload, 'lost key', 1)).toMatchObject({
+      kind: 'violation',
+      why: expect.stringContaining('lost acknowledged writes'),
+    });
+  }
+});
+
 describe.each(requestBased.map((workload) => [workload.name, workload] as const))('workload %s', (name, workload) => {
   test.each([1, 2, 3])('passes on a single-copy object (seed %i)', async (seed) => {
     expect(await verdictOf(workload, 'none', seed)).toEqual(pass);
@@ -387,6 +411,11 @@ describe.each(requestBased.map((workload) => [workload.name, workload] as const)
   test.each(faultsOf[name] ?? [])('detects: %s', async (fault) => {
     expect((await verdictOf(workload, fault, 1)).kind).toBe('violation');
   });
+
+  if (!withoutDurableKeys.includes(name))
+    test('detects the loss of the oldest key after the load', async () => {
+      expect((await verdictOf(workload, 'lost key', 1)).kind).toBe('violation');
+    });
 
   test('has at least one detectable fault', () => {
     expect(faultsOf[name]?.length).toBeGreaterThan(0);
