@@ -16,6 +16,8 @@ export interface RunSummary {
   readonly isolation?: { readonly checked: string; readonly strongest: readonly string[] };
   /** For the workload `requests`: the result of each invariant, and how often it was checked. */
   readonly invariants?: readonly InvariantSummary[];
+  /** Doubts about what the run tested, such as keys that were not read back. */
+  readonly notes?: readonly string[];
   readonly system: string;
   readonly workload: string;
   readonly nemesis: string;
@@ -65,6 +67,7 @@ export const summarise = ({
   ...(verdict.diagnosis && { diagnosis: verdict.diagnosis }),
   ...isolationIn(verdict),
   ...(invariantsIn(verdict.findings).length > 0 && { invariants: invariantsIn(verdict.findings) }),
+  ...(verdict.notes && { notes: verdict.notes }),
   system: run.system,
   workload: run.workload,
   nemesis: run.nemesis,

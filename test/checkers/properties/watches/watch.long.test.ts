@@ -199,6 +199,7 @@ describe('examples', () => {
 
   test.each<[string, Step[]]>([
     ['no write is marked as final', started],
+    ['whole feed did not reach its end', [...final, take(event(2)), subscribe(0), take(event(1))]],
     ['no watcher received the put of 2', [...started, put(2)]],
     ['unknown field "revision"', [...started, take({ progress: 1, revision: 1 })]],
     ['a write has no "result"', [...started, { f: 'put', key: 'a', value: 2 }, take(event(2))]],

@@ -559,6 +559,32 @@ describe('failures of small histories', () => {
     });
   }
 
+  test('a swap that overwrote a concurrent write is named as the source of the value', () => {
+    const [write, written, swap, swapped] = sequential([1, 'write', 9], [0, 'cas', [8, 10]]);
+    const history = historyOf(
+      eventsOf([
+        ...sequential([1, 'write', 8]),
+        write!,
+        swap!,
+        written!,
+        swapped!,
+        ...sequential([2, 'read', null, 10]),
+      ]),
+    );
+    const finding = findingRecord(linearizable('cas-register').check(history, unlimited));
+    expect(JSON.stringify(finding)).toMatch(/The source of 10 is cas .*, an acknowledged swap of 8 for 10/);
+    expect(JSON.stringify(finding)).not.toContain('took effect or not');
+    expect(failureOf(finding, history)!.operations.map(({ operation }) => operation)).toEqual([0, 2, 3, 6]);
+  });
+
+  test.each(['load', 'final'])('a stale read in the %s phase is shown with the swap that wrote its value', (phase) => {
+    const history = historyOf(
+      eventsOf(sequential([0, 'write', 8], [0, 'cas', [8, 10]], [0, 'write', 9], [0, 'read', null, 10, { phase }])),
+    );
+    const finding = findingRecord(linearizable('cas-register').check(history, unlimited));
+    expect(failureOf(finding, history)!.operations.map(({ operation }) => operation)).toEqual([2, 4, 6]);
+  });
+
   test('either of two concurrent writes may win, so a lagging node does not imply a lost write', () => {
     const events: Short[] = [
       [0, 'invoke', 'write', { key: 'x', value: 1 }],

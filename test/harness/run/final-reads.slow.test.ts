@@ -1,0 +1,96 @@
+/** Servers that lose old data, or are only slow, on virtual time. */
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { runSummary } from '../../../harness/report/run-text.ts';
+import { parseSchedule } from '../../../harness/schedule/schedule.ts';
+import { summarise } from '../../../harness/store/run-summary.ts';
+import { registerUserWorkloads, workloadNamed } from '../../../harness/workloads/catalogue.ts';
+import { each } from '../../../harness/workloads/generator/combinators.ts';
+import { parseWorkload } from '../../../harness/workloads/workload-file.ts';
+import { maelstromSystemName } from '../../../system-under-test/contract/maelstrom.ts';
+import { temporaryStore } from '../../support/command-line.ts';
+import { simulate } from '../environments/simulation.ts';
+
+const forgetful = 'test/testdata/systems/forgetful';
+const store = { system: `${forgetful}/system.yaml`, nodes: 1 };
+
+test.each([
+  ['register', 'keeps-12', 300],
+  ['archive', 'keeps-200', 900],
+])('%s finds that old keys were lost in a restart', async (workload, mode, rate) => {
+  const { verdict } = await simulate({
+    ...store,
+    workload,
+    nemesis: 'kill',
+    concurrency: '10',
+    rate,
+    timeLimit: '20s',
+    options: { mode },
+  });
+  expect(verdict.diagnosis?.kind, verdict.why).toBe('lost write');
+});
+
+test('a schedule from when only 12 registers were read back replays, and shows the loss of the 13th', async () => {
+  const parsed = parseSchedule(readFileSync(`${forgetful}/schedule.json`, 'utf8'));
+  if ('problem' in parsed) throw new Error(parsed.problem);
+  const { verdict, schedule } = await simulate(parsed.schedule.request, parsed);
+  expect(schedule?.operations).toEqual(parsed.schedule.operations);
+  expect(verdict.diagnosis?.kind, verdict.why).toBe('lost write');
+});
+
+test('a slow store passes, although its final reads take more than a minute', async () => {
+  const { verdict, record } = await simulate({
+    ...store,
+    workload: 'archive',
+    concurrency: '1',
+    timeLimit: '1500s',
+    options: { mode: 'slow' },
+  });
+  expect(record.operations.final?.read?.ok).toBeGreaterThan(60);
+  expect([verdict.verdict, verdict.notes], verdict.why).toEqual(['pass', undefined]);
+});
+
+test('the summary and the JSON output state the size of a sample', async () => {
+  let key = 0;
+  const load = () => each(() => ({ f: 'write', key: `k${key++}`, value: 1 }));
+  registerUserWorkloads([
+    parseWorkload({ ...workloadNamed('archive'), name: 'wide', operations: ['write'], load }, 'it'),
+  ]);
+  onTestFinished(() => registerUserWorkloads([]));
+  const { verdict, record } = await simulate({ workload: 'wide', nodes: 1, concurrency: '30', rate: 1100 });
+  const size = `a sample of 10,000 of ${key.toLocaleString('en-US')} keys`;
+  expect(verdict.verdict, verdict.why).toBe('pass');
+  expect(record.operations.final?.read?.ok).toBe(10_000);
+  expect(runSummary({ run: record, verdict }).replaceAll(/\s+/g, ' ')).toContain(size);
+  expect(summarise({ directory: '', reportPath: '', record, verdict }).notes).toEqual([expect.stringContaining(size)]);
+});
+
+test('a single client takes every lock', async () => {
+  const { history } = await simulate({ workload: 'fenced-lock', nodes: 1, concurrency: '1', timeLimit: '1s' });
+  const reads = history.matchAll(/"ok","f":"fenced-read","key":"(.+?)".*"final"/g);
+  expect(new Set(Array.from(reads, ([, key]) => key)).size).toBe(4);
+});
+
+test.each([
+  ['forgets', { verdict: 'violation' }],
+  [
+    'refuses',
+    { verdict: 'pass', notes: [expect.stringMatching(/^no final operation succeeded on 1 of \d+ keys, such as 0/)] },
+  ],
+])('lin-kv reports a node that %s its oldest key', async (mode, expected) => {
+  const system = maelstromSystemName('test/testdata/maelstrom/lin-kv.mjs', [mode]);
+  const { verdict } = await simulate({ system, workload: 'lin-kv', nodes: 1, timeLimit: '4s' });
+  expect(verdict).toMatchObject(expected);
+});
+
+test('watch finds that a feed silently dropped its old changes', async () => {
+  const copy = temporaryStore();
+  onTestFinished(copy.remove);
+  cpSync('examples/change-feed', copy.path, { recursive: true });
+  const file = join(copy.path, 'changes.mjs');
+  writeFileSync(file, readFileSync(file, 'utf8').replace('rows.slice(position)', 'rows.slice(position).slice(-500)'));
+  const system = join(copy.path, 'change-feed.yaml');
+  const { verdict } = await simulate({ system, workload: 'watch', nodes: 1, options: { 'slow-readers': 'off' } });
+  expect(verdict.diagnosis?.kind, verdict.why).toBe('lost event');
+});
