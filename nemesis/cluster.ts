@@ -276,6 +276,38 @@ export interface Roles {
   nodesIn(role: string): Promise<readonly NodeName[]>;
 }
 
+/** Why an injection does not count, although the fault's own measurement may have succeeded. */
+export interface Miss {
+  /**
+   * - `bypassed`: the system worked around the fault. One such injection refutes all others;
+   * - `unconfirmed`: nothing of the system was seen to meet the fault, and it may have a way around it;
+   * - `inapplicable`: the system had nothing that the fault could act on.
+   */
+  readonly kind: 'bypassed' | 'unconfirmed' | 'inapplicable';
+  readonly what: string;
+  readonly remedy: string;
+}
+
+/** Resolves to undefined if the fault has hit the system. Called repeatedly while the fault is active. */
+export type HitCheck = () => Promise<Miss | undefined>;
+
+/** Whether links are cut or slowed down, or their connections are disrupted. */
+export type LinkEffect = 'cut' | 'shape' | 'disrupt';
+
+/**
+ * Observes the system's own traffic, processes and files. Each method is called before an injection, and is absent if
+ * such a fault cannot miss in this environment.
+ */
+export interface HitObserver {
+  links?(links: readonly Link[], effect: LinkEffect): Promise<HitCheck>;
+  /** For kills and pauses. */
+  stop?(nodes: readonly NodeName[]): Promise<HitCheck>;
+  power?(nodes: readonly NodeName[]): Promise<HitCheck>;
+  fullDisk?(nodes: readonly NodeName[]): Promise<HitCheck>;
+  slowDisk?(nodes: readonly NodeName[]): Promise<HitCheck>;
+  upgrade?(nodes: readonly NodeName[]): Promise<HitCheck>;
+}
+
 /** The operations available on a running cluster. Capabilities that the environment lacks are absent. */
 export interface Cluster {
   /** The names of all nodes. */
@@ -299,6 +331,8 @@ export interface Cluster {
   readonly killObstacle?: string;
   /** Why nodes must not be paused, although `processes` is present. */
   readonly pauseObstacle?: string;
+  /** Confirms that faults hit the system. */
+  readonly hits?: HitObserver;
   /** Cuts links between nodes. */
   readonly partitioning?: Partitioning;
   /** Kills, pauses and starts nodes. */

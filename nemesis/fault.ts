@@ -3,7 +3,7 @@
  * never what it requested.
  */
 
-import type { Cluster, NodeName } from './cluster.ts';
+import type { Cluster, HitCheck, Miss, NodeName } from './cluster.ts';
 import type { Journal } from './journal.ts';
 import type { RandomSource } from './random.ts';
 import type { Draw } from './shuffled-choices.ts';
@@ -18,6 +18,8 @@ export interface Evidence {
    * the fault.
    */
   readonly unmeasurable?: true;
+  /** Set if the injection did not hit the system. */
+  readonly miss?: Omit<Miss, 'what'>;
   /** A description for the report. */
   readonly what: string;
   readonly measured: { readonly [name: string]: Json };
@@ -80,6 +82,8 @@ export interface Fault<Target extends Json = Json> {
   possible(cluster: Cluster): true | string;
   /** Chooses the target, as JSON for the history. Returns undefined if there is currently none. */
   aim(context: TargetingContext): Target | undefined;
+  /** Called before `inject`, for a fault whose own measurement does not show that it hit the system. */
+  observe?(cluster: Cluster, target: Target): Promise<HitCheck> | undefined;
   inject(stage: Stage, target: Target): Promise<Evidence>;
   /**
    * Runs between inject and heal, for faults that need ongoing activity. Must return soon after `stage.signal` aborts.
@@ -97,3 +101,13 @@ export const unmeasurable = (what: string, measured: Evidence['measured']): Evid
   what,
   measured,
 });
+
+/** Combines the checks of a fault with several effects. A bypass takes precedence over other misses. */
+export function observeAll(observations: readonly (Promise<HitCheck> | undefined)[]): Promise<HitCheck> | undefined {
+  const present = observations.filter((observation) => observation !== undefined);
+  if (present.length === 0) return undefined;
+  return Promise.all(present).then((checks) => async () => {
+    const misses = await Promise.all(checks.map((check) => check()));
+    return misses.find((miss) => miss?.kind === 'bypassed') ?? misses.find((miss) => miss !== undefined);
+  });
+}

@@ -5,7 +5,9 @@
  * First each fault runs alone until the workload has overlapped with it. Then the exclusive faults run, and then all
  * others concurrently, each on its own track. Time and randomness come from the caller.
  */
-import type { Cluster, NodeName } from './cluster.ts';
+
+import type { Cluster, Miss, NodeName } from './cluster.ts';
+import { confirmHit, refutedBy, startObserving, unlessBypassed } from './confirm-hit.ts';
 import { type Evidence, type Fault, type Json, type Stage, type Time, unproven } from './fault.ts';
 import { type HealResult, healAll } from './heal-all.ts';
 import type { Journal } from './journal.ts';
@@ -72,6 +74,8 @@ export interface NemesisReport {
   /** In the nemesis's time: when all faults had ended and the final heal started. */
   readonly endedAtMs: number;
   readonly healing: HealResult;
+  /** For a replay, which has no `faults`: why one of its actions did not hit the system. */
+  readonly miss?: Miss | undefined;
 }
 
 /** The fraction of a turn for which the fault is held after its injection has been verified. */
@@ -184,7 +188,12 @@ async function takeTurn(track: FaultTrack, { atMs, forMs, gentle }: Turn): Promi
 
 /** Runs a fault alone, and repeats it if its effect was not observed or the workload did not overlap with it. */
 async function runSolo(track: FaultTrack, turn: Turn): Promise<void> {
-  for (let times = 0; times < maxSoloAttempts && !track.isExercised; times++) await takeTurn(track, turn);
+  for (let times = 0; times < maxSoloAttempts && !track.isExercised; times++) {
+    await takeTurn(track, turn);
+    // A repetition would miss again, and take time from the other faults.
+    const miss = track.evidence.at(-1)?.inject.miss;
+    if (miss !== undefined && miss.kind !== 'unconfirmed') return;
+  }
 }
 
 /** Returns undefined if no target appears before the turn ends or the run is aborted. */
@@ -228,16 +237,22 @@ async function injectAndHold(
   const { cluster, time, signal, note, journal } = context;
   const startedAtMs = time.nowMs();
   const stage: Stage = { cluster, time, signal, journal };
+  const observation = fault.observe?.(cluster, target);
+  const check = observation && (await startObserving(observation));
   note(`${fault.name}-start`, { target });
-  const inject = await evidenceOf(() => fault.inject(stage, target));
-  note(`${fault.name}-start`, { target, evidence: jsonOf(inject) });
+  let inject = await evidenceOf(() => fault.inject(stage, target));
   // On a busy host, verification can take most of the turn. Operations must still overlap with the verified fault.
   const minHoldMs = minHoldFraction * Math.max(0, untilMs - startedAtMs);
-  const passed = time.sleep(Math.max(untilMs - time.nowMs(), minHoldMs), signal);
+  const holdMs = Math.max(untilMs - time.nowMs(), minHoldMs);
+  const passed = time.sleep(holdMs, signal);
+  if (check !== undefined) inject = await confirmHit(inject, check, stage, time.nowMs() + holdMs);
+  note(`${fault.name}-start`, { target, evidence: jsonOf(inject) });
   const isExercised =
     gentle && inject.proven ? waitForOverlap(context, lossOf(fault.name, target)) : Promise.resolve(false);
   await hold(fault, target, Promise.all([passed, isExercised]), stage);
   track.isExercised ||= await isExercised;
+  // A node may fall back to another route only after a timeout.
+  if (check !== undefined) inject = await unlessBypassed(inject, check);
   const endedAtMs = time.nowMs();
   note(`${fault.name}-stop`, { target });
   const heal = await healUntilProven(fault, target, stage);
@@ -301,7 +316,9 @@ async function sleepUntil({ time, signal }: TrackContext, atMs: number): Promise
   if (leftMs > 0) await time.sleep(leftMs, signal);
 }
 
-function reportOf({ fault: { name }, evidence, skipped }: FaultTrack): FaultReport {
+function reportOf({ fault: { name }, evidence: observed, skipped }: FaultTrack): FaultReport {
+  const bypass = observed.find(({ inject }) => inject.miss?.kind === 'bypassed')?.inject;
+  const evidence = observed.map((injection) => ({ ...injection, inject: refutedBy(bypass, injection.inject) }));
   const proven = evidence.filter(({ inject }) => inject.proven).length;
   const unmeasurable = evidence.filter(({ inject }) => inject.unmeasurable === true).length;
   const injections = evidence.length;

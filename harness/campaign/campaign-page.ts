@@ -8,6 +8,7 @@ import { writeFileAtomic } from '../store/atomic-file.ts';
 import { files } from '../store/names.ts';
 import { gapsOf } from './gaps.ts';
 import { type CampaignRecord, campaignDirectory } from './record.ts';
+import { skippedInCampaign } from './skipped-faults.ts';
 
 /** Writes the campaign's HTML page next to its record. */
 export async function writeCampaignPage(
@@ -31,5 +32,13 @@ const dataOf = (campaign: CampaignRecord): CampaignData => ({ ...headOf(campaign
 /** The campaign's metadata, without its runs. */
 export function headOf(campaign: CampaignRecord): CampaignHead {
   const { id, startedAt, endedAt, planned, command } = campaign;
-  return { id, startedAt, planned, command, ...(endedAt === undefined ? {} : { endedAt, gaps: gapsOf(campaign) }) };
+  const skippedFaults = skippedInCampaign(campaign.runs);
+  return {
+    id,
+    startedAt,
+    planned,
+    command,
+    ...(skippedFaults.length > 0 && { skippedFaults }),
+    ...(endedAt === undefined ? {} : { endedAt, gaps: gapsOf(campaign) }),
+  };
 }

@@ -30,6 +30,7 @@ export async function campaignRun(store: string, campaign: string, run: Finished
     ...checked,
     ...broken,
     ...(explanation.length > 0 && { explanation }),
+    ...(summary.skippedFaults && { skippedFaults: summary.skippedFaults }),
     bugs: [...checked.bugs],
     command: [...checked.command],
     campaign,

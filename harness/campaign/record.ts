@@ -1,6 +1,7 @@
 import { readdir } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { z } from 'zod';
+import { skippedFaultSchema } from '../store/run-record.ts';
 import { readRecord, writeRecord } from './record-file.ts';
 
 /**
@@ -23,6 +24,7 @@ const campaignRun = z.object({
   headline: z.string(),
   /** For a run with invariants: the offending rows, the related requests and each invariant's result, line by line. */
   explanation: z.array(z.string()).exactOptional(),
+  skippedFaults: z.array(skippedFaultSchema).exactOptional(),
   kind: z.string(),
   fault: z.string().exactOptional(),
   operations: z.number(),

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Overview } from '../report/overview/overview.ts';
+import { skippedFaultLines } from '../report/skipped-text.ts';
 import { files } from '../store/names.ts';
 import { oneLine, painter, type TextOptions } from '../support/terminal.ts';
 import { tally } from './ci/results.ts';
@@ -8,6 +9,7 @@ import { failureLines, matrixLines, undecidedLines } from './format.ts';
 import { gapsOf } from './gaps.ts';
 import type { CampaignRecord } from './record.ts';
 import { endedAs } from './results.ts';
+import { skippedInCampaign } from './skipped-faults.ts';
 
 /** A run has no report if it never started or the disk was full. */
 function reportOf(store: string, id: string): string | undefined {
@@ -33,6 +35,7 @@ export function formatCampaign(
   const failures = failureLines(overview, ({ id }) => reportOf(store, id));
   const parts = [
     matrixLines(overview, painter(colour)),
+    skippedFaultLines(skippedInCampaign(record.runs)),
     failures,
     undecidedLines(record.runs),
     gapsOf(record),

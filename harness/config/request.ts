@@ -9,6 +9,8 @@ export interface RunRequest {
   readonly system: string;
   readonly workload: string;
   readonly nemesis: string;
+  /** A swarm chose `nemesis`. As with `all`, a fault that finds nothing to act on is then skipped. */
+  readonly hasDrawnFaults?: true;
   readonly environment: string;
   readonly nodes: number;
   readonly concurrency: string;

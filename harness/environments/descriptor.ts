@@ -29,6 +29,8 @@ export interface EnvironmentDescriptor {
   readonly intercepts?: true;
   /** The system's own commands inject all faults, so the harness has no proxies, and `system check` does not apply. */
   readonly hasOnlyOwnFaults?: true;
+  /** By fault: how to make it possible here, if that differs from the fault's own remedy. */
+  readonly remedies?: Readonly<Record<string, string>>;
   /** Whether `faultline systems` lists the environment for a system. Default: if it has `field`. */
   offers?(system: System): boolean;
   /** The number of nodes, if the system fixes it. */

@@ -1,5 +1,8 @@
 /** Upgrades and downgrades nodes. Shared by the local and docker environments. */
-import type { NodeName, ProcessState, Restart, Upgrades } from '../../nemesis/cluster.ts';
+
+import type { HitObserver, NodeName, ProcessState, Restart, Upgrades } from '../../nemesis/cluster.ts';
+import type { Command } from '../../system-under-test/contract/nodes.ts';
+import type { System } from '../../system-under-test/contract/system.ts';
 import { nsPerMs, sleep, type Time } from '../support/time.ts';
 import { defaultReadyTimeoutMs } from './environment.ts';
 
@@ -40,6 +43,31 @@ export function upgradesOf({ time, readyWithinMs, upgraded, state, status, resta
       if (!upgraded.delete(node)) return 'unchanged';
       await restart(node);
       return untilServing(node);
+    },
+  };
+}
+
+/**
+ * An option that only clients use upgrades nothing. `commandOf` returns a node's latest start command. A start function
+ * in TypeScript may also pass options in a file that it writes, so only the commands of HTTP bindings are compared.
+ */
+export function observeUpgrades(
+  { connections }: System,
+  commandOf: (node: NodeName) => Command | undefined,
+): Pick<HitObserver, 'upgrade'> {
+  if (connections !== undefined) return {};
+  return {
+    async upgrade(nodes) {
+      const commands = (): string => JSON.stringify(nodes.map(commandOf));
+      const before = commands();
+      return async () => {
+        if (commands() !== before) return undefined;
+        return {
+          kind: 'unconfirmed',
+          what: `the new options did not change the start command of ${nodes.join(', ')}`,
+          remedy: "use the option in the nodes' command, environment or npm package",
+        };
+      };
     },
   };
 }

@@ -21,6 +21,7 @@ import { describeUnusualResponse, unusualResponseQuestion } from './data/unusual
 import { notesOf, overloadOf } from './data/warnings.ts';
 import { describeIsolationLevels } from './levels.ts';
 import { latencyTable, operationsTable } from './run-tables.ts';
+import { skippedFaultLines } from './skipped-text.ts';
 import { invariantLines, storyLines } from './story-text.ts';
 import { wrapText, wrapWithPrefix } from './wrap.ts';
 
@@ -51,6 +52,7 @@ export function runSummary({ run, verdict, reportPath }: SummaryParts, { colour 
     latencyTable(verdict?.latencies ?? {}, paint),
     verdict?.figures === undefined ? [] : figureLines(verdict.figures),
     run.faults.length === 0 ? ['no faults were injected'] : faultLines(run.faults, paint),
+    skippedFaultLines(run.skippedFaults),
     [
       ...(reportPath === undefined ? [] : [`report  ${oneLine(reportPath)}`]),
       `repeat  ${oneLine(shellCommand(run.command))}`,

@@ -1,47 +1,15 @@
 import type { Value } from '../../checkers/history/operation.ts';
-import type { Cluster } from '../../nemesis/cluster.ts';
 import type { Fault, Json } from '../../nemesis/fault.ts';
-import { faultNameIn } from '../../nemesis/fault-length.ts';
-import { choose, parseNemesis } from '../../nemesis/nemeses.ts';
 import { type NemesisOptions, type NemesisReport, runFaults } from '../../nemesis/nemesis.ts';
 import { schedule as scheduleOf, type Turn } from '../../nemesis/schedule.ts';
 import { servingRole } from '../../system-under-test/contract/topology.ts';
-import { faultSettingsFor } from '../config/fault-settings.ts';
 import { playActions } from '../schedule/playback.ts';
 import { withLeader } from '../schedule/swap-leader.ts';
-import { UsageError } from '../support/errors.ts';
 import { randomFrom } from '../support/random.ts';
 import { nsPerMs, sleep } from '../support/time.ts';
-import { exceededLimit } from '../workloads/known-limits.ts';
-import type { RunPlan } from './plan.ts';
 import type { PlannedFaults, RunState } from './run-state.ts';
 import { minOkDuringFault } from './verdict/coverage.ts';
 import { minCountsOf } from './verdict/min-counts.ts';
-
-/** @throws UsageError if an explicitly requested fault cannot be injected into this cluster. */
-export function faultsOf(
-  { nemesis: text, workload, system, nodes, options, timeLimitMs }: RunPlan,
-  cluster: Cluster,
-): readonly Fault[] {
-  const settings = faultSettingsFor(system, nodes);
-  const nemesis = parseNemesis(text, { ...settings, leaseMs: workload.leaseMs ?? settings.leaseMs });
-  if (nemesis.kind === 'unknown') throw new UsageError(nemesis.why);
-  const choice = choose(nemesis, cluster);
-  if (choice.kind === 'impossible') throw new UsageError(`--nemesis ${text}: ${choice.why}`);
-  if (nemesis.kind === 'faults') return choice.faults;
-  const tried = { workload: workload.name, options };
-  const tolerated = choice.faults.filter(
-    ({ name }) => exceededLimit(system, { ...tried, faults: [name] }) === undefined,
-  );
-  return tolerated.filter(({ rhythm }) => !rhythm.exclusive || timeLimitMs >= minExclusiveRunMs);
-}
-
-/** For a cluster in which no node reports being the leader: removes the faults that need one from `all`. */
-export const withoutLeader = ({ nemesis }: RunPlan, faults: readonly Fault[]): readonly Fault[] =>
-  faultNameIn(nemesis) === 'all' ? faults.filter(({ role }) => role !== 'leader') : faults;
-
-/** In a shorter run of `all`, an exclusive fault would leave no time for the other faults to overlap. */
-const minExclusiveRunMs = 20_000;
 
 /**
  * How long the nemesis may overrun the time limit to inject each fault alone, and the callback for when it has done so.

@@ -1,11 +1,12 @@
 import { relative, resolve } from 'node:path';
 import type { FaultReport, NemesisReport } from '../../nemesis/nemesis.ts';
 import { servingRole, unmanagedNodes } from '../../system-under-test/contract/topology.ts';
-import type { FaultRecord, Phase, RunRecord, ScheduleStep } from '../store/run-record.ts';
+import type { FaultRecord, Phase, RunRecord, ScheduleStep, SkippedFault } from '../store/run-record.ts';
 import { isModulePath } from '../support/module-file.ts';
 import { nsPerMs, nsPerSecond } from '../support/time.ts';
 import { commandOf } from './plan.ts';
 import type { RunState } from './run-state.ts';
+import { inapplicableFaults } from './select-faults.ts';
 import { minCountsOf } from './verdict/min-counts.ts';
 
 /** Builds the run record (`run.json`). May be called at any point in the run. */
@@ -15,6 +16,7 @@ export function recordOf(state: RunState): RunRecord {
   const { servedBy } = plan.system.health;
   const { topology } = plan.system;
   const clientsUse = servingRole(topology);
+  const skippedFaults = skippedFaultsIn(state);
   const lag = loopLag();
   const minCounts = minCountsOf(plan);
   const tested = [...(state.options.programs?.() ?? []), ...state.tested];
@@ -48,6 +50,7 @@ export function recordOf(state: RunState): RunRecord {
     operations: state.clients?.counts ?? {},
     opsPerSecond: opsPerSecond(state),
     faults: faultsIn(state),
+    ...(skippedFaults.length > 0 && { skippedFaults }),
     schedule: state.nemesis === undefined ? [...state.plannedFaults.steps] : stepsOf(state.nemesis),
     ...(lag === undefined ? {} : { loopLag: lag }),
     clocks: state.clocks,
@@ -64,6 +67,11 @@ export function faultsIn({ nemesis, plannedFaults }: RunState): FaultRecord[] {
   });
 }
 
+export const skippedFaultsIn = ({ skippedFaults, options, nemesis }: RunState): SkippedFault[] => [
+  ...skippedFaults,
+  ...inapplicableFaults(options.plan, nemesis),
+];
+
 const faultRecord = ({ name, injections, proven, unmeasurable, evidence }: FaultReport): FaultRecord => ({
   name,
   injections,
@@ -75,6 +83,7 @@ const faultRecord = ({ name, injections, proven, unmeasurable, evidence }: Fault
     what: inject.what,
     proven: inject.proven,
     ...(inject.unmeasurable && { unmeasurable: true as const }),
+    ...(inject.miss && { remedy: inject.miss.remedy }),
     measured: JSON.stringify(inject.measured),
   })),
 });

@@ -7,7 +7,7 @@ import type { AssertionReport } from '../environments/assertions/tally.ts';
 import type { Crash, Environment } from '../environments/environment.ts';
 import type { ScheduleRecording } from '../schedule/recording.ts';
 import type { Schedule } from '../schedule/schedule.ts';
-import type { ClockSample, MessageCounts, RunRecord, ScheduleStep, Tested } from '../store/run-record.ts';
+import type { ClockSample, MessageCounts, RunRecord, ScheduleStep, SkippedFault, Tested } from '../store/run-record.ts';
 import type { Clients } from './clients.ts';
 import type { HostLoad, HostUsage } from './host-load.ts';
 import type { InvariantChecks } from './invariant-checks.ts';
@@ -113,6 +113,7 @@ export class RunState {
   /** See `RunningCluster`. */
   protocolErrors: readonly string[] = [];
   tested: readonly Tested[] = [];
+  skippedFaults: readonly SkippedFault[] = [];
   whyShared: string | undefined;
   environmentNotes: readonly string[] = [];
   messages: MessageCounts | undefined;

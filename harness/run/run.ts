@@ -14,7 +14,6 @@ import { randomFrom } from '../support/random.ts';
 import { nsPerMs, sleep } from '../support/time.ts';
 import { Clients } from './clients.ts';
 import { healJournal } from './heal-journal.ts';
-import { faultsOf, withoutLeader } from './inject-faults.ts';
 import { InvariantChecks } from './invariant-checks.ts';
 import { forLaterPhase, loadWithFaults } from './load-with-faults.ts';
 import { separateFromHost } from './on-virtual-time.ts';
@@ -22,6 +21,7 @@ import { leaderIn, serverIn, untilReady, untilRecovered, type WaitOptions } from
 import { recordOf } from './record-run.ts';
 import { reloadedPlan } from './reloaded-plan.ts';
 import { type RunOptions, RunState } from './run-state.ts';
+import { noFaults, selectFaults, withoutLeader } from './select-faults.ts';
 import { setUp } from './set-up.ts';
 import { openReaders } from './state-readers.ts';
 import { stayedDown } from './stayed-down.ts';
@@ -80,7 +80,8 @@ async function runPhases(options: RunOptions): Promise<RunState> {
     state.whyShared = running.whyShared;
     state.tested = running.tested?.() ?? [];
     state.environmentNotes = running.notes?.() ?? [];
-    const faults = schedule === undefined ? withConfig(definitions?.config, () => faultsOf(plan, cluster)) : [];
+    const selection =
+      schedule === undefined ? withConfig(definitions?.config, () => selectFaults(plan, cluster)) : noFaults;
 
     state.phase('ready');
     const statuses = await waitUntilReady(state, running);
@@ -91,9 +92,11 @@ async function runPhases(options: RunOptions): Promise<RunState> {
       state.invariants = invariantChecks(state, running);
       await state.invariants?.beforeLoad();
       const leader = leaderIn(plan.system.health, statuses);
+      const { faults, skipped } = leader === undefined ? withoutLeader(plan, selection) : selection;
+      state.skippedFaults = skipped;
       const clients = startClients(state, running, leader);
       try {
-        await loadWithFaults(state, running, leader === undefined ? withoutLeader(plan, faults) : faults);
+        await loadWithFaults(state, running, faults);
       } finally {
         unhealed = await healRemaining(state, running);
       }

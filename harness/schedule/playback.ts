@@ -1,7 +1,8 @@
 import type { Action } from '../../nemesis/actions/action.ts';
 import { isPossible, replayActions } from '../../nemesis/actions/replay.ts';
-import type { Cluster } from '../../nemesis/cluster.ts';
-import type { Json, Time } from '../../nemesis/fault.ts';
+import type { Cluster, HitCheck } from '../../nemesis/cluster.ts';
+import { startObserving } from '../../nemesis/confirm-hit.ts';
+import { type Json, observeAll, type Time } from '../../nemesis/fault.ts';
 import { healAll } from '../../nemesis/heal-all.ts';
 import type { NemesisReport } from '../../nemesis/nemesis.ts';
 import { nsPerMs } from '../support/time.ts';
@@ -66,12 +67,14 @@ interface PlaybackContext {
   readonly signal: AbortSignal;
 }
 
-/** Plays the actions of a schedule in place of a nemesis. It neither claims nor proves any fault. */
+/** Plays the actions of a schedule in place of a nemesis. It proves no fault, but notices if nodes bypass their links. */
 export async function playActions(
   { request, actions, endedMs }: Schedule,
   stage: PlaybackContext,
 ): Promise<NemesisReport> {
   const { cluster, time, signal } = stage;
+  const observation = observeLinks(cluster, actions);
+  const check = observation && (await startObserving(observation));
   const beganAtMs = time.nowMs();
   const note = (action: Action, end: 'start' | 'stop'): void => {
     const { kind, atMs: _, untilMs: __, ...target } = action;
@@ -83,6 +86,18 @@ export async function playActions(
   await replayActions({ ...stage, actions, untilMs: endedMs, note });
   await time.sleep(Math.max(0, beganAtMs + endedMs - time.nowMs()), signal);
   const endedAtMs = time.nowMs();
+  const miss = check && (await check());
   const healing = request.nemesis === 'none' ? { healed: true, troubles: [] } : await healAll(cluster);
-  return { faults: [], faultProven: true, endedAtMs, healing };
+  return { faults: [], faultProven: true, endedAtMs, healing, miss: miss?.kind === 'inapplicable' ? undefined : miss };
+}
+
+function observeLinks({ hits }: Cluster, actions: readonly Action[]): Promise<HitCheck> | undefined {
+  return observeAll(
+    (['cut', 'shape'] as const).map((effect) => {
+      const links = actions
+        .flatMap((action) => (action.kind === effect ? action.links : []))
+        .map(([from, to]) => ({ from, to }));
+      return links.length === 0 ? undefined : hits?.links?.(links, effect);
+    }),
+  );
 }

@@ -71,6 +71,7 @@ const request = z.strictObject({
   system: z.string(),
   workload: z.string(),
   nemesis: z.string(),
+  hasDrawnFaults: z.literal(true).exactOptional(),
   environment: z.string(),
   nodes: z.number(),
   concurrency: z.string(),

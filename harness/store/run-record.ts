@@ -29,6 +29,8 @@ const faultEvidence = z.object({
   proven: z.boolean(),
   /** Nothing could be measured, so this counts neither for nor against the fault. */
   unmeasurable: z.literal(true).exactOptional(),
+  /** Present if the injection did not hit the system. */
+  remedy: z.string().exactOptional(),
   /** The raw measurement: a JSON object, or text with a unit. */
   measured: z.string(),
 });
@@ -46,6 +48,9 @@ const faultRecord = z.object({
   unmeasurable: z.number().exactOptional(),
   evidence: z.array(faultEvidence),
 });
+
+/** A fault that `all` left out, or that found nothing to act on. The verdict does not cover it. */
+export const skippedFaultSchema = z.object({ name: z.string(), reason: z.string(), remedy: z.string() });
 
 /** A step of the nemesis's plan, in the order it was performed. */
 const scheduleStep = z.object({
@@ -123,6 +128,7 @@ export const runRecordSchema = z.object({
   /** Completed operations per second of the load phase. */
   opsPerSecond: z.number(),
   faults: z.array(faultRecord),
+  skippedFaults: z.array(skippedFaultSchema).exactOptional(),
   schedule: z.array(scheduleStep),
   /** The harness's event loop lag. High lag weakens the real-time order of the history. */
   loopLag: z.object({ p50Ms: z.number(), p99Ms: z.number(), maxMs: z.number() }).exactOptional(),
@@ -152,7 +158,7 @@ const coverageCheck = z.object({
   weak: z.literal(true).exactOptional(),
   /** A description of the count: "412 operations succeeded while a fault was active". */
   what: z.string(),
-  /** Why it is unmet or weak, where `name` does not say so: `errors`, `never invoked` or `overload`. */
+  /** Why it is unmet or weak, where `name` does not say so: `errors`, `never invoked`, `missed` or `overload`. */
   cause: z.string().exactOptional(),
 });
 
@@ -222,6 +228,7 @@ export type Finding = z.infer<typeof finding>;
 export type Tested = z.infer<typeof tested>;
 export type Phase = z.infer<typeof phase>;
 export type FaultRecord = z.infer<typeof faultRecord>;
+export type SkippedFault = z.infer<typeof skippedFaultSchema>;
 export type ScheduleStep = z.infer<typeof scheduleStep>;
 export type ClockSample = z.infer<typeof clockSample>;
 export type UnusualResponse = z.infer<typeof unusualResponse>;

@@ -24,6 +24,8 @@ export interface RunSummary {
   readonly seed: number;
   readonly operations: RunRecord['operations'];
   readonly faults: readonly FaultRecord[];
+  /** The faults that the verdict does not cover, each with the reason and the remedy. */
+  readonly skippedFaults?: RunRecord['skippedFaults'];
   readonly opsPerSecond: number;
   /** By operation name, for the load phase. */
   readonly latencies?: VerdictRecord['latencies'];
@@ -74,6 +76,7 @@ export const summarise = ({
   seed: run.seed,
   operations: run.operations,
   faults: run.faults,
+  ...(run.skippedFaults && { skippedFaults: run.skippedFaults }),
   opsPerSecond: run.opsPerSecond,
   ...(verdict.latencies && { latencies: verdict.latencies }),
   ...errorFields(infrastructureError),

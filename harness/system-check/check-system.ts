@@ -17,6 +17,7 @@ import { checkInvariants, hasOnlyRequests } from './application.ts';
 import { deadAndPausedNodes, experiments, lostMajorityIsUnknown, timeoutsAreUnknown } from './experiments.ts';
 import { describeReply, InterceptingTransport } from './intercepting-transport.ts';
 import { linkProbeCheck } from './link-probe.ts';
+import { observeLinkTraffic } from './link-traffic.ts';
 import { checkLostResponses } from './lost-responses.ts';
 import { checkClock, checkMembership } from './members-and-clock.ts';
 import { isOwnOperation, tryWorkload } from './own-operations.ts';
@@ -135,6 +136,7 @@ export async function checkRunningCluster({ onFinding, workload, ...options }: C
   const offers = (names: readonly string[]): boolean => names.every((name) => Object.hasOwn(system.operations, name));
   const trial = new Trial(options);
   await trial.untilServed();
+  const checkLinks = await observeLinkTraffic(trial, running.cluster);
   if (system.connections === undefined && !hasOnlyRequests(system))
     await check('a write that gets HTTP 504 (timeout) counts as unknown, not as ok or failed', () =>
       timeoutsAreUnknown(trial, system),
@@ -146,6 +148,7 @@ export async function checkRunningCluster({ onFinding, workload, ...options }: C
     await check(`the operations of workload ${workload.name} succeed`, () =>
       tryWorkload(trial, workload, options.time),
     );
+  if (checkLinks !== undefined) await check('the nodes do not bypass the link proxies', checkLinks);
   // The harness sends HTTP requests itself and never repeats them, so only custom connections need this check.
   if (system.connections !== undefined && !hasOnlyRequests(system))
     await check('if a response is lost, the outcome is unknown and the request is not repeated', () =>

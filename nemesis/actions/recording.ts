@@ -41,7 +41,7 @@ export interface Recording {
 /** `nowMs` counts from the start of the fault phase. */
 export function record(cluster: Cluster, nowMs: () => number): Recording {
   const log = new ActionLog(nowMs);
-  const { networkObstacle: _network, killObstacle, pauseObstacle, ...rest } = cluster;
+  const { networkObstacle: _network, killObstacle, pauseObstacle, hits, ...rest } = cluster;
   const { nodes, links, clients, leader: _, roles, addressOf, ...capabilities } = rest;
   const names = [...recordedMethods, ...Object.keys(readOnlyMethods)] as readonly CapabilityMethod[];
   const wrapped = Object.entries(capabilities).map(([capability, methods]) => [
@@ -60,6 +60,7 @@ export function record(cluster: Cluster, nowMs: () => number): Recording {
       ...{ nodes, clients, leader: () => cluster.leader() },
       ...(links === undefined ? {} : { links }),
       ...(roles === undefined ? {} : { roles }),
+      ...(hits === undefined ? {} : { hits }),
       ...(addressOf === undefined ? {} : { addressOf }),
       ...(killObstacle === undefined ? {} : { killObstacle }),
       ...(pauseObstacle === undefined ? {} : { pauseObstacle }),

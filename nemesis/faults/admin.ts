@@ -44,6 +44,7 @@ export const adminKind: FaultKind<AdminTarget> = {
   make: admin,
   inAll: 'always',
   needs: 'administration',
+  remedy: 'define such a command as a fault, with defineFault',
   actions: ['administer'],
   actionsOf: ({ order, choice }) => [{ kind: 'administer', order, choice }],
 };

@@ -201,6 +201,7 @@ export const clockKind: FaultKind<ClockTarget, ClockChange['kind']> = {
   make: clock,
   inAll: 'always',
   needs: 'clocks',
+  remedy: "set the field 'clock' and use --environment docker, or simulate a Node.js program",
   actions: ['step-clock', 'bend-clocks'],
   actionsOf: ({ nodes, change }) =>
     perNode(nodes, (node) =>

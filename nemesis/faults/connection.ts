@@ -60,7 +60,7 @@ function chooseRoutes({ cluster, draw }: TargetingContext, scope: LinkScope | un
 function connectionFault(
   kind: Disruption['kind'],
   scope: LinkScope | undefined,
-): Pick<Fault<ConnectionTarget>, 'rhythm' | 'possible' | 'inject' | 'heal'> {
+): Pick<Fault<ConnectionTarget>, 'rhythm' | 'possible' | 'observe' | 'inject' | 'heal'> {
   const label = kind === 'reset' ? 'connections reset' : 'replies dropped';
   const measure = async ({ cluster, time }: Stage): Promise<Evidence> => {
     const found = await cluster.connections!.events(kind);
@@ -76,6 +76,10 @@ function connectionFault(
     possible(cluster) {
       if (cluster.connections === undefined) return 'it needs TCP connections: use --environment local or docker';
       return scope === undefined || routesIn(cluster, scope).length > 0 || noLinks(scope);
+    },
+    observe({ hits }, { links }) {
+      const betweenNodes = links.filter(([from]) => from !== clientsEnd).map(([from, to]) => ({ from, to }));
+      return betweenNodes.length === 0 ? undefined : hits?.links?.(betweenNodes, 'disrupt');
     },
     async inject(stage, { links, share, outcome }) {
       const { cluster, time, signal } = stage;
@@ -99,7 +103,12 @@ function connectionFault(
 }
 
 /** A connection that hangs blocks its client. */
-const traits = { inAll: 'topology', needs: 'connections', mayInterrupt: 'nodes' } as const;
+const traits = {
+  inAll: 'topology',
+  needs: 'connections',
+  remedy: 'use --environment local or docker',
+  mayInterrupt: 'nodes',
+} as const;
 
 export const lostReplyKind: FaultKind<ConnectionTarget, ReplyLoss['outcome']> = {
   name: 'lost-reply',

@@ -90,6 +90,7 @@ export const dataLossKind: FaultKind<KillTarget, TargetSet> = {
   make: dataLoss,
   inAll: 'always',
   needs: 'dataLoss',
+  remedy: 'use membership:replace, which adds an empty node under a new identity',
   actions: ['destroy-data'],
   steps: ['kill'],
   stopsNodes: true,

@@ -67,6 +67,8 @@ export const disk = (only?: DiskFaultKind): Fault<DiskTarget> => ({
     return target.nodes.length > 0 ? { trouble, ...target, share: context.random() } : undefined;
   },
 
+  observe: ({ hits }, { trouble, nodes }) => (trouble === 'full' ? hits?.fullDisk?.(nodes) : undefined),
+
   inject: (stage: Stage, target) => injectors[target.trouble](stage, target),
 
   async heal({ cluster }: Stage, { trouble, nodes }) {
@@ -193,6 +195,7 @@ export const diskKind: FaultKind<DiskTarget, DiskFaultKind> = {
   make: disk,
   inAll: 'always',
   needs: 'space',
+  remedy: 'use --environment docker',
   actions: ['flip-bit', 'tear-log', 'rot-data', 'forge-data', 'fill-disk'],
   steps: ['kill'],
   actionsOf: ({ nodes, trouble, share }) =>

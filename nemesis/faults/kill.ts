@@ -22,6 +22,8 @@ export const kill = (only?: TargetSet): Fault<KillTarget> => ({
 
   aim: (context: TargetingContext) => chooseTargets(context, context.cluster.nodes, only),
 
+  observe: ({ hits }, { nodes }) => hits?.stop?.(nodes),
+
   async inject({ cluster }: Stage, { nodes }) {
     const capability = processes(cluster);
     const before = inState(await processStates(capability, nodes), 'gone');
@@ -55,6 +57,7 @@ export const killKind: FaultKind<KillTarget, TargetSet> = {
   ...byTargetSet(kill),
   inAll: 'always',
   needs: 'durability',
+  remedy: 'use --environment local or docker',
   actions: ['kill'],
   actionsOf: ({ nodes }) => perNode(nodes, (node) => ({ kind: 'kill', node })),
   stopsNodes: true,

@@ -51,6 +51,8 @@ export interface FaultKind<Target extends Json = Json, Variant extends string = 
   readonly inDefaultCampaign?: true;
   /** Swarms and the default campaign choose their faults by this, because they have no cluster for `possible` yet. */
   readonly needs: Feature;
+  /** What makes the fault possible, for a cluster that lacks what it needs. */
+  readonly remedy: string;
   /** The actions that the fault consists of. Empty if it combines any actions, as a scenario does. */
   readonly actions: readonly ActionKind[];
   /** Actions that are only intermediate steps. */

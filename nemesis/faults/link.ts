@@ -54,6 +54,8 @@ export const link = (only?: LinkDefect, { scope, delayMs }: LinkSettings = {}): 
     return { ...drawQuality(only ?? context.draw(supportedDefects(qualities(cluster))), random), links: pairs };
   },
 
+  observe: ({ hits }, target) => hits?.links?.(linksOf(target), 'shape'),
+
   inject(stage: Stage, target) {
     const { trouble: _, links: __, ...quality } = target;
     const shape = (): Promise<void> => qualities(stage.cluster).shape(linksOf(target), quality);
@@ -150,6 +152,7 @@ export const linkKind: FaultKind<LinkTarget, LinkDefect> = {
   },
   inAll: 'always',
   needs: 'linkQualities',
+  remedy: 'use --environment docker',
   actions: ['shape'],
   actionsOf: ({ links, trouble: _, ...quality }) => [{ kind: 'shape', links, quality }],
   // The links of a program are byte streams.

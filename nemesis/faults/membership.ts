@@ -96,6 +96,7 @@ async function verifyLeader(stage: Stage, node: NodeName): Promise<Evidence> {
 async function verifyVoter(stage: Stage, node: NodeName, expected: boolean): Promise<Evidence> {
   const voters = await pollUntilDefined(stage, () => requireMembership(stage.cluster).voters());
   if (voters === undefined) return unmeasurable('no leader reports the voters', {});
+  if (voters.length === 0) return unproven("the member list names no node; check 'members.voters'", { voters });
   const what = `the leader reports these voters: ${voters.join(', ')}`;
   return voters.includes(node) === expected ? proven(what, { voters }) : unproven(what, { voters });
 }
@@ -124,6 +125,7 @@ export const membershipKind: FaultKind<MembershipTarget, MemberChange> = {
   make: membership,
   inAll: 'always',
   needs: 'membership',
+  remedy: "set the field 'members', and start three or more processes or containers",
   actions: ['add', 'take-out', 'hand-over', 'order'],
   actionsOf: ({ nodes, change }) =>
     change === 'transfer'

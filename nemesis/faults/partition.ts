@@ -61,6 +61,8 @@ export const partition = (only?: ShapeName): Fault<PartitionTarget> => ({
     return target(cluster, shape, shapes[shape].links({ nodes, leader: context.leader, random: context.random }));
   },
 
+  observe: ({ hits }, target) => hits?.links?.(linksOf(target), 'cut'),
+
   async inject({ cluster, time, signal }: Stage, target) {
     const capability = partitioning(cluster);
     const before = await capability.probe(linksOf(target));
@@ -189,6 +191,7 @@ export const partitionKind: FaultKind<PartitionTarget, ShapeName> = {
   },
   inAll: 'always',
   needs: 'partitioning',
+  remedy: 'use --environment docker',
   actions: ['cut'],
   actionsOf: ({ cut }) => [{ kind: 'cut', links: cut }],
   inDefaultCampaign: true,

@@ -32,6 +32,7 @@ export const pause = (only?: TargetSet): Fault<PauseTarget> => ({
     const target = chooseTargets(context, context.running, only);
     return target.nodes.length > 0 ? target : undefined;
   },
+  observe: ({ hits }, { nodes }) => hits?.stop?.(nodes),
   inject: ({ cluster }: Stage, { nodes }) => pauseAndVerify(processes(cluster), nodes),
   heal: ({ cluster }: Stage, { nodes }) => resumeAndVerify(processes(cluster), nodes),
 });
@@ -66,6 +67,7 @@ export const pauseKind: FaultKind<PauseTarget, TargetSet> = {
   ...byTargetSet(pause),
   inAll: 'always',
   needs: 'processes',
+  remedy: 'use --environment local or docker',
   actions: ['pause'],
   actionsOf: ({ nodes }) => perNode(nodes, (node) => ({ kind: 'pause', node })),
   stopsNodes: true,

@@ -17,6 +17,8 @@ export const power = (only?: TargetSet): Fault<KillTarget> => ({
     cluster.power !== undefined ||
     'power loss needs containers with their own disks (--environment docker), or your own Node.js program in simulation',
 
+  observe: ({ hits }, { nodes }) => hits?.power?.(nodes),
+
   async inject({ cluster }: Stage, { nodes }) {
     const supply = powerOf(cluster);
     const left = await Promise.all(nodes.map((node) => supply.cut(node)));
@@ -37,6 +39,7 @@ export const powerKind: FaultKind<KillTarget, TargetSet> = {
   ...byTargetSet(power),
   inAll: 'always',
   needs: 'power',
+  remedy: 'use --environment docker',
   actions: ['kill'],
   actionsOf: ({ nodes }) => perNode(nodes, (node) => ({ kind: 'kill', node })),
   stopsNodes: true,

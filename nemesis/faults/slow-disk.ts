@@ -39,6 +39,8 @@ export const slowDisk = (only?: TargetSet): Fault<SlowDiskTarget> => ({
     return target.nodes.length > 0 ? { ...target, syncMs: Math.round(logBetween(context.random, 20, 250)) } : undefined;
   },
 
+  observe: ({ hits }, { nodes }) => hits?.slowDisk?.(nodes),
+
   async inject(stage: Stage, { nodes, syncMs }) {
     const capability = disks(stage.cluster);
     const before = await syncs(capability, nodes);
@@ -100,6 +102,7 @@ export const slowDiskKind: FaultKind<SlowDiskTarget, TargetSet> = {
   ...byTargetSet(slowDisk),
   inAll: 'always',
   needs: 'disks',
+  remedy: 'use --environment docker',
   actions: ['slow-syncs'],
   actionsOf: ({ nodes, syncMs }) => perNode(nodes, (node) => ({ kind: 'slow-syncs', node, delayMs: syncMs })),
 };

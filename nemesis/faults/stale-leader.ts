@@ -11,7 +11,7 @@
  */
 
 import type { Link, NodeName } from '../cluster.ts';
-import { type Fault, proven, type Stage, unmeasurable, unproven } from '../fault.ts';
+import { type Fault, observeAll, proven, type Stage, unmeasurable, unproven } from '../fault.ts';
 import { intBetween, shuffled } from '../random.ts';
 import { type FaultKind, perNode } from './kind.ts';
 import { pauseAndVerify, resumeAndVerify } from './pause.ts';
@@ -67,6 +67,9 @@ export const staleLeader = (): Fault<StaleLeaderTarget> => ({
       shuffled(random, majority).map((node) => ({ node, thenMs: intBetween(random, minMs, maxMs) }));
     return { nodes: [leader, ...followers.slice(majority.length)], lost: steps(lossGapMs), found: steps(returnGapMs) };
   },
+
+  observe: ({ hits }, { nodes, lost }) =>
+    observeAll([hits?.stop?.(nodes), lost.length === 0 ? undefined : hits?.links?.(between(nodes, lost), 'cut')]),
 
   async inject({ cluster, time, signal }: Stage, { nodes, lost }) {
     if (lost.length === 0) return pauseAndVerify(cluster.processes!, nodes);
@@ -130,6 +133,7 @@ export const staleLeaderKind: FaultKind<StaleLeaderTarget> = {
   // For reference systems, swarms and scenarios reach such states in far less time.
   inAll: 'plugged-in',
   needs: 'leader',
+  remedy: "report the leader in 'status', and use three or more nodes that can be partitioned and paused",
   actions: [],
   actionsOf: ({ nodes }) => perNode(nodes, (node) => ({ kind: 'pause', node })),
   stopsNodes: true,

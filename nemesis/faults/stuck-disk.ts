@@ -65,6 +65,7 @@ export const stuckDiskKind: FaultKind<StuckDiskTarget, TargetSet> = {
   ...byTargetSet(stuckDisk),
   inAll: 'plugged-in',
   needs: 'stalls',
+  remedy: 'use --environment docker',
   actions: ['stall-syncs'],
   actionsOf: ({ nodes }) => perNode(nodes, (node) => ({ kind: 'stall-syncs', node })),
   stopsNodes: true,

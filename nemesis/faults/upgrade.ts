@@ -24,6 +24,7 @@ export const upgrade = (only?: TargetSet): Fault<UpgradeTarget> => ({
     return target.nodes.length > 0 ? target : undefined;
   },
 
+  observe: ({ hits }, { nodes }) => hits?.upgrade?.(nodes),
   inject: (stage: Stage, { nodes }) => roll(stage, nodes, 'upgrade'),
   heal: (stage: Stage, { nodes }) => roll(stage, nodes, 'downgrade'),
 });
@@ -58,6 +59,7 @@ export const upgradeKind: FaultKind<UpgradeTarget, TargetSet> = {
   ...byTargetSet(upgrade),
   inAll: 'plugged-in',
   needs: 'upgrades',
+  remedy: 'add --option NAME=OLD..NEW, with --environment local or docker',
   actions: ['upgrade'],
   actionsOf: ({ nodes }) => perNode(nodes, (node) => ({ kind: 'upgrade', node })),
 };

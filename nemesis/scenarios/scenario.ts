@@ -3,11 +3,13 @@
  * injecting it runs the steps, with different targets and timings each time, and its hold gives clients time to observe
  * the result. It uses only cluster capabilities, so it works in every environment that has them.
  */
+
 import type { CapabilityName } from '../actions/definition.ts';
 import type { NodeName } from '../cluster.ts';
 import {
   type Fault,
   type Json,
+  observeAll,
   proven,
   type Rhythm,
   type Stage,
@@ -15,6 +17,7 @@ import {
   unmeasurable,
   unproven,
 } from '../fault.ts';
+import { linksIn } from '../faults/link-scope.ts';
 import { healAll } from '../heal-all.ts';
 import { intBetween, shuffled, stream } from '../random.ts';
 import { ScenarioContext, ScenarioMissed } from './context.ts';
@@ -73,6 +76,13 @@ export const faultOf = (scenario: Scenario): Fault<ScenarioTarget> => ({
     );
     return { cast: leader === undefined ? others : [leader, ...others], seed: intBetween(random, 0, 2 ** 31) };
   },
+
+  observe: (cluster) =>
+    observeAll([
+      scenario.needs.includes('partitioning') ? cluster.hits?.links?.(linksIn(cluster), 'cut') : undefined,
+      scenario.needs.includes('linkQualities') ? cluster.hits?.links?.(linksIn(cluster), 'shape') : undefined,
+      scenario.needs.includes('processes') ? cluster.hits?.stop?.(cluster.nodes) : undefined,
+    ]),
 
   async inject(stage: Stage, { cast, seed }) {
     const context = new ScenarioContext(stage, cast, stream(seed, scenario.name));

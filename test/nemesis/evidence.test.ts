@@ -149,6 +149,11 @@ describe('a fault that has no effect is not proven', () => {
     expect(inject.unmeasurable).toBeUndefined();
   });
 
+  test('membership, if the member list is misread as empty', async () => {
+    const misread = async (cluster: FakeCluster) => Object.assign(cluster.membership, { voters: async () => [] });
+    expect((await injectAndHeal(membership('remove'), {}, misread)).inject.proven).toBe(false);
+  });
+
   test('slow-disk, if syncs are no slower', async () => {
     const { inject } = await injectAndHeal(slowDisk('one'), { slowsNothing: true });
     expect(inject.proven).toBe(false);

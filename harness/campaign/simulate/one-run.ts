@@ -9,7 +9,7 @@ import { outcomeOf, type RunOutcome, runUnchecked } from '../../run/run.ts';
 import { livenessChecker } from '../../run/verdict/check-run.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
 import type { Diagnosis } from '../../store/diagnosis.ts';
-import type { Finding, VerdictKind } from '../../store/run-record.ts';
+import type { Finding, SkippedFault, VerdictKind } from '../../store/run-record.ts';
 import { EnvironmentError } from '../../support/errors.ts';
 import { monotonicMs } from '../../support/host.ts';
 import { nsPerSecond } from '../../support/time.ts';
@@ -58,6 +58,8 @@ export interface SeedReport {
   readonly hasEndlessLoop?: true;
   /** Those of its verdict. */
   readonly notes?: readonly string[];
+  /** The faults that the seed skipped or that missed the system, and the names of those that it proved. */
+  readonly faults?: { readonly skipped: readonly SkippedFault[]; readonly proven: readonly string[] };
 }
 
 export interface SimulationOptions {
@@ -180,6 +182,19 @@ function summariseRun(seed: number, run: SimulatedRun, startMs: number): SeedRep
     hash: historyDigest(history),
     ...(loopAmong(run.crashes) && { hasEndlessLoop: true }),
     ...(verdict.notes && { notes: verdict.notes }),
+    faults: faultCoverageOf(run),
+  };
+}
+
+function faultCoverageOf({ record: { faults, skippedFaults = [] } }: SimulatedRun): NonNullable<SeedReport['faults']> {
+  const missed = faults.flatMap(({ name, proven, evidence }) => {
+    const miss = evidence.findLast(({ remedy }) => remedy !== undefined);
+    const isListed = skippedFaults.some((fault) => fault.name === name);
+    return miss === undefined || proven > 0 || isListed ? [] : [{ name, reason: miss.what, remedy: miss.remedy! }];
+  });
+  return {
+    skipped: [...skippedFaults, ...missed],
+    proven: faults.filter(({ proven }) => proven > 0).map(({ name }) => name),
   };
 }
 

@@ -26,7 +26,7 @@ export interface SeedFailure {
 }
 
 /** The combined result of many seeds. */
-export interface SeedsSummary extends Pick<Totals, 'notes'> {
+export interface SeedsSummary extends Pick<Totals, 'notes' | 'skippedFaults'> {
   readonly verdict: VerdictKind;
   readonly seeds: number;
   readonly violations: readonly SeedFailure[];
@@ -84,6 +84,7 @@ export function summarise({ system, requestOf, reports, asked: requested, wallSe
     notShown,
     ...(notShownExample && { notShownExample }),
     ...(totals.notes && { notes: totals.notes }),
+    ...(totals.skippedFaults?.length ? { skippedFaults: totals.skippedFaults } : {}),
     reached: reachedBy(totals, system),
     virtualSeconds: round(totals.virtualSeconds),
     wallSeconds: round(wallSeconds),

@@ -46,6 +46,7 @@ export function swarmRequest(settings: SwarmSettings, seed: number): RunRequest 
   return {
     ...within,
     nemesis: settings.nemesis ?? within.nemesis,
+    ...(settings.nemesis === undefined && draw === drawForProgram && { hasDrawnFaults: true }),
     options: { ...within.options, ...settings.options },
   };
 }

@@ -1,7 +1,8 @@
 /** Counts over any number of seeds, in constant space, and the rules that derive a verdict from them. */
 import { z } from 'zod';
 import { systems } from '../../../system-under-test/catalogue.ts';
-import type { VerdictKind } from '../../store/run-record.ts';
+import { skippedFaultLines } from '../../report/skipped-text.ts';
+import { skippedFaultSchema, type VerdictKind } from '../../store/run-record.ts';
 import type { SeedReport } from './one-run.ts';
 
 export const totalsSchema = z.object({
@@ -18,6 +19,9 @@ export const totalsSchema = z.object({
   reached: z.record(z.string(), z.number()),
   /** The first few distinct notes, each with a seed that has it. */
   notes: z.array(z.object({ seed: z.number(), text: z.string() })).optional(),
+  provenFaults: z.array(z.string()).optional(),
+  /** The faults that a seed skipped and none has proven. */
+  skippedFaults: z.array(skippedFaultSchema).optional(),
 });
 
 export type Totals = z.infer<typeof totalsSchema>;
@@ -41,6 +45,7 @@ export function addReport(totals: Totals, report: SeedReport): void {
   totals.virtualSeconds += report.virtualSeconds;
   for (const [name, ok] of Object.entries(report.shown)) coverage[name] = (coverage[name] ?? 0) + (ok ? 1 : -1);
   for (const [name, times] of Object.entries(report.reached)) if (times > 0) reached[name] = (reached[name] ?? 0) + 1;
+  if (report.faults !== undefined) addFaults(totals, report.faults);
   for (const text of report.notes ?? []) {
     totals.notes ??= [];
     const isKnown = totals.notes.some((note) => withoutNumbers(note.text) === withoutNumbers(text));
@@ -48,11 +53,20 @@ export function addReport(totals: Totals, report: SeedReport): void {
   }
 }
 
+function addFaults(totals: Totals, { skipped, proven }: NonNullable<SeedReport['faults']>): void {
+  const allProven = new Set([...(totals.provenFaults ?? []), ...proven]);
+  const byName = new Map([...skipped, ...(totals.skippedFaults ?? [])].map((fault) => [fault.name, fault]));
+  totals.provenFaults = [...allProven].sort();
+  totals.skippedFaults = [...byName.values()].filter(({ name }) => !allProven.has(name));
+}
+
 const maxNotes = 20;
 const withoutNumbers = (text: string): string => text.replaceAll(/\d+/g, '');
 
-export const noteLines = ({ notes = [] }: Pick<Totals, 'notes'>): string[] =>
-  notes.map(({ seed, text }) => `note  seed ${seed}: ${text}`);
+export const noteLines = ({ notes = [], skippedFaults }: Pick<Totals, 'notes' | 'skippedFaults'>): string[] => [
+  ...notes.map(({ seed, text }) => `note  seed ${seed}: ${text}`),
+  ...skippedFaultLines(skippedFaults),
+];
 
 /**
  * A single run is undecided if it misses a coverage requirement (a fault took effect, operations ran during it). Across

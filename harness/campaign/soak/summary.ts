@@ -36,6 +36,7 @@ export function soakJson(record: SoakRecord): object {
     nondeterministic: listed(totals.nondeterministic, record.nondeterministic),
     errors: listed(errors.count, errors.first),
     ...(totals.notes && { notes: totals.notes }),
+    ...(totals.skippedFaults?.length ? { skippedFaults: totals.skippedFaults } : {}),
     ...{ givenUp, machineFailures, notShown: unmetRequirements(totals), reached: reachedBy(totals, record.system) },
     virtualSeconds: Math.round(totals.virtualSeconds),
     wallSeconds: record.elapsedMs / 1000,

@@ -48,6 +48,7 @@ const request = z.strictObject({
     .record(name, z.string().max(1000))
     .refine((options) => Object.keys(options).length <= maxItems, `expected at most ${maxItems} options`),
   isolation: name.optional(),
+  hasDrawnFaults: z.literal(true).optional(),
   requestTimeout: name.optional(),
 });
 

@@ -1,11 +1,21 @@
 /** Network faults between containers that are not ours, through a helper container in each node's network namespace. */
 import { isIP } from 'node:net';
 import { setTimeout as wait } from 'node:timers/promises';
-import type { Cluster, Link, LinkQuality, NodeName, ProcessState } from '../../../nemesis/cluster.ts';
+import type {
+  Cluster,
+  HitCheck,
+  Link,
+  LinkEffect,
+  LinkQuality,
+  NodeName,
+  ProcessState,
+} from '../../../nemesis/cluster.ts';
 import { allLinks } from '../../../nemesis/faults/partition-shapes.ts';
 import { ensureImage } from '../docker/image.ts';
+import { joinsSameNodes, noTraffic } from '../misses.ts';
+import { unshapedDatagrams } from '../network/direct-traffic.ts';
 import { type LinkContext, linkCapabilities, linkName } from '../network/link-capabilities.ts';
-import { isUsed, type ProxyControl, type ProxyRequest } from '../network/proxy-control.ts';
+import { type ProxyControl, type ProxyRequest, usedLinksOf, usedSince } from '../network/proxy-control.ts';
 import type { Namespace } from './inside/namespace.ts';
 import type { Family } from './inside/rules.ts';
 import { type HelperOptions, NetworkHelper, removeLeftoverRules } from './network-helper.ts';
@@ -41,7 +51,7 @@ export class NetworkFaults {
   /** Why there can be no network faults, with the remedy. */
   obstacle: string | undefined;
   /** To be spread into a `Cluster`. Slow links need proxies. */
-  capabilities: Pick<Cluster, 'partitioning' | 'linkQualities' | 'links'> = {};
+  capabilities: Pick<Cluster, 'partitioning' | 'linkQualities' | 'links' | 'hits'> = {};
   controls: readonly ProxyControl[] = [];
 
   private constructor(options: Options) {
@@ -80,6 +90,7 @@ export class NetworkFaults {
       this.controls = [this.#control];
     }
     this.capabilities = {
+      hits: { links: (links, effect) => this.#observe(links, effect) },
       partitioning: linkCapabilities(this.#linkContext('datagram')).partitioning,
       ...(usesProxies && { linkQualities: linkCapabilities(this.#linkContext('echo')).linkQualities }),
       ...(this.#links.length < pairs.length && { links: this.#links }),
@@ -233,8 +244,26 @@ export class NetworkFaults {
     const reports = await this.#callAll((rpc) => rpc.control(request));
     const used = reports.flatMap((report) => report?.used ?? []);
     for (const link of used) this.#usedRoutes.set(linkName(link), link);
-    return { events: reports.flatMap((report) => report?.events ?? []), used: [...this.#usedRoutes.values()] };
+    return { events: reports.flatMap((report) => report?.events ?? []), used };
   };
+
+  async #observe(links: readonly Link[], effect: LinkEffect): Promise<HitCheck> {
+    // The evidence of a disruption already consists of the nodes' own connections.
+    if (effect === 'disrupt') return async () => undefined;
+    const read = async () => {
+      const direct = (await this.#callAll((rpc) => rpc.directTraffic())).flatMap((traffic) => traffic ?? []);
+      const proxied = await usedLinksOf(this.controls);
+      return { direct, affected: effect === 'cut' ? [...proxied, ...direct] : proxied };
+    };
+    const before = await read();
+    return async () => {
+      const { direct, affected } = await read();
+      const unshaped = effect === 'shape' ? unshapedDatagrams(links, direct) : undefined;
+      if (unshaped !== undefined) return unshaped;
+      if (usedSince(before.affected, affected).some((link) => joinsSameNodes(links, link))) return undefined;
+      return noTraffic(links, 'make the services reach each other by name, not through the host or a shared volume');
+    };
+  }
 
   #endsOf({ from, to }: Link): [AttachedNode, AttachedNode] {
     return [this.#nodes.get(from)!, this.#nodes.get(to)!];
@@ -244,7 +273,6 @@ export class NetworkFaults {
     return {
       state: this.#options.state,
       linkProbe: (nonce) => ({ request: nonce, reply: nonce }),
-      ...(kind === 'echo' && { isUsed: (link: Link) => isUsed(this.controls, link) }),
       links: {
         cut: (links) => {
           this.#cut = new Set(links.map(linkName));

@@ -2,9 +2,20 @@ import type { EnvironmentDescriptor } from '../descriptor.ts';
 
 const reachEngine = async () => (await import('./engine.ts')).engine();
 
+const needsLoopDevices = 'use a Docker engine that lets containers mount loop devices';
+const needsPtrace = 'use a Docker engine that allows ptrace';
+
 export const docker: EnvironmentDescriptor = {
   name: 'docker',
   summary: 'containers',
+  remedies: {
+    clock: "set the field 'clock'",
+    power: needsLoopDevices,
+    disk: needsLoopDevices,
+    'slow-disk': needsPtrace,
+    'stuck-disk': needsPtrace,
+    'slow-cpu': 'use a Docker engine that can limit CPUs',
+  },
   nodes: 'containers',
   offers: ({ processes }) => processes !== undefined,
   prepare: async ({ system }, notify) =>

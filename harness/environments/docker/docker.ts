@@ -42,7 +42,7 @@ import { withPackage } from '../local/npm-package.ts';
 import { SupervisedClients } from '../local/supervised-clients.ts';
 import { assertPortsAvailable } from '../network/free-ports.ts';
 import { type LinkCapabilities, type Links, linkCapabilities } from '../network/link-capabilities.ts';
-import { connectionCapability, isUsed, type ProxyControl } from '../network/proxy-control.ts';
+import { connectionCapability, type ProxyControl } from '../network/proxy-control.ts';
 import { NodeControl } from '../node-control.ts';
 import { logTail } from '../node-log.ts';
 import { assignPorts, type Ports } from '../ports.ts';
@@ -50,8 +50,9 @@ import { redactLogs } from '../services/redact-logs.ts';
 import { startOrStop } from '../start-or-stop.ts';
 import { startInOrder } from '../start-order.ts';
 import { linksOfTopology, peerAddressOf, routesBetween } from '../topology-links.ts';
-import { upgradesOf } from '../upgrades.ts';
+import { observeUpgrades, upgradesOf } from '../upgrades.ts';
 import { type EngineCapabilities, engineCapabilities } from './capabilities.ts';
+import { ContainerHits } from './container-hits.ts';
 import {
   createHost,
   createNetwork,
@@ -135,6 +136,9 @@ class DockerCluster implements RunningCluster {
   /** Generation and member list of each node that has rejoined the cluster. */
   readonly #joinStates = new Map<NodeName, JoinState>();
   readonly #stopping = new AbortController();
+  readonly #hits = new ContainerHits((node) => this.#rpcOf(node));
+  /** Each node's latest start command, for a user's program. */
+  readonly #commands = new Map<NodeName, Command>();
   #haveDisks = true;
   #slowSyncs = true;
   #oomError: string | undefined;
@@ -276,6 +280,7 @@ class DockerCluster implements RunningCluster {
     const { system } = this.#options.plan;
     if (system.processes?.fixedPorts === undefined) return {};
     const command = await this.#commandOf(node);
+    this.#commands.set(node, command);
     return {
       program: {
         command,
@@ -373,11 +378,20 @@ class DockerCluster implements RunningCluster {
       ...(disks === undefined ? {} : { disks }),
       ...(this.#slowSyncs ? { stalls } : {}),
       ...this.#upgrades(),
+      ...this.#observeHits(),
       ...(this.#options.capabilities.supportsCpuLimit ? { processors } : {}),
       ...(this.#haveDisks ? { space, power: { cut: on((host) => host.losePower()) } } : {}),
       ...(system.log === undefined ? {} : { diskDamage }),
       ...(dataLoss === undefined ? {} : { dataLoss }),
     };
+  }
+
+  /** Reference systems use only their proxies and their data directory. */
+  #observeHits(): Pick<Cluster, 'hits'> {
+    const { system } = this.#options.plan;
+    if (system.processes?.fixedPorts === undefined) return {};
+    const { links, power, fullDisk } = this.#hits;
+    return { hits: { links, power, fullDisk, ...observeUpgrades(system, (node) => this.#commands.get(node)) } };
   }
 
   #upgrades(): Pick<Cluster, 'upgrades'> {
@@ -404,13 +418,12 @@ class DockerCluster implements RunningCluster {
   }
 
   #linkCapabilities(): Partial<LinkCapabilities> {
-    const { linkProbe, topology } = this.#options.plan.system;
+    const { linkProbe } = this.#options.plan.system;
     if (linkProbe === undefined) return {};
     return linkCapabilities({
       links: this.#links(),
       linkProbe,
       state: (node) => this.#hostOf(node).nodeState.state,
-      ...(topology && { isUsed: (link: Link) => isUsed(this.#proxyControls(), link) }),
     });
   }
 
@@ -429,7 +442,12 @@ class DockerCluster implements RunningCluster {
   }
 
   client(worker: number): Performer {
+    this.#hits.loadStartMs ??= Date.now() + this.#clockOffsetMs;
     return this.#clients.client(worker);
+  }
+
+  notes(): readonly string[] {
+    return this.#hits.notes;
   }
 
   transport(): Transport {
@@ -499,7 +517,7 @@ class DockerCluster implements RunningCluster {
   /**
    * A link is cut at the receiver and shaped at the side that opens the connection. For systems that use one connection
    * in both directions, dropping packets one way would also drop the TCP ACKs and so cut both directions. Their one-way
-   * cuts are therefore stalled in the proxies instead.
+   * cuts are therefore stalled in the proxies instead, and only the data on other ports is dropped.
    */
   #links(): Links {
     const { nodes, system } = this.#options.plan;
@@ -512,7 +530,9 @@ class DockerCluster implements RunningCluster {
         const oneWay =
           system.processes?.fixedPorts === undefined ? [] : links.filter((link) => !isCutBothWays(link, links));
         const dropped = links.filter((link) => !oneWay.includes(link));
-        await hosts((host, node) => host.dropFrom(dropped.filter(({ to }) => to === node).map(({ from }) => from)));
+        const sendersTo = (node: NodeName, some: readonly Link[]): NodeName[] =>
+          some.filter(({ to }) => to === node).map(({ from }) => from);
+        await hosts((host, node) => host.dropFrom(sendersTo(node, dropped), sendersTo(node, oneWay)));
         await hosts((host) => host.stall(oneWay));
       },
       async shape(links, quality) {

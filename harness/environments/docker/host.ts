@@ -8,6 +8,7 @@ import type { Link, LinkQuality, NodeName, ProcessState, Remains } from '../../.
 import type { HttpRequest } from '../../../system-under-test/contract/http.ts';
 import type { Command } from '../../../system-under-test/contract/nodes.ts';
 import type { Reply } from '../../client/transport.ts';
+import type { DirectTraffic } from '../network/direct-traffic.ts';
 import type { ProbeRequest, ProbeResult } from '../network/link-probe.ts';
 import type { ProxyReport, ProxyRequest } from '../network/proxy-control.ts';
 import type { Ports } from '../ports.ts';
@@ -67,6 +68,10 @@ export interface Host {
   fillDisk(): Promise<void>;
   /** Free space available to the node's user. */
   diskLeftBytes(): Promise<number>;
+  /** How often a call of the node has failed, or the node has exited, while its disk was full. */
+  failedWrites(): Promise<number>;
+  /** One file on the node's disk and one elsewhere that it has written since its start and this time (`wallMs`). */
+  writtenFiles(sinceMs: number): Promise<{ readonly onDisk: string | null; readonly elsewhere: string | null }>;
   freeDisk(): Promise<void>;
   /** Kills the node and restarts it without its data. */
   restartWithoutData(): Promise<void>;
@@ -87,8 +92,12 @@ export interface Host {
   pause(): Promise<void>;
   resume(): Promise<void>;
   state(): Promise<ProcessState>;
-  /** Drops inbound traffic from exactly these nodes. Responses to this node's own requests still arrive. */
-  dropFrom(senders: readonly NodeName[]): Promise<void>;
+  /**
+   * Drops inbound traffic from exactly these nodes. Responses to this node's own requests still arrive. From those in
+   * `oneWay`, it drops only what `stall` does not reach.
+   */
+  dropFrom(senders: readonly NodeName[], oneWay: readonly NodeName[]): Promise<void>;
+  directTraffic(): Promise<DirectTraffic[]>;
   /** Stalls exactly these links, as far as they pass through this host. */
   stall(links: readonly Link[]): Promise<void>;
   /** Shapes these links, as far as they pass through this host. Other links are unchanged. */

@@ -3,6 +3,11 @@ import type { EnvironmentDescriptor } from '../descriptor.ts';
 export const external: EnvironmentDescriptor = {
   name: 'external',
   summary: 'already running; your fault commands',
+  remedies: {
+    partition: "add the hooks 'cut', 'heal' and 'probe'",
+    kill: "add the hooks 'kill', 'start', 'pause' and 'resume'",
+    pause: "add the hooks 'kill', 'start', 'pause' and 'resume'",
+  },
   nodes: 'existing',
   field: 'external',
   hasOnlyOwnFaults: true,

@@ -67,6 +67,7 @@ class ExternalCluster implements RunningCluster {
   /** Commands that have timed out, which an interrupted run does not wait for again. */
   readonly #timedOut = new Set<string>();
   #hooks = 0;
+  #hasCutLinks = false;
 
   constructor(plan: ClusterPlan, external: External, time: Time, interrupt: AbortSignal) {
     this.#interrupt = interrupt;
@@ -126,6 +127,11 @@ class ExternalCluster implements RunningCluster {
   /** Crashes of external nodes cannot be detected. */
   crashes(): readonly [] {
     return [];
+  }
+
+  notes(): readonly string[] {
+    if (!this.#hasCutLinks) return [];
+    return ["the traffic of external nodes cannot be observed, so only the hook 'probe' shows that links were cut"];
   }
 
   infrastructureError(): undefined {}
@@ -206,6 +212,7 @@ class ExternalCluster implements RunningCluster {
 
   async #cutLink({ from, to }: Link): Promise<void> {
     this.#plan.journal?.add({ kind: 'cut', from, to });
+    this.#hasCutLinks = true;
     this.#cut = [...this.#cut, { from, to }];
     await this.#perform('cut', this.#linkVariables({ from, to }));
   }

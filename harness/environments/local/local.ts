@@ -29,7 +29,7 @@ import type { Transport } from '../../client/transport.ts';
 import type { RecordedStatement } from '../../diagnosis/statements.ts';
 import { files } from '../../store/names.ts';
 import { EnvironmentError } from '../../support/errors.ts';
-import { environmentMarkerOf, ProcessScanner } from '../../support/process-scan.ts';
+import { environmentMarkerOf, ProcessScanner, type SessionLeader } from '../../support/process-scan.ts';
 import { realTime } from '../../support/real-time.ts';
 import type { Time } from '../../support/time.ts';
 import { LocalAssertions } from '../assertions/local-assertions.ts';
@@ -38,7 +38,7 @@ import { ServiceContainer } from '../docker/service-container.ts';
 import type { ClusterPlan, Crash, Environment, RunningCluster } from '../environment.ts';
 import { assertPortsAvailable, freePorts } from '../network/free-ports.ts';
 import { linkCapabilities } from '../network/link-capabilities.ts';
-import { connectionCapability, isUsed } from '../network/proxy-control.ts';
+import { connectionCapability } from '../network/proxy-control.ts';
 import { canIdentifySocketOwners, listenersOf } from '../network/socket-owners.ts';
 import { NodeControl } from '../node-control.ts';
 import { logTail } from '../node-log.ts';
@@ -50,13 +50,14 @@ import { startOrStop } from '../start-or-stop.ts';
 import { startInOrder } from '../start-order.ts';
 import { decodableRoutes } from '../statements/protocols.ts';
 import { linksOfTopology, peerAddressOf, routesBetween } from '../topology-links.ts';
-import { upgradesOf } from '../upgrades.ts';
+import { observeUpgrades, upgradesOf } from '../upgrades.ts';
 import { LocalClients } from './clients.ts';
 import { CpuActivity } from './cpu-activity.ts';
 import { localDiskDamage } from './disk-damage.ts';
 import { assertFaultsCanReach } from './fault-reachability.ts';
 import { InterceptedRoutes } from './intercepted-routes.ts';
 import { liveDirectoryOf, livePath, markData, removeData } from './live-registry.ts';
+import { LocalHits } from './local-hits.ts';
 import { acceptsConnections, type LocalNode, NodeProcess, type NodeProcessOptions } from './node-process.ts';
 import { withPackage } from './npm-package.ts';
 import { runOnceRole } from './once-role.ts';
@@ -133,6 +134,7 @@ export class LocalCluster implements RunningCluster {
   #statements: readonly RecordedStatement[] = [];
   #clients: LocalClients | undefined;
   #supervisor: SupervisorHandle | undefined;
+  #hits: LocalHits | undefined;
   #cluster: Cluster | undefined;
   #starting: Promise<void> | undefined;
   #stopped: Promise<void> | undefined;
@@ -257,12 +259,7 @@ export class LocalCluster implements RunningCluster {
       firstCrash: () => this.#crashes[0],
       responds: async (node) =>
         (await acceptsConnections(endpointOf(node))) || (await this.status(node, readyCheckTimeoutMs)) !== undefined,
-      listenersOf: (name) => {
-        const pid = this.#groupLeaders.get(name);
-        return pid === undefined
-          ? []
-          : listenersOf(this.#processScanner.processesOf({ name, pid }).map((one) => one.pid));
-      },
+      listenersOf: (node) => listenersOf(this.#processesOf(node).map(({ pid }) => pid)),
     });
   }
 
@@ -314,7 +311,7 @@ export class LocalCluster implements RunningCluster {
   }
 
   notes(): readonly string[] {
-    return this.#mockNotes;
+    return [...this.#mockNotes, ...(this.#hits?.notes ?? [])];
   }
 
   statements(): readonly RecordedStatement[] {
@@ -352,6 +349,7 @@ export class LocalCluster implements RunningCluster {
     // A start in progress settles soon, since the nodes are halted. Wait for it, so that what it created is stopped
     // too.
     await this.#starting?.catch(() => undefined);
+    this.#hits?.close();
     this.#intercepted.close();
     this.#assertions.close();
     await Promise.all([this.#clients?.end(), this.#control.close()]);
@@ -493,6 +491,30 @@ export class LocalCluster implements RunningCluster {
     });
   }
 
+  #processesOf(name: NodeName): SessionLeader[] {
+    const leader = this.#groupLeaders.get(name);
+    if (leader === undefined) return [];
+    return this.#processScanner.processesOf({ name, pid: leader }).map(({ pid }) => ({ name, pid }));
+  }
+
+  /** Reference systems are single processes that know only the addresses of the proxies. */
+  #observeHits(): Pick<Cluster, 'hits'> {
+    if (this.#ports.size === 0) return {};
+    const isProcess = (node: NodeName): boolean => this.#nodeOf(node) instanceof NodeProcess;
+    const commandOf = (node: NodeName) => (isProcess(node) ? this.#processOf(node).command : undefined);
+    this.#hits = new LocalHits({
+      plan: this.#plan,
+      host,
+      supervisor: this.#requireSupervisor(),
+      ports: this.#ports,
+      isProcess,
+      state: (node) => this.#nodeOf(node).state,
+      processesOf: (node) => this.#processesOf(node),
+    });
+    const { links, stop } = this.#hits;
+    return { hits: { links, stop, ...observeUpgrades(this.#plan.system, commandOf) } };
+  }
+
   #diskDamage(): Pick<Cluster, 'diskDamage'> {
     const { log } = this.#plan.system;
     if (log === undefined) return {};
@@ -553,7 +575,6 @@ export class LocalCluster implements RunningCluster {
           links: supervisor,
           linkProbe,
           state: (node) => (unmanagedNodes(topology).includes(node) ? 'running' : this.#nodeOf(node).state),
-          ...(topology && { isUsed: (link: Link) => isUsed([supervisor.control], link) }),
         });
     const processes: Processes = {
       kill: (node) => this.#nodeOf(node).kill(),
@@ -586,6 +607,7 @@ export class LocalCluster implements RunningCluster {
       ...(membership === undefined ? {} : { membership }),
       ...(disks === undefined ? {} : { disks }),
       ...(filling === undefined ? {} : { space: filling }),
+      ...this.#observeHits(),
       ...this.#diskDamage(),
       ...this.#upgrades(),
       ...(dataLoss === undefined ? {} : { dataLoss }),

@@ -100,6 +100,10 @@ export class SupervisorHandle implements Links {
 
   readonly control: ProxyControl = async (request) => (await this.#request({ do: 'control', request })).report!;
 
+  async foreignPorts(ports: readonly number[]): Promise<readonly number[]> {
+    return (await this.#request({ do: 'foreign-ports', ports })).ports!;
+  }
+
   sendProbe(link: Link, request: Omit<ProbeRequest, 'address'>): Promise<ProbeResult> {
     return sendProbe({ ...request, address: this.addressOf(link) });
   }

@@ -47,6 +47,8 @@ export type SupervisorRequest =
   | { readonly do: 'release'; readonly pid: number }
   | { readonly do: 'control'; readonly request: ProxyRequest }
   | { readonly do: 'statements' }
+  /** Returns those of the source ports that no proxy has used. */
+  | { readonly do: 'foreign-ports'; readonly ports: readonly number[] }
   /** The run is over: kill the remaining processes and exit. The harness removes the data. */
   | { readonly do: 'dismiss' };
 
@@ -59,6 +61,7 @@ export type SupervisorResponse =
   | {
       readonly id: number;
       readonly ok: true;
+      readonly ports?: readonly number[];
       readonly report?: ProxyReport;
       readonly statements?: readonly RecordedStatement[];
     }

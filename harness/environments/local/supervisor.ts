@@ -12,6 +12,7 @@ import { linkName } from '../network/link-capabilities.ts';
 import { LinkProxy } from '../network/link-proxy.ts';
 import { controlProxies, type ProxyReport, type ProxyRequest } from '../network/proxy-control.ts';
 import { canIdentifySocketOwners, SocketOwners } from '../network/socket-owners.ts';
+import { SourcePorts } from '../network/source-ports.ts';
 import { StatementRecorder } from '../statements/recorder.ts';
 import { cleanUpRun, identityOf, killRunProcesses, type LiveRun, writeLive } from './live-registry.ts';
 import type {
@@ -24,6 +25,7 @@ import type {
 
 class Supervisor {
   readonly recorder = new StatementRecorder();
+  readonly sourcePorts = new SourcePorts();
   readonly #config: SupervisorConfig;
   readonly #proxies = new Map<string, { readonly link: Link; readonly proxy: LinkProxy }>();
   readonly #gates: { readonly node: string; readonly port: number; readonly gate: Gate }[] = [];
@@ -85,7 +87,7 @@ class Supervisor {
     return controlProxies([...this.#proxies.values()], request);
   }
 
-  perform(request: Exclude<SupervisorRequest, { do: 'control' | 'statements' }>): void {
+  perform(request: Exclude<SupervisorRequest, { do: 'control' | 'statements' | 'foreign-ports' }>): void {
     switch (request.do) {
       case 'cut': {
         const cut = new Set(request.links.map(linkName));
@@ -156,6 +158,7 @@ function handleCall({ id, request }: SupervisorCall, supervisor: Supervisor): Su
   try {
     if (request.do === 'control') return { id, ok: true, report: supervisor.control(request.request) };
     if (request.do === 'statements') return { id, ok: true, statements: supervisor.recorder.statements };
+    if (request.do === 'foreign-ports') return { id, ok: true, ports: supervisor.sourcePorts.foreign(request.ports) };
     supervisor.perform(request);
     return { id, ok: true };
   } catch (error) {

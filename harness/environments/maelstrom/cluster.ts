@@ -11,6 +11,7 @@ import { EnvironmentError } from '../../support/errors.ts';
 import { nsPerMs } from '../../support/time.ts';
 import { emptyReply, errorCodes, RpcError, replyWithAnyFields } from '../../workloads/maelstrom/protocol.ts';
 import type { ClusterPlan, Crash, RunningCluster } from '../environment.ts';
+import { unlessUsed } from '../misses.ts';
 import { exitMessage } from '../node-log.ts';
 import { linkCapabilities } from '../simulated/link-capabilities.ts';
 import { HeldInput } from './held-input.ts';
@@ -71,6 +72,7 @@ export class MaelstromCluster implements RunningCluster {
       leader: async () => undefined,
       ...host.capabilities,
       ...linkCapabilities({ simulation: host, network: this.#router.links, state: host.state, carriesMessages: true }),
+      hits: { links: async (links) => async () => unlessUsed(links, this.#router.usedLinks) },
       processes: {
         kill: (node) => host.atOnce(() => this.#kill(node)),
         start: (node) => host.atOnce(() => (host.state(node) === 'gone' ? this.#startNode(node) : undefined)),

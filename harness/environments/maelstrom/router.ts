@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import type { Link } from '../../../nemesis/cluster.ts';
 import { isClientName, type MaelstromSettings } from '../../../system-under-test/contract/maelstrom.ts';
 import type { MessageFate } from '../../store/message-journal.ts';
 import { files } from '../../store/names.ts';
@@ -30,6 +31,8 @@ export interface RouterContext extends Timing {
 /** Carries messages between nodes, clients and services, and counts and records them. */
 export class Router {
   readonly links: LinkSet;
+  /** The links that have been given a message other than a probe. */
+  readonly usedLinks: Link[] = [];
   readonly #context: RouterContext;
   readonly #logs: MaelstromSettings['logs'];
   readonly #journal: JournalWriter | undefined;
@@ -50,12 +53,17 @@ export class Router {
     const clock = { after: (ms: number, run: () => void) => time.after(ms, run), nowMs: () => time.nowNs() / nsPerMs };
     this.links = new LinkSet(clock, (from, to) => {
       const hostMs = overheadMs(from, to);
+      let isUsed = false;
       return new MessageLink({
         time: clock,
         schedule,
         latencyMs: (random) => hostMs + drawLatencyMs(settings, random),
         random: (purpose) => randomFrom(seed, `${from}>${to} ${purpose}`),
-        depart: (message) => this.#depart(message as SentMessage),
+        depart: (message) => {
+          if (!isUsed) this.usedLinks.push({ from, to });
+          isUsed = true;
+          return this.#depart(message as SentMessage);
+        },
       });
     });
   }

@@ -10,11 +10,28 @@ const marker = `${prefix}TABLE`;
 const hooks = { filter: ['INPUT', 'OUTPUT'], nat: ['OUTPUT'] };
 type Table = keyof typeof hooks;
 
+const counting = `${prefix}COUNT`;
+/** An IPv6 header and a TCP header with all options. Data segments without PSH are larger. */
+const maxAckBytes = 100;
+
+/** Match the TCP packets without data, on which the other direction of a one-way cut depends. */
+export const acknowledgements = [
+  `-p tcp --tcp-flags SYN,FIN,RST,PSH,ACK ACK -m length --length 0:${maxAckBytes}`,
+  '-p tcp --tcp-flags SYN,ACK SYN,ACK',
+];
+
+export interface PacketCount {
+  readonly address: string;
+  readonly protocol: 'tcp' | 'udp';
+  readonly packets: number;
+}
+
 /** The chains of one address family. A table is left alone until it needs a rule. */
 export class Chains {
   readonly family: Family;
   readonly #program: string;
   readonly #applied = new Map<Table, string>();
+  #countingRules: string | undefined;
 
   /** nftables rules work beside legacy ones. `legacy` needs NET_RAW, and cannot delete a table that it has created. */
   constructor(family: Family, backend: 'nft' | 'legacy' = 'nft') {
@@ -34,6 +51,34 @@ export class Chains {
     this.#applied.set(table, rules.join());
   }
 
+  /**
+   * Counts the outbound packets to these addresses that `match` selects and none of `exceptions` does, also if they are
+   * dropped. Call it after the first `replace` of the filter table. Other arguments reset the counts.
+   */
+  async count(addresses: readonly string[], match: string, exceptions: readonly string[] = []): Promise<void> {
+    const rules = [
+      ...exceptions.map((exception) => `-A ${counting} ${exception} -j RETURN`),
+      ...addresses.flatMap((address) =>
+        ['tcp', 'udp'].map((name) => `-A ${counting} -d ${address} -p ${name} ${match}`),
+      ),
+    ];
+    if (rules.join() === this.#countingRules) return;
+    const hook = this.#countingRules === undefined ? [`-I OUTPUT -j ${counting}`] : [];
+    await this.#restore('filter', [`:${counting} - [0:0]`, ...hook, ...rules]);
+    this.#countingRules = rules.join();
+  }
+
+  /** The counts that are not zero. */
+  async packetCounts(): Promise<PacketCount[]> {
+    const saved = await run(`${this.#program}-save`, ['--counters', '--table', 'filter']);
+    const rule = new RegExp(`^\\[([1-9]\\d*):\\d+\\] -A ${counting} -d (\\S+)/\\d+ -p (tcp|udp)`, 'gm');
+    return Array.from(saved.matchAll(rule), ([, packets, address, protocol]) => ({
+      address: address!,
+      protocol: protocol as PacketCount['protocol'],
+      packets: Number(packets),
+    }));
+  }
+
   /** Removes the chains of this process or of an earlier one. */
   async remove(): Promise<void> {
     for (const [table, lines] of await this.#readTables()) {
@@ -48,6 +93,7 @@ export class Chains {
       await (chains.includes(marker) && isOnlyOurs ? this.#restore(table, [], []) : this.#restore(table, removals));
     }
     this.#applied.clear();
+    this.#countingRules = undefined;
   }
 
   async #readTables(): Promise<Map<string, string[]>> {

@@ -36,8 +36,6 @@ export interface LinkContext {
   readonly links: Links;
   readonly linkProbe: NonNullable<System['linkProbe']>;
   state(node: NodeName): ProcessState;
-  /** Whether the nodes use this link at all. If they bypass its proxy, a fault on it would prove nothing. */
-  isUsed?(link: Link): Promise<boolean>;
 }
 
 export interface LinkCapabilities {
@@ -76,12 +74,6 @@ export const linkName = ({ from, to }: Link): string => `${from}>${to}`;
 let probes = 0;
 
 async function probeLink(context: LinkContext, link: Link, payloadBytes: number, slackMs: number): Promise<LinkProbe> {
-  if ((await context.isUsed?.(link)) === false)
-    return {
-      link,
-      state: 'unmeasurable',
-      how: `${link.from} and ${link.to} have never connected through the addresses that they were given`,
-    };
   let result: ProbeResult = { kind: 'silent', how: '' };
   for (let attempt = 0; attempt < maxAttempts; attempt++) {
     const dead = notRunning(context, link);

@@ -45,8 +45,6 @@ export type Tap = (side: 'client' | 'server', chunk: Buffer) => void;
 
 export class LinkProxy {
   readonly disruptor: ConnectionDisruptor;
-  /** A connection other than a probe has been opened over this link. */
-  isUsed = false;
   /** Called for each connection other than a probe. */
   createTap: (() => Tap) | undefined;
   readonly #server: net.Server;
@@ -55,6 +53,9 @@ export class LinkProxy {
   readonly #forward: LinkView;
   /** Carries probe replies on connections that are otherwise used in one direction. */
   readonly #replies: LinkView;
+  /** The open connections that are not probes. */
+  readonly #admitted = new Set<Flow>();
+  #pastActivity = 0;
   #connections = 0;
   #forwardedBytes = 0;
   #target: Address | undefined;
@@ -105,6 +106,11 @@ export class LinkProxy {
     return { connections: this.#connections, forwardedBytes: this.#forwardedBytes, bufferedBytes };
   }
 
+  /** Rises with each connection other than a probe, and each byte that either of its ends sends, also into a cut. */
+  get activity(): number {
+    return [...this.#admitted].reduce((sum, flow) => sum + 1 + flow.bytesRead, this.#pastActivity);
+  }
+
   /** Sets the destination of new connections. Undefined while `to` is down: they are refused, as a dead node would. */
   setTarget(target: Address | undefined): void {
     this.#target = target;
@@ -115,7 +121,6 @@ export class LinkProxy {
    * `reverse`.
    */
   admit(socket: net.Socket, reverse: LinkProxy, target: Route['target']): void {
-    this.isUsed = true;
     this.#carry(socket, reverse.#forward, [this, reverse], target, this.disruptor, this.createTap?.());
   }
 
@@ -172,11 +177,13 @@ export class LinkProxy {
       tap,
       onReply: () => disruptor?.onReply(),
       ended: () => {
+        if (this.#admitted.delete(flow)) this.#pastActivity += 1 + flow.bytesRead;
         disruptor?.connections.delete(flow);
         for (const link of links) link.#flows.delete(flow);
       },
     });
     for (const link of links) link.#flows.add(flow);
+    if (reverse !== this.#replies) this.#admitted.add(flow);
     disruptor?.connections.add(flow);
     flow.connect();
   }
@@ -228,6 +235,10 @@ class Flow {
     this.#route = route;
     near.pause();
     this.#watch(near, route.forward);
+  }
+
+  get bytesRead(): number {
+    return this.#near.bytesRead + (this.#far?.bytesRead ?? 0);
   }
 
   bufferedBytesOn(link: LinkView): number {

@@ -14,7 +14,12 @@ export type ProxyRequest =
 export interface ProxyReport {
   readonly events: readonly ConnectionEvent[];
   /** The links over which a connection has been opened, apart from probes. */
-  readonly used: readonly Link[];
+  readonly used: readonly UsedLink[];
+}
+
+export interface UsedLink extends Link {
+  /** A count that changes whenever the nodes use the link. */
+  readonly activity: number;
 }
 
 export type ProxyControl = (request: ProxyRequest) => Promise<ProxyReport>;
@@ -36,16 +41,18 @@ export function controlProxies(all: readonly ProxiedLink[], request: ProxyReques
     events: all.flatMap(({ link, proxy }) =>
       (kind === undefined ? [] : proxy.disruptor.agesMs(kind)).map((agoMs) => ({ ...link, agoMs })),
     ),
-    used: all.filter(({ proxy }) => proxy.isUsed).map(({ link }) => link),
+    used: all.map(({ link, proxy }) => ({ ...link, activity: proxy.activity })).filter(({ activity }) => activity > 0),
   };
 }
 
-/** Whether either node has ever connected to the other through a proxy. */
-export async function isUsed(controls: readonly ProxyControl[], { from, to }: Link): Promise<boolean> {
+export async function usedLinksOf(controls: readonly ProxyControl[]): Promise<UsedLink[]> {
   const reports = await Promise.all(controls.map((control) => control({ do: 'report' })));
-  const used = reports.flatMap((report) => report.used).map(linkName);
-  return used.includes(linkName({ from, to })) || used.includes(linkName({ from: to, to: from }));
+  return reports.flatMap(({ used }) => used);
 }
+
+/** The links that were used between two readings. A count starts again if its proxy or rule is replaced. */
+export const usedSince = (before: readonly UsedLink[], now: readonly UsedLink[]): UsedLink[] =>
+  now.filter((link) => !before.some((old) => linkName(old) === linkName(link) && old.activity === link.activity));
 
 /** The capability for these routes, to be spread into a `Cluster`. A function supplies routes that change. */
 export function connectionCapability(

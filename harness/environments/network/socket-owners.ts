@@ -164,7 +164,8 @@ function inodesByPorts(): ReadonlyMap<string, string> {
 const portsOf = ({ remotePort = 0, localPort = 0 }: Pick<Socket, 'remotePort' | 'localPort'>): string =>
   [remotePort, localPort].map((port) => port.toString(16).toUpperCase().padStart(4, '0')).join(' ');
 
-function socketsOf(pid: number): string[] {
+/** The inodes of a process's sockets. */
+export function socketsOf(pid: number): string[] {
   const directory = `/proc/${pid}/fd`;
   return namesIn(directory).flatMap((descriptor) => {
     try {

@@ -1,6 +1,6 @@
 /** A cluster of unchanged programs on virtual time. As in the local environment, each has its ports on 127.0.0.1. */
 import { join } from 'node:path';
-import { type Cluster, clientsEnd, type Link, type NodeName } from '../../../nemesis/cluster.ts';
+import { type Cluster, clientsEnd, type HitObserver, type Link, type NodeName } from '../../../nemesis/cluster.ts';
 import type { NodeStatus } from '../../../system-under-test/contract/health.ts';
 import { clientNodes, roleOf } from '../../../system-under-test/contract/topology.ts';
 import { type Address, HttpTransport } from '../../client/http-transport.ts';
@@ -14,6 +14,7 @@ import { EnvironmentError } from '../../support/errors.ts';
 import { sleep } from '../../support/time.ts';
 import type { ClusterPlan, Crash, RunningCluster } from '../environment.ts';
 import { runOnceRole } from '../local/once-role.ts';
+import { noFailedWrite, unlessUsed, untilCountRises } from '../misses.ts';
 import { NodeControl } from '../node-control.ts';
 import { startInOrder } from '../start-order.ts';
 import { StatementRecorder } from '../statements/recorder.ts';
@@ -213,6 +214,7 @@ export class ProgramCluster implements RunningCluster {
         resume: (node) => act(node, (it) => it.process?.resume()),
         state: async (node) => state(node),
       },
+      hits: this.#observeHits(),
       power: { cut: (node) => act(node, (it) => it.cutPower()) },
       clocks: programClocks(simulation, (node) => this.node(node)),
       disks: {
@@ -224,6 +226,21 @@ export class ProgramCluster implements RunningCluster {
         free: (node) => act(node, (it) => it.setDiskFull(false)),
         leftBytes: async (node) => this.node(node).leftBytes,
       },
+    };
+  }
+
+  /** Every socket and file is simulated, so a program can leave a link or disk unused, but cannot bypass it. */
+  #observeHits(): HitObserver {
+    return {
+      links: async (links) => async () => unlessUsed(links, this.#network.usedLinks),
+      fullDisk: (nodes) =>
+        untilCountRises(nodes, (node) => this.node(node).diskHits.failedWrites, noFailedWrite(nodes)),
+      slowDisk: (nodes) =>
+        untilCountRises(nodes, (node) => this.node(node).diskHits.slowSyncs, {
+          kind: 'inapplicable',
+          what: `${nodes.join(', ')} synced no file while the disk was slow`,
+          remedy: 'target a node that syncs its data',
+        }),
     };
   }
 

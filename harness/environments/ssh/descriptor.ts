@@ -4,6 +4,7 @@ import type { EnvironmentDescriptor } from '../descriptor.ts';
 export const ssh: EnvironmentDescriptor = {
   name: 'ssh',
   summary: 'your hosts',
+  remedies: { clock: "set 'allowClockChanges', on hosts that have their own clock" },
   nodes: 'existing',
   field: 'ssh',
   nodeCount: (system) => system.ssh!.hosts.length,

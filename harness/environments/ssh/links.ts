@@ -6,6 +6,7 @@ import { isIP } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { setTimeout as wait } from 'node:timers/promises';
 import {
+  type HitCheck,
   type Link,
   type LinkProbe,
   type LinkQualities,
@@ -13,6 +14,7 @@ import {
   type Partitioning,
   retransmissionMs,
 } from '../../../nemesis/cluster.ts';
+import { noTraffic } from '../misses.ts';
 import { linkName } from '../network/link-capabilities.ts';
 import { type Host, obstacleOf } from './host.ts';
 
@@ -56,14 +58,32 @@ export class HostLinks {
     return obstacleOf(this.#onAll((host) => host.session.request('netem', ...others(host))));
   }
 
-  get partitioning(): Partitioning {
-    const inTurn = <T>(work: () => Promise<T>): Promise<T> => {
-      const result = this.#queue.then(work);
-      this.#queue = result.catch(() => undefined);
-      return result;
-    };
-    return { cut: (links) => inTurn(() => this.#cut(links)), probe: (links) => inTurn(() => this.#probe(links)) };
+  #inTurn<T>(work: () => Promise<T>): Promise<T> {
+    const result = this.#queue.then(work);
+    this.#queue = result.catch(() => undefined);
+    return result;
   }
+
+  get partitioning(): Partitioning {
+    return {
+      cut: (links) => this.#inTurn(() => this.#cut(links)),
+      probe: (links) => this.#inTurn(() => this.#probe(links)),
+    };
+  }
+
+  /** Looks for packets other than probes since the rules were last replaced, as each cut does. */
+  readonly observe = async (links: readonly Link[]): Promise<HitCheck> => {
+    await this.#inTurn(async () => this.#hasRules || this.#install([]));
+    return async () => {
+      const counts = await this.#inTurn(() => this.#counters());
+      if (links.some(({ from, to }) => counts.get(`use:${from}>${to}`) || counts.get(`use:${to}>${from}`)))
+        return undefined;
+      return noTraffic(
+        links,
+        "make the nodes use the hosts' own addresses, without a relay or an SSH tunnel between them",
+      );
+    };
+  };
 
   get linkQualities(): LinkQualities {
     const shaped = new Map<string, LinkQuality>();
@@ -130,6 +150,7 @@ export class HostLinks {
       const rules = this.#peersOf(host).flatMap((peer) => {
         const actions = [
           ...this.#exemptions(peer, host),
+          ['use', 0] as const,
           ...(this.#targetsOf(peer, links).includes(host) ? [['drop', 0] as const] : []),
           ['pass', 0] as const,
         ];

@@ -5,7 +5,7 @@
 import { randomUUID } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Clocks, Cluster, NodeName } from '../../../nemesis/cluster.ts';
+import type { Clocks, Cluster, HitCheck, NodeName } from '../../../nemesis/cluster.ts';
 import type { NodeStatus } from '../../../system-under-test/contract/health.ts';
 import { type Address, HttpTransport } from '../../client/http-transport.ts';
 import type { Performer } from '../../client/performer.ts';
@@ -24,6 +24,7 @@ import { startOrStop } from '../start-or-stop.ts';
 import { Host, obstacleOf } from './host.ts';
 import { HostLinks } from './links.ts';
 import { cleanHost } from './session.ts';
+import { stillServing } from './still-serving.ts';
 
 const crashLogBytes = 16 * 1024;
 
@@ -48,7 +49,7 @@ class SshCluster implements RunningCluster {
   readonly #crashes: Crash[] = [];
   readonly #control: NodeControl;
   readonly #clients: SupervisedClients;
-  #capabilities: Pick<Cluster, 'partitioning' | 'linkQualities' | 'clocks'> = {};
+  #capabilities: Pick<Cluster, 'partitioning' | 'linkQualities' | 'clocks' | 'hits'> = {};
   #starting: Promise<void> | undefined;
   #stopped: Promise<void> | undefined;
 
@@ -118,7 +119,7 @@ class SshCluster implements RunningCluster {
 
   async #linkCapabilities(
     hosts: readonly Host[],
-  ): Promise<Pick<Cluster, 'partitioning' | 'linkQualities' | 'networkObstacle'>> {
+  ): Promise<Pick<Cluster, 'partitioning' | 'linkQualities' | 'networkObstacle' | 'hits'>> {
     const { port } = this.#plan.system.ssh!;
     const links = new HostLinks(hosts, port);
     const noFirewall = await links.firewallObstacle();
@@ -131,10 +132,11 @@ class SshCluster implements RunningCluster {
         `faultline runs on ${links.harnessHost.session.name}: its connections to port ${port} are never cut`,
       );
     const { partitioning, linkQualities } = links;
+    const hits = { links: links.observe };
     const noNetem = await links.netemObstacle();
-    if (noNetem === undefined) return { partitioning, linkQualities };
+    if (noNetem === undefined) return { partitioning, linkQualities, hits };
     if (this.#plan.proxiesNodes) this.#notify(`slow links cannot be tested: ${noNetem}`);
-    return { partitioning, networkObstacle: noNetem };
+    return { partitioning, hits, networkObstacle: noNetem };
   }
 
   async #clockCapability(hosts: readonly Host[]): Promise<Pick<Cluster, 'clocks'>> {
@@ -170,9 +172,18 @@ class SshCluster implements RunningCluster {
         state: (node) => this.#hostOf(node).act('state'),
       },
       ...this.#capabilities,
+      hits: { ...this.#capabilities.hits, stop: this.#observeStop },
       ...connectionCapability(proxies.routes, [proxies.control]),
     };
   }
+
+  readonly #observeStop = async (nodes: readonly NodeName[]): Promise<HitCheck> => {
+    const context = { plan: this.#plan, time: this.#time, transport: () => this.transport() };
+    return async () => {
+      const misses = await Promise.all(nodes.map((node) => stillServing(this.#hostOf(node), context)));
+      return misses.find((miss) => miss !== undefined);
+    };
+  };
 
   client(worker: number): Performer {
     return this.#clients.client(worker);

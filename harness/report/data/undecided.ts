@@ -13,7 +13,8 @@ export interface UndecidedReasons {
 export function undecidedReasonsOf({ verdict }: Pick<Report, 'verdict'>): UndecidedReasons {
   const unmet = (verdict?.vacuity ?? []).filter(({ ok }) => !ok);
   const undecided = (verdict?.findings ?? []).filter((finding) => finding.verdict === 'undecided');
-  const advice = new Set([...unmet.map(adviceFor), ...undecided.flatMap(adviceForChecker)]);
+  const withoutRemedy = unmet.filter(({ cause }) => cause !== 'missed');
+  const advice = new Set([...withoutRemedy.map(adviceFor), ...undecided.flatMap(adviceForChecker)]);
   // More load helps neither a run that did not get that far, nor operations that keep failing.
   if (unmet.some(({ name, cause }) => cause === 'errors' || blocking.includes(name))) advice.delete(longer);
   return {

@@ -1,4 +1,4 @@
-import type { RunRecord, VerdictRecord } from '../../store/run-record.ts';
+import type { RunRecord, SkippedFault, VerdictRecord } from '../../store/run-record.ts';
 import type { RunDot } from './overview.ts';
 import type { SoakView } from './soak.ts';
 
@@ -29,6 +29,7 @@ export interface CampaignHead {
   readonly command: readonly string[];
   /** For a finished campaign: the runs or shards that are missing. */
   readonly gaps?: readonly string[];
+  readonly skippedFaults?: readonly SkippedFault[];
 }
 
 /** The data embedded in a campaign's page. */

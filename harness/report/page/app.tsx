@@ -10,17 +10,20 @@ import { Linearization } from './linearization.tsx';
 import { Measurements } from './measurements.tsx';
 import { MessageSection } from './messages/messages.tsx';
 import { NextSteps } from './next-steps.tsx';
+import { SkippedFaults } from './skipped-faults.tsx';
 import { Timeline } from './timeline/timeline.tsx';
 
 /** For a failure, the next steps come first; for a pass, the evidence that the test was meaningful. */
 export function App({ report }: { readonly report: Report }) {
   const isPass = report.verdict?.verdict === 'pass';
+  const skipped = <SkippedFaults skipped={report.run?.skippedFaults} />;
   return (
     <>
       <Head report={report} />
       <Invariants report={report} />
       <Feed views={report.feeds ?? []} />
       {isPass ? <FairTest report={report} /> : <NextSteps report={report} />}
+      {isPass && skipped}
       <Figures report={report} />
       {report.total > 0 && <Timeline report={report} />}
       <MessageSection report={report} />
@@ -28,6 +31,7 @@ export function App({ report }: { readonly report: Report }) {
       <Findings report={report} />
       <Linearization report={report} />
       {isPass ? <NextSteps report={report} /> : <FairTest report={report} />}
+      {!isPass && skipped}
       <Measurements report={report} />
     </>
   );

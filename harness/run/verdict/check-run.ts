@@ -13,11 +13,11 @@ import { exceededLimit } from '../../workloads/known-limits.ts';
 import { isOwnChecker } from '../../workloads/own-checkers.ts';
 import { unconfirmedLoop } from '../endless-loop.ts';
 import { defaults } from '../plan.ts';
-import { faultsIn, opsPerSecond, recordOf } from '../record-run.ts';
+import { faultsIn, opsPerSecond, recordOf, skippedFaultsIn } from '../record-run.ts';
 import type { RunState } from '../run-state.ts';
 import { assertionCheckers, assertionsChecker } from './assertions.ts';
 import { claimsOf } from './claimed-faults.ts';
-import { coverageChecks, mayFailIn } from './coverage.ts';
+import { coverageChecks, describeMiss, mayFailIn, skippedCheck } from './coverage.ts';
 import { figuresOf, limitsChecker, withinLimits } from './figures.ts';
 import { failedFinalOperations, finalChecker, finalCheckers } from './final-operations.ts';
 import { frequentErrors, listedErrors } from './frequent-errors.ts';
@@ -72,6 +72,7 @@ export function checkRun(state: RunState): VerdictRecord {
     nemesis: plan.nemesis,
     nodes: [...plan.nodes, ...unmanagedNodes(plan.system.topology)],
     faults: faultsIn(state),
+    skippedFaults: skippedFaultsIn(state),
   };
   const { notLive, notRecovered } = state;
   const errors = frequentErrors(history);
@@ -86,6 +87,7 @@ export function checkRun(state: RunState): VerdictRecord {
       mayFail: mayFailIn(plan.workload),
       servedBy: plan.system.health.servedBy ?? servingRole(plan.system.topology),
       minCounts: minCountsOf(plan),
+      missedReplay: state.nemesis?.miss && describeMiss('a replayed fault', state.nemesis.miss),
       notReady: state.notReady,
       notRecovered: notRecovered && failedFinal ? `${notRecovered}; ${failedFinal}` : notRecovered,
       unrecognisedResponses: state.clients?.unrecognisedResponses,
@@ -216,6 +218,8 @@ export function conclude(
 function whyPassed(coverage: readonly CoverageCheck[]): string {
   const weak = coverage.filter((check) => check.weak);
   if (weak.length > 0) return `no violation, but on weak evidence: ${reasons(weak)}`;
+  const skipped = coverage.find(({ name }) => name === skippedCheck);
+  if (skipped !== undefined) return `no violation, and enough operations succeeded; ${skipped.what}`;
   return coverage.some(({ name }) => name.endsWith(' took hold'))
     ? 'no violation; every kind of fault took effect, and enough operations succeeded'
     : 'no violation, and enough operations succeeded';

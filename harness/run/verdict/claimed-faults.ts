@@ -3,10 +3,11 @@ import { faultNameIn } from '../../../nemesis/fault-length.ts';
 import { type FaultWindow, faultWindows } from '../../schedule/fault-windows.ts';
 import { noteOf } from '../../schedule/notes.ts';
 import { replayedEvidence, replayedFault } from '../../schedule/replayed-faults.ts';
-import type { FaultRecord } from '../../store/run-record.ts';
+import type { FaultRecord, SkippedFault } from '../../store/run-record.ts';
 
 /** A requested fault, with how often it was injected and proven to take effect. */
 export interface ClaimedFault extends Pick<FaultRecord, 'name' | 'injections' | 'proven' | 'unmeasurable'> {
+  readonly evidence?: FaultRecord['evidence'];
   /** Set in a replay, which repeats faults without measuring them. */
   readonly played?: true;
 }
@@ -14,6 +15,7 @@ export interface ClaimedFault extends Pick<FaultRecord, 'name' | 'injections' | 
 export interface FaultClaims {
   readonly faults: readonly ClaimedFault[];
   readonly windows: readonly FaultWindow[];
+  readonly skippedFaults?: readonly SkippedFault[];
 }
 
 /** The requested faults and the run's own record of them. */
@@ -21,6 +23,7 @@ export interface RequestedFaults {
   readonly nemesis: string;
   readonly nodes: readonly string[];
   readonly faults: readonly ClaimedFault[];
+  readonly skippedFaults?: readonly SkippedFault[];
 }
 
 /**
@@ -28,12 +31,13 @@ export interface RequestedFaults {
  * records, so their faults are derived from the nemesis events in the history.
  */
 export function claimsOf(
-  { nemesis, faults, nodes }: RequestedFaults,
+  { nemesis, faults, nodes, skippedFaults = [] }: RequestedFaults,
   notes: readonly NamedEvent[],
   endNs: number,
 ): FaultClaims {
   const windows = faultWindows(notes, nodes, endNs);
-  if (faults.length > 0) return { faults, windows };
+  const claimed = faults.filter((fault) => !skippedFaults.some(({ name }) => name === fault.name));
+  if (faults.length > 0) return { faults: claimed, windows, skippedFaults };
   const names = nemesis === 'all' ? noted(notes) : namesIn(nemesis);
   if (!notes.some(isPlayed)) return { faults: names.map((name) => countedOf(name, notes)), windows };
   const played = names.map((name) => ({ name, ...replayedFault(name, notes, nodes) }));

@@ -16,6 +16,9 @@ export const minOkOverall = 10;
 /** Every kind of operation must succeed at least this often while a fault is active, summed over its injections. */
 export const minOkDuringFault = 3;
 
+export const replayCheck = 'replayed faults';
+export const skippedCheck = 'skipped faults';
+
 export interface CoverageInput extends FaultClaims {
   readonly history: History;
   /** The workload's kinds of operation. */
@@ -33,6 +36,8 @@ export interface CoverageInput extends FaultClaims {
   readonly notRecovered: string | undefined;
   /** Set if too many responses were unrecognised. */
   readonly unrecognisedResponses?: string | undefined;
+  /** In a replay: why a fault did not hit the system. */
+  readonly missedReplay?: string | undefined;
   /** Why the run ended early. Undefined if it did not. */
   readonly interrupted: string | undefined;
 }
@@ -53,10 +58,16 @@ export function coverageChecks(input: CoverageInput): CoverageCheck[] {
   checks.push(...input.operations.map((f) => enoughOk(input, f, errors)), ...neverOk(input, errors));
   for (const fault of input.faults) {
     const windows = input.windows.filter((window) => window.fault === fault.name);
-    checks.push(tookEffect(fault, input.history));
+    const effect = missedSystem(fault) ?? tookEffect(fault, input.history);
+    checks.push(effect);
+    if (effect.cause === 'missed') continue;
     // A replay may repeat a fault so briefly that no operation fits in.
     if (fault.played === undefined || windows.length > 0) checks.push(exercised(input, fault.name, windows));
   }
+  if (input.missedReplay !== undefined)
+    checks.push({ name: replayCheck, ok: false, what: input.missedReplay, cause: 'missed' });
+  const skipped = input.skippedFaults?.length ?? 0;
+  if (skipped > 0) checks.push({ name: skippedCheck, ok: true, what: `${counted(skipped, 'fault')} skipped` });
   if (notRecovered !== undefined) checks.push({ name: 'recovered', ok: false, what: notRecovered });
   else checks.push({ name: 'recovered', ok: true, what: 'after healing, every node served again' });
   return checks;
@@ -122,6 +133,16 @@ function whyUnmeasured(fault: string, { named }: History): string {
   const what = note?.noted.evidence?.what;
   return what === undefined ? '' : ` (${what})`;
 }
+
+function missedSystem({ name, proven, evidence = [] }: ClaimedFault): CoverageCheck | undefined {
+  const misses = evidence.filter(({ remedy }) => remedy !== undefined);
+  const miss = misses.find(({ unmeasurable }) => !unmeasurable) ?? misses.at(-1);
+  if (miss === undefined || proven > 0) return undefined;
+  return { name: `${name} took hold`, ok: false, what: describeMiss(`fault '${name}'`, miss), cause: 'missed' };
+}
+
+export const describeMiss = (subject: string, { what, remedy }: { what: string; remedy?: string }): string =>
+  `${subject} did not hit the system: ${what} (remedy: ${remedy})`;
 
 function tookEffect(fault: ClaimedFault, history: History): CoverageCheck {
   const { name, injections, proven, unmeasurable = 0 } = fault;

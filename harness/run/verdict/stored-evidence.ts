@@ -7,7 +7,7 @@ import type { Workload } from '../../workloads/workload.ts';
 import { assertionsChecker } from './assertions.ts';
 import { isWitness, missingCoverage } from './check-run.ts';
 import { claimsOf } from './claimed-faults.ts';
-import { coverageChecks, mayFailIn } from './coverage.ts';
+import { coverageChecks, mayFailIn, replayCheck } from './coverage.ts';
 import { failedFinalOperations } from './final-operations.ts';
 import { requestCoverage } from './request-coverage.ts';
 import { checksNamingTimeout } from './timeouts.ts';
@@ -55,6 +55,7 @@ function coverageVerdict({ run, verdict, workload }: StoredEvidence, history: Hi
     mayFail: mayFailIn(workload),
     servedBy: run.servedBy ?? run.clientsUse,
     minCounts: run.minCounts,
+    missedReplay: missing(replayCheck),
     notReady: missing('ready'),
     notRecovered: missing('recovered'),
     unrecognisedResponses: missing('understood'),

@@ -253,3 +253,14 @@ test('reports a missing NET_ADMIN, and host networking', async () => {
   );
   expect([capabilities, await helpers()]).toEqual([{}, []]);
 }, 120_000);
+
+test('a cut counts only once a node sends into it', async () => {
+  await start('a', 'b');
+  const { hits, partitioning } = (await attach()).capabilities;
+  const check = await hits!.links!([ab, ba], 'cut');
+  await partitioning!.cut([ab, ba]);
+  expect(await partitioning!.probe([ab])).toMatchObject([{ state: 'cut' }]);
+  expect(await check()).toMatchObject({ kind: 'unconfirmed' });
+  expect(await outcome(ab, briefly)).toBe('timeout');
+  expect(await check()).toBeUndefined();
+});

@@ -5,6 +5,7 @@ import type { Link, LinkQuality, NodeName } from '../../../../nemesis/cluster.ts
 import { stream } from '../../../../nemesis/random.ts';
 import type { Endpoint } from '../../../../system-under-test/contract/topology.ts';
 import { writeMessage } from '../../docker/inside/serve.ts';
+import type { DirectTraffic } from '../../network/direct-traffic.ts';
 import { startEchoServer } from '../../network/echo-server.ts';
 import { Gate } from '../../network/gate.ts';
 import { linkName } from '../../network/link-capabilities.ts';
@@ -46,6 +47,8 @@ export class Namespace {
   readonly #gates = new Map<string, Gate>();
   readonly #datagrams = new Datagrams();
   readonly #tunnel = new Tunnel(writeMessage);
+  /** The peer that has, or last had, each address. */
+  readonly #peers = new Map<string, NodeName>();
   #node = '';
   #echoPort = 0;
   #isClosed = false;
@@ -94,6 +97,7 @@ export class Namespace {
     return this.#serially(async () => {
       const rules: AddressRules[] = [];
       for (const { peer, ...rule } of addresses) {
+        this.#peers.set(rule.address, peer);
         const ports = [];
         for (const { port, isListening } of rule.ports)
           ports.push({ port, through: isListening ? await this.#gateTo(peer, rule.address, port) : undefined });
@@ -130,8 +134,18 @@ export class Namespace {
     return controlProxies(this.#outbound, request);
   }
 
+  async directTraffic(): Promise<DirectTraffic[]> {
+    const counts = await Promise.all([...this.#chains.values()].map((chains) => chains.packetCounts()));
+    return counts.flat().map(({ address, protocol, packets }) => ({
+      from: this.#node,
+      to: this.#peers.get(address)!,
+      protocol,
+      activity: packets,
+    }));
+  }
+
   async sockets(): Promise<Sockets> {
-    const { listening, remote } = readSockets();
+    const { listening, remote } = await readSockets();
     const isForPeers = ({ host, port }: Endpoint): boolean => port !== this.#echoPort && !/^(127\.|::1$)/.test(host);
     return { listening: listening.filter(isForPeers), remote };
   }

@@ -3,14 +3,12 @@
  * legacy table could not be removed again.
  */
 import { isIP } from 'node:net';
-import { type Family, Chains as FamilyChains, prefix } from '../../network/chains.ts';
+import { acknowledgements, type Family, Chains as FamilyChains, prefix } from '../../network/chains.ts';
 
 export type { Family };
 
 /** Distinguishes the helper's connections from those of the node, which may have any uid. */
 export const helperGid = 64917;
-/** An IPv6 header and a TCP header with all options. Data segments without PSH are larger. */
-const maxAckBytes = 100;
 
 export interface AddressRules {
   readonly address: string;
@@ -46,6 +44,10 @@ export class Chains extends FamilyChains {
     const own = all.filter(({ address }) => isIP(address) === this.family);
     await this.replace('nat', own.flatMap(redirects));
     await this.replace('filter', [...own.flatMap(drops), ...own.flatMap(rejections)]);
+    await this.count(
+      own.map(({ address }) => address),
+      ofNode,
+    );
   }
 }
 
@@ -54,12 +56,8 @@ export class Chains extends FamilyChains {
  * would fail its send with EPERM. A one-way cut passes the packets without data that the other direction depends on.
  */
 function drops({ address, isCutFrom, isCutTo }: AddressRules): string[] {
-  const acks = [
-    `-p tcp --tcp-flags SYN,FIN,RST,PSH,ACK ACK -m length --length 0:${maxAckBytes}`,
-    '-p tcp --tcp-flags SYN,ACK SYN,ACK',
-  ];
   const discovery = ['solicitation', 'advertisement'].map((type) => `-p ipv6-icmp --icmpv6-type neighbour-${type}`);
-  const passed = isCutFrom && isCutTo ? [] : [...acks, ...(isIP(address) === 6 ? discovery : [])];
+  const passed = isCutFrom && isCutTo ? [] : [...acknowledgements, ...(isIP(address) === 6 ? discovery : [])];
   const cut = (start: string, dropped: string): string[] => [
     ...passed.map((match) => `${start} ${match} -j RETURN`),
     `${start} ${dropped}`,
@@ -71,8 +69,10 @@ function drops({ address, isCutFrom, isCutTo }: AddressRules): string[] {
 }
 
 /** --socket-exists exempts the last packets of the helper's closed sockets, which have no owner any more. */
+const ofNode = `-m owner --socket-exists ! --gid-owner ${helperGid}`;
+
 const fromNode = (address: string, port: number): string =>
-  `-A ${prefix}OUTPUT -d ${address} -p tcp --dport ${port} -m owner --socket-exists ! --gid-owner ${helperGid}`;
+  `-A ${prefix}OUTPUT -d ${address} -p tcp --dport ${port} ${ofNode}`;
 
 const redirects = ({ address, ports }: AddressRules): string[] =>
   ports.flatMap(({ port, through }) =>

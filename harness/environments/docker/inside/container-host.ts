@@ -12,6 +12,7 @@ import { failedReply, type Reply } from '../../../client/transport.ts';
 import { processesOfUser } from '../../../support/process-scan.ts';
 import { localDiskDamage } from '../../local/disk-damage.ts';
 import { NodeProcess } from '../../local/node-process.ts';
+import type { DirectTraffic } from '../../network/direct-traffic.ts';
 import { startEchoServer } from '../../network/echo-server.ts';
 import { Gate } from '../../network/gate.ts';
 import { linkName } from '../../network/link-capabilities.ts';
@@ -32,12 +33,13 @@ import {
   peerPort,
   systemDirectory,
 } from '../host.ts';
+import { DiskTracer } from './disk-tracer.ts';
 import { FakedClock } from './faked-clock.ts';
 import { Firewall } from './firewall.ts';
 import { LogRelay } from './log-relay.ts';
 import { LoopDisk } from './loop-disk.ts';
 import { oomKillCount } from './memory.ts';
-import { SlowSyncs } from './slow-syncs.ts';
+import { writtenFile } from './written-files.ts';
 
 const logPath = '/var/log/node.log';
 /** The node runs unprivileged: no server should need more. */
@@ -53,7 +55,7 @@ export class ContainerHost implements Host {
   readonly #outbound: ProxiedLink[] = [];
   readonly #flipped = new Map<NodeName, Buffer>();
   readonly #log = new LogRelay(logPath, process.stderr);
-  readonly #syncs = new SlowSyncs(() => processesOfUser(user.uid, '').map(({ pid }) => pid));
+  readonly #tracer = new DiskTracer(() => processesOfUser(user.uid, '').map(({ pid }) => pid));
   readonly #firewall = new Firewall();
   #disk: LoopDisk | undefined;
   #role: NodeAssignment | undefined;
@@ -61,6 +63,9 @@ export class ContainerHost implements Host {
   /** The start command, if the harness supplied one. */
   #command: Command | undefined;
   #oomKillsAtStart = 0;
+  #exitsOnFullDisk = 0;
+  /** When the node's latest start was complete. */
+  #startedAtMs = 0;
 
   constructor(ended: (end: NodeExit) => void) {
     this.#ended = ended;
@@ -92,11 +97,15 @@ export class ContainerHost implements Host {
         redirects.push({ to, through: gate.port });
       }
     }
-    if (program !== undefined) await this.#firewall.redirect(user.uid, redirects);
+    if (program !== undefined) {
+      const peers = Object.values(addresses).filter((address) => address !== addresses[name]);
+      await this.#firewall.redirect(user.uid, redirects);
+      await this.#firewall.countDirectPackets(user.uid, peers, [echoPort, ...peerPortsOf(program.ports)]);
+    }
     this.#disk = await LoopDisk.mount(dataDirectory);
     this.#resetDataDirectory();
     this.#node = this.#nodeOf(role);
-    return { hasDisk: this.#disk !== undefined, canSlowSyncs: await SlowSyncs.isSupported() };
+    return { hasDisk: this.#disk !== undefined, canSlowSyncs: await DiskTracer.isSupported() };
   }
 
   start = (): Promise<void> => this.#process.start();
@@ -112,7 +121,7 @@ export class ContainerHost implements Host {
   async restart(options: NodeAssignment['options'], command?: Command): Promise<void> {
     this.#role = { ...this.#role!, options };
     this.#command = command ?? undefined; // JSON turns undefined into null
-    await this.#syncs.reset();
+    await this.#tracer.reset();
     await this.#process.restart();
   }
 
@@ -124,6 +133,7 @@ export class ContainerHost implements Host {
   async fillDisk(): Promise<void> {
     await this.#process.exclusively(async () => {
       this.#process.allowExit();
+      await this.#watchWrites(true);
       await this.#ownDisk.fill();
     });
   }
@@ -134,31 +144,48 @@ export class ContainerHost implements Host {
 
   async freeDisk(): Promise<void> {
     await this.#process.exclusively(async () => this.#disk?.free());
+    await this.#watchWrites(false);
+  }
+
+  /** Tracing fails if the node is down or the engine forbids it. Then only an exit shows that a write has failed. */
+  async #watchWrites(isOn: boolean): Promise<void> {
+    if (this.#role!.program !== undefined) await this.#tracer.watchWrites(isOn).catch(() => undefined);
+  }
+
+  async failedWrites(): Promise<number> {
+    return this.#tracer.failedWrites + this.#exitsOnFullDisk;
+  }
+
+  writtenFiles(sinceMs: number): ReturnType<Host['writtenFiles']> {
+    return this.#process.exclusively(async () => {
+      const find = (root: string) => writtenFile(root, user.uid, Math.max(sinceMs, this.#startedAtMs));
+      return { onDisk: await find(dataDirectory), elsewhere: await find('/') };
+    });
   }
 
   /** Detaches strace first: a traced process is indistinguishable from a stopped one. */
   async pause(): Promise<void> {
-    await this.#syncs.suspend();
+    await this.#tracer.suspend();
     await this.#process.pause();
   }
 
   async resume(): Promise<void> {
     await this.#process.resume();
-    await this.#syncs.resume();
+    await this.#tracer.resume();
   }
 
-  slowSyncs = (delayMs: number): Promise<void> => this.#syncs.slow(delayMs);
+  slowSyncs = (delayMs: number): Promise<void> => this.#tracer.slow(delayMs);
 
   async stallSyncs(isStalled: boolean): Promise<void> {
-    if (!isStalled || this.#process.state !== 'gone') await this.#syncs.stall(isStalled);
+    if (!isStalled || this.#process.state !== 'gone') await this.#tracer.stall(isStalled);
   }
 
   async stalledMs(): Promise<number> {
-    return this.#syncs.waitingMs;
+    return this.#tracer.waitingMs;
   }
 
   async syncMs(): Promise<number> {
-    const medianMs = this.#syncs.medianMs;
+    const medianMs = this.#tracer.medianMs;
     if (medianMs === undefined) throw new Error('no sync was observed');
     return medianMs;
   }
@@ -167,10 +194,21 @@ export class ContainerHost implements Host {
     return this.#process.state;
   }
 
-  async dropFrom(senders: readonly NodeName[]): Promise<void> {
+  async dropFrom(senders: readonly NodeName[], oneWay: readonly NodeName[]): Promise<void> {
     const { addresses, program } = this.#role!;
-    const sources = senders.map((sender) => addresses[sender]!);
-    await this.#firewall.dropFrom(sources, program === undefined ? peerPort : undefined);
+    const addressOf = (node: NodeName): string => addresses[node]!;
+    const port = program === undefined ? peerPort : undefined;
+    await this.#firewall.dropFrom(senders.map(addressOf), port, oneWay.map(addressOf));
+  }
+
+  async directTraffic(): Promise<DirectTraffic[]> {
+    const { name, addresses } = this.#role!;
+    return (await this.#firewall.directPackets()).map(({ address, protocol, packets }) => ({
+      from: name,
+      to: Object.keys(addresses).find((node) => addresses[node] === address)!,
+      protocol,
+      activity: packets,
+    }));
   }
 
   async stall(links: readonly Link[]): Promise<void> {
@@ -282,7 +320,7 @@ export class ContainerHost implements Host {
         // The clock offset is kept in a file that outlives the process. Reset it: in every environment, a new process
         // starts with correct clocks.
         this.#clock.reset();
-        void this.#syncs.reset();
+        void this.#tracer.reset();
         this.#oomKillsAtStart = oomKillCount();
         return this.#spawn(command);
       },
@@ -296,9 +334,12 @@ export class ContainerHost implements Host {
       command: (incarnation, generation) => this.#command ?? this.#commandOf(this.#role!, incarnation, generation),
       onStarting: async () => undefined,
       onSpawn: async () => undefined,
-      onAddressChange: async () => undefined,
+      onAddressChange: async (address) => {
+        if (address !== undefined) this.#startedAtMs = Date.now();
+      },
       onExit: (_, how, expected) => {
         this.#log.relay();
+        if (how !== 'SIGKILL' && this.#disk?.leftBytes === 0) this.#exitsOnFullDisk++;
         const oomKilled = oomKillCount() > this.#oomKillsAtStart;
         this.#ended({ how, expected: expected || this.#flipped.size > 0, oomKilled });
       },

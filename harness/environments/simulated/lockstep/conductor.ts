@@ -13,7 +13,20 @@ import { scratchParent } from '../runtime/sqlite/scratch.ts';
 import { nativeBuild } from './native-build.ts';
 
 /** These and the layouts are those of conductor.h and world.h. */
-const kinds = ['start', 'kill', 'signal', 'tick', 'open', 'data', 'close', 'log', 'idle', 'exited', 'refused'] as const;
+const kinds = [
+  'start',
+  'kill',
+  'signal',
+  'tick',
+  'open',
+  'data',
+  'close',
+  'log',
+  'no-space',
+  'idle',
+  'exited',
+  'refused',
+] as const;
 const [requestBytes, replyBytes] = [56, 24];
 export const maxConnections = 512;
 

@@ -103,6 +103,7 @@ export class LockstepServer implements BuiltInProgram {
     const { kind, number, bytes, deadlineNs } = reply;
     const process = this.#process;
     if (kind === 'idle') this.#setAlarm(deadlineNs);
+    else if (kind === 'no-space') this.#options.volume.hits.failedWrites += number;
     else if (kind === 'log') process.log(bytes.toString());
     else if (kind === 'exited' && exitStatusOf(reply) === 'SIGKILL')
       throw new EnvironmentError(`the server of ${process.name} was killed from outside the simulation`);

@@ -18,7 +18,7 @@ do_firewall() {
   saved tool
 }
 # Replaces all rules. Each is five values: ACTION PEER SOURCE DESTINATION PORT, where ACTION is drop or pass, which count
-# packets, or sport or dport, which exempt a TCP port.
+# packets, use, which counts those that are not probes, or sport or dport, which exempt a TCP port.
 do_rules() {
   require_plain "$@"
   save firewall yes
@@ -39,6 +39,7 @@ nft_rules() {
     case $1 in
       drop) echo "$match meta l4proto != 58 counter drop comment \"drop:$2\"" ;;
       pass) echo "$match meta l4proto != 58 counter comment \"pass:$2\"" ;;
+      use) for traffic in 'meta l4proto 6' 'udp dport != 9'; do echo "$match $traffic counter comment \"use:$2\""; done ;;
       *) echo "$match tcp $1 $5 accept" ;;
     esac
     shift 5
@@ -54,6 +55,7 @@ iptables_rules() {
       iptables/*:* | ip6tables/*.*) ;;
       */drop) echo "-A FAULTLINE -s $3 -d $4 ! -p 58 -m comment --comment drop:$2 -j DROP" ;;
       */pass) echo "-A FAULTLINE -s $3 -d $4 ! -p 58 -m comment --comment pass:$2" ;;
+      */use) for traffic in tcp 'udp ! --dport 9'; do echo "-A FAULTLINE -s $3 -d $4 -p $traffic -m comment --comment use:$2"; done ;;
       *) echo "-A FAULTLINE -s $3 -d $4 -p tcp --$1 $5 -j RETURN" ;;
     esac
     shift 5

@@ -1,5 +1,6 @@
 import { duration } from '../../../support/format.ts';
 import { Command } from '../../page/command.tsx';
+import { SkippedFaults } from '../../page/skipped-faults.tsx';
 import type { RunDot } from '../overview.ts';
 import { isFailure, summarizeFailureKinds, summarizeRuns } from '../summaries.ts';
 import type { CampaignHead } from '../updates.ts';
@@ -41,6 +42,7 @@ export function Campaign({ state, id }: { readonly state: OverviewState; readonl
         </section>
       )}
       <Undecided runs={ended} />
+      <SkippedFaults skipped={campaign?.skippedFaults} />
       {campaign && (
         <section aria-label="Repeat the campaign">
           <Command what="Repeat the campaign:" command={campaign.command} />

@@ -13,12 +13,21 @@ const request = (mistake: string, more = {}) => ({
 });
 
 describe('Maelstrom nodes on virtual time', () => {
-  it('get every fault, with proof, and replay to the same history', async () => {
+  it('get network faults with proof if they exchange messages', async () => {
+    const system = maelstromSystemName('examples/maelstrom/broadcast.mjs', []);
+    const settings = { system, workload: 'broadcast', nemesis: 'partition,link', nodes: 3, timeLimit: '10s' };
+    const { record } = await simulatedRun(request('none', settings));
+    expect(record.faults.filter(({ proven }) => proven > 0).map(({ name }) => name)).toEqual(['partition', 'link']);
+  });
+
+  it('get every fault that applies, and replay to the same history', async () => {
     const all = request('none', { nemesis: 'all', nodes: 3, rate: 20, timeLimit: '20s', options: { latency: '10' } });
     const { record, verdict, history, schedule } = await simulatedRun(all);
     expect(verdict.verdict, verdict.why).toBe('pass');
     const proven = record.faults.filter(({ proven }) => proven > 0).map(({ name }) => name);
-    expect(proven).toEqual(['partition', 'kill', 'pause', 'clock', 'link']);
+    expect(proven).toEqual(['kill', 'pause', 'clock']);
+    const unused = record.skippedFaults!.filter(({ reason }) => reason.endsWith('never exchanged data'));
+    expect(unused.map(({ name }) => name)).toEqual(['partition', 'link']);
     expect((await simulatedRun(all)).history).toBe(history);
     const ofClients = (text: string) => text.replaceAll(/^.*"nemesis".*\n|"index":\d+,/gm, '');
     const replayed = await simulatedRun(all, { schedule: schedule! });

@@ -73,5 +73,5 @@ test('a reset hits idle connections too', async () => {
 test('a node that is down has no address, and its link counts as unused', async () => {
   await connect();
   expect(proxies.addressOf('n2')).toBeUndefined();
-  expect((await proxies.control({ do: 'report' })).used).toEqual([{ from: 'clients', to: 'n1' }]);
+  expect((await proxies.control({ do: 'report' })).used).toMatchObject([{ from: 'clients', to: 'n1' }]);
 });

@@ -99,8 +99,8 @@ test('rules spare SSH, shared addresses and the connections of a harness on one 
     ['sport 22', 'dport 22', 'sport 2222', 'dport 2222', ...more, 'pass 0']
       .map((rule) => rule.replace(' ', ` ${between} `))
       .join(' ');
-  expect(rules.get('n2')).toBe(expected('n1 192.0.2.1 192.0.2.2', 'dport 80', 'drop 0'));
-  expect(rules.get('n1')).toBe(expected('n2 192.0.2.2 192.0.2.1', 'sport 80'));
+  expect(rules.get('n2')).toBe(expected('n1 192.0.2.1 192.0.2.2', 'dport 80', 'use 0', 'drop 0'));
+  expect(rules.get('n1')).toBe(expected('n2 192.0.2.2 192.0.2.1', 'sport 80', 'use 0'));
 });
 
 test.each(['-v', 'a b', 'a;b', '$(a)'])('rejects the destination %s', (ssh) => {

@@ -56,7 +56,9 @@ const expectUnchanged = () => expect.poll(() => hosts.snapshot(), patiently).toE
 const ownJournals = () => storedJournals().filter(({ path }) => path.startsWith(directory));
 
 async function expectOneWayCut({ cluster }: RunningCluster): Promise<void> {
+  const check = await cluster.hits!.links!([{ from: 'n1', to: 'n3' }], 'cut');
   await cluster.partitioning!.cut([{ from: 'n1', to: 'n3' }]);
+  await expect.poll(check, patiently).toBeUndefined();
   const probes = await cluster.partitioning!.probe(allLinks(nodes));
   expect(probes.filter(({ state }) => state !== 'through')).toMatchObject([
     { link: { from: 'n1', to: 'n3' }, state: 'cut' },
@@ -100,6 +102,33 @@ test('falls back to iptables, and reports a crash with its log', async () => {
   expect(readFileSync(join(directory, 'n1.log'), 'utf8')).toContain('last words');
   expect(await hosts.on(2, 'iptables -t mangle -S')).not.toContain('FAULTLINE');
   await hosts.on(2, 'nft flush ruleset'); // iptables leaves its empty built-in table
+  await expectUnchanged();
+});
+
+test('a cut that only probes cross, and a pause of the wrong process, miss the system', async () => {
+  running = await start();
+  const { hits, processes, partitioning } = running.cluster;
+  const stopped = await hits!.stop!(nodes);
+  await Promise.all(nodes.map(processes!.kill));
+  expect(await stopped()).toBeUndefined();
+  const links = [{ from: 'n1', to: 'n3' }];
+  const afterProbe = async () => {
+    await partitioning!.cut([]);
+    const check = await hits!.links!(links, 'cut');
+    await partitioning!.cut(links);
+    await partitioning!.probe(links);
+    return check();
+  };
+  await expect.poll(afterProbe, patiently).toMatchObject({ kind: 'unconfirmed' });
+  await running.stop();
+
+  const pid = await hosts.on(0, 'cp /bin/sleep /var/tmp/sidecar; /var/tmp/sidecar 600 >/dev/null 2>&1 & echo $!');
+  running = await start({ hosts: ['etcd1'], process: 'sidecar' });
+  const paused = await running.cluster.hits!.stop!(['n1']);
+  await running.cluster.processes!.pause('n1');
+  await expect.poll(paused, patiently).toMatchObject({ what: 'n1 still responds after it was paused' });
+  await running.stop();
+  await hosts.on(0, 'kill $1; rm /var/tmp/sidecar', pid.trim());
   await expectUnchanged();
 });
 

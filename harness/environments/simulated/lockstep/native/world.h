@@ -55,7 +55,7 @@ typedef struct {
   int64_t ahead_ns; /* each reading of a clock takes time */
   uint64_t seed;
   pid_t group; /* the real pid of the first process, whose group all others stay in */
-  int port, forks, syncs, task_count;
+  int port, forks, syncs, failed_writes, task_count;
   char home[256];    /* the scratch directory */
   char program[PATH_MAX];
   char refusal[512]; /* completes "db1 ..." */

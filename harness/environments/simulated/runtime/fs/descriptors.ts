@@ -100,7 +100,7 @@ export class Descriptors {
     // Linux appends even if a position is given.
     const start = flags & O_APPEND ? inode.size : (position ?? file.position);
     const end = start + bytes.length;
-    if (this.volume.isFull && end > inode.size) fail('ENOSPC');
+    if (end > inode.size && this.volume.refusesWrite()) fail('ENOSPC');
     if (end > maxFileBytes) this.process.refuse('writes a file larger than 1 GiB', 'configure smaller files');
     this.#beforeChange(inode, changeKindOf(flags));
     this.volume.journal.setData(inode, start, bytes);

@@ -166,7 +166,7 @@ export class Namespace {
   #add<T extends Inode>(place: Place, inode: T, kind: ChangeKind = 'write'): T {
     if (place.inode !== undefined) fail('EEXIST');
     if (place.hasSlash && inode.kind !== 'directory') fail('ENOENT');
-    if (this.#volume.isFull) fail('ENOSPC');
+    if (this.#volume.refusesWrite()) fail('ENOSPC');
     this.#change(inode, kind, [place.directory, place.name, inode]);
     this.#volume.notify('created', inode);
     return inode;

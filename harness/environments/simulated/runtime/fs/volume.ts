@@ -35,6 +35,8 @@ export class Volume {
   readonly watchers = new Set<(event: FileEvent) => void>();
   /** Anything that needs space fails with ENOSPC. */
   isFull = false;
+  /** How often the node's program has met a full or a slow disk. */
+  readonly hits = { failedWrites: 0, slowSyncs: 0 };
   readonly #options: VolumeOptions;
   readonly #syncRandom: Random;
   readonly #powerRandom: Random;
@@ -81,6 +83,12 @@ export class Volume {
     for (const watcher of this.watchers) watcher({ kind, inode, directory: entry[0], name: entry[1] });
   }
 
+  /** Called for each operation that needs space. */
+  refusesWrite(): boolean {
+    if (this.isFull) this.hits.failedWrites++;
+    return this.isFull;
+  }
+
   nextIno(): number {
     return ++this.#inodes;
   }
@@ -90,7 +98,9 @@ export class Volume {
     const { order } = this.journal;
     const recentMs = this.#recentMs;
     const durationMs = drawMs(this.#options.sync, this.#syncRandom) + this.#slowMs;
+    const isSlow = this.#slowMs > 0;
     const complete = (): void => {
+      if (isSlow) this.hits.slowSyncs++;
       this.journal.sync(inode, order);
       if (inode.kind === 'file') inode.database?.onSync();
       if (recentMs.push(durationMs) > recentSyncs) recentMs.shift();

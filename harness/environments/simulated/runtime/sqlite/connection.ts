@@ -163,7 +163,7 @@ export class Connection implements DatabaseUser {
         'reads the clock in an index, CHECK or generated column, which SQLite forbids',
         'use a trigger',
       );
-    if (sql.writes && this.#files.volume.isFull && this.#schemas.size > 0)
+    if (sql.writes && this.#schemas.size > 0 && this.#files.volume.refusesWrite())
       throw this.#driver.diskFullError('database or disk is full');
     if (this.#depth++ === 0) this.#nowMs = undefined;
     try {

@@ -3,7 +3,7 @@
 #include "../world.h"
 
 /* Requests come first. OPEN, DATA and CLOSE concern a connection. A step's replies end with one of the last three. */
-typedef enum { START, KILL, SIGNAL, TICK, OPEN, DATA, CLOSE, LOG, IDLE, EXITED, REFUSED } Kind;
+typedef enum { START, KILL, SIGNAL, TICK, OPEN, DATA, CLOSE, LOG, NO_SPACE, IDLE, EXITED, REFUSED } Kind;
 
 /* Each is followed by `size` bytes. */
 typedef struct {

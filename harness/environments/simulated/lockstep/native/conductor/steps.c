@@ -13,6 +13,7 @@ static void advance_to(Conditions now) {
   world->ahead_ns = ahead_ns > 0 ? ahead_ns : 0;
   world->now = now;
   world->syncs = 0;
+  world->failed_writes = 0;
   EACH_TASK(task, world) {
     task->is_due |= task->deadline_ns <= now.monotonic_ns;
     if (task->alarm_ns > now.monotonic_ns) continue;
@@ -68,6 +69,7 @@ void serve(void) {
     }
     free(bytes);
     forward_log();
+    if (world->failed_writes > 0) reply((Reply){.kind = NO_SPACE, .number = world->failed_writes}, NULL);
     end_step(request.kind);
     fflush(stdout);
   }

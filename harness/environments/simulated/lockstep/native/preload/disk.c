@@ -67,7 +67,10 @@ static ssize_t write_parts(int fd, const struct iovec *parts, int count, off_t o
   int flags = fcntl(fd, F_GETFL);
   off_t start = flags & O_APPEND ? file.st_size : offset < 0 ? lseek(fd, 0, SEEK_CUR) : offset, size = 0;
   for (int i = 0; i < count; i++) size += parts[i].iov_len;
-  if (world()->now.is_disk_full && start + size > file.st_size) return fail(ENOSPC);
+  if (world()->now.is_disk_full && start + size > file.st_size) {
+    world()->failed_writes++;
+    return fail(ENOSPC);
+  }
   log_undo(fd, &file, start, size);
   if (pwritev2(fd, parts, count, offset, 0) != size) refuse("cannot write to its scratch directory (%m)");
   if (flags & O_DSYNC) fsync(fd);

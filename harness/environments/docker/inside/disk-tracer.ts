@@ -7,6 +7,10 @@ import { createInterface } from 'node:readline';
 const calls = 'fsync,fdatasync,sync_file_range,msync,syncfs,sync';
 /** strace prints a call's name on entry, before the line is complete. */
 const callEntry = new RegExp(`\\b(${calls.replaceAll(',', '|')})\\(`);
+/** Also matches the second half of a call that another thread's has interrupted. */
+const completedSync = new RegExp(`\\b(?:${calls.replaceAll(',', '|')})(?:\\(| resumed>).*<(\\d+\\.\\d+)>$`);
+/** A regular expression for the other system calls that need disk space. Their names differ between architectures. */
+const allocatingCalls = '/^(p?write|open|creat|mkdir|rename|link|fallocate|ftruncate|sendfile|splice|copy_file_range)';
 const maxSamples = 20;
 const attachTimeoutMs = 2000;
 /** Longer than any run. A blocked call continues when strace detaches. */
@@ -14,9 +18,13 @@ const foreverMs = 24 * 3_600_000;
 
 /**
  * Delays a process's syncs: strace stops the calling thread on entry (strace(1), tampering, `delay_enter`) and reports
- * each call's duration. Meanwhile other system calls take a few microseconds longer.
+ * each call's duration. It also reports the calls that fail for lack of space. Meanwhile other system calls take a few
+ * microseconds longer.
  */
-export class SlowSyncs {
+export class DiskTracer {
+  /** The number of calls that were seen to fail with ENOSPC. */
+  failedWrites = 0;
+  #watchesWrites = false;
   readonly #pids: () => readonly number[];
   #delayMs = 0;
   #isStalled = false;
@@ -36,7 +44,7 @@ export class SlowSyncs {
   /** Whether ptrace works here. Some engines forbid it. */
   static async isSupported(): Promise<boolean> {
     const trial = spawn('sleep', ['10'], { stdio: 'ignore' });
-    const syncs = new SlowSyncs(() => [trial.pid!]);
+    const syncs = new DiskTracer(() => [trial.pid!]);
     try {
       await syncs.slow(1);
       return true;
@@ -61,9 +69,16 @@ export class SlowSyncs {
     return this.#retrace();
   }
 
+  watchWrites(isOn: boolean): Promise<void> {
+    if (isOn === this.#watchesWrites) return Promise.resolve();
+    this.#watchesWrites = isOn;
+    return this.#retrace();
+  }
+
   /** Clears all state for a new process. */
   reset(): Promise<void> {
     [this.#isStalled, this.#isSuspended] = [false, false];
+    this.#watchesWrites = false;
     return this.slow(0);
   }
 
@@ -108,10 +123,12 @@ export class SlowSyncs {
 
   async #trace(): Promise<void> {
     const delayMs = this.#isStalled ? foreverMs : Math.round(this.#delayMs);
-    if (delayMs === 0 || this.#isSuspended) return;
+    if ((delayMs === 0 && !this.#watchesWrites) || this.#isSuspended) return;
     const pids = this.#pids().flatMap((pid) => ['-p', String(pid)]);
     if (pids.length === 0) throw new Error('the node has no running process');
-    const args = ['-f', '-T', '-e', `trace=${calls}`, '-e', `inject=${calls}:delay_enter=${delayMs}ms`, ...pids];
+    const traced = this.#watchesWrites ? `${calls},${allocatingCalls}` : calls;
+    const action = delayMs === 0 ? 'status=failed' : `inject=${calls}:delay_enter=${delayMs}ms`;
+    const args = ['-f', '-T', '-s', '0', '-e', `trace=${traced}`, '-e', action, ...pids];
     const tracer = spawn('strace', args, { stdio: ['ignore', 'ignore', 'pipe'] });
     this.#tracer = tracer;
     if (this.#isStalled)
@@ -141,7 +158,8 @@ export class SlowSyncs {
           clearTimeout(timer);
           resolve();
         }
-        const [, seconds] = /<(\d+\.\d+)>$/.exec(line) ?? [];
+        if (line.includes(' = -1 ENOSPC ')) this.failedWrites++;
+        const [, seconds] = completedSync.exec(line) ?? [];
         if (seconds === undefined || this.#tracer !== tracer) return;
         this.#durationsMs.push(Number(seconds) * 1000);
         if (this.#durationsMs.length > maxSamples) this.#durationsMs.shift();

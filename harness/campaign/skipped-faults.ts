@@ -1,0 +1,31 @@
+import { faultNameIn } from '../../nemesis/fault-length.ts';
+import type { SkippedFault } from '../store/run-record.ts';
+import type { CampaignRun } from './record.ts';
+
+/**
+ * The faults that runs skipped, unless another run of the same system and workload had them. If that holds only for part
+ * of the campaign, the name says for which.
+ */
+export function skippedInCampaign(runs: readonly CampaignRun[]): SkippedFault[] {
+  const hasOneSystem = runs.every(({ system }) => system === runs[0]!.system);
+  const parts = Map.groupBy(runs, ({ system, workload }) => (hasOneSystem ? workload : `${system} ${workload}`));
+  const skips = [...parts].flatMap(([part, own]) => {
+    const byName = new Map(own.flatMap(({ skippedFaults = [] }) => skippedFaults).map((fault) => [fault.name, fault]));
+    return [...byName.values()]
+      .filter(({ name }) => !own.some((run) => injects(run, name)))
+      .map((fault) => ({ part, fault }));
+  });
+  const partsWithSkips = [...parts.values()].filter((own) => own.some(({ skippedFaults }) => skippedFaults)).length;
+  return [...Map.groupBy(skips, ({ fault }) => `${fault.name} ${fault.reason}`).values()].map((same) => {
+    const { fault } = same[0]!;
+    if (same.length === partsWithSkips) return fault;
+    return { ...fault, name: `${fault.name} (with ${same.map(({ part }) => part).join(', ')})` };
+  });
+}
+
+/** A run of `all` that lists no skipped faults did not get as far as its load. */
+function injects({ nemesis, skippedFaults }: CampaignRun, fault: string): boolean {
+  if (skippedFaults?.some(({ name }) => name === fault)) return false;
+  const names = nemesis.split(',').map(faultNameIn);
+  return names.includes(fault) || (names.includes('all') && skippedFaults !== undefined);
+}

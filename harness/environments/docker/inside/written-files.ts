@@ -1,0 +1,19 @@
+// Not execa: this runs in a container without node_modules.
+import { execFile } from 'node:child_process';
+
+/** The counters of a JVM, and Node's compile cache. */
+const notData = ['/tmp/hsperfdata_*', '/var/cache/node/*'];
+/** Large, and not writable for a node. */
+const skipped = ['/usr', '/faultline'];
+
+/** A file that this user has written since `sinceMs`, on the file system of `root`. */
+export function writtenFile(root: string, uid: number, sinceMs: number): Promise<string | null> {
+  const pruned = [...skipped, ...notData].flatMap((path) => ['-path', path, '-prune', '-o']);
+  const tests = ['-type', 'f', '-uid', String(uid), '-newermt', `@${sinceMs / 1000}`];
+  return new Promise((resolve) => {
+    // find also fails if a file disappears during the search.
+    execFile('find', [root, '-xdev', ...pruned, ...tests, '-print', '-quit'], (_, stdout) =>
+      resolve(stdout.trim() || null),
+    );
+  });
+}

@@ -1,0 +1,162 @@
+/** Confirms that faults hit local processes, which share a host and so have many ways around them. */
+import type { HitCheck, Link, LinkEffect, Miss, NodeName, ProcessState } from '../../../nemesis/cluster.ts';
+import { roleOf } from '../../../system-under-test/contract/topology.ts';
+import type { SessionLeader } from '../../support/process-scan.ts';
+import type { ClusterPlan } from '../environment.ts';
+import { joinsSameNodes, noTraffic } from '../misses.ts';
+import { usedLinksOf, usedSince } from '../network/proxy-control.ts';
+import { canIdentifySocketOwners, socketsOf } from '../network/socket-owners.ts';
+import { readSocketTable } from '../network/socket-table.ts';
+import { SourcePorts } from '../network/source-ports.ts';
+import { allPortsOf, type Ports } from '../ports.ts';
+import { type DirectRoute, DirectRoutes, staysOnHost } from './direct-routes.ts';
+import { acceptsConnections } from './node-process.ts';
+import type { SupervisorHandle } from './supervisor-handle.ts';
+
+export interface LocalHitsOptions {
+  readonly plan: ClusterPlan;
+  readonly host: string;
+  readonly supervisor: SupervisorHandle;
+  readonly ports: ReadonlyMap<NodeName, Ports>;
+  /** False for a service in a container. */
+  isProcess(node: NodeName): boolean;
+  state(node: NodeName): ProcessState;
+  processesOf(node: NodeName): readonly SessionLeader[];
+}
+
+/** A scan reads the host's whole socket table. */
+const minScanIntervalMs = 250;
+
+const remedies: Readonly<Record<DirectRoute['protocol'], string>> = {
+  tcp: 'make the nodes use and advertise only the peer addresses that they are given, or use --environment docker',
+  udp: 'use --environment docker, where partitions also cut UDP',
+  unix: 'make the nodes use TCP, with the peer addresses that they are given',
+};
+
+export class LocalHits {
+  readonly #options: LocalHitsOptions;
+  readonly #direct: DirectRoutes;
+  #sourcePorts: SourcePorts | undefined;
+  #scan: { readonly atMs: number; readonly done: Promise<void> } | undefined;
+  #hasReportedBypass = false;
+  #outsideServer: string | undefined;
+
+  constructor(options: LocalHitsOptions) {
+    const { plan, ports, supervisor, processesOf } = options;
+    const { connections, topology, tls } = plan.system;
+    const recordsClients = (connections ?? tls) === undefined && plan.clientProcesses === 0;
+    this.#options = options;
+    this.#direct = new DirectRoutes({
+      processes: () => plan.nodes.flatMap(processesOf),
+      assignedPorts: (node) => allPortsOf(ports.get(node)!),
+      hasUnrecordedClients: (node, port) =>
+        port === ports.get(node)!.clientPort && (!recordsClients || roleOf(topology, node)?.isReady !== undefined),
+      foreignPorts: (sources) => supervisor.foreignPorts(this.#sourcePorts!.foreign(sources)),
+    });
+  }
+
+  /** What the injected faults may have missed, where that is not certain. */
+  get notes(): string[] {
+    const { routes, doubts } = this.#direct;
+    const routeNotes = [
+      ...routes.slice(0, 1).map(({ what }) => `${what}, which no network fault affects`),
+      ...doubts.map((doubt) => `${doubt}; if other nodes send to it, network faults missed that traffic`),
+    ];
+    return [...(this.#hasReportedBypass ? [] : routeNotes), ...(this.#outsideServer ? [this.#outsideServer] : [])];
+  }
+
+  readonly links = async (links: readonly Link[], effect: LinkEffect): Promise<HitCheck> => {
+    const controls = [this.#options.supervisor.control];
+    this.#sourcePorts ??= new SourcePorts();
+    await this.#findOutsideServer(links.map(({ from }) => from));
+    await this.#scanRoutes();
+    const before = await usedLinksOf(controls);
+    return async () => {
+      await this.#scanRoutes();
+      const route = this.#direct.routes.find((one) => avoids(one, links, effect));
+      if (route !== undefined) {
+        this.#hasReportedBypass = true;
+        return {
+          kind: 'bypassed',
+          what: `${route.what}, which bypasses the link proxies`,
+          remedy: remedies[route.protocol],
+        };
+      }
+      // The evidence of a disruption already consists of the nodes' own connections.
+      if (effect === 'disrupt') return undefined;
+      const used = usedSince(before, await usedLinksOf(controls));
+      return used.some((link) => joinsSameNodes(links, link)) ? undefined : noTraffic(links, remedies.tcp);
+    };
+  };
+
+  readonly stop = async (nodes: readonly NodeName[]): Promise<HitCheck> => {
+    const processes = nodes.filter(this.#options.isProcess);
+    await this.#findOutsideServer(processes);
+    // Asked twice, because another fault may start or kill a node during one reading.
+    return async () => (await this.#survivor(processes)) && this.#survivor(processes);
+  };
+
+  close(): void {
+    this.#sourcePorts?.close();
+  }
+
+  async #scanRoutes(): Promise<void> {
+    if (!canIdentifySocketOwners) return;
+    const atMs = performance.now();
+    if (this.#scan === undefined || atMs - this.#scan.atMs >= minScanIntervalMs)
+      this.#scan = { atMs, done: this.#direct.scan() };
+    await this.#scan.done;
+  }
+
+  #socketsOf(node: NodeName): string[] {
+    return this.#options.processesOf(node).flatMap(({ pid }) => socketsOf(pid));
+  }
+
+  /** Finds a killed or paused node whose port is served by a process that did not get the signal. */
+  async #survivor(nodes: readonly NodeName[]): Promise<Miss | undefined> {
+    const { ports, state, host } = this.#options;
+    const stopped = nodes.map((node) => [node, state(node)] as const).filter(([, was]) => was !== 'running');
+    const needsTable = canIdentifySocketOwners && stopped.some(([, was]) => was === 'stopped');
+    const listeners = needsTable ? (await readSocketTable('tcp')).filter((row) => row.state === 'listening') : [];
+    for (const [node, was] of stopped) {
+      const own = was === 'gone' ? [] : this.#socketsOf(node);
+      for (const port of allPortsOf(ports.get(node)!)) {
+        const isServed =
+          was === 'gone'
+            ? await acceptsConnections({ host, port })
+            : listeners.some(({ local, inode }) => local.port === port && !own.includes(inode));
+        if (!isServed || state(node) !== was) continue;
+        return {
+          kind: 'bypassed',
+          what: `a process outside the process tree of ${node} still serves its port ${port}`,
+          remedy: 'run the server directly, in the foreground',
+        };
+      }
+    }
+    return undefined;
+  }
+
+  /** It may be a dependency that is meant to stay up, or the real server behind a wrapper. */
+  async #findOutsideServer(nodes: readonly NodeName[]): Promise<void> {
+    const { plan, supervisor, ports } = this.#options;
+    if (!canIdentifySocketOwners || this.#outsideServer !== undefined) return;
+    const table = await readSocketTable('tcp');
+    const sockets = new Map(plan.nodes.map((node) => [node, this.#socketsOf(node)]));
+    const ofRun = new Set([...sockets.values(), socketsOf(supervisor.pid), socketsOf(process.pid)].flat());
+    const assigned = [...ports.values()].flatMap(allPortsOf);
+    const outside = table
+      .filter(({ state, inode, local }) => state === 'listening' && !ofRun.has(inode) && !assigned.includes(local.port))
+      .map(({ local }) => local.port);
+    for (const row of table.filter((one) => outside.includes(one.remote.port) && staysOnHost(one))) {
+      const node = nodes.find((one) => sockets.get(one)?.includes(row.inode));
+      if (node === undefined) continue;
+      this.#outsideServer = `${node} uses a server on port ${row.remote.port} that belongs to no node, so no fault reached that server`;
+    }
+  }
+}
+
+function avoids({ from, to, protocol }: DirectRoute, links: readonly Link[], effect: LinkEffect): boolean {
+  if (effect === 'disrupt' && protocol === 'udp') return false;
+  if (from !== undefined) return joinsSameNodes(links, { from, to });
+  return links.some((link) => link.from === to || link.to === to);
+}

@@ -1,0 +1,49 @@
+/** The checks for missed faults that several environments share. See `HitObserver`. */
+import type { HitCheck, Link, Miss, NodeName } from '../../nemesis/cluster.ts';
+
+/** Whether one of the links joins the same two nodes as `link`, in either direction. */
+export const joinsSameNodes = (links: readonly Link[], link: Link): boolean =>
+  links.some(({ from, to }) => (from === link.from && to === link.to) || (from === link.to && to === link.from));
+
+/** Names the first pair of nodes, and counts the others. */
+export function describePairs(links: readonly Link[]): string {
+  const [first, ...others] = new Set(links.map(({ from, to }) => [from, to].sort().join(' and ')));
+  if (others.length === 0) return `${first}`;
+  return `${first} (and ${others.length} more ${others.length === 1 ? 'pair' : 'pairs'})`;
+}
+
+/** For nodes that have no route to each other apart from their links. */
+export function unlessUsed(links: readonly Link[], used: readonly Link[]): Miss | undefined {
+  if (used.some((link) => joinsSameNodes(links, link))) return undefined;
+  return {
+    kind: 'inapplicable',
+    what: `${describePairs(links)} never exchanged data`,
+    remedy: 'check that the nodes form a cluster, or target links that they use',
+  };
+}
+
+/** For nodes that may have other routes to each other. */
+export const noTraffic = (links: readonly Link[], remedy: string): Miss => ({
+  kind: 'unconfirmed',
+  what: `${describePairs(links)} sent nothing over the affected links`,
+  remedy,
+});
+
+export const noFailedWrite = (nodes: readonly NodeName[]): Miss => ({
+  kind: 'inapplicable',
+  what: `no write of ${nodes.join(', ')} met the full disk`,
+  remedy: 'keep the data in {{directory}}; a node that preallocates its files needs a longer fault or a higher --rate',
+});
+
+/** Reports `miss` until the count of one of the nodes has risen. */
+export async function untilCountRises(
+  nodes: readonly NodeName[],
+  countOf: (node: NodeName) => number | Promise<number>,
+  miss: Miss,
+): Promise<HitCheck> {
+  const before = await Promise.all(nodes.map(countOf));
+  return async () => {
+    const counts = await Promise.all(nodes.map(countOf));
+    return counts.some((count, at) => count > before[at]!) ? undefined : miss;
+  };
+}

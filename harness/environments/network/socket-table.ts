@@ -1,0 +1,45 @@
+/** Parses /proc/net/tcp, /proc/net/udp and their IPv6 variants (Linux, Documentation/networking/proc_net_tcp.rst). */
+import { readFile } from 'node:fs/promises';
+import { SocketAddress } from 'node:net';
+import { endianness } from 'node:os';
+import type { Endpoint } from '../../../system-under-test/contract/topology.ts';
+
+export interface SocketRow {
+  readonly local: Endpoint;
+  /** Port 0 unless the socket is connected. */
+  readonly remote: Endpoint;
+  readonly state: 'listening' | 'closed' | 'open';
+  readonly inode: string;
+}
+
+/** TCP_LISTEN and TCP_TIME_WAIT in include/net/tcp_states.h. */
+const states: Readonly<Record<string, SocketRow['state']>> = { '0A': 'listening', '06': 'closed' };
+const row = /^ *\d+: (\w+):(\w+) (\w+):(\w+) (\w+) \S+ \S+ \w+ +\d+ +\d+ (\d+)/gm;
+
+/** The sockets of this network namespace. */
+export async function readSocketTable(protocol: 'tcp' | 'udp'): Promise<SocketRow[]> {
+  const tables = await Promise.all([
+    readFile(`/proc/net/${protocol}`, 'latin1'),
+    readFile(`/proc/net/${protocol}6`, 'latin1').catch(() => ''), // the kernel may lack IPv6
+  ]);
+  const hosts = new Map<string, string>();
+  const endpointOf = (host: string, port: string): Endpoint => {
+    if (!hosts.has(host)) hosts.set(host, hostOf(host));
+    return { host: hosts.get(host)!, port: Number.parseInt(port, 16) };
+  };
+  return Array.from(tables.join('').matchAll(row), ([, host, port, remoteHost, remotePort, state, inode]) => ({
+    local: endpointOf(host!, port!),
+    remote: endpointOf(remoteHost!, remotePort!),
+    state: states[state!] ?? 'open',
+    inode: inode!,
+  }));
+}
+
+/** An address is printed as 32-bit words in host byte order. */
+function hostOf(hex: string): string {
+  const bytes = Buffer.from(hex, 'hex');
+  if (endianness() === 'LE') bytes.swap32();
+  if (bytes.length === 4) return bytes.join('.');
+  const { address } = new SocketAddress({ family: 'ipv6', address: bytes.toString('hex').match(/.{4}/g)!.join(':') });
+  return address.replace(/^::ffff:(?=\d+\.)/, '');
+}

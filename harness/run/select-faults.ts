@@ -1,0 +1,99 @@
+/** Selects the faults of a run, and explains each one that `all` leaves out. */
+import type { Cluster } from '../../nemesis/cluster.ts';
+import type { Fault } from '../../nemesis/fault.ts';
+import { faultNameIn } from '../../nemesis/fault-length.ts';
+import { faultKindNamed, faultKinds } from '../../nemesis/faults/catalogue.ts';
+import { linkEndsIn } from '../../nemesis/faults/link-scope.ts';
+import { choose, parseNemesis } from '../../nemesis/nemeses.ts';
+import type { NemesisReport } from '../../nemesis/nemesis.ts';
+import { faultSettingsFor } from '../config/fault-settings.ts';
+import { findEnvironment } from '../environments/catalogue.ts';
+import type { SkippedFault } from '../store/run-record.ts';
+import { UsageError } from '../support/errors.ts';
+import { exceededLimit } from '../workloads/known-limits.ts';
+import type { RunPlan } from './plan.ts';
+
+export interface FaultSelection {
+  readonly faults: readonly Fault[];
+  readonly skipped: readonly SkippedFault[];
+}
+
+export const noFaults: FaultSelection = { faults: [], skipped: [] };
+
+/** In a shorter run of `all`, an exclusive fault would leave no time for the other faults to overlap. */
+const minExclusiveRunMs = 20_000;
+const byName = 'name it in --nemesis';
+
+/** @throws UsageError if an explicitly requested fault cannot be injected into this cluster. */
+export function selectFaults(plan: RunPlan, cluster: Cluster): FaultSelection {
+  const { nemesis: text, workload, system, nodes } = plan;
+  const settings = faultSettingsFor(system, nodes);
+  const nemesis = parseNemesis(text, { ...settings, leaseMs: workload.leaseMs ?? settings.leaseMs });
+  if (nemesis.kind === 'unknown') throw new UsageError(nemesis.why);
+  const choice = choose(nemesis, cluster);
+  if (choice.kind === 'impossible') throw new UsageError(`--nemesis ${text}: ${choice.why}`);
+  if (nemesis.kind === 'faults') return { faults: choice.faults, skipped: [] };
+  const skipped = faultKinds.flatMap(({ name, make, needs }) => {
+    const included = nemesis.faults.find((fault) => fault.name === name);
+    if (included !== undefined) return impossible(included, plan, cluster) ?? unsuitable(included, plan) ?? [];
+    // Clients get their proxies only in a run that names such a fault, so the cluster cannot show that it is possible.
+    const obstacle = needs === 'connections' ? undefined : impossible(make(undefined, settings), plan, cluster);
+    return obstacle ?? { name, reason: "it is not part of 'all' for this system", remedy: byName };
+  });
+  return without({ faults: choice.faults, skipped: [] }, skipped);
+}
+
+function impossible(fault: Fault, { environment }: RunPlan, cluster: Cluster): SkippedFault | undefined {
+  const { name } = fault;
+  const reason = fault.possible(cluster);
+  if (reason === true) return undefined;
+  const { needs, remedy } = faultKindNamed(name)!;
+  if (['partitioning', 'linkQualities'].includes(needs) && linkEndsIn(cluster).length < 2)
+    return { name, reason: 'one node has no links', remedy: 'use two or more nodes' };
+  return { name, reason, remedy: findEnvironment(environment)?.remedies?.[name] ?? remedy };
+}
+
+function unsuitable(
+  { name, rhythm }: Fault,
+  { system, workload, options, timeLimitMs }: RunPlan,
+): SkippedFault | undefined {
+  const limit = exceededLimit(system, { workload: workload.name, options, faults: [name] });
+  if (limit !== undefined) return { name, reason: `a documented limit: ${limit.why}`, remedy: byName };
+  if (!rhythm.exclusive || timeLimitMs >= minExclusiveRunMs) return undefined;
+  return {
+    name,
+    reason: 'the run is too short',
+    remedy: `use a --time-limit of at least ${minExclusiveRunMs / 1000}s`,
+  };
+}
+
+const without = ({ faults, skipped }: FaultSelection, more: readonly SkippedFault[]): FaultSelection => ({
+  faults: faults.filter((fault) => !more.some(({ name }) => name === fault.name)),
+  skipped: [...skipped, ...more],
+});
+
+/** For a cluster in which no node reports being the leader: removes the faults that need one from `all`. */
+export function withoutLeader({ nemesis }: RunPlan, selection: FaultSelection): FaultSelection {
+  if (faultNameIn(nemesis) !== 'all') return selection;
+  const skipped = selection.faults
+    .filter(({ role }) => role === 'leader')
+    .map(({ name }) => ({ name, reason: 'no node reports being the leader', remedy: "report the leader in 'status'" }));
+  return without(selection, skipped);
+}
+
+/**
+ * The faults that found nothing to act on, and that the run need not prove: the user did not name them, or the nodes are
+ * Maelstrom's, some of whose workloads are correctly solved without messages.
+ */
+export function inapplicableFaults(
+  { nemesis, request, system }: RunPlan,
+  report: NemesisReport | undefined,
+): SkippedFault[] {
+  if (faultNameIn(nemesis) !== 'all' && !request.hasDrawnFaults && system.maelstrom === undefined) return [];
+  return (report?.faults ?? []).flatMap(({ name, evidence }) => {
+    const injections = evidence.map(({ inject }) => inject);
+    const example = injections.findLast(({ miss }) => miss?.kind === 'inapplicable');
+    const isIdle = injections.every(({ unmeasurable, miss }) => unmeasurable && miss?.kind !== 'unconfirmed');
+    return example !== undefined && isIdle ? [{ name, reason: example.what, remedy: example.miss!.remedy }] : [];
+  });
+}

@@ -1,0 +1,35 @@
+/** Checks that the nodes' own traffic takes the links on which network faults act. */
+import type { Cluster } from '../../nemesis/cluster.ts';
+import { linksIn } from '../../nemesis/faults/link-scope.ts';
+import { placeIn, SystemFileError, type Trial } from './trial.ts';
+
+const rounds = 6;
+/** All rounds together outlast a usual heartbeat interval. */
+const roundGapMs = 200;
+
+/** Starts to observe the links. Returns the check, which resolves to an optional note, or undefined if there are none. */
+export async function observeLinkTraffic(
+  trial: Trial,
+  cluster: Cluster,
+): Promise<(() => Promise<string | undefined>) | undefined> {
+  const links = linksIn(cluster);
+  if (cluster.partitioning === undefined || cluster.hits?.links === undefined || links.length === 0) return undefined;
+  const check = await cluster.hits.links(links, 'cut');
+  const { system } = trial;
+  return async () => {
+    // Most experiments use only the first node, which may need no peer to respond.
+    const writers = Object.hasOwn(system.operations, 'write') ? trial.nodes : [];
+    for (let round = 0; round < rounds; round++) {
+      await Promise.all(writers.map((node) => trial.perform(['write', trial.key(`links.${node}`), round], node)));
+      await trial.sleep(roundGapMs);
+    }
+    const miss = await check();
+    if (miss === undefined) return undefined;
+    if (miss.kind !== 'bypassed')
+      return `not shown: no traffic between nodes was seen. If a run has none either, network faults stay unproven: ${miss.remedy}`;
+    throw new SystemFileError(
+      placeIn(system, system.topology === undefined ? 'start' : 'roles'),
+      `${miss.what}. Runs with network faults will be undecided: ${miss.remedy}`,
+    );
+  };
+}

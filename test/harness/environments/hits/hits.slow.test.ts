@@ -1,0 +1,139 @@
+/** Negative controls on real programs: a fault that misses the system is never proven, and one that hits it is. */
+import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeEach, describe, expect, test } from 'vitest';
+import type { RunSummary } from '../../../../harness/store/run-summary.ts';
+import { faultline, temporaryStore } from '../../../support/command-line.ts';
+import { retryInconclusive } from '../../../support/retry.ts';
+import { engineFor } from '../docker/need-engine.ts';
+
+const system = join(import.meta.dirname, 'system.yaml');
+const store = temporaryStore();
+afterAll(store.remove);
+
+const common = ['--system', system, '--store', store.path, '--workload', 'register', '--rate', '60'];
+
+async function run(environment: string, nemesis: string, option: string, nodes = 2): Promise<RunSummary> {
+  const settings = `--environment ${environment} --nemesis ${nemesis} --option ${option} --nodes ${nodes}`;
+  const timeLimit = nemesis.includes(',') || nemesis === 'all' ? '8s' : '4s';
+  const { stdout, stderr } = await faultline(
+    'run',
+    '--json',
+    ...common,
+    ...settings.split(' '),
+    '--seed',
+    '1',
+    '--time-limit',
+    timeLimit,
+  );
+  expect(stdout, stderr).not.toBe('');
+  return JSON.parse(stdout);
+}
+
+function expectMissed({ verdict, faults }: RunSummary, reason: RegExp) {
+  expect(verdict).not.toBe('pass');
+  expect(faults).not.toEqual([]);
+  for (const { name, proven, evidence } of faults) {
+    expect(proven, name).toBe(0);
+    expect(evidence).toContainEqual(
+      expect.objectContaining({ what: expect.stringMatching(reason), remedy: expect.any(String) }),
+    );
+  }
+}
+
+async function expectPass(...settings: Parameters<typeof run>) {
+  const summary = await retryInconclusive(() => run(...settings), { attempts: 3 });
+  expect(summary.verdict, summary.why).toBe('pass');
+  return summary;
+}
+
+const failedWrites = ({ operations }: RunSummary) => operations.load!.write!.unknown;
+
+describe.runIf(process.platform === 'linux').concurrent('local processes', () => {
+  test('a partition of nodes that advertise their addresses is undecided, also when checked or replayed', async () => {
+    const summary = await run('local', 'partition', 'route=advertised');
+    expectMissed(summary, /n2 connects directly to port \d+ of n1/);
+    expect(summary.why).toMatch(/fault 'partition' did not hit the system: .* --environment docker/);
+    expect((await faultline('check', summary.dir)).code).toBe(2);
+    const replay = await faultline('replay', summary.dir, '--environment', 'local', '--store', store.path);
+    expect(replay.stdout).toMatch(/replayed\sfault\sdid\snot\shit/);
+    expect(replay.code).toBe(2);
+  });
+
+  test.each([
+    ['partition', 'client-port-short', /bypasses the link proxies/],
+    ['partition', 'fallback', /connects directly/],
+    ['partition', 'udp', /n1 listens on UDP port/],
+    ['partition', 'unix', /n2 connects to the Unix socket/],
+    ['partition', 'none', /n1 and n2 sent nothing/],
+    ['link,connection-reset:n1-n2,lost-reply:n1-n2', 'second-port', /connects directly/],
+  ])('%s misses the route %s', async (nemesis, route, reason) => {
+    expectMissed(await run('local', nemesis, `route=${route}`), reason);
+  });
+
+  test('a partition hits nodes that open a proxied connection for each request', async () => {
+    expect(failedWrites(await expectPass('local', 'partition', 'route=given-short'))).toBeGreaterThan(0);
+  });
+
+  test('kill and pause miss a server that has left its wrapper', async () => {
+    expectMissed(await run('local', 'kill,pause', 'start=daemon', 1), /outside the process tree of n1/);
+  });
+
+  test('an upgrade misses nodes that do not get the option', async () => {
+    expectMissed(await run('local', 'upgrade', 'unused=1..2', 1), /did not change the start command/);
+  });
+
+  test('system check reports a bypass', async () => {
+    const copy = join(store.path, 'system.yaml');
+    writeFileSync(copy, readFileSync(system, 'utf8').replace('default: given', 'default: advertised'));
+    copyFileSync(join(import.meta.dirname, 'server.mjs'), join(store.path, 'server.mjs'));
+    const { stdout } = await faultline('system', 'check', copy);
+    expect(stdout).toMatch(/no {2}the nodes do not bypass the link proxies\n.*connects directly.*--environment docker/);
+  });
+
+  test('all lists the faults that it skips', async () => {
+    const { why, faults, skippedFaults, dir } = await expectPass('local', 'all', 'route=given', 1);
+    expect(why).not.toContain('every kind of fault');
+    expect(faults.map(({ name }) => name)).toEqual(['kill', 'pause']);
+    expect(skippedFaults).toContainEqual({
+      name: 'clock',
+      reason: 'the clocks of these nodes cannot be set',
+      remedy: expect.stringContaining('--environment docker'),
+    });
+    expect(JSON.parse(readFileSync(join(dir, 'run.json'), 'utf8')).skippedFaults).toEqual(skippedFaults);
+  });
+});
+
+describe.concurrent('containers', () => {
+  beforeEach(async (context) => void (await engineFor(context)));
+
+  test.each([
+    ['power', 'storage=elsewhere', 1, /wrote no file in the data directory.*\/tmp\/registers/],
+    ['disk:full', 'storage=elsewhere', 1, /no write of n1 met the full disk/],
+    ['partition', 'route=none', 2, /never exchanged data/],
+    ['link', 'route=second-port', 2, /port that has no proxy/],
+  ])('%s misses a system with %s', async (nemesis, option, nodes, reason) => {
+    expectMissed(await run('docker', nemesis, option, nodes), reason);
+  });
+
+  test('a one-way partition cuts UDP', async () => {
+    expect(failedWrites(await expectPass('docker', 'partition:one-way', 'route=udp'))).toBeGreaterThan(0);
+  });
+
+  test('power and disk:full hit a log in the data directory', async () => {
+    await expectPass('docker', 'power,disk:full', 'storage=directory', 1);
+  });
+});
+
+describe('simulation', () => {
+  test.each([
+    ['disk:full,slow-disk', 'storage=memory', /met the full disk|synced no file/],
+    ['partition,link', 'route=none', /never exchanged data/],
+  ])('%s miss a system with %s', async (nemesis, option, reason) => {
+    expectMissed(await run('simulated', nemesis, option), reason);
+  });
+
+  test('disk faults hit a synced log', async () => {
+    await expectPass('simulated', 'disk:full,slow-disk', 'storage=directory', 1);
+  });
+});
