@@ -105,5 +105,5 @@ test("a checker's message is the headline, and hides no other checker's", async 
   const run = await runOf({ checkers: () => [finds('one owner', message), finds('paid', 'row 7 is unpaid')] });
   expect(run.verdict.diagnosis?.headline).toBe(message);
   expect(summaryOf(run)).toContain(`violation: ${message}`);
-  expect(summaryOf(run)).toContain('also paid: row 7 is unpaid note one owner: a remark');
+  expect(summaryOf(run)).toMatch(/also paid: row 7 is unpaid note no final operation .* note one owner: a remark/);
 });
