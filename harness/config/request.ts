@@ -44,6 +44,8 @@ export interface RunPlan {
   readonly rate: number;
   /** The duration of the load. */
   readonly timeLimitMs: number;
+  /** The request timeout is shorter than the workload's own. */
+  readonly hasShortTimeout?: true;
   readonly seed: number;
   readonly bugs: readonly string[];
   readonly options: Readonly<Record<string, string>>;

@@ -100,6 +100,7 @@ export function plan(request: RunRequest): RunPlan {
     nodes,
     concurrency: Math.min(requested, workload.concurrencyMax ?? requested),
     rate: request.rate,
+    ...((timed.requestTimeoutMs ?? workload.timeoutMs) < workload.timeoutMs && { hasShortTimeout: true }),
     timeLimitMs,
     seed,
     bugs,

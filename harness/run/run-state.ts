@@ -143,7 +143,17 @@ export class RunState {
   /** The system's progress bound. Virtual time only, because a real host may be too busy to meet it. */
   get progressWithinMs(): number | undefined {
     const { plan, environment } = this.options;
-    return environment.drive === undefined ? undefined : plan.system.health.progress?.withinMs(plan.options);
+    if (environment.drive === undefined || plan.hasShortTimeout) return undefined;
+    return plan.system.health.progress?.withinMs(plan.options);
+  }
+
+  /** Clients that give up early would make a correct system seem to stall. */
+  get progressNotes(): string[] {
+    const { plan, environment } = this.options;
+    const isSkipped = plan.hasShortTimeout && environment.drive && plan.system.health.progress;
+    return isSkipped
+      ? ["progress was not checked, because --request-timeout is shorter than the workload's timeout"]
+      : [];
   }
 
   /**

@@ -132,6 +132,7 @@ async function runPhases(options: RunOptions): Promise<RunState> {
     state.statements = running?.statements?.();
     state.assertions = running?.assertions?.();
     state.environmentNotes = [
+      ...state.progressNotes,
       ...(running?.notes?.() ?? []),
       ...(state.assertions?.notes ?? []),
       ...changedServers(state),

@@ -68,6 +68,13 @@ test('simulate names the timeout, and reports flags without effect', async () =>
   expect(ignoredIn(stderr)).toEqual(['shrink-runs', 'nodes']);
 });
 
+test('a short timeout is no evidence that a correct system stalls', async () => {
+  const words = 'simulate --system raft-kv --workload register --time-limit 2s --seeds 1 --request-timeout 0.01ms';
+  const { code, stdout } = await inStore(...words.split(' '));
+  expect(code).toBe(2);
+  expect(stdout).toContain('progress was not checked');
+});
+
 test.each(['campaign', 'run'])('%s explains that a system has no workload', async (command) => {
   const { code, stderr } = await inStore(command, '--system', 'examples/gift-cards/system.yaml');
   expect(code).toBe(64);
