@@ -25,7 +25,7 @@ import { latenciesOf } from './latencies.ts';
 import { minCountsOf } from './min-counts.ts';
 import { overloadCheck } from './overload.ts';
 import { requestCoverage } from './request-coverage.ts';
-import { checksNamingTimeout, namingTimeout } from './timeouts.ts';
+import { checksNamingTimeout, namingTimeout, timeoutNotes } from './timeouts.ts';
 import { type LoadStats, weaknesses } from './weak-evidence.ts';
 import {
   crashChecker,
@@ -127,7 +127,8 @@ export function checkRun(state: RunState): VerdictRecord {
   // Put the fields that listings need before the findings, which may be long, so that a listing can stop reading there.
   const { version, verdict: kind, why, ...rest } = verdict;
   const listed = errors.length > 0 && { errors: listedErrors(errors) };
-  const notes = state.environmentNotes.length > 0 && { notes: [...state.environmentNotes] };
+  const lines = [...state.environmentNotes, ...timeoutNotes(verdict, errors, plan)];
+  const notes = lines.length > 0 && { notes: lines };
   const analysis = analysisOf(state, history, verdict);
   return { version, verdict: kind, why, ...analysis, ...figures, ...listed, ...notes, ...rest };
 }

@@ -1,6 +1,8 @@
 /** Names the request timeout where it explains missing evidence. */
 import { isTimeout, timeoutSetting, withTimeoutHint } from '../../client/request-timeout.ts';
-import type { CoverageCheck, FrequentError } from '../../store/run-record.ts';
+import type { CoverageCheck, FrequentError, VerdictRecord } from '../../store/run-record.ts';
+import { counted } from '../../support/format.ts';
+import type { RunPlan } from '../plan.ts';
 
 /** Adds the hint if `text` ends with the error of operations that timed out. */
 export const namingTimeout = (text: string, errors: readonly FrequentError[], timeoutMs: number): string =>
@@ -25,4 +27,15 @@ export function checksNamingTimeout(
   if (checks.some(({ what }) => what.includes(timeoutSetting))) return checks;
   const first = checks.find(isExplained);
   return checks.map((check) => (check === first ? { ...check, what: withTimeoutHint(check.what, timeoutMs) } : check));
+}
+
+/** Without faults, timeouts may also explain why a checker could not decide. */
+export function timeoutNotes(
+  { verdict, why }: VerdictRecord,
+  errors: readonly FrequentError[],
+  { nemesis, workload }: RunPlan,
+): string[] {
+  if (verdict !== 'undecided' || nemesis !== 'none' || why.includes(timeoutSetting)) return [];
+  const count = errors.filter(({ example }) => isTimeout(example)).reduce((sum, error) => sum + error.count, 0);
+  return count === 0 ? [] : [withTimeoutHint(`${counted(count, 'operation')} timed out`, workload.timeoutMs)];
 }

@@ -2,6 +2,8 @@ import { expect, test } from 'vitest';
 import { settingsOf } from '../../../harness/api/run.ts';
 import { expandCampaign } from '../../../harness/campaign/campaign-file.ts';
 import { isTimeout, withRequestTimeout } from '../../../harness/client/request-timeout.ts';
+import { timeoutNotes } from '../../../harness/run/verdict/timeouts.ts';
+import type { VerdictRecord } from '../../../harness/store/run-record.ts';
 import type { System } from '../../../system-under-test/contract/system.ts';
 import { defineSystem } from '../../../system-under-test/define/define-system.ts';
 
@@ -32,4 +34,12 @@ test('the API passes it on', () =>
 test("a server's own timeout is not the request timeout", () => {
   const errors = ['timeout', 'timeout: no reply within 1000 ms', 'HTTP 504: timeout', 'timeout: no quorum'];
   expect(errors.map(isTimeout)).toEqual([true, true, false, false]);
+});
+
+test('a run without faults notes its timeouts if a checker could not decide', () => {
+  const [calm, faulty] = expandCampaign([{ workloads: ['register'], nemeses: ['none', 'kill'] }], 1);
+  const verdict = { verdict: 'undecided', why: 'too few replies' } as VerdictRecord;
+  const errors = [{ f: 'read', outcome: 'unknown', count: 6, example: 'timeout' }] as const;
+  expect(timeoutNotes(verdict, errors, calm!)[0]).toContain('6 operations timed out (the request timeout is 1.5 s');
+  expect(timeoutNotes(verdict, errors, faulty!)).toEqual([]);
 });
