@@ -13,6 +13,7 @@ const completedSync = new RegExp(`\\b(?:${calls.replaceAll(',', '|')})(?:\\(| re
 const allocatingCalls = '/^(p?write|open|creat|mkdir|rename|link|fallocate|ftruncate|sendfile|splice|copy_file_range)';
 const maxSamples = 20;
 const attachTimeoutMs = 2000;
+const detachTimeoutMs = 1000;
 /** Longer than any run. A blocked call continues when strace detaches. */
 const foreverMs = 24 * 3_600_000;
 
@@ -116,7 +117,10 @@ export class DiskTracer {
     if (tracer !== undefined && tracer.exitCode === null && tracer.signalCode === null) {
       const ended = once(tracer, 'exit');
       tracer.kill('SIGTERM');
+      // strace waits indefinitely for a process that was killed while one of its threads was delayed.
+      const timer = setTimeout(() => tracer.kill('SIGKILL'), detachTimeoutMs);
       await ended;
+      clearTimeout(timer);
     }
     this.#stalledAtMs = undefined;
   }
