@@ -136,7 +136,7 @@ export async function checkRunningCluster({ onFinding, workload, ...options }: C
   const offers = (names: readonly string[]): boolean => names.every((name) => Object.hasOwn(system.operations, name));
   const trial = new Trial(options);
   await trial.untilServed();
-  const checkLinks = await observeLinkTraffic(trial, running.cluster);
+  const checkLinks = await observeLinkTraffic(trial, running);
   if (system.connections === undefined && !hasOnlyRequests(system))
     await check('a write that gets HTTP 504 (timeout) counts as unknown, not as ok or failed', () =>
       timeoutsAreUnknown(trial, system),

@@ -1,6 +1,7 @@
 /** Checks that the nodes' own traffic takes the links on which network faults act. */
-import type { Cluster } from '../../nemesis/cluster.ts';
+
 import { linksIn } from '../../nemesis/faults/link-scope.ts';
+import type { RunningCluster } from '../environments/environment.ts';
 import { placeIn, SystemFileError, type Trial } from './trial.ts';
 
 const rounds = 6;
@@ -10,8 +11,9 @@ const roundGapMs = 200;
 /** Starts to observe the links. Returns the check, which resolves to an optional note, or undefined if there are none. */
 export async function observeLinkTraffic(
   trial: Trial,
-  cluster: Cluster,
+  running: RunningCluster,
 ): Promise<(() => Promise<string | undefined>) | undefined> {
+  const { cluster } = running;
   const links = linksIn(cluster);
   if (cluster.partitioning === undefined || cluster.hits?.links === undefined || links.length === 0) return undefined;
   const check = await cluster.hits.links(links, 'cut');
@@ -24,7 +26,7 @@ export async function observeLinkTraffic(
       await trial.sleep(roundGapMs);
     }
     const miss = await check();
-    if (miss === undefined) return undefined;
+    if (miss === undefined) return running.notes?.().join('; ') || undefined;
     if (miss.kind !== 'bypassed')
       return `not shown: no traffic between nodes was seen. If a run has none either, network faults stay unproven: ${miss.remedy}`;
     throw new SystemFileError(

@@ -27,7 +27,7 @@ export const bank: Workload = {
     perKey({ active: activeBanks, operationsPerKey: operationsPerBank, start: (n) => oneBank(`b${series}${n}`) }),
   final: (nodes, keys) => finalReads(nodes, keys, readAll),
   // Accounts start at zero and may go negative.
-  checkers: () => [conservesMoney({ total: 0, negativeBalances: true }), lostKeys({ perKey: true })],
+  checkers: () => [conservesMoney({ total: 0, negativeBalances: true }), lostKeys({ perKey: true, balances: true })],
 };
 
 const oneBank = (key: string) =>

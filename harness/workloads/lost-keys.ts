@@ -18,48 +18,63 @@ type Step = readonly [f: string, key: Value, value: Value];
 /**
  * Finds final reads that return nothing for a key with acknowledged writes. Session guarantees, weak isolation levels and a
  * bank's total all allow that. With `onlyNotes`, a loss is a note instead of a violation. `perKey` states that
- * operations with different `key`s share no data.
+ * operations with different `key`s share no data. With `balances`, a number must also be a possible sum of its key's
+ * additions, because later transfers refill the accounts of a bank that has lost everything.
  */
-export const lostKeys = ({ onlyNotes = false, perKey = false } = {}): Checker => ({
+export const lostKeys = ({ onlyNotes = false, perKey = false, balances = false } = {}): Checker => ({
   name,
   traits: { keySubsets: true, ...(perKey && { perKey }) },
   check(history) {
-    const losses = history.timed ? lossesIn(history) : new Map<string, number[]>();
+    const losses = history.timed ? lossesIn(history, balances) : [];
     const [first] = losses;
     if (first === undefined) return { checker: name, verdict: pass };
-    const [key, operations] = first;
-    const why = `${counted(losses.size, 'key')} lost acknowledged writes: a final read found ${key} empty`;
+    const { key, found, operations } = first;
+    const content = found === 0 ? 'empty' : `at ${found}, which is no possible sum of its additions`;
+    const why = `${counted(losses.length, 'key')} lost acknowledged writes: a final read found ${key} ${content}`;
     if (onlyNotes) return { checker: name, verdict: pass, details: { notes: [why] } };
     return { checker: name, verdict: violation(why, operations) };
   },
 });
 
-/** The indexes of a write and of the read that misses it, by key. */
-function lossesIn(history: History): Map<string, number[]> {
-  const emptyReads = new Map<string, Operation>();
+interface Loss {
+  readonly key: string;
+  /** 0 for an empty key. */
+  readonly found: number;
+  /** The indexes of a write and of the read that misses it. */
+  readonly operations: number[];
+}
+
+function lossesIn(history: History, balances: boolean): Loss[] {
+  const finalReads = new Map<string, { readonly read: Operation; readonly found: number }[]>();
   for (let op = 0; op < history.length; op++) {
     if (history.phase(op) !== 'final' || history.outcome[op] !== OK) continue;
     const read = history.operation(op);
     if (read.result === false) continue;
-    for (const [f, key, value] of stepsOf(read, read.output))
-      if (f === 'r' && isEmpty(value)) emptyReads.set(canonical(key), read);
+    for (const [f, key, value] of stepsOf(read, read.output)) {
+      const found = isEmpty(value) ? 0 : balances && value;
+      if (f !== 'r' || typeof found !== 'number') continue;
+      finalReads.set(canonical(key), [...(finalReads.get(canonical(key)) ?? []), { read, found }]);
+    }
   }
 
   const contents = new Map<string, Content>();
-  for (let op = 0; op < history.length && emptyReads.size > 0; op++) {
+  for (let op = 0; op < history.length && finalReads.size > 0; op++) {
     if (history.outcome[op] === FAILED) continue;
     const write = history.operation(op);
     if (write.result === false) continue;
     for (const step of stepsOf(write, write.input ?? null)) {
       const key = canonical(step[1]);
-      const read = emptyReads.get(key);
+      const read = finalReads.get(key)?.[0]?.read;
       if (step[0] === 'r' || read === undefined) continue;
       const isDue = write.completedNs + graceNs <= read.invokedNs;
       contents.set(key, withStep(contents.get(key) ?? { min: 0, max: 0 }, step, isDue ? write.index : undefined));
     }
   }
-  const lost = [...contents].filter(([, { min, max }]) => min > 0 || max < 0);
-  return new Map(lost.map(([key, { write }]) => [key, [write!, emptyReads.get(key)!.index]]));
+  return [...contents].flatMap(([key, { min, max, write }]) => {
+    const wrong = finalReads.get(key)!.find(({ found }) => found < min || found > max);
+    if (wrong === undefined || write === undefined) return [];
+    return { key, found: wrong.found, operations: [write, wrong.read.index] };
+  });
 }
 
 /** The bounds of a balance, or of the number of writes in effect. The key can be empty only if they include zero. */

@@ -1,9 +1,12 @@
 /** Confirms that faults hit a user's program in containers, which share nothing but their network. */
-import type { HitCheck, Link, LinkEffect, NodeName } from '../../../nemesis/cluster.ts';
+import type { HitCheck, Link, LinkEffect, Miss, NodeName } from '../../../nemesis/cluster.ts';
 import { joinsSameNodes, noFailedWrite, unlessUsed, untilCountRises } from '../misses.ts';
 import { unshapedDatagrams } from '../network/direct-traffic.ts';
 import { usedLinksOf } from '../network/proxy-control.ts';
 import type { Host } from './host.ts';
+
+const diagnosticFile = /^\/var\/log\/|\.(log|out|err|pid|lock)$/;
+const remedy = 'keep all files in {{directory}}, the only disk that gets faults';
 
 export class ContainerHits {
   /** On the hosts' clock. The files that a node wrote before, such as its configuration, hold no data of clients. */
@@ -12,6 +15,8 @@ export class ContainerHits {
   readonly #hostOf: (node: NodeName) => Host;
   /** A power loss may remove the files that show this. */
   readonly #usesDisk = new Set<NodeName>();
+  /** By node: a file outside its disk that may hold its data. */
+  readonly #outside = new Map<NodeName, string>();
 
   constructor(hostOf: (node: NodeName) => Host) {
     this.#hostOf = hostOf;
@@ -34,28 +39,32 @@ export class ContainerHits {
     };
   };
 
-  readonly fullDisk = (nodes: readonly NodeName[]): Promise<HitCheck> =>
-    untilCountRises(nodes, (node) => this.#hostOf(node).failedWrites(), noFailedWrite(nodes));
-
-  readonly power = async (nodes: readonly NodeName[]): Promise<HitCheck> => {
-    const unknown = nodes.filter((node) => !this.#usesDisk.has(node));
-    const [elsewhere] = (await Promise.all(unknown.map((node) => this.#findFiles(node)))).filter(Boolean);
-    return async () => {
-      if (nodes.some((node) => this.#usesDisk.has(node))) return undefined;
-      return {
-        kind: elsewhere === undefined ? 'inapplicable' : 'unconfirmed',
-        what: `${nodes.join(', ')} wrote no file in the data directory during the load${elsewhere ? `, but ${elsewhere}` : ''}`,
-        remedy: 'keep the data in {{directory}}, the only disk that loses power',
-      };
-    };
+  readonly fullDisk = async (nodes: readonly NodeName[]): Promise<HitCheck> => {
+    const outside = await this.#dataOutside(nodes);
+    if (outside !== undefined) return async () => outside;
+    return untilCountRises(nodes, (node) => this.#hostOf(node).failedWrites(), noFailedWrite(nodes));
   };
 
-  /** Resolves to a file that the node has written outside its disk, if there is one. */
-  async #findFiles(node: NodeName): Promise<string | null> {
+  readonly power = async (nodes: readonly NodeName[]): Promise<HitCheck> => {
+    const outside = await this.#dataOutside(nodes);
+    const what = `${nodes.join(', ')} wrote no file in the data directory during the load`;
+    const isUsed = nodes.some((node) => this.#usesDisk.has(node));
+    return async () => outside ?? (isUsed ? undefined : { kind: 'inapplicable', what, remedy });
+  };
+
+  async #dataOutside(nodes: readonly NodeName[]): Promise<Miss | undefined> {
+    await Promise.all(nodes.map((node) => this.#findFiles(node)));
+    const node = nodes.find((one) => this.#outside.has(one));
+    if (node === undefined) return undefined;
+    return { kind: 'bypassed', what: `${node} writes ${this.#outside.get(node)}, outside the data directory`, remedy };
+  }
+
+  async #findFiles(node: NodeName): Promise<void> {
     const { onDisk, elsewhere } = await this.#hostOf(node).writtenFiles(this.loadStartMs ?? 0);
-    if (onDisk !== null) this.#usesDisk.add(node);
-    if (elsewhere !== null && this.notes.length === 0)
-      this.notes.push(`${node} wrote ${elsewhere}, which is outside {{directory}}, so no power loss affected it`);
-    return elsewhere;
+    if (onDisk.length > 0) this.#usesDisk.add(node);
+    const data = elsewhere.find((path) => !diagnosticFile.test(path));
+    if (data !== undefined) this.#outside.set(node, data);
+    else if (elsewhere.length > 0 && this.notes.length === 0)
+      this.notes.push(`${node} writes ${elsewhere[0]}; if that file holds data, disk faults missed it: ${remedy}`);
   }
 }

@@ -70,8 +70,8 @@ export interface Host {
   diskLeftBytes(): Promise<number>;
   /** How often a call of the node has failed, or the node has exited, while its disk was full. */
   failedWrites(): Promise<number>;
-  /** One file on the node's disk and one elsewhere that it has written since its start and this time (`wallMs`). */
-  writtenFiles(sinceMs: number): Promise<{ readonly onDisk: string | null; readonly elsewhere: string | null }>;
+  /** The files on the node's disk and elsewhere that it has written since its start and this time (`wallMs`). */
+  writtenFiles(sinceMs: number): Promise<{ readonly onDisk: string[]; readonly elsewhere: string[] }>;
   freeDisk(): Promise<void>;
   /** Kills the node and restarts it without its data. */
   restartWithoutData(): Promise<void>;

@@ -1,8 +1,9 @@
 /** Finds the routes between local nodes that avoid the link proxies. */
+import { setTimeout as wait } from 'node:timers/promises';
 import type { NodeName } from '../../../nemesis/cluster.ts';
 import type { Endpoint } from '../../../system-under-test/contract/topology.ts';
 import { textOf } from '../../support/process-scan.ts';
-import { type NodeSockets, type OwnedSocket, readNodeSockets } from './node-sockets.ts';
+import { type NodeSockets, type OwnedSocket, readNamedUnixSockets, readNodeSockets } from './node-sockets.ts';
 
 export interface DirectRoute {
   /** Undefined if it may be any node. */
@@ -24,6 +25,9 @@ export interface DirectRoutesOptions {
 
 /** Fewer may be a node's checks of its own port. */
 const minShortConnections = 10;
+/** A closed connection to a Unix socket leaves no trace, so those sockets are sampled. */
+const unixSampleIntervalMs = 2;
+const minUnixSightings = 3;
 
 export class DirectRoutes {
   readonly #options: DirectRoutesOptions;
@@ -33,6 +37,10 @@ export class DirectRoutes {
   readonly #internal = new Set<number | string>();
   /** The ports that were in use at the first scan, perhaps by an earlier run or a start script. */
   #earlierPorts: ReadonlySet<number> | undefined;
+  /** By path: the Unix sockets whose callers are unknown, and how often each was seen with a connection. */
+  readonly #sampled = new Map<string, { readonly to: NodeName; sightings: number }>();
+  #sampling: Promise<void> | undefined;
+  #isClosed = false;
 
   constructor(options: DirectRoutesOptions) {
     this.#options = options;
@@ -57,6 +65,10 @@ export class DirectRoutes {
     await this.#findClosedConnections(sockets, listeners);
     this.#findDatagramSockets(sockets);
     this.#findUnixSockets(sockets);
+  }
+
+  close(): void {
+    this.#isClosed = true;
   }
 
   #add(route: DirectRoute): void {
@@ -118,8 +130,29 @@ export class DirectRoutes {
         if (from === to) this.#internal.add(path);
         else this.#add({ from, to, protocol: 'unix', what: `${from} connects to the Unix socket ${path} of ${to}` });
       }
-      if (!this.#internal.has(path) && !multiProcess.has(to))
+      if (multiProcess.has(to)) this.#internal.add(path);
+      if (this.#internal.has(path) || callers.length > 0) this.#sampled.delete(path);
+      else if (!this.#sampled.has(path)) {
         this.#doubts.set('unix', `${to} listens on the Unix socket ${path}`);
+        this.#sampled.set(path, { to, sightings: 0 });
+        this.#sampling ??= this.#sampleUnixSockets().catch(() => undefined); // the doubt remains
+      }
+    }
+  }
+
+  async #sampleUnixSockets(): Promise<void> {
+    let connected: readonly string[] = [];
+    while (!this.#isClosed) {
+      const paths = (await readNamedUnixSockets()).map(({ path }) => path);
+      const before = connected;
+      connected = [...this.#sampled.keys()].filter((path) => paths.indexOf(path) !== paths.lastIndexOf(path));
+      for (const path of connected.filter((one) => !before.includes(one))) {
+        const socket = this.#sampled.get(path)!;
+        const what = `${socket.to} accepts connections on the Unix socket ${path}`;
+        if (++socket.sightings >= minUnixSightings)
+          this.#add({ from: undefined, to: socket.to, protocol: 'unix', what });
+      }
+      await wait(unixSampleIntervalMs, undefined, { ref: false });
     }
   }
 }

@@ -78,7 +78,7 @@ export class LocalHits {
         this.#hasReportedBypass = true;
         return {
           kind: 'bypassed',
-          what: `${route.what}, which bypasses the link proxies`,
+          what: `${route.what}, ${route.from === undefined ? 'so its peers may bypass' : 'which bypasses'} the link proxies`,
           remedy: remedies[route.protocol],
         };
       }
@@ -98,6 +98,7 @@ export class LocalHits {
 
   close(): void {
     this.#sourcePorts?.close();
+    this.#direct.close();
   }
 
   async #scanRoutes(): Promise<void> {

@@ -42,12 +42,17 @@ export async function readNodeSockets(processes: readonly SessionLeader[]): Prom
 /** The name that the kernel gives to a client's socket, such as one for the system log (unix(7), Autobind). */
 const autobound = /^@[0-9a-f]{5}$/;
 
-/** /proc/net/unix ends each line with the inode and the path, if any. Only ss(8) shows the other end. */
-async function readUnixListeners(nodeOf: (inode: string) => NodeName | undefined): Promise<UnixListener[]> {
+/** A listener, or a connection that it has accepted: /proc/net/unix ends their lines with the inode and the path. */
+export async function readNamedUnixSockets(): Promise<{ readonly inode: string; readonly path: string }[]> {
   const table = await readFile('/proc/net/unix', 'utf8');
-  const named = [...table.matchAll(/^(?:\S+ +){6}(\d+) (.+)$/gm)]
+  return [...table.matchAll(/^(?:\S+ +){6}(\d+) (.+)$/gm)]
     .map(([, inode, path]) => ({ inode: inode!, path: path! }))
-    .filter(({ inode, path }) => nodeOf(inode) !== undefined && !autobound.test(path));
+    .filter(({ path }) => !autobound.test(path));
+}
+
+/** Only ss(8) shows the other end of a connection. */
+async function readUnixListeners(nodeOf: (inode: string) => NodeName | undefined): Promise<UnixListener[]> {
+  const named = (await readNamedUnixSockets()).filter(({ inode }) => nodeOf(inode) !== undefined);
   if (named.length === 0) return [];
   const { stdout = '' } = await execa('ss', ['--unix', '--numeric', '--no-header'], { reject: false });
   const pairs = [...stdout.matchAll(/ (\d+) +\S+ +(\d+) *$/gm)];

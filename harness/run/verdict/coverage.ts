@@ -142,7 +142,7 @@ function missedSystem({ name, proven, evidence = [] }: ClaimedFault): CoverageCh
 }
 
 export const describeMiss = (subject: string, { what, remedy }: { what: string; remedy?: string }): string =>
-  `${subject} did not hit the system: ${what} (remedy: ${remedy})`;
+  `${subject} is unproven: ${what} (remedy: ${remedy})`;
 
 function tookEffect(fault: ClaimedFault, history: History): CoverageCheck {
   const { name, injections, proven, unmeasurable = 0 } = fault;

@@ -7,17 +7,17 @@ import { unlimited } from '../../checkers/properties/check-helpers.ts';
 
 type Write = readonly [f: string, value: Value, type: 'ok' | 'fail' | 'info'];
 
-/** Checks these writes, followed by a final read that finds nothing. */
-function check(writes: readonly Write[], { afterNs = 2e9, onlyNotes = false } = {}) {
+/** Checks these writes, followed by a final read that finds nothing, or a balance. */
+function check(writes: readonly Write[], { afterNs = 2e9, onlyNotes = false, balance = 0 } = {}) {
   const calls = [
     ...writes.map(([f, value, type]) => ({ type, value: [[f, 'x', value]], time: 0 })),
-    { type: 'ok', value: [['r', 'x', null]], time: afterNs, phase: 'final' } as const,
+    { type: 'ok', value: [['r', 'x', balance || null]], time: afterNs, phase: 'final' } as const,
   ];
   const events = calls.flatMap((call, process): HistoryEvent[] => [
     { ...call, process, f: 'txn', index: 2 * process, type: 'invoke' },
     { ...call, process, f: 'txn', index: 2 * process + 1 },
   ]);
-  return lostKeys({ onlyNotes }).check(historyOf(events), unlimited);
+  return lostKeys({ onlyNotes, balances: balance !== 0 }).check(historyOf(events), unlimited);
 }
 
 test('a write is lost only if it was acknowledged long enough ago, and nothing may have cleared it', () => {
@@ -45,4 +45,17 @@ test('a balance is lost if all its possible sums are on one side of zero', () =>
     const isLost = sums.every((sum) => sum > 0) || sums.every((sum) => sum < 0);
     expect(check(writes).verdict.kind, JSON.stringify(writes)).toBe(isLost ? 'violation' : 'pass');
   }
+});
+
+test.each([
+  [2, 'violation'],
+  [7, 'pass'],
+  [8, 'pass'],
+])('after deposits of 5, 2 and perhaps 1, a balance of %i is a %s', (balance, kind) => {
+  const writes: Write[] = [
+    ['add', 5, 'ok'],
+    ['add', 2, 'ok'],
+    ['add', 1, 'info'],
+  ];
+  expect(check(writes, { balance }).verdict.kind).toBe(kind);
 });

@@ -39,7 +39,7 @@ import { Firewall } from './firewall.ts';
 import { LogRelay } from './log-relay.ts';
 import { LoopDisk } from './loop-disk.ts';
 import { oomKillCount } from './memory.ts';
-import { writtenFile } from './written-files.ts';
+import { writtenFiles } from './written-files.ts';
 
 const logPath = '/var/log/node.log';
 /** The node runs unprivileged: no server should need more. */
@@ -158,7 +158,7 @@ export class ContainerHost implements Host {
 
   writtenFiles(sinceMs: number): ReturnType<Host['writtenFiles']> {
     return this.#process.exclusively(async () => {
-      const find = (root: string) => writtenFile(root, user.uid, Math.max(sinceMs, this.#startedAtMs));
+      const find = (root: string) => writtenFiles(root, user.uid, Math.max(sinceMs, this.#startedAtMs));
       return { onDisk: await find(dataDirectory), elsewhere: await find('/') };
     });
   }

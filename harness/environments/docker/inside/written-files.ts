@@ -6,14 +6,14 @@ const notData = ['/tmp/hsperfdata_*', '/var/cache/node/*'];
 /** Large, and not writable for a node. */
 const skipped = ['/usr', '/faultline'];
 
-/** A file that this user has written since `sinceMs`, on the file system of `root`. */
-export function writtenFile(root: string, uid: number, sinceMs: number): Promise<string | null> {
+/** The files that this user has written since `sinceMs`, on the file system of `root`. */
+export function writtenFiles(root: string, uid: number, sinceMs: number): Promise<string[]> {
   const pruned = [...skipped, ...notData].flatMap((path) => ['-path', path, '-prune', '-o']);
   const tests = ['-type', 'f', '-uid', String(uid), '-newermt', `@${sinceMs / 1000}`];
   return new Promise((resolve) => {
     // find also fails if a file disappears during the search.
-    execFile('find', [root, '-xdev', ...pruned, ...tests, '-print', '-quit'], (_, stdout) =>
-      resolve(stdout.trim() || null),
+    execFile('find', [root, '-xdev', ...pruned, ...tests, '-print'], (_, stdout) =>
+      resolve(stdout.split('\n').filter((path) => path !== '')),
     );
   });
 }

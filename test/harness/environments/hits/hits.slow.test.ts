@@ -53,18 +53,19 @@ describe.runIf(process.platform === 'linux').concurrent('local processes', () =>
   test('a partition of nodes that advertise their addresses is undecided, also when checked or replayed', async () => {
     const summary = await run('local', 'partition', 'route=advertised');
     expectMissed(summary, /n2 connects directly to port \d+ of n1/);
-    expect(summary.why).toMatch(/fault 'partition' did not hit the system: .* --environment docker/);
+    expect(summary.why).toMatch(/fault 'partition' is unproven: .* --environment docker/);
     expect((await faultline('check', summary.dir)).code).toBe(2);
     const replay = await faultline('replay', summary.dir, '--environment', 'local', '--store', store.path);
-    expect(replay.stdout).toMatch(/replayed\sfault\sdid\snot\shit/);
+    expect(replay.stdout).toMatch(/replayed\sfault\sis\sunproven/);
     expect(replay.code).toBe(2);
   });
 
   test.each([
-    ['partition', 'client-port-short', /bypasses the link proxies/],
+    ['partition', 'client-port-short', /bypass(es)? the link proxies/],
     ['partition', 'fallback', /connects directly/],
     ['partition', 'udp', /n1 listens on UDP port/],
     ['partition', 'unix', /n2 connects to the Unix socket/],
+    ['partition', 'unix-short', /Unix socket/],
     ['partition', 'none', /n1 and n2 sent nothing/],
     ['link,connection-reset:n1-n2,lost-reply:n1-n2', 'second-port', /connects directly/],
   ])('%s misses the route %s', async (nemesis, route, reason) => {
@@ -108,8 +109,8 @@ describe.concurrent('containers', () => {
   beforeEach(async (context) => void (await engineFor(context)));
 
   test.each([
-    ['power', 'storage=elsewhere', 1, /wrote no file in the data directory.*\/tmp\/registers/],
-    ['disk:full', 'storage=elsewhere', 1, /no write of n1 met the full disk/],
+    ['power,disk:full', 'storage=elsewhere', 1, /n1 writes \/tmp\/registers, outside/],
+    ['power,disk:full', 'storage=memory', 1, /wrote no file in the data directory|no write of n1 met the full disk/],
     ['partition', 'route=none', 2, /never exchanged data/],
     ['link', 'route=second-port', 2, /port that has no proxy/],
   ])('%s misses a system with %s', async (nemesis, option, nodes, reason) => {

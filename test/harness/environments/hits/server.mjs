@@ -37,6 +37,7 @@ const routes = {
   fallback: (path) => routes.given(path).catch(() => routes.advertised(path)),
   udp: (path) => callOverUdp(advertised.peerPort, path),
   unix: (path) => call({ socketPath: advertised.socketPath }, path),
+  'unix-short': (path) => call({ socketPath: advertised.socketPath, agent: false }, path),
   none: (path) => apply(path),
 };
 
@@ -45,6 +46,7 @@ function apply(path) {
   const [, key, value] = path.split('/');
   if (value !== undefined) {
     if (log !== undefined) appendFileSync(log, `${padding}\n${path};`, { flush: true });
+    if (storage === 'elsewhere') appendFileSync(`${directory}/access.log`, padding);
     values.set(key, value);
   }
   return values.get(key) ?? 'null';
@@ -72,7 +74,7 @@ async function serve() {
   if (node === 'n1') {
     advertised = { clientPort, peerPort };
     if (route === 'second-port') advertised.secondPort = (await listen(0, host)).port;
-    if (route === 'unix') advertised.socketPath = await listen(`${directory}/socket`);
+    if (route.startsWith('unix')) advertised.socketPath = await listen(`${directory}/socket`);
     if (route === 'udp') {
       const socket = createSocket('udp4', (path, { port, address }) => socket.send(apply(String(path)), port, address));
       socket.bind(peerPort, host);
