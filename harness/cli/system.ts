@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { System } from '../../system-under-test/contract/system.ts';
+import { withRequestTimeout } from '../client/request-timeout.ts';
 import { freshScope, systemNamed } from '../config/systems.ts';
 import { createEnvironment, environmentNamed, environments, requireField } from '../environments/catalogue.ts';
 import { serviceProvider } from '../environments/services/provide.ts';
@@ -41,6 +42,10 @@ export const system: Command = {
         type: 'string',
         describe: `init: the workload to test the system with (default: ${initialWorkload}); check: also try the operations of this workload`,
       })
+      .option('request-timeout', {
+        type: 'string',
+        describe: 'check: how long a client waits for a response, such as 5s',
+      })
       .option('command', {
         type: 'string',
         defaultDescription: JSON.stringify(defaultCommand),
@@ -58,11 +63,11 @@ export const system: Command = {
     if (file === undefined) throw new UsageError('missing argument: faultline system <action> <file>');
     const workload = text(args, 'workload');
     if (args.action === 'init') {
-      warnIgnored(args, ['environment'], 'it applies only to check');
+      warnIgnored(args, ['environment', 'request-timeout'], 'it applies only to check');
       return initSystem({ ...args, workload: workload ?? initialWorkload }, file);
     }
     warnIgnored(args, ['command'], 'it applies only to init');
-    return check(systemNamed(file), text(args, 'environment') ?? 'local', workload);
+    return check(systemNamed(file), text(args, 'environment') ?? 'local', workload, text(args, 'request-timeout'));
   },
 };
 
@@ -80,7 +85,12 @@ function inEnvironment(system: System, name: string): Pick<SystemCheck, 'system'
   return environment.resolve?.(scoped, {}, 'none') ?? { system: scoped };
 }
 
-async function check(system: System, environment: string, workloadName: string | undefined): Promise<number> {
+async function check(
+  system: System,
+  environment: string,
+  workloadName: string | undefined,
+  requestTimeout: string | undefined,
+): Promise<number> {
   if (system.maelstrom !== undefined)
     throw new UsageError(`check takes a system file; to try ${system.name}, use faultline maelstrom test`);
   if (system.placeOf === undefined)
@@ -95,6 +105,7 @@ async function check(system: System, environment: string, workloadName: string |
   try {
     await checkSystem({
       ...checked,
+      system: withRequestTimeout(checked.system, requestTimeout),
       workload,
       environment: await createEnvironment(environment),
       where: { runDirectory: join(directory, 'run'), storeDirectory: directory },

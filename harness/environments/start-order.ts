@@ -2,7 +2,9 @@
 import { join } from 'node:path';
 import type { NodeName, ProcessState } from '../../nemesis/cluster.ts';
 import { type Role, roleOf, type StartedNode } from '../../system-under-test/contract/topology.ts';
+import { HttpTransport } from '../client/http-transport.ts';
 import { sendOnce } from '../client/send-once.ts';
+import { whyNotReady } from '../client/why-not-ready.ts';
 import { files } from '../store/names.ts';
 import { EnvironmentError } from '../support/errors.ts';
 import { oneLine } from '../support/terminal.ts';
@@ -62,13 +64,24 @@ async function startTogether(options: StartOrderOptions, members: readonly Membe
       );
   const needed = members.flatMap(({ nodes, isNeeded }) => (isNeeded ? nodes : []));
   await options.untilListening?.(needed);
-  for (const node of needed)
-    await retry(options, [node], `${node} was not ready`, async () => {
-      const { service, isReady } = roleOf(options.plan.system.topology, node) ?? {};
-      // The check of a service rejects with the server's reason, which a status omits.
-      const check = service && isReady ? isReady(node, options.describe(node), sendOnce) : options.isReady(node);
-      if (!(await check)) throw new Error('its readiness check failed');
-    });
+  for (const node of needed) await untilNodeReady(options, node);
+}
+
+function untilNodeReady(options: StartOrderOptions, node: NodeName): Promise<void> {
+  const { system } = options.plan;
+  const { service, isReady } = roleOf(system.topology, node) ?? {};
+  async function attempt(): Promise<void> {
+    // The check of a service rejects with the server's reason, which a status omits.
+    const check = service && isReady ? isReady(node, options.describe(node), sendOnce) : options.isReady(node);
+    if (!(await check)) throw new Error('its readiness check failed');
+  }
+  function explain(): Promise<string | undefined> {
+    const endpoint = options.describe(node);
+    const address = { ...endpoint, ...(system.tls && { tls: system.tls }) };
+    const transport = new HttpTransport(() => address, {}, system.connections);
+    return whyNotReady({ system, node, endpoint, transport, time: options.time });
+  }
+  return retry(options, [node], `${node} was not ready`, attempt, service ? undefined : explain);
 }
 
 /** `attempt` may be user code that never returns. */
@@ -77,6 +90,7 @@ async function retry(
   nodes: readonly NodeName[],
   failure: string,
   attempt: () => Promise<void>,
+  explain?: () => Promise<string | undefined>,
 ): Promise<void> {
   const limitMs = Math.max(
     plan.system.processes?.readyWithinMs ?? defaultReadyTimeoutMs,
@@ -106,6 +120,7 @@ async function retry(
     finished.abort('finished');
   }
   if (signal.aborted) throw new EnvironmentError('interrupted while the nodes were starting');
+  reason = (await explain?.()) ?? reason;
   const log = tailInMemory === undefined ? `see ${logOf(nodes[0]!)}` : lastWords(nodes[0]!);
   throw new EnvironmentError(`${failure} after ${limitMs / 1000} s: ${reason}; ${log}`);
 }

@@ -19,7 +19,7 @@ export async function checkInvariants(
   const application = system.application!;
   const place = placeIn(system, 'invariants');
   if (application.invariants.length === 0) throw new SystemFileError(place, 'expected at least one invariant');
-  const readers = openReaders(system.topology, running, time);
+  const readers = openReaders(system.topology, running, time, system.requestTimeoutMs);
   const checks = new InvariantChecks({ application, readers, time, signal, recorder: { evaluation: () => undefined } });
   await checks
     .beforeLoad()

@@ -1,7 +1,6 @@
 import { join } from 'node:path';
 import type { System } from '../../system-under-test/contract/system.ts';
 import { clientNodes, managedNodes, type Role, roleOf } from '../../system-under-test/contract/topology.ts';
-import { RequestContext } from '../client/request-context.ts';
 import { sendOnce } from '../client/send-once.ts';
 import { TimeLimit } from '../client/time-limit.ts';
 import { environmentNamed, outlivesRun, readyTimeoutMs } from '../environments/catalogue.ts';
@@ -15,7 +14,6 @@ import { knownWorkloads, operationNames, requiredOperations, workloads } from '.
 import type { Workload } from '../workloads/workload.ts';
 import { checkInvariants, hasOnlyRequests } from './application.ts';
 import { deadAndPausedNodes, experiments, lostMajorityIsUnknown, timeoutsAreUnknown } from './experiments.ts';
-import { describeReply, InterceptingTransport } from './intercepting-transport.ts';
 import { linkProbeCheck } from './link-probe.ts';
 import { observeLinkTraffic } from './link-traffic.ts';
 import { checkLostResponses } from './lost-responses.ts';
@@ -217,6 +215,7 @@ async function becomesReady(
   const { nodes } = running.cluster;
   const { missing, statuses } = await untilReady({
     running,
+    system,
     health: system.health,
     nodes,
     time,
@@ -245,16 +244,7 @@ async function becomesReady(
       placeIn(system, 'roles', role.name, 'ready'),
       `${missing}; see ${join(runDirectory, files.nodeLog(node))}`,
     );
-  const transport = new InterceptingTransport(running.transport());
-  await system.health
-    .status(new RequestContext({ node, nodes: clientNodes(system.topology, nodes), transport, time, timeoutMs: 1000 }))
-    .catch(() => undefined)
-    .finally(() => transport.close());
-  const lastResponse = describeReply(transport.last);
-  throw new SystemFileError(
-    placeIn(system, 'status'),
-    `${missing} (see 'ready'); last response from ${node}: ${lastResponse}`,
-  );
+  throw new SystemFileError(placeIn(system, 'status'), `${missing} (see 'ready')`);
 }
 
 /** Whether a node that clients use fails the `ready` check of its role, which precedes `status`. */

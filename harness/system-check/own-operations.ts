@@ -3,7 +3,9 @@ import type { Operation } from '../../system-under-test/contract/operation.ts';
 import { operationName } from '../../system-under-test/contract/operation.ts';
 import { operationForms } from '../../system-under-test/define/operation-forms.ts';
 import { Client } from '../client/client.ts';
+import { explainTimeout } from '../client/request-timeout.ts';
 import { drive } from '../run/load.ts';
+import { withTimeoutOf } from '../run/plan.ts';
 import { keysOf } from '../run/used-keys.ts';
 import { randomFrom } from '../support/random.ts';
 import { nsPerMs, type Time } from '../support/time.ts';
@@ -28,7 +30,7 @@ export const isOwnOperation = (name: string): boolean => !Object.hasOwn(operatio
  */
 export async function tryWorkload(trial: Trial, workload: Workload, time: Time): Promise<string | undefined> {
   const { nodes, system } = trial;
-  const { timeoutMs, attempts, object } = workload;
+  const { timeoutMs, attempts, object } = withTimeoutOf(system, workload);
   const keys = new Set<Value>();
   const succeeded = new Set<string>();
   const errors = new Map<string, string>();
@@ -62,7 +64,10 @@ export async function tryWorkload(trial: Trial, workload: Workload, time: Time):
       object === 'request'
         ? placeIn(system, 'requests', f)
         : placeIn(system, isOwnOperation(name) ? 'ownOperations' : 'operations', name);
-    throw new SystemFileError(place, `no ${f} operation succeeded; the last error: ${error}`);
+    throw new SystemFileError(
+      place,
+      `no ${f} operation succeeded; the last error: ${explainTimeout(error, timeoutMs)}`,
+    );
   }
   const untried = workload.operations.filter((f) => !succeeded.has(f));
   return untried.length === 0 ? undefined : `not among its first operations, and not checked: ${untried.join(', ')}`;

@@ -7,6 +7,7 @@ import type { System } from '../../system-under-test/contract/system.ts';
 import { clientNodes } from '../../system-under-test/contract/topology.ts';
 import { type Address, HttpTransport } from '../client/http-transport.ts';
 import { DirectPerformer, type Outcome } from '../client/performer.ts';
+import { explainTimeout } from '../client/request-timeout.ts';
 import { TimeLimit } from '../client/time-limit.ts';
 import type { Transport } from '../client/transport.ts';
 import type { RunningCluster } from '../environments/environment.ts';
@@ -42,7 +43,7 @@ export interface StepResult {
   readonly origin: Origin;
 }
 
-const timeoutMs = 3000;
+const defaultTimeoutMs = 3000;
 /** How long a replica may lag before its response counts as wrong. */
 const catchUpMs = 2000;
 const retryMs = 50;
@@ -68,6 +69,7 @@ export class Trial {
   readonly #running: RunningCluster;
   readonly #series: string;
   readonly #time: Time;
+  readonly #timeoutMs: number;
   /** A description of the first stale read. */
   stale: string | undefined;
 
@@ -76,6 +78,7 @@ export class Trial {
     this.#running = running;
     this.#series = series;
     this.#time = time;
+    this.#timeoutMs = system.requestTimeoutMs ?? defaultTimeoutMs;
   }
 
   /**
@@ -105,7 +108,7 @@ export class Trial {
   }
 
   /** Performs one operation with a new client. */
-  async perform(step: Step, node = this.nodes[0]!, withinMs = timeoutMs): Promise<StepResult> {
+  async perform(step: Step, node = this.nodes[0]!, withinMs = this.#timeoutMs): Promise<StepResult> {
     const [name] = step;
     const place = this.#system.placeOf?.(['operations', name, 'request']) ?? this.#system.name;
     const operation = operationOf(step);
@@ -139,7 +142,7 @@ export class Trial {
     const client = this.#client(transport);
     return {
       ask: (step: Step, node: string): Promise<Outcome> =>
-        client.perform({ node, operation: operationOf(step), timeoutMs }),
+        client.perform({ node, operation: operationOf(step), timeoutMs: this.#timeoutMs }),
       close: () => client.close(),
     };
   }
@@ -152,7 +155,7 @@ export class Trial {
     const transport = new InterceptingTransport(this.#running.transport(), instead);
     const client = this.#client(transport);
     try {
-      const outcome = await client.perform({ node: this.nodes[0]!, operation, timeoutMs });
+      const outcome = await client.perform({ node: this.nodes[0]!, operation, timeoutMs: this.#timeoutMs });
       return { outcome, count: transport.count };
     } finally {
       await client.close();
@@ -257,7 +260,8 @@ export class Trial {
     if (outcome.kind === 'ok') return { given: givenIn(outcome), origin, said: description };
     const verdict = outcome.kind === 'fail' ? 'failed' : 'is unknown';
     const place = placeOfRefusal(origin);
-    throw new SystemFileError(place, `${description} ${verdict}: ${outcome.error.replace(`${place}: `, '')}`);
+    const error = explainTimeout(outcome.error.replace(`${place}: `, ''), this.#timeoutMs);
+    throw new SystemFileError(place, `${description} ${verdict}: ${error}`);
   }
 }
 

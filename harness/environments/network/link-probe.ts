@@ -28,7 +28,8 @@ export function sendProbe({ address, request, reply, encoding, timeoutMs }: Prob
     const settle = (result: ProbeResult): void => {
       clearTimeout(timer);
       socket.destroy();
-      resolve(result);
+      const isUnexpected = result.kind !== 'answered' && seen !== '';
+      resolve(isUnexpected ? { ...result, how: `unexpected reply ${JSON.stringify(seen.slice(0, 80))}` } : result);
     };
     // In a busy process, the reply may already be in the socket when the timer fires. setImmediate runs after the poll
     // phase, so sockets are read once more before the probe times out.

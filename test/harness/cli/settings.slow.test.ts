@@ -80,3 +80,21 @@ test.each(['campaign', 'run'])('%s explains that a system has no workload', asyn
   expect(code).toBe(64);
   expect(stderr).toMatch(/system 'gift-cards' has no workload: .*faultline race/);
 });
+
+test('system check applies and names the timeout', async () => {
+  const { code, stdout } = await faultline('system', 'check', system, '--request-timeout', '0.001ms');
+  expect(code).toBe(1);
+  expect(stdout).toContain('timeout (the request timeout is 0.000001 s;');
+});
+
+test('a dependency that rejects its readiness request is quoted', async () => {
+  const file = join(store.path, 'roles.yaml');
+  const command = ['node', join(import.meta.dirname, 'conditional-store.mjs'), '{{clientPort}}'];
+  const roles = { db: { command, ready: { request: { path: '/admin' } } }, app: { command, dependsOn: ['db'] } };
+  writeFileSync(
+    file,
+    JSON.stringify({ name: 'it', summary: 's', roles, clientsUse: 'app', serves: ['read', 'write'] }),
+  );
+  const { stderr } = await inStore('run', '--system', file, '--workload', 'register', '--environment', 'simulated');
+  expect(stderr).toContain("db1 was not ready after 15 s: the request of 'ready' got HTTP 403 login required");
+});

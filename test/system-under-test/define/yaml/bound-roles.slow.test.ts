@@ -42,7 +42,7 @@ test('system check starts all roles, and sends operations to the nodes that clie
 
 test.each([
   ['does not start', 'node.mjs, db', 'missing.mjs, db', /it\.yaml:15:3: node db1 did not start/],
-  ['is never ready', 'body = 0', 'body = 1', /it\.yaml:10:5: app1, app2 did not respond/],
+  ['is never ready', 'body = 0', 'body = 1', /it\.yaml:10:5: app1, app2 did not become ready .* got HTTP 200 0/],
 ])('system check locates a role that %s, and keeps its log', async (_, right, wrong, message) => {
   const { code, stdout } = await check(`${readFileSync(file, 'utf8').replace(right, wrong)}readyWithin: 4s\n`);
   expect(stdout).toMatch(message);
