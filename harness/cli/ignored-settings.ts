@@ -20,11 +20,14 @@ export function warnIgnoredSettings(args: Args, plan: RunPlan): void {
       ['concurrency'],
       `workload '${workload.name}' has at most ${counted(plan.concurrency, 'client')}`,
     );
+  const kind = environmentNamed(environment).nodes;
+  if (kind === 'existing' && plan.compose === undefined && Object.keys(plan.options).length > 0)
+    warn(`--option does not change running nodes: with --environment ${environment}, it applies only to clients and hooks`);
   if (system.maelstrom !== undefined) {
     warnIgnored(args, ['base-port'], 'Maelstrom nodes have no ports');
     for (const [name, why] of unusedOptions(request))
       if (Object.hasOwn(givenOptions(args), name)) warn(`--option ${name} is ignored: ${why}`);
-  } else if (!['processes', 'containers'].includes(environmentNamed(environment).nodes) && plan.compose === undefined)
+  } else if (!['processes', 'containers'].includes(kind) && plan.compose === undefined)
     warnIgnored(args, ['base-port'], `faultline assigns no ports with --environment ${environment}`);
 }
 

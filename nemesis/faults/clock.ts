@@ -102,7 +102,8 @@ function drawChange(kind: ClockChange['kind'], random: RandomSource): ClockChang
 
 async function skew(stage: Stage, node: NodeName, change: ClockChange): Promise<Evidence> {
   const capability = clocks(stage.cluster);
-  const before = await read(stage, node);
+  const before = await queryNode(stage, node, () => capability.read(node)).catch(String);
+  if (typeof before === 'string') return unmeasurable(`its clock could not be read: ${before}`, {});
   const done = before && (await queryNode(stage, node, () => applyChange(capability, node, change)));
   if (before === undefined || done === undefined) return nodeUnavailable;
   if (change.kind === 'drift') return verifyDrift(stage, node, change.rate);
@@ -178,7 +179,7 @@ async function resetAndVerify({ cluster, time, signal }: Stage, node: NodeName):
 
 /** Combines the evidence of several nodes. It is proven if it is proven on every node that could be measured. */
 async function onEach(nodes: readonly NodeName[], one: (node: NodeName) => Promise<Evidence>): Promise<Evidence> {
-  const results = await Promise.all(nodes.map(async (node) => [node, await one(node).catch(noResponse)] as const));
+  const results = await Promise.all(nodes.map(async (node) => [node, await one(node).catch(failed)] as const));
   const what = results.map(([node, evidence]) => `${node}: ${evidence.what}`).join('; ');
   const measured = Object.fromEntries(results.map(([node, evidence]) => [node, evidence.measured]));
   const counted = results.filter(([, evidence]) => evidence.unmeasurable === undefined);
@@ -186,7 +187,7 @@ async function onEach(nodes: readonly NodeName[], one: (node: NodeName) => Promi
   return counted.every(([, evidence]) => evidence.proven) ? proven(what, measured) : unproven(what, measured);
 }
 
-const noResponse = (error: unknown): Evidence => unproven(`no response: ${String(error)}`, {});
+const failed = (error: unknown): Evidence => unproven(`failed: ${String(error)}`, {});
 
 function clocks(cluster: Cluster): Clocks {
   if (cluster.clocks === undefined) throw new Error('clock: the clocks of this cluster cannot be set');
