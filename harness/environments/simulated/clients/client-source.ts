@@ -61,6 +61,8 @@ async function tryLoading(plan: ClusterPlan, file: DefinitionFile, machine: Prog
   const volume = machine.createVolume(clients.name);
   const { order } = volume.journal;
   const { system } = await withTimeout(loadTimeoutMs, loadClients(clients, volume, file));
+  // A start command that needs an addon, such as a bundler, must run outside the simulation.
+  clients.loadsAddons = false;
   await programLaunches({ ...plan, system }, new AbortController().signal);
   // A connection to a service on the host is refused only after this time.
   await sleep(clients.simulation, unknownPortGraceMs + 1);

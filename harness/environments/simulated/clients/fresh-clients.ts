@@ -35,6 +35,7 @@ export async function loadClients(
     changedPaths: volume.journal.changedPaths,
   });
   const definitions = file.definitionsIn(await withoutConsole(clients, () => evaluateConfig(file, loader)));
+  clients.loadsAddons = true;
   return { ...definitions, system: serviceProvider({ nodes: 'virtual' })(definitions.system) };
 }
 

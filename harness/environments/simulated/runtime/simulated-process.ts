@@ -19,6 +19,8 @@ export interface ProcessContext {
   readonly isNode: boolean;
   /** Receives standard output and standard error. */
   log(text: string): void;
+  /** See `Runtime.notes`. */
+  readonly notes: Set<string>;
   /** Ends the whole simulation with this error. */
   abort(error: Error): void;
   /** Runs all ticks and microtasks. */
@@ -74,6 +76,8 @@ export class SimulatedProcess {
   hooks: ProcessHooks;
   /** A refusal that the program may survive, such as that of an optional addon. It explains an exit that follows. */
   softRefusal: Refusal | undefined;
+  /** True for the clients once their config has loaded. Otherwise native addons are refused. */
+  loadsAddons = false;
   /** Undefined while it lives; then "exit code 1", "SIGKILL". */
   exitStatus: string | undefined;
   /** Set while it is blocked and other threads run. Collects its ticks, which share Node's queue with theirs. */
@@ -251,6 +255,12 @@ export class SimulatedProcess {
     const refusal = new Refusal(this.name, what, undefined, advice);
     if (this.isAlive) this.abort(refusal);
     throw refusal;
+  }
+
+  /** Reports a call that works, but whose result may differ between runs of a seed. `what` is as for `refuse`. */
+  noteUnseeded(what: string): void {
+    const who = this.isNode ? this.name : 'a client';
+    this.#context.notes.add(`${who} ${what}, which the seed does not control, so the run may not replay exactly`);
   }
 
   /** Ends the simulation without throwing. */

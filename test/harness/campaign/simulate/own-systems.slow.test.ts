@@ -40,6 +40,11 @@ describe('faultline simulate with a system from the config', { timeout: 120_000 
     expect(code).toBe(64);
   });
 
+  test('runs a client that first loads an addon in connect', async () => {
+    const { code, stdout, stderr } = await simulateCommand('addon', '--seeds', '1..2', '--jobs', '1');
+    expect(code, stdout + stderr).toBe(0);
+  });
+
   test('shrinks a failure to a run that replays with the same digest, on any number of threads', async () => {
     const { shrunk } = JSON.parse((await simulateCommand('forgets', '--seeds', '1', '--jobs', '2', '--json')).stdout);
     const serial = JSON.parse((await simulateCommand('forgets', '--seeds', '1', '--jobs', '1', '--json')).stdout);

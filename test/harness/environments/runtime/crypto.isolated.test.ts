@@ -1,4 +1,5 @@
 import crypto from 'node:crypto';
+import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
 import { simulated } from './in-process.ts';
 
@@ -29,9 +30,47 @@ test('the RSA keys of a run differ, and all seeds share them', async () => {
   expect(await run(draw, 2)).toEqual(keys);
 });
 
+const withNotes = (work: () => unknown) =>
+  simulated(async ({ runtime }) => ({ result: await work(), notes: [...runtime.notes] }));
+
+const signs = ({ privateKey, publicKey }: crypto.KeyPairKeyObjectResult): boolean =>
+  crypto.verify('sha256', data, publicKey, crypto.sign('sha256', data, privateKey));
+
+function agreesOnSecret(): boolean {
+  const [alice, bob] = [crypto.getDiffieHellman('modp14'), crypto.getDiffieHellman('modp14')];
+  const [ofAlice, ofBob] = [alice.generateKeys(), bob.generateKeys()];
+  return alice.computeSecret(ofBob).equals(bob.computeSecret(ofAlice));
+}
+
+async function encapsulates(): Promise<boolean> {
+  const { publicKey, privateKey } = crypto.generateKeyPairSync('ml-kem-512');
+  const { sharedKey, ciphertext } = await promisify(crypto.encapsulate)(publicKey);
+  return crypto.decapsulate(privateKey, ciphertext).equals(sharedKey);
+}
+
 test.each<[string, () => unknown]>([
-  ["generates a key of type 'rsa-pss'", () => crypto.generateKeyPairSync('rsa-pss', { modulusLength: 512 })],
-  ['generates Diffie-Hellman keys', () => crypto.getDiffieHellman('modp14').generateKeys()],
-  ["generates a prime with 'safe'", () => crypto.generatePrimeSync(64, { safe: true })],
-  ['calls crypto.subtle.digest with CSHAKE128', () => crypto.subtle.digest('cSHAKE128', data)],
-])('refuses a program that %s', (what, act) => expect(run(act)).rejects.toThrow(what));
+  ["generates a key of type 'rsa-pss'", () => signs(crypto.generateKeyPairSync('rsa-pss', { modulusLength: 512 }))],
+  [
+    "signs with a key of type 'dsa'",
+    () => signs(crypto.generateKeyPairSync('dsa', { modulusLength: 1024, divisorLength: 160 })),
+  ],
+  ['generates Diffie-Hellman keys', agreesOnSecret],
+  ['generates a Diffie-Hellman prime', () => crypto.checkPrimeSync(crypto.createDiffieHellman(512).getPrime())],
+  [
+    "generates a prime with 'safe'",
+    () => crypto.checkPrimeSync(crypto.generatePrimeSync(64, { safe: true, bigint: true }) / 2n),
+  ],
+  ['encapsulates a key', encapsulates],
+])('a program that %s works, and gets a note', async (what, work) => {
+  const { result, notes } = await withNotes(work);
+  expect(result).toBe(true);
+  expect(notes).toContainEqual(expect.stringContaining(what));
+});
+
+test('seeded keys and signatures get no note', async () => {
+  const work = () => signs(crypto.generateKeyPairSync('ec', { namedCurve: 'P-256' }));
+  expect(await withNotes(work)).toEqual({ result: true, notes: [] });
+});
+
+test('refuses an unknown algorithm of crypto.subtle', () =>
+  expect(run(() => crypto.subtle.digest('cSHAKE128', data))).rejects.toThrow('crypto.subtle.digest with CSHAKE128'));

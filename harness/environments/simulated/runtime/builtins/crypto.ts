@@ -5,7 +5,7 @@ import { patchKeyGeneration } from './key-generation.ts';
 import { patchRandomizedSchemes } from './randomized-schemes.ts';
 
 const withSyncForm = ['pbkdf2', 'scrypt', 'hkdf', 'argon2', 'checkPrime', 'generatePrime', 'generateKey'];
-const withOptionalCallback = ['sign', 'verify', 'diffieHellman', 'decapsulate'];
+const withOptionalCallback = ['sign', 'verify', 'diffieHellman', 'encapsulate', 'decapsulate'];
 
 export function patchCrypto(): void {
   patchKeyGeneration();

@@ -2,7 +2,6 @@
 import crypto, { type ECDH, type KeyObject } from 'node:crypto';
 import { randomFrom } from '../../../../support/random.ts';
 import type { Simulation } from '../../simulation.ts';
-import { currentProcess } from '../current.ts';
 import type { SimulatedProcess } from '../simulated-process.ts';
 import { drawPrime, inverse, toBytes, toInteger } from './big-integers.ts';
 import { patchFunction } from './copies.ts';
@@ -21,8 +20,6 @@ const minRsaBits = 512;
 const rsaKeys = new Map<string, crypto.JsonWebKey>();
 const rsaKeyCounts = new WeakMap<Simulation, number>();
 
-export const keyTypeAdvice = "use a key of type 'rsa', 'ec' or 'ed25519'";
-
 export function patchKeyGeneration(): void {
   patchFunction(crypto, 'generateKeySync', (owner, args, real) =>
     crypto.createSecretKey(fillRandomly(owner, (real(...args) as KeyObject).export())),
@@ -40,8 +37,10 @@ export function patchKeyGeneration(): void {
   });
   patchFunction(crypto, 'generatePrimeSync', (owner, args, real) => {
     const [bits, options] = args as [number, crypto.GeneratePrimeOptions?];
-    if (options?.safe || options?.add !== undefined)
-      owner.refuse("generates a prime with 'safe' or 'add' (crypto.generatePrime)", 'use a fixed prime');
+    if (options?.safe || options?.add !== undefined) {
+      owner.noteUnseeded("generates a prime with 'safe' or 'add' (crypto.generatePrime)");
+      return real(...args);
+    }
     real(Number.isInteger(bits) ? Math.min(bits, 16) : bits, options);
     const prime = drawPrime(owner.local(cryptoRandom), bits);
     return options?.bigint ? prime : new Uint8Array(toBytes(prime)).buffer;
@@ -64,20 +63,27 @@ function patchKeyExchange(): void {
     }
     return Reflect.apply(exchange.getPublicKey, exchange, args);
   });
-  const refuse = (name: string) =>
-    currentProcess()?.refuse(`generates Diffie-Hellman keys (crypto.${name})`, 'use crypto.createECDH');
   for (const name of ['DiffieHellman', 'DiffieHellmanGroup'] as const)
-    patchFunction(crypto[name].prototype, 'generateKeys', () => refuse(name));
+    patchFunction(crypto[name].prototype, 'generateKeys', (owner, args, real, self) => {
+      owner.noteUnseeded(`generates Diffie-Hellman keys (crypto.${name})`);
+      return real.apply(self, args);
+    });
   for (const name of ['createDiffieHellman', 'DiffieHellman'])
-    patchFunction(crypto, name, (_, args, real) => (typeof args[0] === 'number' ? refuse(name) : real(...args)));
+    patchFunction(crypto, name, (owner, args, real) => {
+      if (typeof args[0] === 'number') owner.noteUnseeded(`generates a Diffie-Hellman prime (crypto.${name})`);
+      return real(...args);
+    });
 }
 
 function keyLike(owner: SimulatedProcess, sample: KeyObject, options: KeyOptions): KeyObject {
   const type = sample.asymmetricKeyType!;
   if (type === 'rsa') return rsaKey(owner, options.modulusLength!, BigInt(options.publicExponent ?? 65_537));
   if (type === 'ec') return ecKeyLike(sample);
-  const count =
-    secretBytes[type] ?? owner.refuse(`generates a key of type '${type}' (crypto.generateKeyPair)`, keyTypeAdvice);
+  const count = secretBytes[type];
+  if (count === undefined) {
+    owner.noteUnseeded(`generates a key of type '${type}' (crypto.generateKeyPair)`);
+    return sample;
+  }
   const key = sample.export({ format: 'der', type: 'pkcs8' });
   fillRandomly(owner, key.subarray(-count));
   return crypto.createPrivateKey({ key, format: 'der', type: 'pkcs8' });

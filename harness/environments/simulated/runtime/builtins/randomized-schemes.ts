@@ -8,7 +8,7 @@ import { outsideSimulation } from '../current.ts';
 import type { SimulatedProcess } from '../simulated-process.ts';
 import { bitLength, inverse, toBytes, toInteger } from './big-integers.ts';
 import { patchFunction } from './copies.ts';
-import { ecSecretIn, keyTypeAdvice } from './key-generation.ts';
+import { ecSecretIn } from './key-generation.ts';
 import { fillRandomly } from './randomness.ts';
 
 /** A key in any form, or an object with a key and these options. */
@@ -61,9 +61,10 @@ export function patchRandomizedSchemes(): void {
     const padded = padForEncryption(owner, input, bytesOf(data, input.encoding), encrypted.length);
     return encrypt({ ...(input.key === undefined ? { key: input } : input), padding: RSA_NO_PADDING }, padded);
   });
-  patchFunction(crypto, 'encapsulate', (owner) =>
-    owner.refuse('encapsulates a key (crypto.encapsulate)', 'use crypto.diffieHellman'),
-  );
+  patchFunction(crypto, 'encapsulate', (owner, args, encapsulate) => {
+    owner.noteUnseeded('encapsulates a key (crypto.encapsulate)');
+    return encapsulate(...args);
+  });
 }
 
 function privateKeyOf(input: KeyInput): KeyObject {
@@ -72,14 +73,15 @@ function privateKeyOf(input: KeyInput): KeyObject {
   return types.isCryptoKey(key) ? KeyObject.from(key) : crypto.createPrivateKey(input as crypto.PrivateKeyInput);
 }
 
-/** Undefined if the scheme is deterministic. */
+/** Undefined if OpenSSL's signature is used: the scheme is deterministic, or is not seeded. */
 function signAgain(owner: SimulatedProcess, input: KeyInput, hash: string, digest: () => Buffer): Buffer | undefined {
   const key = privateKeyOf(input);
   const type = key.asymmetricKeyType;
   if (type === 'ec') return signEcdsa(key, digest(), input);
   if (type === 'rsa' && input.padding === RSA_PKCS1_PSS_PADDING) return signPss(owner, key, hash, digest(), input);
   if (type === 'rsa' || type === 'ed25519' || type === 'ed448') return undefined;
-  return owner.refuse(`signs with a key of type '${type}' (crypto.sign)`, keyTypeAdvice);
+  owner.noteUnseeded(`signs with a key of type '${type}' (crypto.sign)`);
+  return undefined;
 }
 
 function signEcdsa(key: KeyObject, digest: Buffer, { dsaEncoding }: KeyInput): Buffer {

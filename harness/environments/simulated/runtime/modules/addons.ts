@@ -1,4 +1,6 @@
+import { createRequire } from 'node:module';
 import { basename, dirname } from 'node:path';
+import { outsideSimulation } from '../current.ts';
 import { descriptorsOf } from '../fs/fs-module.ts';
 import { Refusal } from '../refusal.ts';
 import type { SimulatedProcess } from '../simulated-process.ts';
@@ -17,19 +19,26 @@ const replacements: readonly (readonly [owner: RegExp, advice: string])[] = [
 
 const ownerOf = (file: string): string | undefined => packageScopeOf(dirname(file))?.name;
 
+function describeLoad(file: string): string {
+  const owner = ownerOf(file);
+  return `loads a native addon (${basename(file)}${owner ? ` of ${owner}` : ''})`;
+}
+
 /** The program may catch this refusal, since many packages fall back to JavaScript if their addon does not load. */
 export function refuseAddon(process: SimulatedProcess, file: string): never {
-  const owner = ownerOf(file);
-  const what = `loads a native addon (${basename(file)}${owner ? ` of ${owner}` : ''})`;
-  const advice = replacements.find(([pattern]) => pattern.test(owner ?? ''))?.[1];
-  const refusal = new Refusal(process.name, what, undefined, advice);
+  const advice = replacements.find(([pattern]) => pattern.test(ownerOf(file) ?? ''))?.[1];
+  const refusal = new Refusal(process.name, describeLoad(file), undefined, advice);
   process.softRefusal = refusal;
   process.log(`${refusal.message}\n`);
   throw refusal;
 }
 
-/** Returns the exports of an addon that the simulation can control, and refuses any other. */
+/** Returns the exports of an addon. Only clients may load one that the simulation cannot control. */
 export function loadAddon(process: SimulatedProcess, file: string, builtin: (name: string) => unknown): unknown {
   const files = ownerOf(file) === 'better-sqlite3' ? descriptorsOf(builtin('fs')) : undefined;
-  return files === undefined ? refuseAddon(process, file) : betterSqliteAddonOf(files, file);
+  if (files !== undefined) return betterSqliteAddonOf(files, file);
+  if (!process.loadsAddons) return refuseAddon(process, file);
+  process.noteUnseeded(describeLoad(file));
+  // An addon cannot be unloaded, so all seeds of a thread share one instance.
+  return outsideSimulation(() => createRequire(file)(file));
 }

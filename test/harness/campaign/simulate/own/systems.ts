@@ -1,4 +1,5 @@
 import { get } from 'node:http';
+import { createRequire } from 'node:module';
 import { json } from 'node:stream/consumers';
 import type { defineSystem } from '../../../../../harness/api/index.ts';
 
@@ -8,6 +9,12 @@ const server = `${import.meta.dirname}/server.mjs`;
 function countConnection(): number {
   process.env.CONNECTIONS = String(Number(process.env.CONNECTIONS ?? 0) + 1);
   return Number(process.env.CONNECTIONS);
+}
+
+/** Rolldown's parser is a native addon. */
+function parsedByAddon(text: string): string {
+  const { parseAst } = createRequire(import.meta.url)('rolldown/parseAst');
+  return parseAst(JSON.stringify(text)).body[0].expression.value;
 }
 
 const request = (url: string): Promise<number | null> =>
@@ -22,7 +29,7 @@ export const systemNamed = (define: typeof defineSystem, name: string) =>
     nodes: 1,
     start: ({ port }) => ['node', server, port, name],
     connect: ({ host, port }) => ({
-      url: `http://${host}:${port}/`,
+      url: `http://${name === 'addon' ? parsedByAddon(host) : host}:${port}/`,
       delayMs: name === 'drifts' ? countConnection() : 0,
     }),
     status: async ({ url }) => (await request(url)) === null,
