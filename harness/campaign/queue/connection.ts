@@ -1,7 +1,8 @@
-/** The connection to Redis or Valkey. BullMQ and its client are optional packages, and only this file loads them. */
+/** The connection to Redis or Valkey. */
 import { unescape as unescapeUrl } from 'node:querystring';
 import type { Redis } from 'ioredis';
 import { EnvironmentError, UsageError } from '../../support/errors.ts';
+import { loadPackages } from './packages.ts';
 
 export interface Connection {
   readonly bullmq: typeof import('bullmq');
@@ -13,8 +14,6 @@ export interface Connection {
   warn(error: unknown): void;
 }
 
-export const installCommand = 'npm install --save-dev --save-exact bullmq@6.9.0 ioredis@6.2.0';
-
 const connectLimitMs = 10_000;
 const warnAgainMs = 60_000;
 
@@ -22,7 +21,7 @@ const warnAgainMs = 60_000;
 export async function connect(url: string, notify: (line: string) => void): Promise<Connection> {
   const { address, options } = parseUrl(url);
   hideCredentials(url);
-  const [bullmq, { Redis }] = await loadPackages();
+  const { bullmq, Redis } = await loadPackages(notify);
   let state: 'starting' | 'connected' | 'lost' = 'starting';
   const redis = new Redis({
     ...options,
@@ -103,15 +102,6 @@ function adviceOn(why: string): string {
   if (/ECONNRESET|EPIPE|ETIMEDOUT|closed|no reply|SSL/.test(why))
     return '; check the address, and use rediss:// if and only if the server uses TLS';
   return '';
-}
-
-async function loadPackages() {
-  try {
-    return await Promise.all([import('bullmq'), import('ioredis')]);
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'ERR_MODULE_NOT_FOUND') throw error;
-    throw new UsageError(`--queue needs the optional packages bullmq and ioredis: ${installCommand}`, { cause: error });
-  }
 }
 
 /** The message never quotes the URL, since the password of an invalid one cannot be located. */

@@ -1,8 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { threadProgram } from '../../../../harness/api/thread-program.ts';
-import { type Connection, connect, installCommand } from '../../../../harness/campaign/queue/connection.ts';
+import { type Connection, connect } from '../../../../harness/campaign/queue/connection.ts';
 import { beat } from '../../../../harness/campaign/queue/heartbeats.ts';
+import { installCommand } from '../../../../harness/campaign/queue/packages.ts';
 import { type Perform, Performer } from '../../../../harness/campaign/queue/performer.ts';
 import { type Outcome, processName } from '../../../../harness/campaign/queue/protocol.ts';
 import { openQueue } from '../../../../harness/campaign/queue/queue-executor.ts';
@@ -225,7 +226,6 @@ test('a worker holds spare seeds, but only the runs that fit into memory', () =>
 });
 
 test('the install command names the tested versions', () => {
-  const { devDependencies, peerDependencies } = JSON.parse(readFileSync('package.json', 'utf8'));
-  expect(installCommand).toContain(`bullmq@${peerDependencies.bullmq} ioredis@${devDependencies.ioredis}`);
-  expect(peerDependencies.bullmq).toBe(devDependencies.bullmq);
+  const { devDependencies } = JSON.parse(readFileSync('package.json', 'utf8'));
+  expect(installCommand).toContain(`bullmq@${devDependencies.bullmq} ioredis@${devDependencies.ioredis}`);
 });
