@@ -1,6 +1,5 @@
 import { defineConfig } from 'vitest/config';
 import { LongestFirst } from './test/support/longest-first.ts';
-import { filesOutOfTurn } from './test/support/share.ts';
 import { StuckFiles } from './test/support/stuck-files.ts';
 
 const slow = 'test/**/*.slow.test.ts';
@@ -34,7 +33,8 @@ export default defineConfig({
         test: {
           name: 'slow',
           include: [slow],
-          exclude: ['**/node_modules/**', ...filesOutOfTurn()],
+          exclude: ['**/node_modules/**'],
+          ...(process.env.FAULTLINE_CI_SET && { runner: 'test/support/ci-runner.ts' }),
           globalSetup: 'test/support/slow-setup.ts',
           ...nodeLoader,
         },

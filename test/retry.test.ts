@@ -1,5 +1,28 @@
-import { expect, test } from 'vitest';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeEach, expect, test, vi } from 'vitest';
+import { temporaryStore } from './support/command-line.ts';
 import { retryInconclusive } from './support/retry.ts';
+
+const folder = temporaryStore();
+const log = join(folder.path, 'retries.log');
+
+beforeEach(() => {
+  writeFileSync(log, '');
+  vi.stubEnv('FAULTLINE_RETRY_LOG', log);
+  return vi.unstubAllEnvs;
+});
+afterAll(folder.remove);
+
+test('each retry is logged with its place and reason', async () => {
+  const results = [{ verdict: 'undecided', why: 'too\nbusy' }, { exitCode: 0 }, { exitCode: 1 }] as const;
+  let runs = 0;
+  await retryInconclusive(async () => results[runs++]!, { expected: 'violation', attempts: 3 });
+  expect(readFileSync(log, 'utf8').trim().split('\n')).toEqual([
+    expect.stringMatching(/^retried: \S*retry\.test\.ts:\d+: attempt 1 was undecided: too busy$/),
+    expect.stringMatching(/: attempt 2 missed the bug$/),
+  ]);
+});
 
 test.each([
   [['violation', 'pass'], 'pass', 1],

@@ -9,6 +9,27 @@ permissions:
   contents: read
 
 jobs:
+  # Includes what .ci/run skips.
+  all:
+    runs-on: ubuntu-latest
+    timeout-minutes: 240
+    container:
+      image: node:24-bookworm
+      options: --privileged --init --volume /var/lib/docker
+    steps:
+      - uses: actions/checkout@v5
+      # For MongoDB, Valkey, a current Compose and the other versions of Node.
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+      - run: git config --global --add safe.directory "$PWD"
+      - name: Run all tests
+        shell: bash {0}
+        run: |
+          source .ci/prepare
+          npm run test:all
+
   swarm:
     strategy:
       fail-fast: false

@@ -5,7 +5,7 @@ import { commands } from '../../harness/cli/commands.ts';
 import { exitCodes } from '../../harness/support/exit-codes.ts';
 import { systems } from '../../system-under-test/catalogue.ts';
 import { temporaryStore } from '../support/command-line.ts';
-import { shareOf } from '../support/share.ts';
+import { isInShare } from '../support/share.ts';
 import { type Command, commandsOfManual, root } from './commands.ts';
 import { createInputs, Hosts, shell, typed, writePrograms } from './sandbox.ts';
 
@@ -22,10 +22,10 @@ function shortening({ line, exitCode }: Command): string {
   return options[commandIn(line)] ?? '';
 }
 
-/** Options that stop a command once it has validated its other arguments, and what it has printed by then. */
-const refused: Readonly<Record<string, readonly [more: string, message: string]>> = {
+/** Options that end a command soon after it has validated its other arguments, and what it has printed by then. */
+const validation: Readonly<Record<string, readonly [more: string, message: string]>> = {
   run: ['--store /dev/null', '--store: cannot write'],
-  simulate: ['--seeds 9..1', '--seeds: '],
+  simulate: ['--seeds 1 --time-limit 1s --jobs 1 --no-shrink', '  1 seed: '],
   system: ['', 'ok  every operation'],
   scorecard: ['--seeds 0', '--seeds and --catches:'],
 };
@@ -55,9 +55,8 @@ const repetitive = ofFaultline.filter(
     /^(?:README|CONTRIBUTING|docs\/systems\/)/.test(command.page) &&
     ['run', 'simulate'].includes(commandIn(command.line)),
 );
-const inTurn = shareOf(repetitive, 8);
 const isExecuted = (command: Command): boolean =>
-  repetitive.includes(command) ? inTurn.includes(command) : !isOnlyValidated(command);
+  repetitive.includes(command) ? isInShare(repetitive.indexOf(command), 8) : !isOnlyValidated(command);
 
 const folder = temporaryStore();
 const programs = join(folder.path, 'bin');
@@ -90,16 +89,35 @@ vi.setConfig({ testTimeout: 300_000 });
 test('the manual has commands', () => expect(ofFaultline.length).toBeGreaterThan(40));
 
 describe('a command of the manual exits with the code that it promises', () => {
-  test.concurrent.each(ofFaultline.filter(isExecuted))('$page: $line', async (command) => {
-    const { code, output } = await ended(command, shortening(command));
-    expect(code, output).toBe(command.exitCode);
-  });
+  test.concurrent.for(ofFaultline.filter((command) => !isOnlyValidated(command)))(
+    '$page: $line',
+    async (command, { skip }) => {
+      skip(!isExecuted(command));
+      const { code, output } = await ended(command, shortening(command));
+      expect(code, output).toBe(command.exitCode);
+    },
+  );
 });
 
+async function expectValid(command: Command): Promise<void> {
+  const [more, message] = validation[commandIn(command.line)]!;
+  const { output } = await ended(command, more);
+  expect(output, output).toContain(message);
+}
+
 describe('a command that needs servers, or takes long, is valid', () => {
-  test.concurrent.each(ofFaultline.filter((command) => !isExecuted(command)))('$page: $line', async (command) => {
-    const [more, message] = refused[commandIn(command.line)]!;
-    expect((await ended(command, more)).output).toContain(message);
+  test.concurrent.each(ofFaultline.filter((command) => !isExecuted(command)))('$page: $line', expectValid);
+
+  test.concurrent.each([
+    'simulate --system nosuch --workload register --seeds 1..5',
+    'simulate --system raft-kv --workload nosuch --seeds 1..5',
+    'simulate --system raft-kv --workload register --bug nosuch --seeds 1..5',
+    'run --system nosuch --workload register',
+    'run --system etcd --workload nosuch',
+    'scorecard --system nosuch',
+  ])('but not %s', async (words) => {
+    const command = { page: 'README.md', line: `npx faultline ${words}`, exitCode: exitCodes.pass };
+    await expect(expectValid(command)).rejects.toThrow(/unknown \w+ 'nosuch'/);
   });
 });
 

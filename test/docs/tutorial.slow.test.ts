@@ -7,7 +7,6 @@ import { parse } from 'yaml';
 import { pack, userPath } from '../harness/package/tarball.ts';
 import { temporaryStore } from '../support/command-line.ts';
 import { retryInconclusive } from '../support/retry.ts';
-import { runsAll } from '../support/share.ts';
 import { blocksOf, pages, promisedExitCode } from './commands.ts';
 
 const project = temporaryStore();
@@ -37,7 +36,7 @@ async function run(line: string, isOutputShown: boolean): Promise<string> {
     npm_config_audit: 'false',
     npm_config_prefer_offline: 'true',
   };
-  const first = isOutputShown || runsAll ? line : shortened(line);
+  const first = isOutputShown || process.env.FAULTLINE_ALL ? line : shortened(line);
   const attempt = (isRetry: boolean) =>
     execa('sh', ['-c', isRetry ? line : first], { cwd: project.path, env, all: true, reject: false });
   const result = await retryInconclusive(attempt, { expected: promisedExitCode(line), attempts: 3 });

@@ -14,7 +14,6 @@ import type { ClusterPlan, RunningCluster } from '../../../harness/environments/
 import { allLinks } from '../../../nemesis/faults/partition-shapes.ts';
 import { systems } from '../../../system-under-test/catalogue.ts';
 import type { System } from '../../../system-under-test/contract/system.ts';
-import { isInTurn } from '../../support/share.ts';
 import { engineFor } from './docker/need-engine.ts';
 import { faultsOfDisks, faultsOnProcesses, injectUntilProven, whileWriting } from './inject-once.ts';
 
@@ -123,38 +122,35 @@ test('nodes recover from data-loss', async () => {
   expect(healed).toMatchObject({ proven: true });
 });
 
-test.runIf(isInTurn(0, 3))(
-  'traffic between third-party nodes is delayed, whichever side opened the connection',
-  async () => {
-    const system = systemNamed('etcd');
-    const running = await start({ system });
-    const { cluster } = running;
-    const leader = await eventually(
-      () => cluster.leader(),
-      (node) => node !== undefined,
+test('traffic between third-party nodes is delayed, whichever side opened the connection', async () => {
+  const system = systemNamed('etcd');
+  const running = await start({ system });
+  const { cluster } = running;
+  const leader = await eventually(
+    () => cluster.leader(),
+    (node) => node !== undefined,
+  );
+  const client = running.client(0);
+  const writeMs = async (): Promise<number> => {
+    const operation = { f: 'write', key: 'x', value: 1 };
+    const begun = performance.now();
+    expect((await client.perform({ node: leader!, operation, timeoutMs: 10_000 })).kind).toBe('ok');
+    return performance.now() - begun;
+  };
+  const fastest = async (): Promise<number> => Math.min(await writeMs(), await writeMs(), await writeMs());
+  const delayMs = 400; // shorter than what etcd waits for its leader
+  expect(await fastest()).toBeLessThan(delayMs);
+  for (const end of ['from', 'to'] as const) {
+    await cluster.linkQualities!.shape(
+      allLinks(cluster.nodes).filter((link) => link[end] === leader),
+      { delayMs },
     );
-    const client = running.client(0);
-    const writeMs = async (): Promise<number> => {
-      const operation = { f: 'write', key: 'x', value: 1 };
-      const begun = performance.now();
-      expect((await client.perform({ node: leader!, operation, timeoutMs: 10_000 })).kind).toBe('ok');
-      return performance.now() - begun;
-    };
-    const fastest = async (): Promise<number> => Math.min(await writeMs(), await writeMs(), await writeMs());
-    const delayMs = 400; // shorter than what etcd waits for its leader
-    expect(await fastest()).toBeLessThan(delayMs);
-    for (const end of ['from', 'to'] as const) {
-      await cluster.linkQualities!.shape(
-        allLinks(cluster.nodes).filter((link) => link[end] === leader),
-        { delayMs },
-      );
-      expect(await fastest(), end).toBeGreaterThanOrEqual(delayMs);
-      await cluster.linkQualities!.unshape();
-    }
-    expect(await fastest()).toBeLessThan(delayMs);
-    await client.close();
-  },
-);
+    expect(await fastest(), end).toBeGreaterThanOrEqual(delayMs);
+    await cluster.linkQualities!.unshape();
+  }
+  expect(await fastest()).toBeLessThan(delayMs);
+  await client.close();
+});
 
 test('a node has as many threads, and as much disk space and shared memory, as on a server', async () => {
   const program = `

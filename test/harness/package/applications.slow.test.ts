@@ -1,15 +1,14 @@
 /** Runs the commands in the READMEs of the examples that have dependencies, from the tarball. */
 import { spawnSync } from 'node:child_process';
-import { cpSync, globSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, globSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
 import { delimiter, dirname, join } from 'node:path';
 import { execa } from 'execa';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { exitCodes } from '../../../harness/support/exit-codes.ts';
 import { blocksOf, pages, promisedExitCode, root } from '../../docs/commands.ts';
 import { temporaryStore } from '../../support/command-line.ts';
 import { retryInconclusive } from '../../support/retry.ts';
-import { shareOf } from '../../support/share.ts';
 import { needs } from '../../system-under-test/plug-in/need-program.ts';
 import { pack, userPath } from './tarball.ts';
 
@@ -52,27 +51,34 @@ describe('the commands of a README exit as they promise', { timeout: 600_000 }, 
   }, 600_000);
   afterAll(project.remove);
 
-  async function followReadme(example: string): Promise<void> {
+  function followReadme(example: string): void {
     const cwd = join(project.path, example);
-    cpSync(join(project.path, 'node_modules/faultline/examples', example), cwd, { recursive: true });
-    symlinkSync('../node_modules', join(cwd, 'node_modules'));
-    const lines = commandsOf(readFileSync(join(cwd, 'README.md'), 'utf8'));
-    expect(new Set(lines.map(promisedExitCode))).toEqual(new Set([exitCodes.pass, exitCodes.violation]));
-    for (const line of shareOf(lines, 5, example.length)) {
-      const run = (command: string) => execa('sh', ['-c', command], { cwd, env, all: true, reject: false });
-      const promised = promisedExitCode(line);
-      const short = line.includes(' simulate ')
-        ? `${line.replace(/#.*/, '')} --no-shrink`
-        : line.replace(/--time-limit \S+/, '--time-limit 10s');
-      const result = await retryInconclusive((isRetry) => run(isRetry ? line : short), {
-        expected: promised,
-        attempts: 3,
+    const lines = commandsOf(read(example, 'README.md'));
+    const run = (command: string) => execa('sh', ['-c', command], { cwd, env, all: true, reject: false });
+
+    test('has a pass and a violation', () => {
+      expect(new Set(lines.map(promisedExitCode))).toEqual(new Set([exitCodes.pass, exitCodes.violation]));
+    });
+
+    for (const line of lines)
+      test(line, { concurrent: false }, async () => {
+        if (!existsSync(cwd)) {
+          cpSync(join(project.path, 'node_modules/faultline/examples', example), cwd, { recursive: true });
+          symlinkSync('../node_modules', join(cwd, 'node_modules'));
+        }
+        const promised = promisedExitCode(line);
+        const short = line.includes(' simulate ')
+          ? `${line.replace(/#.*/, '')} --no-shrink`
+          : line.replace(/--time-limit \S+/, '--time-limit 10s');
+        const result = await retryInconclusive((isRetry) => run(isRetry ? line : short), {
+          expected: promised,
+          attempts: 3,
+        });
+        expect(result.exitCode, result.all).toBe(promised);
       });
-      expect(result.exitCode, `${line}\n${result.all}`).toBe(promised);
-    }
   }
 
-  test.concurrent.for([
+  describe.concurrent.for([
     ['dbos', 'pg_ctlcluster'],
     ['outbox', 'pg_ctlcluster'],
     ['shop', 'pg_ctlcluster'],
@@ -80,17 +86,18 @@ describe('the commands of a README exit as they promise', { timeout: 600_000 }, 
     ['django', 'mariadbd', 'django-admin', 'gunicorn'],
     ['frameworks'],
     ['packages'],
-  ] as const)('%s', async ([example, ...programs], context) => {
-    for (const program of programs) needs(program)(context);
-    await followReadme(example);
+  ] as const)('%s', ([example, ...programs]) => {
+    for (const program of programs) beforeEach(needs(program));
+    followReadme(example);
   });
 
   // Three MongoDB servers need the machine to themselves.
-  test('mongodb', async (context) => {
-    if (spawnSync('mongod', ['--version']).status !== 0) {
+  describe('mongodb', () => {
+    beforeEach((context) => {
+      if (spawnSync('mongod', ['--version']).status === 0) return;
       console.warn('skipped: there is no mongod on the PATH (conda-forge package mongodb)');
       context.skip();
-    }
-    await followReadme('mongodb');
+    });
+    followReadme('mongodb');
   });
 });

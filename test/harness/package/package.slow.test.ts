@@ -8,7 +8,6 @@ import { execa } from 'execa';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { node20 as installedNode20, needsNode20 } from '../../support/oldest-node.ts';
 import { retryInconclusive } from '../../support/retry.ts';
-import { isInTurn, shareOf } from '../../support/share.ts';
 import { needs } from '../../system-under-test/plug-in/need-program.ts';
 import { pack, userPath } from './tarball.ts';
 
@@ -52,49 +51,37 @@ function stdoutOf(node: string, args: readonly string[], exitCode: number): Prom
 const call = (f: string, value: number) =>
   ['invoke', 'ok'].map((type) => `${JSON.stringify({ process: 0, type, f, value })}\n`).join('');
 
-describe.concurrent.each(nodes)('a package that was installed in an empty directory, under %s', (node) => {
+describe.concurrent.each([
+  ['the current Node', process.execPath],
+  ['Node 20', node20],
+])('a package that was installed in an empty directory, under %s', (_, node) => {
   if (node === node20) beforeEach(needsNode20);
   const run = (...args: string[]) => stdoutOf(node, args, 0);
   const faultline = (...args: string[]) => run(launcher, ...args);
-  /** The tutorial's test runs the same commands on the package under the current Node. */
-  const runs = (turn: number) => node === node20 || isInTurn(turn, 3);
 
-  if (runs(0))
-    test('runs a cluster with faults, checks it and writes its report', async () => {
-      const store = `store-${nodes.indexOf(node)}`;
-      const runArgs = ['--system', 'raft-kv', '--workload', 'register', '--nodes', '3', '--time-limit', '5s'];
-      const output = await faultline(
-        'run',
-        ...runArgs,
-        '--nemesis',
-        'kill',
-        '--rate',
-        '100',
-        '--json',
-        '--store',
-        store,
-      );
-      const { verdict, why, report } = JSON.parse(output);
-      expect(verdict, why).toBe('pass');
-      expect(readFileSync(report, 'utf8')).toContain('</html>');
-      expect(await faultline('check', `${store}/latest`)).toMatch(/^pass/);
-    });
+  test('runs a cluster with faults, checks it and writes its report', async () => {
+    const store = `store-${nodes.indexOf(node)}`;
+    const runArgs = ['--system', 'raft-kv', '--workload', 'register', '--nodes', '3', '--time-limit', '5s'];
+    const output = await faultline('run', ...runArgs, '--nemesis', 'kill', '--rate', '100', '--json', '--store', store);
+    const { verdict, why, report } = JSON.parse(output);
+    expect(verdict, why).toBe('pass');
+    expect(readFileSync(report, 'utf8')).toContain('</html>');
+    expect(await faultline('check', `${store}/latest`)).toMatch(/^pass/);
+  });
 
-  if (runs(1))
-    test('simulates, and includes the bundled system files', async () => {
-      const runArgs = ['--system', 'raft-kv', '--workload', 'set', '--nemesis', 'partition', '--time-limit', '5s'];
-      expect(await faultline('simulate', ...runArgs, '--seeds', '1..2', '--jobs', '1')).toContain('2 seeds');
-      expect(await faultline('systems')).toContain('etcd');
-    });
+  test('simulates, and includes the bundled system files', async () => {
+    const runArgs = ['--system', 'raft-kv', '--workload', 'set', '--nemesis', 'partition', '--time-limit', '5s'];
+    expect(await faultline('simulate', ...runArgs, '--seeds', '1..2', '--jobs', '1')).toContain('2 seeds');
+    expect(await faultline('systems')).toContain('etcd');
+  });
 
-  if (runs(2))
-    test("simulates a user's server in threads, with equal digests", async () => {
-      const system = join(root, 'test/harness/environments/runtime/store/store.yaml');
-      const runArgs = ['--system', system, '--workload', 'set', '--nemesis', 'power', '--time-limit', '5s', '--json'];
-      const summaryOf = async (jobs: string) =>
-        JSON.parse(await faultline('simulate', ...runArgs, '--rate', '20', '--seeds', '1..2', '--jobs', jobs));
-      expect(await summaryOf('2')).toMatchObject({ verdict: 'pass', digest: (await summaryOf('1')).digest });
-    });
+  test("simulates a user's server in threads, with equal digests", async () => {
+    const system = join(root, 'test/harness/environments/runtime/store/store.yaml');
+    const runArgs = ['--system', system, '--workload', 'set', '--nemesis', 'power', '--time-limit', '5s', '--json'];
+    const summaryOf = async (jobs: string) =>
+      JSON.parse(await faultline('simulate', ...runArgs, '--rate', '20', '--seeds', '1..2', '--jobs', jobs));
+    expect(await summaryOf('2')).toMatchObject({ verdict: 'pass', digest: (await summaryOf('1')).digest });
+  });
 
   test('checks a compressed file, and explains a usage error', async () => {
     const file = `stale-${nodes.indexOf(node)}.jsonl.gz`;
@@ -281,21 +268,17 @@ describe.concurrent('an example, copied out of the package and run by the comman
       execFile('sh', ['-c', command], { cwd: join(directory, 'examples', example), env }, onExit);
     });
 
-  test.for(shareOf(examples, 3))(
-    '%s %s',
-    { timeout: 400_000 },
-    async ([example, option, programs, printed], context) => {
-      for (const program of programs) needs(program)(context);
-      const command = `${commands.get(example)} ${option}`;
-      const attempt = async () => {
-        const output = await outputOf(command, example);
-        return { output, verdict: verdicts.find((verdict) => new RegExp(`^${verdict}`, 'm').test(output)) };
-      };
-      const expected = printed.source.startsWith('^violation') ? 'violation' : 'pass';
-      const { output } = await retryInconclusive(attempt, { expected, attempts: 3 });
-      expect(output).toMatch(printed);
-    },
-  );
+  test.for(examples)('%s %s', { timeout: 400_000 }, async ([example, option, programs, printed], context) => {
+    for (const program of programs) needs(program)(context);
+    const command = `${commands.get(example)} ${option}`;
+    const attempt = async () => {
+      const output = await outputOf(command, example);
+      return { output, verdict: verdicts.find((verdict) => new RegExp(`^${verdict}`, 'm').test(output)) };
+    };
+    const expected = printed.source.startsWith('^violation') ? 'violation' : 'pass';
+    const { output } = await retryInconclusive(attempt, { expected, attempts: 3 });
+    expect(output).toMatch(printed);
+  });
 
   test("the matchers' types compile", async () => {
     const source = `import 'faultline/vitest';\nimport { expect } from 'vitest';\nexpect([]).toBeLinearizable('register');`;

@@ -5,7 +5,7 @@ import { SearchCounts, search } from '../../../harness/race/search.ts';
 import { Testbed } from '../../../harness/race/testbed.ts';
 import { clusterOf } from '../../../harness/run/plan.ts';
 import { temporaryStore } from '../../support/command-line.ts';
-import { shareOf } from '../../support/share.ts';
+import { isInShare } from '../../support/share.ts';
 import { canRun } from './suite/installed.ts';
 import { all, type Group, groups, pair, systemOf } from './suite/suite.ts';
 
@@ -27,16 +27,20 @@ const redis = [
   all('deposit', 'book'),
   all('set?batch=pipeline&to=1', 'set?batch=pipeline&to=2'),
 ];
-const cases = [
+const services = [
   { ...groups['postgres-isolation']!, races: sql },
   { ...groups['mysql-isolation']!, races: sql },
   { ...groups.redis!, races: redis },
 ];
+const cases = services.flatMap((group) =>
+  [1, 2].map((half) => ({ ...group, half, races: group.races.filter((_, at) => at % 2 === half % 2) })),
+);
 
-test.each(shareOf(cases, 3).filter(canRun))(
-  'on $service, the reduced search finds the outcomes of all orders',
-  async (group) => {
-    const races = Object.fromEntries(shareOf(group.races, 2).map((race, at) => [`race${at}`, race]));
+test.for(cases)(
+  'on $service, the reduced search finds the outcomes of all orders (half $half)',
+  async (group, context) => {
+    context.skip(!isInShare(cases.indexOf(group), cases.length) || !canRun(group));
+    const races = Object.fromEntries(group.races.map((race, at) => [`race${at}`, race]));
     const system = registerSystem(systemOf({ ...group, count: 2 } as Group, { races }));
     const cluster = clusterOf({ system, environment: 'local', options: {} });
     const where = { environment: 'local', runDirectory: store.path, storeDirectory: store.path };

@@ -1,28 +1,24 @@
-import { afterAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { race } from '../../../harness/api/index.ts';
 import { temporaryStore } from '../../support/command-line.ts';
-import { shareOf } from '../../support/share.ts';
+import { isInShare } from '../../support/share.ts';
 import { canRun } from './suite/installed.ts';
 import { answerOf, groups, systemOf } from './suite/suite.ts';
 
 const store = temporaryStore();
 afterAll(store.remove);
 
-describe.each(Object.entries(groups))('%s', (_, group) => {
-  test.runIf(canRun(group))(
-    'every race is found, and no correct handler is accused',
-    { timeout: 600_000 },
-    async () => {
-      const names = shareOf(Object.keys(group.cases), 5);
-      const { races, explanation } = await race({
-        system: systemOf(group),
-        races: names,
-        nemesis: group.nemesis ?? [],
-        store: store.path,
-      });
-      expect(Object.fromEntries(races.map((result) => [result.race, answerOf(result)])), explanation).toEqual(
-        Object.fromEntries(names.map((name) => [name, expect.stringMatching(`^${group.cases[name]![0]}`)])),
-      );
-    },
-  );
+describe.each(Object.entries(groups))('every race is found, and no correct handler is accused: %s', (_, group) => {
+  const names = canRun(group) ? Object.keys(group.cases).filter((_, at) => isInShare(at, 5)) : [];
+  let result: Awaited<ReturnType<typeof race>>;
+
+  beforeAll(async () => {
+    result = await race({ system: systemOf(group), races: names, nemesis: group.nemesis ?? [], store: store.path });
+  }, 600_000);
+
+  for (const [name, [expected]] of Object.entries(group.cases))
+    test.runIf(names.includes(name))(name, () => {
+      const answers = result.races.filter((one) => one.race === name).map(answerOf);
+      expect(answers, result.explanation).toEqual([expect.stringMatching(`^${expected}`)]);
+    });
 });

@@ -1,6 +1,5 @@
 import { afterAll, afterEach, describe, expect, test } from 'vitest';
 import { summaryOfRun, temporaryStore } from '../../support/command-line.ts';
-import { shareOf } from '../../support/share.ts';
 import { filesWithSecrets } from './leaked-secrets.ts';
 import { needs } from './need-program.ts';
 
@@ -20,7 +19,7 @@ describe('with the default options of its plug-in', () => {
     ['galera', 'mariadbd', 'set'],
     ['tarantool', 'tarantool', 'append'],
   ] as const;
-  test.for(shareOf(plugIns, 2))('%s passes on two nodes', async ([system, program, workload], context) => {
+  test.for(plugIns)('%s passes on two nodes', async ([system, program, workload], context) => {
     needs(program)(context);
     const { verdict, why } = await run(system, workload, '--nodes', '2', '--time-limit', '3s');
     expect(verdict, why).toBe('pass');

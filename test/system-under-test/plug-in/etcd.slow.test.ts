@@ -2,7 +2,6 @@ import { execFileSync } from 'node:child_process';
 import { afterAll, beforeEach, describe, expect, test } from 'vitest';
 import { engineFor } from '../../harness/environments/docker/need-engine.ts';
 import { summaryOfRun, temporaryStore } from '../../support/command-line.ts';
-import { isInTurn, shareOf } from '../../support/share.ts';
 import { needs } from './need-program.ts';
 
 const store = temporaryStore();
@@ -76,7 +75,7 @@ describe.concurrent('etcd in processes', () => {
     expect(why).toMatch(/progress notification/);
   });
 
-  test.each(shareOf(['sessions', 'set', 'counter', 'multi-register', 'wr', 'bank', 'lock'], 3))(
+  test.each(['sessions', 'set', 'counter', 'multi-register', 'wr', 'bank', 'lock'])(
     'passes the workload %s',
     async (workload) => {
       const { verdict, why } = await run(workload, '--time-limit', '1s');
@@ -85,13 +84,10 @@ describe.concurrent('etcd in processes', () => {
   );
 });
 
-test.runIf(isInTurn(0, 3))(
-  'etcd in containers is linearizable under partitions and member replacement',
-  async (context) => {
-    await engineFor(context);
-    const { verdict, why } = await run(
-      ...(['register', '--nemesis', 'partition,membership', '--environment', 'docker', '--time-limit', '8s'] as const),
-    );
-    expect(verdict, why).toBe('pass');
-  },
-);
+test('etcd in containers is linearizable under partitions and member replacement', async (context) => {
+  await engineFor(context);
+  const { verdict, why } = await run(
+    ...(['register', '--nemesis', 'partition,membership', '--environment', 'docker', '--time-limit', '8s'] as const),
+  );
+  expect(verdict, why).toBe('pass');
+});

@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { afterAll, beforeEach, describe, expect, test } from 'vitest';
 import { engineFor } from '../../harness/environments/docker/need-engine.ts';
 import { faultline, summaryOfRun, temporaryStore } from '../../support/command-line.ts';
-import { isInTurn } from '../../support/share.ts';
 import { needs } from './need-program.ts';
 
 const store = temporaryStore();
@@ -12,7 +11,7 @@ afterAll(() => store.remove());
 
 const folder = join(import.meta.dirname, 'leases');
 
-describe.runIf(isInTurn(1, 3))('a server in Python whose clock is set wrong in its container', () => {
+describe('a server in Python whose clock is set wrong in its container', () => {
   beforeEach(async (context) => void (await engineFor(context)));
 
   test.each([

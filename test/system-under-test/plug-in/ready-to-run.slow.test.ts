@@ -1,6 +1,5 @@
 import { afterAll, afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { faultline, temporaryStore } from '../../support/command-line.ts';
-import { isInTurn } from '../../support/share.ts';
 import { filesWithSecrets } from './leaked-secrets.ts';
 import { needs } from './need-program.ts';
 
@@ -26,7 +25,7 @@ describe('Redis with Sentinel', () => {
   });
 });
 
-describe.runIf(isInTurn(2, 3))('RabbitMQ', () => {
+describe('RabbitMQ', () => {
   beforeEach(needs('rabbitmq-server'));
 
   test('keeps acknowledged messages without faults', async () => {

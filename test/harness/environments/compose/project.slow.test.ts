@@ -13,7 +13,7 @@ import type { RunningCluster } from '../../../../harness/environments/environmen
 import { plan } from '../../../../harness/run/plan.ts';
 import { root } from '../../../../harness/support/installation.ts';
 import { choose, parseNemesis } from '../../../../nemesis/nemeses.ts';
-import { shareOf } from '../../../support/share.ts';
+import { eachInShare } from '../../../support/share.ts';
 import { engineFor } from '../docker/need-engine.ts';
 
 const image = `faultline-test-no-shell-${randomBytes(4).toString('hex')}`;
@@ -114,57 +114,54 @@ function request(running: RunningCluster, name: string, what: string): Promise<u
 }
 
 const composes = standalone.length > 0 ? standalone : [''];
-/** Each test has one of them, and each of them has a test. */
-const inTurn = (turn: number) => shareOf(composes, composes.length, turn);
+/** `.ci/run` tests only the last, which is the newest there. */
+const withEachCompose = eachInShare(composes.toReversed(), composes.length);
 
-describe('with each Compose in turn', () => {
-  test.each(inTurn(0))(
-    'starts a project, controls its nodes, and removes only what it created: %s',
-    async (directory) => {
-      if (directory !== '') vi.stubEnv('PATH', `${directory}${delimiter}${path}`);
-      await engine.createVolume({ Name: own });
-      cleanUps.push(() => engine.getVolume(own).remove());
-      writeFileSync(join(folder, 'Dockerfile'), `FROM ${image}\nENV BUILT=${own}\n`);
-      write({
-        services: {
-          n1: { ...node, volumes: ['old:/old', 'new:/new'] },
-          n2: { ...node, image: undefined, build: '.' },
-          init: { image, restart: 'no', entrypoint: ['/usr/local/bin/node', '--version'] },
-        },
-        volumes: { old: { name: own }, new: {} },
-      });
-      const running = await start();
-      const { nodes, processes } = running.cluster;
-      expect(nodes).toEqual(['n1', 'n2']);
-      for (const name of nodes) await serves(running, name);
+describe('with each Compose', () => {
+  withEachCompose('starts a project, controls its nodes, and removes only what it created: %s', async (directory) => {
+    if (directory !== '') vi.stubEnv('PATH', `${directory}${delimiter}${path}`);
+    await engine.createVolume({ Name: own });
+    cleanUps.push(() => engine.getVolume(own).remove());
+    writeFileSync(join(folder, 'Dockerfile'), `FROM ${image}\nENV BUILT=${own}\n`);
+    write({
+      services: {
+        n1: { ...node, volumes: ['old:/old', 'new:/new'] },
+        n2: { ...node, image: undefined, build: '.' },
+        init: { image, restart: 'no', entrypoint: ['/usr/local/bin/node', '--version'] },
+      },
+      volumes: { old: { name: own }, new: {} },
+    });
+    const running = await start();
+    const { nodes, processes } = running.cluster;
+    expect(nodes).toEqual(['n1', 'n2']);
+    for (const name of nodes) await serves(running, name);
 
-      await processes!.pause('n1');
-      expect(await processes!.state('n1')).toBe('stopped');
-      await Promise.all(nodes.map(processes!.kill));
-      // In the other order, the containers usually get each other's address.
-      await processes!.start('n2');
-      await serves(running, 'n2');
-      expect([await processes!.state('n1'), running.cluster.addressOf!('n1')]).toEqual(['gone', undefined]);
-      await processes!.start('n1');
-      await serves(running, 'n1');
-      expect(running.crashes()).toEqual([]);
+    await processes!.pause('n1');
+    expect(await processes!.state('n1')).toBe('stopped');
+    await Promise.all(nodes.map(processes!.kill));
+    // In the other order, the containers usually get each other's address.
+    await processes!.start('n2');
+    await serves(running, 'n2');
+    expect([await processes!.state('n1'), running.cluster.addressOf!('n1')]).toEqual(['gone', undefined]);
+    await processes!.start('n1');
+    await serves(running, 'n1');
+    expect(running.crashes()).toEqual([]);
 
-      await request(running, 'n1', 'crash');
-      await expect.poll(() => logOf('n1'), slowly).toBe('listening\nlistening\nfatal: asked to crash\nlistening\n');
-      await serves(running, 'n1');
-      expect(running.crashes()).toMatchObject([
-        { node: 'n1', how: 'exit code 3', logTail: expect.stringMatching(/asked to crash$/) },
-      ]);
-      expect(running.infrastructureError()).toBeUndefined();
+    await request(running, 'n1', 'crash');
+    await expect.poll(() => logOf('n1'), slowly).toBe('listening\nlistening\nfatal: asked to crash\nlistening\n');
+    await serves(running, 'n1');
+    expect(running.crashes()).toMatchObject([
+      { node: 'n1', how: 'exit code 3', logTail: expect.stringMatching(/asked to crash$/) },
+    ]);
+    expect(running.infrastructureError()).toBeUndefined();
 
-      await running.stop();
-      expect(await resourcesOf(startedName())).toEqual([]);
-      expect(await engine.getVolume(own).inspect()).toMatchObject({ Name: own });
-      expect(stateFiles()).toEqual([]);
-    },
-  );
+    await running.stop();
+    expect(await resourcesOf(startedName())).toEqual([]);
+    expect(await engine.getVolume(own).inspect()).toMatchObject({ Name: own });
+    expect(stateFiles()).toEqual([]);
+  });
 
-  test.each(inTurn(0))(
+  withEachCompose(
     'waits for retries and undeclared one-shot services, and disrupts a link that was idle: %s',
     async (directory) => {
       if (directory !== '') vi.stubEnv('PATH', `${directory}${delimiter}${path}`);
@@ -201,7 +198,7 @@ describe('with each Compose in turn', () => {
     },
   );
 
-  test.each(inTurn(1))(
+  withEachCompose(
     'tests the named files and current sources, and leaves the images of the user as they were: %s',
     async (directory) => {
       if (directory !== '') vi.stubEnv('PATH', `${directory}${delimiter}${path}`);

@@ -5,14 +5,13 @@ import { rolldown } from 'rolldown';
 import { afterAll, expect, test } from 'vitest';
 import { temporaryStore } from '../../../support/command-line.ts';
 import { needsNode20, oldestNode } from '../../../support/oldest-node.ts';
-import { shareOf } from '../../../support/share.ts';
 import { runOnRealNode } from './run-program.ts';
 
 const directory = join(import.meta.dirname, 'programs');
 const output = temporaryStore();
 afterAll(output.remove);
 
-const versions = [20, ...shareOf([22, 26], 2)];
+const versions = [20, 22, 26];
 
 test.for(versions)('on Node %i, the contract holds and every API is classified', async (major, context) => {
   if (major === 20) needsNode20(context);

@@ -5,7 +5,7 @@ import { race } from '../../../../harness/api/index.ts';
 import { shellCommand } from '../../../../harness/support/format.ts';
 import { identify } from '../../../../harness/support/process-table.ts';
 import { faultline, temporaryStore } from '../../../support/command-line.ts';
-import { shareOf } from '../../../support/share.ts';
+import { eachInShare } from '../../../support/share.ts';
 import { canRun } from '../suite/installed.ts';
 import { all, groups, post, sequentially, systemOf } from '../suite/suite.ts';
 
@@ -140,18 +140,15 @@ describe.runIf(canRun(groups.traps!))('races from a recording', () => {
     onTestFinished(() => void vi.unstubAllEnvs());
     const extended = join(store.path, 'extended.yaml');
     writeFileSync(extended, readFileSync(system, 'utf8').replace('server.js', join(example, 'server.js')) + saved);
-    for (const command of shareOf(
-      [
-        ['race', '--system', extended],
-        ['replay', results[0].dir],
-      ],
-      2,
-    ))
+    for (const command of [
+      ['race', '--system', extended],
+      ['replay', results[0].dir],
+    ])
       expect(await faultline(...command, '--store', store.path)).toMatchObject({
         code: 1,
         stdout: expect.stringContaining(title),
       });
   });
 
-  test.each(shareOf(Object.entries(cases), 4))('%s', (_, run) => run());
+  eachInShare(Object.entries(cases), 4)('%s', ([, run]) => run());
 });

@@ -1,0 +1,64 @@
+/**
+ * The slow tests that `.ci/run` skips, to stay within its time limit. Whatever is not listed runs. Each capability must
+ * keep an end-to-end test. A key is the end of a file's path, without `.slow.test.ts`. A value has patterns of full test
+ * names.
+ */
+const all = [/./];
+
+export const leftOut: Readonly<Record<string, readonly RegExp[]>> = {
+  // The manual keeps docs/commands, and the package keeps its commands on Node 20 and three examples.
+  'docs/first-example': all,
+  'docs/pictures': all,
+  'docs/tutorial': all,
+  'package/applications': [/exit as they promise > \w+ > npx (?!.*outbox.*no-idempotency-key)/],
+  'package/package': [
+    /under the current Node > (runs a cluster|simulates)/,
+    /its page > (redis|redlock|stock|settings|clients) /,
+  ],
+
+  // Each environment keeps a test that starts a cluster and injects faults.
+  'compose/project': [/waits for retries/, /tests the named files/, /joins a project/, /during up/],
+  'compose/race': all,
+  'environments/compose-network': all,
+  'environments/docker': [
+    /a port that is in use/,
+    /data-loss/,
+    /third-party nodes/,
+    /as many threads/,
+    /more memory/,
+    /a power loss/,
+    /a harness killed/,
+    /syncs of any program/,
+  ],
+  'environments/npm-registries': all,
+  'environments/roles': [/does not recover/, /does not start gets link faults/, /in containers/],
+  'runtime/contract-versions': all,
+  'ssh/restore': all,
+  'ssh/ssh': [/falls back to iptables/, /could not be restarted/, /heals itself/, /a killed script/],
+  'yaml/bound-roles': all,
+
+  // Of third-party systems, etcd and Redis remain.
+  'plug-in/databases': all,
+  'plug-in/etcd': [
+    /is caught by/,
+    /fencing/,
+    /transactions while/,
+    /before 3\.4\.25/,
+    /passes the workload/,
+    /in containers/,
+  ],
+  'plug-in/leases': all,
+  'plug-in/ready-to-run': all,
+  'plug-in/renames': all,
+  'plug-in/upgrade': [/stops a node gracefully/, /does not start/],
+
+  // Queues keep queue-executor, violations and package/peers; shrinking and replay keep simulate/own-systems.
+  'ci/docs': all,
+  'cli/control-characters': all,
+  'cli/exit-and-heal': [/^the exit code/, /^a client process/, /after process\.exit/, /hangup/, /cannot be healed/],
+  'queue/commands': all,
+  'queue/schedules': all,
+  'schedule/command-line': all,
+  'system-check/system-check': [/planted in copies of etcd\.yaml(?!.*unmodified)/],
+  'work/other-code': all,
+};
