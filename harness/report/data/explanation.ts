@@ -13,7 +13,7 @@ export interface Explanation {
   readonly refusals: readonly string[];
   /** The full explanation in prose; empty if not recorded. */
   readonly paragraph: string;
-  /** The rows of the minimal counterexample, ascending; undefined if the checker did not compute one. */
+  /** The rows of the minimal counterexample and its sources, ascending; undefined if the checker did not compute one. */
   readonly core: readonly number[] | undefined;
   /** The row of the operation at whose completion the history stops being linearizable, or `none`. */
   readonly blocked: number;
@@ -50,7 +50,7 @@ function explanationOf(key: unknown, fields: Fields, operations: Operations): Ex
     why: typeof fields.why === 'string' ? fields.why : '',
     refusals: refusalsOf(fields),
     paragraph: typeof fields.paragraph === 'string' ? fields.paragraph : '',
-    core: isRecord(fields.shrunk) ? rowsOf(fields.shrunk.core, row) : undefined,
+    core: isRecord(fields.shrunk) ? rowsOf([...listIn(fields.shrunk.core), ...listIn(fields.sources)], row) : undefined,
     blocked,
     misreported: rowsOf(fields.misreported, row),
     involved: [...new Set(blocked === none ? involved : [...involved, blocked])].sort((a, b) => a - b),

@@ -13,7 +13,7 @@ const cases: readonly (readonly [bug: string, seed: number, kind: string, senten
   ],
   ['leader-local-read', 2, 'stale read', /^All 38 were answered by nodes that were partitioned\.$/],
   ['readindex-no-apply-wait', 1, 'stale read', /within 0\.5 s after they were reconnected/],
-  ['nondeterministic-apply', 3, 'stale read', /by nodes that were on wrong clocks/],
+  ['nondeterministic-apply', 3, 'lost write', /while the clocks of all 5 nodes were set back/],
   ['dedup-at-leader-only', 1, 'addition counted twice', /in progress when nodes were killed/],
   ['lease-without-fencing', 1, 'stale token accepted', /within .* after their clients were resumed/],
   ['leader-counts-unsynced-self', 2, 'lost write', /\(unsynced-leader\)/],
