@@ -27,7 +27,7 @@ const options = (cycles: number, locks: readonly string[]): LockCycleOptions => 
   critical(held, context) {
     const { lock, owner, token } = held;
     const renew: ClientOperation = { f: 'renew', key: lock, value: { owner, token } };
-    if (longHeldLocks.includes(lock)) {
+    if (locks === longHeldLocks) {
       const isOver = held.done >= longHoldRenewals;
       return isOver
         ? { kind: 'release', afterMs: 1 }
@@ -55,7 +55,7 @@ export const lock: Workload = {
     eachProcess((process) =>
       lockCycle(process, options(Number.POSITIVE_INFINITY, isLongHolder(process) ? longHeldLocks : locks)),
     ),
-  final: () => everyLockOnce(locks, (lock) => options(1, [lock])),
+  final: () => everyLockOnce([...locks, ...longHeldLocks], (lock) => options(1, [lock])),
   finalIsLoad: true,
   adapt: adaptLock(),
   checkers: () => [tokenOrder(), definiteHoldOverlap(), linearizable('fenced-mutex', { vacuous: 'pass' })],

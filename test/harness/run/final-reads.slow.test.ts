@@ -66,10 +66,13 @@ test('the summary and the JSON output state the size of a sample', async () => {
   expect(summarise({ directory: '', reportPath: '', record, verdict }).notes).toEqual([expect.stringContaining(size)]);
 });
 
-test('a single client takes every lock', async () => {
-  const { history } = await simulate({ workload: 'fenced-lock', nodes: 1, concurrency: '1', timeLimit: '1s' });
-  const reads = history.matchAll(/"ok","f":"fenced-read","key":"(.+?)".*"final"/g);
-  expect(new Set(Array.from(reads, ([, key]) => key)).size).toBe(4);
+test.each([
+  ['lock', 'acquire', 11],
+  ['fenced-lock', 'fenced-read', 4],
+])('in %s, even a single client finally takes every lock', async (workload, f, locks) => {
+  const { history } = await simulate({ workload, nodes: 1, concurrency: '1', timeLimit: '1s' });
+  const successes = history.matchAll(new RegExp(`"ok","f":"${f}","key":"(.+?)".*"final"`, 'g'));
+  expect(new Set(Array.from(successes, ([, key]) => key)).size).toBe(locks);
 });
 
 test.each([
