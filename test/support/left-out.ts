@@ -18,8 +18,7 @@ export const leftOut: Readonly<Record<string, readonly RegExp[]>> = {
 
   // Each environment keeps a test that starts a cluster and injects faults.
   'compose/project': [/waits for retries/, /tests the named files/, /joins a project/, /during up/],
-  'compose/race': all,
-  'environments/compose-network': all,
+  'environments/compose-network': [/proxies the connections/, /heals after/, /missing NET_ADMIN/],
   'environments/docker': [
     /a port that is in use/,
     /data-loss/,

@@ -154,7 +154,7 @@ export class ProgramCluster implements RunningCluster {
   }
 
   notes(): readonly string[] {
-    return this.#mocks.flatMap((mock) => mock.notes());
+    return [...this.#runtime.notes, ...this.#mocks.flatMap((mock) => mock.notes())];
   }
 
   infrastructureError(): undefined {
@@ -163,7 +163,7 @@ export class ProgramCluster implements RunningCluster {
 
   async stop(): Promise<void> {
     await this.#control.close();
-    // Clients that never reached a running node may have needed an addon that they load in `connect`.
+    // Clients that never reached a running node may have needed something that was refused.
     const { softRefusal } = this.#runtime.clients;
     const servers = clientNodes(this.#plan.system.topology, this.#plan.nodes).map((name) => this.node(name));
     if (softRefusal !== undefined && servers.every(({ state, hasServed }) => state === 'running' && !hasServed))

@@ -43,6 +43,7 @@ describe('faultline simulate with a system from the config', { timeout: 120_000 
   test('runs a client that first loads an addon in connect', async () => {
     const { code, stdout, stderr } = await simulateCommand('addon', '--seeds', '1..2', '--jobs', '1');
     expect(code, stdout + stderr).toBe(0);
+    expect(stdout).toMatch(/^note {2}seed 1: a client loads a native addon .*may not replay exactly$/m);
   });
 
   test('shrinks a failure to a run that replays with the same digest, on any number of threads', async () => {
