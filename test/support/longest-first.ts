@@ -9,6 +9,7 @@ const longest = [
   'environments/docker',
   'cli/exit-and-heal',
   'race/suite',
+  'hits/hits',
   'package/package',
   'plug-in/leases',
   'plug-in/etcd',
