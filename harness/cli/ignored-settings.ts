@@ -22,7 +22,9 @@ export function warnIgnoredSettings(args: Args, plan: RunPlan): void {
     );
   const kind = environmentNamed(environment).nodes;
   if (kind === 'existing' && plan.compose === undefined && Object.keys(plan.options).length > 0)
-    warn(`--option does not change running nodes: with --environment ${environment}, it applies only to clients and hooks`);
+    warn(
+      `--option does not change running nodes: with --environment ${environment}, it applies only to clients and hooks`,
+    );
   if (system.maelstrom !== undefined) {
     warnIgnored(args, ['base-port'], 'Maelstrom nodes have no ports');
     for (const [name, why] of unusedOptions(request))
