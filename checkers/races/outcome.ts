@@ -15,8 +15,10 @@ export interface RowChange {
   readonly before?: Fields;
   /** Absent for a deleted row. */
   readonly after?: Fields;
-  /** The columns of a new row that a sequence or `AUTO_INCREMENT` fills. */
+  /** The columns of `after` that the database has filled from a sequence or a similar counter. */
   readonly generated?: readonly string[];
+  /** When the Redis key in `after` expires, on the wall clock. */
+  readonly expiresAtMs?: number;
 }
 
 export interface RaceResponse {

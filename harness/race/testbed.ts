@@ -91,6 +91,14 @@ export class Testbed {
     return this.#running?.notes?.() ?? [];
   }
 
+  get running(): RunningCluster {
+    return this.#running;
+  }
+
+  get mocks(): readonly TrackedMock[] {
+    return this.#mocks;
+  }
+
   get readers(): StateReaders {
     const http: StateReaders['http'] = (request) => {
       this.traffic.mode = 'serving';
