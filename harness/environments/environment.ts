@@ -110,6 +110,8 @@ export interface RunningCluster {
   tested?(): readonly { readonly name: string; readonly digest: string }[];
   /** Doubts about what is tested, such as an outdated container. They are read after `stop`, and shown with the verdict. */
   notes?(): readonly string[];
+  /** The servers outside the run to which nodes have connected, such as "127.0.0.1:9200 (java)". Also after `stop`. */
+  outsideServers?(): readonly string[];
   /** The latest statements that an application sent to its services and mocks, not redacted. Read after `stop`. */
   statements?(): readonly RecordedStatement[];
   /** What the assertions inside the nodes reported. Complete after `stop`. */
