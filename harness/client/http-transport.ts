@@ -1,6 +1,4 @@
-import { isUtf8 } from 'node:buffer';
 import { Client, errors } from 'undici';
-import { parseJson } from '../../checkers/history/tables/exact-number.ts';
 import type {
   HttpRequest,
   HttpResponse,
@@ -8,10 +6,10 @@ import type {
   StreamResponse,
   Tls,
 } from '../../system-under-test/contract/http.ts';
-import type { Json } from '../../system-under-test/contract/json.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
 import { OpenConnections, refusalDelay } from './open-connections.ts';
 import { openStream } from './open-stream.ts';
+import { type Content, decodeResponse, maxResponseBytes, tooLarge, UnreadableBody } from './response-body.ts';
 import {
   type ClientError,
   failedReply,
@@ -34,9 +32,6 @@ export interface Address {
 
 export const originOf = ({ host, port, tls }: Address): string =>
   `http${tls === undefined ? '' : 's'}://${host}:${port}`;
-
-/** A larger response is treated as lost, so that a hostile or broken server cannot exhaust the harness's memory. */
-const maxResponseBytes = 32 * 1024 * 1024;
 
 /**
  * One client's keep-alive connections: one per address, with one request in flight on each and no retries. A connection
@@ -131,7 +126,7 @@ function dispatch(
     // client-h1.js).
     let started = false;
     let status = 0;
-    let responseHeaders: NonNullable<HttpResponse['headers']> = {};
+    let responseHeaders: ResponseHeaders = {};
     let bytes = 0;
     const chunks: Buffer[] = [];
     const settle = (reply: Reply): void => {
@@ -165,20 +160,16 @@ function dispatch(
         },
         onResponseData(controller, chunk) {
           bytes += chunk.length;
-          if (bytes > maxResponseBytes) controller.abort(new TooLarge());
+          if (bytes > maxResponseBytes) controller.abort(tooLarge());
           else chunks.push(chunk);
         },
         onResponseEnd() {
-          const isEmpty = request.method === 'HEAD' || statusesWithoutBody.includes(status);
-          const content = isEmpty
-            ? { body: null }
-            : request.acceptsUnframed
-              ? contentOf(chunks)
-              : wholeContentOf(chunks, responseHeaders);
-          settle({ kind: 'response', status, headers: responseHeaders, ...content });
+          const body = chunks.length === 1 ? chunks[0]! : Buffer.concat(chunks);
+          settle(replyOf(request, status, responseHeaders, body));
         },
         onResponseError(_controller, error) {
-          settle(failedReply(started ? indefinite(error) : definite(error), describe(error)));
+          if (error instanceof UnreadableBody) settle(failedReply(error.code, error.message));
+          else settle(failedReply(started ? indefinite(error) : definite(error), describe(error)));
         },
       },
     );
@@ -194,8 +185,6 @@ const inLowerCase = (headers: Readonly<Record<string, string>>): Readonly<Record
 /** These responses end after their headers and need no length (RFC 9112, 6.3). */
 const statusesWithoutBody = [204, 304];
 
-class TooLarge extends Error {}
-
 function definite(error: Error): ClientError {
   const code = codeOf(error);
   if (code === 'ENOTFOUND' || code === 'EAI_AGAIN') return 'unresolved';
@@ -206,39 +195,35 @@ function definite(error: Error): ClientError {
   return ['ECONNREFUSED', 'ECONNRESET', 'EPIPE', 'UND_ERR_SOCKET'].includes(code) ? 'refused' : 'not-sent';
 }
 
-function indefinite(error: Error): ClientError {
-  if (error instanceof TooLarge) return 'too-large';
-  return error instanceof errors.HTTPParserError ? 'bad-response' : 'reset';
-}
+const indefinite = (error: Error): ClientError => (error instanceof errors.HTTPParserError ? 'bad-response' : 'reset');
 
 const codeOf = (error: Error): string => String((error as NodeJS.ErrnoException).code ?? error.name);
 
 const describe = (error: Error): string => `${codeOf(error)}: ${error.message}`;
 
+type ResponseHeaders = NonNullable<HttpResponse['headers']>;
+
+function replyOf(request: HttpRequest, status: number, headers: ResponseHeaders, bytes: Buffer): Reply {
+  const head = { kind: 'response', status, headers } as const;
+  if (request.method === 'HEAD' || statusesWithoutBody.includes(status)) return { ...head, body: null };
+  try {
+    const content = decodeResponse(bytes, headers);
+    if (request.acceptsUnframed || isComplete(content, bytes, headers)) return { ...head, ...content };
+    return { ...head, body: undefined, unframed: true };
+  } catch (error) {
+    if (error instanceof UnreadableBody) return failedReply(error.code, error.message);
+    throw error;
+  }
+}
+
 /**
  * A body that is delimited by connection close may be truncated, and undici treats it as complete even after a reset
  * (RFC 9112, 6.3). JSON that parses is complete unless it ends with a digit: `39` may be a prefix of `391`.
  */
-function wholeContentOf(
-  chunks: readonly Buffer[],
-  headers: NonNullable<HttpResponse['headers']>,
-): Pick<HttpResponse, 'body' | 'text' | 'unframed'> {
-  const content = contentOf(chunks);
+function isComplete({ body }: Content, bytes: Buffer, headers: ResponseHeaders): boolean {
   const isFramed =
     headers['content-length'] !== undefined || /\bchunked\s*$/i.test(String(headers['transfer-encoding'] ?? ''));
-  const last = String.fromCharCode(chunks.at(-1)?.at(-1) ?? 0);
-  if (isFramed || (content.body !== undefined && !/\d/.test(last))) return content;
-  return { body: undefined, unframed: true };
-}
-
-function contentOf(chunks: readonly Buffer[]): Pick<HttpResponse, 'body' | 'text'> {
-  const bytes = chunks.length === 1 ? chunks[0]! : Buffer.concat(chunks);
-  // Decoding invalid UTF-8 would map different bytes to the same replacement character.
-  if (!isUtf8(bytes)) return { body: undefined };
-  const text = bytes.toString();
-  try {
-    return { body: parseJson(text) as Json };
-  } catch {
-    return { body: undefined, text };
-  }
+  // Compressed JSON can end with any byte.
+  if (isFramed || typeof body === 'object') return true;
+  return body !== undefined && !/\d/.test(String.fromCharCode(bytes.at(-1)!));
 }

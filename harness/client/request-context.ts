@@ -152,6 +152,6 @@ export class RequestContext implements OperationContext {
   }
 }
 
-/** Errors caused by configuration include their detail. Routine network errors are reported by code only. */
+/** Errors caused by configuration or limits include their detail. Routine network errors are reported by code only. */
 const errorMessageOf = ({ error, detail }: Exclude<Reply, { kind: 'response' }>): string =>
-  error === 'untrusted' || error === 'not-sent' ? `${error}: ${detail}` : error;
+  ['untrusted', 'not-sent', 'too-large', 'unreadable'].includes(error) ? `${error}: ${detail}` : error;

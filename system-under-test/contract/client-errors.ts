@@ -13,7 +13,7 @@ const clientErrors = {
     membership: ['last-voter', 'no-voter', 'unknown-group', 'last-group', 'cannot-move'],
   },
   indefinite: {
-    noResponse: ['timeout', 'reset', 'bad-response', 'too-large', 'client-gone'],
+    noResponse: ['timeout', 'reset', 'bad-response', 'too-large', 'unreadable', 'client-gone'],
     outcomeUnknown: ['lost-leadership', 'session-stale', 'incomplete'],
     /** Definite only if the node knows that it gave up before any step that could take effect; see `gaveUp`. */
     gaveUp: ['timeout', 'no-answer', 'too-few-copies', 'not-caught-up'],

@@ -25,8 +25,10 @@ export interface HttpResponse {
   readonly headers?: Readonly<Record<string, string | readonly string[]>>;
   /** Undefined if the body is not valid JSON. Integers that a double cannot represent exactly become strings. */
   readonly body: Json | undefined;
-  /** The raw body, if it is valid UTF-8 but not valid JSON. */
+  /** The raw body, if it is text but not valid JSON. */
   readonly text?: string;
+  /** A body that is not text: `\x` and its bytes in hexadecimal, or `sha256:` and its digest if it is long. */
+  readonly binary?: string;
   /**
    * The body was delimited only by the connection closing, so it may be truncated. It is omitted, because the partial
    * response of a killed server would be misinterpreted.

@@ -46,6 +46,8 @@ export interface RaceAnswer {
   /** Absent if there was no response. The body is then the reason. */
   readonly status?: number;
   readonly body: Json;
+  /** There was a response, but it exceeds a limit or cannot be decoded. */
+  readonly isUnreadable?: true;
 }
 
 /** A request as a system file states it, with templates. */

@@ -53,7 +53,7 @@ const inSource = (): Record<string, number> => ({
   'files of evidence': constant('harness/campaign/work/evidence-files.ts', 'maxFiles'),
   'files in a project': evaluated('harness/campaign/work/source-digest.ts', /defaultLimits.*entries: (\w+)/),
   'source code in a project': evaluated('harness/campaign/work/source-digest.ts', /defaultLimits.*bytes: ([^}]+)/),
-  'HTTP response size': constant('harness/client/http-transport.ts', 'maxResponseBytes'),
+  'HTTP response size': constant('harness/client/response-body.ts', 'maxResponseBytes'),
   'HTTP response nesting': constant('system-under-test/contract/nesting.ts', 'maxNesting'),
   'client program line': constant('harness/config/client-program.ts', 'maxLineBytes'),
   'line from a Maelstrom node': constant('harness/environments/maelstrom/node-output.ts', 'maxLineLength'),

@@ -38,7 +38,7 @@ function withExactNumbers(json: string): string {
   for (let from = 0; from < json.length; ) {
     const quote = json.indexOf('"', from);
     const to = quote === -1 ? json.length : quote;
-    if (to - from > minLongNumeralLength) {
+    if (to - from >= minLongNumeralLength) {
       exact += json.slice(copied, from) + json.slice(from, to).replace(numerals, exactNumeral);
       copied = to;
     }
@@ -96,7 +96,7 @@ function decimalOf(numeral: string): Decimal | undefined {
   const [, sign, whole, fraction = '', exponent = '0'] = notation.exec(numeral) ?? [];
   if (whole === undefined) return undefined;
   const all = `${whole}${fraction}`.replace(/^0+/, '');
-  const digits = all.replace(/0+$/, '');
+  const digits = all.replace(/(?<!0)0+$/, '');
   return {
     sign: sign === '-' ? '-' : '',
     digits,

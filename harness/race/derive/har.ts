@@ -39,12 +39,13 @@ export function readHar(path: string, givenOrigin: string | undefined): Recordin
   for (const { request, response } of own) {
     const { pathname, search } = new URL(request.url);
     // Exports often omit cookies, and those from before the recording belong to another database.
-    const { cookie: _, ...headers } = headersOf(request.headers, request.postData);
+    const headers = omit(headersOf(request.headers, request.postData), 'cookie');
     const body = bodyOf(request.postData);
     const isMissing = body.length === 0 && Number(headers['content-length']) > 0;
+    // An archive holds the decompressed content, but the original headers.
     const received = {
       status: response.status,
-      headers: headersOf(response.headers, response.content),
+      headers: omit(headersOf(response.headers, response.content), 'content-encoding'),
       body: bodyOf(response.content),
     };
     const sent = {
@@ -81,6 +82,9 @@ function headersOf(given: z.infer<typeof pairs>, content: Content): RawMessage['
   ]);
   return { ...(content?.mimeType && { 'content-type': content.mimeType }), ...Object.fromEntries(headers) };
 }
+
+const omit = (headers: RawMessage['headers'], omitted: string): RawMessage['headers'] =>
+  Object.fromEntries(Object.entries(headers).filter(([name]) => name !== omitted));
 
 function bodyOf(content: Content): Buffer {
   if (content?.text) return Buffer.from(content.text, content.encoding === 'base64' ? 'base64' : 'utf8');

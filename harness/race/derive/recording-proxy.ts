@@ -8,10 +8,10 @@ import {
   type ServerResponse,
 } from 'node:http';
 import { type AddressInfo, connect } from 'node:net';
-import type { Duplex } from 'node:stream';
-import { buffer } from 'node:stream/consumers';
+import type { Duplex, Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { setTimeout as wait } from 'node:timers/promises';
+import { decompressed, maxResponseBytes } from '../../client/response-body.ts';
 import { isSafeMethod, type RawRequest, type RawResponse, Recording } from './recording.ts';
 
 /** A long poll may be waiting for the next request. */
@@ -54,9 +54,9 @@ export class RecordingProxy {
   }
 
   async #serve(incoming: IncomingMessage, outgoing: ServerResponse): Promise<void> {
-    const request = requestOf(incoming, await buffer(incoming));
+    const request = requestOf(incoming, await beginningOf(incoming));
     this.#turn = this.#turn.then(() => {
-      const done = this.#forward(request, outgoing)
+      const done = this.#forward(request, incoming, outgoing)
         .catch(() => void outgoing.destroy())
         .then((response) => this.#record(request, response));
       return Promise.race([done, wait(maxTurnMs, undefined, { ref: false })]);
@@ -64,13 +64,19 @@ export class RecordingProxy {
   }
 
   /** Each side sees only the address that it knows, so that links lead through the proxy and origin checks pass. */
-  async #forward(request: RawRequest, outgoing: ServerResponse): Promise<RawResponse | undefined> {
+  async #forward(
+    request: RawRequest,
+    incoming: IncomingMessage,
+    outgoing: ServerResponse,
+  ): Promise<RawResponse | undefined> {
     const { method, path, body } = request;
     if (outgoing.destroyed) return undefined;
     const cacheHeaders = isSafeMethod(method) ? ['if-none-match', 'if-modified-since'] : [];
     const sent = rewritten(request.headers, this.#host, this.#target, ['accept-encoding', 'expect', ...cacheHeaders]);
-    if (body!.length > 0) sent['content-length'] = String(body!.length);
-    const upstream = forward(`http://${this.#target}`, { method, path, headers: sent, agent: false }).end(body);
+    if (isPartial(body!) && sent['content-length'] === undefined) sent['transfer-encoding'] = 'chunked';
+    else if (body!.length > 0) sent['content-length'] ??= String(body!.length);
+    const upstream = forward(`http://${this.#target}`, { method, path, headers: sent, agent: false });
+    relay(body!, incoming, upstream);
     upstream.on('error', () => outgoing.destroy());
     outgoing.once('close', () => upstream.destroy());
     const [response] = (await once(upstream, 'response')) as [IncomingMessage];
@@ -82,12 +88,26 @@ export class RecordingProxy {
       void pipeline(response, outgoing).catch(() => undefined);
       return { status, headers, body: undefined };
     }
-    let content: Buffer = await buffer(response);
-    if (/json|html/.test(type))
-      content = Buffer.from(content.toString('latin1').replaceAll(this.#target, this.#host), 'latin1');
-    if (content.length > 0) headers['content-length'] = String(content.length);
-    outgoing.writeHead(status, headers).end(content);
+    let content = await beginningOf(response);
+    if (!isPartial(content) && content.length > 0) {
+      const relinked = /json|html/.test(type) ? this.#relinked(content, headers) : undefined;
+      if (relinked !== undefined) delete headers['content-encoding'];
+      content = relinked ?? content;
+      headers['content-length'] = String(content.length);
+    }
+    relay(content, response, outgoing.writeHead(status, headers));
     return { status, headers, body: content };
+  }
+
+  /** The decompressed content with the proxy's address, if it has the application's. */
+  #relinked(content: Buffer, headers: IncomingHttpHeaders): Buffer | undefined {
+    try {
+      const plain = decompressed(content, headers);
+      if (!plain.includes(this.#target)) return undefined;
+      return Buffer.from(plain.toString('latin1').replaceAll(this.#target, this.#host), 'latin1');
+    } catch {
+      return undefined; // the recording notes the reason
+    }
   }
 
   #tunnel(incoming: IncomingMessage, client: Duplex, head: Buffer): void {
@@ -108,6 +128,27 @@ export class RecordingProxy {
       this.failure.abort(error);
     }
   }
+}
+
+/** The whole body, unless it exceeds the limit. The rest then stays in `message`. */
+async function beginningOf(message: IncomingMessage): Promise<Buffer> {
+  const chunks: Buffer[] = [];
+  let length = 0;
+  for await (const chunk of message.iterator({ destroyOnReturn: false })) {
+    chunks.push(chunk);
+    length += chunk.length;
+    if (length > maxResponseBytes) break;
+  }
+  return Buffer.concat(chunks);
+}
+
+const isPartial = (beginning: Buffer): boolean => beginning.length > maxResponseBytes;
+
+function relay(beginning: Buffer, rest: IncomingMessage, destination: Writable): void {
+  if (isPartial(beginning)) {
+    destination.write(beginning);
+    void pipeline(rest, destination).catch(() => undefined);
+  } else destination.end(beginning);
 }
 
 const requestOf = ({ method, url, headers }: IncomingMessage, body: Buffer | undefined): RawRequest => ({

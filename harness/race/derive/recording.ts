@@ -1,19 +1,22 @@
 /** The HTTP traffic of sequential tests or of a browser. It has credentials, and so stays in memory. */
 import { isUtf8 } from 'node:buffer';
-import { parseJson } from '../../../checkers/history/tables/exact-number.ts';
 import { type HttpResponse, methods } from '../../../system-under-test/contract/http.ts';
 import type { Json } from '../../../system-under-test/contract/json.ts';
+import { isJsonNestedTooDeeply, maxNesting } from '../../../system-under-test/contract/nesting.ts';
 import type { HttpExchange } from '../../../system-under-test/contract/race.ts';
+import { contentOf, decompressed, tooLarge, UnreadableBody } from '../../client/response-body.ts';
 import { UsageError } from '../../support/errors.ts';
 import { count } from '../../support/format.ts';
+import { routeOf } from './routes.ts';
 
 export const maxRecordedRequests = 20_000;
 export const maxRecordedBodyBytes = 2 * 2 ** 20;
+const overLimit = `has more than ${maxRecordedBodyBytes / 2 ** 20} MiB (the limit in a recording)`;
 
 export interface RawMessage {
   /** Names are in lower case. */
   readonly headers: Readonly<Record<string, string | readonly string[] | undefined>>;
-  /** Undefined if it is incomplete. */
+  /** Undefined if it is missing. Beyond the limit, its beginning is enough. */
   readonly body: Buffer | undefined;
 }
 
@@ -58,11 +61,15 @@ export class Recording {
         `expected a recording of at most ${count(maxRecordedRequests)} requests; record fewer tests`,
       );
     const known = methods.find((one) => one === method);
+    const isLarge = body !== undefined && body.length > maxRecordedBodyBytes;
+    const text = body === undefined || isLarge ? '' : body.toString();
     const [why] =
       Object.entries({
         'streams are not recorded': request.headers.upgrade !== undefined || type.includes('event-stream'),
         'its method is not supported': known === undefined,
-        'its body is missing or too large': body === undefined || body.length > maxRecordedBodyBytes,
+        'its body is missing': body === undefined,
+        [`its body ${overLimit}`]: isLarge,
+        [`its body is nested more than ${maxNesting} levels deep (the nesting limit)`]: isJsonNestedTooDeeply(text),
         'its body is binary': body !== undefined && !isUtf8(body),
         'it got no response': response === undefined,
       }).find(([, applies]) => applies) ?? [];
@@ -73,15 +80,30 @@ export class Recording {
           method: known!,
           path,
           headers: headersOf(request, origin),
-          ...(body!.length > 0 && { text: body!.toString() }),
+          ...(text !== '' && { text }),
         },
         response: {
           status: response!.status,
           headers: response!.headers as NonNullable<HttpResponse['headers']>,
-          body: contentOf(response!.body),
+          body: this.#bodyOf(response!, request),
         },
         client,
       });
+  }
+
+  /** As templates see it: JSON, or else text. */
+  #bodyOf({ headers, body }: RawResponse, { method, path }: RawRequest): Json | undefined {
+    if (body === undefined) return undefined;
+    try {
+      const bytes = body.length > maxRecordedBodyBytes ? body : decompressed(body, headers);
+      if (bytes.length > maxRecordedBodyBytes) throw tooLarge(overLimit);
+      const content = contentOf(bytes, headers);
+      return content.text ?? content.body;
+    } catch (error) {
+      if (!(error instanceof UnreadableBody)) throw error;
+      this.notes.push(`no value was carried from ${routeOf({ method, path })}: ${error.message}`);
+      return undefined;
+    }
   }
 }
 
@@ -94,15 +116,4 @@ function headersOf({ method, headers }: RawRequest, origin: string): Record<stri
     return [[name, isOwn ? value.slice(origin.length) || '/' : value]];
   });
   return Object.fromEntries(kept);
-}
-
-/** As templates see it: JSON, or else text. */
-function contentOf(body: Buffer | undefined): Json | undefined {
-  if (body === undefined || body.length > maxRecordedBodyBytes || !isUtf8(body)) return undefined;
-  const text = body.toString();
-  try {
-    return parseJson(text) as Json;
-  } catch {
-    return text;
-  }
 }

@@ -14,6 +14,7 @@ import type { RunScope } from './request-template.ts';
 import { type CompiledRequest, compileLoadRequest, LoadRequest } from './requests.ts';
 import { Responses } from './responses.ts';
 import { compileSetup } from './setup.ts';
+import { SharedBodies } from './shared-bodies.ts';
 
 type Roles = Readonly<Record<string, { readonly service?: string | undefined; readonly mock?: object | undefined }>>;
 
@@ -44,7 +45,7 @@ export function compileApplication(
     compileInvariant(compiler, name, given, names, readableRoles(roles)),
   );
   const keepsResponses = compiledInvariants.some(({ mayReadResponses }) => mayReadResponses);
-  const shared = { definition, names, setUp, invariants: compiledInvariants };
+  const shared = { definition, names, setUp, invariants: compiledInvariants, bodies: new SharedBodies() };
   const compiledRaces = Object.entries(races ?? {}).map(([name, given]) => compileRace(compiler, name, given, shared));
 
   return (globals, prefix, redact) => {

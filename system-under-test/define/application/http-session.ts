@@ -20,7 +20,8 @@ export class HttpSession {
     const cookie = [encoded.headers?.cookie, cookies].filter(Boolean).join('; ');
     const response = await http(cookie === '' ? encoded : { ...encoded, headers: { ...encoded.headers, cookie } });
     if (client !== undefined) await this.#store(client, url, [response.headers?.['set-cookie'] ?? []].flat());
-    return { ...responseVariables(response), request };
+    const { status, headers, body = response.binary } = responseVariables(response);
+    return { status, headers, body, request };
   }
 
   copy(): HttpSession {

@@ -52,7 +52,7 @@ export class FailureStreak {
     this.#hasSucceeded = true;
   }
 
-  /** `status` is undefined if the request could not be built. */
+  /** `status` is undefined if the request could not be built, or its response not be read. */
   failed(status: number | undefined, description: string): void {
     if (status !== undefined && temporaryStatuses.includes(status)) return;
     this.#count++;

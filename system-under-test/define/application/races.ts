@@ -8,14 +8,16 @@ import type { ValidApplication, ValidRace } from './fields.ts';
 import type { Http } from './http-session.ts';
 import type { CompiledInvariant } from './invariants.ts';
 import type { Names, RunScope } from './request-template.ts';
-import { type Attempt, type CompiledRequest, compileLoadRequest, errorText } from './requests.ts';
+import { type Attempt, type CompiledRequest, compileLoadRequest, errorText, isUnreadable } from './requests.ts';
 import { compileSetup, type SetUp } from './setup.ts';
+import type { SharedBodies } from './shared-bodies.ts';
 
 export interface SharedParts {
   readonly definition: ValidApplication;
   readonly names: Names;
   readonly setUp: SetUp;
   readonly invariants: readonly CompiledInvariant[];
+  readonly bodies: SharedBodies;
 }
 
 /** @throws the source's error */
@@ -57,7 +59,10 @@ export function compileRace(
             .catch(({ message }: Error) => Promise.reject(new Error(message + bodies().join(''))));
         return {
           invariants: shared.invariants.map(({ inRun }) => inRun(scope)),
-          send: (at, http) => answerTo(requests[at]!, at, { ...scope, session: scope.session.copy() }, http),
+          async send(at, http) {
+            const answer = await answerTo(requests[at]!, at, { ...scope, session: scope.session.copy() }, http);
+            return { ...answer, body: shared.bodies.share(answer.body) };
+          },
         };
       },
     };
@@ -89,6 +94,11 @@ export async function answerTo(
     const location = (headers.location ?? null) as Json;
     return { kind: isDefault ? 'ok' : kind, status, body: { location }, request: describe() };
   } catch (error) {
-    return { kind: 'unknown', body: errorText(error, redaction), request: describe() };
+    return {
+      kind: 'unknown',
+      body: errorText(error, redaction),
+      request: describe(),
+      ...(isUnreadable(error) && { isUnreadable: true }),
+    };
   }
 }

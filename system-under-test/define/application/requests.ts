@@ -162,6 +162,7 @@ export class LoadRequest {
       return { result: this.#resultOf(response, attempt) };
     } catch (error) {
       const message = errorText(error, redaction);
+      if (isUnreadable(error)) this.#streak.failed(undefined, message);
       const isDefinite = (error as ErrorDetails | undefined)?.didNotHappen === true;
       if (!isDefinite && attempt.sent !== undefined) responses.addUnknown(name, choice.seed, attempt.sent);
       mayBeRetried = (choice.retry ?? 0) < retries && !(error instanceof Refusal);
@@ -205,6 +206,9 @@ export function errorText(error: unknown, redaction: Redaction): string {
   const text = error instanceof Error ? error.message : String(error);
   return (error instanceof NoResponse && plainErrors[text]) || redaction.text(text);
 }
+
+export const isUnreadable = (error: unknown): boolean =>
+  error instanceof NoResponse && /^(too-large|unreadable):/.test(error.message);
 
 const plainErrors: Readonly<Partial<Record<string, string>>> = {
   'no-address': 'the server was down',

@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { createServer as createHttpServer } from 'node:http';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
+import { gzipSync } from 'node:zlib';
 import { afterEach, describe, expect, test } from 'vitest';
 import { HttpTransport } from '../../../harness/client/http-transport.ts';
 import type { Reply } from '../../../harness/client/transport.ts';
@@ -187,7 +188,17 @@ describe('hostile servers', () => {
     [
       'invalid UTF-8',
       (socket) => socket.end(Buffer.from(`${head}content-length: 3\r\n\r\n"\xff"`, 'latin1')),
-      { kind: 'response', status: 200, body: undefined },
+      { kind: 'response', status: 200, body: undefined, binary: '\\x22ff22' },
+    ],
+    [
+      'a compressed body',
+      (socket) => socket.end(Buffer.concat([Buffer.from(`${head}content-encoding: gzip\r\n\r\n`), gzipSync('[1]')])),
+      { kind: 'response', body: [1] },
+    ],
+    [
+      'an unknown encoding',
+      (socket) => socket.end(Buffer.from(`${head}content-encoding: lz4\r\n\r\n\xff`, 'latin1')),
+      { kind: 'info', error: 'unreadable' },
     ],
     [
       'HTTP/1.0, whose body ends with the connection',

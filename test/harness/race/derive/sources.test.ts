@@ -50,7 +50,7 @@ test.each(['utf8', 'utf16le'] as const)("a HAR file in %s yields the application
     },
   ]);
   expect(exchanges[0]!.response.body).toEqual({ id: 7 });
-  expect(leftOut).toEqual([{ method: 'POST', path: '/upload', why: 'its body is missing or too large' }]);
+  expect(leftOut).toEqual([{ method: 'POST', path: '/upload', why: 'its body is missing' }]);
   expect(notes).toEqual(['left out 1 request to origins other than https://shop.test']);
 });
 
