@@ -9,6 +9,8 @@ export interface Stored {
   readonly dump: string;
   /** What was left when it was read, or 0 if it does not expire. */
   readonly ttlMs: number;
+  /** On the wall clock, or 0. */
+  readonly expiresAtMs: number;
   readonly value: Data;
 }
 
@@ -20,6 +22,19 @@ export const bytesOf = (text: string): Buffer => Buffer.from(text, 'latin1');
 const script = `
 local readers = { string = {'GET'}, hash = {'HGETALL'}, list = {'LRANGE', 0, -1}, set = {'SMEMBERS'},
   zset = {'ZRANGE', 0, -1, 'WITHSCORES'}, stream = {'XRANGE', '-', '+'}, ['ReJSON-RL'] = {'JSON.GET'} }
+local function nowMs()
+  local time = redis.call('TIME')
+  return time[1] * 1000 + math.floor(time[2] / 1000)
+end
+local function expiryOf(key)
+  local expiry = redis.pcall('PEXPIRETIME', key)
+  -- Redis 6 lacks that command.
+  while type(expiry) ~= 'number' do
+    local start, left = nowMs(), redis.call('PTTL', key)
+    if nowMs() == start then expiry = start + left end
+  end
+  return expiry
+end
 local found = {}
 for database in string.gmatch(redis.call('INFO', 'keyspace'), 'db(%d+):') do
   redis.call('SELECT', database)
@@ -28,24 +43,28 @@ for database in string.gmatch(redis.call('INFO', 'keyspace'), 'db(%d+):') do
     if dump then
       local kind = redis.call('TYPE', key).ok
       local reader = readers[kind] or {'DUMP'}
-      found[#found + 1] = {at - 1, database, kind, dump, redis.call('PTTL', key), redis.call(reader[1], key, unpack(reader, 2))}
+      local value, ttl = redis.call(reader[1], key, unpack(reader, 2)), redis.call('PTTL', key)
+      found[#found + 1] = {at - 1, database, kind, dump, ttl, ttl < 0 and 0 or expiryOf(key), value}
     end
   end
 end
 return found`;
 const batchSize = 2000;
 
+type Found = [at: string, database: Buffer, type: Buffer, dump: Buffer, ttl: string, expiry: string, value: unknown];
+
 export async function readKeys(client: Redis, names: readonly string[]): Promise<Keys> {
   const keys: Keys = new Map(names.map((name) => [name, []]));
   for (let start = 0; start < names.length; start += batchSize) {
     const batch = names.slice(start, start + batchSize);
     const found = await client.callBuffer('EVAL', script, batch.length, ...batch.map(bytesOf));
-    for (const [at, database, type, dump, ttl, value] of found as [string, Buffer, Buffer, Buffer, string, unknown][]) {
+    for (const [at, database, type, dump, ttl, expiry, value] of found as Found[]) {
       const stored: Stored = {
         database: Number(database),
         type: String(type),
         dump: dump.toString('latin1'),
         ttlMs: Number(ttl) < 0 ? 0 : Math.max(1, Number(ttl)),
+        expiresAtMs: Number(expiry),
         value: dataOf(String(type), value),
       };
       keys.set(batch[Number(at)]!, keys.get(batch[Number(at)]!)!.concat(stored));

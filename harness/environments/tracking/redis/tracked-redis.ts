@@ -6,7 +6,7 @@ import { startTimeoutMs, type TrackedServer } from '../admin-session.ts';
 import type { TrackedDatabase } from '../tracked-database.ts';
 import { type CommandInfo, redisAccess } from './access.ts';
 import { KeyWatcher } from './key-watcher.ts';
-import { allNames, bytesOf, fieldsOf, type Keys, readKeys } from './keys.ts';
+import { allNames, bytesOf, fieldsOf, type Keys, readKeys, type Stored } from './keys.ts';
 import { Snapshot } from './snapshot.ts';
 
 export const track = (server: TrackedServer): TrackedRedis => new TrackedRedis(server);
@@ -21,6 +21,10 @@ class TrackedRedis implements TrackedDatabase {
   #raised: Keys = new Map();
   /** By name, the databases in which a key was last seen to change. */
   readonly #homes = new Map<string, number>();
+  /** The expiry times that the last restore of each key has set. */
+  readonly #renewedUntil = new WeakMap<Stored, number>();
+  /** The expiring keys that an execution has changed. Every restore renews them. */
+  readonly #renewed = new Set<string>();
 
   constructor(server: TrackedServer) {
     this.#server = server;
@@ -48,13 +52,18 @@ class TrackedRedis implements TrackedDatabase {
     return [...keys].flatMap(([name, found]) => {
       const known = this.#checkpoint.get(name);
       return [...new Set([...known, ...found].map(({ database }) => database))].flatMap((database) => {
-        const [before, after, raised] = [known, found, this.#raised.get(name)].map((all) => {
-          const stored = all?.find((one) => one.database === database);
-          return stored && fieldsOf(name, stored);
-        });
-        if (isDeepStrictEqual(before, after) || (raised && isDeepStrictEqual(raised, after))) return [];
+        const [before, after, raised] = [known, found, this.#raised.get(name)].map((all) =>
+          all?.find((one) => one.database === database),
+        );
+        if (this.#isSame(before, after) || this.#isSame(raised, after)) return [];
         if (database !== 0) this.#homes.set(name, database);
-        return [{ role: this.#server.role, ...(before && { before }), ...(after && { after }) }];
+        if (before?.ttlMs) this.#renewed.add(name);
+        return {
+          role: this.#server.role,
+          ...(before && { before: fieldsOf(name, before) }),
+          ...(after && { after: fieldsOf(name, after) }),
+          ...(after?.expiresAtMs && { expiresAtMs: after.expiresAtMs }),
+        };
       });
     });
   }
@@ -72,14 +81,20 @@ class TrackedRedis implements TrackedDatabase {
     });
   }
 
+  /**
+   * A key gets back the time that it had left at the checkpoint, so that it cannot expire during a long search. An
+   * expiry that a request keeps or extends is therefore equally far from the start of each execution.
+   */
   restore(): Promise<void> {
     return this.#watcher.session.use(async (client) => {
-      const [blocked, , keyspace] = await Promise.all([
+      const [blocked, , keyspace, [seconds, microseconds]] = await Promise.all([
         blockedClients(client),
         this.#dirty(client),
         client.info('keyspace'),
+        client.time(),
       ]);
-      const names = [...new Set([...this.#watcher.dirty, ...this.#checkpoint.expiring])];
+      const nowMs = Number(seconds) * 1000 + Math.floor(Number(microseconds) / 1000);
+      const names = [...new Set([...this.#watcher.dirty, ...this.#checkpoint.expiring, ...this.#renewed])];
       this.#watcher.dirty.clear();
       this.#raised.clear();
       await Promise.all(blocked.map(({ id }) => client.client('UNBLOCK', id)));
@@ -87,8 +102,12 @@ class TrackedRedis implements TrackedDatabase {
       const batch = client.multi();
       for (const [, database] of keyspace.matchAll(/^db(\d+):/gm)) batch.select(database!).del(names.map(bytesOf));
       for (const name of names)
-        for (const stored of this.#checkpoint.get(name))
-          batch.select(stored.database).restore(bytesOf(name), stored.ttlMs, bytesOf(stored.dump), 'REPLACE');
+        for (const stored of this.#checkpoint.get(name)) {
+          // Never the original time, so that setting that again is a change in every execution.
+          const until = stored.ttlMs === 0 ? 0 : Math.max(nowMs + stored.ttlMs, stored.expiresAtMs + 1);
+          this.#renewedUntil.set(stored, until);
+          batch.select(stored.database).restore(bytesOf(name), until, bytesOf(stored.dump), 'REPLACE', 'ABSTTL');
+        }
       await execute(batch);
     });
   }
@@ -116,6 +135,14 @@ class TrackedRedis implements TrackedDatabase {
 
   close(): Promise<void> {
     return this.#watcher.close();
+  }
+
+  #isSame(known: Stored | undefined, found: Stored | undefined): boolean {
+    if (known === undefined || found === undefined) return false;
+    const expiresAtMs = this.#renewedUntil.get(known) ?? known.expiresAtMs;
+    return (
+      known.type === found.type && expiresAtMs === found.expiresAtMs && isDeepStrictEqual(known.value, found.value)
+    );
   }
 
   async #dirty(client: Redis): Promise<string[]> {

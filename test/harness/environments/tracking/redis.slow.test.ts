@@ -65,10 +65,11 @@ test('redis is tracked', { timeout: 600_000 }, async (context) => {
     await change(round % 12);
     if (round % 4 === 0) await change(1, unreported);
     const patched = { ...start };
-    for (const { before, after } of await database.changes()) {
+    for (const { before, after, expiresAtMs } of await database.changes()) {
       const { database: number = 0, key } = (after ?? before)!;
       expect(before).toEqual(start[`${number} ${key}`]);
-      expect(before).not.toEqual(after);
+      expect(expiresAtMs !== undefined).toBe(after?.expires === true);
+      if (expiresAtMs === undefined) expect(before).not.toEqual(after);
       patched[`${number} ${key}`] = after;
     }
     expect(patched).toEqual(await dump(reader));
@@ -91,6 +92,13 @@ test('redis is tracked', { timeout: 600_000 }, async (context) => {
     await database.restore();
     expect(await app.ttl('lease')).toBeGreaterThan(10);
   }
+
+  await app.set('lease', 1, 'KEEPTTL');
+  expect(await database.changes()).toEqual([]);
+  const expiresAtMs = Date.now() + 86_400_000;
+  await app.pexpireat('lease', expiresAtMs);
+  const lease = { key: 'lease', type: 'string', value: '1', expires: true };
+  expect(await database.changes()).toEqual([{ role: 'db', before: lease, after: lease, expiresAtMs }]);
 
   const connections = [app, reader].map(({ stream: { localPort } }) => ({ localPort }) as ProxiedConnection);
   const popping = app.blpop('empty', 0);
