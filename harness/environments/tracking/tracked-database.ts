@@ -35,7 +35,7 @@ export interface TrackedDatabase {
    * starts elsewhere in the ranges. Redis has no sequences, so there it raises the keys in `counters`.
    */
   spreadIds(round: number, counters?: readonly string[]): Promise<void>;
-  /** After a restore: returns the sequences to their values before the last `spreadIds`. */
+  /** After a restore: returns the sequences to their values at the checkpoint, or before `spreadIds` moved them. */
   rewindIds?(): Promise<void>;
   close(): Promise<void>;
 }

@@ -98,10 +98,8 @@ class Mysql implements Dialect {
     const comparison = this.#copies.next(deltas);
     const [rows, ddlCounts] = await this.#session.batch<[Entry[], unknown[]]>([
       'BEGIN',
-      // A scan would wait for the entries of open transactions.
-      ...(this.#counted.length > 0
-        ? [`DELETE ${log} FROM ${log} FORCE INDEX (PRIMARY) WHERE id IN (${this.#counted})`]
-        : []),
+      // A scan would wait for the entries of open transactions. With a list of ids, MariaDB scans despite FORCE INDEX.
+      ...this.#counted.map((id) => `DELETE ${log} FROM ${log} WHERE id = ${id}`),
       ...statements,
       // One statement sees the log and the tables in the same snapshot.
       `SELECT * FROM ${log} ${comparison ? `UNION ALL ${comparison.query}` : ''}`,

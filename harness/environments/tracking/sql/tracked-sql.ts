@@ -31,7 +31,8 @@ export class TrackedSql implements TrackedDatabase {
   readonly #dialect: Dialect;
   readonly #deltas: Deltas = { earlier: new Delta(), recent: new Delta() };
   #sequences: readonly Sequence[] = [];
-  #beforeSpread: readonly Sequence[] = [];
+  #unspread: readonly Sequence[] = [];
+  #isSpread = false;
 
   constructor(role: string, dialect: Dialect) {
     this.#role = role;
@@ -41,6 +42,7 @@ export class TrackedSql implements TrackedDatabase {
   async start(): Promise<void> {
     await this.#dialect.install();
     this.#sequences = await this.#dialect.sequences();
+    this.#unspread = this.#sequences;
   }
 
   accessOf({ text }: Statement): Access {
@@ -60,6 +62,7 @@ export class TrackedSql implements TrackedDatabase {
   async checkpoint(): Promise<void> {
     await this.#sync();
     this.#deltas.recent.moveTo(this.#deltas.earlier);
+    if (!this.#isSpread) this.#unspread = await this.#dialect.sequences();
   }
 
   /** The undo is logged like any other write, so an empty delta proves that every value is back. */
@@ -81,16 +84,19 @@ export class TrackedSql implements TrackedDatabase {
     await this.#sync();
     this.#deltas.earlier.moveTo(this.#deltas.recent);
     await this.restore();
-    await this.#dialect.setSequences(this.#sequences);
+    this.#unspread = this.#sequences;
+    await this.rewindIds();
   }
 
   async spreadIds(round: number, _counters?: readonly string[]): Promise<void> {
-    this.#beforeSpread = await this.#dialect.sequences();
-    await this.#dialect.setSequences(spread(this.#beforeSpread, round));
+    this.#isSpread = true;
+    this.#unspread = await this.#dialect.sequences();
+    await this.#dialect.setSequences(spread(this.#unspread, round));
   }
 
   rewindIds(): Promise<void> {
-    return this.#dialect.setSequences(this.#beforeSpread);
+    this.#isSpread = false;
+    return this.#dialect.setSequences(this.#unspread);
   }
 
   close(): Promise<void> {

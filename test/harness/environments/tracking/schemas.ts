@@ -45,8 +45,12 @@ export const schemas = {
       create trigger one before insert on audited for each row execute function audit();
       create trigger two before update on audited for each row execute function audit();
       alter table audited enable always trigger two;
-      create role app in role pg_read_all_data, pg_write_all_data;
-      grant truncate on all tables in schema public to app`,
+      alter table tree enable row level security, force row level security;
+      create policy everything on tree using (true);
+      create role app;
+      grant usage on schema other to app;
+      grant all on all sequences in schema public to app;
+      grant all on all tables in schema public, other to app`,
     everySession: 'select 1',
     oddSession: `set role app; set timezone = 'Asia/Kolkata'; set datestyle = 'SQL, DMY'; set extra_float_digits = -5;
       set intervalstyle = sql_standard; set bytea_output = escape`,
@@ -94,7 +98,7 @@ export const schemas = {
       ['lock tables parent write', 'unlock tables'],
     ],
     kill: (id: unknown) => `kill ${id}`,
-    sessions: "select id as id from information_schema.processlist where user = 'faultline'",
+    sessions: "select id as id from information_schema.processlist where user like 'faultline%'",
     unlogged: ['truncate audit', /audit was truncated/],
     setting: ['select @@innodb_flush_log_at_trx_commit setting', '1'],
   },

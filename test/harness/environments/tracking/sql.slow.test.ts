@@ -1,10 +1,11 @@
-import { expect, test } from 'vitest';
+import { afterAll, describe, expect, type TestContext, test, vi } from 'vitest';
 import type { ProxiedConnection } from '../../../../harness/environments/statements/exchange.ts';
 import { EnvironmentError } from '../../../../harness/support/errors.ts';
 import { intBetween, pick, stream } from '../../../../nemesis/random.ts';
+import { realMysqlPath } from '../../../support/real-mysql.ts';
 import { needs } from '../../../system-under-test/plug-in/need-program.ts';
 import { schemas } from './schemas.ts';
-import { connectSql, startServer } from './start-server.ts';
+import { connectSql, type Defer, startServer } from './start-server.ts';
 
 type Dump = readonly { readonly label: string; readonly exact: string }[];
 
@@ -22,25 +23,81 @@ function without(dump: Dump, other: Dump): string[] {
   return dump.flatMap(({ label, exact }) => (left.get(exact)?.pop() ? [] : [label])).sort();
 }
 
-test.for(['postgres', 'mysql'] as const)('%s is tracked', { timeout: 600_000 }, async (kind, context) => {
+describe.for(['postgres', 'mariadb', 'mysql'] as const)('%s', { timeout: 600_000 }, (product) => {
+  const kind = product === 'postgres' ? 'postgres' : 'mysql';
   const schema = schemas[kind];
-  needs(schema.program)(context);
-  const defer = context.onTestFinished;
-  const server = await startServer(kind, defer);
-  const [app, reader] = [await connectSql(server.url, defer), await connectSql(server.url, defer)];
+  const cleanUps: (() => unknown)[] = [];
+  let started: ReturnType<typeof startServer> | undefined;
+  afterAll(async () => {
+    for (const cleanUp of cleanUps) await cleanUp();
+  }, 120_000);
 
-  // As an existing server, it is not configured.
-  const existing = await startServer(kind, defer, server.url);
-  const guest = await connectSql(existing.url, defer);
-  await guest('create table t (a int)');
-  const tracked = await existing.track();
-  await guest('insert into t values (1)');
-  expect(await tracked.changes()).toEqual([{ role: 'db', table: 't', after: { a: 1 } }]);
-  expect(await guest(schema.setting[0])).toEqual([{ setting: schema.setting[1] }]);
-  await guest('alter table t add b int');
-  await expect(tracked.changes()).rejects.toThrow(/t was altered/);
-  await existing.stop();
+  function sharedServer(context: TestContext) {
+    if (product === 'mysql') vi.stubEnv('PATH', realMysqlPath(context));
+    else needs(schema.program)(context);
+    started ??= startServer(kind, (cleanUp) => cleanUps.unshift(cleanUp));
+    return started.finally(() => vi.unstubAllEnvs());
+  }
 
+  /** Tracks a new database, for which the shared server is an existing one. */
+  async function migrated(context: TestContext, ...migrations: string[]) {
+    const defer = context.onTestFinished;
+    const { url, track } = await startServer(kind, defer, (await sharedServer(context)).adminUrl);
+    const app = await connectSql(url, defer);
+    for (const migration of migrations) await app(migration);
+    return { app, other: await connectSql(url, defer), database: await track() };
+  }
+
+  test('an existing server is tracked, but not configured', async (context) => {
+    const { app, database } = await migrated(context, 'create table t (a int)');
+    await app('insert into t values (1)');
+    expect(await database.changes()).toEqual([{ role: 'db', table: 't', after: { a: 1 } }]);
+    expect(await app(schema.setting[0])).toEqual([{ setting: schema.setting[1] }]);
+    await app('alter table t add b int');
+    await expect(database.changes()).rejects.toThrow(/t was altered/);
+  });
+
+  test('listing changes does not wait for an open transaction', async (context) => {
+    const { app, database } = await migrated(context, 'create table t (a int)');
+    await app('insert into t values (1), (2), (3)');
+    await database.changes();
+    await app('begin; insert into t values (4)');
+    expect(await database.changes()).toHaveLength(3);
+    await app('commit');
+    expect(await database.changes()).toHaveLength(4);
+  });
+
+  test('ids are rewound to the checkpoint, and reset to the migration', async (context) => {
+    const { app, database } = await migrated(context, 'create table t (id serial primary key, a int)');
+    async function nextId(): Promise<number> {
+      await app('insert into t (a) values (1)');
+      return Number((await app(schema.lastId))[0]!.id);
+    }
+    for (const spreads of [false, true, false]) {
+      expect(await nextId()).toBe(1);
+      if (spreads) await database.spreadIds(1);
+      await database.checkpoint();
+      expect((await nextId()) > 2).toBe(spreads);
+      await database.restore();
+      await database.rewindIds!();
+      expect(await nextId()).toBe(2);
+      await database.reset();
+    }
+  });
+
+  // It configures the server, so it comes last.
+  test('random changes are listed and undone', async (context) => {
+    await testOwnServer(kind, await sharedServer(context), context.onTestFinished);
+  });
+});
+
+async function testOwnServer(
+  kind: keyof typeof schemas,
+  server: Awaited<ReturnType<typeof startServer>>,
+  defer: Defer,
+) {
+  const schema = schemas[kind];
+  const [app, reader] = [await connectSql(server.adminUrl, defer), await connectSql(server.adminUrl, defer)];
   for (const session of [app, reader]) await session(schema.everySession);
   await reader(schema.create);
   await app(schema.oddSession);
@@ -112,12 +169,16 @@ test.for(['postgres', 'mysql'] as const)('%s is tracked', { timeout: 600_000 }, 
     const waiting = app(lock);
     await expect.poll(() => database.blocked(connections), slowly).toEqual([connections[0]]);
     await reader(unlock);
+    // Only the waiting thread itself reports that it has got a table lock.
+    if (lock.startsWith('lock tables')) await waiting;
     expect(await database.blocked(connections)).toEqual([]);
     await waiting;
     await app(unlock);
   }
 
-  for (const row of await reader(schema.sessions)) if (!ids.includes(row.id)) await reader(schema.kill(row.id));
+  for (const row of await reader(schema.sessions))
+    if (!ids.includes(row.id))
+      await reader(schema.kill(row.id)).catch(({ code }) => expect(code).toBe('ER_NO_SUCH_THREAD'));
   await expect(database.changes()).rejects.toThrow(EnvironmentError);
   await reader('create table if not exists audit (a int); create temporary table scratch (a int)');
   await database.restore();
@@ -127,4 +188,4 @@ test.for(['postgres', 'mysql'] as const)('%s is tracked', { timeout: 600_000 }, 
   await expect(database.changes()).rejects.toThrow(/role 'db'.*late was created/);
   await reader(`drop table late; ${schema.unlogged[0]}`);
   await expect(database.restore()).rejects.toThrow(schema.unlogged[1]);
-});
+}

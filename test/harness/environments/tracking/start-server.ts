@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import mysql from 'mysql2/promise';
 import pg from 'pg';
 import { localEnvironment } from '../../../../harness/environments/local/local.ts';
+import type { Connection } from '../../../../harness/environments/services/connection.ts';
 import { serviceProvider } from '../../../../harness/environments/services/provide.ts';
 import { trackDatabase } from '../../../../harness/environments/tracking/track.ts';
 import type { ServiceKind } from '../../../../system-under-test/contract/service.ts';
@@ -14,7 +15,7 @@ import { defineSystem } from '../../../../system-under-test/define/define-system
 /** Registers a cleanup. The last one must run first. */
 export type Defer = (cleanUp: () => void | Promise<void>) => void;
 
-/** The `url` of the result bypasses the proxies. */
+/** The URLs of the result bypass the proxies. `url` has the application's login. */
 export async function startServer(service: ServiceKind, defer: Defer, existingUrl?: string) {
   const directory = mkdtempSync(join(tmpdir(), 'faultline-test-'));
   defer(() => rmSync(directory, { recursive: true, force: true }));
@@ -44,7 +45,12 @@ export async function startServer(service: ServiceKind, defer: Defer, existingUr
     defer(() => database.close());
     return database;
   }
-  return { url: Object.assign(new URL(url), { hostname: host, port }).href, track, stop: () => running.stop() };
+  const connection = (await role.connect!({ host, port })) as Connection;
+  await connection.close();
+  const { user: username, password } = connection.target.admin ?? connection.target;
+  const direct = Object.assign(new URL(url), { hostname: host, port }).href;
+  const adminUrl = Object.assign(new URL(direct), { username, password }).href;
+  return { url: direct, adminUrl, track, stop: () => running.stop() };
 }
 
 export type Query = (sql: string) => Promise<Record<string, unknown>[]>;
