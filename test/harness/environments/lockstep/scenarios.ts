@@ -92,9 +92,15 @@ export async function onPostgres({ open, killAndRestart }: Server<Client>) {
   const recovered = await open();
   seen.recovery = await sql(recovered, all);
   await sql(recovered, 'create extension "uuid-ossp"');
+  seen.timeUuids = await sql(
+    recovered,
+    `select count(distinct id) from (select uuid_generate_v1()::text id from generate_series(1, 500)) ids,
+       lateral (select ('x0' || substr(id, 16, 3) || substr(id, 10, 4) || left(id, 8))::bit(64)::bigint ticks) parsed
+     where id ~ '^.{14}1.{4}[89ab]' and abs(ticks / 1e7 - 12219292800 - extract(epoch from now())) < 3600`,
+  );
   const varying = await sql(
     recovered,
-    'select now(), random(), gen_random_uuid(), uuid_generate_v4(), pg_backend_pid(), txid_current()',
+    'select now(), random(), gen_random_uuid(), uuid_generate_v4(), uuid_generate_v1(), uuid_generate_v1mc(), pg_backend_pid(), txid_current()',
   );
   return { seen, varying };
 }

@@ -65,6 +65,20 @@ void uuid_generate_random(unsigned char out[16]) {
   out[8] = (out[8] & 0x3f) | 0x80;
 }
 
+/* Version 1 of RFC 9562. libuuid would use the host's MAC address, and a state file that all seeds share. */
+void uuid_generate_time(unsigned char out[16]) {
+  const uint64_t ticks_from_1582_to_1970 = 0x01b21dd213814000;
+  uint64_t ticks = read_clock(true) / 100 + ticks_from_1582_to_1970;
+  const int shifts[8] = {24, 16, 8, 0, 40, 32, 56, 48};
+  for (int at = 0; at < 8; at++) out[at] = ticks >> shifts[at];
+  out[6] = (out[6] & 0x0f) | 0x10;
+  /* The clock sequence is random, because a fault may set the clock back. */
+  fill_randomly(out + 8, 2);
+  out[8] = (out[8] & 0x3f) | 0x80;
+  const unsigned char node[6] = {0x02, 0, 0, 0, world()->port >> 8, world()->port};
+  memcpy(out + 10, node, sizeof node);
+}
+
 /* Redis reports these in INFO, which ioredis requests for each connection. */
 int getrusage(__rusage_who_t who, struct rusage *out) {
   *out = (struct rusage){0};
