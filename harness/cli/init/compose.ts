@@ -1,4 +1,4 @@
-import { schemeOf } from './env-files.ts';
+import { variableOf } from './env-files.ts';
 import { databasesOf, type Stack, type Variable } from './findings.ts';
 import { list, mapping, type Project, string } from './project.ts';
 
@@ -33,9 +33,7 @@ const imageName = (image: unknown): string | undefined =>
 
 function variablesOf(environment: unknown, from: string): Variable[] {
   const pairs = list(environment).map((entry) => String(entry).split(/=(.*)/s));
-  return [...pairs, ...Object.entries(mapping(environment))].map(([name, value]) => ({
-    name: String(name),
-    from,
-    scheme: schemeOf(string(value)),
-  }));
+  return [...pairs, ...Object.entries(mapping(environment))].map(([name, value]) =>
+    variableOf(String(name), String(value ?? ''), from),
+  );
 }

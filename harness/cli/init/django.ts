@@ -1,7 +1,7 @@
 import { basename, dirname, join } from 'node:path';
-import { type Configuration, connectionVariables } from './connection.ts';
+import { type Configuration, connectionVariables, definitionsOf, excerpt, statementAt } from './connection.ts';
 import { databasesOf, type Stack, type Table } from './findings.ts';
-import { bracketed, captures, type Project } from './project.ts';
+import { captures, type Project, placeIn } from './project.ts';
 import { withImports } from './source-code.ts';
 
 export function djangoStack(project: Project): Stack | undefined {
@@ -11,7 +11,7 @@ export function djangoStack(project: Project): Stack | undefined {
   const path = module?.replaceAll('.', '/');
   const settings = [`${path}.py`, `${path}/__init__.py`].find((file) => project.files.includes(file));
   const context = settings === undefined ? [from] : withImports(project, settings);
-  const configurations = context.flatMap((file) => databaseSettings(file, project.code(file)));
+  const configurations = databaseSettings(project, context);
   const [requirements] = project.find(/^(requirements.*\.txt|pyproject\.toml|Pipfile)$/);
   const python = pythonOf(project);
   const [celery] = project.find(/^\w+\/celery\.py$/);
@@ -45,13 +45,30 @@ function pythonOf(project: Project): string[] {
   return [['.venv', 'venv'].map((name) => join(name, 'bin/python')).find((path) => project.has(path)) ?? 'python3'];
 }
 
-/** The statements that assign to `DATABASES`. */
-const databaseSettings = (file: string, code: string): Configuration[] =>
-  Array.from(code.matchAll(/^[ \t]*DATABASES\b(?:\[[^\]]*\])*([^\n({]*)/gm), ({ 0: head, index }) => {
-    const end = index + head.length;
-    const statement = head.replace(/\]\s*=/, ':') + (/[({]/.test(code[end] ?? '') ? bracketed(code, end) : '');
-    return { file, code: code.slice(0, index).replaceAll(/./g, '') + statement };
+/** The statements that change `DATABASES`, and those that define the names in them. */
+function databaseSettings(project: Project, context: readonly string[]): Configuration[] {
+  const statements = context.flatMap((file) => {
+    const code = project.code(file);
+    return Array.from(code.matchAll(/^[ \t]*DATABASES\b/gm), ({ index }) =>
+      excerpt(file, code, index, statementAt(code, index).replace(/\]\s*=/, ':')),
+    );
   });
+  const all = new Map(statements.map((one) => [one.file + one.code, one]));
+  for (const { file, code } of all.values())
+    for (const { 1: name, 2: next, index } of code.matchAll(wholeDatabase)) {
+      if (urlParser.test(name!) || name === 'DATABASES') continue;
+      const found = next === undefined ? definitionsOf(project, [name!], context) : [];
+      if (found.length === 0)
+        project.notes.hazards.push(`cannot tell which database ${placeIn(file, code, index + 1)} takes from ${name}`);
+      for (const one of found) all.set(one.file + one.code, one);
+    }
+  return [...all.values()];
+}
+
+/** An expression that yields all settings of a database, and its bracket if it is a call or a lookup. */
+const wholeDatabase =
+  /(?:^[ \t]*\w+ = |['"]default['"]\s*:|\*\*|\.update\(|[)}] if .* else )\s*([A-Za-z_][\w.]*)([([])?/gm;
+const urlParser = /^dj_database_url\.|\.db(_url)?$/;
 
 /** A table is named APP_MODEL by default, and a foreign key's column FIELD_id. */
 function tablesOf(code: string, from: string): Table[] {

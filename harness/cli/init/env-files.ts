@@ -7,8 +7,15 @@ const assignment =
 
 export const isExample = (file: string): boolean => /env.*\.(example|sample|template|dist)$|^example\.env$/.test(file);
 
-export const schemeOf = (value: string | undefined): string | undefined =>
+const schemeOf = (value: string | undefined): string | undefined =>
   /^["'`]?(?:\$\{\w+:?-)?((?:jdbc:)?[a-z][a-z\d+]*(?=:\/\/)|file(?=:))/i.exec(value ?? '')?.[1]?.toLowerCase();
+
+export const variableOf = (name: string, value: string | undefined, from: string): Variable => ({
+  name,
+  from,
+  scheme: schemeOf(value),
+  isSwitch: value ? /^["']?(true|false|yes|no|on|off|0|1)["']?\s*(#.*)?$/i.test(value) : undefined,
+});
 
 /** The variables of `.env` and its relatives, those of example files first. */
 export function envFileVariables(project: Project): Variable[] {
@@ -19,6 +26,6 @@ export function envFileVariables(project: Project): Variable[] {
     const rest = text.replace(assignment, (found) => found.replaceAll(/./g, ''));
     const stray = from === '.envrc' ? -1 : rest.search(/^[^\S\n]*[^#\s]/m);
     if (stray !== -1) warnings.push(`${placeIn(from, rest, stray)}: expected NAME=VALUE; such lines were ignored`);
-    return Array.from(text.matchAll(assignment), ([, name, value]) => ({ name: name!, from, scheme: schemeOf(value) }));
+    return Array.from(text.matchAll(assignment), ([, name, value]) => variableOf(name!, value, from));
   });
 }

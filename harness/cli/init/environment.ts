@@ -45,7 +45,8 @@ export function databaseEnvironment(
     const variable = sightings.find(({ part }) => part) ?? sightings.find(meaningOf);
     if (variable === undefined) continue;
     const scheme = sightings.find((one) => one.scheme)?.scheme;
-    const meaning = meaningOf({ ...variable, scheme })!;
+    const isSwitch = sightings.some((one) => one.isSwitch) && !sightings.some((one) => one.isSwitch === false);
+    const meaning = meaningOf({ ...variable, scheme, isSwitch })!;
     const isInProject = !shell.includes(sightings[0]!);
     const service = serviceFor(meaning, services);
     if (meaning.part === undefined) {
@@ -62,9 +63,7 @@ export function databaseEnvironment(
   for (const service of services.filter((one) => !connected.has(one))) {
     const name = service.role === 'db' ? 'DATABASE_URL' : 'REDIS_URL';
     values.set(name, `{{urls.${service.role}}}`);
-    (service.role === 'db' ? hazards : warnings).push(
-      `found no variable for the address of ${service.engine}; make the application read ${name}`,
-    );
+    hazards.push(`found no variable for the address of ${service.engine}; make the application read ${name}`);
   }
   if (untouched.length > 0) warnings.push(`database settings that are not overridden: ${untouched.join(', ')}`);
   return Object.fromEntries(values);

@@ -21,6 +21,8 @@ export interface Variable {
   readonly from: string;
   /** If the value is a URL. */
   readonly scheme?: string | undefined;
+  /** Whether the value is one such as `true` or `0`. Undefined without a value. */
+  readonly isSwitch?: boolean | undefined;
   /** If a tool's configuration uses the variable for its SQL connection. */
   readonly part?: Part | undefined;
   /** If the URL must name another database on the same server. */

@@ -62,8 +62,11 @@ function summary({ notes, build }: Findings, path: string): string[] {
     ...section('Not found:', notes.missing),
     ...section('Check:', notes.warnings),
     ...section('Unsafe: a test might reach your real database, so the commands are disabled:', notes.hazards),
-    `Wrote ${path}. Complete the lines marked ${placeholder}, at least one invariant, then run:`,
-    ...(build === undefined ? [] : [`  ${build}`]),
+    `Wrote ${path}. Check it, and complete any role that is marked ${placeholder}.`,
+    ...(build === undefined ? [] : ['Build the application:', `  ${build}`]),
+    'To find races without an invariant, record tests that send their requests to BASE_URL:',
+    `  npx faultline race --system ${argument} --record 'YOUR TEST COMMAND'`,
+    'To inject faults, complete the requests and at least one invariant, then run:',
     `  npx faultline run --system ${argument} --nemesis kill:app`,
   ];
 }

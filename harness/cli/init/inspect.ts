@@ -4,10 +4,11 @@ import { apiRequests } from './api-requests.ts';
 import { composeStacks } from './compose.ts';
 import { djangoStack } from './django.ts';
 import { drizzleStack } from './drizzle.ts';
-import { envFileVariables, schemeOf } from './env-files.ts';
+import { envFileVariables, variableOf } from './env-files.ts';
 import { chooseServices, databaseEnvironment, noteOtherVariables, portVariables } from './environment.ts';
 import { databasesOf, type Findings, isSql, type Stack } from './findings.ts';
 import { knexStack } from './knex.ts';
+import { nodeConnections } from './node-connections.ts';
 import { nodeStack, readNodePackage } from './node-package.ts';
 import { prismaStack } from './prisma.ts';
 import { Project, string } from './project.ts';
@@ -41,14 +42,20 @@ export function inspect({ directory, openApi, shell }: Inspection): Findings {
   const inUrls: Stack = { databases: inFiles.flatMap(({ scheme, from }) => databasesOf([scheme], from)) };
   const stacks = [tool, ...composeStacks(project), inUrls, scripts].filter((stack) => stack !== undefined);
 
-  const variables = [...stacks.flatMap((stack) => stack.variables ?? []), ...inFiles, ...sourceVariables(project)];
+  const connections = node ? nodeConnections(project, tool?.migrate?.from) : [];
+  const variables = [
+    ...stacks.flatMap((stack) => stack.variables ?? []),
+    ...connections,
+    ...inFiles,
+    ...sourceVariables(project),
+  ];
   const services = chooseServices(
     project,
     stacks.flatMap(({ databases = [] }) => databases),
     variables,
   );
   const hasSql = services.some(({ engine }) => isSql(engine));
-  const inShell = Object.entries(shell).map(([name, value]) => ({ name, from: 'your shell', scheme: schemeOf(value) }));
+  const inShell = Object.entries(shell).map(([name, value]) => variableOf(name, value, 'your shell'));
   const environment = { ...databaseEnvironment(project, services, variables, inShell), ...tool?.environment };
   const ports = portVariables(project, variables);
   noteOtherVariables(project, variables, [...Object.keys(environment), ...ports]);
@@ -58,6 +65,8 @@ export function inspect({ directory, openApi, shell }: Inspection): Findings {
   const declared = tool?.databases?.find(({ engine }) => engine === 'other' || isSql(engine));
   if (migrate !== undefined && (!hasSql || declared?.engine === 'other'))
     hazards.push(`the migrations in ${migrate.from} may use a database other than PostgreSQL or MySQL`);
+  if (hazards.length === 0 && !project.traced.has(hasSql ? 'sql' : 'redis'))
+    hazards.push('cannot tell which database the application uses; make sure that it takes the address from this file');
   if (migrate === undefined && hasSql)
     missing.push('migrations: add a role with once: true if the database needs them');
   if (app === undefined) missing.push('the command that starts the application');

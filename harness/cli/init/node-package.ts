@@ -1,5 +1,6 @@
 import { dirname, join, resolve } from 'node:path';
 import { UsageError } from '../../support/errors.ts';
+import { buildsOnlyAssets, otherServer } from './asset-scripts.ts';
 import { connectionVariables } from './connection.ts';
 import { databasesOf, type Program, type Stack } from './findings.ts';
 import { mapping, type Project, string } from './project.ts';
@@ -26,7 +27,7 @@ export interface NodePackage {
   readonly runner: readonly string[];
 }
 
-/** @throws UsageError if package.json is invalid */
+/** Undefined if there is none, or if it is only for assets. @throws UsageError if package.json is invalid */
 export function readNodePackage(project: Project): NodePackage | undefined {
   if (!project.files.includes(from)) return undefined;
   const text = project.text(from);
@@ -36,11 +37,16 @@ export function readNodePackage(project: Project): NodePackage | undefined {
   } catch (error) {
     throw new UsageError(`${from}: not JSON: ${(error as Error).message.replaceAll(/\s+/g, ' ')}`, { cause: error });
   }
+  const dependencies = Object.keys({ ...mapping(content.dependencies), ...mapping(content.devDependencies) });
+  const other = otherServer(project, dependencies);
+  if (other !== undefined) {
+    project.guess(`${from} only builds assets`, other);
+    return undefined;
+  }
   if (content.workspaces !== undefined || project.has('pnpm-workspace.yaml'))
     project.notes.warnings.push("this is the root of a workspace; init guesses better in the application's directory");
   const [manager, source] = managerOf(project, string(content.packageManager));
   project.guess(`package manager: ${manager}`, source);
-  const dependencies = Object.keys({ ...mapping(content.dependencies), ...mapping(content.devDependencies) });
   return { content, manager, dependencies, scripts: mapping(content.scripts), runner: runners[manager] };
 }
 
@@ -61,7 +67,9 @@ function managerOf(project: Project, declared = ''): readonly [Manager, string] 
 
 /** With `needsMigration`, it also looks for a migration script. */
 export function nodeStack(project: Project, node: NodePackage, needsMigration: boolean): Stack {
-  const names = Object.keys(node.scripts);
+  const names = Object.keys(node.scripts).filter(
+    (name) => /migrat/.test(name) || !buildsOnlyAssets(scriptTexts(node, name), node.dependencies),
+  );
   const first = (...wanted: string[]) => wanted.find((name) => names.includes(name));
   const run = (name: string): Program => {
     checkScript(project, node, name);
@@ -84,7 +92,7 @@ export function nodeStack(project: Project, node: NodePackage, needsMigration: b
     workers: workers.slice(0, 2).map(run),
     migrate: migrate === undefined ? undefined : run(migrate),
     variables: migrate === undefined ? [] : scriptConnection(project, node, migrate),
-    build: isBuilt && names.includes('build') ? `${node.manager} run build` : undefined,
+    build: isBuilt && 'build' in node.scripts ? `${node.manager} run build` : undefined,
   };
 }
 

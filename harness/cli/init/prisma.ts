@@ -1,5 +1,5 @@
 import { dirname } from 'node:path';
-import { connectionVariables } from './connection.ts';
+import { connectionVariables, excerpt } from './connection.ts';
 import { databasesOf, type Stack, type Table } from './findings.ts';
 import type { NodePackage } from './node-package.ts';
 import { mapping, type Project } from './project.ts';
@@ -16,7 +16,7 @@ export function prismaStack(project: Project, node: NodePackage): Stack | undefi
   // From Prisma 7 on, the URL is in this file instead of the schema.
   const [config] = project.find(/^(prisma\.config|\.config\/prisma)\.[cm]?[jt]s$/);
   const configurations = [
-    { file: main.file, code: main.code.slice(0, index).replaceAll(/./g, '') + block },
+    excerpt(main.file, main.code, index, block),
     ...(config === undefined ? [] : [{ file: config, code: project.code(config) }]),
   ];
   const isLocated = config !== undefined || mapping(node.content.prisma).schema !== undefined;

@@ -13,6 +13,8 @@ const skippedDirectories =
 export class Project {
   readonly directory: string;
   readonly notes: Notes = { guesses: [], missing: [], warnings: [], hazards: [] };
+  /** The kinds of database whose connection has been traced to environment variables. */
+  readonly traced = new Set<'sql' | 'redis'>();
   /** Shallow ones first. Omits dependencies, build output and tests. */
   readonly files: readonly string[];
 

@@ -9,12 +9,17 @@ export function railsStack(project: Project): Stack | undefined {
   const databases = Object.entries(developmentDatabases(project));
   const gems = project.has('Gemfile') ? captures(project.code('Gemfile'), /^\s*gem ['"]([\w-]+)/gm) : [];
   const server = ['server', '-b', '{{host}}', '-p', '{{clientPort}}', '--pid', '{{directory}}/server.pid'];
+  project.traced.add('sql');
+  for (const file of project.find(/^(app|config|lib)\/.*\.rb$/))
+    if (/\bestablish_connection(\(\s*| +)(?!ENV|if\b)[\w{]/.test(project.code(file)))
+      project.notes.hazards.push(`cannot tell which database establish_connection in ${file} uses; check it`);
   return {
     databases: [
       ...databases.flatMap(([, settings]) => databasesOf([string(mapping(settings).adapter)], from)),
       ...databasesOf(gems, 'Gemfile'),
     ],
     variables: [
+      ...(gems.includes('sidekiq') ? [{ name: 'REDIS_URL', from: 'Gemfile' }] : []),
       ...databases.flatMap(([name, settings], at) => urlVariables(project, name, mapping(settings), at === 0)),
       ...(project.has(from) ? variablesRead(project.code(from)).map((name) => ({ name, from })) : []),
     ],
@@ -27,16 +32,18 @@ export function railsStack(project: Project): Stack | undefined {
   };
 }
 
-/** By name. An ERB expression is replaced by the names of the variables that it reads. */
+/** By name. An ERB expression is replaced by the names of the variables that it reads, if they decide its value. */
 function developmentDatabases(project: Project): Readonly<Record<string, unknown>> {
   if (!project.has(from)) return { primary: {} };
   const read = () => {
     const text = project.text(from).replaceAll(/<%(=?)([\s\S]*?)%>/g, (_, prints: string, ruby: string) => {
-      return prints === '' ? ruby.replaceAll(/./g, '') : ['ERB', ...variablesRead(ruby)].join('-');
+      const names = /^\s*ENV\b(?!.* (\?|if|unless) )/.test(ruby) ? variablesRead(ruby) : [];
+      return prints === '' ? ruby.replaceAll(/./g, '') : ['ERB', ...names].join('-');
     });
     return project.data(from, text);
   };
-  const development = mapping(project.attempt(read, project.notes.hazards)).development ?? {};
+  const development = mapping(project.attempt(read, project.notes.hazards)).development;
+  if (!development) project.notes.hazards.push(`cannot tell which database ${from} uses: expected 'development'`);
   if (typeof development === 'string') return { primary: { url: development } };
   const values = Object.values(mapping(development));
   const isSeveral = values.length > 0 && values.every((value) => Object.keys(mapping(value)).length > 0);

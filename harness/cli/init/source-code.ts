@@ -2,6 +2,7 @@
 import { dirname, join } from 'node:path';
 import type { Variable } from './findings.ts';
 import { captures, type Project, placeIn } from './project.ts';
+import { meaningOf } from './variable-names.ts';
 
 /** `process.env.X`, `env('X')`, `os.environ['X']`, `os.getenv('X')`, `ENV.fetch('X')`, `config('X')` and the like. */
 const variableRead =
@@ -18,7 +19,7 @@ const envFileOverride =
   /(?:(?:dotenv|\bconfig|loadEnv|read_env)\w*\((?:[^()]|\([^()]*\))*\bover(?:ride|write|load)\s*[:=]\s*true|Dotenv(?:::Rails)?\.over(?:load|write))/i;
 
 /** A URL whose host is not interpolated. */
-const fixedUrl = /['"`](?:postgres(?:ql)?|mysql2?|mariadb|rediss?)(?:\+\w+)?:\/\/(?![^'"`\s]*[{%])[^'"`\s]/g;
+const fixedUrl = /['"`](?:postgres(?:ql)?|mysql2?|mariadb|mongodb|rediss?)(?:\+\w+)?:\/\/(?![^'"`\s]*[{%])[^'"`\s]/g;
 
 /** The places of database URLs, except the fallbacks of variables. */
 export const fixedUrlsIn = (file: string, code: string): string[] =>
@@ -29,16 +30,21 @@ export const fixedUrlsIn = (file: string, code: string): string[] =>
     })
     .map(({ index }) => placeIn(file, code, index));
 
+export const sourceFiles = (project: Project): string[] =>
+  project.find(/^(?!.*([._](test|spec|min|d)\.\w+$|faultline\.config|^spec\/)).*\.([cm]?[jt]s|py|rb|go)$/);
+
+const variableAssignment = /\b(?:process\.env|environ|ENV)(?:\.|\[['"])(\w+)(?:['"]\])?\s*=(?!=)(?!.*\1)/g;
+
 export function sourceVariables(project: Project): Variable[] {
   const { hazards } = project.notes;
-  const files = project.find(
-    /^(?!.*([._](test|spec|min|d)\.\w+$|faultline\.config|^spec\/)).*\.([cm]?[jt]s|py|rb|go)$/,
-  );
-  return files.flatMap((from) => {
+  return sourceFiles(project).flatMap((from) => {
     const code = project.code(from);
     const override = code.search(envFileOverride);
     if (override !== -1 && /dotenv|read_env/i.test(code))
       hazards.push(`${placeIn(from, code, override)} lets an env file override the environment; remove that option`);
+    for (const { 1: name, index } of code.matchAll(variableAssignment))
+      if (meaningOf({ name: name!, from })?.part !== undefined)
+        hazards.push(`${placeIn(from, code, index)} replaces ${name}; keep the value from the environment`);
     for (const place of fixedUrlsIn(from, code))
       if (!hazards.some((hazard) => hazard.startsWith(`${place} `)))
         hazards.push(`${place} has a fixed database URL; make sure that the application does not use it`);
@@ -53,11 +59,13 @@ export function withImports(project: Project, file: string): string[] {
   for (const importer of files) {
     const code = project.code(importer);
     const paths = importer.endsWith('.py')
-      ? captures(code, /^\s*from ([\w.]+) import \*/gm).flatMap((name) => {
+      ? captures(code, /^\s*from ([\w.]+) import (?:\*|.*\bDATABASES\b)/gm).flatMap((name) => {
           const path = name.replace(/^\./, '').replaceAll('.', '/');
           return [join(dirname(importer), path), path];
         })
-      : captures(code, /(?:from|import|require)\s*\(?['"](\.[^'"]*)['"]/g).map((path) => join(dirname(importer), path));
+      : captures(code, /(?:from|import|require)\s*\(?(?:__dirname \+ )?['"](\/?\.[^'"]*)['"]/g).map((path) =>
+          join(dirname(importer), path),
+        );
     for (const path of paths) {
       const candidates = [...endings.map((ending) => path + ending), path.replace(/js$/, 'ts')];
       const found = candidates.find((candidate) => project.files.includes(candidate));

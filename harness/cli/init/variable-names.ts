@@ -28,11 +28,20 @@ const parts: readonly (readonly [Part, RegExp])[] = [
   ['host', word('HOST(NAME|ADDR|S)?|SERVER|ENDPOINT|ADDR(ESS)?|BROKERS|SOCKET|^PG_SERVICE')],
   ['password', /_(PASSWORD|PASS|PASSWD|PWD)$/],
   ['user', /_USER(_?NAME)?$/],
-  ['database', /((DB|DATABASE)_NAME|_DBNAME|(^|_)DATABASE|_DB)$/],
+  ['database', /((DB|DATABASE)_NAME|_DBNAME|^DATABASE)$/],
+  // After any other word, as in SEED_DATABASE or GEOIP_DB, only the code that reads it can tell.
+  [
+    'database',
+    /(^|_)(DB|DATABASE|PG|\w*SQL|POSTGRES|MARIADB|TYPEORM|RDS|REDIS|VALKEY)(_TEST|_CACHE|_QUEUE)?_(DATABASE|DB)$/,
+  ],
 ];
 
+/** Flags and limits, such as USE_DATABASE_URL or DB_SERVER_TIMEOUT. */
+const setting =
+  /^(ALLOW|ENABLE|DISABLE|USE|SKIP|FORCE|IS|HAS|NO|SHOULD|RESET|DROP|CREATE|REQUIRE|VERIFY|HIDE)_|_(ENABLED?|DISABLED?|REQUIRED|CHECK|VERIFY|VERIFICATION|TIMEOUT|MS|SECONDS|RETRIES|VERSION|METHOD|CERT(IFICATE)?|CA|TIMEZONE|CURSORS|PER_[A-Z]+)$/;
+
 /** Undefined if the variable has nothing to do with a database. */
-export function meaningOf({ name, scheme, part }: Variable): Meaning | undefined {
+export function meaningOf({ name, scheme, part, isSwitch }: Variable): Meaning | undefined {
   const words = name
     .toUpperCase()
     .replace(/^(PG|MYSQL|REDIS|DB)(?=HOST|PORT|USER|PASS|DATABASE|NAME|SERVICE|SSL)/, '$1_');
@@ -43,5 +52,7 @@ export function meaningOf({ name, scheme, part }: Variable): Meaning | undefined
   if (/^(jdbc:|amqp)/.test(scheme ?? '')) return { family: 'other', part: 'url' };
   if (named === undefined) return undefined;
   if (scheme !== undefined) return { family: scheme.startsWith('prisma') ? named : 'other', part: 'url' };
-  return { family: named, part: parts.find(([, pattern]) => pattern.test(words))?.[0] };
+  const guessed = parts.find(([, pattern]) => pattern.test(words))?.[0];
+  const mayBeNumber = guessed === 'password' || guessed === 'port' || (named === 'redis' && guessed === 'database');
+  return { family: named, part: setting.test(words) || (isSwitch && !mayBeNumber) ? undefined : guessed };
 }

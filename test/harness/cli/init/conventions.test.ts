@@ -148,3 +148,16 @@ test.each([
   expect(roles).toMatchObject({ db: { service: 'postgres' }, migrate: { command, environment: url } });
   expect(text).toContain('select coupon_id from uses');
 });
+
+test.each<[object, string, string | undefined]>([
+  [{ scripts: { dev: 'vite' } }, 'artisan', undefined],
+  [{ scripts: { start: 'node bundle.js' } }, 'go.mod', undefined],
+  [{ scripts: { start: 'node bundle.js' } }, 'backend/manage.py', undefined],
+  [{ scripts: { dev: 'run-p css js', css: 'tailwindcss -w', js: 'node esbuild.config.js' } }, 'README', undefined],
+  [{ scripts: { start: 'webpack serve', dev: 'tsc && node out/api.js' } }, 'README', 'app: npm run dev'],
+  [{ scripts: { dev: 'vite dev' }, devDependencies: { '@sveltejs/kit': '2' } }, 'README', 'app: npm run dev'],
+  [{ dependencies: { express: '5' } }, 'requirements.txt', 'app: npm start'],
+])('an asset script is not the application: %j beside %s', (content, file, app) => {
+  const { guesses } = initialized({ ...packageJson(content), [file]: '' });
+  expect(guesses.find(({ what }) => what.startsWith('app:'))?.what).toBe(app);
+});

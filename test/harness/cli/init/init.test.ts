@@ -12,6 +12,7 @@ test('init prints its guesses and the next command, and overwrites nothing', asy
   expect(code).toBe(0);
   expect(stdout).toMatch(/db: postgres {2}\(knexfile.js\).*Not found:.*an OpenAPI description/s);
   expect(stdout).toContain(`npx faultline run --system ${path} --nemesis kill:app`);
+  expect(stdout).toContain(`npx faultline race --system ${path} --record`);
   const written = readFileSync(path, 'utf8');
   await expect(init.run({ path })).rejects.toThrow('the file already exists');
   expect(readFileSync(path, 'utf8')).toBe(written);

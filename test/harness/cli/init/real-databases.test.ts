@@ -36,7 +36,37 @@ PGPASSWORD=hunter2\nMONGODB_URI=mongodb://hunter2@real.invalid\nKEY="a\nhunter2_
 
 const withStart = (scripts: object): Files => ({ ...knexProject(), ...packageJson({ scripts }) });
 
+const withServer = (code: string): Files => ({
+  ...packageJson({ dependencies: { pg: '8' } }),
+  '.env.example': 'DATABASE_URL=\n',
+  'server.js': `import pg from 'pg';\n${code}`,
+});
+const pool = 'new pg.Pool({ connectionString: process.env.DATABASE_URL });';
+const withSettings = (code: string): Files => ({ ...djangoProject(''), 'site1/settings/base.py': code });
+const address = "'HOST': os.getenv('DB_HOST'), 'PORT': os.getenv('DB_PORT')";
+const sqlite = "{'ENGINE': 'django.db.backends.sqlite3', 'NAME': BASE_DIR / 'data'}";
+
 test.each<[string, Files]>([
+  ['which database the application uses', packageJson()],
+  ['which database the application uses', withServer('console.log(process.env.DATABASE_URL);')],
+  ['which database server.js', withServer('log(process.env.DATABASE_URL);\nnew pg.Pool(secrets.load());')],
+  ['which database server.js:2', withServer('new pg.Pool(isLive ? process.env.DATABASE_URL : local);')],
+  ['server.js:2 has a fixed', { ...knexProject(), ...withServer("new pg.Pool({ host: 'real.invalid' });") }],
+  ['server.js uses node:sqlite', withServer(`${pool}\nawait import('node:sqlite');`)],
+  ['server.js:2 replaces DATABASE_URL', withServer(`process.env.DATABASE_URL = local;\n${pool}`)],
+  ['which database server.js', withServer(`import Redis from 'ioredis';\nnew Redis();\n${pool}`)],
+  ['knexfile.js:3', knexProject('process.env.CI ? process.env.DATABASE_URL : local')],
+  ['knexfile.js:3', knexProject('{ database: process.env.DB_NAME }, production: { connection: process.env.DB_URL }')],
+  [
+    'base.py:4',
+    withSettings(`if LIVE:\n  main = {${address}}\nelse:\n  main = ${sqlite}\nDATABASES = {'default': main}`),
+  ],
+  ['base.py:1', withSettings(`DATABASES = {'default': ${sqlite}}\nif LIVE:\n  DATABASES['default'] = env.db()`)],
+  ['base.py:2', djangoProject(`{'default': {'ENGINE': os.getenv('ENGINE'), ${address}}}`)],
+  ['takes from vault.load', djangoProject(`{'default': {${address}, **vault.load()}}`)],
+  ['takes from local', djangoProject("{'default': env.db()} if LIVE else local")],
+  ['takes precedence', railsProject('  <<: *default\n  url: <%= credentials.url || ENV["DATABASE_URL"] %>\n')],
+  ['establish_connection', { ...railsProject('  <<: *default'), 'app/old.rb': 'establish_connection(host: "old")' }],
   ['knexfile.js:3 has a fixed', knexProject("'postgres://u:hunter2@real.invalid/x'")],
   ['knexfile.js:3 has a fixed', knexProject("{ host: 'real.invalid', password: process.env.DB_PASSWORD }")],
   ['knexfile.js:3 has a fixed', knexProject('{ host: process.env.DB_HOST, port: 5432 }')],
@@ -67,6 +97,28 @@ test.each<[string, Files]>([
   expect(hazards.join()).toContain(reason);
   expect(new Set(Object.values(roles).flatMap(({ command = [] }) => command))).toEqual(new Set(['FILL-IN']));
   expect(text).not.toMatch(/hunter2|real\.invalid/);
+});
+
+test.each<Files>([
+  withServer(pool),
+  withServer('new pg.Pool();'),
+  withServer('const settings = {\n  connectionString: process.env.MAIN,\n};\nnew pg.Pool(settings);'),
+  withServer('const { DATABASE_URL } = process.env;\nnew pg.Client(DATABASE_URL);'),
+  withServer(`import Redis from 'ioredis';\nnew Redis(process.env.REDIS_URL);\n${pool}`),
+  { ...knexProject(), 'db.js': "const config = require('./knexfile');\nrequire('knex')(config);" },
+  withSettings(`main = {'NAME': os.getenv('DB_NAME'), ${address}}\nDATABASES = {'default': main}`),
+  djangoProject("{'default': env.db(default='sqlite:///db.sqlite3')}"),
+])('a connection that is traced to variables is safe (%#)', (files) => {
+  const { roles, hazards } = initialized(files);
+  expect(hazards).toEqual([]);
+  expect(roles.app?.command).not.toContain('FILL-IN');
+});
+
+test('a variable that only mentions a database is left alone', () => {
+  const others = 'WIPE_DATABASE= GEOIP_DB=a.mmdb USE_POSTGRES_DB= DB_SERVER_TIMEOUT=5 PRINT_DB_URL=false'.split(' ');
+  const parts = ['DATABASE_URL=', 'POSTGRES_DB=', 'SHOP_DB_NAME=', 'DB_PASSWORD=1', 'REDIS_URL=', 'REDIS_DB=1'];
+  const { roles } = initialized({ ...knexProject(), '.env': [...others, ...parts].join('\n') });
+  expect(Object.keys(roles.migrate!.environment!)).toEqual(parts.map((line) => line.split('=')[0]));
 });
 
 test.each<Files>([
