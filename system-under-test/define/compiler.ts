@@ -132,7 +132,11 @@ export class Compiler {
 
   #text(field: Field, given: string, { known, slots, places, request }: Template): Part {
     const requestPart = request && field[request.length];
-    const sourceOf = (expression: string): string => this.source(field, expression.trim(), known);
+    const sources = new Map<string, string>();
+    const sourceOf = (expression: string): string => {
+      if (!sources.has(expression)) sources.set(expression, this.source(field, expression.trim(), known));
+      return sources.get(expression)!;
+    };
     const slotOf = (source: string): number => {
       if (!slots.includes(source) || randomCall.test(source)) {
         slots.push(source);
@@ -180,7 +184,7 @@ export function namesInTemplates(given: unknown): readonly string[] {
   if (typeof given !== 'string') return [];
   const whole = wholeTemplate.exec(given.trim())?.[1];
   const expressions = whole === undefined ? Array.from(given.matchAll(/\{\{(.*?)\}\}/gs), ([, one]) => one!) : [whole];
-  return expressions.flatMap((expression) => referencedNames(jsonata(expression).ast()));
+  return [...new Set(expressions)].flatMap((expression) => referencedNames(jsonata(expression).ast()));
 }
 
 const wholeTemplate = /^\{\{((?:(?!\{\{).)*)\}\}$/s;

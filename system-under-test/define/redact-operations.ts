@@ -4,13 +4,25 @@ import type { System } from '../contract/system.ts';
 type Redact = (text: string) => string;
 
 /** Redacts results, watch messages and errors, because a server may echo a secret in its response. */
-export const redactOperations = (operations: System['operations'], redact: Redact): System['operations'] =>
-  Object.fromEntries(Object.entries(operations).map(([name, perform]) => [name, redacting(perform, redact)]));
+export function redactOperations(operations: System['operations'], redact: Redact): System['operations'] {
+  const written = new Set<string>();
+  return Object.fromEntries(
+    Object.entries(operations).map(([name, perform]) => [name, redacting(perform, redact, written)]),
+  );
+}
 
-function redacting(perform: Perform, hide: Redact): Perform {
+/** `written` has the workload's values that resemble a secret. A read must return them unchanged, or it would look wrong. */
+function redacting(perform: Perform, hide: Redact, written: Set<string>): Perform {
   const hideIn = <Value>(given: Value): Value =>
-    JSON.parse(JSON.stringify(given), (_, value) => (typeof value === 'string' ? hide(value) : value));
+    JSON.parse(JSON.stringify(given), (_, value) =>
+      typeof value === 'string' && !written.has(value) ? hide(value) : value,
+    );
+  function addWritten(value: unknown): void {
+    if (typeof value === 'object') Object.values(value ?? {}).forEach(addWritten);
+    else if (typeof value === 'string' && hide(value) !== value) written.add(value);
+  }
   return async (operation, context) => {
+    addWritten(operation);
     const { emit } = context;
     const hiding: OperationContext =
       emit === undefined

@@ -15,6 +15,7 @@ import type { Compiler, Context } from './compiler.ts';
 import type { RoleLaunch } from './definition.ts';
 import { redactOperations } from './redact-operations.ts';
 import { RoleError } from './roles.ts';
+import { SecretValues } from './secret-values.ts';
 import type { ValidRole } from './validate-definition.ts';
 
 type Roles = Readonly<Record<string, ValidRole>>;
@@ -108,10 +109,9 @@ export function hidingPasswords<Clients extends Pick<System, 'operations' | 'red
   const given = [...services.flatMap(({ url }) => url ?? []), ...Object.values(secrets)]
     .flatMap((text) => (URL.canParse(text) ? [new URL(text).password] : []))
     .map((encoded) => querystring.unescape(encoded))
-    .filter(({ length }) => length >= minDistinctLength)
-    .flatMap((password) => [password, encodeURIComponent(password), JSON.stringify(password).slice(1, -1)]);
-  const hide = (text: string): string =>
-    given.reduce((left, password) => left.replaceAll(password, '***'), withoutPasswords(text));
+    .filter(({ length }) => length >= minDistinctLength);
+  const passwords = new SecretValues(given);
+  const hide = (text: string): string => passwords.redact(withoutPasswords(text));
   const redact = (text: string): string => hide(clients.redact?.(text) ?? text);
   return { ...clients, operations: redactOperations(clients.operations, hide), redact };
 }

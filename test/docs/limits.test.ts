@@ -41,6 +41,8 @@ const inSource = (): Record<string, number> => ({
   "rows of an invariant's query": constant('harness/environments/services/rows.ts', 'maxRows'),
   'requests in a recording': constant('harness/race/derive/recording.ts', 'maxRecordedRequests'),
   'body in a recording': constant('harness/race/derive/recording.ts', 'maxRecordedBodyBytes'),
+  'nesting in a recording': constant('system-under-test/contract/nesting.ts', 'maxNesting'),
+  'carried values in a recorded request': constant('harness/race/derive/request-writer.ts', 'maxReferences'),
   'partners of a recorded request': constant('harness/race/derive/candidates.ts', 'maxPartners'),
   'time to shut down after an uncaught error': constant('harness/cli/exit.ts', 'shutdownLimitMs'),
   'time to check a run': evaluated('harness/run/verdict/check-run.ts', /checkLimits = \{ timeMs: (\w+)/),

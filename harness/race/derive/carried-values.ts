@@ -79,21 +79,21 @@ const wordsOf = (name = ''): string[] => (name.match(/[A-Z]?[a-z]+|[A-Z]+(?![a-z
 const isIdName = (name: string | undefined): boolean => idWords.has(wordsOf(name).at(-1)!);
 
 /** What an id identifies: `show` for `showId`, `show.id` and `/shows/7`. The noun of a compound comes first. */
-const subjectsOf = (names: Names): string[] =>
-  names
-    .map((name) =>
-      wordsOf(name)
-        .filter((word) => !emptyWords.has(word))
-        .reverse(),
-    )
-    .find(({ length }) => length > 0) ?? [];
+function subjectsOf(names: Names): string[] {
+  for (const name of names) {
+    const words = wordsOf(name).filter((word) => !emptyWords.has(word));
+    if (words.length > 0) return words.reverse();
+  }
+  return [];
+}
 
 export const minTokenLength = 8;
 
+/** The pattern takes quadratic time, so only the beginning decides. */
 export const looksGenerated = (value: string): boolean =>
   value.length >= minTokenLength &&
   !/\s/.test(value) &&
-  /\d|[A-Z][a-z]?[A-Z].*[a-z]|[a-z].*[A-Z][a-z]?[A-Z]|^[a-f]+$|[a-z]{20}/.test(value);
+  /\d|[A-Z][a-z]?[A-Z].*[a-z]|[a-z].*[A-Z][a-z]?[A-Z]|^[a-f]+$|[a-z]{20}/.test(value.slice(0, 256));
 
 export class CarriedValues {
   /** By value if it is distinctive, and otherwise by subject and value. Null for what the client chose itself. */
@@ -158,9 +158,10 @@ export class CarriedValues {
   }
 
   #addText(from: number, text: string, path: string): void {
+    const searches = new Map<string, RegExpExecArray[]>();
     const sourceAt = (index: number, pattern: string): Carried => ({
       ...{ from, isNumber: false },
-      expression: (name) => extraction(name + path, text, index, pattern),
+      expression: (name) => extraction(name + path, text, index, pattern, searches),
     });
     for (const pattern of wordPatterns)
       for (const { 0: word, index } of text.matchAll(new RegExp(pattern, 'g')))
@@ -182,9 +183,15 @@ export class CarriedValues {
 
 /**
  * Identifies a place in a text by the constant characters before it, and by its position among such places. A new
- * row is usually the first or the last, however many there are.
+ * row is usually the first or the last, however many there are. `searches` caches the matches in this text.
  */
-function extraction(subject: string, text: string, index: number, pattern: string): string {
+function extraction(
+  subject: string,
+  text: string,
+  index: number,
+  pattern: string,
+  searches: Map<string, RegExpExecArray[]>,
+): string {
   const before = text.slice(Math.max(0, index - 5 * maxContextLength), index);
   const context = before
     .replaceAll(/[\w+~-]+/g, (word) => (/\d/.test(word) || looksGenerated(word) ? '\0' : word))
@@ -192,7 +199,8 @@ function extraction(subject: string, text: string, index: number, pattern: strin
     .at(-1)!
     .slice(-maxContextLength);
   const source = `${context.replaceAll(/[.*+?^$|/]/g, '\\$&')}(${pattern})`;
-  const matches = [...text.matchAll(new RegExp(source, 'g'))];
+  const matches = searches.get(source) ?? [...text.matchAll(new RegExp(source, 'g'))];
+  searches.set(source, matches);
   const at = matches.findLastIndex((match) => match.index + context.length <= index);
   // A row of a list often has several links with its id.
   const isInLast = at > 0 && matches[at]![1] === matches.at(-1)![1];

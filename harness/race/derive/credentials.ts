@@ -1,10 +1,14 @@
 /** Replaces the credentials that no response issued, such as passwords and API keys, by references to secrets. */
 import type { RaceClient } from '../../../system-under-test/contract/race.ts';
+import { isCredential, isSecretName } from '../../../system-under-test/define/application/secret-names.ts';
+import { SecretValues } from '../../../system-under-test/define/secret-values.ts';
 
-const credentialName =
-  /passw|passphrase|pwd|(^|[^a-z])(pass\d?|pin|otp|auth|cvv|cvc)([^a-z]|$)|secret|token(?!_?type|s)|authorization|credential|signature|cookie|jwt|session[-_]?(id|key)|(api|access|master|private|admin|client|app)[-_]?key|^x-.*-key$/i;
+const prefix = 'RACE_';
 
-export const isCredentialName = (name: string): boolean => credentialName.test(name) && !/idempoten/i.test(name);
+/** The names of the recorded credentials that these templates use. */
+export const recordedSecretsIn = (templates: object): string[] => [
+  ...new Set(JSON.stringify(templates).match(/(?<=(\{\{|\()secrets\.)RACE_\w+/g)),
+];
 
 /** A name and its value in GraphQL, JSON, a URL, XML or a multipart form. */
 export const namedValue =
@@ -13,26 +17,38 @@ export const namedValue =
 const minReusedLength = 8;
 
 export class Credentials {
+  /** The secrets of the system's file. */
+  readonly declared: SecretValues;
   readonly #client: Pick<RaceClient, 'secrets' | 'addSecret'>;
   /** By value. */
   readonly #names: Map<string, string>;
   readonly #counts = new Map<string, number>();
 
   constructor(client: Pick<RaceClient, 'secrets' | 'addSecret'>) {
+    this.declared = new SecretValues(
+      Object.entries(client.secrets).flatMap(([name, value]) => (name.startsWith(prefix) ? [] : [value])),
+    );
     this.#client = client;
     this.#names = new Map(Object.entries(client.secrets).map(([name, value]) => [value, name]));
   }
 
-  /** Undefined unless the field holds credentials, or the value is already known as one. */
-  expressionFor(value: string, field = ''): string | undefined {
-    const isCredential = isCredentialName(field) && !/^(|[01]|true|false)$/.test(value);
-    if (isCredential && !this.#names.has(value)) this.#add(value, field);
-    const name = isCredential || value.length >= minReusedLength ? this.#names.get(value) : undefined;
+  /** Undefined unless the value is a credential: by the `secretPath` of its field, or because it is known as one. */
+  expressionFor(value: string, field = '', secretPath?: string): string | undefined {
+    const isSecret = isCredential(value, secretPath);
+    if (isSecret && !this.#names.has(value)) this.#add(value, isSecretName(field) ? field : secretPath!);
+    const isDistinct = isSecret || value.length >= minReusedLength || this.declared.redact(value) !== value;
+    const name = isDistinct ? this.#names.get(value) : undefined;
     return name && `secrets.${name}`;
   }
 
+  /** An escaped form of a declared secret becomes a secret of its own. */
+  expressionForDeclared(spelling: string): string {
+    if (!this.#names.has(spelling)) this.#add(spelling, 'escaped secret');
+    return `secrets.${this.#names.get(spelling)}`;
+  }
+
   #add(value: string, field: string): void {
-    const base = `RACE_${field
+    const base = `${prefix}${field
       .toUpperCase()
       .match(/[A-Z\d]+/g)!
       .join('_')}`;

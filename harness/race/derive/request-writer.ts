@@ -1,7 +1,11 @@
 /** Writes one recorded request as a system file would state it, with a template for each value that can change. */
 import type { HttpRequest } from '../../../system-under-test/contract/http.ts';
 import { fieldsIn, type Json } from '../../../system-under-test/contract/json.ts';
+import { isNestedTooDeeply } from '../../../system-under-test/contract/nesting.ts';
 import type { RequestEntry } from '../../../system-under-test/contract/race.ts';
+import { namedCredentialsIn, secretPathOf } from '../../../system-under-test/define/application/secret-names.ts';
+import type { Span } from '../../../system-under-test/define/secret-values.ts';
+import { count } from '../../support/format.ts';
 import { type CarriedValues, looksGenerated, minTokenLength, type Names, wordPatterns } from './carried-values.ts';
 import { type Credentials, namedValue } from './credentials.ts';
 import { decoded, isForm, jsonOf } from './routes.ts';
@@ -25,6 +29,13 @@ type Piece = string | Reference;
 
 const constantHeader = /^(accept|content-type|user-agent|origin)/;
 
+/** Each is compiled, and may search a whole response. */
+const maxReferences = 2000;
+/** A deeper body is written as text, because YAML indents each value by its depth. */
+const maxBodyDepth = 32;
+
+class TooManyReferences extends Error {}
+
 export class RequestWriter {
   /** The responses that the request uses. */
   readonly needs = new Set<number>();
@@ -35,12 +46,24 @@ export class RequestWriter {
   readonly #options: WriterOptions;
   /** By GraphQL variable, its argument, which has the more precise name. */
   readonly #arguments = new Map<string, string>();
+  #references = 0;
 
   constructor(options: WriterOptions) {
     this.#options = options;
   }
 
+  /** Beyond the limit, the entry fails before it is sent, and so counts as a request that could not be replayed. */
   write(request: HttpRequest): RequestEntry {
+    try {
+      return this.#entry(request);
+    } catch (error) {
+      if (!(error instanceof TooManyReferences)) throw error;
+      const why = `not sent, because it has more than ${count(maxReferences)} carried values (the limit)`;
+      return { method: request.method, path: `/{{$error("${why}")}}` };
+    }
+  }
+
+  #entry(request: HttpRequest): RequestEntry {
     const path = this.#url(request.path);
     const content = this.#content(request);
     const defaultType =
@@ -72,9 +95,10 @@ export class RequestWriter {
       this.#arguments.set(variable!, argument!);
     // A body can have neither a template as a key nor a number beyond a double.
     const needsText = (given: string): boolean =>
+      isNestedTooDeeply(json, maxBodyDepth) ||
       /[:,[]\s*-?[\d.]{16}/.test(given) ||
       [...given.matchAll(/"([\w-]{8,})"\s*:/g)].some(([, key]) => looksGenerated(key!) && carried.find(key!));
-    if (json !== undefined && !needsText(text ?? '')) return { body: this.#json(json, route) };
+    if (json !== undefined && (text === undefined || !needsText(text))) return { body: this.#json(json, route) };
     if (text === undefined) return {};
     if (!isForm(request)) return { text: template(this.#text(text)) };
     const fields = [...new URLSearchParams(text)];
@@ -82,20 +106,20 @@ export class RequestWriter {
     return { form: this.#json(Object.fromEntries(fields), route) as Record<string, string> };
   }
 
-  #json(value: Json, names: Names): Json {
-    if (typeof value === 'string') return template(this.#value(value, names));
+  #json(value: Json, names: Names, secretPath?: string): Json {
+    if (typeof value === 'string') return template(this.#value(value, names, secretPath));
     if (typeof value === 'number') {
-      const found = this.#whole(String(value), names);
+      const found = this.#whole(String(value), names, secretPath);
       return found === undefined ? value : `{{${found.isNumber ? found.expression : `$number(${found.expression})`}}}`;
     }
-    if (Array.isArray(value)) return value.map((element) => this.#json(element, names));
+    if (Array.isArray(value)) return value.map((element) => this.#json(element, names, secretPath));
     if (value === null || typeof value !== 'object') return value;
     for (const field of Object.keys(value)) this.fields.add(field);
     return Object.fromEntries(
-      Object.entries(value).map(([field, inner]) => [
-        field,
-        this.#json(inner as Json, [(names[0] === 'variables' && this.#arguments.get(field)) || field, ...names]),
-      ]),
+      Object.entries(value).map(([field, inner]) => {
+        const name = (names[0] === 'variables' && this.#arguments.get(field)) || field;
+        return [field, this.#json(inner as Json, [name, ...names], secretPathOf(name, secretPath))];
+      }),
     );
   }
 
@@ -134,22 +158,28 @@ export class RequestWriter {
     );
   }
 
-  #value(value: string, names: Names): Piece[] {
-    const whole = this.#whole(value, names);
+  #value(value: string, names: Names, secretPath?: string): Piece[] {
+    const whole = this.#whole(value, names, secretPath);
     return whole === undefined ? this.#text(value) : [whole];
   }
 
   #text(text: string): Piece[] {
-    const pieces: Piece[] = [];
+    const { credentials, route } = this.#options;
+    const candidates: [Span, (value: string) => Reference | undefined][] = [];
+    for (const match of text.matchAll(namedValue))
+      candidates.push([match.indices!.slice(2).find(Boolean)!, (value) => this.#whole(value, [match[1]!, ...route])]);
+    for (const span of namedCredentialsIn(text)) candidates.push([span, (value) => this.#whole(value, ['credential'])]);
+    for (const span of credentials.declared.spansIn(text))
+      candidates.push([span, (value) => ({ expression: credentials.expressionForDeclared(value) })]);
+    const pieces: Piece[][] = [];
     let from = 0;
-    for (const match of text.matchAll(namedValue)) {
-      const [start, end] = match.indices!.slice(2).find(Boolean)!;
-      const found = this.#whole(text.slice(start, end), [match[1]!, ...this.#options.route]);
+    for (const [[start, end], resolve] of candidates.sort(([a], [b]) => a[0] - b[0] || b[1] - a[1])) {
+      const found = start < from ? undefined : resolve(text.slice(start, end));
       if (found === undefined) continue;
-      pieces.push(...this.#words(text.slice(from, start), 0), found);
+      pieces.push(this.#words(text.slice(from, start), 0), [found]);
       from = end;
     }
-    return [...pieces, ...this.#words(text.slice(from), 0)];
+    return [...pieces, this.#words(text.slice(from), 0)].flat();
   }
 
   #words(text: string, level: number): Piece[] {
@@ -161,7 +191,13 @@ export class RequestWriter {
       );
   }
 
-  #whole(value: string, names?: Names): Reference | undefined {
+  #whole(value: string, names?: Names, secretPath = secretPathOf(names?.[0] ?? '')): Reference | undefined {
+    const found = this.#reference(value, names, secretPath);
+    if (found !== undefined && ++this.#references > maxReferences) throw new TooManyReferences();
+    return found;
+  }
+
+  #reference(value: string, names: Names | undefined, secretPath: string | undefined): Reference | undefined {
     const { carried, credentials, cookies, nameOf } = this.#options;
     if (value === '') return undefined;
     for (const [name, sent] of looksGenerated(value) ? cookies : []) {
@@ -175,7 +211,7 @@ export class RequestWriter {
       return { expression: source.expression(nameOf(source.from)), isNumber: source.isNumber };
     }
     this.literals.push([value, names]);
-    const expression = credentials.expressionFor(value, names?.[0]);
+    const expression = credentials.expressionFor(value, names?.[0], secretPath);
     return expression === undefined ? undefined : { expression };
   }
 }

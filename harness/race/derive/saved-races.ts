@@ -7,10 +7,9 @@ import { writeFileAtomic } from '../../store/atomic-file.ts';
 import { files } from '../../store/names.ts';
 import type { RaceVerdict } from '../../store/race-record.ts';
 import { UsageError } from '../../support/errors.ts';
+import { recordedSecretsIn } from './credentials.ts';
 
-const secretsIn = (results: readonly RaceVerdict[]): string[] => [
-  ...new Set(JSON.stringify(results.map(({ entry }) => entry)).match(/(?<=(\{\{|\()secrets\.)RACE_\w+/g)),
-];
+const secretsIn = (results: readonly RaceVerdict[]): string[] => recordedSecretsIn(results.map(({ entry }) => entry));
 
 /** Resolves to the path of the file, if there is a finding to save. */
 export async function saveRaces(directory: string, results: readonly RaceVerdict[]): Promise<string | undefined> {

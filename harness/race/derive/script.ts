@@ -33,10 +33,12 @@ export function scriptOf(
   const names: string[] = [];
   const used = new Set<number>();
   const offset = exchanges.filter(({ setupName }) => setupName !== undefined).length;
+  const isId = (segment: string): boolean =>
+    chosenIds.has(segment) || carried.find(segment) !== undefined || credentials.declared.redact(segment) !== segment;
 
   const script = exchanges.flatMap((exchange, at): ScriptedRequest[] => {
     const { response, setupName } = exchange;
-    const route = routeOf(exchange.request, (segment) => chosenIds.has(segment) || carried.find(segment) !== undefined);
+    const route = routeOf(exchange.request, isId);
     const words = namesOfRoute(route);
     names.push(
       setupName === undefined ? `${words[0]?.match(/[a-z]+/i)?.[0] ?? 'page'}_${at - offset + 1}` : `\`${setupName}\``,

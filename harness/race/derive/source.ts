@@ -1,11 +1,13 @@
 /** Where the requests of a recording come from. */
 import { execa } from 'execa';
+import type { StateReaders } from '../../../system-under-test/contract/application.ts';
 import type { RaceClient } from '../../../system-under-test/contract/race.ts';
 import { UsageError } from '../../support/errors.ts';
 import { killOrphans } from '../../support/process-table.ts';
 import { Undecided } from '../errors.ts';
 import type { Testbed } from '../testbed.ts';
 import { readHar } from './har.ts';
+import { addMissingCookies } from './missing-cookies.ts';
 import { Recording } from './recording.ts';
 import { RecordingProxy } from './recording-proxy.ts';
 
@@ -53,9 +55,16 @@ export async function record(
   client: RaceClient,
   signal: AbortSignal,
 ): Promise<Recording> {
-  if (source.kind === 'har') return source.recording;
-  return testbed.reset(async (http) => {
-    await client.begin(http).catch(undecided('the setup failed: '));
+  const fromStart = <Result>(send: (http: StateReaders['http']) => Promise<Result>): Promise<Result> =>
+    testbed.reset(async (http) => {
+      await client.begin(http).catch(undecided('the setup failed: '));
+      return send(http);
+    });
+  if (source.kind === 'har') {
+    await addMissingCookies(source.recording, client, fromStart, signal);
+    return source.recording;
+  }
+  return fromStart(async (http) => {
     if (source.kind === 'command') return recordCommand(source.command, testbed, signal);
     const recording = new Recording();
     recording.exchanges.push(...(await client.sample(http).catch(undecided(''))));

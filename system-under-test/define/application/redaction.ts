@@ -1,28 +1,25 @@
 /** What the history shows of requests, responses and rows. */
 import type { Redactor, ShownStatement } from '../../contract/application.ts';
 import type { Json } from '../../contract/json.ts';
+import { isTrivial, masked, minEmbeddedLength, SecretValues } from '../secret-values.ts';
 import type { AppResponse } from './definition.ts';
+import { isCredential, isSecretName, namedCredentialsIn, secretPathOf } from './secret-names.ts';
 
-/** Credentials that the application issues, or that the file states in plain text, are known only by their names. */
-const secretName =
-  'password|passwd|passphrase|pwd|[cx]srf|secret|token|authorization|cookie|api[-_]?key|session[-_]?(?:id|key)|jwt';
-const secretField = new RegExp(`${secretName}|^refresh$`, 'i');
-const secretParameter = new RegExp(`((?:^|[?&])[\\w.%-]{0,40}(?:${secretName})[\\w.%-]{0,40}=)[^&\\s]+`, 'gi');
-
-const secretColumn = new RegExp(`((?:${secretName})\\w{0,40}=)[^,]+`, 'gi');
-/** In JSON that is stored as text. */
-const secretProperty = new RegExp(`((?:${secretName})\\w{0,40}\\\\?": ?\\\\?")[^"\\\\]+`, 'gi');
+/** In the summary of a reply. */
+const column = /([\w-]+)=(.*?)(?=, |$)/g;
 const secretKey = /\b((?:sess|sessions?|tokens?):)[\w.~-]{16,}/gi;
-const sqlLiteral = /'((?:[^'\\]|''|\\.)*)'/g;
+const sqlLiteral = /'((?:[^'\\]|''|\\.)*)(?:'|$)|(?<![\w$.])\d+\b/g;
 const maxParameters = 20;
 
 /** The parts of a credential that are recognized when they appear under another name. */
 const longWord = /[\w.~-]{12,}/g;
-/** A shorter credential may be any value, or part of any text. */
-const minHiddenLength = { value: 3, inText: 6 };
+const minDistinctLength = 12;
 const maxKnownWords = 100_000;
 
 const maxLength = 2000;
+/** The rest of a text is never shown, so it is not searched. */
+const maxSearchedLength = 10 * maxLength;
+const maxDepth = 100;
 
 export const isHtmlPage = (body: unknown): body is string =>
   typeof body === 'string' && /^\s*<(!doctype html|html)/i.test(body);
@@ -31,92 +28,175 @@ export class Redaction implements Redactor {
   readonly #redact: (text: string) => string;
   /** Oldest first. Short credentials are in it whole, and are recognized only as the values of a statement. */
   readonly #knownWords = new Set<string>();
-  readonly #hidden = new Set<string>();
+  readonly #hidden = new SecretValues();
+  /** Too short to be recognized in a text. */
+  readonly #hiddenValues = new Set<string>();
 
   /** `redact` removes the declared secrets. */
   constructor(redact: (text: string) => string) {
     this.#redact = redact;
   }
 
-  text(text: string): string {
-    return [...this.#hidden]
-      .filter(({ length }) => length >= minHiddenLength.inText)
-      .reduce((rest, credential) => rest.replaceAll(credential, '***'), this.#redact(text))
-      .replaceAll(secretParameter, '$1***')
-      .replaceAll(secretProperty, '$1***')
+  text(given: string): string {
+    const text = this.#redact(beginningOf(given));
+    const named = namedCredentialsIn(text);
+    for (const span of named) this.#remember(text.slice(...span));
+    return masked(text, [...named, ...this.#hidden.spansIn(text)])
       .replaceAll(secretKey, '$1***')
       .replaceAll(longWord, (word) => (this.#knownWords.has(word) ? '***' : word));
   }
 
   /** A long value becomes the beginning of its JSON. */
   value(given: unknown, max = maxLength): Json {
-    const json = JSON.stringify(given ?? null, (name, value) => {
-      if (typeof value === 'bigint') return String(value);
-      if (typeof value !== 'object' && this.#hidden.has(String(value))) return '***';
-      if (typeof value !== 'string') return value;
-      if (!secretField.test(name)) return this.text(value);
-      this.#remember(value);
-      return '***';
-    });
+    this.learnFrom(given);
+    let room = max;
+    const show = (part: unknown, path: string | undefined, depth: number): unknown => {
+      const value = serializable(part);
+      if (typeof value !== 'object' || value === null) {
+        const shown = this.#scalar(value, path);
+        room -= JSON.stringify(shown)?.length ?? 0;
+        return shown;
+      }
+      room--;
+      if (depth === maxDepth) return '…';
+      const entries: [string, unknown][] = [];
+      for (const key of keysOf(value)) {
+        if (room < 0) break;
+        const inner = show(
+          Reflect.get(value, key),
+          typeof key === 'string' ? secretPathOf(key, path) : path,
+          depth + 1,
+        );
+        entries.push([typeof key === 'string' ? this.text(key) : '', inner]);
+      }
+      return Array.isArray(value) ? entries.map(([, element]) => element) : withDistinctKeys(entries);
+    };
+    const json = JSON.stringify(show(given ?? null, undefined, 0));
     const value = JSON.parse(json) as Json;
     return json.length <= max ? value : `${(typeof value === 'string' ? value : json).slice(0, max)}…`;
   }
 
   /** The values of a statement have no names. If it mentions a credential, each long one may be that credential. */
-  statement({ text, parameters, result }: ShownStatement): ShownStatement {
-    const mentionsSecret = secretField.test(`${text} ${String(parameters[0])}`);
-    const isSecret = (value: Json): boolean =>
-      typeof value === 'string' && (this.#knownWords.has(value) || (mentionsSecret && /\S{20}/.test(value)));
+  statement({ text: whole, parameters, result }: ShownStatement): ShownStatement {
+    const text = this.#redact(beginningOf(whole));
     const isCommand = /^[A-Z]+$/.test(text);
-    const isSecretName = (value: Json | undefined): boolean =>
-      /^[\w:.-]+$/.test(String(value)) && secretField.test(String(value));
-    const shown =
-      isCommand && text.includes('GET') && isSecretName(parameters[0]) && result !== 'null' ? '***' : result;
-    const hidden = text
-      .slice(0, 10 * maxLength)
-      .replaceAll(sqlLiteral, (all, value) => (isSecret(value) ? "'***'" : all));
+    const pathOf = (name: Json | undefined): string | undefined =>
+      isCommand && typeof name === 'string' && /^[\w:.@+-]+$/.test(name) ? secretPathOf(name) : undefined;
+    const mentionsSecret = `${text} ${isCommand ? beginningOf(String(parameters[0])) : ''}`
+      .split(/[^\w-]+/)
+      .some(isSecretName);
+    const isSecret = (value: Json): boolean =>
+      typeof value === 'string'
+        ? this.#knownWords.has(value) || (mentionsSecret && /\S{20}/.test(value))
+        : typeof value === 'number' && mentionsSecret && this.#knownWords.has(String(value));
+    const hidden = text.replaceAll(sqlLiteral, (all, quoted?: string) => {
+      if (quoted === undefined) return isSecret(Number(all)) ? '***' : all;
+      const readings = [quoted.replaceAll("''", "'"), quoted.replaceAll(/['\\](.)/g, '$1')];
+      return readings.some(isSecret) ? "'***'" : all;
+    });
     const values = parameters
       .slice(0, maxParameters)
       .map((value, at) =>
-        isSecret(value) || (isCommand && at > 0 && isSecretName(parameters[at - 1])) ? '***' : this.value(value, 200),
+        isSecret(value) || isCredential(value, pathOf(parameters[at - 1])) ? '***' : this.value(value, 200),
       );
+    const isSecretResult = text.includes('GET') && isCredential(result, pathOf(parameters[0]));
     return {
       text: this.value(hidden.replaceAll(/\s+/g, ' ').trim()) as string,
       parameters: parameters.length > maxParameters ? [...values, '…'] : values,
-      ...(result !== undefined && { result: this.text(shown!.replaceAll(secretColumn, '$1***')) }),
+      ...(result !== undefined && { result: isSecretResult ? '***' : this.#summary(result) }),
     };
   }
 
   /** Hides the credentials in this response wherever they appear later. */
   learnFrom(body: unknown): void {
-    this.value(body);
+    const seen = new Set<object>();
+    const paths = new Map<string, string | undefined>();
+    const learn = (part: unknown, path: string | undefined, depth: number): void => {
+      const value = serializable(part);
+      if (isCredential(value, path)) this.#remember(String(value));
+      if (typeof value !== 'object' || value === null || depth === maxDepth || seen.has(value)) return;
+      seen.add(value);
+      if (Array.isArray(value)) for (const element of value) learn(element, path, depth + 1);
+      else
+        for (const [name, inner] of Object.entries(value)) {
+          if (!paths.has(name)) paths.set(name, secretPathOf(name));
+          learn(inner, path === undefined ? paths.get(name) : secretPathOf(name, path), depth + 1);
+        }
+    };
+    learn(body, undefined, 0);
   }
 
   learnFromExchange({ request, headers, body }: AppResponse): void {
-    this.value([body, request, headers, { cookie: [headers['set-cookie'] ?? []].flat().join() }]);
+    this.learnFrom([body, request, headers]);
   }
 
   /** Hides a credential whose name does not show that it is one. */
   hide(credential: string): void {
     this.#remember(credential);
-    if (credential.length >= minHiddenLength.value) this.#hidden.add(credential);
+    if (credential.length >= minEmbeddedLength) this.#hidden.add(credential);
+    else if (!isTrivial(credential)) this.#hiddenValues.add(credential);
   }
 
   /** One line for an error message. Of an HTML page, only the text. */
   excerpt(body: unknown): string {
-    const content = isHtmlPage(body) ? textOfPage(body.slice(0, 20_000)) : body;
+    const content = isHtmlPage(body) ? textOfPage(this.#withoutSecrets(beginningOf(body))) : body;
     const value = this.value(content ?? '', 300);
     return (typeof value === 'string' ? value : JSON.stringify(value)).replaceAll(/\s+/g, ' ').trim();
   }
 
+  #withoutSecrets(text: string): string {
+    return this.#hidden.redact(this.#redact(text));
+  }
+
+  #scalar(value: unknown, path: string | undefined): unknown {
+    if (isCredential(value, path) || this.#hiddenValues.has(String(value))) return '***';
+    if (typeof value === 'number') return this.#withoutSecrets(String(value)) === '***' ? '***' : value;
+    if (typeof value !== 'string') return value;
+    return value.length >= minDistinctLength && this.#knownWords.has(value) ? '***' : this.text(value);
+  }
+
+  #summary(result: string): string {
+    const cells = this.#redact(result).replaceAll(
+      column,
+      (_, name: string, value: string) => `${name}=${this.#scalar(value, secretPathOf(name))}`,
+    );
+    return this.text(cells);
+  }
+
   #remember(credential: string): void {
-    for (const word of credential.match(longWord) ?? (credential === '' ? [] : [credential]))
-      this.#knownWords.add(word);
+    if (isTrivial(credential)) return;
+    // A slice would retain the whole text.
+    const copy = Buffer.from(beginningOf(credential)).toString();
+    if (copy.length <= maxLength) this.#knownWords.add(copy);
+    for (const word of copy.match(longWord) ?? []) this.#knownWords.add(word);
+    if (this.#knownWords.size <= maxKnownWords) return;
+    // In batches, because a set finds its first element by skipping the deleted ones.
     for (const oldest of this.#knownWords) {
-      if (this.#knownWords.size <= maxKnownWords) break;
+      if (this.#knownWords.size <= 0.9 * maxKnownWords) break;
       this.#knownWords.delete(oldest);
     }
   }
+}
+
+/** Avoids a cut inside a word, since half a credential would not be recognized. */
+const beginningOf = (text: string): string =>
+  text.length <= maxSearchedLength
+    ? text
+    : `${text.slice(0, maxSearchedLength - 1).replace(/(?<![\w.~-])[\w.~-]{1,4000}$/, '')}…`;
+
+function serializable(value: unknown): unknown {
+  if (typeof value === 'bigint') return String(value);
+  const { toJSON } = (value ?? {}) as { toJSON?: unknown };
+  return typeof toJSON === 'function' ? toJSON.call(value) : value;
+}
+
+const keysOf = (value: object): Iterable<string | number> => (Array.isArray(value) ? value.keys() : Object.keys(value));
+
+/** Several keys may have become `***`. */
+function withDistinctKeys(entries: readonly [string, unknown][]): object {
+  const fields = new Map<string, unknown>();
+  for (const [key, value] of entries) fields.set(fields.has(key) ? `${key} (${fields.size + 1})` : key, value);
+  return Object.fromEntries(fields);
 }
 
 const textOfPage = (html: string): string =>

@@ -1,6 +1,7 @@
 /** The responses of one run, for later requests and for invariants. */
 import type { AppResponse, InvariantTools } from './definition.ts';
 import type { RandomValues } from './random-values.ts';
+import { SharedBodies } from './shared-bodies.ts';
 
 type Unanswered = Pick<AppResponse, 'request' | 'variables'>;
 
@@ -13,6 +14,7 @@ export class Responses {
   readonly #names: readonly string[];
   readonly #keepsAll: boolean;
   readonly #all = new Map<string, AppResponse[]>();
+  readonly #bodies = new SharedBodies();
   /** By name, and by name and client. */
   readonly #recent = new Map<string, AppResponse[]>();
   /** By name and seed, so that a successful retry can remove its entry. */
@@ -30,7 +32,8 @@ export class Responses {
 
   addSuccess(name: string, seed: number, response: AppResponse): void {
     this.#unknown.get(name)!.delete(seed);
-    if (this.#keepsAll) this.#all.get(name)!.push(response);
+    if (this.#keepsAll)
+      this.#all.get(name)!.push({ ...response, body: response.body && this.#bodies.share(response.body) });
     const { client } = response.request;
     for (const key of client === undefined ? [name] : [name, `${name} ${client}`])
       this.#recent.set(key, [...(this.#recent.get(key) ?? []), response].slice(-maxRecent));

@@ -5,7 +5,7 @@ const minSharedLength = 16_384;
 /** Bodies with a generated value never repeat, and must not accumulate. */
 const maxBodies = 8;
 
-/** Lets the executions of a race retain one copy of a large response, instead of one each. */
+/** Keeps one copy of a large body, however many retained responses have it. */
 export class SharedBodies {
   /** By digest, least recently used first. */
   readonly #bodies = new Map<string, Json>();

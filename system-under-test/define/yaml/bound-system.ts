@@ -19,6 +19,7 @@ import { describeResponse, excerpt } from '../excerpt.ts';
 import { type OperationName, parseResult } from '../operation-forms.ts';
 import { redactOperations } from '../redact-operations.ts';
 import { scoped, unscoped } from '../scoped.ts';
+import { SecretValues } from '../secret-values.ts';
 import type { Definition } from '../validate-definition.ts';
 import { BoundOperation, customSignature, signatureOf } from './bound-operation.ts';
 import { boundWatch } from './bound-watch.ts';
@@ -134,7 +135,7 @@ type Redact = (text: string) => string;
 function partsOf(file: BoundFile, setting: Setting, globals: Context): ClientParts {
   const { binding, compiled, tls } = file;
   const { members, clock } = compiled;
-  const redact: Redact = (text) => redacted(text, file.secrets);
+  const redact = redactorOf(file.secrets);
   return {
     ...clientsIn(file, setting, globals),
     processes: processesOf(file, globals),
@@ -206,13 +207,9 @@ function operationsOf({ binding, compiled, secrets }: BoundFile, { scope }: Sett
 }
 
 const hidingSecrets = (operations: System['operations'], secrets: BoundFile['secrets']): System['operations'] =>
-  Object.keys(secrets).length === 0 ? operations : redactOperations(operations, (text) => redacted(text, secrets));
+  Object.keys(secrets).length === 0 ? operations : redactOperations(operations, redactorOf(secrets));
 
-/** Also redacts the JSON-escaped form of each secret. */
-const redacted = (text: string, secrets: BoundFile['secrets']): string =>
-  Object.values(secrets)
-    .flatMap((secret) => [secret, JSON.stringify(secret).slice(1, -1)])
-    .reduce((left, secret) => left.replaceAll(secret, '***'), text);
+const redactorOf = (secrets: BoundFile['secrets']): Redact => new SecretValues(Object.values(secrets)).redact;
 
 function healthOf({ binding, compiled }: BoundFile, globals: Context): Health {
   const knowsLeaders = binding.status?.leads !== undefined;

@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { addMissingCookies } from '../../../../harness/race/derive/missing-cookies.ts';
 import { Recording } from '../../../../harness/race/derive/recording.ts';
 import { routeOf } from '../../../../harness/race/derive/routes.ts';
 import { scriptOf } from '../../../../harness/race/derive/script.ts';
@@ -29,7 +30,7 @@ const form = (fields: string[][]) => ({
 });
 
 /** Records one conversation, and replays it against the responses of another. It must then send that one's requests. */
-async function expectReplay(recorded: Step[], later = recorded) {
+async function expectReplay(recorded: Step[], later = recorded, client = system.raceClient!()) {
   const recording = new Recording();
   for (const [request, { status = 200, headers = {}, body = {} } = {}] of recorded) {
     const { text, ...sent } = onTheWire(request);
@@ -39,7 +40,6 @@ async function expectReplay(recorded: Step[], later = recorded) {
       { status, headers, body: Buffer.from(textOf(body)) },
     );
   }
-  const client = system.raceClient!();
   const script = scriptOf(recording.exchanges, client);
   const sent: object[] = [];
   for (const [at, { entry }] of script.entries())
@@ -181,6 +181,9 @@ test.each<Partial<HttpRequest>>([
   { body: { query: 'mutation { login(user: "a", password: "hunter2") }' } },
   { body: { query: 'mutation ($p: String!) { login(password: $p) }', variables: { p: 'hunter2' } } },
   { body: { passwords: ['hunter2'] } },
+  { body: { password: { current: 'hunter2' } } },
+  { body: { tokens: [{ access: 'hunter2' }] } },
+  { text: '{"id":9007199254740993,"apiKeys":["hunter2"]}' },
   { path: '/?api_key=hunter2' },
   { headers: { authorization: 'Basic hunter2' } },
   { headers: { 'x-parse-master-key': 'hunter2' } },
@@ -217,4 +220,59 @@ test.each(['/events/game-night-', '/e/'])('a slug of only letters is carried fro
     [{ path: `${prefix}${slug}/join` }],
   ];
   await expectReplay(steps('ebrsy'), steps('fbu7n'));
+});
+
+test('a declared secret is not saved, wherever it is in a request', async () => {
+  const secret = `hunter's "x"`;
+  const client = system.raceClient!();
+  client.addSecret('LOGIN', secret);
+  const body = { note: `use ${secret} here`, json: JSON.stringify([secret]) };
+  const steps: Step[] = [[{ path: `/?q=${encodeURIComponent(`a ${secret}`)}`, body }]];
+  expect((await expectReplay(steps, steps, client)).saved).not.toContain('hunter');
+});
+
+test('the fields of a route with a secret name are not credentials', async () => {
+  const { saved } = await expectReplay([[{ path: '/auth/tokens', body: { user: 'alice', tokens: 500 } }]]);
+  expect(saved).not.toContain('secrets');
+});
+
+test.each([
+  ['x-xsrf-token', 'XSRF-TOKEN', 'new12345='],
+  ['x-csrftoken', 'shop_csrf_token', 'new12345='],
+  ['x-form-token', 'form_token', 'new12345='],
+  ['x-api-key', 'XSRF-TOKEN', 'old12345='],
+])('without recorded cookies, the header %s after the cookie %s is %s', async (header, cookie, expected) => {
+  const recording = new Recording();
+  const body = Buffer.alloc(0);
+  for (const headers of [{}, { [header]: 'old12345=' }])
+    recording.add('', { method: 'POST', path: '/', headers, body }, { status: 200, headers: {}, body }, 'browser');
+  const client = system.raceClient!();
+  const sent: unknown[] = [];
+  const issuing = (token: string) => async (request: HttpRequest) => {
+    sent.push(request.headers?.[header]);
+    return { status: 200, body: {}, headers: { 'set-cookie': ['_csrf=key12345', `${cookie}=${token}%3D; Path=/`] } };
+  };
+  await addMissingCookies(recording, client, (replay) => replay(issuing('trial123')), new AbortController().signal);
+  for (const { entry } of scriptOf(recording.exchanges, client)) await client.send(entry, issuing('new12345'));
+  expect(sent.at(-1)).toBe(expected);
+  expect(recording.notes.join().includes(cookie)).toBe(expected.startsWith('new'));
+});
+
+test('a deeply nested body is replayed with its carried values', () => {
+  const steps = (id: string): Step[] => [
+    [{}, { body: { id } }],
+    [{ text: `${'['.repeat(500)}"${id}"${']'.repeat(500)}` }],
+  ];
+  return expectReplay(steps('ab12cd34'), steps('ef56ab78'));
+});
+
+test('a request with too many carried values is not sent', async () => {
+  const body = Array.from({ length: 2001 }, (_, at) => `id${1e6 + at}`);
+  const response = { status: 200, body };
+  const client = system.raceClient!();
+  const [, bulk] = scriptOf(
+    [null, body].map((sent) => ({ request: { method: 'POST', path: '/', body: sent }, response })),
+    client,
+  );
+  expect((await client.send(bulk!.entry, async () => response)).body).toContain('more than 2,000 carried values');
 });

@@ -1,8 +1,9 @@
 import { once } from 'node:events';
-import { writeFileSync } from 'node:fs';
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { WebSocket, WebSocketServer } from 'ws';
 import { readHar } from '../../../../harness/race/derive/har.ts';
@@ -61,6 +62,58 @@ test.each([
   ['one of https://shop.test, https://metrics.test', har([...entries, entry(7, 'POST', 'https://metrics.test/')])],
 ])('a HAR file is refused with "%s"', (message, text) => {
   expect(() => readHar(saved(text), undefined)).toThrow(message);
+});
+
+test('attachments are read, but only inside the directory of the HAR file', () => {
+  const directory = join(store.path, 'export');
+  const outside = join(store.path, 'export.json');
+  mkdirSync(directory);
+  for (const path of [outside, join(directory, 'a.json')]) writeFileSync(path, '{"id":7}');
+  symlinkSync(outside, join(directory, 'link.json'));
+  const attached = ['a.json', '../export.json', outside, 'link.json', 'absent.json'].map((_file) =>
+    entry(1, 'POST', 'https://shop.test/', { postData: { text: '', _file } }, { _file }),
+  );
+  writeFileSync(join(directory, 'a.har'), har(attached));
+  const { exchanges, leftOut, notes } = readHar(join(directory, 'a.har'), undefined);
+  expect(exchanges).toMatchObject([{ request: { text: '{"id":7}' }, response: { body: { id: 7 } } }]);
+  expect(leftOut).toHaveLength(4);
+  expect(notes).toEqual([
+    expect.stringContaining('8 attachments of the HAR file, first ../export.json: expected a file inside'),
+    expect.stringContaining('has no cookies'),
+  ]);
+  expect(() => readHar(join(directory, 'a.zip'), undefined)).toThrow('is a zip archive; extract it');
+});
+
+test.each([
+  ['more than 500 levels', '['.repeat(5000) + ']'.repeat(5000)],
+  ['more than 2 MiB', 'a'.repeat(2 ** 21 + 1)],
+])('a body of %s is left out, and the limit is named', (limit, text) => {
+  const large = [
+    entry(1, 'POST', 'https://shop.test/a', { postData: { text } }),
+    entry(2, 'POST', 'https://shop.test/b', {}, { text }),
+  ];
+  const { exchanges, leftOut, notes } = readHar(saved(har(large)), undefined);
+  expect(exchanges).toMatchObject([{ request: { path: '/b' } }]);
+  expect(leftOut[0]!.why).toContain(limit);
+  expect(notes[0]).toMatch(new RegExp(`^no value was carried from POST /b: .*${limit}`));
+});
+
+test('the proxy reads compressed responses, and passes on bodies beyond the limit', async () => {
+  const server = createServer(async (request, response) => {
+    if (request.url === '/echo') return void response.end(Buffer.concat(await request.toArray()));
+    response.writeHead(200, { 'content-type': 'application/json', 'content-encoding': 'gzip' });
+    response.end(gzipSync(JSON.stringify([request.url === '/link' ? `http://${request.headers.host}` : 7])));
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const proxy = new RecordingProxy(`127.0.0.1:${(server.address() as AddressInfo).port}`);
+  onTestFinished(() => proxy.close().then(() => server.close().closeAllConnections()));
+  const origin = await proxy.listen();
+  expect(await (await fetch(`${origin}/id`)).json()).toEqual([7]);
+  expect(await (await fetch(`${origin}/link`)).json()).toEqual([origin]);
+  const body = Buffer.alloc(33 * 2 ** 20, 'abc');
+  expect(body.equals(await (await fetch(`${origin}/echo`, { method: 'PUT', body })).bytes())).toBe(true);
+  expect(proxy.recording.exchanges.map(({ response }) => response.body)).toEqual([[7], [origin]]);
+  expect(proxy.recording.leftOut[0]!.why).toContain('more than 2 MiB');
 });
 
 test('the proxy records requests, keeps links on itself, and passes on what it cannot record', async () => {

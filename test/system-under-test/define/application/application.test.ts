@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { defineSystem } from '../../../../harness/api/index.ts';
 import type { StateReaders } from '../../../../system-under-test/contract/application.ts';
 import type { HttpRequest, HttpResponse } from '../../../../system-under-test/contract/http.ts';
-import type { OperationContext } from '../../../../system-under-test/contract/operation.ts';
+import { NoResponse, type OperationContext } from '../../../../system-under-test/contract/operation.ts';
 import type { System } from '../../../../system-under-test/contract/system.ts';
 import { randomValues } from '../../../../system-under-test/define/application/random-values.ts';
 
@@ -279,4 +279,34 @@ test.each([
   [{ invariants: { it: { redis: ['GET', 'a'] } } }, /service: redis or valkey, but there is none/],
 ])('%j is refused', (fields, message) => {
   expect(() => application(fields)).toThrow(message);
+});
+
+describe('the response in a race', () => {
+  async function answersTo(...responses: (HttpResponse | Error)[]) {
+    const { system } = application({ races: { one: { concurrent: [book] } } });
+    const race = await system.races![0]!.setUp(() => assert.fail());
+    return Promise.all(
+      responses.map((one) => race.send(0, async () => (one instanceof Error ? assert.fail(one) : one))),
+    );
+  }
+
+  test('shares its large body with equal responses', async () => {
+    const large = (last: number) => ({ status: 200, body: ['a'.repeat(20_000), last] });
+    const [first, other, same] = await answersTo(large(1), large(2), large(1));
+    expect(same!.body).toBe(first!.body);
+    expect(other!.body).toEqual(large(2).body);
+  });
+
+  test('keeps its bytes and credentials for the checker', async () => {
+    expect(
+      await answersTo({ status: 200, body: undefined, binary: '\\xff' }, { status: 200, body: { token: 'abcd' } }),
+    ).toMatchObject([{ body: '\\xff' }, { body: { token: 'abcd' } }]);
+  });
+
+  test('is marked if it arrived, but could not be read', async () => {
+    const errors = ['unreadable: lz4', 'too-large: 32 MiB', 'reset'].map(
+      (message) => new NoResponse(message, { notSent: false, didNotHappen: false, detail: '' }),
+    );
+    expect((await answersTo(...errors)).map(({ isUnreadable }) => isUnreadable)).toEqual([true, true, undefined]);
+  });
 });

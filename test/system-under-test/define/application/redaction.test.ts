@@ -1,18 +1,74 @@
 import { expect, test } from 'vitest';
 import { Redaction } from '../../../../system-under-test/define/application/redaction.ts';
+import { SecretValues } from '../../../../system-under-test/define/secret-values.ts';
 
 test.each([
   ['select * from users where name = $1 and hash = crypt($2)', ['alice', 'known'], '0 rows'],
   ["select * from users where name = 'alice' and hash = sha2('known')", [], '0 rows'],
   ['insert into sessions (name, token) values (?, ?)', ['alice', 'hidden-and-long-enough-to-be-one'], '1 row affected'],
   ['select * from users', [], '1 row: name=alice, password_hash=hidden'],
+  ["insert into users values ('alice', 'it''s known', 'it\\'s known')", [], '1 row affected'],
+  ["insert into cards (name, pin) values ('alice', 4829)", [4829], '1 row affected'],
+  ["update cards set `cvv` = 'hidden' where name = 'alice'", [], '1 row: otp=a,hidden'],
+  [String.raw`update users set data = '{\"tokens\": {\"a\": [\"hidden\"]}, \"by\": \"alice\"}'`, [], '1 row affected'],
   ['HSET', ['user:alice', 'password', 'hidden'], '1'],
   ['GET', ['token:alice'], 'hidden'],
   ['SET', ['sess:hidden0123456789abc', '{"name":"alice","accessToken":"hidden"}'], 'OK'],
 ])('%s is shown without its credentials', (text, parameters, result) => {
   const redaction = new Redaction(String);
-  redaction.learnFrom({ password: 'known' });
+  redaction.learnFrom({ password: { old: 'known', new: "it's known" }, pin: 4829 });
   const shown = JSON.stringify(redaction.statement({ text, parameters, result }));
-  expect(shown).not.toMatch(/known|hidden/);
+  expect(shown).not.toMatch(/known|hidden|4829/);
   expect(shown).toContain('alice');
+});
+
+test.each([
+  { tokens: { access: 'hidden' }, apiKeys: ['hidden', { value: 'hidden' }] },
+  { password: { current: 'a "hidden" ] hidden\\', next: 'hidden' } },
+  { cvv: 4829, otp: '4829', newPin: { value: 4829 }, accessKey: 'hidden' },
+  { link: '/in?next=/a?user%5Bpin%5D=4829&b=1' },
+  { query: 'mutation { login(password: "hidden") }', xml: '<a><secret>hidden</secret></a>' },
+])('%j is hidden, also as JSON in a string', (fields) => {
+  const value = { ...fields, by: 'alice' };
+  for (const given of [value, JSON.stringify(value), JSON.stringify([JSON.stringify(value)])]) {
+    const shown = new Redaction(String).excerpt(given);
+    expect(shown).not.toMatch(/hidden|4829/);
+    expect(shown).toContain('alice');
+  }
+});
+
+test('a long credential is hidden under other names and as a key, even if its own field is cut off', () => {
+  const token = 'hidden0123456789';
+  const shown = new Redaction(String).excerpt({ [token]: token, rest: Array(5000).fill(1), tokens: [token] });
+  expect(shown).toMatch(/^\{"\*\*\*":"\*\*\*","rest":\[1,[1,]+…$/);
+});
+
+test('amounts, flags and attributes stay visible', () => {
+  const redaction = new Redaction(new SecretValues(['1', 'true']).redact);
+  const value = {
+    tokens: 1500,
+    token: { id: 100001, type: 'bearer', expiresIn: 3600, active: true, uses: '1' },
+    author: 'alice',
+    shipping: 'true',
+    'x-idempotency-key': 'abc',
+  };
+  expect(redaction.value(value)).toEqual(value);
+  const statement = {
+    text: 'update accounts set tokens = 1400, token=$1 where id = 1',
+    parameters: ['1', 'true', 1500],
+    result: '1 row: tokens=1400, token=null',
+  };
+  expect(redaction.statement(statement)).toEqual(statement);
+});
+
+test('only the beginning of a large or deep value is searched', () => {
+  let searched = 0;
+  const redaction = new Redaction((text) => {
+    searched += text.length;
+    return text;
+  });
+  const deep = JSON.parse('['.repeat(20_000) + ']'.repeat(20_000));
+  for (const value of ['word '.repeat(1e6), Array(100_000).fill({ a: 'word' }), deep])
+    expect(redaction.excerpt(value)).toContain('…');
+  expect(searched).toBeLessThan(30_000);
 });

@@ -1,0 +1,150 @@
+/**
+ * Finds known secrets in text. SQL, JSON, URLs and HTML leave letters and digits alone, so a secret is matched character
+ * by character, and any other character may have any escape. That also covers one encoding inside another.
+ */
+
+/** Hiding such a value would hide unrelated data, and protect nothing. */
+export const isTrivial = (value: string): boolean => value.length < 3 || /^(true|false|null)$/i.test(value);
+
+/** A shorter secret is recognized only as a whole word. */
+export const minEmbeddedLength = 6;
+/** The beginning by which a secret is found, even if the rest is cut off. */
+const headLength = 4;
+/** An excerpt may end inside an escape. */
+const cutOff = /(?:[\\%'"][\\%'"u\da-f]{0,200}|[\da-f]{1,2})?[\ud800-\udbff]?(?=…|\.\.\.)/iy;
+
+const namedEscapes: Readonly<Record<string, string>> = {
+  '\0': '0',
+  '\b': 'b',
+  '\t': 't',
+  '\n': 'n',
+  '\f': 'f',
+  '\r': 'r',
+  '\x1a': 'Z',
+  ' ': '\\+|%2[Bb]',
+  '"': '&quot;',
+  "'": '&apos;',
+  '&': '&amp;',
+  '<': '&lt;',
+  '>': '&gt;',
+};
+
+const backslash = '(?:\\\\|%(?:25){0,2}5[Cc])';
+const hex = (code: number, digits: number): string => code.toString(16).padStart(digits, '0');
+const hexPattern = (code: number, digits: number): string =>
+  hex(code, digits).replaceAll(/[a-f]/g, (letter) => `[${letter}${letter.toUpperCase()}]`);
+
+function spellingsOf(character: string): string {
+  const point = character.codePointAt(0)!;
+  const codes = character.split('').map((half) => half.charCodeAt(0));
+  return [
+    Array.from(Buffer.from(character), (byte) => `%(?:25){0,2}${hexPattern(byte, 2)}`).join(''),
+    codes.map((code) => `u${hexPattern(code, 4)}`).join(`${backslash}+`),
+    `&#0*${point};|&#x${hexPattern(point, 1)};`,
+    ...(character in namedEscapes ? [namedEscapes[character]] : []),
+    // Messages are often put on one line.
+    /\s/.test(character) ? '\\s' : codes.map((code) => `\\u${hex(code, 4)}`).join(''),
+  ].join('|');
+}
+
+/** A character with the backslashes before it. What an escape could swallow is in the same unit, such as a second quote. */
+const units = /(?:\\*')+|(?:\\*")+|\\*(?:%(?:25)*|[^\\])|\\+/gu;
+const unitPatterns = new Map<string, RegExp>();
+
+function sourceOf(unit: string): string {
+  const rest = unit.replaceAll('\\', '');
+  const count = unit.length - rest.length;
+  const backslashes = `${backslash}{0,${16 * count + 15}}`;
+  if (/^[a-z\d]?$/i.test(rest)) return count === 0 ? rest : `${backslash}{${count},${16 * count}}${rest}`;
+  const [character, ...more] = rest;
+  const isQuote = character === "'" || character === '"';
+  const suffix = isQuote ? `{${rest.length},${4 * rest.length}}` : more.join('');
+  return `(?:${backslashes}(?:${spellingsOf(character!)}))${suffix}`;
+}
+
+function patternOf(unit: string): RegExp {
+  if (!unitPatterns.has(unit)) unitPatterns.set(unit, new RegExp(sourceOf(unit), 'y'));
+  return unitPatterns.get(unit)!;
+}
+
+export function matchAt(sticky: RegExp, text: string, at: number): RegExpExecArray | null {
+  sticky.lastIndex = at;
+  return sticky.exec(text);
+}
+
+export type Span = [start: number, end: number];
+
+/** Spans may overlap, so that hiding one secret cannot expose the rest of another. */
+export function masked(text: string, spans: readonly Span[]): string {
+  let shown = '';
+  let from = 0;
+  for (const [start, end] of spans.toSorted(([a], [b]) => a - b)) {
+    if (start >= from) shown += `${text.slice(from, start)}***`;
+    from = Math.max(from, end);
+  }
+  return shown + text.slice(from);
+}
+
+class Secret {
+  readonly #value: string;
+  readonly #head: RegExp;
+  readonly #tail: readonly RegExp[];
+
+  constructor(value: string) {
+    const all = value.match(units)!;
+    const head = all.slice(0, headLength).map(sourceOf).join('');
+    // Checkers read the status in an error message.
+    const wordStart = '(?<!HTTP )(?<=^|[^a-zA-Z\\d]|%[\\dA-Fa-f]{2}|\\\\[nrt])';
+    this.#value = value;
+    this.#head = new RegExp(value.length < minEmbeddedLength ? wordStart + head : head, 'g');
+    this.#tail = all.slice(headLength).map(patternOf);
+  }
+
+  spansIn(text: string): Span[] {
+    const spans: Span[] = [];
+    for (let head = matchAt(this.#head, text, 0); head !== null; ) {
+      const end = this.#endOf(text, head);
+      const isInWord = this.#value.length < minEmbeddedLength && /[a-z\d]/i.test(text.charAt(end ?? 0));
+      if (end !== undefined && !isInWord) spans.push([head.index, end]);
+      head = matchAt(this.#head, text, end ?? head.index + 1);
+    }
+    return spans;
+  }
+
+  #endOf(text: string, { index, 0: head }: RegExpExecArray): number | undefined {
+    let end = index + head.length;
+    for (const pattern of this.#tail) {
+      const match = matchAt(pattern, text, end);
+      if (match === null) {
+        // The secret itself may contain what looks like an escape.
+        if (text.startsWith(this.#value, index)) return index + this.#value.length;
+        return matchAt(cutOff, text, end) === null ? undefined : cutOff.lastIndex;
+      }
+      end += match[0].length;
+    }
+    return end;
+  }
+}
+
+export class SecretValues {
+  readonly #secrets = new Map<string, Secret>();
+
+  constructor(values: readonly string[] = []) {
+    for (const value of values) this.add(value);
+  }
+
+  add(given: string): void {
+    const value = given.trim();
+    if (isTrivial(value) || this.#secrets.has(value)) return;
+    this.#secrets.set(value, new Secret(value));
+    // As in a binary column.
+    const bytes = Buffer.from(value).toString('hex');
+    if (value.length >= minEmbeddedLength) this.#secrets.set(bytes, new Secret(bytes));
+  }
+
+  spansIn(text: string): Span[] {
+    return [...this.#secrets.values()].flatMap((secret) => secret.spansIn(text));
+  }
+
+  readonly redact = (text: string): string => masked(text, this.spansIn(text));
+}
