@@ -1,6 +1,6 @@
 import type { Fault } from '../../nemesis/fault.ts';
 import { preparationMs } from '../../nemesis/minority.ts';
-import { clientNodes } from '../../system-under-test/contract/topology.ts';
+import { clientNodes, serviceRoles } from '../../system-under-test/contract/topology.ts';
 import type { RunningCluster } from '../environments/environment.ts';
 import { asRecorded, playbackGenerator } from '../schedule/playback.ts';
 import { withLeader } from '../schedule/swap-leader.ts';
@@ -47,7 +47,8 @@ export async function loadWithFaults(
   // The run of an application always stops at its first violation.
   const onFound = state.invariants || state.stopsAtCrash ? found.signal : undefined;
   const stopEarly = onViolation ? AbortSignal.any([onViolation, found.signal]) : onFound;
-  const early = AbortSignal.any(stopEarly === undefined ? [signal] : [signal, stopEarly]);
+  const broken = new AbortController();
+  const early = AbortSignal.any([signal, broken.signal, ...(stopEarly === undefined ? [] : [stopEarly])]);
   const stopLoad = AbortSignal.any([early, loadOver.signal]);
   const stopFaults = AbortSignal.any([early, clientsFailed.signal]);
 
@@ -87,6 +88,8 @@ export async function loadWithFaults(
   const all = [load, faultsAndProgress, sampling];
   const over = new AbortController();
   if (stopEarly !== undefined) void abortAtCrash(running, time, found, over.signal);
+  if (environment.drive === undefined && serviceRoles(plan.system.topology).length > 0)
+    void abortAtFailure(running, time, broken, over.signal);
   const checking = state.invariants?.duringLoad(clients.gate, AbortSignal.any([early, over.signal]));
   void checking?.then((reason) => reason && found.abort(reason));
   await Promise.allSettled(all);
@@ -95,10 +98,28 @@ export async function loadWithFaults(
   state.hostLoad = stopMeasuring?.();
   recording.end();
   await Promise.all(all);
+  if (broken.signal.aborted) state.stopEarly(String(broken.signal.reason));
   if (stopEarly?.aborted) state.stopEarly(String(stopEarly.reason));
 }
 
 const crashPollMs = 250;
+const failurePollMs = 25;
+
+/** Each further request could change a database that is not the run's. */
+async function abortAtFailure(
+  running: RunningCluster,
+  time: Time,
+  broken: AbortController,
+  over: AbortSignal,
+): Promise<void> {
+  while (!over.aborted) {
+    const startNs = time.nowNs();
+    const failure = running.infrastructureError();
+    if (failure !== undefined) return broken.abort(failure);
+    // The check may scan the host's sockets, which must not slow down the clients.
+    await sleep(time, Math.max(failurePollMs, (20 * (time.nowNs() - startNs)) / nsPerMs), over);
+  }
+}
 
 /** A crash is a violation that the history does not show. */
 async function abortAtCrash(

@@ -48,6 +48,8 @@ async function poll(wait: WaitOptions, missingIn: (statuses: Statuses) => string
     const statuses = await queryStatuses(wait);
     const missing = missingIn(statuses);
     const divergence = health.divergence?.(statuses);
+    const failure = wait.running.infrastructureError();
+    if (failure !== undefined) return { missing: failure, statuses, divergence };
     if (missing === undefined || divergence !== undefined) return { missing, statuses, divergence };
     const hasCrashed = wait.stopsAtCrash && wait.running.crashes().length > 0;
     if (signal.aborted || hasCrashed || time.nowNs() >= endNs) {

@@ -115,6 +115,7 @@ export class RunState {
   tested: readonly Tested[] = [];
   skippedFaults: readonly SkippedFault[] = [];
   whyShared: string | undefined;
+  securityNotes: readonly string[] = [];
   environmentNotes: readonly string[] = [];
   messages: MessageCounts | undefined;
   assertions: AssertionReport | undefined;

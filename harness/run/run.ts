@@ -20,6 +20,7 @@ import { separateFromHost } from './on-virtual-time.ts';
 import { leaderIn, serverIn, untilReady, untilRecovered, type WaitOptions } from './readiness.ts';
 import { recordOf } from './record-run.ts';
 import { reloadedPlan } from './reloaded-plan.ts';
+import { applyRowSecurity } from './row-security.ts';
 import { type RunOptions, RunState } from './run-state.ts';
 import { noFaults, selectFaults, withoutLeader } from './select-faults.ts';
 import { setUp } from './set-up.ts';
@@ -88,7 +89,10 @@ async function runPhases(options: RunOptions): Promise<RunState> {
     if (statuses !== undefined) {
       const served = clientNodes(plan.system.topology, plan.nodes);
       const server = serverIn(plan.system.health, new Map(served.map((node) => [node, statuses.get(node)])));
+      await secure(state, running);
       await setUp(plan.system, running, server, environment.time, options.signal);
+      // The set-up may have created tables.
+      if (plan.system.setUp !== undefined) await secure(state, running);
       state.invariants = invariantChecks(state, running);
       await state.invariants?.beforeLoad();
       const leader = leaderIn(plan.system.health, statuses);
@@ -115,6 +119,8 @@ async function runPhases(options: RunOptions): Promise<RunState> {
       diskFullError(running.crashes().filter(isHostDiskFull)) ??
       neverStarted(state, running.crashes());
   } catch (error) {
+    const cause = error instanceof EnvironmentError ? running?.infrastructureError() : undefined;
+    if (cause !== undefined) throw new EnvironmentError(cause, { cause: error });
     // An interrupt makes the start or the set-up fail. Such a run is undecided, like any other interrupted run.
     const isInterruptedStart = options.signal.aborted && state.clients === undefined;
     if (!isInterruptedStart || !(error instanceof EnvironmentError)) throw error;
@@ -128,6 +134,8 @@ async function runPhases(options: RunOptions): Promise<RunState> {
     state.protocolErrors = [...(running?.protocolErrors?.() ?? [])];
     await state.invariants?.close();
     await running?.stop();
+    // A cluster that watches its connections scans them once more when it stops.
+    if (running?.outsideServers !== undefined) state.infrastructureError ??= running.infrastructureError();
     state.messages = running?.messageCounts?.();
     state.statements = running?.statements?.();
     state.assertions = running?.assertions?.();
@@ -135,6 +143,7 @@ async function runPhases(options: RunOptions): Promise<RunState> {
       ...state.progressNotes,
       ...(running?.notes?.() ?? []),
       ...(state.assertions?.notes ?? []),
+      ...state.securityNotes,
       ...changedServers(state),
       ...state.finalNotes,
     ];
@@ -142,6 +151,14 @@ async function runPhases(options: RunOptions): Promise<RunState> {
   }
   return state;
 }
+
+async function secure(state: RunState, running: RunningCluster): Promise<void> {
+  if (appliesRowSecurity(state.options))
+    state.securityNotes = await applyRowSecurity(state.options.plan.system.topology, running);
+}
+
+const appliesRowSecurity = ({ schedule }: RunOptions): boolean =>
+  schedule?.servers === undefined || schedule.appliesRowSecurity === true;
 
 const changedServers = ({ options, tested }: RunState): string[] =>
   tested
@@ -152,7 +169,8 @@ const changedServers = ({ options, tested }: RunState): string[] =>
 export function outcomeOf(state: RunState): RunOutcome {
   const { infrastructureError, recording, crashes, tested } = state;
   const servers = state.options.environment.drive !== undefined && tested.length > 0 && { servers: tested };
-  const schedule = recording && { ...recording.schedule, ...servers };
+  const security = servers && appliesRowSecurity(state.options) && { appliesRowSecurity: true as const };
+  const schedule = recording && { ...recording.schedule, ...servers, ...security };
   const outcome = { record: recordOf(state), verdict: checkRun(state), schedule, crashes };
   return infrastructureError === undefined ? outcome : { ...outcome, infrastructureError };
 }

@@ -21,6 +21,12 @@ export async function setUp(
 ): Promise<void> {
   if (system.setUp === undefined) return;
   const transport = running.transport();
+  const send = transport.send;
+  // Each further request could change a database that is not the run's.
+  transport.send = (...request) => {
+    const failure = running.infrastructureError();
+    return failure === undefined ? send.apply(transport, request) : Promise.reject(new Error(failure));
+  };
   const nodes = clientNodes(system.topology, running.cluster.nodes);
   const timeoutMs = timeoutOfAtLeast(minTimeoutMs, system);
   const over = new AbortController();

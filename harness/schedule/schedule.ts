@@ -43,6 +43,8 @@ export interface Schedule {
   readonly stopsAtCrash?: true;
   /** The digests of the database servers that ran in the simulation. Other builds may give another history. */
   readonly servers?: readonly { readonly name: string; readonly digest: string }[];
+  /** With `servers`. Older simulations did not look for row-level security, which takes virtual time. */
+  readonly appliesRowSecurity?: true;
   /** When all faults had ended. Anything still active then is healed. */
   readonly endedMs: number;
   readonly actions: readonly Action[];
@@ -92,6 +94,7 @@ const file = z.strictObject({
   final: z.boolean(),
   stopsAtCrash: z.literal(true).exactOptional(),
   servers: z.array(z.object({ name: z.string(), digest: z.string() })).exactOptional(),
+  appliesRowSecurity: z.literal(true).exactOptional(),
   endedMs: ms,
   deeds: z.array(action),
   operations: z.array(operation),

@@ -13,6 +13,18 @@ export interface Service {
   url?(): Promise<string>;
 }
 
+/** A run's database on an existing server, behind a proxy that refuses the server's other databases. */
+export interface GuardedDatabase {
+  /** Describes the first attempt to reach another database. */
+  readonly error: string | undefined;
+  /** What the proxy could not guarantee. */
+  readonly notes: Iterable<string>;
+  /** Opens the proxy for one role, and resolves to its port on 127.0.0.1. */
+  listenFor(role: string): Promise<number>;
+  /** Drops the run's databases and its user. Never rejects. */
+  drop(): Promise<void>;
+}
+
 /** How to log in to the database of a run. */
 export interface ServiceLogin {
   readonly user: string;
@@ -45,9 +57,9 @@ export const standardPorts: Readonly<Record<ServiceKind, number>> = {
   valkey: 6379,
 };
 
-/** Followed by 32 hexadecimal digits. The form lets processes redact passwords that they do not know. */
+/** Followed by 32 hexadecimal digits, and `-X` on an existing server. So processes can redact passwords that they do not know. */
 export const passwordPrefix = 'dbsecret';
-const generatedPassword = new RegExp(`${passwordPrefix}[\\da-f]{32}`, 'g');
+const generatedPassword = new RegExp(`${passwordPrefix}[\\da-f]{32}(-X)?`, 'g');
 
 /** Redacts generated passwords, and those in the URLs of databases. */
 export const withoutPasswords = (text: string): string =>

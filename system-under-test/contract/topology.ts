@@ -1,7 +1,7 @@
 /** Systems whose nodes run different programs, such as app servers and their database. */
 import type { HttpRequest, HttpResponse } from './http.ts';
 import type { Database, MockCall } from './role-state.ts';
-import type { Service } from './service.ts';
+import type { GuardedDatabase, Service } from './service.ts';
 
 export interface Endpoint {
   readonly host: string;
@@ -41,8 +41,10 @@ export interface Role {
   readonly service?: Service;
   /** Present for a `service`, in the system of a run's plan, which has the run's password. */
   connect?(endpoint: Endpoint): Promise<Database>;
-  /** Likewise, for a `service` on an existing server. Resolves to a function that drops the database and never rejects. */
-  createDatabase?(notify: (line: string) => void): Promise<() => Promise<void>>;
+  /** Likewise, for PostgreSQL: subjects the application to the policies that tables force. Resolves to a note, if any do. */
+  applyRowSecurity?(endpoint: Endpoint): Promise<string | undefined>;
+  /** Likewise, for a `service` on an existing server. */
+  createDatabase?(notify: (line: string) => void): Promise<GuardedDatabase>;
   /**
    * Present for a mock: the calls that had an effect, oldest first. Repeats of an idempotency key are left out. Rejects
    * if the mock does not respond.

@@ -24,6 +24,7 @@ import type { ClusterPlan, Crash, Environment, RunningCluster } from '../environ
 import { SupervisedClients } from '../local/supervised-clients.ts';
 import { connectionCapability } from '../network/proxy-control.ts';
 import { NodeControl } from '../node-control.ts';
+import { unwatchedNotes } from '../services/unwatched.ts';
 import { startOrStop } from '../start-or-stop.ts';
 import { startInOrder } from '../start-order.ts';
 import { connectToContainer } from './databases.ts';
@@ -186,7 +187,7 @@ class ComposeCluster implements RunningCluster {
   }
 
   notes(): readonly string[] {
-    return this.#notes;
+    return [...this.#notes, ...unwatchedNotes(this.#plan.system.topology, 'in containers')];
   }
 
   tested(): readonly { readonly name: string; readonly digest: string }[] {

@@ -47,6 +47,7 @@ import { NodeControl } from '../node-control.ts';
 import { logTail } from '../node-log.ts';
 import { assignPorts, type Ports } from '../ports.ts';
 import { redactLogs } from '../services/redact-logs.ts';
+import { unwatchedNotes } from '../services/unwatched.ts';
 import { startOrStop } from '../start-or-stop.ts';
 import { startInOrder } from '../start-order.ts';
 import { linksOfTopology, peerAddressOf, routesBetween } from '../topology-links.ts';
@@ -447,7 +448,7 @@ class DockerCluster implements RunningCluster {
   }
 
   notes(): readonly string[] {
-    return this.#hits.notes;
+    return [...this.#hits.notes, ...unwatchedNotes(this.#options.plan.system.topology, 'in containers')];
   }
 
   transport(): Transport {

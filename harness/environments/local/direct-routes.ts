@@ -1,8 +1,8 @@
 /** Finds the routes between local nodes that avoid the link proxies. */
 import { setTimeout as wait } from 'node:timers/promises';
 import type { NodeName } from '../../../nemesis/cluster.ts';
-import type { Endpoint } from '../../../system-under-test/contract/topology.ts';
 import { textOf } from '../../support/process-scan.ts';
+import { isWildcard } from '../network/socket-table.ts';
 import { type NodeSockets, type OwnedSocket, readNamedUnixSockets, readNodeSockets } from './node-sockets.ts';
 
 export interface DirectRoute {
@@ -156,8 +156,6 @@ export class DirectRoutes {
     }
   }
 }
-
-const isWildcard = ({ host }: Endpoint): boolean => host === '0.0.0.0' || host === '::';
 
 export const staysOnHost = ({ local, remote }: Pick<OwnedSocket, 'local' | 'remote'>): boolean =>
   local.host === remote.host || remote.host.startsWith('127.');

@@ -12,13 +12,13 @@ export class InterceptedRoutes {
   readonly #servers = new Map<string, net.Server>();
   readonly #sockets = new Set<net.Socket>();
 
-  async open({ system, intercept }: ClusterPlan, host: string, endpointOf: (node: string) => Endpoint): Promise<void> {
+  async open({ system, intercept }: ClusterPlan, host: string, endpointOf: (link: Link) => Endpoint): Promise<void> {
     if (intercept === undefined) return;
     for (const { link } of decodableRoutes(system.topology)) {
       const server = net.createServer({ allowHalfOpen: true, noDelay: true }, (socket) => {
         this.used.add(link);
         this.#sockets.add(socket.on('close', () => this.#sockets.delete(socket)));
-        intercept(link, socket, endpointOf(link.to));
+        intercept(link, socket, endpointOf(link));
       });
       this.#servers.set(linkName(link), server);
       await listenOnFreePort(server, host);

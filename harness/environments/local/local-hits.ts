@@ -6,17 +6,19 @@ import type { ClusterPlan } from '../environment.ts';
 import { joinsSameNodes, noTraffic } from '../misses.ts';
 import { usedLinksOf, usedSince } from '../network/proxy-control.ts';
 import { canIdentifySocketOwners, socketsOf } from '../network/socket-owners.ts';
-import { readSocketTable } from '../network/socket-table.ts';
+import { isLoopback, readSocketTable } from '../network/socket-table.ts';
 import { SourcePorts } from '../network/source-ports.ts';
 import { allPortsOf, type Ports } from '../ports.ts';
-import { type DirectRoute, DirectRoutes, staysOnHost } from './direct-routes.ts';
+import { type DirectRoute, DirectRoutes } from './direct-routes.ts';
 import { acceptsConnections } from './node-process.ts';
+import type { OutsideServers } from './outside-servers.ts';
 import type { SupervisorHandle } from './supervisor-handle.ts';
 
 export interface LocalHitsOptions {
   readonly plan: ClusterPlan;
   readonly host: string;
   readonly supervisor: SupervisorHandle;
+  readonly outside: OutsideServers;
   readonly ports: ReadonlyMap<NodeName, Ports>;
   /** False for a service in a container. */
   isProcess(node: NodeName): boolean;
@@ -68,7 +70,7 @@ export class LocalHits {
   readonly links = async (links: readonly Link[], effect: LinkEffect): Promise<HitCheck> => {
     const controls = [this.#options.supervisor.control];
     this.#sourcePorts ??= new SourcePorts();
-    await this.#findOutsideServer(links.map(({ from }) => from));
+    this.#findOutsideServer(links.map(({ from }) => from));
     await this.#scanRoutes();
     const before = await usedLinksOf(controls);
     return async () => {
@@ -91,7 +93,7 @@ export class LocalHits {
 
   readonly stop = async (nodes: readonly NodeName[]): Promise<HitCheck> => {
     const processes = nodes.filter(this.#options.isProcess);
-    await this.#findOutsideServer(processes);
+    this.#findOutsideServer(processes);
     // Asked twice, because another fault may start or kill a node during one reading.
     return async () => (await this.#survivor(processes)) && this.#survivor(processes);
   };
@@ -138,21 +140,13 @@ export class LocalHits {
   }
 
   /** It may be a dependency that is meant to stay up, or the real server behind a wrapper. */
-  async #findOutsideServer(nodes: readonly NodeName[]): Promise<void> {
-    const { plan, supervisor, ports } = this.#options;
-    if (!canIdentifySocketOwners || this.#outsideServer !== undefined) return;
-    const table = await readSocketTable('tcp');
-    const sockets = new Map(plan.nodes.map((node) => [node, this.#socketsOf(node)]));
-    const ofRun = new Set([...sockets.values(), socketsOf(supervisor.pid), socketsOf(process.pid)].flat());
-    const assigned = [...ports.values()].flatMap(allPortsOf);
-    const outside = table
-      .filter(({ state, inode, local }) => state === 'listening' && !ofRun.has(inode) && !assigned.includes(local.port))
-      .map(({ local }) => local.port);
-    for (const row of table.filter((one) => outside.includes(one.remote.port) && staysOnHost(one))) {
-      const node = nodes.find((one) => sockets.get(one)?.includes(row.inode));
-      if (node === undefined) continue;
-      this.#outsideServer = `${node} uses a server on port ${row.remote.port} that belongs to no node, so no fault reached that server`;
-    }
+  #findOutsideServer(nodes: readonly NodeName[]): void {
+    const { outside } = this.#options;
+    if (this.#outsideServer !== undefined) return;
+    outside.scan();
+    for (const { node, endpoint } of outside.connections)
+      if (endpoint !== undefined && isLoopback(endpoint.host) && nodes.includes(node))
+        this.#outsideServer = `${node} uses a server on port ${endpoint.port} that belongs to no node, so no fault reached that server`;
   }
 }
 

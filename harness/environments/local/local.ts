@@ -11,6 +11,7 @@ import type { Cluster, Link, NodeName, Processes, ProcessState } from '../../../
 import { allLinks } from '../../../nemesis/faults/partition-shapes.ts';
 import type { NodeStatus } from '../../../system-under-test/contract/health.ts';
 import type { NodeLaunch } from '../../../system-under-test/contract/nodes.ts';
+import type { GuardedDatabase } from '../../../system-under-test/contract/service.ts';
 import {
   dependenciesOf,
   dependencyAddresses,
@@ -30,6 +31,7 @@ import type { RecordedStatement } from '../../diagnosis/statements.ts';
 import { files } from '../../store/names.ts';
 import { EnvironmentError } from '../../support/errors.ts';
 import { environmentMarkerOf, ProcessScanner, type SessionLeader } from '../../support/process-scan.ts';
+import { signal } from '../../support/process-table.ts';
 import { realTime } from '../../support/real-time.ts';
 import type { Time } from '../../support/time.ts';
 import { LocalAssertions } from '../assertions/local-assertions.ts';
@@ -37,7 +39,7 @@ import type { AssertionReport } from '../assertions/tally.ts';
 import { ServiceContainer } from '../docker/service-container.ts';
 import type { ClusterPlan, Crash, Environment, RunningCluster } from '../environment.ts';
 import { assertPortsAvailable, freePorts } from '../network/free-ports.ts';
-import { linkCapabilities } from '../network/link-capabilities.ts';
+import { linkCapabilities, linkName } from '../network/link-capabilities.ts';
 import { connectionCapability } from '../network/proxy-control.ts';
 import { canIdentifySocketOwners, listenersOf } from '../network/socket-owners.ts';
 import { NodeControl } from '../node-control.ts';
@@ -60,8 +62,9 @@ import { liveDirectoryOf, livePath, markData, removeData } from './live-registry
 import { LocalHits } from './local-hits.ts';
 import { acceptsConnections, type LocalNode, NodeProcess, type NodeProcessOptions } from './node-process.ts';
 import { withPackage } from './npm-package.ts';
-import { runOnceRole } from './once-role.ts';
+import { runOnceRole, unusedServiceNotes } from './once-role.ts';
 import { userIdsOf } from './os-user.ts';
+import { OutsideServers } from './outside-servers.ts';
 import { PortCheck } from './port-check.ts';
 import { startNode } from './start-child.ts';
 import { SupervisorHandle } from './supervisor-handle.ts';
@@ -126,10 +129,14 @@ export class LocalCluster implements RunningCluster {
   readonly #groupLeaders = new Map<NodeName, number>();
   readonly #upgraded = new Set<NodeName>();
   readonly #stopping = new AbortController();
-  /** Each drops a database that the run has created on an existing server. */
-  readonly #drops: (() => Promise<void>)[] = [];
+  /** The run's databases on existing servers. */
+  readonly #guarded = new Map<NodeName, GuardedDatabase>();
+  readonly #outside: OutsideServers;
+  /** The ports of the proxies that nodes have been given. */
+  readonly #proxyPorts = new Set<number>();
   readonly #livePath: string;
   readonly dataDirectory: string;
+  #onceNotes: readonly string[] = [];
   #mockNotes: readonly string[] = [];
   #statements: readonly RecordedStatement[] = [];
   #clients: LocalClients | undefined;
@@ -154,6 +161,18 @@ export class LocalCluster implements RunningCluster {
     this.#nodes = new Map(
       [...plan.nodes, ...onceNodes(plan.system.topology)].map((name, index) => [name, this.#node(name, index)]),
     );
+    this.#outside = new OutsideServers({
+      topology: plan.system.topology,
+      processes: () => [...this.#nodes.keys()].flatMap((node) => this.#processesOf(node)),
+      harnessPids: () => [process.pid, this.#supervisor?.pid],
+      hasPort: (port) => this.#proxyPorts.has(port) || [...this.#ports.values()].flatMap(allPortsOf).includes(port),
+      onError: (node) => {
+        // After the start, the caller reads the error and stops its requests.
+        if (!this.#outside.isStarting) return;
+        signal(this.#groupLeaders.get(node)!, 'SIGKILL');
+        this.#stopping.abort('stopped');
+      },
+    });
     this.#control = new NodeControl({
       system: plan.system,
       cluster: this.#clusterId,
@@ -177,8 +196,22 @@ export class LocalCluster implements RunningCluster {
   }
 
   start(): Promise<void> {
-    this.#starting ??= this.#startProcesses();
+    this.#starting ??= this.#startProcesses().finally(() => {
+      this.#outside.isStarting = false;
+      // It explains any other failure of the start.
+      this.#assertContained();
+    });
     return this.#starting;
+  }
+
+  /** Describes the first use of a database that is not the run's. */
+  get #trespass(): string | undefined {
+    return this.#outside.check() ?? [...this.#guarded.values()].find(({ error }) => error !== undefined)?.error;
+  }
+
+  #assertContained(): void {
+    const trespass = this.#trespass;
+    if (trespass !== undefined) throw new EnvironmentError(trespass);
   }
 
   async #startProcesses(): Promise<void> {
@@ -190,6 +223,14 @@ export class LocalCluster implements RunningCluster {
     const ofOnceRoles = onceNodes(system.topology).flatMap((from) =>
       dependenciesOf(system.topology!, from).map((to) => ({ from, to })),
     );
+    const routes = [...dependencies, ...ofOnceRoles];
+    const guardPorts = new Map<string, number | undefined>();
+    for (const route of routes)
+      guardPorts.set(
+        linkName(route),
+        await this.#guarded.get(route.to)?.listenFor(roleOf(system.topology, route.from)!.name),
+      );
+    const portOn = (route: Link): number => guardPorts.get(linkName(route)) ?? portOf(route.to);
     this.#supervisor = await SupervisorHandle.start(
       {
         cluster: this.#clusterId,
@@ -199,7 +240,7 @@ export class LocalCluster implements RunningCluster {
           ...allLinks([...nodes, ...services.keys()]),
           ...ofOnceRoles.flatMap(({ from, to }) => allLinks([from, to])),
         ],
-        privateGates: [...dependencies, ...ofOnceRoles].map((route) => ({ ...route, port: portOf(route.to) })),
+        privateGates: routes.map((route) => ({ ...route, port: portOn(route) })),
         recorded: system.application === undefined ? [] : decodableRoutes(system.topology),
         probesEcho: system.probesEcho === true,
         gates: [...this.#ports].flatMap(([node, ports]) => peerPortsOf(ports).map((port) => ({ node, port }))),
@@ -209,7 +250,7 @@ export class LocalCluster implements RunningCluster {
       },
       join(runDirectory, 'keeper.log'),
     );
-    await this.#intercepted.open(this.#plan, host, (node) => services.get(node) ?? { host, port: portOf(node) });
+    await this.#intercepted.open(this.#plan, host, (route) => ({ host, port: portOn(route) }));
     this.#clients = new LocalClients({
       plan: this.#plan,
       time: this.#time,
@@ -239,7 +280,7 @@ export class LocalCluster implements RunningCluster {
         runOnceRole(role, this.#processOf(role.nodes[0]!), {
           ...{ plan: this.#plan, time: this.#time },
           ...{ notify: this.#notify, signal: this.#stopping.signal },
-        }),
+        }).then(() => this.#assertContained()),
       state: (node) => this.#nodeOf(node).state,
       isReady: async (node) => (await this.status(node, readyCheckTimeoutMs)) !== undefined,
       describe: (name) => ({
@@ -248,6 +289,7 @@ export class LocalCluster implements RunningCluster {
       }),
       signal: this.#stopping.signal,
     });
+    if (ofOnceRoles.length > 0) this.#onceNotes = unusedServiceNotes(system.topology!, await this.usedLinks());
     this.#cluster = this.#buildCluster();
   }
 
@@ -266,15 +308,18 @@ export class LocalCluster implements RunningCluster {
   /** The endpoints of the roles that faultline does not start, by node. */
   async #reachServices(): Promise<ReadonlyMap<NodeName, Endpoint>> {
     const services = new Map<NodeName, Endpoint>();
-    for (const { name, nodes, endpoint, createDatabase } of this.#plan.system.topology?.roles ?? []) {
+    for (const role of this.#plan.system.topology?.roles ?? []) {
+      const { name, nodes, endpoint, createDatabase } = role;
       if (endpoint === undefined) continue;
       const found = await endpoint().catch((error: Error) => {
         throw new EnvironmentError(`the address of role '${name}': ${error.message}`, { cause: error });
       });
       if (!(await acceptsConnections(found, readyCheckTimeoutMs)))
         throw new EnvironmentError(`expected role '${name}' to accept connections at its address; start it first`);
-      if (createDatabase !== undefined) this.#drops.push(await createDatabase(this.#notify));
-      services.set(nodes[0]!, found);
+      await this.#outside.declare(role, found);
+      const guarded = await createDatabase?.(this.#notify);
+      if (guarded !== undefined) this.#guarded.set(nodes[0]!, guarded);
+      services.set(nodes[0]!, guarded === undefined ? found : { host, port: await guarded.listenFor(name) });
     }
     return services;
   }
@@ -311,7 +356,12 @@ export class LocalCluster implements RunningCluster {
   }
 
   notes(): readonly string[] {
-    return [...this.#mockNotes, ...(this.#hits?.notes ?? [])];
+    const ofGuards = [...this.#guarded.values()].flatMap(({ notes }) => [...notes]);
+    return [...this.#mockNotes, ...(this.#hits?.notes ?? []), ...this.#outside.notes, ...ofGuards, ...this.#onceNotes];
+  }
+
+  outsideServers(): readonly string[] {
+    return this.#outside.descriptions;
   }
 
   statements(): readonly RecordedStatement[] {
@@ -330,7 +380,7 @@ export class LocalCluster implements RunningCluster {
   infrastructureError(): string | undefined {
     const exitStatus = this.#stopped === undefined ? this.#supervisor?.exitStatus : undefined;
     return exitStatus === undefined
-      ? undefined
+      ? this.#trespass
       : `the run's supervisor, which hosts all links between nodes, terminated with ${exitStatus}`;
   }
 
@@ -341,6 +391,7 @@ export class LocalCluster implements RunningCluster {
 
   async #tearDown(): Promise<void> {
     this.#stopping.abort('stopped');
+    this.#outside.close();
     // Dependents stop first, so that a database can shut down cleanly. A killed PostgreSQL leaks its shared memory.
     const { roles = [], onceRoles = [] } = this.#plan.system.topology ?? {};
     for (const { nodes } of [...roles, ...onceRoles].toReversed())
@@ -355,7 +406,7 @@ export class LocalCluster implements RunningCluster {
     await Promise.all([this.#clients?.end(), this.#control.close()]);
     this.#statements = (await this.#supervisor?.statements(this.#time.nowNs())) ?? [];
     await this.#supervisor?.shutDown();
-    await Promise.all(this.#drops.map((drop) => drop()));
+    await Promise.all(Array.from(this.#guarded.values(), (database) => database.drop()));
     // A supervisor that died early has not removed the registry entry.
     rmSync(this.#livePath, { force: true });
     this.#mockNotes = mockRoles(this.#plan.system.topology).flatMap(({ name, nodes }) =>
@@ -428,6 +479,9 @@ export class LocalCluster implements RunningCluster {
       },
       command: async (incarnation, generation) => {
         const { options, npmPackage, ...side } = this.#upgraded.has(name) ? upgraded! : this.#plan;
+        const dependencies = dependencyAddresses(system.topology, name, (to) =>
+          this.#privateAddress({ from: name, to }),
+        );
         const command = await side.system.processes!.command({
           id: name,
           generation,
@@ -439,7 +493,7 @@ export class LocalCluster implements RunningCluster {
           ...{ peerPort: 0, ports: {} },
           ...this.#ports.get(name),
           addresses: this.#addresses(),
-          dependencies: dependencyAddresses(system.topology, name, (to) => this.#privateAddress({ from: name, to })),
+          dependencies,
           dataDirectory,
           ...(npmPackage === undefined ? {} : { packageFolder: join(npmPackage.home, npmPackage.path) }),
           cluster: this.#clusterId,
@@ -448,6 +502,7 @@ export class LocalCluster implements RunningCluster {
           bugs,
           testHooks: system.disks !== undefined || system.clocks?.hooks !== undefined,
         });
+        this.#outside.checkCommand(name, command, Object.values(dependencies).flat());
         const environment = { ...command.environment, ...(await this.#assertions.environmentFor(name, command)) };
         return { ...command, environment: { ...environment, ...environmentMarkerOf(this.#clusterId, name) } };
       },
@@ -460,6 +515,7 @@ export class LocalCluster implements RunningCluster {
       onSpawn: async (pid) => {
         if (pid === undefined) return this.#requireSupervisor().setStarting(name, false);
         this.#groupLeaders.set(name, pid);
+        if (this.#ports.size > 0) this.#outside.watch({ name, pid });
         await this.#requireSupervisor().register(name, pid);
       },
       onAddressChange: async (peerAddress) => {
@@ -506,6 +562,7 @@ export class LocalCluster implements RunningCluster {
       plan: this.#plan,
       host,
       supervisor: this.#requireSupervisor(),
+      outside: this.#outside,
       ports: this.#ports,
       isProcess,
       state: (node) => this.#nodeOf(node).state,
@@ -551,11 +608,16 @@ export class LocalCluster implements RunningCluster {
   }
 
   #privateAddress(link: Link): string {
-    return `${host}:${this.#intercepted.portOf(link) ?? this.#requireSupervisor().privateGate(link).port}`;
+    return this.#proxyAddress(this.#intercepted.portOf(link) ?? this.#requireSupervisor().privateGate(link).port);
   }
 
   #gateTo(port: number): string {
-    return `${host}:${this.#plan.system.processes?.direct ? port : this.#requireSupervisor().gateTo(port).port}`;
+    return this.#proxyAddress(this.#plan.system.processes?.direct ? port : this.#requireSupervisor().gateTo(port).port);
+  }
+
+  #proxyAddress(port: number): string {
+    this.#proxyPorts.add(port);
+    return `${host}:${port}`;
   }
 
   #buildCluster(): Cluster {

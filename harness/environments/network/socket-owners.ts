@@ -1,8 +1,8 @@
 /** Finds the local process at the other end of a TCP connection. Only Linux exposes this cheaply enough. */
 import { readdirSync, readlinkSync } from 'node:fs';
-import type { Socket } from 'node:net';
-import { endianness } from 'node:os';
-import { findNodeProcesses, namesIn, type SessionLeader, textOf } from '../../support/process-scan.ts';
+import { isIPv4, type Socket } from 'node:net';
+import { findNodeProcesses, namesIn, type SessionLeader } from '../../support/process-scan.ts';
+import { readTcpTableSync } from './socket-table.ts';
 
 export const canIdentifySocketOwners = process.platform === 'linux';
 
@@ -133,36 +133,21 @@ export interface Listener {
 /** The TCP ports on which these processes listen. Empty on systems other than Linux. */
 export function listenersOf(pids: readonly number[]): Listener[] {
   const inodes = new Set(pids.flatMap(socketsOf));
-  const listening = / (\w+):(\w{4}) \w+:0000 0A \S+ \S+ \w+ +\d+ +\d+ (\d+)/g;
-  return [...socketTables().matchAll(listening)]
-    .filter(([, , , inode]) => inodes.has(inode!))
-    .map(([, address, port]) => ({ host: hostOf(address!), port: Number.parseInt(port!, 16) }));
+  return readTcpTableSync()
+    .filter(({ state, inode }) => state === 'listening' && inodes.has(inode))
+    .map(({ local: { host, port } }) => ({ host: isIPv4(host) || host === '::1' ? host : undefined, port }));
 }
-
-/** The kernel prints an address as 32-bit words in the host's byte order. */
-function hostOf(hex: string): string | undefined {
-  const bytes = Buffer.from(hex, 'hex');
-  if (endianness() === 'LE') bytes.swap32();
-  if (bytes.length === 4) return bytes.join('.');
-  return /^0+1$/.test(bytes.toString('hex')) ? '::1' : undefined;
-}
-
-const socketTables = (): string => ['/proc/net/tcp', '/proc/net/tcp6'].map(textOf).join('');
 
 /** The inode that the kernel reports for a socket that no process holds any more. */
 const noInode = '0';
 
-/**
- * The inode of every TCP socket, keyed by local and remote port. In /proc/net/tcp (proc(5)), fields 1 and 2 are the
- * addresses, with a hexadecimal port after the colon, and field 9 is the inode.
- */
-function inodesByPorts(): ReadonlyMap<string, string> {
-  const line = /:(\w{4}) \w+:(\w{4}) \w+ \S+ \S+ \w+ +\d+ +\d+ (\d+)/g;
-  return new Map(Array.from(socketTables().matchAll(line), ([, own, other, inode]) => [`${own} ${other}`, inode!]));
-}
+/** The inode of every TCP socket, keyed by local and remote port. */
+const inodesByPorts = (): ReadonlyMap<string, string> =>
+  new Map(readTcpTableSync().map(({ local, remote, inode }) => [`${local.port} ${remote.port}`, inode]));
 
+/** The key of a connection's other end. */
 const portsOf = ({ remotePort = 0, localPort = 0 }: Pick<Socket, 'remotePort' | 'localPort'>): string =>
-  [remotePort, localPort].map((port) => port.toString(16).toUpperCase().padStart(4, '0')).join(' ');
+  `${remotePort} ${localPort}`;
 
 /** The inodes of a process's sockets. */
 export function socketsOf(pid: number): string[] {

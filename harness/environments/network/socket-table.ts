@@ -3,18 +3,20 @@ import { readFile } from 'node:fs/promises';
 import { SocketAddress } from 'node:net';
 import { endianness } from 'node:os';
 import type { Endpoint } from '../../../system-under-test/contract/topology.ts';
+import { textOf } from '../../support/process-scan.ts';
 
 export interface SocketRow {
   readonly local: Endpoint;
   /** Port 0 unless the socket is connected. */
   readonly remote: Endpoint;
   readonly state: 'listening' | 'closed' | 'open';
+  readonly uid: number;
   readonly inode: string;
 }
 
 /** TCP_LISTEN and TCP_TIME_WAIT in include/net/tcp_states.h. */
 const states: Readonly<Record<string, SocketRow['state']>> = { '0A': 'listening', '06': 'closed' };
-const row = /^ *\d+: (\w+):(\w+) (\w+):(\w+) (\w+) \S+ \S+ \w+ +\d+ +\d+ (\d+)/gm;
+const row = /^ *\d+: (\w+):(\w+) (\w+):(\w+) (\w+) \S+ \S+ \w+ +(\d+) +\d+ (\d+)/gm;
 
 /** The sockets of this network namespace. */
 export async function readSocketTable(protocol: 'tcp' | 'udp'): Promise<SocketRow[]> {
@@ -22,15 +24,27 @@ export async function readSocketTable(protocol: 'tcp' | 'udp'): Promise<SocketRo
     readFile(`/proc/net/${protocol}`, 'latin1'),
     readFile(`/proc/net/${protocol}6`, 'latin1').catch(() => ''), // the kernel may lack IPv6
   ]);
+  return parse(tables);
+}
+
+/** Empty on systems other than Linux. */
+export const readTcpTableSync = (): SocketRow[] => parse(['/proc/net/tcp', '/proc/net/tcp6'].map(textOf));
+
+export const isWildcard = ({ host }: Endpoint): boolean => host === '0.0.0.0' || host === '::';
+
+export const isLoopback = (host: string): boolean => /^(localhost|::1|127(\.\d+){3})$/.test(host);
+
+function parse(tables: readonly string[]): SocketRow[] {
   const hosts = new Map<string, string>();
   const endpointOf = (host: string, port: string): Endpoint => {
     if (!hosts.has(host)) hosts.set(host, hostOf(host));
     return { host: hosts.get(host)!, port: Number.parseInt(port, 16) };
   };
-  return Array.from(tables.join('').matchAll(row), ([, host, port, remoteHost, remotePort, state, inode]) => ({
+  return Array.from(tables.join('').matchAll(row), ([, host, port, remoteHost, remotePort, state, uid, inode]) => ({
     local: endpointOf(host!, port!),
     remote: endpointOf(remoteHost!, remotePort!),
     state: states[state!] ?? 'open',
+    uid: Number(uid),
     inode: inode!,
   }));
 }

@@ -12,7 +12,10 @@ import { type Endpoint, type Role, roleOf, serviceRoles } from '../../../system-
 import { UsageError } from '../../support/errors.ts';
 import type { EnvironmentDescriptor } from '../descriptor.ts';
 import { Connection, withConnection } from './connection.ts';
-import { ExistingServer } from './existing-server.ts';
+import { ExistingServer } from './existing/existing-server.ts';
+import { openGuarded } from './existing/guard.ts';
+import { RowSecurity } from './row-security.ts';
+import type { Target } from './server.ts';
 import { findServer, imageOf, osUserOf, serverCommand } from './server-command.ts';
 import { servers } from './servers.ts';
 
@@ -53,11 +56,12 @@ function onOwnServer(role: Role, nodes: EnvironmentDescriptor['nodes']): Provide
   const secret = nodes === 'virtual' ? Buffer.alloc(16) : randomBytes(16);
   // Letters and digits need no quoting in URLs, SQL or config files.
   const login = { ...server.login, password: passwordPrefix + secret.toString('hex') };
-  const connect = (endpoint: Endpoint) => Connection.open(server, { ...endpoint, ...login });
+  const admin = server.admin && { admin: { user: server.admin, password: login.password } };
+  const targetAt = (endpoint: Endpoint): Target => ({ ...endpoint, ...login, ...admin });
   const isReady = (_: string, endpoint: Endpoint) =>
-    withConnection(connect(endpoint), (connection) => connection.execute(server.probe)).then(() => true);
+    withConnection(Connection.open(server, targetAt(endpoint)), (one) => one.execute(server.probe)).then(() => true);
   return {
-    role: { user: osUserOf(server), ...role, connect, isReady },
+    role: { user: osUserOf(server), ...role, ...sessionsOf(role, targetAt), isReady },
     login: async () => login,
     async command({ host, clientPort: port, dataDirectory: directory }, service) {
       const common = { host, port, directory, password: login.password, config: await service.config() };
@@ -76,14 +80,29 @@ const inOwnContainer = ({ kind }: Service) => ({
 
 function onExistingServer(role: Role): Provided {
   const existing = new ExistingServer(role.name, role.service!);
-  const server = servers[role.service!.kind];
   return {
     role: {
       ...role,
-      createDatabase: (notify) => existing.createDatabase(notify),
-      connect: async (endpoint) => Connection.open(server, { ...endpoint, ...(await existing.login()) }),
+      ...sessionsOf(role, () => existing.target()),
+      createDatabase: (notify) => openGuarded(existing, notify),
     },
-    login: () => existing.login(),
+    async login() {
+      const { user, password, database, search = '' } = await existing.target();
+      return { user, password, database, search };
+    },
+  };
+}
+
+function sessionsOf(
+  { service }: Role,
+  targetAt: (endpoint: Endpoint) => Target | Promise<Target>,
+): Pick<Role, 'connect' | 'applyRowSecurity'> {
+  const connect = async (endpoint: Endpoint) => Connection.open(servers[service!.kind], await targetAt(endpoint));
+  if (service!.kind !== 'postgres') return { connect };
+  const security = new RowSecurity();
+  return {
+    connect: async (endpoint) => security.exempt(await connect(endpoint)),
+    applyRowSecurity: async (endpoint) => security.apply(await targetAt(endpoint)),
   };
 }
 

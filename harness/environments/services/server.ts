@@ -14,6 +14,8 @@ export interface Server {
   /** The operating-system user that its packages create. */
   readonly osUser: string;
   readonly login: Omit<ServiceLogin, 'password'>;
+  /** A second user with the same password, which stays a superuser. */
+  readonly admin?: string;
   /** A statement that succeeds once the server is ready. */
   readonly probe: string;
   /** One setting, as an argument of `script`. */
@@ -31,6 +33,8 @@ export interface Server {
 export interface Target extends Endpoint, ServiceLogin {
   /** A login with more privileges, for work that needs them. */
   readonly admin?: Pick<ServiceLogin, 'user' | 'password'>;
+  /** On an existing server: lists the run's databases, with those that the application has created. */
+  readonly databases?: () => Promise<string[]>;
   /** Lets a text hold several MySQL statements, so `Session.read` is no longer sure to only read. */
   readonly multipleStatements?: boolean;
 }

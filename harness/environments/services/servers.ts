@@ -16,6 +16,7 @@ const postgres: Server = {
   probe: 'SELECT 1',
   osUser: 'postgres',
   login: { user: 'faultline', database: 'faultline' },
+  admin: 'faultline_admin',
   setting: (key, value) => `--${key}=${value}`,
   // A killed server would leak shared memory. So dynamic segments are files, and the one System V segment, whose id is
   // on line 7 of postmaster.pid, is marked for removal when its last process exits. The subshell is detached because
@@ -25,11 +26,13 @@ export LC_ALL=C
 if [ ! -d data ]; then
   rm -rf new
   printf '%s\\n' "$password" > password
-  TZ=UTC "\${server%/*}/initdb" -D new -U faultline --pwfile password -A scram-sha-256 -E UTF8 --no-locale --no-sync > /dev/null
+  TZ=UTC "\${server%/*}/initdb" -D new -U faultline_admin --pwfile password -A scram-sha-256 -E UTF8 --no-locale --no-sync > /dev/null
   rm password
   echo 'host all all all scram-sha-256' >> new/pg_hba.conf
   printf '%s\\n' 'shared_buffers = 32MB' 'dynamic_shared_memory_type = mmap' >> new/postgresql.conf
-  echo 'CREATE DATABASE faultline' | "$server" --single -D new -F -c exit_on_error=on -c log_checkpoints=off postgres > /dev/null
+  printf '%s\\n' "CREATE ROLE faultline LOGIN SUPERUSER CREATEDB CREATEROLE REPLICATION PASSWORD '$password'" \\
+    'CREATE DATABASE faultline OWNER faultline' |
+    "$server" --single -D new -F -c exit_on_error=on -c log_checkpoints=off postgres > /dev/null
   mv new data
   flush
 fi
@@ -53,7 +56,8 @@ const mysql: Server = {
   login: { user: 'faultline', database: 'faultline' },
   setting: (key, value) => `--${key}=${value}`,
   // The socket's path is relative to the data directory, because an absolute one may be too long. A starting
-  // server deletes the temporary tables in its temporary directory, also those of another server.
+  // server deletes the temporary tables in its temporary directory, also those of another server. MySQL runs the init
+  // file in a session with the collation that it was built with.
   script: `
 set -- --innodb-buffer-pool-size=64M --character-set-server=utf8mb4 --default-time-zone=+00:00 --tmpdir="$PWD" "$@"
 case $("$server" --version) in
@@ -72,7 +76,7 @@ if [ ! -d data ]; then
   else
     "$server" --no-defaults "$@" --initialize-insecure --datadir="$PWD/new" > install.log 2>&1
   fi || { cat install.log; exit 1; }
-  printf '%s\\n' 'CREATE DATABASE IF NOT EXISTS faultline;' \\
+  printf '%s\\n' 'SET SESSION collation_server = @@GLOBAL.collation_server;' 'CREATE DATABASE IF NOT EXISTS faultline;' \\
     "CREATE USER IF NOT EXISTS faultline@'%' IDENTIFIED BY '$password';" \\
     "GRANT ALL ON *.* TO faultline@'%' WITH GRANT OPTION;" \\
     'ALTER USER IF EXISTS root@localhost ACCOUNT LOCK;' > init.sql

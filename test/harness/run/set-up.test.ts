@@ -25,7 +25,11 @@ function cluster(...statuses: readonly number[]) {
   };
   return {
     asked,
-    running: { cluster: { nodes: ['n1', 'n2'] }, transport: () => transport } as unknown as RunningCluster,
+    running: {
+      cluster: { nodes: ['n1', 'n2'] },
+      transport: () => transport,
+      infrastructureError: () => undefined,
+    } as unknown as RunningCluster,
   };
 }
 

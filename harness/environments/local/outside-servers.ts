@@ -1,0 +1,232 @@
+/** Watches which servers outside the run its nodes use. In a system with a `service`, another database is an error. */
+import { lookup } from 'node:dns/promises';
+import type { NodeName } from '../../../nemesis/cluster.ts';
+import type { Command } from '../../../system-under-test/contract/nodes.ts';
+import {
+  type Endpoint,
+  type Role,
+  roleOf,
+  serviceRoles,
+  type Topology,
+} from '../../../system-under-test/contract/topology.ts';
+import { EnvironmentError } from '../../support/errors.ts';
+import { namesIn, type SessionLeader, textOf } from '../../support/process-scan.ts';
+import { canIdentifySocketOwners, whySocketsHidden } from '../network/socket-owners.ts';
+import { isLoopback } from '../network/socket-table.ts';
+import { unwatchedNotes } from '../services/unwatched.ts';
+import {
+  type DatabaseUrl,
+  databaseAtPort,
+  databaseNamed,
+  databaseUrlsIn,
+  type KnownDatabase,
+} from './known-databases.ts';
+import { addressOf, type OutsideConnection, OutsideConnections } from './outside-connections.ts';
+
+export interface OutsideServersOptions {
+  readonly topology: Topology | undefined;
+  /** All processes of all nodes. It scans the host. */
+  processes(): readonly SessionLeader[];
+  /** The processes that host the proxies. */
+  harnessPids(): readonly (number | undefined)[];
+  /** Whether the harness has chosen this port, for a node or a proxy. */
+  hasPort(port: number): boolean;
+  onError(node: NodeName): void;
+}
+
+/** The pause after a scan is at least `minMs`, and `factor` times the scan's duration. A migration connects only briefly. */
+const paces = {
+  starting: { minMs: 4, factor: 4 },
+  running: { minMs: 25, factor: 30 },
+  withoutServices: { minMs: 1000, factor: 100 },
+};
+const maxPauseMs = 1000;
+const processScanIntervalMs = 1000;
+
+const isSame = (a: Endpoint, b: Endpoint): boolean =>
+  a.port === b.port && (a.host === b.host || (isLoopback(a.host) && isLoopback(b.host)));
+
+export class OutsideServers {
+  isStarting = true;
+  readonly #options: OutsideServersOptions;
+  readonly #services: readonly Role[];
+  readonly #scanner = new OutsideConnections();
+  readonly #connections = new Map<string, OutsideConnection>();
+  /** The servers of the roles with `address` or `url`. */
+  readonly #declared: (Endpoint & { readonly role: Role })[] = [];
+  /** The URLs in the nodes' environments, which identify a database on any port. */
+  readonly #urls = new Map<string, DatabaseUrl>();
+  readonly #hidden = new Set<NodeName>();
+  /** By pid. */
+  #processes = new Map<number, NodeName>();
+  #error: string | undefined;
+  #processScanMs = 0;
+  #timer: NodeJS.Timeout | undefined;
+  #isClosed = false;
+
+  constructor(options: OutsideServersOptions) {
+    this.#options = options;
+    this.#services = serviceRoles(options.topology);
+  }
+
+  get connections(): OutsideConnection[] {
+    return [...this.#connections.values()];
+  }
+
+  /** See `RunningCluster.outsideServers`. */
+  get descriptions(): string[] {
+    return [
+      ...new Set(this.connections.map(({ address, program }) => (program ? `${address} (${program})` : address))),
+    ];
+  }
+
+  get notes(): string[] {
+    const unwatched = (where: string): string[] => unwatchedNotes(this.#options.topology, where);
+    if (!canIdentifySocketOwners) return unwatched('on this operating system');
+    const used = this.connections.filter(({ database }) => database !== undefined && this.#error === undefined);
+    return [
+      ...new Set(used.map((one) => `${this.#describe(one)}, so its data may have changed`)),
+      ...(this.#scanner.lacksSs ? unwatched('on Unix sockets, because the program ss is missing') : []),
+      ...[...this.#hidden].flatMap((node) => unwatched(`for a privileged process of ${node}`)),
+    ];
+  }
+
+  async declare(role: Role, { host, port }: Endpoint): Promise<void> {
+    const resolved = await lookup(host, { all: true }).catch(() => []);
+    for (const one of [host, ...resolved.map(({ address }) => address)]) this.#declared.push({ role, host: one, port });
+  }
+
+  /** `given` are the addresses of the node's dependencies. @throws EnvironmentError if the command would use another server in place of a service */
+  checkCommand(node: NodeName, { arguments: words, environment = {} }: Command, given: readonly string[]): void {
+    const role = roleOf(this.#options.topology, node);
+    if (role === undefined || role.service !== undefined) return;
+    const own = { ...environment, 'its command': words.join(' ') };
+    for (const url of Object.values({ ...process.env, ...own }).flatMap((text) => databaseUrlsIn(text)))
+      this.#urls.set(addressOf(url), url);
+    // An inherited variable may be meant for anything, unless the command has no other way to a database.
+    const isUnwired =
+      this.#services.some(({ name }) => role.dependsOn.includes(name)) &&
+      !given.some((address) => Object.values(own).join(' ').includes(address.split(':')[1]!));
+    const inherited = isUnwired && !('DATABASE_URL' in own) ? process.env.DATABASE_URL : undefined;
+    for (const [name, text] of Object.entries({ ...own, 'the inherited DATABASE_URL': inherited }))
+      for (const url of [...databaseUrlsIn(text), ...serverInParts(name, environment)]) {
+        if (this.#isOfRun(url) || this.#isAllowed(url) || this.#serviceLike(url.database) === undefined) continue;
+        const what = `${name} names the ${url.database.title} server at ${addressOf(url)}, which is not the run's`;
+        throw new EnvironmentError(`role '${role.name}' was not started: ${what}: ${this.#remedy(url.database)}`);
+      }
+  }
+
+  /** Starts watching a node's new process. */
+  watch({ name, pid }: SessionLeader): void {
+    if (!canIdentifySocketOwners || roleOf(this.#options.topology, name)?.service !== undefined) return;
+    this.#processes.set(pid, name);
+    if (this.#timer === undefined) this.#poll();
+  }
+
+  /** Describes the first connection to a forbidden server, up to this moment. */
+  check(): string | undefined {
+    if (this.#services.length > 0 && this.#error === undefined) this.scan();
+    return this.#error;
+  }
+
+  /** Returns its duration in milliseconds. */
+  scan(): number {
+    if (this.#isClosed || this.#processes.size === 0) return 0;
+    const { processes, harnessPids, hasPort } = this.#options;
+    const nodes = this.#watchedProcesses();
+    const startMs = performance.now();
+    const includes = (pid: number): boolean =>
+      harnessPids().includes(pid) || this.#processes.has(pid) || processes().some((one) => one.pid === pid);
+    for (const connection of this.#scanner.scan({ nodes, includes, hasPort })) this.#add(connection);
+    return performance.now() - startMs;
+  }
+
+  close(): void {
+    this.scan();
+    this.#isClosed = true;
+    clearTimeout(this.#timer);
+  }
+
+  #poll(tookMs = 0): void {
+    if (this.#isClosed) return;
+    const pace = this.isStarting ? paces.starting : paces.running;
+    const { minMs, factor } = this.#services.length === 0 ? paces.withoutServices : pace;
+    const pauseMs = Math.max(minMs, Math.min(maxPauseMs, factor * tookMs));
+    this.#timer = setTimeout(() => this.#poll(this.scan()), pauseMs).unref();
+  }
+
+  /** Between the scans of the host, which also find daemons, it follows the kernel's lists of children. */
+  #watchedProcesses(): SessionLeader[] {
+    const { processes, topology } = this.#options;
+    if (performance.now() - this.#processScanMs >= processScanIntervalMs) {
+      const watched = processes().filter(({ name }) => roleOf(topology, name)?.service === undefined);
+      this.#processes = new Map(watched.map(({ pid, name }) => [pid, name]));
+      this.#processScanMs = performance.now();
+      // An exiting process also hides its sockets, but it has no command line.
+      for (const { pid, name } of watched)
+        if (whySocketsHidden(pid) !== undefined && textOf(`/proc/${pid}/cmdline`) !== '') this.#hidden.add(name);
+    }
+    for (const [pid, name] of this.#processes)
+      for (const thread of this.isStarting ? namesIn(`/proc/${pid}/task`) : [pid])
+        for (const child of textOf(`/proc/${pid}/task/${thread}/children`).match(/\d+/g) ?? [])
+          this.#processes.set(Number(child), name);
+    return Array.from(this.#processes, ([pid, name]) => ({ pid, name }));
+  }
+
+  #add(found: OutsideConnection): void {
+    const { node, address, endpoint } = found;
+    if (endpoint !== undefined && this.#isAllowed(endpoint)) return;
+    const database = found.database ?? (endpoint && this.#databaseAt(endpoint));
+    const connection = { ...found, database };
+    this.#connections.set(`${node} ${address}`, connection);
+    if (database === undefined || this.#services.length === 0 || this.#error !== undefined) return;
+    this.#error = `${this.#describe(connection)}, and may have changed its data: ${this.#remedy(database)}`;
+    this.#options.onError(node);
+  }
+
+  /** The hosts of URLs are not resolved, so a remote one matches by its port. */
+  #databaseAt(endpoint: Endpoint): KnownDatabase | undefined {
+    const existing = this.#declared.find((one) => isSame(one, endpoint))?.role.service;
+    if (existing !== undefined) return databaseNamed(existing.kind);
+    const matches = ({ host, port }: Endpoint): boolean =>
+      port === endpoint.port && isLoopback(host) === isLoopback(endpoint.host);
+    return [...this.#urls.values()].find(matches)?.database;
+  }
+
+  /** A database that runs as a plain command may choose its own port. */
+  #isOfRun({ host, port }: Endpoint): boolean {
+    if (!isLoopback(host)) return false;
+    if (this.#options.hasPort(port)) return true;
+    this.scan();
+    return this.#scanner.nodePorts.has(port);
+  }
+
+  #isAllowed(endpoint: Endpoint): boolean {
+    return this.#declared.some((one) => one.role.service === undefined && isSame(one, endpoint));
+  }
+
+  #serviceLike({ services }: KnownDatabase): Role | undefined {
+    return this.#services.find(({ service }) => services?.includes(service!.kind));
+  }
+
+  #describe({ node, database, address }: OutsideConnection): string {
+    const role = roleOf(this.#options.topology, node);
+    return `${role ? `role '${role.name}'` : node} connected to the ${database!.title} server at ${address}, outside the run`;
+  }
+
+  #remedy(database: KnownDatabase): string {
+    const service = this.#serviceLike(database);
+    const replace = service
+      ? `pass the role {{urls.${service.name}}} in the variable that it reads`
+      : 'start one as a role';
+    return `${replace}, or declare that server as a role with 'address' if the run may change its data`;
+  }
+}
+
+/** A pair of variables such as `PGHOST` and `PGPORT`, if the port is a database's usual one. */
+function serverInParts(name: string, environment: Readonly<Record<string, string>>): DatabaseUrl[] {
+  const host = environment[name.replace(/PORT$/, 'HOST')];
+  const port = Number(environment[name]);
+  const database = databaseAtPort(port);
+  return name.endsWith('PORT') && host && database ? [{ host, port, database }] : [];
+}
