@@ -60,6 +60,8 @@ export interface RaceResult {
     readonly verdict: RaceResult['verdict'];
     readonly why: string;
     readonly notes: readonly string[];
+    /** The jobs, webhooks, files and stores that the verdict does not cover. */
+    readonly notRaced?: readonly string[] | undefined;
     readonly executions: number;
   }[];
   /** The directory with the logs and the results, for `faultline replay`. */

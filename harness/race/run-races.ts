@@ -11,6 +11,8 @@ import { decide } from './decide.ts';
 import { Audit } from './derive/audit.ts';
 import { saveRaces } from './derive/saved-races.ts';
 import type { RacePlan } from './plan.ts';
+import { Scope } from './scope/scope.ts';
+import { WrittenFiles } from './scope/written-files.ts';
 import { Testbed } from './testbed.ts';
 
 export interface RaceRun {
@@ -37,7 +39,10 @@ export async function runRaces({ settings, cluster, tasks, audit }: RacePlan, ru
   const nemesis = settings.faults.join(',') || 'none';
   const directory = await createRunDirectory(store, { system: name, workload: 'races', nemesis, seed: 0, startedAt });
   const where = { environment: settings.environment, runDirectory: directory, storeDirectory: store };
-  const testbed = new Testbed({ ...cluster, ...where, bugs: [], seed: 0, clientProcesses: 0 }, signal);
+  const written = new WrittenFiles(cluster.system, store, audit?.source.kind === 'command');
+  const { system } = written;
+  const testbed = new Testbed({ ...cluster, ...where, system, bugs: [], seed: 0, clientProcesses: 0 }, signal);
+  const scope = new Scope(testbed, written);
   const results: RaceVerdict[] = [];
   function add(result: RaceVerdict): void {
     results.push(result);
@@ -49,8 +54,15 @@ export async function runRaces({ settings, cluster, tasks, audit }: RacePlan, ru
     // After an interrupt, every race is undecided.
     await testbed.start().catch((error: unknown) => (signal.aborted ? undefined : Promise.reject(error)));
     const options = { testbed, settings, signal, onProgress };
-    for (const task of tasks) add((await decide(task, options)).result);
-    if (audit !== undefined) await new Audit(audit, options, add).run();
+    for (const task of tasks) {
+      const { result } = await decide(task, options);
+      add(await scope.addTo(result, task.race.redactor));
+    }
+    if (audit !== undefined) {
+      const summaries: RaceVerdict[] = [];
+      await new Audit(audit, options, (result) => (result.routes ? summaries.push(result) : add(result))).run();
+      for (const summary of summaries) add(await scope.addTo(summary, audit.client.redactor));
+    }
   } finally {
     notes = await testbed.stop();
   }

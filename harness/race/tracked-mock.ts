@@ -13,6 +13,7 @@ export class TrackedMock {
   readonly #role: Role;
   readonly #endpoint: Endpoint;
   readonly #transport: Transport;
+  readonly #calledRoutes = new Set<string>();
   /** Numbers of calls. */
   #initial = 0;
   #checkpoint = 0;
@@ -63,12 +64,22 @@ export class TrackedMock {
     return this.#post(resumePath);
   }
 
+  /** Describes the webhooks of the routes that were called since the last time. */
+  takeWebhooks(): string[] {
+    const { name, webhooks = [] } = this.#role;
+    const due = webhooks.filter(({ route }) => this.#calledRoutes.has(route));
+    this.#calledRoutes.clear();
+    return [...new Set(due.map(({ path }) => `${path} of ${name}`))];
+  }
+
   close(): Promise<void> {
     return this.#transport.close();
   }
 
-  #calls(): Promise<readonly MockCall[]> {
-    return this.#role.recordedCalls!(this.#endpoint, this.#send);
+  async #calls(): Promise<readonly MockCall[]> {
+    const calls = await this.#role.recordedCalls!(this.#endpoint, this.#send);
+    for (const { route } of calls) this.#calledRoutes.add(route);
+    return calls;
   }
 
   async #post(path: string): Promise<void> {

@@ -22,6 +22,17 @@ export interface Scheduler {
  */
 type Mode = 'free' | 'idle' | 'serving' | 'held' | Scheduler;
 
+/** `starting` and `idle` mean that no request is in flight. An `unknown` step may be a request's. */
+export type Sender = 'starting' | 'idle' | 'unknown';
+
+interface Observer {
+  onStep(step: Step, sender: Sender): void;
+  /** The step has turned out to be part of a raced request. */
+  onClaimed(step: Step): void;
+  /** Requests are about to be sent. */
+  onRequests(): void;
+}
+
 const callAccess: Access = { kind: 'write', reads: [], writes: ['*'] };
 /** A blocking pop or a node that always computes must not stop the search. */
 const maxBusyMs = 1000;
@@ -35,6 +46,7 @@ export class Traffic implements ProxyListener {
   unreadable: string | undefined;
   /** Receives the steps of requests in the mode `serving`. */
   onServed: ((step: Step) => void) | undefined;
+  observer: Observer | undefined;
   readonly #topology: Topology;
   readonly #connections = new Set<ProxiedConnection>();
   /** The exchanges that run without being scheduled, and that their client is about to follow with more. */
@@ -44,6 +56,7 @@ export class Traffic implements ProxyListener {
   readonly #inBackground = new WeakSet<ProxiedConnection>();
   #initial: Background | undefined;
   #mode: Mode = 'free';
+  #hasServed = false;
 
   constructor(topology: Topology) {
     this.#topology = topology;
@@ -51,6 +64,10 @@ export class Traffic implements ProxyListener {
 
   set mode(mode: Mode) {
     this.#mode = mode;
+    if (mode === 'serving' || typeof mode === 'object') {
+      this.#hasServed = true;
+      this.observer?.onRequests();
+    }
     if (typeof mode === 'string' && mode !== 'held') this.release();
   }
 
@@ -70,6 +87,7 @@ export class Traffic implements ProxyListener {
     const { name, service } = roleOf(this.#topology, connection.link.to)!;
     const database = this.databases.get(name);
     const step = stepOf(exchange, name, (statement) => database?.accessOf(statement) ?? callAccess);
+    this.observer?.onStep(step, this.#mode === 'idle' ? 'idle' : this.#hasServed ? 'unknown' : 'starting');
     const opening = this.#openings.get(connection) ?? [];
     this.#openings.delete(connection);
     if (!connection.isInTransaction) this.#inBackground.delete(connection);
@@ -93,6 +111,7 @@ export class Traffic implements ProxyListener {
       this.onServed?.(step);
       forward(step);
     } else if (typeof mode === 'object' && mode.claim(step)) {
+      this.observer?.onClaimed(step);
       // Replies keep their order, so a held statement would hold the request's too.
       this.release(connection);
       this.#inBackground.delete(connection);

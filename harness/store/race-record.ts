@@ -73,6 +73,8 @@ const result = z.object({
   notes: texts,
   /** What was not compared or explored. */
   limits: texts,
+  /** The jobs, webhooks, files and stores that the verdict does not cover. Absent from a violation. */
+  notRaced: texts.optional(),
   restarts: z.boolean(),
   executions: z.number(),
   /** The orders that were executed, and those that were equivalent to one of them. */

@@ -13,7 +13,9 @@ interface DeclaredRole {
   readonly ports?: number | undefined;
   readonly peers?: boolean | undefined;
   readonly once?: boolean | undefined;
-  readonly mock?: Readonly<Record<string, { readonly webhook?: { readonly to: string } | undefined }>> | undefined;
+  readonly mock?:
+    | Readonly<Record<string, { readonly webhook?: { readonly to: string; readonly path: string } | undefined }>>
+    | undefined;
   readonly hosts?: readonly string[] | undefined;
   readonly ready?: unknown;
   readonly bootstrap?: unknown;
@@ -53,7 +55,10 @@ export function topologyOf(given: Readonly<Record<string, DeclaredRole>>, client
   if (total > maxNodes) throw new RoleError(['roles'], `expected at most ${maxNodes} nodes in all, got ${total}`);
   const startOrder = startOrderOf(declared);
   const all = startOrder.flat().map((name): Role => {
-    const { count = 1, dependsOn = [], ports, peers = false, user, hosts } = declared[name]!;
+    const { count = 1, dependsOn = [], ports, peers = false, user, hosts, mock = {} } = declared[name]!;
+    const webhooks = Object.entries(mock).flatMap(([route, { webhook }]) =>
+      webhook ? [{ route, path: webhook.path }] : [],
+    );
     const nodes = Array.from({ length: count }, (_, at) => `${name}${at + 1}`);
     return {
       ...(user === undefined ? {} : { user }),
@@ -64,6 +69,7 @@ export function topologyOf(given: Readonly<Record<string, DeclaredRole>>, client
       hasPeerPort: ports === 2,
       hasPeers: peers,
       ...(hosts && { hosts }),
+      ...(webhooks.length > 0 && { webhooks }),
     };
   });
   const onceRoles = all.filter(({ name }) => isOnce(name));

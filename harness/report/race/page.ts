@@ -60,6 +60,7 @@ export function racePage({ name, startedAt, results, replay, notes }: RaceRecord
 <header class="banner ${verdict}">
 <p class="subject"><strong>${verdict}</strong> · ${name} · ${startedAt}</p>
 <h1>${summary?.why ?? `${length} of ${counted(results.length, 'race')} ${ending}`}</h1>
+${notRaced(results)}
 ${results.some(({ findings }) => findings.length > 0) && h`<p>To repeat the orders below: <code>${shellCommand(replay)}</code></p>`}
 ${list(notes, 'problems')}
 </header>
@@ -70,6 +71,11 @@ ${summary && overview(summary, sorted)}${sorted.map(section)}
 
 const list = (items: readonly string[], name = ''): Content =>
   items.length > 0 && h`<ul class="${name}">${items.map((item) => h`<li>${item}</li>`)}</ul>`;
+
+function notRaced(results: readonly RaceVerdict[]): Content {
+  const items = new Set(results.flatMap((result) => result.notRaced ?? []));
+  return items.size > 0 && h`<p><strong>Not raced:</strong> ${[...items].join('; ')}</p>`;
+}
 
 function overview(summary: RaceVerdict, results: readonly RaceVerdict[]): Html {
   const { header, rows } = routeTable(summary.routes!);
@@ -85,6 +91,7 @@ ${list(summary.notes.map((note) => `Note: ${note}`))}
 const section = (result: RaceVerdict): Html => h`<section class="race" id="race-${result.race}">
 <h2><span class="verdict-word ${result.verdict}">${result.verdict}</span> ${result.race}</h2>
 <p><strong>${result.why}</strong> <span class="muted">· ${effortOf(result)}</span></p>
+${notRaced([result])}
 ${result.findings.map((one) =>
   one.isAccepted
     ? h`<details><summary>Accepted: ${one.title}</summary>${finding(one, result)}</details>`

@@ -38,6 +38,14 @@ export function raceLines(result: RaceVerdict, layout = plain): string[] {
 }
 
 export function detailLines(result: RaceVerdict, layout = plain): string[] {
+  const notRaced = oneLine(result.notRaced?.join('; ') ?? '');
+  return [
+    ...(notRaced === '' ? [] : wrapWithPrefix('  not raced: ', notRaced, layout.width)),
+    ...bodyLines(result, layout),
+  ];
+}
+
+function bodyLines(result: RaceVerdict, layout: Layout): string[] {
   const { findings, evidence, notes, limits, entry, routes } = result;
   const wrap = (head: string, text: string): string[] => wrapWithPrefix(head, oneLine(text), layout.width);
   if (routes !== undefined)

@@ -41,7 +41,7 @@ test('a mock starts first, a cycle starts together, and a role with once is not 
       auth: { dependsOn: ['app', 'db'] },
       migrate: { once: true, dependsOn: ['db'] },
       db: {},
-      pay: { mock: { charge: { webhook: { to: 'app' } } } },
+      pay: { mock: { charge: { webhook: { to: 'app', path: '/' } } } },
     },
     'app',
   );

@@ -55,4 +55,5 @@ test('races are explored in a Compose project, also after a kill', { timeout: 60
   );
   const verdicts = stdout.match(/.+/g)?.map((line) => JSON.parse(line).verdict);
   expect(verdicts, stdout + stderr).toEqual(['violation', 'pass', 'violation']);
+  expect(stdout).toMatch(/"notRaced":\["any files[^"]*, which cannot be observed here"]/);
 });

@@ -1,0 +1,72 @@
+/** Recognizes the statements of job queues. This only words what a pass left out, and never affects a verdict. */
+import type { Protocol, Statement } from '../../environments/statements/exchange.ts';
+
+export interface QueueUse {
+  /**
+   * - `enqueue`: it adds a job, in the format of a known library;
+   * - `offer`: it adds something that a consumer may be waiting for;
+   * - `await`: it waits or polls for work;
+   * - `read`: it treats a list as plain data.
+   */
+  readonly kind: 'enqueue' | 'offer' | 'await' | 'read';
+  /** A table, function, key or channel. */
+  readonly name: string;
+}
+
+const maxTextLength = 20_000;
+
+export const queueUses = (statement: Statement, protocol: Protocol): QueueUse[] =>
+  protocol === 'http' ? [] : protocol === 'redis' ? redisUses(statement) : sqlUses(statement);
+
+const queueName = /(^|[^a-z])(jobs?|queues?|outbox)([^a-z]|$)/i;
+/** The messages of Sidekiq and of Celery. */
+const jobPayload = /"(jid|delivery_tag)"\s*:/;
+
+function redisUses({ text, parameters }: Statement): QueueUse[] {
+  const values = parameters.map(String);
+  const [name = ''] = values;
+  if (text.startsWith('EVAL')) return scriptUses(values.slice(2, 2 + Number(values[1])));
+  if (/^B[LZ]MPOP$/.test(text)) return [{ kind: 'await', name: values[2] ?? '' }];
+  if (/^(B[LRZ]|[PS]?SUBSCRIBE)/.test(text)) return [{ kind: 'await', name: name.replace(/:marker$/, '') }];
+  if (text.startsWith('XREAD'))
+    return [{ kind: 'await', name: values[values.findIndex((value) => /^streams$/i.test(value)) + 1] ?? '' }];
+  if (/^(LRANGE|LTRIM|LINDEX|[LR]POP|X(REV)?RANGE)$/.test(text)) return [{ kind: 'read', name }];
+  if (!/^([LR]PUSH|[XZ]ADD|S?PUBLISH)$/.test(text)) return [];
+  if (values.some((value) => jobPayload.test(value))) return [{ kind: 'enqueue', name }];
+  return text !== 'ZADD' || queueName.test(name) ? [{ kind: 'offer', name }] : [];
+}
+
+/** Bull and BullMQ pass the counter of a queue's ids only to the scripts that add a job. */
+function scriptUses(keys: readonly string[]): QueueUse[] {
+  const queue = keys.find((key) => /:meta(-paused)?$/.test(key))?.replace(/:[^:]+$/, '');
+  if (queue !== undefined && keys.includes(`${queue}:id`)) return [{ kind: 'enqueue', name: queue }];
+  const name = keys.find((key) => queueName.test(key));
+  return queue === undefined && name !== undefined ? [{ kind: 'offer', name }] : [];
+}
+
+const libraryTable = /^pgboss\.j|\b((delayed|good|oban|que|solid_queue)_jobs|river_job|django_q_ormq)$/;
+const queueColumn = /\b(run_?at|run_?after|available_?at|next_?attempt\w*|max_?attempts|queue(_?name)?)\b/i;
+const sqlPatterns = [
+  ['enqueue', /\b(graphile_worker(?=\.add_job)|procrastinate(?=_defer_job)|pgmq(?=\.send))/i],
+  ['offer', /^\s*notify\s+(\w+)/i],
+  ['await', /^\s*listen\s+([\w:.-]+)/i],
+] as const;
+
+function sqlUses({ text, parameters }: Statement): QueueUse[] {
+  const unquoted = text.slice(0, maxTextLength).replaceAll(/["`]/g, '');
+  const sql = unquoted.replaceAll(/'[^']*'/g, "''");
+  const uses: QueueUse[] = [];
+  const add = (kind: QueueUse['kind'], name: string | undefined): void => void (name && uses.push({ kind, name }));
+  for (const [kind, pattern] of sqlPatterns) add(kind, pattern.exec(sql)?.[1]);
+  for (const [, channel, number] of unquoted.matchAll(/\bpg_notify\(\s*(?:'([^']+)'|\$(\d+))/gi))
+    add('offer', channel ?? String(parameters[Number(number) - 1]));
+  if (/^\s*(select|with|update|delete)\b.*\bskip\s+locked\b/is.test(sql))
+    add('await', /\bfrom\s+([\w.]+)/i.exec(sql)?.[1]);
+  for (const [, table = '', columns = ''] of sql.matchAll(/\binsert\s+(?:ignore\s+)?into\s+([\w.]+)\s*(\([^)]*)?/gi)) {
+    const words = table.replaceAll(/(?<=[a-z])(?=[A-Z])/g, '_');
+    const isTask = /task/i.test(table) && /\b(payload|args|attempts)\b/i.test(columns);
+    if (libraryTable.test(table)) add('enqueue', table);
+    else if (queueName.test(words) || queueColumn.test(columns) || isTask) add('offer', table);
+  }
+  return uses;
+}

@@ -1,0 +1,86 @@
+/** Finds the files that changed while local processes served requests. */
+import { homedir, tmpdir } from 'node:os';
+import { dirname, join, resolve } from 'node:path';
+import type { Command, NodeLaunch } from '../../../system-under-test/contract/nodes.ts';
+import type { System } from '../../../system-under-test/contract/system.ts';
+import { findNodeProcesses } from '../../support/process-scan.ts';
+import { changedFiles, filesOpenForWriting, isWithin, realPath } from './file-scan.ts';
+
+interface Period {
+  readonly startMs: number;
+  endMs: number;
+}
+
+/** File times come from a clock that lags by up to a tick of the kernel. */
+const tickMs = 10;
+
+export class WrittenFiles {
+  /** The system to start. It reports here how each process is launched. */
+  readonly system: System;
+  readonly #store: string;
+  readonly #recordsCommand: boolean;
+  readonly #launches = new Map<string, NodeLaunch & { readonly command: Command }>();
+  /** Each lasts from a request to the next start of a process, whose files are not those of a request. */
+  #periods: Period[] = [];
+
+  constructor(system: System, store: string, recordsCommand: boolean) {
+    this.#store = store;
+    this.#recordsCommand = recordsCommand;
+    const { processes } = system;
+    const observedCommand = async (launch: NodeLaunch): Promise<Command> => {
+      const command = await processes!.command(launch);
+      this.#launches.set(launch.id, { ...launch, command });
+      const last = this.#periods.at(-1);
+      if (last?.endMs === Infinity) last.endMs = Date.now() - tickMs;
+      return command;
+    };
+    this.system = processes ? { ...system, processes: { ...processes, command: observedCommand } } : system;
+  }
+
+  onRequests(): void {
+    if (this.#periods.at(-1)?.endMs !== Infinity) this.#periods.push({ startMs: Date.now() - tickMs, endMs: Infinity });
+  }
+
+  /** The changes since the last call, and the directories that were searched in part. Undefined for containers. */
+  take(nodes: readonly string[]): { changed: string[]; incomplete: string[] } | undefined {
+    const periods = this.#periods.splice(0);
+    const launches = nodes.flatMap((node) => this.#launches.get(node) ?? []);
+    if (launches.length === 0) return undefined;
+    const real = (paths: readonly string[]): string[] => paths.flatMap((path) => realPath(path) ?? []);
+    const { cluster, dataDirectory } = launches[0]!;
+    const folder = realPath(this.system.processes!.folder ?? '.') ?? '.';
+    const own = real(launches.map((launch) => launch.dataDirectory));
+    const excluded = real([this.#store, dirname(dataDirectory)]);
+    const shared = real([tmpdir(), homedir(), folder]);
+    const named = real(launches.flatMap(({ command }) => pathsIn(command).map((path) => resolve(folder, path))));
+    const open = findNodeProcesses(cluster, [])
+      .filter(({ name }) => nodes.includes(name))
+      .flatMap(({ pid }) => filesOpenForWriting(pid))
+      .filter((path) => !/\/logs?\/[^/]+$/.test(path));
+    const others = [...open, ...named].filter(
+      (path) => !excluded.some((one) => isWithin(path, one)) && !shared.some((one) => isWithin(one, path)),
+    );
+    function shown(path: string): string {
+      const directory = own.find((one) => isWithin(path, one));
+      if (directory !== undefined) return `{{directory}}${path.slice(directory.length)}`;
+      return isWithin(path, folder) ? path.slice(join(folder, '/').length) || './' : path;
+    }
+    const scans = [...new Set([...others, ...own, folder])].map((root) => {
+      // The recorded command runs in the first period, and may write its own reports into the project.
+      const counted = root === folder && this.#recordsCommand ? periods.slice(1) : periods;
+      const isChanged = (atMs: number): boolean =>
+        counted.some(({ startMs, endMs }) => startMs <= atMs && atMs < endMs);
+      return { root, ...changedFiles(root, { excluded, isChanged }) };
+    });
+    return {
+      changed: scans.flatMap(({ changed }) => changed.map(shown)),
+      incomplete: scans.flatMap(({ root, isComplete }) => (isComplete ? [] : shown(root))),
+    };
+  }
+}
+
+/** As in `/srv/uploads`, `--data=../data` or `sqlite:////srv/shop.db?mode=rwc`. */
+const pathsIn = ({ arguments: given, environment = {} }: Command): string[] =>
+  [...given, ...Object.values(environment)].flatMap(
+    (value) => /^(?:--[\w-]+=)?(?:file:|sqlite3?:)?(\.{0,2}\/[^?]*)/.exec(value)?.[1] ?? [],
+  );
