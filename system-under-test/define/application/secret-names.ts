@@ -11,8 +11,14 @@ const secretName = new RegExp(
   ].join('|'),
 );
 /** It describes a credential, as in `token_type` or `password.changedAt`. */
-const attributeName =
-  /idempoten|(^|_)(type|name|status|scopes?|count|attempts|balance|version|length|ttl|expires|expiry|expires_in|[a-z]+e[ds]_at)$/;
+const attributeName = new RegExp(
+  [
+    '(^|_)(type|name|status|scopes?|version|length)$',
+    '(^|_)(count|attempts|amount|balance|price|total|limit|remaining)$',
+    '(^|_)(ttl|expires|expiry|expires_in|[a-z]+e[ds]_at)$',
+    'idempoten',
+  ].join('|'),
+);
 /** A small number under such a name is an amount or a reference. */
 const quantityName = /tokens|(^|_)id$/;
 

@@ -48,6 +48,7 @@ test('amounts, flags and attributes stay visible', () => {
   const value = {
     tokens: 1500,
     token: { id: 100001, type: 'bearer', expiresIn: 3600, active: true, uses: '1' },
+    authorization: { amount: 2500 },
     author: 'alice',
     shipping: 'true',
     'x-idempotency-key': 'abc',
