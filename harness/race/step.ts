@@ -1,4 +1,5 @@
-import type { Exchange, Protocol, Statement } from '../environments/statements/exchange.ts';
+import type { Link } from '../../nemesis/cluster.ts';
+import type { Exchange, Protocol, ProxiedConnection, Statement } from '../environments/statements/exchange.ts';
 import type { Access } from '../environments/tracking/tracked-database.ts';
 import { Footprint } from './footprint.ts';
 
@@ -15,16 +16,30 @@ export interface Step {
   readonly opening?: readonly Statement[];
 }
 
-const byStrength = ['write', 'lock', 'read', 'end', 'none'] as const;
+const byStrength = ['write', 'lock', 'read', 'end', 'session', 'none'] as const;
 
 export function stepOf(exchange: Exchange, role: string, accessOf: (statement: Statement) => Access): Step {
   const { statements, connection } = exchange;
   const accesses = statements.map(accessOf);
-  return {
-    ...{ exchange, role, footprint: Footprint.of(role, accesses) },
-    kind: byStrength.find((kind) => accesses.some((access) => access.kind === kind))!,
-    shape: statements.map((statement) => shapeOf(statement, connection.protocol)).join('; '),
-  };
+  for (const { ready } of accesses) if (ready !== undefined) exchange.delay(ready);
+  const kind = byStrength.find((one) => accesses.some((access) => access.kind === one))!;
+  const shape = statements.map((statement) => shapeOf(statement, connection.protocol)).join('; ');
+  if (kind !== 'session' && kind !== 'none') usedConnections.add(connection);
+  const isSetup = kind === 'session' && setsUpConnection(connection, shape);
+  return { exchange, role, kind: isSetup ? 'none' : kind, shape, footprint: Footprint.of(role, accesses) };
+}
+
+const usedConnections = new WeakSet<ProxiedConnection>();
+const shapesAfterUse = new WeakMap<Link, Set<string>>();
+
+/**
+ * A pool opens connections in some executions only, so their setup must be no step. A statement counts as setup until
+ * its node has sent it on a connection that has already touched data.
+ */
+function setsUpConnection(connection: ProxiedConnection, shape: string): boolean {
+  const shapes = shapesAfterUse.get(connection.link) ?? new Set<string>();
+  if (usedConnections.has(connection)) shapesAfterUse.set(connection.link, shapes.add(shape));
+  return !shapes.has(shape);
 }
 
 const sqlValue =
@@ -55,9 +70,11 @@ export function forward({ exchange }: Step): void {
 export function widenFootprints(steps: readonly Step[]): void {
   const whole = steps.reduce((all, { footprint }) => all.add(footprint), new Footprint());
   // The snapshot for all later statements is taken by the first one, or in MySQL by the first plain read.
+  const firstOnData = steps.findIndex(({ kind }) => kind !== 'session');
   const firstRead = steps.findIndex(({ kind }) => kind === 'read');
   for (const [at, { footprint, kind, exchange }] of steps.entries()) {
-    if (at === 0 || at === firstRead) for (const name of [...whole.reads, ...whole.writes]) footprint.reads.add(name);
+    if (at <= firstOnData || at === firstRead)
+      for (const name of [...whole.reads, ...whole.writes]) footprint.reads.add(name);
     // These publish the writes, or release the locks.
     if (kind === 'end' || exchange.reply?.isError || at === steps.length - 1) footprint.add(whole);
   }

@@ -18,6 +18,7 @@ export interface Reply {
 }
 
 export interface ProxiedConnection {
+  /** The same object for all connections between two nodes. */
   readonly link: Link;
   readonly protocol: Protocol;
   /** The server's id of the session: PostgreSQL's backend pid, or MySQL's connection id. */
@@ -44,6 +45,8 @@ export interface Exchange {
   readonly reply: Reply | undefined;
   /** Lets it reach the server, after all earlier traffic of its connection. Idempotent. */
   send(): void;
+  /** Keeps it from the server until `ready` resolves, even after `send`. */
+  delay(ready: Promise<unknown>): void;
   /** Lets the reply reach the client, after all earlier replies. May be called before there is one. Idempotent. */
   deliver(): void;
 }

@@ -16,7 +16,7 @@ interface Commands extends Call {
 }
 
 const subscription = /^([ps]?)(un)?subscribe$/i;
-const housekeeping = /^(AUTH|HELLO|PING|QUIT|CLIENT|SELECT|INFO|COMMAND|RESET|[PS]?(UN)?SUBSCRIBE)$/;
+const housekeeping = /^(AUTH|HELLO|PING|QUIT|CLIENT|INFO|COMMAND|RESET|[PS]?(UN)?SUBSCRIBE)$/;
 const endsTransaction = /^(EXEC|DISCARD|RESET)$/;
 const maxShownItems = 100;
 const isError = ({ type }: Value): boolean => type === '-' || type === '!';

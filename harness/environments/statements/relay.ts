@@ -133,6 +133,7 @@ export class Relay implements ProxiedConnection {
       passes[side] = true;
       this.#pump();
     };
+    let ready: Promise<unknown> | undefined;
     const exchange = {
       connection: this,
       statements: call.statements,
@@ -140,7 +141,10 @@ export class Relay implements ProxiedConnection {
       get isNext(): boolean {
         return !holds.has(call) || holds.keys().next().value === call;
       },
-      send: release('client'),
+      send: () => (ready === undefined ? release('client')() : void ready.then(release('client'))),
+      delay(until: Promise<unknown>): void {
+        ready = Promise.all([ready, until]);
+      },
       deliver: release('server'),
     };
     holds.set(call, { exchange, passes });

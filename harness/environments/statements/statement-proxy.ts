@@ -16,6 +16,7 @@ const requiresTls = "the client requires TLS. Set sslmode=disable or sslmode=pre
 export class StatementProxy {
   readonly #listener: ProxyListener;
   readonly #relays = new Set<Relay>();
+  readonly #links = new Map<string, Link>();
   readonly #linksWithLogin = new Set<string>();
   #isClosed = false;
 
@@ -23,7 +24,9 @@ export class StatementProxy {
     this.#listener = listener;
   }
 
-  accept(link: Link, protocol: Protocol, client: Duplex, { host, port }: Endpoint): void {
+  accept(route: Link, protocol: Protocol, client: Duplex, { host, port }: Endpoint): void {
+    const link = this.#links.get(linkName(route)) ?? route;
+    this.#links.set(linkName(link), link);
     const listener = this.#listener;
     const sockets = { client, server: net.connect({ host, port, noDelay: true }) };
     const relay: Relay = new Relay(link, protocol, sockets, {

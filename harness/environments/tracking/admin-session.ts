@@ -4,7 +4,8 @@ export interface TrackedServer {
   readonly role: string;
   /** The harness has started it, and may configure it. */
   readonly isOwn: boolean;
-  connect(): Promise<Connection>;
+  /** By default, to the run's first database. */
+  connect(database?: string): Promise<Connection>;
 }
 
 /** For the work at the start, which grows with the database. */

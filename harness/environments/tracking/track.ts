@@ -8,7 +8,7 @@ import type { TrackedDatabase } from './tracked-database.ts';
 
 const redis = () => import('./redis/tracked-redis.ts');
 const trackers = {
-  postgres: () => import('./postgres/dialect.ts'),
+  postgres: () => import('./postgres/server.ts'),
   mysql: () => import('./mysql/dialect.ts'),
   redis,
   valkey: redis,
@@ -29,6 +29,7 @@ export async function trackDatabase(role: Role, running: RunningCluster): Promis
     accessOf: (statement) => database.accessOf(statement),
     blocked: (connections) => database.blocked(connections).catch(cannot('list its blocked statements')),
     changes: () => database.changes().catch(cannot('list its changes')),
+    limits: () => (database.limits?.() ?? []).map((limit) => `role '${role.name}': ${limit}`),
     checkpoint: () => database.checkpoint().catch(cannot('record its state')),
     restore: () => database.restore().catch(cannot('restore its data')),
     reset: () => database.reset().catch(cannot('reset its data')),
@@ -45,5 +46,9 @@ async function serverOf(role: Role, running: RunningCluster): Promise<TrackedSer
   await reader.close();
   const target = { ...reader.target, ...reader.target.admin, multipleStatements: true };
   const { kind, url } = role.service!;
-  return { role: role.name, isOwn: url === undefined, connect: () => Connection.open(servers[kind], target, 30_000) };
+  return {
+    role: role.name,
+    isOwn: url === undefined,
+    connect: (database = target.database) => Connection.open(servers[kind], { ...target, database }, 30_000),
+  };
 }

@@ -4,15 +4,18 @@ import type { ProxiedConnection, Statement } from '../statements/exchange.ts';
 /** The tables or Redis keys that a statement may touch. It errs towards too many. `*` stands for all. */
 export interface Access {
   /**
-   * - `none`: it neither touches data nor waits for a lock, as `SET`, `BEGIN`, `SELECT 1`, `PING` or a catalog query;
+   * - `none`: it neither touches data nor waits for a lock, as `BEGIN`, `SELECT 1`, `PING` or a catalog query;
+   * - `session`: it only uses the state of its connection, as `SET` or `SELECT lastval()`;
    * - `end`: `COMMIT`, `ROLLBACK`, or a rollback to a savepoint;
    * - `read`: it only reads, without asking for a lock;
    * - `lock`: it only reads or locks, as `SELECT … FOR UPDATE` or an advisory lock. What it locks is in `writes`.
    */
-  readonly kind: 'none' | 'end' | 'read' | 'lock' | 'write';
+  readonly kind: 'none' | 'session' | 'end' | 'read' | 'lock' | 'write';
   /** Named as in `RowChange.table`, or as in the field `key` of a Redis row. */
   readonly reads: readonly string[];
   readonly writes: readonly string[];
+  /** The statement must not run before this, or its effect would be missed. Never rejects. */
+  readonly ready?: Promise<void>;
 }
 
 /**
@@ -23,8 +26,10 @@ export interface TrackedDatabase {
   accessOf(statement: Statement): Access;
   /** Those of the connections whose statement is waiting for a lock or in a blocking pop right now. */
   blocked(connections: readonly ProxiedConnection[]): Promise<ProxiedConnection[]>;
-  /** The net committed changes since the checkpoint, or else since the tracking began. */
+  /** The net committed changes since the checkpoint, or else since the tracking began. A message is a new row. */
   changes(): Promise<RowChange[]>;
+  /** The effects that `changes` may miss, as sentences for the result. */
+  limits?(): readonly string[];
   checkpoint(): Promise<void>;
   /** Undoes `changes`. Sequences keep their values, so generated ids differ between executions. Ends blocking pops. */
   restore(): Promise<void>;

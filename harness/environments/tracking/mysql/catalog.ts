@@ -1,6 +1,6 @@
 import type { Names } from '../sql/access.ts';
 import type { Column, Table } from '../sql/table.ts';
-import { type Codec, cellsOf, codecOf, imageOf } from './columns.ts';
+import { type Codec, cellsOf, codecOf, imageOf, jsonInText } from './columns.ts';
 import { type MysqlSession, quoted } from './session.ts';
 
 export interface MysqlTable extends Table {
@@ -89,7 +89,7 @@ export async function readCatalog(session: MysqlSession, { database, isTracked, 
     const uniqueNames = unique.of(table).map(({ name }) => name);
     const hasUniqueExpression = uniqueNames.some((name) => !stored.some((column) => column.name === name));
     return stored.map(({ name, kind, type, key, extra }) => ({
-      ...codecOf(checks?.of(table).some(({ sql }) => sql === `json_valid(${quoted(name)})`) ? 'json' : kind),
+      ...(checks?.of(table).some(({ sql }) => sql === `json_valid(${quoted(name)})`) ? jsonInText : codecOf(kind)),
       ...{ name, type, sql: quoted(name), isKey: key === 'PRI' },
       ...{ isComputed: extra.includes('STORED'), isSerial: extra.includes('auto_increment') },
       isAutomatic: /on update|STORED/i.test(extra),
@@ -131,6 +131,7 @@ export async function readCatalog(session: MysqlSession, { database, isTracked, 
     ...{ tables: [...tables.values()], cascades, functions: routines.rows.map(({ tab }) => tab) },
     triggers: triggers.rows.filter(({ name }) => !isOurs(name)),
     sequences: relations.rows.filter(({ type }) => type === 'SEQUENCE').map(idOf),
+    sequenceNames: relations.rows.filter(({ type }) => type === 'SEQUENCE').map(({ tab }) => tab),
     definitions: new Map(Array.from(tables.values(), (table) => [table.name, definitionOf(table)])),
     relations: relations.rows.map((row) => ({
       ...{ word: row.tab, name: nameOf(row), isOpaque: row.type === 'VIEW' },

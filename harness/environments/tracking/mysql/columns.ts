@@ -1,7 +1,8 @@
 /** An image is a list of hexadecimal values, in which `N` is NULL. That depends on no character set or SQL mode. */
 import type { Data } from '../../../../checkers/races/outcome.ts';
-import { bytesAsText, exactNumber, isoTime } from '../../services/rows.ts';
+import { exactNumber, isoTime } from '../../services/rows.ts';
 import type { Cells, Column } from '../sql/table.ts';
+import { dataOfBytes, exactJson, isJsonNumber, jsonToken } from '../values.ts';
 
 export interface Codec extends Pick<Column, 'literal' | 'data'> {
   /** The SQL for the bytes of a value. */
@@ -23,7 +24,7 @@ const number = (zero: string, parse: (text: string) => Data): Codec => ({
 const binary: Codec = {
   bytes: (value) => value,
   literal: (cell) => `X'${cell}'`,
-  data: (cell) => bytesAsText(Buffer.from(cell, 'hex')),
+  data: (cell) => dataOfBytes(Buffer.from(cell, 'hex')),
 };
 
 function utcTime(unixTime: string): string {
@@ -38,17 +39,47 @@ const timestamp: Codec = {
   data: (cell) => isoTime(utcTime(textOf(cell))),
 };
 
+const jsonSyntax: Readonly<Record<string, string>> = {
+  '{': 'JSON_OBJECT(',
+  '[': 'JSON_ARRAY(',
+  '}': ')',
+  ']': ')',
+  ':': ',',
+};
+
+function sqlOfJsonToken(token: string): string {
+  if (!isJsonNumber(token)) return jsonSyntax[token] ?? `_utf8mb4 X'${Buffer.from(JSON.parse(token)).toString('hex')}'`;
+  const printsAsDouble = token === '-0.0' || String(Number(token)) === token.replace(/\.0$/, '');
+  return /^-?\d{1,15}\.\d+$/.test(token) && printsAsDouble ? `${token}e0` : token;
+}
+
+/** MySQL's JSON holds decimals, but its parser turns 9.90 into the double 9.9. So such a document is built in SQL. */
+const binaryJson: Codec = {
+  ...text(exactJson),
+  literal(cell) {
+    const document = textOf(cell);
+    if (!/\d[.e]|\d{19}/.test(document)) return `_utf8mb4 X'${cell}'`;
+    return `JSON_EXTRACT(JSON_ARRAY(${document.replaceAll(jsonToken, sqlOfJsonToken)}), '$[0]')`;
+  },
+};
+
+export const jsonInText = text(exactJson);
+
 export function codecOf(type: string): Codec {
+  if (type === 'json') return binaryJson;
   if (/binary|blob|geom|point|linestring|polygon|vector/.test(type)) return binary;
   if (/int$|decimal|bit|year/.test(type)) return number('0', exactNumber);
   // A FLOAT by itself is printed with only six digits.
   if (/float|double/.test(type)) return number('0e0', Number);
   if (type === 'timestamp') return timestamp;
-  return text(type === 'json' ? JSON.parse : type === 'datetime' ? isoTime : String);
+  return text(type === 'datetime' ? isoTime : String);
 }
+
+/** The image of a row that exceeds `max_allowed_packet`. */
+export const oversized = 'oversized';
 
 /** `prefix` is `OLD.`, `NEW.` or empty. */
 export const imageOf = (columns: readonly (Column & Codec)[], prefix = ''): string =>
-  `CONCAT_WS(',', ${columns.map(({ sql, bytes }) => `IFNULL(HEX(${bytes(prefix + sql)}), 'N')`)})`;
+  `IFNULL(CONCAT_WS(',', ${columns.map(({ sql, bytes }) => `IFNULL(HEX(${bytes(prefix + sql)}), 'N')`)}), '${oversized}')`;
 
 export const cellsOf = (image: string): Cells => image.split(',').map((cell) => (cell === 'N' ? null : cell));

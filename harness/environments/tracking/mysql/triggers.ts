@@ -12,7 +12,10 @@ export interface Entry {
   readonly cascades: number;
 }
 
-/** `AUTO_INCREMENT` would add a lock that transactions share. */
+/**
+ * Each table has its own log, because `LOCK TABLES` also locks what the table's triggers write, and could then deadlock
+ * with writers of other tables. `AUTO_INCREMENT` would add a lock that transactions share.
+ */
 export const createLog = (log: string): string => `
   CREATE TABLE ${log} (id BIGINT UNSIGNED PRIMARY KEY, tab INT, removed LONGTEXT, added LONGTEXT, cascades INT)
   ENGINE InnoDB CHARSET ascii STATS_PERSISTENT 0`;

@@ -1,34 +1,63 @@
 /** The queries expect a `search_path` of only `pg_catalog`, so that names are printed with their schema. */
 import pg from 'pg';
+import type { Data } from '../../../../checkers/races/outcome.ts';
 import { parserOf } from '../../services/postgres-driver.ts';
 import type { Relation } from '../sql/access.ts';
 import type { Cells, Column, Table } from '../sql/table.ts';
+import { dataOfBytes, exactJson } from '../values.ts';
+import { imageFunction } from './undo-log.ts';
 
 export interface CatalogRelation extends Relation {
   readonly oid: number;
   readonly sql: string;
+  readonly schema: string;
   readonly hasRows: boolean;
-  readonly columns: readonly (Omit<Column, 'literal' | 'data'> & { readonly type: number })[];
+  readonly columns: readonly (Omit<Column, 'literal' | 'data'> & {
+    readonly type: number;
+    readonly typeName: string;
+  })[];
   readonly logTriggers: number;
   /** The user's triggers and rules that fire on a replica too, as in `ALWAYS TRIGGER audit`. */
   readonly replicated: readonly string[];
 }
 
-const isUsers = (schema: string): string =>
-  `${schema}::regnamespace::text !~ '^(pg_|information_schema$|faultline_undo$)'`;
+const isUsers = (schema: string): string => `${schema}::regnamespace::text !~ '^(pg_|information_schema$)'`;
 
 const nameOf = (oid: string): string => `(
   SELECT concat(nullif(nspname, 'public') || '.', r.relname) FROM pg_class r JOIN pg_namespace n ON n.oid = r.relnamespace
   WHERE r.oid = coalesce(pg_partition_root(${oid})::oid, ${oid}))`;
 
-export const functionsQuery = `
+const functionsQuery = `
   SELECT p.oid, proname AS name FROM pg_proc p JOIN pg_language l ON l.oid = prolang
   WHERE ${isUsers('pronamespace')} AND lanname NOT IN ('c', 'internal')
     AND NOT (provolatile = 'i' AND p.oid IN (SELECT objid FROM pg_depend WHERE deptype = 'e'))`;
 
+export interface Definitions {
+  readonly functions: readonly string[];
+  readonly sequenceNames: readonly string[];
+  /** Quoted, with `public` first. */
+  readonly schemas: readonly string[];
+  /** The code of functions, rules and defaults. */
+  readonly sources: readonly string[];
+  /** The tables and arguments of the triggers that notify. */
+  readonly channels: readonly string[];
+}
+
+export const definitionsQuery = String.raw`
+  WITH functions AS (${functionsQuery})
+  SELECT ARRAY(SELECT name FROM functions) AS functions,
+    ARRAY(SELECT relname FROM pg_class WHERE relkind = 'S') AS "sequenceNames",
+    ARRAY(SELECT quote_ident(nspname) FROM pg_namespace WHERE ${isUsers('oid')} ORDER BY nspname <> 'public', oid) AS schemas,
+    ARRAY(SELECT pg_get_functiondef(oid) FROM functions
+      UNION ALL SELECT pg_get_ruledef(oid) FROM pg_rewrite WHERE ev_type <> '1'
+      UNION ALL SELECT pg_get_expr(adbin, adrelid) FROM pg_attrdef) AS sources,
+    ARRAY(SELECT unnest(string_to_array(encode(tgargs, 'escape'), E'\\000') || relname::text)
+      FROM pg_trigger JOIN pg_proc p ON p.oid = tgfoid JOIN pg_class c ON c.oid = tgrelid
+      WHERE prosrc ~* 'notify') AS channels`;
+
 const columns = `
   SELECT attname AS name, quote_ident(attname) AS sql, coalesce(nullif(typbasetype, 0), atttypid)::int8 AS type,
-    attgenerated <> '' AS "isComputed",
+    format_type(atttypid, atttypmod) AS "typeName", attgenerated <> '' AS "isComputed",
     attidentity <> '' OR coalesce(pg_get_expr(adbin, adrelid) LIKE 'nextval(%', false) AS "isSerial",
     coalesce(attnum = ANY (key.numbers), false) AS "isKey",
     attidentity = 'a' OR EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND (indisunique OR indisexclusion)
@@ -40,6 +69,7 @@ export const relationsQuery = `
   WITH callers AS MATERIALIZED (
     SELECT objid FROM pg_depend JOIN (${functionsQuery}) f ON f.oid = refobjid WHERE refclassid = 'pg_proc'::regclass)
   SELECT c.oid, c.oid::regclass::text AS sql, relname AS word, ${nameOf('c.oid')} AS name, relkind = 'r' AS "hasRows",
+    relnamespace::regnamespace::text AS schema,
     relkind NOT IN ('r', 'p') OR relhasrules OR relrowsecurity OR (relkind = 'r' AND relhassubclass) AS "isOpaque",
     EXISTS (SELECT FROM pg_trigger WHERE tgrelid = c.oid AND NOT tgisinternal AND tgname !~ '^faultline_')
       OR c.oid IN (SELECT adrelid FROM pg_attrdef JOIN callers ON objid = oid
@@ -66,12 +96,37 @@ export const sequencesQuery = `
     WHERE refclassid = 'pg_class'::regclass AND refobjid = seqrelid)) AS max
   FROM pg_sequence JOIN pg_class c ON c.oid = seqrelid WHERE ${isUsers('relnamespace')} ORDER BY seqrelid`;
 
+const textArray = 1009;
+const bytea = (text: string): Data => dataOfBytes(Buffer.from(text.slice(2), 'hex'));
+
+function arrayOf(parse: Column['data']): Column['data'] {
+  const deep = (value: unknown): Data =>
+    Array.isArray(value) ? value.map(deep) : value === null ? null : parse(value as string);
+  return (text) => deep(parserOf(textArray)(text));
+}
+
+/** By OID: bytea, json and jsonb, each with its array type. */
+const exactParsers: Readonly<Record<number, Column['data']>> = {
+  17: bytea,
+  1001: arrayOf(bytea),
+  114: exactJson,
+  199: arrayOf(exactJson),
+  3802: exactJson,
+  3807: arrayOf(exactJson),
+};
+
 export const tableOf = ({ name, sql, columns }: CatalogRelation): Table => ({
-  ...{ name, sql: `ONLY ${sql}`, cellsOf },
-  columns: columns.map((column) => ({ ...column, literal: pg.escapeLiteral, data: parserOf(column.type) })),
+  name,
+  sql: `ONLY ${sql}`,
+  cellsOf,
+  columns: columns.map((column) => ({
+    ...column,
+    literal: (cell) => `${pg.escapeLiteral(cell)}::${column.typeName}`,
+    data: exactParsers[column.type] ?? parserOf(column.type),
+  })),
   insert: (names, rows) => `INSERT INTO ${sql} (${names}) OVERRIDING SYSTEM VALUE VALUES ${rows}`,
   deleteOne: (image) =>
-    `DELETE FROM ONLY ${sql} WHERE ctid = (SELECT ctid FROM ONLY ${sql} t WHERE (t.*)::text = ${pg.escapeLiteral(image)} LIMIT 1)`,
+    `DELETE FROM ONLY ${sql} WHERE ctid = (SELECT ctid FROM ONLY ${sql} t WHERE ${imageFunction}(t.*) = ${pg.escapeLiteral(image)} LIMIT 1)`,
 });
 
 /** Parses the text of a composite value. */

@@ -1,5 +1,6 @@
 import type { Statement } from '../../statements/exchange.ts';
-import { noAccess, readsAll, wordSet, writesAll } from '../access.ts';
+import { noAccess, readsAll, usesSession, wordSet, writesAll } from '../access.ts';
+import { tableOfChannel } from '../messages.ts';
 import type { Access } from '../tracked-database.ts';
 
 type Integer = number | string;
@@ -14,9 +15,8 @@ export type CommandInfo = readonly [
   ...rest: unknown[],
 ];
 
-const inert =
-  wordSet(`multi discard unwatch auth hello client info select script ping echo quit reset time command config
-  readonly readwrite role cluster wait waitaof publish spublish pubsub subscribe psubscribe ssubscribe unsubscribe
+const inert = wordSet(`multi discard unwatch auth hello client info script ping echo quit reset time command config
+  readonly readwrite role cluster wait waitaof pubsub subscribe psubscribe ssubscribe unsubscribe
   punsubscribe sunsubscribe`);
 /** Scripts can touch keys that they do not declare. Before Redis 7, no flag marks the blocking commands. */
 const unbounded = /^(eval|fcall|exec$|b[lrz])/;
@@ -27,6 +27,9 @@ export function redisAccess(commands: readonly CommandInfo[]): (statement: State
   return ({ text, parameters }) => {
     const name = text.toLowerCase();
     if (inert.has(name)) return noAccess;
+    if (name === 'select') return usesSession;
+    if (name === 'publish' || name === 'spublish')
+      return { kind: 'write', reads: [], writes: [tableOfChannel('PUBLISH', String(parameters[0]))] };
     const command = byName.get(`${name}|${String(parameters[0]).toLowerCase()}`) ?? byName.get(name);
     if (command === undefined || unbounded.test(name)) return writesAll;
     const [flags, first, last, step] = [command[2], Number(command[3]), Number(command[4]), Number(command[5])];

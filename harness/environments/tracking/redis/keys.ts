@@ -2,6 +2,7 @@
 import type { Redis } from 'ioredis';
 import type { Data, Fields } from '../../../../checkers/races/outcome.ts';
 import { bytesAsText } from '../../services/rows.ts';
+import { dataOfBytes } from '../values.ts';
 
 export interface Stored {
   readonly database: number;
@@ -84,15 +85,15 @@ export async function allNames(client: Redis): Promise<string[]> {
 }
 
 function dataOf(type: string, reply: unknown): Data {
-  if (!Array.isArray(reply)) return bytesAsText(reply as Buffer);
+  if (!Array.isArray(reply)) return dataOfBytes(reply as Buffer);
   if (type === 'stream') return reply.map(([, fields]) => objectOf(fields));
   if (type === 'hash') return objectOf(reply);
   if (type === 'zset') return objectOf(reply, (score) => (score.endsWith('inf') ? score : Number(score)));
-  return type === 'set' ? reply.map(bytesAsText).sort() : reply.map(bytesAsText);
+  return type === 'set' ? reply.map(dataOfBytes).sort() : reply.map(dataOfBytes);
 }
 
 function objectOf(flat: readonly Buffer[], parse: (text: string) => Data = String): Fields {
-  const texts = flat.map(bytesAsText);
+  const texts = flat.map(dataOfBytes);
   const pairs = texts.flatMap((name, at) => (at % 2 === 0 ? [[name, parse(texts[at + 1]!)] as const] : []));
   return Object.fromEntries(pairs.sort(([a], [b]) => (a < b ? -1 : 1)));
 }

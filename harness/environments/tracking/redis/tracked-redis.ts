@@ -3,10 +3,12 @@ import type { ChainableCommander, Redis } from 'ioredis';
 import type { RowChange } from '../../../../checkers/races/outcome.ts';
 import type { ProxiedConnection } from '../../statements/exchange.ts';
 import { startTimeoutMs, type TrackedServer } from '../admin-session.ts';
+import { rowsOfMessages } from '../messages.ts';
 import type { TrackedDatabase } from '../tracked-database.ts';
 import { type CommandInfo, redisAccess } from './access.ts';
 import { KeyWatcher } from './key-watcher.ts';
 import { allNames, bytesOf, fieldsOf, type Keys, readKeys, type Stored } from './keys.ts';
+import { Publications } from './publications.ts';
 import { Snapshot } from './snapshot.ts';
 
 export const track = (server: TrackedServer): TrackedRedis => new TrackedRedis(server);
@@ -15,6 +17,7 @@ class TrackedRedis implements TrackedDatabase {
   accessOf = redisAccess([]);
   readonly #server: TrackedServer;
   readonly #watcher: KeyWatcher;
+  readonly #publications = new Publications();
   #initial!: Snapshot;
   #checkpoint!: Snapshot;
   /** The counters as `spreadIds` has left them, which is no change by the application. */
@@ -39,6 +42,7 @@ class TrackedRedis implements TrackedDatabase {
       await this.#watcher.flush(client);
       this.#initial = new Snapshot(await readKeys(client, await allNames(client)));
       this.#checkpoint = this.#initial;
+      await this.#publications.clear(client);
     }, startTimeoutMs);
   }
 
@@ -47,7 +51,17 @@ class TrackedRedis implements TrackedDatabase {
     return connections.filter(({ localPort }) => blocked.some(({ port }) => port === localPort));
   }
 
+  limits(): string[] {
+    const { refusal } = this.#publications;
+    return refusal === undefined ? [] : [`published messages were not compared, because MONITOR failed: ${refusal}`];
+  }
+
   async changes(): Promise<RowChange[]> {
+    const messages = await this.#watcher.session.use((client) => this.#publications.read(client));
+    return [...(await this.#changedKeys()), ...rowsOfMessages(this.#server.role, 'PUBLISH', messages)];
+  }
+
+  async #changedKeys(): Promise<RowChange[]> {
     const keys = await this.#watcher.session.use(async (client) => readKeys(client, await this.#dirty(client)));
     return [...keys].flatMap(([name, found]) => {
       const known = this.#checkpoint.get(name);
@@ -78,6 +92,7 @@ class TrackedRedis implements TrackedDatabase {
       this.#watcher.dirty.clear();
       this.#checkpoint = new Snapshot(await readKeys(client, [...names]), this.#initial);
       this.#raised.clear();
+      await this.#publications.clear(client);
     });
   }
 
@@ -92,6 +107,7 @@ class TrackedRedis implements TrackedDatabase {
         this.#dirty(client),
         client.info('keyspace'),
         client.time(),
+        this.#publications.clear(client),
       ]);
       const nowMs = Number(seconds) * 1000 + Math.floor(Number(microseconds) / 1000);
       const names = [...new Set([...this.#watcher.dirty, ...this.#checkpoint.expiring, ...this.#renewed])];
@@ -134,6 +150,7 @@ class TrackedRedis implements TrackedDatabase {
   }
 
   close(): Promise<void> {
+    this.#publications.close();
     return this.#watcher.close();
   }
 

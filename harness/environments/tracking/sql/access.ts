@@ -1,5 +1,5 @@
 /** Finds what SQL may touch without parsing it: a word that is the name of a table counts as that table. */
-import { noAccess, readsAll, wordSet, writesAll } from '../access.ts';
+import { noAccess, readsAll, usesSession, wordSet, writesAll } from '../access.ts';
 import type { Access } from '../tracked-database.ts';
 import { type Syntax, type Token, tokenize } from './tokens.ts';
 
@@ -20,9 +20,11 @@ export interface Names {
   readonly relations: readonly Relation[];
   /** The user's functions that may touch tables. */
   readonly functions: readonly string[];
+  /** Without a schema or quotes. */
+  readonly sequenceNames: readonly string[];
 }
 
-const inert = wordSet('savepoint release listen unlisten deallocate discard show reset use close');
+const inert = wordSet('savepoint release listen unlisten deallocate discard show close');
 const ending = wordSet('commit rollback end abort');
 const queries = wordSet('select with values table set explain describe desc declare');
 const changing = wordSet('insert update delete replace merge');
@@ -31,21 +33,34 @@ const opaqueFunction =
   /^(setval|lo_\w+|lo(read|write)|\w+_to_xml\w*|dblink\w*|crosstab\d?|ts_stat|pg_notify|pg_(terminate|cancel)_backend)$/;
 const namedLock = / (pg_(try_)?advisory_\w+|get_lock|release_(lock|all_locks)|is_(free|used)_lock) \(| pg_locks /;
 const rowLock = / for (no key |key )?(update|share)(?= )| lock in share mode(?= )/g;
-const byStrength = ['write', 'lock', 'read', 'end'] as const;
+const counterViews = wordSet('pg_sequences pg_sequence_last_value auto_increment');
+const transactionSetting = /^ set (session |@ @ (session \. )?)?(transaction |characteristics |autocommit = \w+ $)/;
+const sessionState =
+  /^ set | (set_config|current_setting|currval|lastval|last_insert_id|found_rows|row_count) \(| previous value for |(?<!@) @ [\w"']| @ @ (identity|last_insert_id) /;
+const byStrength = ['write', 'lock', 'read', 'end', 'session'] as const;
 const maxCachedLength = 10_000_000;
+
+/** For a query that names no known table. */
+function mayReadTemporaryTable(tokens: readonly Token[]): boolean {
+  const texts = tokens.map(({ text }) => text);
+  if (texts.some((text) => catalogs.has(text) || /^(pg_(?!temp)|dual$|mysql$)/.test(text))) return false;
+  return texts.some((text, at) => (text === 'from' || text === 'table') && !texts.slice(at, at + 3).includes('('));
+}
 
 export class SqlAccess {
   readonly #syntax: Syntax;
   readonly #relations: readonly Relation[];
   readonly #byWord: ReadonlyMap<string, readonly Relation[]>;
   readonly #functions: ReadonlySet<string>;
+  readonly #counters: ReadonlySet<string>;
   readonly #cache = new Map<string, Access>();
   #cachedLength = 0;
 
-  constructor(syntax: Syntax, { relations, functions }: Names) {
+  constructor(syntax: Syntax, { relations, functions, sequenceNames }: Names) {
     this.#syntax = syntax;
     this.#relations = relations;
     this.#byWord = Map.groupBy(relations, ({ word }) => word.toLowerCase());
+    this.#counters = new Set([...counterViews, ...sequenceNames.map((name) => name.toLowerCase())]);
     this.#functions = new Set(functions.map((name) => name.toLowerCase()));
   }
 
@@ -73,7 +88,9 @@ export class SqlAccess {
     const verb = words.find((word) => word !== '(') ?? '';
     if (/^ (\w+ prepared|begin not|set (constraints|global|persist|statement)) /.test(code)) return writesAll;
     if (/^ (begin|start transaction) /.test(code)) return code.includes(' consistent snapshot ') ? readsAll : noAccess;
-    if (inert.has(verb)) return noAccess;
+    if (code.startsWith(' show table status ')) return readsAll;
+    if (inert.has(verb) || transactionSetting.test(code)) return noAccess;
+    if (verb === 'reset' || verb === 'use') return usesSession;
     // The declaration of a cursor accounts for its locks and writes.
     if (verb === 'fetch' || verb === 'move') return readsAll;
     if (ending.has(verb)) return { ...noAccess, kind: 'end' };
@@ -87,15 +104,19 @@ export class SqlAccess {
     const reads = named.map(({ name }) => name);
     const locks = namedLock.test(code) ? ['(named locks)'] : [];
     if (/ nextval | next value for /.test(code)) locks.push('(sequences)');
+    // An insert into any table may advance a sequence.
+    const counters = tokens.some(({ text }) => this.#counters.has(text)) ? ['*'] : [];
     if (!isWrite) {
       const writes = unlocked === code ? locks : [...locks, ...reads];
-      return { kind: writes.length > 0 ? 'lock' : reads.length > 0 ? 'read' : 'none', reads, writes };
+      if (writes.length + reads.length + counters.length === 0)
+        return sessionState.test(code) || mayReadTemporaryTable(tokens) ? usesSession : noAccess;
+      return { kind: writes.length > 0 ? 'lock' : 'read', reads: [...reads, ...counters], writes };
     }
     const written = this.#written(reads, verb === 'replace' || / (update|delete) /.test(unlocked));
     if (written.length === 0 || written.some((one) => one.hasTriggers || one.isOpaque)) return writesAll;
     return {
       kind: 'write',
-      reads: [...reads, ...written.flatMap(({ parents }) => parents)],
+      reads: [...reads, ...counters, ...written.flatMap(({ parents }) => parents)],
       writes: [...locks, ...written.map(({ name }) => name)],
     };
   }

@@ -1,5 +1,5 @@
 import type { Fields, RowChange } from '../../../../checkers/races/outcome.ts';
-import { type Cells, equalities, keyCondition, literalOf, type Table } from './table.ts';
+import { type Cells, keyCondition, literalOf, type Table } from './table.ts';
 
 interface Pair {
   before?: Cells;
@@ -33,16 +33,17 @@ export class Delta {
     return [...this.counts.keys()].flatMap((table) => {
       const generated = table.columns.filter(({ isSerial }) => isSerial).map(({ name }) => name);
       return this.#pairs(table).map(({ before, after }) => ({
-        ...{ role, table: table.name },
+        role,
+        table: table.name,
         ...(before ? { before: fieldsOf(table, before) } : generated.length > 0 && { generated }),
         ...(after && { after: fieldsOf(table, after) }),
       }));
     });
   }
 
-  /** The statements that undo it, if foreign keys and triggers are off. */
-  undo(): string[] {
-    return [...this.counts.keys()].flatMap((table) => undo(table, this.#pairs(table)));
+  /** The statements that undo the changes of a table, if foreign keys and triggers are off. */
+  undo(table: Table): string[] {
+    return undo(table, this.#pairs(table));
   }
 
   #pairs(table: Table): Pair[] {
@@ -69,7 +70,11 @@ function undo(table: Table, pairs: readonly Pair[]): string[] {
   for (const { before, after, image } of pairs) {
     const key = after && keyCondition(table, after);
     if (before && after && columns.every(({ isConstrained }, at) => !isConstrained || before[at] === after[at])) {
-      const values = equalities(table, before, ({ isConstrained, isComputed }) => !isConstrained && !isComputed);
+      // Assigning a column to itself keeps its exact value, and prevents MySQL's ON UPDATE.
+      const values = columns.flatMap((column, at) => {
+        if (column.isConstrained || column.isComputed) return [];
+        return `${column.sql} = ${before[at] === after[at] ? column.sql : literalOf(column, before[at]!)}`;
+      });
       statements.push(`UPDATE ${sql} SET ${values} WHERE ${key}`);
       continue;
     }

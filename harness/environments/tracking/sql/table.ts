@@ -31,13 +31,11 @@ export interface Table {
 export const literalOf = (column: Column, cell: string | null): string =>
   cell === null ? 'NULL' : column.literal(cell);
 
-/** `column = value` for each of the chosen columns. */
-export const equalities = ({ columns }: Table, cells: Cells, isChosen: (column: Column) => boolean): string[] =>
-  columns.flatMap((column, at) => (isChosen(column) ? [`${column.sql} = ${literalOf(column, cells[at]!)}`] : []));
-
 /** Empty if the table has no key. */
-export const keyCondition = (table: Table, cells: Cells): string =>
-  equalities(table, cells, ({ isKey }) => isKey).join(' AND ');
+export const keyCondition = ({ columns }: Table, cells: Cells): string =>
+  columns
+    .flatMap((column, at) => (column.isKey ? `${column.sql} = ${literalOf(column, cells[at]!)}` : []))
+    .join(' AND ');
 
 /** Takes the definitions of the tables by name. @throws if they differ */
 export function requireSameTables(known: ReadonlyMap<string, string>, found: ReadonlyMap<string, string>): void {
@@ -47,7 +45,7 @@ export function requireSameTables(known: ReadonlyMap<string, string>, found: Rea
   }
 }
 
-export const untrackable = (table: string, what: string): Error =>
+export const untrackable = (name: string, what: string, kind = 'table'): Error =>
   new Error(
-    `the table ${table} was ${what} after the application's first start, which cannot be undone; do that in a migration that runs once`,
+    `the ${kind} ${name} was ${what} after the application's first start, which cannot be undone; do that in a migration that runs once`,
   );

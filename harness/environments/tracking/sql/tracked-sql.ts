@@ -1,8 +1,9 @@
 import type { RowChange } from '../../../../checkers/races/outcome.ts';
 import type { ProxiedConnection, Statement } from '../../statements/exchange.ts';
+import { type Message, rowsOfMessages } from '../messages.ts';
 import type { Access, TrackedDatabase } from '../tracked-database.ts';
-import type { SqlAccess } from './access.ts';
 import { Delta } from './delta.ts';
+import { type Counters, withDrawnValues } from './drawn-values.ts';
 import { type Sequence, spread } from './sequences.ts';
 
 export interface Deltas {
@@ -11,15 +12,17 @@ export interface Deltas {
   readonly recent: Delta;
 }
 
-export interface Dialect {
-  readonly access: SqlAccess;
+export interface Dialect extends Counters, Pick<TrackedDatabase, 'accessOf' | 'limits'> {
+  /** The notifications up to the last `sync`. The caller removes them. */
+  readonly messages?: Message[];
   install(): Promise<void>;
-  /** Runs `statements` in a transaction, and then adds the new entries of the log to `recent`. */
-  sync(deltas: Deltas, statements: readonly string[]): Promise<void>;
+  /** Adds the new entries of the log to `recent`. With `undoes`, it first undoes `recent` in the same transaction. */
+  sync(deltas: Deltas, undoes: boolean): Promise<void>;
+  /** Drops what has been created since `install`, and so is not tracked. */
+  dropCreated(): Promise<void>;
   /** A duplicate key or a deadlock. */
   isConflict(error: unknown): boolean;
   blocked(sessions: readonly number[]): Promise<number[]>;
-  sequences(): Promise<Sequence[]>;
   setSequences(sequences: readonly Sequence[]): Promise<void>;
   close(): Promise<void>;
 }
@@ -32,7 +35,7 @@ export class TrackedSql implements TrackedDatabase {
   readonly #deltas: Deltas = { earlier: new Delta(), recent: new Delta() };
   #sequences: readonly Sequence[] = [];
   #unspread: readonly Sequence[] = [];
-  #isSpread = false;
+  #spread: readonly Sequence[] | undefined;
 
   constructor(role: string, dialect: Dialect) {
     this.#role = role;
@@ -45,8 +48,12 @@ export class TrackedSql implements TrackedDatabase {
     this.#unspread = this.#sequences;
   }
 
-  accessOf({ text }: Statement): Access {
-    return this.#dialect.access.of(text);
+  accessOf(statement: Statement): Access {
+    return this.#dialect.accessOf(statement);
+  }
+
+  limits(): readonly string[] {
+    return this.#dialect.limits?.() ?? [];
   }
 
   async blocked(connections: readonly ProxiedConnection[]): Promise<ProxiedConnection[]> {
@@ -56,24 +63,27 @@ export class TrackedSql implements TrackedDatabase {
 
   async changes(): Promise<RowChange[]> {
     await this.#sync();
-    return this.#deltas.recent.changes(this.#role);
+    const rows = await withDrawnValues(this.#deltas.recent.changes(this.#role), this.#spread ?? [], this.#dialect);
+    return [...rows, ...rowsOfMessages(this.#role, 'NOTIFY', this.#dialect.messages ?? [])];
   }
 
   async checkpoint(): Promise<void> {
     await this.#sync();
     this.#deltas.recent.moveTo(this.#deltas.earlier);
-    if (!this.#isSpread) this.#unspread = await this.#dialect.sequences();
+    this.#dialect.messages?.splice(0);
+    if (this.#spread === undefined) this.#unspread = await this.#dialect.sequences();
   }
 
   /** The undo is logged like any other write, so an empty delta proves that every value is back. */
   async restore(): Promise<void> {
     const { recent } = this.#deltas;
     for (let attempt = 1; attempt <= maxAttempts; attempt++) {
-      await this.#sync(recent.undo()).catch(async (error: unknown) => {
+      await this.#sync(true).catch(async (error: unknown) => {
         // The delta may be out of date. This also reports a changed schema, which is the better explanation.
         await this.#sync();
         if (attempt === maxAttempts || !this.#dialect.isConflict(error)) throw error;
       });
+      this.#dialect.messages?.splice(0);
       if (recent.counts.size === 0) return;
     }
     const names = Array.from(recent.counts.keys(), ({ name }) => name).join(', ');
@@ -81,7 +91,11 @@ export class TrackedSql implements TrackedDatabase {
   }
 
   async reset(): Promise<void> {
-    await this.#sync();
+    // A table that one race has created must not spoil the later ones.
+    await this.#sync().catch(async () => {
+      await this.#dialect.dropCreated();
+      await this.#sync();
+    });
     this.#deltas.earlier.moveTo(this.#deltas.recent);
     await this.restore();
     this.#unspread = this.#sequences;
@@ -89,13 +103,13 @@ export class TrackedSql implements TrackedDatabase {
   }
 
   async spreadIds(round: number, _counters?: readonly string[]): Promise<void> {
-    this.#isSpread = true;
     this.#unspread = await this.#dialect.sequences();
-    await this.#dialect.setSequences(spread(this.#unspread, round));
+    this.#spread = spread(this.#unspread, round);
+    await this.#dialect.setSequences(this.#spread);
   }
 
   rewindIds(): Promise<void> {
-    this.#isSpread = false;
+    this.#spread = undefined;
     return this.#dialect.setSequences(this.#unspread);
   }
 
@@ -103,7 +117,7 @@ export class TrackedSql implements TrackedDatabase {
     return this.#dialect.close();
   }
 
-  #sync(statements: readonly string[] = []): Promise<void> {
-    return this.#dialect.sync(this.#deltas, statements);
+  #sync(undoes = false): Promise<void> {
+    return this.#dialect.sync(this.#deltas, undoes);
   }
 }

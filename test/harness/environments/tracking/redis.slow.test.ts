@@ -100,6 +100,25 @@ test('redis is tracked', { timeout: 600_000 }, async (context) => {
   const lease = { key: 'lease', type: 'string', value: '1', expires: true };
   expect(await database.changes()).toEqual([{ role: 'db', before: lease, after: lease, expiresAtMs }]);
 
+  await database.restore();
+  const text = 'a" "é\\\n';
+  expect(await app.publish('news', text)).toBe(0);
+  await app
+    .multi()
+    .spublish('news', Buffer.from([1, 2]))
+    .exec();
+  await app.eval("redis.call('publish', 'news', 'script')", 0);
+  await app.pipeline([['multi'], ['publish', 'news', 'discarded'], ['discard']]).exec();
+  expect(await database.changes()).toEqual(
+    [text, '\\x0102', 'script'].map((message) => ({
+      role: 'db',
+      table: 'PUBLISH news',
+      after: { channel: 'news', message },
+    })),
+  );
+  await database.restore();
+  expect(await database.changes()).toEqual([]);
+
   const connections = [app, reader].map(({ stream: { localPort } }) => ({ localPort }) as ProxiedConnection);
   const popping = app.blpop('empty', 0);
   await expect.poll(() => database.blocked(connections), { timeout: 30_000 }).toEqual([connections[0]]);

@@ -24,6 +24,22 @@ const tables = [
   'parts',
 ];
 
+/** Statements of two sessions. Here, `#` selects a pair of tables. */
+const independentTransactions = (begin: string) =>
+  [
+    [0, `${begin}; select * from a#`],
+    [1, `${begin}; select * from b#`],
+    [0, 'insert into a# (n) values (1), (2)'],
+    [1, 'insert into b# (n) values (1), (2)'],
+    [0, 'update a# set n = 2'],
+    [1, 'delete from b# where n = 1'],
+    [0, 'commit'],
+    [1, 'commit'],
+    [0, 'create temporary table scratch# (n int)'],
+    [0, 'start transaction read only; insert into scratch# select n from a#; commit'],
+    [0, 'drop table scratch#'],
+  ] as const;
+
 export const schemas = {
   postgres: {
     program: 'pg_ctlcluster',
@@ -55,6 +71,14 @@ export const schemas = {
     oddSession: `set role app; set timezone = 'Asia/Kolkata'; set datestyle = 'SQL, DMY'; set extra_float_digits = -5;
       set intervalstyle = sql_standard; set bytea_output = escape`,
     statements: ['truncate keyless, parts', 'insert into parent values (#, #) on conflict (a) do update set b = #'],
+    unaffected: [
+      ...independentTransactions('begin isolation level serializable'),
+      [0, 'update a# set n = 3 returning *, lastval()'],
+      [0, 'begin; update a# set n = 4'],
+      [1, 'begin; lock b# nowait; truncate b#; commit'],
+      [0, 'commit'],
+      [0, "select tablename from pg_tables where schemaname not in ('pg_catalog', 'information_schema') order by 1"],
+    ],
     sessionId: 'select pg_backend_pid() id',
     lastId: 'select lastval() id',
     locks: [
@@ -90,6 +114,13 @@ export const schemas = {
       'update ignore keyless set a = a + 1',
       'delete ignore from TABLE where a = #',
       'insert ignore into child values (#, #), (#, #)',
+    ],
+    unaffected: [
+      ...independentTransactions('set transaction isolation level serializable; begin'),
+      [0, 'insert into a# values (1, 1) on duplicate key update n = 3; select row_count(), last_insert_id()'],
+      [0, 'begin; update a# set n = 4'],
+      [1, 'set lock_wait_timeout = 20; lock tables b# write; delete from b#; unlock tables'],
+      [0, 'commit'],
     ],
     sessionId: 'select connection_id() id',
     lastId: 'select last_insert_id() id',

@@ -45,7 +45,7 @@ describe.for(['postgres', 'mariadb', 'mysql'] as const)('%s', { timeout: 600_000
     const { url, track } = await startServer(kind, defer, (await sharedServer(context)).adminUrl);
     const app = await connectSql(url, defer);
     for (const migration of migrations) await app(migration);
-    return { app, other: await connectSql(url, defer), database: await track() };
+    return { app, database: await track() };
   }
 
   test('an existing server is tracked, but not configured', async (context) => {
@@ -80,10 +80,149 @@ describe.for(['postgres', 'mariadb', 'mysql'] as const)('%s', { timeout: 600_000
       expect((await nextId()) > 2).toBe(spreads);
       await database.restore();
       await database.rewindIds!();
+      if (kind === 'postgres') expect(await app('select last_value from t_id_seq')).toEqual([{ last_value: '1' }]);
       expect(await nextId()).toBe(2);
       await database.reset();
     }
   });
+
+  test('numbers in JSON are neither rounded nor changed by a restore', async (context) => {
+    const object = kind === 'postgres' ? 'json_build_object' : 'json_object';
+    const document = `${object}('price', 9.90, 'wei', 5000000000000000001, 'é"', '1.50 [', 'more', ${object}(
+      'a', true, 'b', null, 'c', 1.0, 'd', 0.12345678901234567891, 'e', sqrt(2), 'f', 1e-30))`;
+    const { app, database } = await migrated(
+      context,
+      `create table t (id int primary key, a int, j json); insert into t values (1, 0, ${document})`,
+    );
+    const initial = await app('select * from t');
+    const j = { price: 9.9, wei: '5000000000000000001', 'é"': '1.50 [', more: { d: '0.12345678901234567891' } };
+    for (const change of ['update t set a = 1', "update t set j = '1'", 'delete from t']) {
+      await app(change);
+      expect(await database.changes()).toMatchObject([{ before: { j } }]);
+      await database.restore();
+      expect(await app('select * from t')).toEqual(initial);
+    }
+  });
+
+  test("values from the server's counters are generated, but an incremented one is not", async (context) => {
+    const draws = { postgres: ["nextval('s')", 'txid_current()'], mariadb: ['nextval(s)'], mysql: ['uuid_short()'] };
+    const { app, database } = await migrated(
+      context,
+      'create table t (id int primary key, drawn decimal(20), version int); insert into t values (1, 0, 0), (2, 0, 150000)',
+      ...(product === 'mysql' ? [] : ['create sequence s']),
+    );
+    await database.spreadIds(1);
+    for (const draw of draws[product]) {
+      const text = `update t set drawn = ${draw}, version = version + 1`;
+      database.accessOf({ text, parameters: [] });
+      await app(text);
+      expect((await database.changes()).map(({ generated }) => generated)).toEqual([['drawn'], ['drawn']]);
+      await database.restore();
+    }
+  });
+
+  test('the application gets the same results with and without tracking', async (context) => {
+    const defer = context.onTestFinished;
+    const { url, track } = await startServer(kind, defer, (await sharedServer(context)).adminUrl);
+    const sessions = [await connectSql(url, defer), await connectSql(url, defer)];
+    for (const table of ['a0', 'b0', 'a1', 'b1']) await sessions[0]!(`create table ${table} (id serial, n int)`);
+    async function observe(round: string): Promise<unknown[]> {
+      const results = [];
+      for (const [session, sql] of schema.unaffected)
+        results.push(await sessions[session]!(sql.replaceAll('#', round)));
+      return results;
+    }
+    const untracked = await observe('0');
+    await track();
+    expect(await observe('1')).toEqual(untracked);
+  });
+
+  test("other databases are tracked if they are the run's, and a reset drops new tables", async (context) => {
+    const defer = context.onTestFinished;
+    const { adminUrl } = await sharedServer(context);
+    const { url, track } = await startServer(kind, defer, adminUrl);
+    const admin = await connectSql(adminUrl, defer);
+    async function create(name: string) {
+      await admin(`create database ${name}`);
+      defer(async () => void (await admin(`drop database if exists ${name}`)));
+      const session = await connectSql(new URL(name, adminUrl).href, defer);
+      await session('create table t (a int)');
+      return session;
+    }
+    const name = `${new URL(url).pathname.slice(1)}_tenant`;
+    const [tenant, foreign] = [await create(name), await create('developer')];
+    const database = await track();
+    for (const session of [tenant, foreign]) await session('insert into t values (1)');
+    expect(await database.changes()).toEqual([{ role: 'db', table: `${name}.t`, after: { a: 1 } }]);
+    for (const session of [tenant, foreign]) await session('create table late (a int)');
+    await expect(database.changes()).rejects.toThrow('late was created');
+    await database.reset();
+    expect(await tenant('select * from t')).toEqual([]);
+    expect(await foreign('select * from t union all select * from late')).toEqual([{ a: '1' }]);
+    await create(`${name}_late`);
+    await expect(database.changes()).rejects.toThrow(`the database ${name}_late was created`);
+  });
+
+  if (product === 'postgres') {
+    test("a restore finds the user's operators and functions", async (context) => {
+      const { app, database } = await migrated(
+        context,
+        `create schema tools; create extension ltree schema tools; create type pair as (a int, b int);
+        create function public.base(int) returns int language sql immutable as 'select $1';
+        create function public.wrapper(int) returns int language plpgsql immutable as 'begin return base($1); end';
+        create table t (path tools.ltree, p pair, n int check (wrapper(n) > 0), primary key (path, p));
+        create table keyless (r regclass); insert into t values ('a.b', '(1,2)', 1)`,
+      );
+      await app("update t set n = 2; insert into keyless values ('t')");
+      await database.restore();
+      expect(await app('select n from t union all select 0 from keyless')).toEqual([{ n: '1' }]);
+      await app('alter table t disable trigger user; delete from t; alter table t enable trigger user');
+      await expect(database.changes()).rejects.toThrow('disabled the triggers that record the changes of t');
+    });
+
+    test('committed notifications are new rows', async (context) => {
+      const { app, database } = await migrated(
+        context,
+        `create table t (a int);
+        create function announce() returns trigger language plpgsql as $$ begin
+          perform pg_notify(tg_argv[0], 'a'); notify Fixed; return null; end $$;
+        create trigger announce after delete on t execute function announce('passed')`,
+      );
+      for (const text of ['delete from t', "select pg_notify('order_17', 'b')", 'begin; notify lost; rollback']) {
+        await database.accessOf({ text, parameters: [] }).ready;
+        await app(text);
+      }
+      expect(await database.changes()).toMatchObject([
+        { table: 'NOTIFY passed', after: { message: 'a' } },
+        { table: 'NOTIFY fixed' },
+        { table: 'NOTIFY order_*', after: { channel: 'order_17', message: 'b' } },
+      ]);
+      await database.restore();
+      expect(await database.changes()).toEqual([]);
+      expect(database.limits!()).toEqual([]);
+      database.accessOf({ text: "select pg_notify('order_' || a, '') from t", parameters: [] });
+      expect(database.limits!()).toEqual([expect.stringContaining('computed in SQL')]);
+    });
+  }
+
+  if (product === 'mysql')
+    test('an error names the missing privilege', async (context) => {
+      const defer = context.onTestFinished;
+      const { adminUrl } = await sharedServer(context);
+      const admin = await connectSql(adminUrl, defer);
+      await admin("create user dev identified by 'dev'; grant all on `faultline\\_%`.* to dev");
+      async function track() {
+        const account = Object.assign(new URL('/', adminUrl), { username: 'dev', password: 'dev' });
+        const server = await startServer(kind, defer, account.href);
+        await (await connectSql(server.url, defer))('create table t (a int)');
+        return server.track();
+      }
+      await expect(track()).rejects.toThrow(/grant SUPER .* log_bin_trust_function_creators = 1/);
+      await admin('set global log_bin_trust_function_creators = 1');
+      await expect(track()).rejects.toThrow(/PROCESS.*grant that privilege/);
+      await admin('grant process on *.* to dev');
+      expect(await (await track()).changes()).toEqual([]);
+    });
 
   // It configures the server, so it comes last.
   test('random changes are listed and undone', async (context) => {
