@@ -64,13 +64,10 @@ class Mysql implements Dialect {
   async install(): Promise<void> {
     const session = this.#session;
     this.#scope = await readScope(session, this.#isOwn);
-    // On an existing server, nothing may outlive the run's database.
-    const home = this.#isOwn ? 'faultline_undo' : this.#scope.database;
-    if (this.#isOwn)
-      await session.batch([
-        'SET GLOBAL innodb_flush_log_at_trx_commit = 0, GLOBAL sync_binlog = 0',
-        `CREATE DATABASE ${home}`,
-      ]);
+    // The application must not find our tables among its own. The prefix gets this database dropped with the run's.
+    const home = this.#isOwn ? 'faultline_undo' : `${this.#scope.database}_undo`;
+    if (this.#isOwn) await session.batch(['SET GLOBAL innodb_flush_log_at_trx_commit = 0, GLOBAL sync_binlog = 0']);
+    await session.batch([`CREATE DATABASE ${home}`]);
     this.#catalog = await readCatalog(session, this.#scope);
     this.#copies = new Copies(this.#catalog, home);
     this.#logs = this.#catalog.tables.map((_, at) => quoted(home, `faultline_undo_log_${at}`));

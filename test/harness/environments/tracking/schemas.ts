@@ -121,6 +121,7 @@ export const schemas = {
       [0, 'begin; update a# set n = 4'],
       [1, 'set lock_wait_timeout = 20; lock tables b# write; delete from b#; unlock tables'],
       [0, 'commit'],
+      [0, 'show tables'],
     ],
     sessionId: 'select connection_id() id',
     lastId: 'select last_insert_id() id',
