@@ -153,8 +153,12 @@ async function runPhases(options: RunOptions): Promise<RunState> {
 }
 
 async function secure(state: RunState, running: RunningCluster): Promise<void> {
-  if (appliesRowSecurity(state.options))
-    state.securityNotes = await applyRowSecurity(state.options.plan.system.topology, running);
+  const { topology } = state.options.plan.system;
+  if (appliesRowSecurity(state.options)) state.securityNotes = await applyRowSecurity(topology, running);
+  else if (topology?.roles.some((role) => role.applyRowSecurity !== undefined))
+    state.securityNotes = [
+      'the recorded run bypassed row-level security, and so does this replay. PostgreSQL now has another user, so the timing may differ',
+    ];
 }
 
 const appliesRowSecurity = ({ schedule }: RunOptions): boolean =>
