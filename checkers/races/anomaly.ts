@@ -71,6 +71,11 @@ export const anomalies = {
       'pass the same idempotency key to outside APIs in every attempt',
     ],
   },
+  'wrong later read': {
+    meaning: 'After these requests, a read gets an answer that it gets after no serial order with their responses.',
+    remedies: ['read the value with SELECT … FOR UPDATE, or under another lock, until it is written'],
+  },
+  'failed assertion': { meaning: 'An assertion in the application failed in this order.', remedies: [] },
   'broken invariant': { meaning: 'An invariant of the system does not hold after this order.', remedies: [] },
   crash: { meaning: 'A process of the application exited in this order.', remedies: [] },
 } as const;
@@ -83,9 +88,12 @@ export interface Conduct {
   readonly readers: readonly number[];
   /** A request sent the write that a fault had hit, or an earlier one, again. */
   readonly hasRepeatedWrite: boolean;
+  /** A wrong response alone is then a finding only if it has a second winner. */
+  readonly isLenient: boolean;
 }
 
-export function anomalyOf(outcome: Outcome, { serial, difference }: Mismatch, conduct: Conduct): Anomaly {
+export function anomalyOf(outcome: Outcome, { serial, difference, inLaterReads }: Mismatch, conduct: Conduct): Anomaly {
+  if (inLaterReads !== undefined && difference.places.length === 0) return 'wrong later read';
   const { responses, changes, faulted } = outcome;
   if (faulted !== undefined)
     return conduct.hasRepeatedWrite && responses[faulted]?.kind === 'ok' && changes.length >= serial.changes.length
@@ -101,7 +109,7 @@ export function anomalyOf(outcome: Outcome, { serial, difference }: Mismatch, co
     return updates(outcome) > updates(serial) && inserts(found) === 0 ? 'write skew' : 'check-then-act';
   // GraphQL refuses with the status of a success.
   const wasRefused = responses.some((one, at) => one?.kind === 'ok' && serial.responses[at]?.kind !== 'ok');
-  if (rows.length === 0) return wasRefused ? 'check-then-act' : 'inconsistent read';
+  if (rows.length === 0) return wasRefused || conduct.isLenient ? 'check-then-act' : 'inconsistent read';
   if (responses.some((one) => one?.kind === 'unknown')) return 'partial write';
   if (responses.some((one) => one?.kind === 'failed')) return 'effect of a refusal';
   if (difference.isInReferences) return 'wrong reference';

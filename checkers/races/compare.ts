@@ -17,6 +17,8 @@ export interface Difference {
   readonly isInReferences: boolean;
   /** The columns that differ, or the tables if their numbers of rows do. Without responses. */
   readonly places: readonly string[];
+  /** The locations in responses that differ. */
+  readonly fields: readonly string[];
 }
 
 export interface Comparison {
@@ -24,6 +26,8 @@ export interface Comparison {
   readonly ignored: Ignored;
   /** The requests whose responses are compared. */
   readonly requests: readonly number[];
+  /** Locations whose values are left out. `expiryOf` gives that of an expiry. */
+  readonly uncompared: ReadonlySet<string>;
   readonly withoutQueueOrder?: boolean;
   /** Leaves out Redis keys with an expiry: those that the first outcome lacks, or all. */
   readonly withoutExpiring?: 'missing' | 'all';
@@ -33,6 +37,8 @@ interface Fact {
   readonly item: Item;
   /** By path: the value, without generated words and times. */
   readonly cells: ReadonlyMap<string, string>;
+  readonly part: Part;
+  readonly lifetimeMs: number | undefined;
   readonly variables: readonly (string | Part)[];
   readonly times: readonly number[];
   colour: string;
@@ -46,10 +52,26 @@ const maxRounds = 20;
 
 export const isExpiring = ({ isKey, value }: Item): boolean => isKey === true && (value as Fields).expires === true;
 
+export const expiryOf = (subject: string): string => `the expiry of ${subject}`;
+
+type Match = (found: Fact, expected: Fact) => boolean;
+
+/** Two times are equal if they are the same, or equally far from their executions. */
+function timeMatcher(found: Outcome, expected: Outcome): Match {
+  const shiftMs = found.startMs - expected.startMs;
+  const isNear = (differenceMs: number): boolean =>
+    differenceMs >= expected.startMs - expected.endMs - slackMs &&
+    differenceMs <= found.endMs - found.startMs + slackMs;
+  const isSameTime = (a: number, b: number): boolean => a === b || isNear(a - b - shiftMs);
+  // An expiry that is computed from the remaining time is never exactly the same.
+  const isSameExpiry = (a: number | undefined, b: number | undefined): boolean =>
+    a === undefined || b === undefined || isNear(a - b) || isNear(a - b + shiftMs);
+  return (a, b) => a.times.every((ms, at) => isSameTime(ms, b.times[at]!)) && isSameExpiry(a.lifetimeMs, b.lifetimeMs);
+}
+
 /** Undefined if they are equal. */
 export function compare(found: Outcome, expected: Outcome, how: Comparison): Difference | undefined {
-  const isSameTime = (a: number, b: number): boolean =>
-    a === b || (a - b >= found.startMs - expected.endMs - slackMs && a - b <= found.endMs - expected.startMs + slackMs);
+  const isSameTime = timeMatcher(found, expected);
   let sides: Sides = [factsOf(found, expected, how), factsOf(expected, found, how)];
   if (how.withoutExpiring === 'missing') {
     const [extra, lacking] = unmatched(sides, isSameTime).map((facts) => facts.map(({ item }) => item));
@@ -62,7 +84,13 @@ export function compare(found: Outcome, expected: Outcome, how: Comparison): Dif
     const rest = unmatched(sides, isSameTime);
     if (rest.some(({ length }) => length > 0)) {
       const [first, second] = rest.map((facts) => [...new Set(facts.map(({ item }) => item))]);
-      return { found: first!, expected: second!, isInReferences: round > 0, places: placesOf(rest) };
+      return {
+        found: first!,
+        expected: second!,
+        isInReferences: round > 0,
+        places: placesOf(rest),
+        fields: fieldsOf(rest),
+      };
     }
     const refined = refine(sides);
     if (refined === colours) break;
@@ -72,21 +100,25 @@ export function compare(found: Outcome, expected: Outcome, how: Comparison): Dif
 }
 
 /** A row that only the other outcome changed still has its old value in this one. */
-function rowsOf(own: readonly RowChange[], other: readonly RowChange[]): Item[] {
+function rowsOf({ changes: own, startMs }: Outcome, { changes: other }: Outcome): Item[] {
   const keyOf = ({ role, table, before }: RowChange): string => JSON.stringify([role, table, before]);
   const changed = Map.groupBy(own, keyOf);
   const untouched = other.filter((change) => change.before && changed.get(keyOf(change))?.pop() === undefined);
+  const itemAfter = (change: RowChange): Item => ({
+    ...itemOfRow(change, change.after!),
+    ...(change.expiresAtMs !== undefined && { lifetimeMs: change.expiresAtMs - startMs }),
+  });
   return [
-    ...own.flatMap((change) => (change.after ? [itemOfRow(change, change.after)] : [])),
+    ...own.filter(({ after }) => after !== undefined).map(itemAfter),
     ...untouched.map((change) => itemOfRow(change, change.before!)),
   ];
 }
 
 function factsOf(own: Outcome, other: Outcome, how: Comparison): Fact[] {
-  const { generated, ignored, requests, withoutQueueOrder, withoutExpiring } = how;
+  const { generated, ignored, requests, uncompared, withoutQueueOrder, withoutExpiring } = how;
   const tokenizer = new Tokenizer(own);
   const responses = requests.flatMap((at) => (own.responses[at] ? [itemOfResponse(own.responses[at], at)] : []));
-  const rows = rowsOf(own.changes, other.changes).filter((row) => withoutExpiring !== 'all' || !isExpiring(row));
+  const rows = rowsOf(own, other).filter((row) => withoutExpiring !== 'all' || !isExpiring(row));
   return [...rows, ...responses]
     .flatMap((item) => partsOf(item, ignored, withoutQueueOrder))
     .map((part) => {
@@ -94,7 +126,7 @@ function factsOf(own: Outcome, other: Outcome, how: Comparison): Fact[] {
       const variables: (string | Part)[] = parent === undefined ? [part] : [part, parent];
       const times: number[] = [];
       const cells = new Map<string, string>();
-      for (const { path, location, value } of leaves.filter(({ location }) => !generated.durations.has(location))) {
+      for (const { path, location, value } of leaves.filter(({ location }) => !uncompared.has(location))) {
         if (value === null || typeof value === 'boolean') {
           cells.set(path, `\0${value}`);
           continue;
@@ -103,7 +135,8 @@ function factsOf(own: Outcome, other: Outcome, how: Comparison): Fact[] {
         for (const { kind, text, ms } of tokenizer.tokensOf(String(value))) {
           const isVariable = kind === 'word' && generated.has(location, text);
           const isTime = kind === 'time' && (text.includes(':') || generated.clocks.has(location));
-          if (isVariable && !generated.recurring.has(location)) variables.push(text);
+          const mayCoincide = generated.recurring.has(location) || (own.idsMayCoincide && /^\d+$/.test(text));
+          if (isVariable && !mayCoincide) variables.push(text);
           if (isVariable) cell += generated.fixedPartOf(location, text);
           if (isTime) times.push(ms!);
           cell += isVariable || isTime ? `\0${kind}` : text;
@@ -111,20 +144,28 @@ function factsOf(own: Outcome, other: Outcome, how: Comparison): Fact[] {
         cells.set(path, cell);
       }
       const colour = JSON.stringify([item.owner, item.isKey || item.subject, part.path, [...cells]]);
-      return { item, cells, variables, times, colour };
+      const hasExpiry = item.lifetimeMs !== undefined && !uncompared.has(expiryOf(item.subject));
+      const lifetimeMs = hasExpiry && !ignored.has(item, '.expires') ? item.lifetimeMs : undefined;
+      return { item, part, lifetimeMs, cells, variables, times, colour };
     });
 }
 
-function unmatched([found, expected]: Sides, isSameTime: (a: number, b: number) => boolean): Sides {
-  const open = Map.groupBy(inMatchingOrder(expected, found), ({ colour }) => colour);
-  const without = (facts: readonly Fact[], isSame: typeof isSameTime): Fact[] =>
-    facts.filter(({ colour, times }) => {
-      const at = open.get(colour)?.findIndex((other) => times.every((ms, at) => isSame(ms, other.times[at]!))) ?? -1;
-      if (at >= 0) open.get(colour)!.splice(at, 1);
-      return at < 0;
-    });
-  const rest = without(without(inMatchingOrder(found, expected), Object.is), isSameTime);
-  return [rest, [...open.values()].flat()];
+function unmatched([found, expected]: Sides, isSameTime: Match): Sides {
+  /** Each group is reversed, so that its usual match is removed from its end. */
+  function pair([facts, others]: Sides, keyOf: (fact: Fact) => string): Sides {
+    const open = Map.groupBy(others.toReversed(), keyOf);
+    const paired = new Set<Fact>();
+    for (const fact of facts) {
+      const group = open.get(keyOf(fact)) ?? [];
+      const at = group.findLastIndex((other) => isSameTime(fact, other));
+      if (at >= 0) paired.add(fact).add(group.splice(at, 1)[0]!);
+    }
+    const isOpen = (fact: Fact): boolean => !paired.has(fact);
+    return [facts.filter(isOpen), others.filter(isOpen)];
+  }
+  const ordered: Sides = [inMatchingOrder(found, expected), inMatchingOrder(expected, found)];
+  const withOtherTimes = pair(ordered, ({ colour, times }) => `${colour} ${times}`);
+  return pair(withOtherTimes, ({ colour }) => colour);
 }
 
 /** Of equal rows, the one that is left over should be the one that belongs to a row without any counterpart. */
@@ -157,7 +198,8 @@ function refine(sides: Sides): number {
         ),
       );
     for (const fact of facts) {
-      const neighbours = fact.variables.map((one) => `${signatures.get(one)}@${fact.variables.indexOf(one)}`);
+      const lastUses = new Map(fact.variables.map((one, at) => [one, at]));
+      const neighbours = fact.variables.map((one) => `${signatures.get(one)}@${lastUses.get(one)}`);
       fact.colour = `#${intern(colours, `${intern(names, fact.colour)} ${neighbours}`)}`;
     }
   }
@@ -184,4 +226,17 @@ function placesOf(sides: Sides): string[] {
     },
   );
   return [...new Set(places.flat())].sort();
+}
+
+function fieldsOf(sides: Sides): string[] {
+  /** By location and value: how much more often the first side has it. */
+  const surplus = new Map<string, Map<string | undefined, number>>();
+  for (const [at, side] of sides.entries())
+    for (const { part, cells } of side.filter(({ item }) => typeof item.owner === 'number'))
+      for (const { location, path } of part.leaves) {
+        const counts = surplus.get(location) ?? new Map<string | undefined, number>();
+        const cell = cells.get(path);
+        surplus.set(location, counts.set(cell, (counts.get(cell) ?? 0) + (at === 0 ? 1 : -1)));
+      }
+  return [...surplus].flatMap(([location, counts]) => ([...counts.values()].some(Boolean) ? [location] : []));
 }

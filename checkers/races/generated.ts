@@ -1,5 +1,5 @@
 /** Learns which values are generated, from the differences between repetitions of a serial order. */
-import { type Ignored, type Item, itemOfResponse, itemOfRow, partsOf } from './items.ts';
+import { type Ignored, type Item, itemOfResponse, itemOfRow, leavesOf } from './items.ts';
 import type { Outcome } from './outcome.ts';
 import { Tokenizer } from './tokens.ts';
 
@@ -42,6 +42,8 @@ export class GeneratedValues {
     );
     const generated = new Set(all.flatMap(({ ids }) => [...ids]));
     for (const { location, words } of candidates) {
+      // Whatever its name, such a value comes from state that a restore does not reach.
+      if (all.some(({ oldWords }) => oldWords.has(location)) && movesInSteps(words)) continue;
       if (durationName.test(location) && words.every((word) => /^[\d.]+[mµn]?s?$/.test(word)))
         this.durations.add(location);
       else if (idName.test(location) || looksRandom(words)) for (const word of words) generated.add(word);
@@ -80,7 +82,7 @@ function sampleOf(outcome: Outcome, ignored: Ignored) {
   const responses = outcome.responses.flatMap((one, at) => (one?.kind === 'ok' ? [itemOfResponse(one, at)] : []));
   function tokensIn(items: readonly Item[]): { words: Words; times: Words } {
     const found = { words: new Map(), times: new Map() };
-    for (const { location, value } of items.flatMap((item) => partsOf(item, ignored)).flatMap(({ leaves }) => leaves))
+    for (const { location, value } of items.flatMap((item) => leavesOf(item, ignored)))
       for (const { kind, text } of value === null || typeof value === 'boolean'
         ? []
         : tokenizer.tokensOf(String(value)))
@@ -104,6 +106,13 @@ function varyingIn(groups: readonly (readonly Words[])[]): Words {
     for (const [location, word] of group.flatMap(entriesOf))
       if (!group.every((sample) => sample.get(location)?.has(word))) add(varying, location, word);
   return varying;
+}
+
+/** The numbers are equally far apart, as those of a running total. Random ones and durations rarely are. */
+function movesInSteps(words: readonly string[]): boolean {
+  const numbers = words.map(Number).sort((a, b) => a - b);
+  const steps = numbers.slice(1).map((number, at) => number - numbers[at]!);
+  return steps.length >= 3 && steps.every((step) => step === steps[0]);
 }
 
 function looksRandom(words: readonly string[]): boolean {

@@ -11,6 +11,8 @@ export interface Item {
   readonly isKey?: boolean;
   /** The row did not exist at the start. */
   readonly isNew?: boolean;
+  /** Of a Redis key: how long after the start of the execution it expires. */
+  readonly lifetimeMs?: number;
 }
 
 export interface Leaf {
@@ -38,8 +40,11 @@ export const itemOfResponse = ({ status, body }: RaceResponse, request: number):
 });
 
 export const itemOfRow = ({ role, table, before }: RowChange, value: Fields): Item => ({
-  ...{ subject: table ?? familyOf(String(value.key)), owner: role, value },
-  ...{ isKey: table === undefined, isNew: before === undefined },
+  subject: table ?? familyOf(String(value.key)),
+  owner: role,
+  value,
+  isKey: table === undefined,
+  isNew: before === undefined,
 });
 
 /** Any other name of a field or a key may be generated. */
@@ -120,11 +125,16 @@ export function partsOf(item: Item, ignored: Ignored, withoutQueueOrder = false)
   return parts;
 }
 
+const nothingIgnored = new Ignored([]);
+
+export const leavesOf = (item: Item, ignored = nothingIgnored): Leaf[] =>
+  partsOf(item, ignored).flatMap(({ leaves }) => leaves);
+
 /** JSON in a string, and the claims of a JSON Web Token, which changes only with the second in which it is issued. */
 function decoded(text: string): Data {
   const claims = /^eyJ[\w-]+\.(eyJ[\w-]+)\.[\w-]*$/.exec(text)?.[1];
   // JSON.parse would round a long number.
-  if (claims === undefined && (!/^[[{]/.test(text) || /[:,[]\s*\d{16}/.test(text))) return text;
+  if (claims === undefined && (!/^[[{]/.test(text) || /[:,[]\s*-?\d{16}/.test(text))) return text;
   try {
     return JSON.parse(claims === undefined ? text : atob(claims.replaceAll('-', '+').replaceAll('_', '/')));
   } catch {

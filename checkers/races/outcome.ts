@@ -29,6 +29,11 @@ export interface RaceResponse {
   readonly body: Data;
   /** It answers a retry. */
   readonly isRetry?: boolean;
+  /** `POST /shows/1/book`, with the start of its body. */
+  readonly request?: string;
+  /** The tables and keys whose content its statements depended on, and those that they wrote. See `nameOf`. */
+  readonly reads?: readonly string[];
+  readonly writes?: readonly string[];
 }
 
 export interface Outcome {
@@ -42,6 +47,10 @@ export interface Outcome {
   readonly endMs: number;
   /** The request that a fault hit. */
   readonly faulted?: number;
+  /** The sequences had no ranges of their own, so two equal numbers need not be a reference. */
+  readonly idsMayCoincide?: boolean;
+  /** The answers to the known reads, which were sent afterwards in two rounds, and the changes up to their end. */
+  readonly later?: Outcome;
 }
 
 /** The outcome of some or all requests, one after another. */
@@ -50,3 +59,25 @@ export interface SerialOutcome extends Outcome {
   /** Background work has run since, with or without a restart of the application. */
   readonly settledBy?: 'restart' | 'wait';
 }
+
+/** `role/table` or `role/key`. In a list of names, `role/*` stands for all of a role. */
+export const nameOf = ({ role, table, before, after }: RowChange): string =>
+  `${role}/${table ?? (after ?? before)!.key}`;
+
+export const isAmong = (change: RowChange, names: readonly string[] = []): boolean =>
+  names.includes(nameOf(change)) || names.includes(`${change.role}/*`);
+
+export const isRead = ({ request = '' }: RaceResponse): boolean => /^(GET|HEAD) /.test(request);
+
+/** The values that sequences and counters have generated. */
+export const idsOf = ({ changes, ids = [] }: Pick<Outcome, 'changes' | 'ids'>): string[] => [
+  ...ids,
+  ...changes.flatMap(({ generated = [], after }) => generated.map((name) => String(after?.[name]))),
+];
+
+/** The ids of the omitted changes are still recognized elsewhere. */
+export const withoutChanges = (outcome: Outcome, isOmitted: (change: RowChange) => boolean): Outcome => ({
+  ...outcome,
+  ids: idsOf(outcome),
+  changes: outcome.changes.filter((change) => !isOmitted(change)),
+});

@@ -1,106 +1,189 @@
 /** An application as its own specification: an outcome is legal if some serial order of the requests has it too. */
-import { type Comparison, compare, type Difference } from './compare.ts';
-import { GeneratedValues } from './generated.ts';
+import { Baseline, type Scope } from './baseline.ts';
+import type { Difference } from './compare.ts';
 import { Ignored } from './items.ts';
-import { isRepeatedRemoval, withoutBookkeeping } from './leniency.ts';
-import type { Outcome, RaceResponse, SerialOutcome } from './outcome.ts';
+import { LaterReads } from './later-reads.ts';
+import { type OpaqueValue, opaqueValuesIn } from './opaque.ts';
+import type { Outcome, SerialOutcome } from './outcome.ts';
+import { type ErrorRemark, errorRemarks, mayStandFor } from './refusals.ts';
+import { bookkeepingTolerances, cacheTolerances, type Tolerance } from './tolerances.ts';
+import { hasRemovedRow, isPlainRemoval, isSecondWinner } from './winners.ts';
 
 /** A harmless difference from the serial order. */
 export type Remark =
-  | { readonly kind: 'other-error' | 'server-error' | 'other-response' | 'repeated-removal'; readonly request: number }
-  | { readonly kind: 'queue-order' | 'expiring-keys' | 'bookkeeping'; readonly places: readonly string[] };
+  | ErrorRemark
+  | { readonly kind: 'other-response' | 'repeated-removal'; readonly request: number }
+  | { readonly kind: 'queue-order' | 'expiring-keys' | Tolerance['kind']; readonly places: readonly string[] };
 
-export type Judgement =
-  | { readonly isLegal: true; readonly serial: SerialOutcome; readonly remarks: readonly Remark[] }
-  | Mismatch;
+interface Match {
+  readonly serial: SerialOutcome;
+  readonly remarks: readonly Remark[];
+  readonly tolerance?: Tolerance | undefined;
+}
 
 export interface Mismatch {
   readonly isLegal: false;
   /** The nearest one. */
   readonly serial: SerialOutcome;
   readonly difference: Difference;
+  /** How later reads differ from those after an order that would otherwise explain the outcome. */
+  readonly inLaterReads?: Difference | undefined;
 }
 
-export class Specification {
-  readonly generated: GeneratedValues;
-  readonly ignored: Ignored;
-  /** Only if it is lenient: the bodies of responses differ between repetitions, and are not compared. */
-  readonly responsesVary: boolean;
-  /** A difference that is only in responses or logs is a remark. */
-  readonly #isLenient: boolean;
-  /** The repetitions of each order. Orders with more requests come first. */
-  readonly #groups: readonly (readonly SerialOutcome[])[];
+export type Judgement = (Mismatch | (Match & { readonly isLegal: true; readonly opaque: readonly OpaqueValue[] })) & {
+  /** The judgement may change if the outcomes get `later`. */
+  readonly wantsReads: boolean;
+};
 
-  /** Each order must be in `serial` at least twice. Orders of fewer requests make refusals legal. */
-  constructor(serial: readonly SerialOutcome[], ignore: readonly string[], isLenient = false) {
+interface Candidate {
+  readonly serial: SerialOutcome;
+  /** The requests whose responses contradict what they do in it. */
+  readonly clashing: readonly number[];
+}
+
+/** The differences that later reads can show to be harmful. */
+const readableKinds: readonly Remark['kind'][] = ['expiring-keys', 'log', 'session', 'cache'];
+
+export class Specification {
+  readonly baseline: Baseline;
+  readonly laterReads: LaterReads;
+  readonly #isLenient: boolean;
+  readonly #knownReads: readonly string[];
+
+  /**
+   * Each order must be in `serial` at least twice. Orders of fewer requests make refusals legal. With `isLenient`, a
+   * difference that is only in responses or bookkeeping is a remark. `knownReads` names what other requests read.
+   */
+  constructor(
+    serial: readonly SerialOutcome[],
+    ignore: readonly string[],
+    isLenient = false,
+    knownReads: readonly string[] = [],
+  ) {
+    const ignored = new Ignored(ignore);
+    this.baseline = new Baseline(serial, ignored, isLenient);
+    this.laterReads = new LaterReads(serial, ignored);
     this.#isLenient = isLenient;
-    const sorted = serial.toSorted((a, b) => b.order.length - a.order.length);
-    this.#groups = [...Map.groupBy(sorted, ({ order, settledBy }) => `${order} ${settledBy}`).values()];
-    this.ignored = new Ignored(ignore);
-    this.generated = new GeneratedValues(this.#groups, this.ignored);
-    this.responsesVary = isLenient && this.#firstDifference(true) !== undefined;
+    this.#knownReads = knownReads;
   }
 
   /** Two repetitions of an order that differ. Nothing can be judged then. */
   unrepeatable(): Mismatch | undefined {
-    return this.#isLenient && !this.responsesVary ? undefined : this.#firstDifference(!this.#isLenient);
-  }
-
-  #firstDifference(withBodies: boolean): Mismatch | undefined {
-    for (const [serial, ...others] of this.#groups)
-      for (const other of others) {
-        const requests = other.order.filter(
-          (at) =>
-            (withBodies && other.responses[at]!.kind === 'ok') ||
-            other.responses[at]!.kind !== serial!.responses[at]!.kind ||
-            other.responses[at]!.status !== serial!.responses[at]!.status,
-        );
-        const difference = this.#compare(other, serial!, { requests, withoutQueueOrder: true });
-        // Two short random values may be equal by chance.
-        if (difference?.isInReferences === false) return { isLegal: false, serial: serial!, difference };
-      }
+    for (const [serial, other] of this.baseline.repetitions) {
+      const requests = other.order.filter(
+        (at) =>
+          (!this.#isLenient && other.responses[at]!.kind === 'ok') ||
+          other.responses[at]!.kind !== serial.responses[at]!.kind ||
+          other.responses[at]!.status !== serial.responses[at]!.status,
+      );
+      const difference = this.baseline.compare(other, serial, { requests, withoutQueueOrder: true });
+      // Two short random values may be equal by chance.
+      if (difference?.isInReferences === false) return { isLegal: false, serial, difference };
+    }
     return undefined;
   }
 
-  judge(outcome: Outcome): Judgement {
-    const requests = [...outcome.responses.keys()].filter((at) => outcome.responses[at] !== null);
-    // After a fault, a correct application may well answer that the work was already done.
-    const compared = requests.filter(
-      (at) => !this.responsesVary && outcome.responses[at]!.kind === 'ok' && at !== outcome.faulted,
-    );
-    const candidates = this.#groups
-      .flatMap((group) => group.slice(-2))
-      .map((serial) => ({ serial, clashing: requests.filter((at) => !mayStandFor(outcome, serial, at)) }));
-    const fitting = candidates.filter(({ clashing }) => clashing.length === 0);
-    const withoutExpiring = outcome.faulted === undefined ? 'missing' : 'all';
-    for (const leniency of [{}, { withoutExpiring }, { withoutExpiring, withoutQueueOrder: true }] as const)
-      for (const { serial } of fitting) {
-        if (this.#compare(outcome, serial, { requests: compared, ...leniency }) !== undefined) continue;
-        const remarks = requests.flatMap((at) => remarksOn(outcome, serial, at));
-        if ('withoutExpiring' in leniency) {
-          const { places } = this.#compare(outcome, serial, { requests: compared })!;
-          remarks.push({ kind: 'withoutQueueOrder' in leniency ? 'queue-order' : 'expiring-keys', places });
-        }
-        return { isLegal: true, serial, remarks };
-      }
-    for (const { serial, clashing } of this.#isLenient ? candidates : []) {
-      if (!clashing.every((at) => isRepeatedRemoval(outcome, serial, at))) continue;
-      const differenceIn = (requests: readonly number[]): Difference | undefined =>
-        this.#compare(outcome, serial, { requests, withoutExpiring, withoutQueueOrder: true });
-      const inRows = differenceIn([]);
-      if (inRows === undefined) {
-        const kind = clashing.length > 0 ? 'repeated-removal' : 'other-response';
-        const request = clashing[0] ?? compared.find((at) => differenceIn([at])) ?? compared[0]!;
-        return { isLegal: true, serial, remarks: [{ kind, request }] };
-      }
-      const essential = withoutBookkeeping(outcome);
-      // A log that is the only effect of the requests is their data.
-      if (essential.changes.length > 0 && !this.#compare(essential, withoutBookkeeping(serial), { requests: [] }))
-        return { isLegal: true, serial, remarks: [{ kind: 'bookkeeping', places: inRows.places }] };
+  judge(whole: Outcome): Judgement {
+    const outcome = this.baseline.trim(whole);
+    const { later, faulted } = outcome;
+    const opaque = opaqueValuesIn(outcome, this.baseline);
+    const candidates = this.baseline.latest.map((serial) => ({
+      serial,
+      clashing: sentIn(outcome).filter((at) => !mayStandFor(outcome, serial, at)),
+    }));
+    let wantsReads = false;
+    let inLaterReads: Difference | undefined;
+    for (const match of this.#matches(outcome, candidates)) {
+      const { serial, remarks, tolerance } = match;
+      // No application can keep a cache current if it is killed between two writes.
+      const readable = remarks.filter(({ kind }) => faulted === undefined && readableKinds.includes(kind));
+      const places = [
+        ...readable.flatMap((remark) => ('places' in remark ? remark.places : [])),
+        ...opaque.map(({ location }) => location),
+      ];
+      const isOpen = places.length > 0 && (faulted === undefined || !remarks.some((remark) => 'places' in remark));
+      wantsReads ||= isOpen && later === undefined;
+      const difference =
+        isOpen && later !== undefined
+          ? (this.laterReads.differenceFrom(serial.order, later) ??
+            (tolerance?.kind === 'cache' ? this.laterReads.firstAnswerDifference(later) : undefined))
+          : undefined;
+      inLaterReads ??= difference && { ...difference, places: [...new Set(places)].sort() };
+      const isShown =
+        tolerance?.isShownBy === undefined || (later !== undefined && tolerance.isShownBy(this.laterReads, later));
+      if (difference === undefined && isShown) return { ...match, isLegal: true, opaque, wantsReads };
     }
+    return { ...this.#nearest(outcome, candidates), inLaterReads, wantsReads };
+  }
+
+  /** The closest ones first. */
+  *#matches(outcome: Outcome, candidates: readonly Candidate[]): Generator<Match> {
+    const { baseline } = this;
+    const { requests, withoutExpiring } = this.#scopeOf(outcome);
+    const errorsFor = (serial: Outcome): Remark[] =>
+      sentIn(outcome).flatMap((at) => errorRemarks(outcome, serial, at, baseline.latest));
+    const open = new Set(candidates);
+    for (const leniency of [{}, { withoutExpiring }, { withoutExpiring, withoutQueueOrder: true }])
+      for (const candidate of open) {
+        const { serial, clashing } = candidate;
+        if (clashing.length > 0 || baseline.compare(outcome, serial, { requests, ...leniency })) continue;
+        const remarks = errorsFor(serial);
+        if ('withoutExpiring' in leniency) {
+          const { places } = baseline.compare(outcome, serial, { requests })!;
+          if (baseline.compare(outcome, serial, { requests, withoutQueueOrder: true }))
+            remarks.push({ kind: 'expiring-keys', places });
+          if ('withoutQueueOrder' in leniency) remarks.push({ kind: 'queue-order', places });
+        }
+        open.delete(candidate);
+        yield { serial, remarks };
+      }
+    const tolerant = [...open].flatMap((candidate) => this.#tolerantMatch(outcome, candidate) ?? []);
+    for (const match of tolerant.sort((a, b) => a.remarks.length - b.remarks.length))
+      yield { ...match, remarks: [...match.remarks, ...errorsFor(match.serial)] };
+  }
+
+  #tolerantMatch(outcome: Outcome, { serial, clashing }: Candidate): Match | undefined {
+    const { baseline } = this;
+    const isRemoval = (at: number): boolean =>
+      this.#isLenient &&
+      serial.responses[at] !== null &&
+      hasRemovedRow(outcome, at) &&
+      isPlainRemoval(outcome, at, baseline);
+    if (!clashing.every(isRemoval)) return undefined;
+    const { requests, withoutExpiring } = this.#scopeOf(outcome);
+    const scope = { requests: [], withoutExpiring, withoutQueueOrder: true };
+    const inRows = baseline.compare(outcome, serial, scope);
+    const tolerance =
+      inRows &&
+      [
+        ...(this.#isLenient ? bookkeepingTolerances(outcome, serial, this.#knownReads) : []),
+        ...(outcome.faulted === undefined ? cacheTolerances(outcome, serial) : []),
+      ].find(({ reduce }) => !baseline.compare(reduce(outcome), reduce(serial), scope));
+    if (inRows !== undefined && tolerance === undefined) return undefined;
+
+    const remarks: Remark[] = [];
+    const [found, expected] = [outcome, serial].map((one) => tolerance?.reduce(one) ?? one) as [Outcome, Outcome];
+    const differs = (own: Outcome, among: readonly number[]): boolean =>
+      baseline.compare(own, expected, { ...scope, requests: among }) !== undefined;
+    for (const request of new Set([...clashing, ...requests.filter((at) => differs(found, [at]))])) {
+      // 201 for 200 with the same body gives the client nothing, unless a second row comes with it.
+      const mayGain = tolerance?.kind === 'log' || differs(withStatusesOf(serial, found), [request]);
+      const gains = mayGain && !isPlainRemoval(outcome, request, baseline);
+      if (gains && isSecondWinner(outcome, serial, request, baseline)) return undefined;
+      remarks.push({ kind: isRemoval(request) ? 'repeated-removal' : 'other-response', request });
+    }
+    if (remarks.length === 0 && differs(found, requests))
+      remarks.push({ kind: 'other-response', request: requests[0]! });
+    if (remarks.length > 0 && !this.#isLenient) return undefined;
+    if (tolerance !== undefined) remarks.push({ kind: tolerance.kind, places: inRows!.places });
+    return { serial, remarks, tolerance };
+  }
+
+  #nearest(outcome: Outcome, candidates: readonly Candidate[]): Mismatch {
+    const scope = this.#scopeOf(outcome);
     const mismatches = candidates.map(({ serial, clashing }) => {
-      const how = { requests: [...new Set([...compared, ...clashing])], withoutExpiring } as const;
-      const difference = this.#compare(outcome, serial, how) ?? noDifference;
+      const requests = [...new Set([...scope.requests, ...clashing])];
+      const difference = this.baseline.compare(outcome, serial, { ...scope, requests }) ?? noDifference;
       const isLeftOut = clashing.some((at) => serial.responses[at] === null);
       const distance = isLeftOut ? Infinity : difference.found.length + difference.expected.length;
       return { isLegal: false as const, serial, difference, distance };
@@ -108,35 +191,24 @@ export class Specification {
     return mismatches.reduce((nearest, one) => (one.distance < nearest.distance ? one : nearest));
   }
 
-  #compare(found: Outcome, expected: Outcome, how: Omit<Comparison, 'generated' | 'ignored'>): Difference | undefined {
-    return compare(found, expected, { ...how, generated: this.generated, ignored: this.ignored });
+  #scopeOf(outcome: Outcome): Required<Omit<Scope, 'withoutQueueOrder'>> {
+    const { responses, faulted } = outcome;
+    return {
+      // After a fault, a correct application may well answer that the work was already done.
+      requests: sentIn(outcome).filter(
+        (at) => responses[at]!.kind === 'ok' && at !== faulted && !this.baseline.varyingBodies.has(at),
+      ),
+      withoutExpiring: faulted === undefined ? 'missing' : 'all',
+    };
   }
 }
 
-/** Two responses differ only in an ignored field, on which a rule in `answers` depends. */
-const noDifference: Difference = { found: [], expected: [], isInReferences: false, places: [] };
+const sentIn = ({ responses }: Outcome): number[] => [...responses.keys()].filter((at) => responses[at] !== null);
 
-/** Whether the client's response allows that the request did what it does in `serial`. */
-function mayStandFor(outcome: Outcome, serial: Outcome, request: number): boolean {
-  const found = outcome.responses[request]!;
-  const expected = serial.responses[request]?.kind;
-  if (found.kind !== 'failed') return found.kind === 'unknown' || expected === 'ok';
-  // A retry may be refused as a duplicate, but then the first attempt must have happened.
-  return found.isRetry ? expected !== undefined || isTemporary(found, outcome) : expected !== 'ok';
-}
+const withStatusesOf = ({ responses }: Outcome, outcome: Outcome): Outcome => ({
+  ...outcome,
+  responses: responses.map((one, at) => one && { ...one, body: outcome.responses[at]!.body }),
+});
 
-/** The client can log in again, or wait until the lock of its first attempt expires. */
-const isTemporary = ({ status }: RaceResponse, { changes }: Outcome): boolean =>
-  status === 401 ||
-  status === 403 ||
-  changes.some(({ table, after }) => table === undefined && after?.expires === true);
-
-function remarksOn(outcome: Outcome, serial: Outcome, request: number): Remark[] {
-  const { kind, status, isRetry } = outcome.responses[request]!;
-  const expected = serial.responses[request];
-  if (kind === 'ok' || (expected && expected.status === status)) return [];
-  if (request === outcome.faulted)
-    return isRetry && (kind === 'unknown' || !expected) ? [{ kind: 'server-error', request }] : [];
-  if (kind === 'unknown') return [{ kind: 'server-error', request }];
-  return expected ? [{ kind: 'other-error', request }] : [];
-}
+/** Only later reads differ, or an ignored field on which a rule in `answers` depends. */
+const noDifference: Difference = { found: [], expected: [], isInReferences: false, places: [], fields: [] };

@@ -1,5 +1,5 @@
 /** Finds the times in a value, and the words that may be generated. */
-import type { Outcome } from './outcome.ts';
+import { idsOf, type Outcome } from './outcome.ts';
 
 export interface Token {
   readonly kind: 'punctuation' | 'word' | 'time';
@@ -32,10 +32,9 @@ export class Tokenizer {
   readonly ids: ReadonlySet<string>;
   readonly #nowMs: number;
 
-  constructor({ changes, startMs, ids = [] }: Outcome) {
-    const ofRows = changes.flatMap(({ generated = [], after }) => generated.map((name) => String(after?.[name])));
-    this.ids = new Set([...ids, ...ofRows]);
-    this.#nowMs = startMs;
+  constructor(outcome: Outcome) {
+    this.ids = new Set(idsOf(outcome));
+    this.#nowMs = outcome.startMs;
   }
 
   tokensOf(text: string): Token[] {

@@ -1,4 +1,4 @@
-import type { RowChange } from '../../checkers/races/outcome.ts';
+import { nameOf, type RowChange } from '../../checkers/races/outcome.ts';
 import type { ProxiedConnection } from '../environments/statements/exchange.ts';
 import { Footprint } from './footprint.ts';
 import { forward, type Step } from './step.ts';
@@ -120,6 +120,3 @@ export class Background {
 
 /** A time, or the id of a process, which changes with a restart. */
 const mayBeGenerated = /\d{3}|\d[a-z]+\d/i;
-
-export const nameOf = ({ role, table, before, after }: RowChange): string =>
-  `${role}/${table ?? (after ?? before)!.key}`;

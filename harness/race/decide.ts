@@ -8,7 +8,7 @@ import { Exploration, type ExplorationOptions } from './exploration.ts';
 import { Isolation } from './isolation.ts';
 import type { Testbed } from './testbed.ts';
 
-export interface RaceTask extends Pick<ExplorationOptions, 'enter' | 'isSymmetric'> {
+export interface RaceTask extends Pick<ExplorationOptions, 'enter' | 'isSymmetric' | 'knownReads'> {
   readonly race: Race;
   /** For a replay. */
   readonly orders?: readonly RaceOrder[];
@@ -31,11 +31,6 @@ export interface Decision extends Pick<Exploration, 'ignored'> {
 export async function decide(task: RaceTask, options: DecideOptions): Promise<Decision> {
   const { race, orders } = task;
   const { testbed, settings, signal, onProgress } = options;
-  const { servers } = testbed;
-  const requests = race.requests.map((one, at) => ({
-    ...one,
-    node: servers[((one.instance ?? at + 1) - 1) % servers.length]!,
-  }));
   const startMs = performance.now();
   let executions = 0;
   let exploration: Exploration;
@@ -53,13 +48,14 @@ export async function decide(task: RaceTask, options: DecideOptions): Promise<De
   const isolation = new Isolation(testbed, race);
   let doubt: Undecided | undefined;
   do {
-    const { restarts, lateMs } = isolation;
+    const { requests, restarts, lateMs, hasIdRanges } = isolation;
     exploration = new Exploration({
       ...task,
       testbed,
       requests,
       settings,
       restarts,
+      hasIdRanges,
       lateMs,
       isFirstAttempt: executions === 0,
       checkLimits,
@@ -69,12 +65,10 @@ export async function decide(task: RaceTask, options: DecideOptions): Promise<De
       () => undefined,
       (error) => asUndecided(error, signal),
     );
-  } while (
-    doubt instanceof Unrepeatable &&
-    (await isolation.strengthen(doubt).catch((error) => !asUndecided(error, signal)))
-  );
+  } while (doubt !== undefined && (await isolation.adapt(doubt).catch((error) => !asUndecided(error, signal))));
 
   const { oracle, counts, faults, limits } = exploration;
+  const { requests } = isolation;
   const { findings } = oracle;
   const notes = [...oracle.notes.values()];
   const violation =
@@ -109,7 +103,7 @@ export function asUndecided(error: unknown, signal: AbortSignal): Undecided {
 
 function boundsOf(
   { counts, faults, oracle }: Exploration,
-  requests: RaceVerdict['requests'],
+  requests: ExplorationOptions['requests'],
   settings: RaceSettings,
 ): string {
   const { executed, skipped } = counts;

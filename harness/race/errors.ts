@@ -19,13 +19,29 @@ export class NothingToRace extends Undecided {
   readonly request: number | undefined;
   /** It was never refused, but always got a 5xx or no response. */
   readonly isError: boolean;
+  /** It was refused for its credentials, or before any statement. */
+  readonly mayLackSession: boolean;
 
-  constructor(why: string, evidence?: RaceEvidence, request?: number, isError = false) {
+  constructor(
+    why: string,
+    evidence?: RaceEvidence,
+    cause: Partial<Pick<NothingToRace, 'request' | 'isError' | 'mayLackSession'>> = {},
+  ) {
     super(why, evidence);
-    this.request = request;
-    this.isError = isError;
+    this.request = cause.request;
+    this.isError = cause.isError ?? false;
+    this.mayLackSession = cause.mayLackSession ?? false;
   }
 }
+
+/** The application behaves otherwise if its sequences are not moved to ranges of their own. */
+export class CausedByIdRanges extends Undecided {}
+
+/**
+ * An assertion failed in processes that had served other executions. A restore of the data may have caused that, and an
+ * SDK reports each failure only once per process.
+ */
+export class NeedsNewProcesses extends Undecided {}
 
 /** The same order gave different outcomes. Recognizing more background work, or restarting the application, may help. */
 export class Unrepeatable extends Undecided {}

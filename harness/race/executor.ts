@@ -1,11 +1,13 @@
 /** Executes the orders of one race, each from the same state. */
-import type { Outcome } from '../../checkers/races/outcome.ts';
+import { isRead, type Outcome, type RaceResponse } from '../../checkers/races/outcome.ts';
 import type { Invariant } from '../../system-under-test/contract/application.ts';
 import type { PreparedRace, Race } from '../../system-under-test/contract/race.ts';
 import { timeoutSetting } from '../client/request-timeout.ts';
+import type { AssertionResult } from '../environments/assertions/tally.ts';
 import type { Crash } from '../environments/environment.ts';
 import type { RaceOrder } from '../store/race-record.ts';
-import { Undecided } from './errors.ts';
+import { dataUseOf } from './data-use.ts';
+import { NeedsNewProcesses, Undecided } from './errors.ts';
 import { Execution, type ExecutionOptions } from './execution.ts';
 import { type Counters, drawnIds } from './id-counters.ts';
 import { Profile } from './profile.ts';
@@ -26,6 +28,7 @@ export interface Executed {
   readonly execution: Execution;
   readonly outcome: Outcome;
   readonly crash: Crash | undefined;
+  readonly failedAssertions: readonly AssertionResult[];
 }
 
 export class Executor {
@@ -34,6 +37,8 @@ export class Executor {
   readonly #profile: Profile;
   #prepared: PreparedRace | undefined;
   #isStuck = false;
+  /** The racing requests that are reads. */
+  readonly #readers = new Set<number>();
 
   constructor(options: ExecutorOptions) {
     this.#options = options;
@@ -41,7 +46,15 @@ export class Executor {
   }
 
   get invariants(): readonly Invariant[] {
-    return this.#prepared!.invariants;
+    return this.prepared.invariants;
+  }
+
+  get prepared(): PreparedRace {
+    return this.#prepared!;
+  }
+
+  get knowsReads(): boolean {
+    return this.#readers.size + this.prepared.reads.length > 0;
   }
 
   /** Leaves the state as the execution did, with background work held. @throws Undecided */
@@ -49,6 +62,8 @@ export class Executor {
     const { testbed, race, requests, restarts, checkLimits, onExecution } = this.#options;
     checkLimits();
     const setUpMs = Date.now();
+    // A restore may have tripped the assertions of processes that are about to be replaced.
+    if (restarts || this.#prepared === undefined) testbed.takeFailedAssertions();
     await this.#prepare();
     const startMs = restarts ? setUpMs : Date.now();
     const crashes = testbed.crashes.length;
@@ -56,7 +71,9 @@ export class Executor {
     const execution = new Execution({ ...this.#options, profile: this.#profile, send }, order);
     onExecution();
     await execution.run();
-    if (testbed.failure !== undefined) throw new Undecided(testbed.failure);
+    testbed.requireIntact();
+    const unreadable = execution.lanes.find(({ answer }) => answer?.isUnreadable)?.answer;
+    if (unreadable !== undefined) throw new Undecided(`${unreadable.request}: ${unreadable.body}`);
     this.#isStuck = execution.hasHung;
     if (execution.hasHung && execution.faulted === undefined)
       throw new Undecided(
@@ -66,7 +83,28 @@ export class Executor {
     if (execution.lanes.some(({ answer }) => answer && answer.status === undefined) && execution.faulted === undefined)
       await testbed.untilIdle();
     const outcome = await this.outcomeOf(execution, startMs);
-    return { order, execution, outcome, crash: testbed.crashes[crashes] };
+    for (const [at, response] of outcome.responses.entries()) if (response && isRead(response)) this.#readers.add(at);
+    const failedAssertions = testbed.takeFailedAssertions();
+    if (failedAssertions.length > 0 && !restarts)
+      throw new NeedsNewProcesses(`the assertion "${failedAssertions[0]!.message}" failed`);
+    return { order, execution, outcome, crash: testbed.crashes[crashes], failedAssertions };
+  }
+
+  /** Sends the known reads after the latest execution. */
+  async withLaterReads(executed: Executed): Promise<Executed> {
+    const { testbed, checkLimits } = this.#options;
+    const { execution, outcome } = executed;
+    const { prepared } = this;
+    const reads = [...Array.from(this.#readers, (at) => prepared.send.bind(prepared, at)), ...prepared.reads];
+    const responses: RaceResponse[] = [];
+    for (const read of [...reads, ...reads]) {
+      checkLimits();
+      const { answer, steps } = await testbed.trace(() => read(testbed.http(0, testbed.servers[0]!)));
+      responses.push({ ...answer, ...dataUseOf(steps) });
+    }
+    await testbed.traffic.pause();
+    const later = { ...(await this.outcomeOf(execution, outcome.startMs)), responses };
+    return { ...executed, outcome: { ...outcome, later } };
   }
 
   /** As of now. */
@@ -74,11 +112,22 @@ export class Executor {
     const changes = (await this.#options.testbed.changes()).filter(
       ({ role, after }) => !this.counters.get(role)?.includes(String(after?.key)),
     );
-    const responses = lanes.map(({ attempts, answer = { kind: 'unknown' as const, body: 'timeout' } }) =>
-      attempts === 0 ? null : { ...answer, isRetry: attempts > 1 },
+    const responses = lanes.map(({ request, attempts, answer = { kind: 'unknown' as const, body: 'timeout' } }) =>
+      attempts === 0
+        ? null
+        : { ...answer, isRetry: attempts > 1, ...dataUseOf(steps.filter((step) => step.request === request)) },
     );
     const ids = drawnIds(steps, this.counters);
-    return { responses, changes, ids, startMs, endMs: Date.now(), ...(faulted !== undefined && { faulted }) };
+    const idsMayCoincide = !this.#options.testbed.hasIdRanges;
+    return {
+      responses,
+      changes,
+      ids,
+      idsMayCoincide,
+      startMs,
+      endMs: Date.now(),
+      ...(faulted !== undefined && { faulted }),
+    };
   }
 
   async #prepare(): Promise<void> {

@@ -1,18 +1,22 @@
 /** One attempt to decide a race: the serial orders, the interleavings, and then the faults. */
 import { setImmediate as afterIo } from 'node:timers/promises';
+import { idsOf } from '../../checkers/races/outcome.ts';
 import { formatList } from '../diagnosis/grammar.ts';
-import type { RaceFault, RaceOrder, RaceSettings } from '../store/race-record.ts';
+import type { RaceFault, RaceFinding, RaceOrder, RaceSettings } from '../store/race-record.ts';
 import { counted } from '../support/format.ts';
-import { Undecided, Unrepeatable } from './errors.ts';
+import { CausedByIdRanges, Undecided, Unrepeatable } from './errors.ts';
 import { type Executed, Executor, type ExecutorOptions } from './executor.ts';
+import { idCountersIn } from './id-counters.ts';
 import { RaceInvariants } from './invariants.ts';
 import { Oracle } from './oracle.ts';
 import { SearchCounts, search } from './search.ts';
-import { SerialOrders } from './serial-orders.ts';
+import { type SerialOptions, SerialOrders } from './serial-orders.ts';
+import { responseText } from './transcript.ts';
 
-export interface ExplorationOptions extends ExecutorOptions {
+export interface ExplorationOptions extends ExecutorOptions, SerialOptions {
   readonly settings: RaceSettings;
   readonly isFirstAttempt: boolean;
+  readonly hasIdRanges: boolean;
   readonly isSymmetric?: boolean | undefined;
   /** For a replay: the only orders to check. */
   readonly orders?: readonly RaceOrder[] | undefined;
@@ -25,6 +29,13 @@ class Found extends Error {}
 const maxDivergedShare = 0.25;
 const maxListed = 4;
 
+const untrackedTitle = 'not tracked';
+const unconfirmedTitle = "found with high ids, and could not be tried with the application's own";
+const varyingTitle = 'not compared, because they differ between serial executions';
+const unjudgedTitle = 'could not be judged, because they are random or encrypted and no later read shows them';
+/** The limits that can change a verdict. */
+export const seriousLimits = [untrackedTitle, unconfirmedTitle, varyingTitle, unjudgedTitle];
+
 export class Exploration {
   readonly counts = new SearchCounts();
   readonly oracle: Oracle;
@@ -34,11 +45,13 @@ export class Exploration {
   readonly #serial: SerialOrders;
   readonly #invariants: RaceInvariants;
   #isCalibrated = false;
+  /** The titles of the findings that could not be tried without the ranges of ids. */
+  readonly #unconfirmed: string[] = [];
 
   constructor(options: ExplorationOptions) {
     this.#options = options;
     this.#executor = new Executor(options);
-    this.#serial = new SerialOrders(options.race, this.#executor);
+    this.#serial = new SerialOrders(options, this.#executor);
     this.#invariants = new RaceInvariants(options.testbed, options.checkLimits);
     this.oracle = new Oracle({
       ...options,
@@ -54,6 +67,9 @@ export class Exploration {
     const { complete } = this.#serial;
     if (requests.length === 1 && settings.faults.length === 0)
       throw new Undecided('a single request cannot race; add another, or test it with --nemesis kill,lost-reply');
+    this.#options.checkLimits();
+    testbed.requireIntact();
+    await testbed.setIdRanges(this.#options.hasIdRanges);
     await this.#serial.calibrate(this.#options.isFirstAttempt);
     this.#isCalibrated = true;
     try {
@@ -64,6 +80,7 @@ export class Exploration {
       if (this.faults > 0) await testbed.kill();
       // A rate limit or an expired session would have refused all later requests, which is legal but tests nothing.
       await this.#serial.repeat(complete.slice(0, 1));
+      this.oracle.opaque.requireNoSuspect();
     } catch (error) {
       if (!(error instanceof Found)) throw error;
     }
@@ -73,7 +90,7 @@ export class Exploration {
   get ignored(): string[] {
     const { ignore } = this.#options.race;
     return this.#isCalibrated
-      ? ignore.filter((pattern) => !this.#serial.specification.ignored.unused.includes(pattern))
+      ? ignore.filter((pattern) => !this.#serial.specification.baseline.ignored.unused.includes(pattern))
       : [];
   }
 
@@ -82,14 +99,27 @@ export class Exploration {
     if (!this.#isCalibrated) return [];
     const { testbed, race } = this.#options;
     const { background, databases } = testbed.traffic;
-    const { generated, ignored, responsesVary } = this.#serial.specification;
+    const { baseline, laterReads } = this.#serial.specification;
+    const { generated, ignored, varying, varyingBodies } = baseline;
+    const { opaque } = this.oracle;
     const steps = [...this.#serial.latest.values()].flatMap(({ execution }) => execution.steps);
     const { diverged } = this.counts;
     const lists: Readonly<Record<string, readonly string[]>> = {
       'generated, and compared up to renaming': [...generated.renamed, ...[...this.#executor.counters.values()].flat()],
       'generated values that recur, so references to them were not compared': [...generated.recurring],
       'not compared': [...this.ignored, ...generated.durations],
-      'not compared, because they differ between serial executions': responsesVary ? ['the bodies of responses'] : [],
+      [varyingTitle]: [
+        ...new Set([...varying, ...laterReads.baseline.varying]),
+        ...(varyingBodies.size > 0 ? ['the bodies of responses'] : []),
+        ...(laterReads.baseline.varyingBodies.size > 0 ? ['the bodies of later reads'] : []),
+      ],
+      'random or encrypted, and judged only by later reads': [...opaque.judgedByReads],
+      'later reads that never succeeded': laterReads.failing.map(
+        (one) => `${one.request} (${responseText(one, race.redactor)})`,
+      ),
+      [unjudgedTitle]: [...opaque.unjudged],
+      [untrackedTitle]: [...databases.values()].flatMap((database) => database.limits?.() ?? []),
+      [unconfirmedTitle]: this.#unconfirmed,
       "in 'ignore', but matching nothing that changed": ignored.unused,
       [background.isNeeded ? 'background work, which ran in any order' : 'left out as background work']: Array.from(
         background.shapes,
@@ -108,8 +138,40 @@ export class Exploration {
 
   async #check(order: RaceOrder): Promise<Executed> {
     const executed = await this.oracle.check(order);
-    if (this.oracle.findings.some(({ isAccepted }) => !isAccepted)) throw new Found();
-    return executed;
+    const finding = this.oracle.findings.find(({ isAccepted }) => !isAccepted);
+    if (finding === undefined) return executed;
+    const doubt = await this.#doubtAboutIds(finding, executed);
+    if (doubt === undefined) throw new Found();
+    this.oracle.findings.pop();
+    throw doubt;
+  }
+
+  /** The ranges of ids are ours, so a finding must also appear without them. */
+  async #doubtAboutIds(finding: RaceFinding, executed: Executed): Promise<Undecided | undefined> {
+    const { testbed, restarts } = this.#options;
+    const { title, anomaly, lines, sections } = finding;
+    // A wrong reference needs the ranges to be seen, but does not depend on the size of an id.
+    if (anomaly === 'wrong reference' || ![executed, ...this.#serial.latest.values()].some(mayDrawIds))
+      return undefined;
+    if (!testbed.hasIdRanges) {
+      // These ids are the same in every execution, so they are not recognized as generated.
+      const idsRepeat = restarts || idCountersIn(executed.execution).size > 0;
+      return idsRepeat && finding.heldAfter !== undefined
+        ? new Undecided(`a possible ${title} may be only another order of generated ids`, { lines, sections })
+        : undefined;
+    }
+    const isShown = await this.#showsWithoutRanges(finding).catch((error: unknown) =>
+      error instanceof Undecided ? undefined : Promise.reject(error),
+    );
+    if (isShown === undefined) this.#unconfirmed.push(title);
+    return isShown === false ? new CausedByIdRanges(`a ${title} appeared only with high ids`) : undefined;
+  }
+
+  async #showsWithoutRanges(finding: RaceFinding): Promise<boolean | undefined> {
+    if (!(await this.#options.testbed.setIdRanges(false))) return undefined;
+    const plain = new Exploration({ ...this.#options, enter: async () => this.#executor.prepared });
+    // An order cannot always be forced at the first attempt.
+    return (await plain.oracle.shows(finding)) || plain.oracle.shows(finding);
   }
 
   async #replay(orders: readonly RaceOrder[]): Promise<void> {
@@ -172,3 +234,8 @@ export class Exploration {
     }
   }
 }
+
+const mayDrawIds = ({ outcome, execution }: Executed): boolean =>
+  idsOf(outcome).length > 0 ||
+  outcome.changes.some(({ table, before }) => table !== undefined && before === undefined) ||
+  execution.steps.some(({ shape }) => /\b(insert|nextval|next value)\b/i.test(shape));

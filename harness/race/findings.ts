@@ -1,4 +1,5 @@
 /** Puts what the checker found into the user's terms. */
+
 import { type Anomaly, anomalies, anomalyOf } from '../../checkers/races/anomaly.ts';
 import type { Difference } from '../../checkers/races/compare.ts';
 import { type Item, isFields } from '../../checkers/races/items.ts';
@@ -6,6 +7,7 @@ import type { Data, Fields, RaceResponse, SerialOutcome } from '../../checkers/r
 import type { Mismatch, Remark } from '../../checkers/races/specification.ts';
 import type { Race } from '../../system-under-test/contract/race.ts';
 import { formatList } from '../diagnosis/grammar.ts';
+import type { AssertionResult } from '../environments/assertions/tally.ts';
 import { exitMessage } from '../environments/node-log.ts';
 import type { RaceEvidence, RaceFinding } from '../store/race-record.ts';
 import { counted } from '../support/format.ts';
@@ -30,13 +32,16 @@ export function sectionOf(
   { requests, redactor }: Race,
   places: readonly string[] = [],
 ): Section {
-  const items = all.slice(0, maxItems).map(({ subject, owner, value, isKey }) => {
+  const items = all.slice(0, maxItems).map(({ subject, owner, value, isKey, lifetimeMs }) => {
     if (typeof owner === 'number')
       return { subject: requests[owner]!.name, text: responseText(value as unknown as RaceResponse, redactor) };
     const { key, value: content, expires } = value as Fields;
     const shown = redactor.value(
       isKey
-        ? { [redactor.text(String(key))]: content, ...(expires === true && { expires }) }
+        ? {
+            [redactor.text(String(key))]: content,
+            ...(expires === true && { expires: lifetimeMs === undefined || `in ${Math.round(lifetimeMs / 1000)} s` }),
+          }
         : withDifferencesFirst(value, subject, places),
     );
     return { subject: isKey ? owner : subject, text: typeof shown === 'string' ? shown : JSON.stringify(shown) };
@@ -77,15 +82,16 @@ function findingOf(
 }
 
 export function mismatchFinding(race: Race, executed: Executed, mismatch: Mismatch): RaceFinding {
-  const { serial, difference } = mismatch;
+  const { serial, difference, inLaterReads } = mismatch;
   const { steps, faulted } = executed.execution;
   const writes = steps.filter(({ kind, request }) => kind === 'write' && request === faulted).map(({ shape }) => shape);
   const anomaly = anomalyOf(executed.outcome, mismatch, {
     readers: steps.filter(({ kind }) => kind === 'read' || kind === 'lock').map(({ request }) => request),
+    isLenient: race.lenient,
     hasRepeatedWrite: new Set(writes).size < writes.length,
   });
   const found = difference.isInReferences ? 'Here, with other references between generated values' : 'Only here';
-  const finding = findingOf(race, executed, anomaly, `${anomaly} in ${placesOf(difference)}`, () => [
+  const dataSections = (): Section[] => [
     sectionOf(found, difference.found, race, difference.places),
     sectionOf(
       `Only in the nearest serial outcome (${orderText(serial.order, race)})`,
@@ -93,11 +99,44 @@ export function mismatchFinding(race: Race, executed: Executed, mismatch: Mismat
       race,
       difference.places,
     ),
+  ];
+  const isOnlyInReads = anomaly === 'wrong later read';
+  const title = `${anomaly} in ${placesOf(isOnlyInReads ? inLaterReads! : difference)}`;
+  const finding = findingOf(race, executed, anomaly, title, () => [
+    ...(isOnlyInReads ? [] : dataSections()),
+    ...(inLaterReads === undefined ? [] : readSections(race, executed, inLaterReads)),
   ]);
   const held = executed.order.isSerial
     ? undefined
     : steps.find(({ request }, at) => request !== steps[at + 1]?.request);
   return { ...finding, heldAfter: held && race.redactor.text(held.shape) };
+}
+
+export const laterReadsTitle = 'A later read gets';
+
+function readSections({ redactor }: Race, { outcome }: Executed, { found, expected }: Difference): Section[] {
+  const answerOf = ({ owner, value }: Item): Section['items'][number] => ({
+    subject: outcome.later!.responses[owner as number]!.request!,
+    text: responseText(value as unknown as RaceResponse, redactor),
+  });
+  return [
+    { title: laterReadsTitle, items: found.slice(0, 1).map(answerOf) },
+    { title: 'After a serial order, it gets', items: expected.slice(0, 1).map(answerOf) },
+  ];
+}
+
+export function assertionFinding(
+  race: Race,
+  executed: Executed,
+  { kind, message, failures }: AssertionResult,
+): RaceFinding {
+  const { node, location, details } = failures.at(-1)!;
+  return findingOf(race, executed, 'failed assertion', `failed assertion "${message}"`, () => [
+    {
+      title: 'Its first failure',
+      items: [{ subject: node, text: race.redactor.text(`${kind} ${location} ${details}`.trim()) }],
+    },
+  ]);
 }
 
 export const invariantFinding = (race: Race, executed: Executed, { name, rows }: BrokenInvariant): RaceFinding =>
@@ -116,6 +155,8 @@ export function crashFinding(race: Race, executed: Executed): RaceFinding {
   ]);
 }
 
+export const takenForLog = 'a table that is taken for a log, because of its name and because no known request reads it';
+
 /** `key` is the same for all notes of one cause. */
 export function noteOf(
   race: Race,
@@ -127,7 +168,10 @@ export function noteOf(
     const what = {
       'queue-order': 'the order of the elements',
       'expiring-keys': 'keys that expire',
-      bookkeeping: 'a log, a session, or the time of a change',
+      'time-of-change': 'the time of a change',
+      log: takenForLog,
+      session: 'the content of a session, and the known reads then get the same answers',
+      cache: 'cached values, and the known reads then get the same answers',
     }[remark.kind];
     const text = `an outcome differs from a serial one only in ${what}: ${formatList(remark.places)}`;
     return { key: text, text };
@@ -151,6 +195,7 @@ export function noteOf(
   const text = [
     `${race.requests[request]!.name} can get ${shown}`,
     response.isRetry ? ' in its last retry' : '',
+    remark.kind === 'new-refusal' ? ', as in no serial order' : '',
     error === undefined || shown.includes(error.summary.slice(0, 30))
       ? ''
       : ` after "${race.redactor.text(error.summary)}"`,

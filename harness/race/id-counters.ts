@@ -16,11 +16,23 @@ function drawsIn(steps: Steps) {
   });
 }
 
-/** The counters that are named like generators, or whose value becomes part of a key. */
-export function idCountersIn(steps: Steps): Counters {
-  const draws = drawsIn(steps).filter(({ key, id, request, at }) => {
-    const later = steps.slice(at + 1).flatMap((step) => (step.request === request ? [...step.footprint.writes] : []));
-    return generatorName.test(key) || later.some((name) => name.split(/\D+/).includes(id));
+/**
+ * The counters that are only ever incremented, and whose value becomes part of a key. If one is named like a generator,
+ * its value may also go into another write, or into the response.
+ */
+export function idCountersIn({ steps, lanes }: Pick<Execution, 'steps' | 'lanes'>): Counters {
+  const all = drawsIn(steps);
+  const others = steps.filter((_, at) => !all.some((draw) => draw.at === at));
+  const draws = all.filter(({ role, key, id, request, at }) => {
+    if (others.some(({ access }) => [access.reads, access.writes].some((names) => names.has(`${role}/${key}`))))
+      return false;
+    const later = steps.slice(at + 1).filter((step) => step.request === request);
+    const uses: unknown[] = later.flatMap(({ access }) => [...access.writes]);
+    if (generatorName.test(key))
+      uses.push(lanes[request]!.answer?.body, ...later.map(({ exchange }) => exchange.statements));
+    return JSON.stringify(uses)
+      .split(/\D+/)
+      .some((digits) => digits.replace(/^0+/, '') === id);
   });
   const byRole = Map.groupBy(draws, ({ role }) => role);
   return new Map(Array.from(byRole, ([role, own]) => [role, [...new Set(own.map(({ key }) => key))]]));

@@ -1,5 +1,13 @@
 import type { Race } from '../../system-under-test/contract/race.ts';
-import { LateStatements, type Unrepeatable } from './errors.ts';
+import {
+  CausedByIdRanges,
+  LateStatements,
+  NeedsNewProcesses,
+  NothingToRace,
+  type Undecided,
+  Unrepeatable,
+} from './errors.ts';
+import type { ExecutionOptions } from './execution.ts';
 import type { Testbed } from './testbed.ts';
 
 const defaultLateMs = 100;
@@ -7,10 +15,14 @@ const defaultLateMs = 100;
 const observeMs = 1500;
 const maxFailures = 4;
 
-/** How the executions of a race are kept apart. It gets stronger, and slower, each time that they do not repeat. */
+export const oneInstanceNote = 'sent all requests to one instance';
+
+/** How the executions of a race are set up and kept apart. It changes each time that an attempt shows a reason. */
 export class Isolation {
   lateMs = defaultLateMs;
   restarts: boolean;
+  hasIdRanges = true;
+  requests: ExecutionOptions['requests'];
   /** What was changed, and why. */
   readonly notes = new Set<string>();
   readonly #testbed: Testbed;
@@ -18,21 +30,50 @@ export class Isolation {
   #revision = 0;
   #knowsRequests = false;
 
-  constructor(testbed: Testbed, { restart }: Race) {
+  constructor(testbed: Testbed, { restart, requests }: Race) {
+    const { servers } = testbed;
+    this.requests = requests.map((one, at) => ({
+      ...one,
+      node: servers[((one.instance ?? at + 1) - 1) % servers.length]!,
+    }));
     this.#testbed = testbed;
     this.restarts = restart;
     testbed.traffic.forgetBackground();
   }
 
   /** Resolves to false if nothing is left to try. */
-  async strengthen(doubt: Unrepeatable): Promise<boolean> {
-    const remedy = ++this.#failures > maxFailures ? undefined : await this.#remedy(doubt instanceof LateStatements);
-    this.#revision = this.#testbed.traffic.background.revision;
+  async adapt(doubt: Undecided): Promise<boolean> {
+    if (doubt instanceof NothingToRace) return this.#useOneInstance(doubt);
+    const remedy = await this.#remedyFor(doubt);
     if (remedy !== undefined) this.notes.add(`${remedy}, because ${doubt.message}`);
     return remedy !== undefined;
   }
 
-  async #remedy(isLate: boolean): Promise<string | undefined> {
+  /** The setup goes to the first instance, which may keep its sessions in memory. */
+  #useOneInstance({ request, mayLackSession }: NothingToRace): boolean {
+    const first = this.#testbed.servers[0]!;
+    const { instance, node = first } = this.requests[request ?? -1] ?? {};
+    if (!mayLackSession || instance !== undefined || node === first) return false;
+    this.requests = this.requests.map((one) => (one.instance === undefined ? { ...one, node: first } : one));
+    this.notes.add(
+      `${oneInstanceNote}, because ${node} did not serve them; if sessions are kept in memory, set count: 1`,
+    );
+    return true;
+  }
+
+  async #remedyFor(doubt: Undecided): Promise<string | undefined> {
+    if (doubt instanceof NeedsNewProcesses) return this.#restart();
+    if (doubt instanceof CausedByIdRanges && this.hasIdRanges) {
+      this.hasIdRanges = false;
+      return 'left the sequences alone, and did not compare references between numeric ids';
+    }
+    if (!(doubt instanceof Unrepeatable) || ++this.#failures > maxFailures) return undefined;
+    const remedy = await this.#strengthen(doubt instanceof LateStatements);
+    this.#revision = this.#testbed.traffic.background.revision;
+    return remedy;
+  }
+
+  async #strengthen(isLate: boolean): Promise<string | undefined> {
     const { traffic } = this.#testbed;
     this.lateMs = defaultLateMs;
     await this.#testbed.observe(observeMs);
@@ -51,6 +92,10 @@ export class Isolation {
     if (hasLearned) traffic.background.forgetRequests();
     if ((hasLearned || wasDisturbed) && this.#failures < maxFailures)
       return 'started again, holding more background work';
+    return this.#restart();
+  }
+
+  #restart(): string | undefined {
     if (this.restarts) return undefined;
     this.restarts = true;
     return 'restarted the application for every execution';

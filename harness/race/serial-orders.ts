@@ -3,7 +3,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import type { SerialOutcome } from '../../checkers/races/outcome.ts';
 import { Specification } from '../../checkers/races/specification.ts';
 import type { Race } from '../../system-under-test/contract/race.ts';
-import { LateStatements, NothingToRace, Unrepeatable } from './errors.ts';
+import { CausedByIdRanges, LateStatements, NothingToRace, Unrepeatable } from './errors.ts';
 import type { Executed, Executor } from './executor.ts';
 import { orderText, placesOf, sectionOf } from './findings.ts';
 import { idCountersIn } from './id-counters.ts';
@@ -21,18 +21,33 @@ const arrangements = (requests: Order): Order[] => [
 /** A request that always gets one of these is more likely misspelt than meant to fail. */
 const mistakenStatuses = [400, 401, 403, 404, 405, 415];
 
+const sessionStatuses = [401, 403, 419, 440];
+
+export interface SerialOptions {
+  readonly race: Race;
+  readonly testbed: Testbed;
+  /** The tables and keys that the application's other requests are known to read. */
+  readonly knownReads?: readonly string[] | undefined;
+}
+
 export class SerialOrders {
   /** The orders of all requests. */
   readonly complete: readonly Order[];
   /** The latest execution of each of them. */
   readonly latest = new Map<Order, Executed>();
+  /** Every execution is followed by the known reads. */
+  sendsReads = false;
   readonly #race: Race;
+  readonly #testbed: Testbed;
+  readonly #knownReads: SerialOptions['knownReads'];
   readonly #executor: Executor;
   readonly #all: readonly Order[];
   readonly #outcomes: SerialOutcome[] = [];
   #specification: Specification | undefined;
 
-  constructor(race: Race, executor: Executor) {
+  constructor({ race, testbed, knownReads }: SerialOptions, executor: Executor) {
+    this.#testbed = testbed;
+    this.#knownReads = knownReads;
     this.#race = race;
     this.#executor = executor;
     this.#all = arrangements([...race.requests.keys()]);
@@ -52,7 +67,10 @@ export class SerialOrders {
     const [leader, ...followers] = first.execution.lanes;
     if (suspectsLate && followers.some(({ late }) => [...late].some((shape) => !leader!.counts.has(shape))))
       throw new LateStatements('statements came after a response');
-    await this.#findIdCounters(first);
+    if (this.#testbed.hasIdRanges) {
+      await this.#requireHarmlessRanges(first);
+      await this.#findIdCounters(first);
+    }
     for (const order of this.complete.slice(1)) await this.#sample(order);
     await this.repeat();
     for (const request of this.#race.requests.keys()) this.#requireTested(request);
@@ -63,7 +81,7 @@ export class SerialOrders {
   /** @throws Unrepeatable */
   async repeat(orders = this.complete): Promise<void> {
     for (const order of orders) await this.#sample(order);
-    this.#specification = new Specification(this.#outcomes, this.#race.ignore, this.#race.lenient);
+    this.#specification = new Specification(this.#outcomes, this.#race.ignore, this.#race.lenient, this.#knownReads);
     const mismatch = this.#specification.unrepeatable();
     if (mismatch === undefined) return;
     const { serial, difference } = mismatch;
@@ -86,8 +104,16 @@ export class SerialOrders {
     if (partial.length > 0) await this.repeat([...partial, ...partial]);
   }
 
+  /** Likewise for later reads. The order without any request shows which answers the requests affect. */
+  async addReads(): Promise<void> {
+    this.sendsReads = true;
+    const orders = new Set([this.#all[0]!, ...this.#outcomes.map(({ order }) => order)]);
+    await this.repeat([...orders, ...orders]);
+  }
+
   /** Adds what the orders leave once background work has run, as it does in the recovery from a fault. */
-  async addSettled(testbed: Testbed, ms: number, isKilled: boolean): Promise<void> {
+  async addSettled(ms: number, isKilled: boolean): Promise<void> {
+    const testbed = this.#testbed;
     const after = isKilled ? 'restart' : 'wait';
     if (this.#outcomes.some(({ settledBy }) => settledBy === after)) return;
     for (const order of [...this.#all, ...this.#all]) {
@@ -103,17 +129,29 @@ export class SerialOrders {
   }
 
   async #sample(order: Order): Promise<Executed> {
-    const executed = await this.#executor.execute({ isSerial: true, requests: order });
+    let executed = await this.#executor.execute({ isSerial: true, requests: order });
+    if (this.sendsReads) executed = await this.#executor.withLaterReads(executed);
     this.#outcomes.push({ ...executed.outcome, order });
     if (this.complete.includes(order)) this.latest.set(order, executed);
     return executed;
   }
 
+  /** A high id can overflow a column, or be cut to a duplicate. @throws CausedByIdRanges */
+  async #requireHarmlessRanges({ order, outcome, execution }: Executed): Promise<void> {
+    const failed = order.requests.find((at) => outcome.responses[at]!.kind !== 'ok');
+    if (!execution.steps.some(({ request, exchange }) => request === failed && exchange.reply?.isError)) return;
+    if (!(await this.#testbed.setIdRanges(false))) return;
+    const plain = await this.#executor.execute(order);
+    if (plain.outcome.responses[failed!]!.kind === 'ok')
+      throw new CausedByIdRanges(`${this.#race.requests[failed!]!.name} failed only with high ids`);
+    await this.#testbed.setIdRanges(true);
+  }
+
   /** A counter generates ids only if the requests behave the same when it is much higher. */
   async #findIdCounters(first: Executed): Promise<void> {
-    const conductOf = ({ execution: { steps }, outcome }: Executed): string =>
-      JSON.stringify([outcome.responses.map((one) => one?.status), [...idCountersIn(steps)]]);
-    this.#executor.counters = idCountersIn(first.execution.steps);
+    const conductOf = ({ execution, outcome }: Executed): string =>
+      JSON.stringify([outcome.responses.map((one) => one?.status), [...idCountersIn(execution)]]);
+    this.#executor.counters = idCountersIn(first.execution);
     if (this.#executor.counters.size === 0) return;
     const isSame = conductOf(await this.#sample(first.order.requests)) === conductOf(first);
     this.#outcomes.splice(isSame ? 0 : 1, 1);
@@ -139,14 +177,17 @@ export class SerialOrders {
           lines: executions[0]!.transcript.lines(redactor),
           sections: [],
         },
-        request,
-        answers.every(({ status }) => status === undefined || status >= 500),
+        {
+          request,
+          isError: answers.every(({ status }) => status === undefined || status >= 500),
+          mayLackSession: steps.length === 0 || sessionStatuses.includes(first!.status!),
+        },
       );
     if (steps.length === 0)
       throw new NothingToRace(
         `${place}: no statement of ${name} passed through the proxy; the application must connect to the address that it is given, as in {{urls.db}}`,
         undefined,
-        request,
+        { request, mayLackSession: true },
       );
   }
 }

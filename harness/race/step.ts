@@ -9,6 +9,9 @@ export interface Step {
   /** The role of the database or mock. */
   readonly role: string;
   readonly kind: Access['kind'];
+  /** Of its own statements. */
+  readonly access: Footprint;
+  /** Also what it does for the other steps of its transaction. */
   readonly footprint: Footprint;
   /** Its statements without their values, which is the same in every execution. */
   readonly shape: string;
@@ -26,7 +29,8 @@ export function stepOf(exchange: Exchange, role: string, accessOf: (statement: S
   const shape = statements.map((statement) => shapeOf(statement, connection.protocol)).join('; ');
   if (kind !== 'session' && kind !== 'none') usedConnections.add(connection);
   const isSetup = kind === 'session' && setsUpConnection(connection, shape);
-  return { exchange, role, kind: isSetup ? 'none' : kind, shape, footprint: Footprint.of(role, accesses) };
+  const access = Footprint.of(role, accesses);
+  return { exchange, role, kind: isSetup ? 'none' : kind, shape, access, footprint: new Footprint().add(access) };
 }
 
 const usedConnections = new WeakSet<ProxiedConnection>();

@@ -1,21 +1,23 @@
 /** The running application, with the means to read and restore its state. */
 import { setTimeout as wait } from 'node:timers/promises';
-import type { RowChange } from '../../checkers/races/outcome.ts';
+import { nameOf, type RowChange } from '../../checkers/races/outcome.ts';
 import type { StateReaders } from '../../system-under-test/contract/application.ts';
 import { clientNodes, mockRoles, roleOf, serviceRoles } from '../../system-under-test/contract/topology.ts';
 import { RequestContext } from '../client/request-context.ts';
 import { timeoutOfAtLeast } from '../client/request-timeout.ts';
 import type { Transport } from '../client/transport.ts';
+import { type AssertionResult, isSafety } from '../environments/assertions/tally.ts';
 import { createEnvironment, readyTimeoutMs } from '../environments/catalogue.ts';
 import type { ClusterPlan, Crash, RunningCluster } from '../environments/environment.ts';
 import { exitMessage } from '../environments/node-log.ts';
 import { protocolOf, StatementProxy } from '../environments/statements/statement-proxy.ts';
 import { trackDatabase } from '../environments/tracking/track.ts';
 import { untilReady } from '../run/readiness.ts';
+import { applyRowSecurity } from '../run/row-security.ts';
 import { type OpenReaders, openReaders } from '../run/state-readers.ts';
 import { EnvironmentError } from '../support/errors.ts';
 import { sleep, type Time } from '../support/time.ts';
-import { nameOf } from './background.ts';
+import { Undecided } from './errors.ts';
 import { Footprint } from './footprint.ts';
 import type { Step } from './step.ts';
 import { TrackedMock } from './tracked-mock.ts';
@@ -42,14 +44,17 @@ export class Testbed {
   readonly #proxy: StatementProxy;
   readonly #transports = new Map<number, Transport>();
   readonly #killed = new Set<string>();
+  readonly #timesFalse = new Map<AssertionResult, number | undefined>();
   #running!: RunningCluster;
   #time!: Time;
   #readers: OpenReaders | undefined;
   #mocks: readonly TrackedMock[] = [];
   #restartedCrashes = 0;
+  #securityNotes: readonly string[] = [];
   #round = 0;
   /** No request has been sent yet. */
   #isFresh = true;
+  #hasIdRanges = true;
   seesCpu = false;
   /** Rises whenever processes lose their memory. */
   incarnation = 0;
@@ -74,6 +79,7 @@ export class Testbed {
     await this.#untilReady(this.#running.cluster.nodes);
     this.seesCpu = this.#running.isBusy?.(this.servers[0]!) !== undefined;
     await this.untilIdle();
+    this.#securityNotes = await applyRowSecurity(topology, this.#running);
     this.#readers = openReaders(topology, this.#running, this.#time, this.#plan.system.requestTimeoutMs);
     for (const role of serviceRoles(topology))
       this.traffic.databases.set(role.name, await trackDatabase(role, this.#running));
@@ -88,7 +94,11 @@ export class Testbed {
     await Promise.allSettled(open.map((one) => one?.close()));
     await this.#running?.stop();
     this.#proxy.close();
-    return this.#running?.notes?.() ?? [];
+    return [
+      ...this.#securityNotes,
+      ...(this.#running?.notes?.() ?? []),
+      ...(this.#running?.assertions?.().notes ?? []),
+    ];
   }
 
   get running(): RunningCluster {
@@ -112,6 +122,20 @@ export class Testbed {
     return this.traffic.unreadable ?? this.#running.infrastructureError();
   }
 
+  /** @throws Undecided */
+  requireIntact(): void {
+    const { failure } = this;
+    if (failure !== undefined) throw new Undecided(failure);
+  }
+
+  /** The assertions in the application that have failed since the last call. */
+  takeFailedAssertions(): AssertionResult[] {
+    const { results = [] } = this.#running.assertions?.() ?? {};
+    const failed = results.filter((one) => isSafety(one.kind) && one.timesFalse !== this.#timesFalse.get(one));
+    for (const one of failed) this.#timesFalse.set(one, one.timesFalse);
+    return failed;
+  }
+
   get crashes(): readonly Crash[] {
     return this.#running.crashes();
   }
@@ -128,7 +152,9 @@ export class Testbed {
 
   /** Each client has its own connections. */
   http(client: number, node: string): StateReaders['http'] {
-    return (request) => {
+    return async (request) => {
+      // Each further request could change a database that is not the run's.
+      this.requireIntact();
       if (!this.#transports.has(client)) this.#transports.set(client, this.#running.transport());
       const context = { node, nodes: this.servers, transport: this.#transports.get(client)!, time: this.#time };
       const headers = { ...request.headers };
@@ -201,7 +227,7 @@ export class Testbed {
   /** Continues from the checkpoint, with the same processes, and with the ids that would have come next. */
   async advance<Result>(setUp: (http: StateReaders['http']) => Promise<Result>): Promise<Result> {
     await this.restore();
-    for (const database of this.traffic.databases.values()) await database.rewindIds?.();
+    await this.#rewindIds();
     return this.#serve(setUp);
   }
 
@@ -217,9 +243,52 @@ export class Testbed {
     if (written.conflictsWith(this.traffic.background.polled)) await this.#watch(idleMs);
     await this.traffic.pause();
     await Promise.all(this.#mocks.map((mock) => mock.holdWebhooks()));
+    await this.#spreadIds();
+    if (!this.#hasIdRanges) await this.#rewindIds();
+    return result;
+  }
+
+  /** Whether each sequence is moved to a range of its own after a setup. */
+  get hasIdRanges(): boolean {
+    return this.#hasIdRanges;
+  }
+
+  /** Also returns to the checkpoint. Resolves to false if the ranges cannot be turned off. */
+  async setIdRanges(isOn: boolean): Promise<boolean> {
+    if (isOn === this.#hasIdRanges) return true;
+    await this.restore();
+    // MySQL cannot lower a counter while the application keeps a transaction open.
+    const isRewound = await this.#rewindIds().then(
+      () => true,
+      (error: unknown) => (error instanceof EnvironmentError ? false : Promise.reject(error)),
+    );
+    if (!isOn && !isRewound) return false;
+    if (isOn) await this.#spreadIds();
+    this.#hasIdRanges = isOn;
+    return true;
+  }
+
+  async #spreadIds(): Promise<void> {
     this.#round++;
     for (const database of this.traffic.databases.values()) await database.spreadIds(this.#round);
-    return result;
+  }
+
+  async #rewindIds(): Promise<void> {
+    for (const database of this.traffic.databases.values()) await database.rewindIds?.();
+  }
+
+  /** Sends a request outside any execution, and returns its steps too. */
+  async trace<Answer>(send: () => Promise<Answer>): Promise<{ answer: Answer; steps: Step[] }> {
+    const steps: Step[] = [];
+    this.traffic.mode = 'serving';
+    this.traffic.onServed = (step) => steps.push(step);
+    try {
+      const answer = await send();
+      await this.untilIdle(0);
+      return { answer, steps };
+    } finally {
+      this.traffic.onServed = undefined;
+    }
   }
 
   async checkpoint(): Promise<void> {

@@ -37,6 +37,8 @@ export interface PreparedRace {
   readonly invariants: readonly Invariant[];
   /** Always sends the same values, and the cookies that the setup left: a concurrent request cannot have newer ones. */
   send(request: number, http: Http): Promise<RaceAnswer>;
+  /** Requests that show the data after an execution. */
+  readonly reads: readonly ((http: Http) => Promise<RaceAnswer>)[];
 }
 
 export interface RaceAnswer {
@@ -63,6 +65,7 @@ export interface RequestEntry extends Pick<HttpRequest, 'method' | 'path' | 'hea
 export interface RaceEntry extends Partial<Pick<Race, 'ignore' | 'accept' | 'restart' | 'lenient'>> {
   readonly setup?: readonly RequestEntry[];
   readonly concurrent: readonly RequestEntry[];
+  readonly reads?: readonly RequestEntry[];
 }
 
 export interface HttpExchange {

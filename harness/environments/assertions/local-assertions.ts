@@ -84,6 +84,7 @@ export class LocalAssertions {
   }
 
   get report(): AssertionReport {
+    this.#read();
     return this.#tally.report;
   }
 
@@ -102,8 +103,12 @@ export class LocalAssertions {
 
   /** A writer waits while its pipe is full, so the next poll follows at once if there was output. */
   #poll(): void {
-    const wasRead = [...this.#outputs].map(([node, { channel }]) => this.#attempt(node, () => channel?.poll()));
-    this.#timer = setTimeout(() => this.#poll(), wasRead.includes(true) ? 0 : pollIntervalMs).unref();
+    this.#timer = setTimeout(() => this.#poll(), this.#read() ? 0 : pollIntervalMs).unref();
+  }
+
+  /** Returns whether there was output. */
+  #read(): boolean {
+    return [...this.#outputs].map(([node, { channel }]) => this.#attempt(node, () => channel?.poll())).includes(true);
   }
 
   #endIncarnation(node: string): void {

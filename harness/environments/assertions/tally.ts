@@ -22,6 +22,8 @@ export interface AssertionResult {
   readonly held: boolean;
   /** In time order. */
   readonly failures: readonly AssertionFailure[];
+  /** How often it was reported as false, if ever. */
+  readonly timesFalse?: number;
 }
 
 /** What the nodes' own assertions reported. Secrets are redacted. */
@@ -46,7 +48,11 @@ interface TallyOptions {
   readonly directory: string;
 }
 
-type Entry = Omit<AssertionResult, 'held'> & { held: boolean; readonly failures: AssertionFailure[] };
+type Entry = Omit<AssertionResult, 'held' | 'timesFalse'> & {
+  held: boolean;
+  timesFalse?: number;
+  readonly failures: AssertionFailure[];
+};
 
 const lineProblems = {
   unreadable: 'not in the format of the SDKs',
@@ -136,6 +142,7 @@ export class AssertionTally {
       this.#entries.set(key, entry);
     }
     entry.held ||= held === true;
+    if (held === false) entry.timesFalse = (entry.timesFalse ?? 0) + 1;
     if (held === false && !entry.failures.some((failure) => failure.node === node))
       entry.failures.push({ node, atNs, location, details: this.#shown(details) });
   }

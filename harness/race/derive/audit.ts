@@ -1,14 +1,17 @@
 /** Records requests, and explores the races between them. */
-import type { Race, RaceClient, RaceEntry } from '../../../system-under-test/contract/race.ts';
+
+import type { Race, RaceClient, RaceEntry, RequestEntry } from '../../../system-under-test/contract/race.ts';
 import { formatList } from '../../diagnosis/grammar.ts';
 import type { RaceSettings, RaceVerdict } from '../../store/race-record.ts';
 import { counted } from '../../support/format.ts';
 import { asUndecided, type DecideOptions, type Decision, decide, type RaceTask } from '../decide.ts';
 import { CutShort, NothingToRace } from '../errors.ts';
+import { laterReadsTitle } from '../findings.ts';
 import { type Candidate, candidatesOf, fallbackOf, inOrder, maxPartners, postponing } from './candidates.ts';
 import { Cursor } from './cursor.ts';
 import { withMissingWrites } from './divergence.ts';
 import { Findings } from './findings.ts';
+import { laterReadsOf } from './later-reads.ts';
 import { scriptOf } from './script.ts';
 import { setupsOf } from './setups.ts';
 import { record, type Source } from './source.ts';
@@ -98,6 +101,8 @@ export class Audit {
       );
     for (const { node, how } of testbed.crashes.slice(0, 1))
       doubts.push(`${node} terminated with ${how} without any concurrency`);
+    for (const { message } of testbed.takeFailedAssertions())
+      doubts.push(`the assertion "${message}" failed without any concurrency`);
     coverage.addRequests(this.#script, recording.leftOut);
     const { all, crowded } = candidatesOf(this.#script, settings.faults.length > 0);
     if (crowded.length > 0)
@@ -111,7 +116,7 @@ export class Audit {
   async #explore(candidate: Candidate, signal: AbortSignal): Promise<void> {
     const { client } = this.#plan;
     const routes = this.#routesOf(candidate);
-    const entry = this.#entryOf(candidate);
+    const entry = this.#entryOf(candidate, laterReadsOf(this.#script, candidate));
     const race = client.continuedRace([...new Set(routes)].join(' and '), entry);
     const isAlone = new Set(candidate.requests).size === 1;
     const task: RaceTask = {
@@ -119,6 +124,7 @@ export class Audit {
       enter: () =>
         this.#cursor.moveTo(candidate).then(() => race.setUp(this.#options.testbed.readers.http).catch(missingValue)),
       isSymmetric: isAlone,
+      knownReads: [...new Set(this.#script.flatMap(({ reads }) => reads))],
     };
     let { result, doubt } = await this.#decide(task, signal);
     // An earlier race may have ended a session or reached a rate limit.
@@ -158,13 +164,16 @@ export class Audit {
 
   #confirm(found: RaceVerdict, candidate: Candidate, signal: AbortSignal): Promise<RaceVerdict> {
     const orders = found.findings.map(({ order }) => order);
+    const needsReads = found.findings.some(({ sections }) => sections.some(({ title }) => title === laterReadsTitle));
+    const reads = needsReads ? laterReadsOf(this.#script, candidate) : [];
+    const entries = setupsOf(this.#script, this.#cursor.sent, [...candidate.requests, ...reads]).map((setup) => ({
+      ...(setup.length > 0 && { setup }),
+      ...this.#entryOf(candidate, reads),
+      ...(found.restarts && { restart: true }),
+    }));
     return this.#findings.confirm(found, {
       routes: this.#routesOf(candidate),
-      entries: setupsOf(this.#script, this.#cursor.sent, candidate.requests).map((setup) => ({
-        ...(setup.length > 0 && { setup }),
-        ...this.#entryOf(candidate),
-        ...(found.restarts && { restart: true }),
-      })),
+      entries,
       signal,
       run: async (name, entry) =>
         (await this.#decide({ race: this.#plan.client.race(name, entry), orders }, signal)).result,
@@ -187,13 +196,15 @@ export class Audit {
     return decision;
   }
 
-  #entryOf({ requests }: Candidate): RaceEntry {
+  #entryOf({ requests }: Candidate, reads: readonly number[]): RaceEntry {
     const { ignore, accept } = this.#plan;
+    const unnamed = (at: number): RequestEntry => {
+      const { name: _, ...entry } = this.#script[at]!.entry;
+      return entry;
+    };
     return {
-      concurrent: requests.map((at, lane) => {
-        const { name: _, ...entry } = this.#script[at]!.entry;
-        return { name: lane === 0 ? 'first' : 'second', ...entry };
-      }),
+      concurrent: requests.map((at, lane) => ({ name: lane === 0 ? 'first' : 'second', ...unnamed(at) })),
+      ...(reads.length > 0 && { reads: reads.map(unnamed) }),
       ...(!this.#options.settings.strict && { lenient: true }),
       ...(ignore.length > 0 && { ignore }),
       ...(accept.length > 0 && { accept }),

@@ -1,6 +1,7 @@
 /** Confirms the findings of a recording's races, and reports each cause once. */
 import type { RaceEntry } from '../../../system-under-test/contract/race.ts';
 import type { RaceFinding, RaceVerdict } from '../../store/race-record.ts';
+import { takenForLog } from '../findings.ts';
 import { raceNameOf } from './routes.ts';
 
 interface Cause {
@@ -59,8 +60,13 @@ export class Findings {
     if (found.findings.every(({ isAccepted }) => isAccepted)) return report(found, entries.at(-1)!);
     const { title, lines, sections } = found.findings.at(-1)!;
     let why = '';
-    for (const entry of entries) {
-      const result = await run(name, entry);
+    for (let entry of entries) {
+      let result = await run(name, entry);
+      // By itself, the race does not know that another request reads what looks like a log.
+      if (result.notes.some((note) => note.includes(takenForLog))) {
+        entry = { ...entry, lenient: false };
+        result = await run(name, entry);
+      }
       if (result.findings.some((one) => one.title === title))
         return report({ ...found, findings: result.findings, restarts: result.restarts }, entry);
       // The finding has already repeated on the earlier processes.

@@ -21,6 +21,7 @@ export class RecordingProxy {
   readonly recording = new Recording();
   /** Aborted if the recording cannot go on. */
   readonly failure = new AbortController();
+  readonly #check: (() => void) | undefined;
   readonly #target: string;
   readonly #server = createServer();
   readonly #sockets = new Set<Duplex>();
@@ -28,7 +29,9 @@ export class RecordingProxy {
   #turn: Promise<unknown> = Promise.resolve();
 
   /** `target` is the application's host and port. */
-  constructor(target: string) {
+  /** `check` is called after each response, and throws to end the recording. */
+  constructor(target: string, check?: () => void) {
+    this.#check = check;
     this.#target = target;
     this.#server.on('connection', (socket) =>
       this.#sockets.add(socket.once('close', () => this.#sockets.delete(socket))),
@@ -70,7 +73,7 @@ export class RecordingProxy {
     outgoing: ServerResponse,
   ): Promise<RawResponse | undefined> {
     const { method, path, body } = request;
-    if (outgoing.destroyed) return undefined;
+    if (outgoing.destroyed || this.failure.signal.aborted) return undefined;
     const cacheHeaders = isSafeMethod(method) ? ['if-none-match', 'if-modified-since'] : [];
     const sent = rewritten(request.headers, this.#host, this.#target, ['accept-encoding', 'expect', ...cacheHeaders]);
     if (isPartial(body!) && sent['content-length'] === undefined) sent['transfer-encoding'] = 'chunked';
@@ -124,6 +127,7 @@ export class RecordingProxy {
   #record(request: RawRequest, response: RawResponse | undefined): void {
     try {
       this.recording.add(`http://${this.#host}`, request, response);
+      this.#check?.();
     } catch (error) {
       this.failure.abort(error);
     }

@@ -6,7 +6,7 @@ type Request = Omit<HttpRequest, 'method'> & { readonly method: string };
 
 const dispatchFields = ['action', '_action', '_method', 'op', 'cmd', 'rest_route'];
 const graphqlField =
-  /^\s*(?:(?:query|mutation)\b[^{]*|fragment\b.*?\b(?:query|mutation)\b[^{]*)?\{\s*(?:\w+\s*:\s*)?(\w+)/s;
+  /^\s*(?:(?:query|mutation)\b[^{]*|fragment\b.*?\}\s*(?:#[^\n{}]*\n\s*)*(?:query|mutation)\b[^{}]*)?\{\s*(?:\w+\s*:\s*)?(\w+)/s;
 
 export function decoded(text: string): string {
   try {
@@ -30,7 +30,8 @@ export const isForm = ({ headers, text = '' }: Request): boolean =>
 /** The first field of a GraphQL operation, or the method of a JSON-RPC call. */
 export function operationOf(request: Request): string | undefined {
   const { query, jsonrpc, method } = fieldsIn(jsonOf(request));
-  return jsonrpc === undefined ? graphqlField.exec(typeof query === 'string' ? query : '')?.[1] : String(method);
+  if (jsonrpc !== undefined) return String(method);
+  return typeof query === 'string' ? graphqlField.exec(query)?.[1] : undefined;
 }
 
 /** `isId`: whether a segment without a digit is known to identify something. */

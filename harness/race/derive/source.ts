@@ -81,7 +81,7 @@ export const undecided =
 async function recordCommand(command: string, testbed: Testbed, signal: AbortSignal): Promise<Recording> {
   await testbed.untilIdle();
   signal.throwIfAborted();
-  const proxy = new RecordingProxy(testbed.hostOf(testbed.servers[0]!)!);
+  const proxy = new RecordingProxy(testbed.hostOf(testbed.servers[0]!)!, () => testbed.requireIntact());
   const { recording } = proxy;
   testbed.traffic.onServed = ({ kind, shape, exchange }) => {
     if (kind === 'write' && testbed.servers.includes(exchange.connection.link.from) && !recording.writes.has(shape))

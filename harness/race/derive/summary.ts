@@ -1,9 +1,15 @@
 /** Sums up the races of a recording in one result. */
+
 import type { Race } from '../../../system-under-test/contract/race.ts';
 import { formatList } from '../../diagnosis/grammar.ts';
 import type { RaceFinding, RaceSettings, RaceVerdict } from '../../store/race-record.ts';
 import { count, counted } from '../../support/format.ts';
+import { seriousLimits } from '../exploration.ts';
+import { oneInstanceNote } from '../isolation.ts';
 import { Coverage } from './coverage.ts';
+
+/** The terminal shows these too. */
+const shownLimits = [...seriousLimits, oneInstanceNote];
 
 export class Summary {
   readonly coverage = new Coverage();
@@ -99,6 +105,7 @@ export class Summary {
         ),
         ...accept.flatMap((title) => (this.#titles.has(title) ? [] : [`accepted, but not found: ${title}`])),
         ...this.#remarks.values(),
+        ...[...this.#limits].filter((limit) => shownLimits.some((title) => limit.startsWith(title))),
       ],
       ...{ requests: [], findings: [], limits: [...this.#limits].sort(), routes, ...this.#effort },
       seconds: Math.round(performance.now() - this.#startMs) / 1000,

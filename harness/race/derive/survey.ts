@@ -1,6 +1,6 @@
 /** Sends a script once, and notes what each request reads and writes. */
 import type { RaceAnswer, RaceClient } from '../../../system-under-test/contract/race.ts';
-import { Undecided } from '../errors.ts';
+import { dataUseOf } from '../data-use.ts';
 import { Footprint } from '../footprint.ts';
 import type { Step } from '../step.ts';
 import type { Testbed } from '../testbed.ts';
@@ -19,6 +19,8 @@ export interface SurveyedRequest extends ScriptedRequest, Pick<RaceAnswer, 'kind
   readonly footprint: Footprint;
   /** By table or key, the values in its statements. They approximate the rows. */
   readonly values: ReadonlyMap<string, ReadonlySet<string>>;
+  /** The tables and keys on whose content it depends. */
+  readonly reads: readonly string[];
   readonly writes: boolean;
   /** The shapes of its writing statements. */
   readonly written: ReadonlySet<string>;
@@ -58,7 +60,7 @@ export function survey(
       const { length } = steps;
       await testbed.untilIdle(lateness.get(route) === false ? 0 : lateMs);
       testbed.traffic.onServed = undefined;
-      if (testbed.failure !== undefined) throw new Undecided(testbed.failure);
+      testbed.requireIntact();
       const { kind, status, cookies } = answer;
       const isLate = steps.length > length;
       if (kind === 'ok') lateness.set(route, isLate || lateness.get(route) === true);
@@ -67,6 +69,7 @@ export function survey(
       const written = new Set(steps.flatMap((step) => (step.kind === 'write' ? [step.shape] : [])));
       surveyed.push({
         ...{ ...request, kind, status, isLate, ...access, written, writes: written.size > 0 },
+        reads: dataUseOf(steps).reads,
         failure:
           isSameResponse(recorded, answer) || recorded.status >= 400
             ? undefined

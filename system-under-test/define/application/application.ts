@@ -45,7 +45,11 @@ export function compileApplication(
     compileInvariant(compiler, name, given, names, readableRoles(roles)),
   );
   const keepsResponses = compiledInvariants.some(({ mayReadResponses }) => mayReadResponses);
-  const shared = { definition, names, setUp, invariants: compiledInvariants, bodies: new SharedBodies() };
+  const reads = compiledRequests.filter(({ name, needs }) => {
+    const given = requests[name]!;
+    return needs.length === 0 && 'method' in given && given.method === 'GET';
+  });
+  const shared = { definition, names, setUp, reads, invariants: compiledInvariants, bodies: new SharedBodies() };
   const compiledRaces = Object.entries(races ?? {}).map(([name, given]) => compileRace(compiler, name, given, shared));
 
   return (globals, prefix, redact) => {

@@ -105,6 +105,8 @@ export interface RaceDefinition {
   readonly setup?: readonly SetupRequest[];
   /** Two or three requests, or one to test with faults. A function counts as one request, however many it sends. */
   readonly concurrent: readonly (SendRequest | (RaceSettings & (TemplatedRequest | { readonly send: SendRequest })))[];
+  /** Sent after an execution, to judge caches and encrypted values. */
+  readonly reads?: RaceDefinition['concurrent'];
   /** What is not compared: `TABLE`, `TABLE.COLUMN`, `response.FIELD` or a Redis key. `*` matches any text. */
   readonly ignore?: readonly string[];
   /** The titles of known findings, as in `'lost update in accounts.balance'`. They do not fail the race. */

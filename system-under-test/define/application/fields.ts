@@ -120,6 +120,7 @@ const raceOf = <Request extends z.ZodType>(request: Request) =>
   fields({
     setup: z.array(setupRequest).default([]).describe("sent in order, after the system's setup"),
     concurrent: z.array(request).min(1, raceSize).max(3, raceSize).describe('the requests that race'),
+    reads: z.array(request).default([]).describe('sent after an execution, to judge caches and encrypted values'),
     ignore: z
       .array(z.string().min(1))
       .default([])

@@ -59,7 +59,7 @@ export function raceClient(
       return { ...answer, cookies: Object.keys(after).filter((name) => after[name] !== before[name]) };
     },
     continuedRace(name, entry) {
-      const parts = { ...shared, names: namesIn(entry.concurrent), setUp: async () => undefined };
+      const parts = { ...shared, names: namesIn([entry.concurrent, entry.reads ?? []]), setUp: async () => undefined };
       return compileRace(compiler, name, valid(entry), parts)(() => scope);
     },
     race: (name, entry) => compileRace(compiler, name, valid(entry), shared)(emptyScope),

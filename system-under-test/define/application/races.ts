@@ -16,6 +16,8 @@ export interface SharedParts {
   readonly definition: ValidApplication;
   readonly names: Names;
   readonly setUp: SetUp;
+  /** The `GET` requests of the load that need no response of another. */
+  readonly reads: readonly CompiledRequest[];
   readonly invariants: readonly CompiledInvariant[];
   readonly bodies: SharedBodies;
 }
@@ -24,7 +26,7 @@ export interface SharedParts {
 export function compileRace(
   compiler: Compiler,
   name: string,
-  { setup, concurrent, ignore, accept, within, restart, lenient }: ValidRace,
+  { setup, concurrent, reads, ignore, accept, within, restart, lenient }: ValidRace,
   shared: SharedParts,
 ): (newScope: () => RunScope) => Race {
   const field = ['races', name];
@@ -38,6 +40,9 @@ export function compileRace(
     const compiled = compileLoadRequest(compiler, label, { ...given, weight: 1 }, names, [...field, 'concurrent', at]);
     return { ...compiled, instance: given.instance };
   });
+  const ownReads = reads.map((given, at) =>
+    compileLoadRequest(compiler, `read ${at + 1}`, { ...given, weight: 1 }, names, [...field, 'reads', at]),
+  );
   return (newScope) => {
     const { redaction } = newScope();
     return {
@@ -57,12 +62,14 @@ export function compileRace(
           await request
             .prepare(scope, { seed })
             .catch(({ message }: Error) => Promise.reject(new Error(message + bodies().join(''))));
+        async function send(request: CompiledRequest, seed: number, http: Http): Promise<RaceAnswer> {
+          const answer = await answerTo(request, seed, { ...scope, session: scope.session.copy() }, http);
+          return { ...answer, body: shared.bodies.share(answer.body) };
+        }
         return {
           invariants: shared.invariants.map(({ inRun }) => inRun(scope)),
-          async send(at, http) {
-            const answer = await answerTo(requests[at]!, at, { ...scope, session: scope.session.copy() }, http);
-            return { ...answer, body: shared.bodies.share(answer.body) };
-          },
+          send: (at, http) => send(requests[at]!, at, http),
+          reads: [...ownReads, ...shared.reads].map((read, at) => (http) => send(read, at, http)),
         };
       },
     };

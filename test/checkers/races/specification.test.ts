@@ -1,41 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import type { Data, Fields, Outcome, RaceResponse, RowChange } from '../../../checkers/races/outcome.ts';
-import { Specification } from '../../../checkers/races/specification.ts';
-
-const epochMs = Date.UTC(2026, 0, 1);
-const ok = (body: Data = {}): RaceResponse => ({ kind: 'ok', status: 200, body });
-const error = (status: number, isRetry = false): RaceResponse => ({
-  kind: status < 500 ? 'failed' : 'unknown',
-  status,
-  body: {},
-  isRetry,
-});
-const row = (after: Fields, before?: Fields): RowChange => ({
-  role: 'db',
-  table: 't',
-  after,
-  ...(before && { before }),
-});
-const key = (name: string, value: Data, more = {}): RowChange => ({
-  role: 'kv',
-  after: { key: name, type: 'string', value, expires: false, ...more },
-});
-
-/** Execution `run` takes place that many minutes after the first. */
-const outcome = (run: number, changes: RowChange[], responses: Outcome['responses'] = [ok()]): Outcome => ({
-  ...{ changes, responses },
-  ...{ startMs: epochMs + 60_000 * run, endMs: epochMs + 60_000 * run + 50 },
-});
-
-const specificationOf = (orders: Record<string, (run: number) => Outcome>, ignore: string[] = [], isLenient = false) =>
-  new Specification(
-    Object.entries(orders).flatMap(([order, at]) =>
-      [0, 1].map((run) => ({ ...at(run), order: Array.from(order, Number) })),
-    ),
-    ignore,
-    isLenient,
-  );
+import type { Data, Outcome, RaceResponse } from '../../../checkers/races/outcome.ts';
+import { epochMs, error, key, ok, outcome, row, specificationOf } from './outcomes.ts';
 
 const permutations = (items: number[]): number[][] =>
   items.length === 0
@@ -85,6 +51,36 @@ describe('generated values', () => {
     expect(specification.judge(outcome(5, [row({ value: wrong })])).isLegal).toBe(false);
   });
 
+  test.each(['number', 'code', 'total_time'])('a running total is not generated because it is named %s', (name) => {
+    const of = (values: number[]) => (run: number) =>
+      outcome(run, [row({ [name]: values[run]! }, { [name]: 0 })], [ok(), ok()]);
+    expect(specificationOf({ '01': of([10, 30]), 10: of([20, 40]) }).unrepeatable()).toBeDefined();
+    expect(specificationOf({ '01': of([17, 93]), 10: of([58, 21]) }).unrepeatable()).toBeUndefined();
+  });
+
+  test.each(['id', 'duration', 'token'])('a value named %s is compared if it never varies', (name) => {
+    const of = (value: number) => outcome(0, [row({ [name]: value })]);
+    expect(specificationOf({ 0: () => of(20) }).judge(of(10)).isLegal).toBe(false);
+  });
+
+  test('equal values are a reference, unless they recur by themselves or the ids have no ranges', () => {
+    const isLegal = (ids: number[][], idsMayCoincide = false) => {
+      const of = (run: number) => ({
+        ...outcome(
+          run,
+          ids[run]!.map((id) => row({ id })),
+          [ok(), ok()],
+        ),
+        idsMayCoincide,
+      });
+      return specificationOf({ '01': of, 10: (run) => of(run + 2) }).judge(of(4)).isLegal;
+    };
+    const pairs = (...firsts: number[]) => [...firsts.map((id) => [700_000 + id, 800_000 + id]), [900_000, 900_000]];
+    expect(isLegal(pairs(1, 2, 3, 4))).toBe(false);
+    expect(isLegal(pairs(1, 2, 1, 2))).toBe(true);
+    expect(isLegal(pairs(1, 2, 3, 4), true)).toBe(true);
+  });
+
   test('a balance that keeps falling is not taken for a generated value', () => {
     const orders = { 0: (run: number) => outcome(run, [row({ balance: 100_000 - 10_000 * run })]) };
     expect(specificationOf(orders).unrepeatable()?.difference.places).toEqual(['t.balance']);
@@ -104,15 +100,18 @@ describe('a request that does not succeed', () => {
     ['refused', error(409), [0]],
     ['unknown', error(500), [0, 10]],
     ['refused as a duplicate', error(409, true), [10]],
+    ['logged out by the restart', error(401, true), [0, 10]],
   ])('after a fault, %s', (_, response, legal) => {
     const isLegal = (value: number) =>
       specification.judge({ ...outcome(2, balance(value), [response]), faulted: 0 }).isLegal;
     expect([0, 5, 10, 20].filter(isLegal)).toEqual(legal);
   });
 
-  test('without a fault, a server error gets a remark and a refusal none', () => {
+  test('without a fault, an error gets a remark unless it reports contention', () => {
     expect(specification.judge(outcome(2, [], [error(500)]))).toMatchObject({ remarks: [{ kind: 'server-error' }] });
-    expect(specification.judge(outcome(2, [], [error(409)]))).toMatchObject({ remarks: [] });
+    expect(specification.judge(outcome(2, [], [error(404)]))).toMatchObject({ remarks: [{ kind: 'new-refusal' }] });
+    for (const status of [409, 412, 423, 429])
+      expect(specification.judge(outcome(2, [], [error(status)]))).toMatchObject({ remarks: [] });
   });
 });
 
@@ -131,41 +130,34 @@ test('the order of a list matters in a row, gets a remark in Redis, and does not
   expect(swapped((list) => outcome(0, [], [ok(list)]))).toMatchObject({ remarks: [] });
 });
 
-describe('a lenient specification', () => {
-  const [update, removal] = [row({ n: 1 }, { n: 0 }), { role: 'db', table: 't', before: { n: 0 } }];
-  const entry = (table: string) => ({ ...row({ what: 'edit' }), table });
-  const log = entry('AuditLog');
-  const session = (value: string, column = 'sess') => ({
-    ...row({ [column]: value }, { [column]: '' }),
-    table: 'session',
-  });
+test('a list without an order still has its elements', () => {
+  const inKey = (list: Data) => outcome(0, [key('log', list, { type: 'list' })]);
+  const inResponse = (list: Data) => outcome(0, [], [ok(list)]);
+  for (const holding of [inKey, inResponse])
+    expect(specificationOf({ 0: () => holding(['a', 'b', 'b']) }).judge(holding(['b', 'a', 'a'])).isLegal).toBe(false);
+});
 
-  test.each([
-    ['another body', [update], ok(2), [update], 'other-response'],
-    ['two removals', [removal], error(400), [removal], 'repeated-removal'],
-    ['a second entry in a log', [update, log], ok(), [update, log, log], 'bookkeeping'],
-    ['the time of a change', [row({ n: 1, updatedAt: 1 })], ok(), [row({ n: 1, updatedAt: 2 })], 'bookkeeping'],
-    ['two winners', [update], error(409), [update], 'illegal'],
-    ['two winners with entries in a log', [update, log], error(409), [update, log, log], 'illegal'],
-    ['other data beside a log', [update, log], ok(), [row({ n: 2 }, { n: 0 }), log, log], 'illegal'],
-    ['a log that is the only effect', [log], ok(), [log, log], 'illegal'],
-    ['a flash message', [update, session('Full')], ok(), [update, session('Joined')], 'bookkeeping'],
-    ['a session that is the only effect', [session('two')], ok(), [session('one')], 'illegal'],
-    ['a conference session', [update, session('two', 'seats')], ok(), [update, session('one', 'seats')], 'illegal'],
-    ['a catalog', [update], ok(), [update, entry('catalog_entries')], 'illegal'],
-  ])('%s', (_, serialRows, second, foundRows, expected) => {
-    const orders = { '01': (run: number) => outcome(run, serialRows, [ok(), second]) };
-    const found = outcome(2, foundRows, [ok(), ok()]);
-    const judgement = specificationOf(orders, [], true).judge(found);
-    expect(judgement.isLegal ? judgement.remarks[0]!.kind : 'illegal').toBe(expected);
-    expect(specificationOf(orders).judge(found).isLegal).toBe(false);
-  });
+test('an expiry is compared unless it is random, and its value always is', () => {
+  const of = (run: number, minutes: number, value = 'on') =>
+    outcome(run, [{ ...key('plan', value, { expires: true }), expiresAtMs: epochMs + 60_000 * minutes }]);
+  const relative = specificationOf({ 0: (run) => of(run, run + 100) });
+  expect([105, 55].map((minutes) => relative.judge(of(5, minutes)).isLegal)).toEqual([true, false]);
+  const random = specificationOf({ 0: (run) => of(run, 100 + 17 * run) });
+  expect(['on', 'off'].map((value) => random.judge(of(5, 55, value)).isLegal)).toEqual([true, false]);
+});
 
-  test('tolerates bodies that vary between serial executions, but not statuses', () => {
-    const varying = (at: (run: number) => RaceResponse) =>
-      specificationOf({ 0: (run) => outcome(run, [update], [at(run)]) }, [], true);
-    expect(varying((run) => ok({ hits: run })).unrepeatable()).toBeUndefined();
-    expect(varying((run) => (run === 0 ? ok() : error(429))).unrepeatable()).toBeDefined();
+describe('a large value', () => {
+  const filler = Array.from({ length: 1100 }, (_, at) => `element-${at}-`.padEnd(250, 'x'));
+  test.each<[string, (words: string[]) => Data]>([
+    ['text', (words) => words.join(' ')],
+    ['list', (words) => ({ words })],
+    ['object', (words) => Object.fromEntries(words.map((word) => [word, word]))],
+  ])('is reduced to what varies, and still compared whole: %s', (_, bodyOf) => {
+    const of = (run: number, words = filler) => outcome(run, [], [ok(bodyOf([...words, `f3a9c${run}`]))]);
+    const specification = specificationOf({ 0: of });
+    expect(JSON.stringify(specification.baseline.trim(of(2))).length).toBeLessThan(1000);
+    expect(specification.judge(of(2)).isLegal).toBe(true);
+    expect(specification.judge(of(2, filler.with(500, 'other'))).isLegal).toBe(false);
   });
 });
 

@@ -3,22 +3,27 @@ import { race } from '../../../harness/api/index.ts';
 import { temporaryStore } from '../../support/command-line.ts';
 import { isInShare } from '../../support/share.ts';
 import { canRun } from './suite/installed.ts';
-import { answerOf, groups, systemOf } from './suite/suite.ts';
+import { answerOf, evidence, groups, systemOf } from './suite/suite.ts';
 
 const store = temporaryStore();
 afterAll(store.remove);
 
-describe.each(Object.entries(groups))('every race is found, and no correct handler is accused: %s', (_, group) => {
-  const names = canRun(group) ? Object.keys(group.cases).filter((_, at) => isInShare(at, 5)) : [];
-  let result: Awaited<ReturnType<typeof race>>;
+describe.each(Object.entries({ ...groups, evidence }))(
+  'every race is found, and no correct handler is accused: %s',
+  (_, group) => {
+    const names = canRun(group)
+      ? Object.keys(group.cases).filter((_, at) => group === evidence || isInShare(at, 5))
+      : [];
+    let result: Awaited<ReturnType<typeof race>>;
 
-  beforeAll(async () => {
-    result = await race({ system: systemOf(group), races: names, nemesis: group.nemesis ?? [], store: store.path });
-  }, 600_000);
+    beforeAll(async () => {
+      result = await race({ system: systemOf(group), races: names, nemesis: group.nemesis ?? [], store: store.path });
+    }, 600_000);
 
-  for (const [name, [expected]] of Object.entries(group.cases))
-    test.runIf(names.includes(name))(name, () => {
-      const answers = result.races.filter((one) => one.race === name).map(answerOf);
-      expect(answers, result.explanation).toEqual([expect.stringMatching(`^${expected}`)]);
-    });
-});
+    for (const [name, [expected]] of Object.entries(group.cases))
+      test.runIf(names.includes(name))(name, () => {
+        const answers = result.races.filter((one) => one.race === name).map(answerOf);
+        expect(answers, result.explanation).toEqual([expect.stringMatching(`^${expected}`)]);
+      });
+  },
+);

@@ -7,7 +7,7 @@ import { identify } from '../../../../harness/support/process-table.ts';
 import { faultline, temporaryStore } from '../../../support/command-line.ts';
 import { eachInShare } from '../../../support/share.ts';
 import { canRun } from '../suite/installed.ts';
-import { all, groups, post, sequentially, systemOf } from '../suite/suite.ts';
+import { all, evidence, groups, post, sequentially, systemOf } from '../suite/suite.ts';
 
 const store = temporaryStore();
 afterAll(store.remove);
@@ -68,6 +68,19 @@ const cases = {
     expect(races[0], explanation).toMatchObject({
       why: 'check-then-act in bookings',
       entry: { setup: [{ path: '/limited?who=alice' }] },
+    });
+  },
+  async 'a table that another recorded request reads is no log, also in the saved entry'() {
+    const record = sequentially(all('spend?logged=1&silent=1', 'credit'));
+    const { races, explanation } = await race({ system: systemOf(evidence), record, store: store.path });
+    expect(races[0], explanation).toMatchObject({ why: 'check-then-act in credit_history', entry: { lenient: false } });
+  },
+  async 'a recorded read judges an encrypted value, and is saved with the finding'() {
+    const record = sequentially(all('topUp', 'amount'));
+    const { races, explanation } = await race({ system: systemOf(evidence), record, store: store.path });
+    expect(races[0], explanation).toMatchObject({
+      why: 'wrong later read in wallets.amount',
+      entry: { reads: [{ path: '/amount?who=bob' }] },
     });
   },
   async 'handlers that differ only in their locks are both explored'() {

@@ -9,7 +9,7 @@ const queryOn =
   async (text, ...values) => {
     let count = 0;
     if (isPostgres) {
-      const { rows, rowCount } = await client.query(
+      const { rows = [], rowCount } = await client.query(
         text.replaceAll('?', () => `$${++count}`),
         values,
       );

@@ -1,4 +1,5 @@
 import { createServer } from 'node:http';
+import { gzipSync } from 'node:zlib';
 
 export class Refusal extends Error {
   constructor(status = 409) {
@@ -23,6 +24,9 @@ export function serve(handlers) {
       response.statusCode = error.status ?? 500;
       body = { error: error.message };
     }
-    response.setHeader('content-type', 'application/json').end(JSON.stringify(body ?? {}));
+    const text = JSON.stringify(body ?? {});
+    const encoding = searchParams.get('encoding');
+    if (encoding) response.setHeader('content-encoding', encoding);
+    response.setHeader('content-type', 'application/json').end(encoding ? gzipSync(text) : text);
   }).listen(process.env.PORT, '127.0.0.1');
 }

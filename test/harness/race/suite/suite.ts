@@ -8,12 +8,13 @@ type Case = readonly [expected: string, race: RaceDefinition];
 
 export interface Group {
   readonly service: 'postgres' | 'mysql' | 'redis';
-  readonly program: 'sql.mjs' | 'redis.mjs' | 'orm.py';
+  readonly program: 'sql.mjs' | 'redis.mjs' | 'orm.py' | 'evidence.mjs';
   readonly count: number;
   readonly nemesis?: NonNullable<RaceOptions['nemesis']>;
   readonly background?: true;
   readonly cache?: true;
   readonly mock?: true;
+  readonly invariants?: object;
   readonly cases: Readonly<Record<string, Case>>;
 }
 
@@ -25,6 +26,10 @@ export const all = (...paths: string[]) => ({
   concurrent: paths.map((path, at) => post(path, ['alice', 'bob', 'carol'][at])),
 });
 export const pair = (path: string) => all(path, path);
+const get = (path: string) => ({ method: 'GET', path: `/${path}` }) as const;
+const lenient = (path: string) => ({ ...pair(path), lenient: true });
+const readDuring = (read: string, write: string) => ({ concurrent: [get(read), post(write)] });
+const readTwice = (path: string) => ({ concurrent: [get(path), get(path)] });
 const retried = (path: string) => ({ concurrent: [{ ...post(path), retries: 2 }], within: '200ms' });
 const alone = (path: string) => ({ ...all(path), within: '200ms' });
 const at = (level: string, ...paths: string[]) =>
@@ -165,7 +170,55 @@ export const groups: Readonly<Record<string, Group>> = {
   },
 };
 
-export function definitionOf({ service, program, count, background, cache, mock, cases }: Group) {
+const unjudged = 'undecided: wallets.amount could not be judged';
+
+/** Each rule that tolerates a difference, where it applies and where it must not. */
+export const evidence: Group = {
+  service: 'postgres',
+  program: 'evidence.mjs',
+  count: 2,
+  cache: true,
+  invariants: { 'unique labels': { sql: 'select label from receipts', unique: 'rows.label' } },
+  cases: {
+    'refused-with-404': ['check-then-act', lenient('spend?refusal=404')],
+    'refused-with-200': ['check-then-act', lenient('spend')],
+    compressed: ['check-then-act', lenient('spend?encoding=gzip')],
+    'unknown-encoding': ['undecided: .*Content-Encoding', lenient('spend?encoding=lz4')],
+    'paid-twice': ['check-then-act', lenient('payOut')],
+    'newer-total': ['note', lenient('raise')],
+    'deleted-when-used': ['check-then-act', lenient('use')],
+    'removed-twice': ['note', lenient('remove')],
+    'popped-twice': ['check-then-act', lenient('removeNext')],
+    log: ['note', lenient('spend?logged=1&silent=1')],
+    'log-with-two-winners': ['check-then-act in credit_history', lenient('spend?logged=1')],
+    'log-that-is-read': [
+      'check-then-act in credit_history',
+      { ...lenient('spend?logged=1&silent=1'), reads: [get('credit')] },
+    ],
+    encrypted: ['wrong later read in wallets.amount', { ...pair('topUp'), reads: [get('amount')] }],
+    'encrypted-and-not-shown': [unjudged, { ...pair('topUp'), reads: [get('wallets')] }],
+    'encrypted-and-not-read': [unjudged, pair('topUp')],
+    'encrypted-and-checked': ['pass', pair('topUp?checked=1')],
+    'encrypted-and-replaced': ['pass', { ...pair('fill'), reads: [get('amount')] }],
+    token: ['pass', pair('rotate')],
+    'cached-column': ['lost update in baskets', readDuring('price', 'grow')],
+    'cached-column-checked': ['note', readDuring('price?checked=1', 'grow')],
+    'key-of-a-new-edition': ['stale cache', readDuring('size', 'grow?early=1')],
+    'key-of-an-old-edition': ['note', readDuring('size', 'grow')],
+    'counted-by-a-read': ['lost update in baskets.views', readTwice('view')],
+    'new-refusal': ['note', readTwice('find?refusal=404')],
+    conflict: ['pass', readTwice('find?refusal=409')],
+    'extended-expiry': ['lost update in plan', { setup: [post('subscribe')], ...pair('prolong') }],
+    'same-expiry': ['pass', pair('subscribe')],
+    'named-like-a-generator': ['lost update in next', pair('ticket')],
+    'padded-number': ['pass', pair('receipt')],
+    'short-number': ['pass', pair('stub')],
+    'sessions-in-memory': ['lost update in coupons.worth', { setup: [post('login')], ...pair('member') }],
+    assertion: ['failed assertion "stable"', all('inspect', 'grow')],
+  },
+};
+
+export function definitionOf({ service, program, count, background, cache, mock, invariants, cases }: Group) {
   const database = { DATABASE_URL: '{{urls.db}}' };
   const charge = {
     method: 'POST',
@@ -196,7 +249,14 @@ export function definitionOf({ service, program, count, background, cache, mock,
     },
   };
   const races = Object.fromEntries(Object.entries(cases).map(([name, [, race]]) => [name, race]));
-  return { name: 'suite', directory: import.meta.dirname, roles: { ...dependencies, app }, clientsUse: 'app', races };
+  return {
+    name: 'suite',
+    directory: import.meta.dirname,
+    roles: { ...dependencies, app },
+    clientsUse: 'app',
+    races,
+    ...(invariants && { invariants }),
+  };
 }
 
 export const systemOf = (group: Group, more: object = {}) => defineSystem({ ...definitionOf(group), ...more } as never);

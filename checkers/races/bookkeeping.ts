@@ -1,0 +1,92 @@
+/** Recognizes logs, sessions and times of change. A name only selects the candidates; each also needs evidence. */
+import { itemOfResponse, itemOfRow, leavesOf } from './items.ts';
+import { type Data, type Fields, idsOf, isAmong, nameOf, type Outcome, type RowChange } from './outcome.ts';
+import { Tokenizer } from './tokens.ts';
+
+const timeOfChange = /^_?(date_?|last_?)?(updated|modified)_?(at|on|date|time|unix)?$/i;
+/** The last noun says what a table holds: `booking_history`, but not `activity_bookings`. */
+const logName =
+  /^([\w.]*[_.])?(logs?|audits?|histor(y|ies)|activit(y|ies))(_(entr(y|ies)|events?|records?|trails?))?$|(?<!b|cata)logentr(y|ies)$/i;
+const sessionName = /^(\w+\.)?((django|user)_)?sessions?$/i;
+const sessionColumns = ['sess', 'data', 'payload', 'session_data'];
+
+const slackMs = 1000;
+/** The offsets of all time zones are multiples of this. */
+const zoneStepMs = 15 * 60_000;
+const maxZoneMs = 14 * 3_600_000;
+
+function isCurrentTime(value: Data, outcome: Outcome): boolean {
+  const { startMs, endMs } = outcome;
+  const ms = new Tokenizer({ ...outcome, changes: [] }).tokensOf(String(value))[0]?.ms;
+  if (ms === undefined) return false;
+  const zoneMs = Math.round((ms - startMs) / zoneStepMs) * zoneStepMs;
+  return Math.abs(zoneMs) <= maxZoneMs && ms - zoneMs >= startMs - slackMs && ms - zoneMs <= endMs + slackMs;
+}
+
+/** Undoes the changes of columns such as `updated_at` that were set to the time of the execution. */
+export function withoutTimesOfChange(outcome: Outcome): Outcome {
+  function undo(change: RowChange): RowChange {
+    const { before, after } = change;
+    if (after === undefined) return change;
+    const columns = Object.keys(after).filter(
+      (name) => timeOfChange.test(name) && isCurrentTime(after[name]!, outcome),
+    );
+    const oldValues = Object.fromEntries(columns.map((name) => [name, before?.[name] ?? null]));
+    return { ...change, after: { ...after, ...oldValues } };
+  }
+  return { ...outcome, changes: outcome.changes.map(undo) };
+}
+
+/**
+ * The names of the tables that are only appended to, that no known request reads, and whose new ids occur in no
+ * response and no other table.
+ */
+export function logsIn(outcomes: readonly Outcome[], knownReads: readonly string[]): string[] {
+  const reads = [...knownReads, ...outcomes.flatMap(({ responses }) => responses.flatMap((one) => one?.reads ?? []))];
+  const byName = Map.groupBy(
+    outcomes.flatMap(({ changes }) => changes),
+    nameOf,
+  );
+  const isEntry = (change: RowChange): boolean =>
+    change.before === undefined &&
+    logName.test(change.table?.replaceAll(/(?<=[a-z])(?=[A-Z])/g, '_') ?? '') &&
+    !isAmong(change, reads);
+  return [...byName.keys()].filter(
+    (name) => byName.get(name)!.every(isEntry) && !outcomes.some((outcome) => isReferenced(name, outcome)),
+  );
+}
+
+function isReferenced(name: string, { changes, responses }: Outcome): boolean {
+  const ids = new Set(idsOf({ changes: changes.filter((change) => nameOf(change) === name) }));
+  const others = [
+    ...changes.flatMap((change) => (change.after && nameOf(change) !== name ? [itemOfRow(change, change.after)] : [])),
+    ...responses.flatMap((response, at) => (response ? [itemOfResponse(response, at)] : [])),
+  ];
+  return others
+    .flatMap((item) => leavesOf(item))
+    .some(({ value }) =>
+      String(value)
+        .split(/\W+/)
+        .some((word) => ids.has(word)),
+    );
+}
+
+/** Frameworks load and save a session whole, so concurrent requests overwrite each other's flash messages. */
+export function withoutSessionContent(outcome: Outcome): Outcome {
+  function undo(change: RowChange): RowChange {
+    const column = sessionColumnOf(change);
+    return column === undefined ? change : { ...change, after: { ...change.after, [column]: change.before![column]! } };
+  }
+  return { ...outcome, changes: outcome.changes.map(undo) };
+}
+
+/** The column with the serialized content, if the change updates a session. */
+export function sessionColumnOf({ table = '', before, after }: RowChange): string | undefined {
+  if (before === undefined || after === undefined || !sessionName.test(table)) return undefined;
+  return sessionColumns.find((column) => isSerialized(after, column));
+}
+
+function isSerialized(row: Fields, column: string): boolean {
+  const value = row[column];
+  return typeof value === 'string' ? /^\{|^\S{24}/.test(value) : typeof value === 'object' && value !== null;
+}

@@ -1,0 +1,45 @@
+/** What a response other than a success says about the effect of its request. */
+import type { Outcome, RaceResponse } from './outcome.ts';
+
+export interface ErrorRemark {
+  readonly kind: 'other-error' | 'server-error' | 'new-refusal';
+  readonly request: number;
+}
+
+/** A conflict, a failed precondition, a lock and a rate limit: concurrency is expected to cause these. */
+const contentionStatuses = [409, 412, 423, 429];
+
+/** Whether the client's response allows that the request did what it does in `serial`. */
+export function mayStandFor(outcome: Outcome, serial: Outcome, request: number): boolean {
+  const found = outcome.responses[request]!;
+  const expected = serial.responses[request]?.kind;
+  if (found.kind !== 'failed') return found.kind === 'unknown' || expected === 'ok';
+  // A retry may be refused as a duplicate, but then the first attempt must have happened.
+  return found.isRetry ? expected !== undefined || isTemporary(found, outcome) : expected !== 'ok';
+}
+
+/** The client can log in again, or wait until the lock of its first attempt expires. */
+const isTemporary = ({ status }: RaceResponse, { changes }: Outcome): boolean =>
+  status === 401 ||
+  status === 403 ||
+  changes.some(({ table, after }) => table === undefined && after?.expires === true);
+
+/** `serial` has the same data as the outcome, and `all` are the outcomes of every order. */
+export function errorRemarks(
+  outcome: Outcome,
+  serial: Outcome,
+  request: number,
+  all: readonly Outcome[],
+): ErrorRemark[] {
+  const { kind, status, isRetry } = outcome.responses[request]!;
+  const expected = serial.responses[request];
+  if (kind === 'ok' || (expected && expected.status === status)) return [];
+  if (request === outcome.faulted)
+    return isRetry && (kind === 'unknown' || !expected) ? [{ kind: 'server-error', request }] : [];
+  if (kind === 'unknown') return [{ kind: 'server-error', request }];
+  if (expected) return [{ kind: 'other-error', request }];
+  const isKnown = all.some(
+    ({ responses }) => responses[request]?.kind === kind && responses[request].status === status,
+  );
+  return isKnown || contentionStatuses.includes(status!) ? [] : [{ kind: 'new-refusal', request }];
+}

@@ -1,0 +1,64 @@
+/** Tells a harmless difference in a response from a second winner, where the data is as after a serial order. */
+import type { Baseline } from './baseline.ts';
+import { itemOfResponse, itemOfRow, leavesOf } from './items.ts';
+import { isAmong, isRead, nameOf, type Outcome, type RowChange, type SerialOutcome } from './outcome.ts';
+
+const removalVerb =
+  /(?<![a-z])(del(ete)?|remove|destroy|drop|trash|discard|purge|clear|cancel|revoke|leave|(log|sign)[-_]?out|un(publish|follow|like|star|subscribe|assign|link|block|watch|favou?rite))(?![a-z])/i;
+
+/** Whether the request wrote to a table or key from which a row is now gone. */
+export const hasRemovedRow = (outcome: Outcome, request: number): boolean => removedRows(outcome, request).length > 0;
+
+/**
+ * Whether the request asked to remove something, and got only an acknowledgement or the row that it named. Otherwise it
+ * has been given something, as for a one-time code that is deleted when it is used.
+ */
+export function isPlainRemoval(outcome: Outcome, request: number, { generated }: Baseline): boolean {
+  const response = outcome.responses[request]!;
+  const { kind, request: sent = '' } = response;
+  if (kind !== 'ok' || !removalVerb.test(sent.replaceAll(/(?<=[a-z])(?=[A-Z])/g, '_'))) return false;
+
+  const removed = removedRows(outcome, request);
+  const named = new Set(sent.split(/[^\w@.-]+/));
+  const ofRows = new Set(
+    removed.flatMap((change) => leavesOf(itemOfRow(change, change.before!))).map(({ value }) => String(value)),
+  );
+  const leaves = leavesOf(itemOfResponse(response, request));
+  const isEcho = leaves.some(({ value }) => named.has(String(value)) && ofRows.has(String(value)));
+  return leaves.every(({ location, value }) => {
+    if (value === null || typeof value === 'boolean' || named.has(String(value))) return true;
+    if (ofRows.has(String(value))) return isEcho;
+    if (typeof value === 'number')
+      return [0, removed.length, 1, response.status].includes(value) || generated.clocks.has(location);
+    return !generated.renamed.has(location) || /(request|trace|correlation)_?id$/i.test(location);
+  });
+}
+
+/** In a table without a key, an update appears as a removed row and a new one. */
+function removedRows({ changes, responses }: Outcome, request: number): RowChange[] {
+  const written = changes.filter((change) => isAmong(change, responses[request]!.writes));
+  return [...Map.groupBy(written, nameOf).values()].flatMap((own) => {
+    const removed = own.filter(({ after }) => after === undefined);
+    return removed.length > own.filter(({ before }) => before === undefined).length ? removed : [];
+  });
+}
+
+/**
+ * Whether a request, whose response differs from that in `serial`, has acted although it has no effect there. That does
+ * not depend on the status with which the application refuses.
+ */
+export function isSecondWinner(outcome: Outcome, serial: SerialOutcome, request: number, baseline: Baseline): boolean {
+  const response = outcome.responses[request]!;
+  const { writes = [] } = response;
+  const written = outcome.changes.filter((change) => isAmong(change, writes));
+  const fillsCache = isRead(response) && written.every(({ table, after }) => table === undefined && after);
+  if (written.length === 0 || fillsCache) return false;
+  if (written.some((change) => !isAmong(change, serial.responses[request]!.writes))) return true;
+
+  const rest = `${serial.order.filter((other) => other !== request)}`;
+  const { latest } = baseline;
+  const hasNoEffect = latest.some((one) => `${one.order}` === rest && !baseline.compare(serial, one, { requests: [] }));
+  return (
+    hasNoEffect && latest.some((one) => one.order[0] === request && !baseline.compareResponses(outcome, one, [request]))
+  );
+}

@@ -1,0 +1,147 @@
+import { describe, expect, test } from 'vitest';
+import type { Data, Outcome, RaceResponse, RowChange } from '../../../checkers/races/outcome.ts';
+import { epochMs, error, key, ok, outcome, row, specificationOf } from './outcomes.ts';
+
+const update = row({ n: 1 }, { n: 0 });
+const both = (changes: RowChange[], second = ok(), first = ok()) => outcome(0, changes, [first, second]);
+const acting = (request: string, body: Data = {}): RaceResponse => ({ ...ok(body), request, writes: ['db/t'] });
+
+/** Adds one read, with its answer in each of the two rounds. */
+function thenRead(given: Outcome, answers: Data[], reads: string[]): Outcome {
+  const responses = answers.map((body) => ({ ...ok(body), request: 'GET /', reads }));
+  return { ...given, later: { ...given, responses } };
+}
+
+function resultOf(serial: Outcome, found: Outcome, isLenient = true) {
+  const judgement = specificationOf({ '01': () => serial }, [], isLenient).judge(found);
+  return judgement.isLegal ? judgement.remarks[0]!.kind : 'illegal';
+}
+
+describe('two successes with the data of one', () => {
+  const removal = { role: 'db', table: 't', before: { id: 7, worth: 50 } };
+  test.each<[string, RowChange[], RaceResponse, string]>([
+    ['a delete', [removal], acting('DELETE /items/7', { message: 'gone' }), 'repeated-removal'],
+    ['a form', [removal], acting('POST /items/7/delete/', { location: '/items/' }), 'repeated-removal'],
+    ['a delete that returns its row', [removal], acting('DELETE /items/7', removal.before), 'repeated-removal'],
+    ['a pop', [removal], acting('DELETE /items/next', removal.before), 'illegal'],
+    ['a refund', [removal], acting('POST /items/7/cancel', { refund: 45 }), 'illegal'],
+    ['a one-time code', [removal], acting('POST /codes/7/use', { admitted: true }), 'illegal'],
+    ['an update', [update], acting('DELETE /items/7'), 'illegal'],
+    ['an update without a key', [removal, row({ id: 7, worth: 0 })], acting('DELETE /items/7'), 'illegal'],
+    ["another request's removal", [update, { ...removal, table: 'u' }], acting('DELETE /items/7'), 'illegal'],
+  ])('%s', (_, changes, success, expected) => {
+    for (const refusal of [error(400), error(404), error(409), error(410), error(500)]) {
+      const [serial, found] = [both(changes, refusal, success), both(changes, success, success)];
+      expect(resultOf(serial, found)).toBe(expected);
+      expect(resultOf(serial, found, false)).toBe('illegal');
+    }
+  });
+
+  test.each([
+    [acting('POST /codes/7/use', 'welcome'), 'illegal'],
+    [acting('POST /items/7/cancel', { refund: 45 }), 'illegal'],
+    [acting('POST /pages/7/unpublish', { location: '/pages/' }), 'other-response'],
+  ])('where a serial order refuses with a 200: %j', (success, expected) => {
+    expect(resultOf(both([update], ok('too late'), success), both([update], success, success))).toBe(expected);
+  });
+
+  test('another body is harmless if its request does the same as in the serial order', () => {
+    expect(resultOf(both([update], acting('PUT /', 1)), both([update], acting('PUT /', 2)))).toBe('other-response');
+  });
+
+  test('a field that varies between serial executions does not hide the others', () => {
+    const serial = (run: number) => both([update], ok({ hits: run, won: false }));
+    const specification = specificationOf({ '01': serial }, [], true);
+    expect(specification.unrepeatable()).toBeUndefined();
+    expect(specification.judge(serial(2))).toMatchObject({ remarks: [] });
+    expect(specification.judge(both([update], acting('POST /', { hits: 2, won: true }))).isLegal).toBe(false);
+  });
+
+  test('a status must not vary', () => {
+    const serial = (run: number) => both([update], run === 0 ? ok() : error(429));
+    expect(specificationOf({ '01': serial }, [], true).unrepeatable()).toBeDefined();
+  });
+});
+
+describe('a log', () => {
+  const entry = (table: string) => ({ ...row({ id: 10_007 }), table, generated: ['id'] });
+  const log = entry('AuditLog');
+  test.each<[string, RowChange[], RowChange, RaceResponse, string]>([
+    ['may have another entry', [update], log, ok(), 'log'],
+    ['is not the only effect', [], log, ok(), 'illegal'],
+    ['is not read', [update], log, { ...ok(), reads: ['db/AuditLog'] }, 'illegal'],
+    ['is not read through a view', [update], log, { ...ok(), reads: ['db/*'] }, 'illegal'],
+    ['is not updated', [update, { ...update, table: 'AuditLog' }], log, ok(), 'illegal'],
+    ['has no id in a response', [update], log, ok({ url: '/entries/10007' }), 'illegal'],
+    ['has no id in another table', [row({ entry: 10_007 })], log, ok(), 'illegal'],
+    ['is no catalog', [update], entry('catalog_entries'), ok(), 'illegal'],
+    ['is not about activities', [update], entry('activity_bookings'), ok(), 'illegal'],
+  ])('%s', (_, others, one, response, expected) => {
+    const [serial, found] = [both([...others, one], response), both([...others, one, one], response)];
+    expect(resultOf(serial, found)).toBe(expected);
+    expect(resultOf(serial, found, false)).toBe('illegal');
+  });
+
+  test('hides no other difference', () => {
+    expect(resultOf(both([update, log]), both([row({ n: 2 }, { n: 0 }), log, log]))).toBe('illegal');
+    expect(resultOf(both([update, log], error(409)), both([update, log, log]))).toBe('illegal');
+  });
+});
+
+test.each([
+  ['updatedAt', epochMs, 'time-of-change'],
+  ['updatedAt', '2026-01-01 05:30:00', 'time-of-change'],
+  ['updatedAt', epochMs + 86_400_000, 'illegal'],
+  ['updatedAt', 20, 'illegal'],
+  ['deletedAt', epochMs, 'illegal'],
+])('the time of a change: %s = %s', (column, value, expected) => {
+  const of = (time: Data) => both([row({ n: 1, [column]: time }, { n: 0, [column]: null })]);
+  expect(resultOf(of(null), of(value))).toBe(expected);
+});
+
+describe('the content of a session', () => {
+  const session = (data: Data, seats = 0) => ({ ...row({ data, seats }, { data: {}, seats: 0 }), table: 'sessions' });
+  const [full, joined] = [session({ flash: 'Full' }), session({ flash: 'Joined' })];
+  test.each<[string, RowChange[], RowChange[], Data[], string, string]>([
+    ['may differ in a flash message', [update, full], [update, joined], ['Joined', 'page'], 'db/sessions', 'session'],
+    ['must not change later reads', [update, full], [update, joined], ['cart', 'cart'], 'db/sessions', 'illegal'],
+    ['needs a read of it', [update, full], [update, joined], ['Full', 'page'], 'db/t', 'illegal'],
+    ['is not the only effect', [full], [joined], ['Full', 'page'], 'db/sessions', 'illegal'],
+    ['is no number', [update, session(2)], [update, session(1)], ['Full', 'page'], 'db/sessions', 'illegal'],
+    ['is one column', [update, session({}, 2)], [update, session({}, 1)], ['Full', 'page'], 'db/sessions', 'illegal'],
+  ])('%s', (_, serial, found, answers, read, expected) => {
+    expect(resultOf(thenRead(both(serial), ['Full', 'page'], [read]), thenRead(both(found), answers, [read]))).toBe(
+      expected,
+    );
+    expect(resultOf(both(serial), both(found))).toBe('illegal');
+  });
+});
+
+describe('a key that expires', () => {
+  const cached = (value: string) => key('k', value, { expires: true });
+  const reader = { ...ok(), request: 'GET /', writes: ['kv/k'] };
+  test.each<[string, RaceResponse, RowChange[], Data[], string, string]>([
+    ['may be missing', ok(), [], ['miss', 'new'], 'kv/k', 'expiring-keys'],
+    ['must not be missed by a read', ok(), [], ['none', 'none'], 'kv/k', 'illegal'],
+    ['may be stale if it is no longer used', reader, [cached('old')], ['new', 'new'], 'kv/other', 'cache'],
+    ['must not be served stale once', reader, [cached('old')], ['old', 'new'], 'kv/other', 'illegal'],
+    ['must not stay wrong while it is used', reader, [cached('old')], ['new', 'new'], 'kv/k', 'illegal'],
+    [
+      'is no cache if no read fills it',
+      { ...reader, request: 'POST /' },
+      [cached('old')],
+      ['new', 'new'],
+      'kv/other',
+      'illegal',
+    ],
+  ])('%s', (_, response, found, answers, read, expected) => {
+    const serial = thenRead(both([cached('new')], response), ['new', 'new'], [read]);
+    expect(resultOf(serial, thenRead(both(found, response), answers, [read]), false)).toBe(expected);
+  });
+
+  test('may be stale after a fault, unlike one that does not expire', () => {
+    const afterFault = (change: RowChange) => ({ ...both([change]), faulted: 0 });
+    expect(resultOf(both([cached('new')]), afterFault(cached('old')))).toBe('expiring-keys');
+    expect(resultOf(both([key('k', 'new')]), afterFault(key('k', 'old')))).toBe('illegal');
+  });
+});
