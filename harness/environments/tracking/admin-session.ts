@@ -4,6 +4,8 @@ export interface TrackedServer {
   readonly role: string;
   /** The harness has started it, and may configure it. */
   readonly isOwn: boolean;
+  /** On an existing server, lists the run's databases. Otherwise all are the run's. */
+  readonly databases: (() => Promise<readonly string[]>) | undefined;
   /** By default, to the run's first database. */
   connect(database?: string): Promise<Connection>;
 }

@@ -49,6 +49,7 @@ async function serverOf(role: Role, running: RunningCluster): Promise<TrackedSer
   return {
     role: role.name,
     isOwn: url === undefined,
+    databases: url === undefined ? undefined : (target.databases ?? (async () => [target.database])),
     connect: (database = target.database) => Connection.open(servers[kind], { ...target, database }, 30_000),
   };
 }

@@ -1,3 +1,4 @@
+import mysql from 'mysql2';
 import type { Statement } from '../../statements/exchange.ts';
 import { startTimeoutMs, type TrackedServer } from '../admin-session.ts';
 import { SqlAccess } from '../sql/access.ts';
@@ -10,7 +11,6 @@ import { type Catalog, readCatalog, type Scope, storageIds } from './catalog.ts'
 import { oversized } from './columns.ts';
 import { Copies } from './copies.ts';
 import { readCounters, setCounters } from './counters.ts';
-import { databasesOfRun, readScope } from './scope.ts';
 import { MysqlSession, quoted } from './session.ts';
 import { createLog, type Entry, guardTriggers, logRowsOf } from './triggers.ts';
 
@@ -22,6 +22,7 @@ const ddlCommands = [
 ];
 /** MySQL has no triggers on DDL, and reading the catalog takes too long to do every time. */
 const countDdl = `SHOW GLOBAL STATUS WHERE Variable_name IN (${ddlCommands.map((name) => `'Com_${name}'`)})`;
+const notSystem = "NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema', 'faultline_undo')";
 
 /** By the server's error code. */
 const remedies: Readonly<Record<string, string>> = {
@@ -39,7 +40,7 @@ const explain = (what: string) => (cause: Error & { code?: string }) => {
 
 class Mysql implements Dialect {
   #access!: SqlAccess;
-  readonly #isOwn: boolean;
+  readonly #server: TrackedServer;
   readonly #session: MysqlSession;
   #scope!: Scope;
   #catalog!: Catalog;
@@ -53,21 +54,29 @@ class Mysql implements Dialect {
   #definitions: ReadonlyMap<string, string> | undefined;
   #storageIds: ReadonlyMap<string, string> | undefined;
   #ddlCounts = '';
+  #hasSeenReplace = false;
   /** The next call deletes these entries, so that a lost reply loses none. */
   #counted: readonly Entry[] = [];
 
   constructor(server: TrackedServer) {
-    this.#isOwn = server.isOwn;
+    this.#server = server;
     this.#session = new MysqlSession(server);
   }
 
   async install(): Promise<void> {
     const session = this.#session;
-    this.#scope = await readScope(session, this.#isOwn);
+    const { isOwn, databases } = this.#server;
+    const { db, version } = (await session.rows<'db' | 'version'>('SELECT DATABASE() AS db, VERSION() AS version'))[0]!;
     // The application must not find our tables among its own. The prefix gets this database dropped with the run's.
-    const home = this.#isOwn ? 'faultline_undo' : `${this.#scope.database}_undo`;
-    if (this.#isOwn) await session.batch(['SET GLOBAL innodb_flush_log_at_trx_commit = 0, GLOBAL sync_binlog = 0']);
+    const home = isOwn ? 'faultline_undo' : `${db}_undo`;
+    if (isOwn) await session.batch(['SET GLOBAL innodb_flush_log_at_trx_commit = 0, GLOBAL sync_binlog = 0']);
     await session.batch([`CREATE DATABASE ${home}`]);
+    this.#databases = await databases?.();
+    this.#scope = {
+      database: db,
+      isTracked: this.#databases ? `IN (${this.#databases.map((name) => mysql.escape(name))})` : notSystem,
+      isMariaDb: /MariaDB/.test(version),
+    };
     this.#catalog = await readCatalog(session, this.#scope);
     this.#copies = new Copies(this.#catalog, home);
     this.#logs = this.#catalog.tables.map((_, at) => quoted(home, `faultline_undo_log_${at}`));
@@ -82,7 +91,14 @@ class Mysql implements Dialect {
   }
 
   accessOf({ text }: Statement): Access {
+    this.#hasSeenReplace ||= /^\s*replace\s|\breplace\s+into\b/i.test(text);
     return this.#access.of(text);
+  }
+
+  /** With a trigger on DELETE, the server really deletes the old row. */
+  limits(): string[] {
+    const limit = "because of faultline's triggers, a REPLACE with an equal row reports 2 affected rows instead of 1";
+    return this.#hasSeenReplace ? [limit] : [];
   }
 
   hasIssued(value: bigint): boolean {
@@ -156,9 +172,8 @@ class Mysql implements Dialect {
 
   async #checkCatalog(ddlCounts: readonly unknown[]): Promise<void> {
     if (JSON.stringify(ddlCounts) === this.#ddlCounts) return;
-    const databases = this.#isOwn ? [] : await databasesOfRun(this.#session, this.#scope.database);
-    this.#databases ??= databases;
-    for (const name of databases) if (!this.#databases.includes(name)) throw untrackable(name, 'created', 'database');
+    for (const name of (await this.#server.databases?.()) ?? [])
+      if (!this.#databases!.includes(name)) throw untrackable(name, 'created', 'database');
     const catalog = await readCatalog(this.#session, this.#scope);
     this.#definitions ??= new Map(this.#catalog.tables.map(({ name }) => [name, catalog.definitions.get(name) ?? '']));
     requireSameTables(this.#definitions, catalog.definitions);

@@ -18,14 +18,14 @@ const tuning = [
   "ALTER SYSTEM SET deadlock_timeout = '1ms'",
   'SELECT pg_reload_conf()',
 ];
-/** On an existing server, the run's first database and its user have the same random name. */
-const belongsToRun = '(starts_with(datname, current_database()) OR pg_get_userbyid(datdba) = current_database())';
 
 class Postgres implements Dialect {
   readonly messages: Message[] = [];
   readonly #server: TrackedServer;
   readonly #first: PostgresDatabase;
   readonly #databases: PostgresDatabase[];
+  /** The databases of an existing server that are not the run's. */
+  readonly #foreign = new Set<string>();
   /** By channel. */
   readonly #listening = new Map<string, Promise<unknown>>();
   #access!: SqlAccess;
@@ -99,8 +99,13 @@ class Postgres implements Dialect {
   async #untracked(): Promise<string[]> {
     const others = await this.#first.query<{ name: string }>(`
       SELECT datname AS name FROM pg_database WHERE datallowconn AND NOT datistemplate
-        AND datname <> current_database() AND ${this.#server.isOwn || belongsToRun} ORDER BY 1`);
-    return others.map(({ name }) => name).filter((name) => !this.#databases.some((one) => one.name === name));
+        AND datname <> current_database() ORDER BY 1`);
+    const known = new Set([...this.#foreign, ...this.#databases.map(({ name }) => name)]);
+    const names = others.map(({ name }) => name).filter((name) => !known.has(name));
+    if (names.length === 0 || this.#server.databases === undefined) return names;
+    const own = await this.#server.databases();
+    for (const name of names) if (!own.includes(name)) this.#foreign.add(name);
+    return names.filter((name) => own.includes(name));
   }
 
   async #mergeCatalogs(): Promise<void> {

@@ -133,8 +133,11 @@ describe.for(['postgres', 'mariadb', 'mysql'] as const)('%s', { timeout: 600_000
       return results;
     }
     const untracked = await observe('0');
-    await track();
+    const database = await track();
     expect(await observe('1')).toEqual(untracked);
+    expect(database.limits!()).toEqual([]);
+    database.accessOf({ text: 'replace into a1 values (1, 1)', parameters: [] });
+    if (kind === 'mysql') expect(database.limits!()).toEqual([expect.stringContaining('2 affected rows')]);
   });
 
   test("other databases are tracked if they are the run's, and a reset drops new tables", async (context) => {
