@@ -94,10 +94,14 @@ export class Testbed {
     await Promise.allSettled(open.map((one) => one?.close()));
     await this.#running?.stop();
     this.#proxy.close();
+    if (this.#running === undefined) return [];
+    // Stopping scans the connections once more.
+    const failure = this.#running.infrastructureError();
     return [
+      ...(failure === undefined ? [] : [failure]),
       ...this.#securityNotes,
-      ...(this.#running?.notes?.() ?? []),
-      ...(this.#running?.assertions?.().notes ?? []),
+      ...(this.#running.notes?.() ?? []),
+      ...(this.#running.assertions?.().notes ?? []),
     ];
   }
 

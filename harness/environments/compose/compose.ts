@@ -24,6 +24,7 @@ import type { ClusterPlan, Crash, Environment, RunningCluster } from '../environ
 import { SupervisedClients } from '../local/supervised-clients.ts';
 import { connectionCapability } from '../network/proxy-control.ts';
 import { NodeControl } from '../node-control.ts';
+import { redactLogs } from '../services/redact-logs.ts';
 import { unwatchedNotes } from '../services/unwatched.ts';
 import { startOrStop } from '../start-or-stop.ts';
 import { startInOrder } from '../start-order.ts';
@@ -304,6 +305,7 @@ class ComposeCluster implements RunningCluster {
       await (this.#network ?? this.#interception)?.close();
     } finally {
       await this.#project?.release();
+      redactLogs(this.#plan);
     }
   }
 

@@ -25,6 +25,10 @@ await query(`select pg_advisory_xact_lock(1);
   create table if not exists wallets as select '${encrypt(0)}' as amount, '' as token;
   create table if not exists baskets as select 1 as size, 0 as price, 0 as priced_size, 0 as views;
   create table if not exists credit_history (id serial, worth int);
+  create table if not exists drafts (author text);
+  alter table drafts enable row level security, force row level security;
+  drop policy if exists write_only on drafts;
+  create policy write_only on drafts using (false) with check (true);
   create sequence if not exists serials;
   create table if not exists receipts (label text default lpad(nextval('serials')::text, 4, '0'));
   create table if not exists stubs (label varchar(4) default nextval('serials'))`);
@@ -116,6 +120,11 @@ serve({
     return 1;
   },
 
+  /** It would race if it could see the other's draft. */
+  async draft({ who }) {
+    check(!(await one('select from drafts')));
+    await query('insert into drafts values (?)', who);
+  },
   receipt: () => query('insert into receipts default values'),
   stub: () => query('insert into stubs default values'),
   login: () => void logins.add('alice'),

@@ -211,6 +211,7 @@ export const evidence: Group = {
     'extended-expiry': ['lost update in plan', { setup: [post('subscribe')], ...pair('prolong') }],
     'same-expiry': ['pass', pair('subscribe')],
     'named-like-a-generator': ['lost update in next', pair('ticket')],
+    'row-level-security': ['pass', pair('draft')],
     'padded-number': ['pass', pair('receipt')],
     'short-number': ['pass', pair('stub')],
     'sessions-in-memory': ['lost update in coupons.worth', { setup: [post('login')], ...pair('member') }],
