@@ -1,4 +1,5 @@
 /** Splits the rows and responses of an outcome into flat records, without what the user ignores. */
+import { parseJson } from '../history/tables/exact-number.ts';
 import type { Data, Fields, RaceResponse, RowChange } from './outcome.ts';
 
 /** A row or a response. */
@@ -130,13 +131,23 @@ const nothingIgnored = new Ignored([]);
 export const leavesOf = (item: Item, ignored = nothingIgnored): Leaf[] =>
   partsOf(item, ignored).flatMap(({ leaves }) => leaves);
 
+/** No limit on nesting has applied to JSON in a string. */
+const maxDecodedDepth = 500;
+
+const isShallow = (value: Data, levels: number): boolean =>
+  typeof value !== 'object' ||
+  value === null ||
+  (levels > 0 && Object.values(value).every((one) => isShallow(one, levels - 1)));
+
 /** JSON in a string, and the claims of a JSON Web Token, which changes only with the second in which it is issued. */
 function decoded(text: string): Data {
   const claims = /^eyJ[\w-]+\.(eyJ[\w-]+)\.[\w-]*$/.exec(text)?.[1];
-  // JSON.parse would round a long number.
-  if (claims === undefined && (!/^[[{]/.test(text) || /[:,[]\s*-?\d{16}/.test(text))) return text;
+  if (claims === undefined && !/^[[{]/.test(text)) return text;
   try {
-    return JSON.parse(claims === undefined ? text : atob(claims.replaceAll('-', '+').replaceAll('_', '/')));
+    const value = parseJson(
+      claims === undefined ? text : atob(claims.replaceAll('-', '+').replaceAll('_', '/')),
+    ) as Data;
+    return isShallow(value, maxDecodedDepth) ? value : text;
   } catch {
     return text;
   }

@@ -29,7 +29,7 @@ class Found extends Error {}
 const maxDivergedShare = 0.25;
 const maxListed = 4;
 
-const untrackedTitle = 'not tracked';
+const untrackedTitle = 'limits of tracking';
 const unconfirmedTitle = "found with high ids, and could not be tried with the application's own";
 const varyingTitle = 'not compared, because they differ between serial executions';
 const unjudgedTitle = 'could not be judged, because they are random or encrypted and no later read shows them';

@@ -1,18 +1,13 @@
 /** How stored values reach the checker. Different values must stay different. */
+import { parseJson } from '../../../checkers/history/tables/exact-number.ts';
 import type { Data } from '../../../checkers/races/outcome.ts';
-import { bytesAsText, exactNumber } from '../services/rows.ts';
+import { bytesAsText } from '../services/rows.ts';
 import { hexOf } from '../statements/summary.ts';
-
-/** The strings, numbers and structure of valid JSON. */
-export const jsonToken = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.e+-]*|[{}[\]:]/gi;
-export const isJsonNumber = (token: string): boolean => /^[-\d]/.test(token);
 
 /** Keeps a number as text if `JSON.parse` would round it. */
 export function exactJson(text: string): Data {
   try {
-    return JSON.parse(
-      text.replaceAll(jsonToken, (one) => (isJsonNumber(one) ? JSON.stringify(exactNumber(one)) : one)),
-    );
+    return parseJson(text) as Data;
   } catch {
     // MariaDB accepts more than JSON.
     return text;

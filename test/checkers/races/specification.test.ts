@@ -43,6 +43,8 @@ describe('generated values', () => {
     ['a fixed time', () => '2030-01-01 10:00:00', '2030-01-01 11:00:00'],
     ['an amount beside a token', (run) => `80 left, ref ${uuid(run)}`, `90 left, ref ${uuid(5)}`],
     ['JSON in text', (run) => JSON.stringify({ [uuid(run)]: 2 }), JSON.stringify({ [uuid(5)]: 1 })],
+    ['a long number in JSON', () => '{"n":-1234567890.123456789}', '{"n":-1234567890.123456788}'],
+    ['deep JSON in text', () => `${'['.repeat(20_000)}1${']'.repeat(20_000)}`, '[1]'],
     ['a JSON Web Token', (run) => jwt({ sub: 1, iat: time(run) / 1000 }), jwt({ sub: 2, iat: time(5) / 1000 })],
   ])('%s may vary, but not be wrong', (_, right, wrong) => {
     const specification = specificationOf({ 0: (run) => outcome(run, [row({ value: right(run) })]) });

@@ -2,7 +2,7 @@
 import type { Data } from '../../../../checkers/races/outcome.ts';
 import { exactNumber, isoTime } from '../../services/rows.ts';
 import type { Cells, Column } from '../sql/table.ts';
-import { dataOfBytes, exactJson, isJsonNumber, jsonToken } from '../values.ts';
+import { dataOfBytes, exactJson } from '../values.ts';
 
 export interface Codec extends Pick<Column, 'literal' | 'data'> {
   /** The SQL for the bytes of a value. */
@@ -38,6 +38,10 @@ const timestamp: Codec = {
   literal: (cell) => `'${utcTime(textOf(cell))}'`,
   data: (cell) => isoTime(utcTime(textOf(cell))),
 };
+
+/** The strings, numbers and structure of valid JSON. */
+const jsonToken = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.e+-]*|[{}[\]:]/gi;
+const isJsonNumber = (token: string): boolean => /^[-\d]/.test(token);
 
 const jsonSyntax: Readonly<Record<string, string>> = {
   '{': 'JSON_OBJECT(',
