@@ -1,8 +1,10 @@
 /** Names the kind of a race. The name is a guess from the outcome, and never affects the verdict. */
+
 import { isExpiring } from './compare.ts';
 import type { Item } from './items.ts';
 import type { Outcome } from './outcome.ts';
 import type { Mismatch } from './specification.ts';
+import { gainedCookies } from './winners.ts';
 
 export const anomalies = {
   'lost update': {
@@ -109,7 +111,9 @@ export function anomalyOf(outcome: Outcome, { serial, difference, inLaterReads }
     return updates(outcome) > updates(serial) && inserts(found) === 0 ? 'write skew' : 'check-then-act';
   // GraphQL refuses with the status of a success.
   const wasRefused = responses.some((one, at) => one?.kind === 'ok' && serial.responses[at]?.kind !== 'ok');
-  if (rows.length === 0) return wasRefused || conduct.isLenient ? 'check-then-act' : 'inconsistent read';
+  const gainsCookie =
+    difference.found.length === 0 && serial.order.some((at) => gainedCookies(outcome, serial, at).length > 0);
+  if (rows.length === 0) return wasRefused || gainsCookie || conduct.isLenient ? 'check-then-act' : 'inconsistent read';
   if (responses.some((one) => one?.kind === 'unknown')) return 'partial write';
   if (responses.some((one) => one?.kind === 'failed')) return 'effect of a refusal';
   if (difference.isInReferences) return 'wrong reference';

@@ -27,12 +27,13 @@ export class LaterReads {
         if (answer!.status !== first.responses[at]!.status) this.#unstable.add(at);
   }
 
-  /** The reads that succeeded after no serial order. */
-  get failing(): RaceResponse[] {
+  /** By their position in a round, the reads that succeeded after no serial order. */
+  get failing(): Map<number, RaceResponse> {
     const { latest } = this.baseline;
-    const reads = latest.slice(0, 1).flatMap(secondRound);
-    return reads.flatMap((at) =>
-      latest.some(({ responses }) => responses[at]!.kind === 'ok') ? [] : [latest[0]!.responses[at]!],
+    const answers = latest[0]?.responses ?? [];
+    const firstRound = answers.slice(0, answers.length / 2) as RaceResponse[];
+    return new Map(
+      [...firstRound.entries()].filter(([at]) => latest.every(({ responses }) => responses[at]!.kind !== 'ok')),
     );
   }
 
@@ -56,11 +57,6 @@ export class LaterReads {
       .find(Boolean);
   }
 
-  /** Whether a read that succeeded, and whose answer is compared, has read the table or key of the change. */
-  hasRead(later: Outcome, change: RowChange): boolean {
-    return later.responses.some((answer, at) => this.#isCompared(later, at) && isAmong(change, answer!.reads));
-  }
-
   /** Whether this request was one of the reads, and its answer is compared. */
   hasRepeated(later: Outcome, request: string | undefined): boolean {
     return secondRound(later).some((at) => this.#isCompared(later, at) && later.responses[at]!.request === request);
@@ -68,7 +64,7 @@ export class LaterReads {
 
   /** Whether a read of the changed table or key answers otherwise than without any request. */
   shows(later: Outcome, change: RowChange): boolean {
-    const readers = secondRound(later).filter((at) => isAmong(change, later.responses[at]!.reads));
+    const readers = [...later.responses.keys()].filter((at) => isAmong(change, later.responses[at]!.reads));
     const found = this.baseline.trim(later);
     return unlessAnyEqual(this.#after([]).map((expected) => this.#compare(found, expected, readers))) !== undefined;
   }

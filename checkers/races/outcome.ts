@@ -29,6 +29,8 @@ export interface RaceResponse {
   readonly body: Data;
   /** It answers a retry. */
   readonly isRetry?: boolean;
+  /** The names of the cookies that it sets. */
+  readonly cookies?: readonly string[];
   /** `POST /shows/1/book`, with the start of its body. */
   readonly request?: string;
   /** The tables and keys whose content its statements depended on, and those that they wrote. See `nameOf`. */

@@ -7,7 +7,7 @@ import { type OpaqueValue, opaqueValuesIn } from './opaque.ts';
 import type { Outcome, SerialOutcome } from './outcome.ts';
 import { type ErrorRemark, errorRemarks, mayStandFor } from './refusals.ts';
 import { bookkeepingTolerances, cacheTolerances, type Tolerance } from './tolerances.ts';
-import { hasRemovedRow, isPlainRemoval, isSecondWinner } from './winners.ts';
+import { gainedCookies, hasRemovedRow, isPlainRemoval, isSecondWinner } from './winners.ts';
 
 /** A harmless difference from the serial order. */
 export type Remark =
@@ -89,7 +89,9 @@ export class Specification {
     const opaque = opaqueValuesIn(outcome, this.baseline);
     const candidates = this.baseline.latest.map((serial) => ({
       serial,
-      clashing: sentIn(outcome).filter((at) => !mayStandFor(outcome, serial, at)),
+      clashing: sentIn(outcome).filter(
+        (at) => !mayStandFor(outcome, serial, at) || gainedCookies(outcome, serial, at).length > 0,
+      ),
     }));
     let wantsReads = false;
     let inLaterReads: Difference | undefined;
@@ -165,15 +167,16 @@ export class Specification {
     const [found, expected] = [outcome, serial].map((one) => tolerance?.reduce(one) ?? one) as [Outcome, Outcome];
     const differs = (own: Outcome, among: readonly number[]): boolean =>
       baseline.compare(own, expected, { ...scope, requests: among }) !== undefined;
-    for (const request of new Set([...clashing, ...requests.filter((at) => differs(found, [at]))])) {
+    const differing = new Set([...clashing, ...requests.filter((at) => differs(found, [at]))]);
+    // The responses may differ only in which generated values they share.
+    const differTogether = differing.size === 0 && differs(found, requests);
+    for (const request of differTogether ? requests : differing) {
       // 201 for 200 with the same body gives the client nothing, unless a second row comes with it.
-      const mayGain = tolerance?.kind === 'log' || differs(withStatusesOf(serial, found), [request]);
+      const mayGain = differTogether || tolerance?.kind === 'log' || differs(withStatusesOf(serial, found), [request]);
       const gains = mayGain && !isPlainRemoval(outcome, request, baseline);
       if (gains && isSecondWinner(outcome, serial, request, baseline)) return undefined;
       remarks.push({ kind: isRemoval(request) ? 'repeated-removal' : 'other-response', request });
     }
-    if (remarks.length === 0 && differs(found, requests))
-      remarks.push({ kind: 'other-response', request: requests[0]! });
     if (remarks.length > 0 && !this.#isLenient) return undefined;
     if (tolerance !== undefined) remarks.push({ kind: tolerance.kind, places: inRows!.places });
     return { serial, remarks, tolerance };
@@ -210,5 +213,5 @@ const withStatusesOf = ({ responses }: Outcome, outcome: Outcome): Outcome => ({
   responses: responses.map((one, at) => one && { ...one, body: outcome.responses[at]!.body }),
 });
 
-/** Only later reads differ, or an ignored field on which a rule in `answers` depends. */
+/** Only later reads or cookies differ, or an ignored field on which a rule in `answers` depends. */
 const noDifference: Difference = { found: [], expected: [], isInReferences: false, places: [], fields: [] };

@@ -25,7 +25,7 @@ export function bookkeepingTolerances(outcome: Outcome, serial: Outcome, knownRe
   const session: Tolerance = {
     kind: 'session',
     reduce: (one) => withoutSessionContent(log.reduce(one)),
-    isShownBy: (reads, later) => sessions.every((change) => reads.hasRead(later, change)),
+    isShownBy: (reads, later) => sessions.every((change) => reads.shows(later, change)),
   };
   return [times, ...(logs.length > 0 ? [log] : []), ...(sessions.length > 0 ? [session] : [])];
 }

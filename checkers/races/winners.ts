@@ -1,6 +1,6 @@
 /** Tells a harmless difference in a response from a second winner, where the data is as after a serial order. */
 import type { Baseline } from './baseline.ts';
-import { itemOfResponse, itemOfRow, leavesOf } from './items.ts';
+import { itemOfResponse, itemOfRow, leavesOf, partsOf } from './items.ts';
 import { isAmong, isRead, nameOf, type Outcome, type RowChange, type SerialOutcome } from './outcome.ts';
 
 const removalVerb =
@@ -53,12 +53,61 @@ export function isSecondWinner(outcome: Outcome, serial: SerialOutcome, request:
   const written = outcome.changes.filter((change) => isAmong(change, writes));
   const fillsCache = isRead(response) && written.every(({ table, after }) => table === undefined && after);
   if (written.length === 0 || fillsCache) return false;
-  if (written.some((change) => !isAmong(change, serial.responses[request]!.writes))) return true;
+  if (writesMore(outcome, serial, request)) return true;
+  // Its token differs only in that another request has replaced it, where a serial order hands out the same one.
+  if (!baseline.compareResponses(outcome, serial, [request]))
+    return serial.order.some((at) => writesMore(outcome, serial, at));
 
-  const rest = `${serial.order.filter((other) => other !== request)}`;
   const { latest } = baseline;
+  if (!latest.some((one) => one.order[0] === request && !baseline.compareResponses(outcome, one, [request])))
+    return false;
+  const rest = `${serial.order.filter((other) => other !== request)}`;
   const hasNoEffect = latest.some((one) => `${one.order}` === rest && !baseline.compare(serial, one, { requests: [] }));
-  return (
-    hasNoEffect && latest.some((one) => one.order[0] === request && !baseline.compareResponses(outcome, one, [request]))
+  return hasNoEffect || isDeniedIn(serial, outcome, request, baseline);
+}
+
+/** Whether the request changed a table or key that it does not write in `serial`. */
+const writesMore = (outcome: Outcome, serial: Outcome, request: number): boolean =>
+  outcome.changes.some(
+    (change) =>
+      isAmong(change, outcome.responses[request]!.writes) && !isAmong(change, serial.responses[request]?.writes),
   );
+
+/**
+ * Whether `serial` answers with a `false`, a 0 or a word, where the outcome has the answer that another request got too.
+ * A value that the requests stored is only a newer view of the data.
+ */
+function isDeniedIn(serial: SerialOutcome, outcome: Outcome, request: number, baseline: Baseline): boolean {
+  const stored = new Set(
+    serial.changes.flatMap(({ before, after = {} }) =>
+      Object.entries(after).flatMap(([column, value]) => (value === before?.[column] ? [] : [value])),
+    ),
+  );
+  const valuesOf = ({ responses }: Outcome, at: number) =>
+    new Map(
+      partsOf(itemOfResponse(responses[at]!, at), baseline.ignored)[0]!.leaves.map(({ location, value }) => [
+        location,
+        value,
+      ]),
+    );
+  const [expected, found, ofWinner] = [
+    valuesOf(serial, request),
+    valuesOf(outcome, request),
+    valuesOf(serial, serial.order[0]!),
+  ];
+  return baseline.compareResponses(outcome, serial, [request])!.fields.some((field) => {
+    const denial = expected.get(field);
+    const isShared = found.get(field) === ofWinner.get(field) || baseline.generated.renamed.has(field);
+    return found.get(field) && isShared && !stored.has(denial!) && (!denial || /^\D{1,40}$/.test(String(denial)));
+  });
+}
+
+const harmlessCookie = /flash|message|notice|[cx]srf/i;
+
+/** The cookies, such as a login, that the request got for a write that it does not make in `serial`. */
+export function gainedCookies(outcome: Outcome, serial: Outcome, request: number): string[] {
+  const { kind, cookies = [] } = outcome.responses[request]!;
+  const expected = serial.responses[request];
+  if (kind !== 'ok' || !expected || request === outcome.faulted || !writesMore(outcome, serial, request)) return [];
+  return cookies.filter((name) => !harmlessCookie.test(name) && !expected.cookies?.includes(name));
 }

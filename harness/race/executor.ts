@@ -95,7 +95,7 @@ export class Executor {
     const { testbed, checkLimits } = this.#options;
     const { execution, outcome } = executed;
     const { prepared } = this;
-    const reads = [...Array.from(this.#readers, (at) => prepared.send.bind(prepared, at)), ...prepared.reads];
+    const reads = [...prepared.reads, ...Array.from(this.#readers, (at) => prepared.send.bind(prepared, at))];
     const responses: RaceResponse[] = [];
     for (const read of [...reads, ...reads]) {
       checkLimits();

@@ -33,8 +33,9 @@ const untrackedTitle = 'limits of tracking';
 const unconfirmedTitle = "found with high ids, and could not be tried with the application's own";
 const varyingTitle = 'not compared, because they differ between serial executions';
 const unjudgedTitle = 'could not be judged, because they are random or encrypted and no later read shows them';
+const judgedByReadsTitle = 'random or encrypted, and judged only by what later reads show of them';
 /** The limits that can change a verdict. */
-export const seriousLimits = [untrackedTitle, unconfirmedTitle, varyingTitle, unjudgedTitle];
+export const seriousLimits = [untrackedTitle, unconfirmedTitle, varyingTitle, unjudgedTitle, judgedByReadsTitle];
 
 export class Exploration {
   readonly counts = new SearchCounts();
@@ -80,6 +81,10 @@ export class Exploration {
       if (this.faults > 0) await testbed.kill();
       // A rate limit or an expired session would have refused all later requests, which is legal but tests nothing.
       await this.#serial.repeat(complete.slice(0, 1));
+      // A recorded read may well fail in the state of a race.
+      const [failing] = this.#failingReads(this.#options.enter ? 0 : this.#options.race.listedReads);
+      if (failing !== undefined)
+        throw new Undecided(`a request in 'reads' succeeded after no serial order: ${failing}`);
       this.oracle.opaque.requireNoSuspect();
     } catch (error) {
       if (!(error instanceof Found)) throw error;
@@ -113,10 +118,8 @@ export class Exploration {
         ...(varyingBodies.size > 0 ? ['the bodies of responses'] : []),
         ...(laterReads.baseline.varyingBodies.size > 0 ? ['the bodies of later reads'] : []),
       ],
-      'random or encrypted, and judged only by later reads': [...opaque.judgedByReads],
-      'later reads that never succeeded': laterReads.failing.map(
-        (one) => `${one.request} (${responseText(one, race.redactor)})`,
-      ),
+      [judgedByReadsTitle]: [...opaque.judgedByReads],
+      'later reads that never succeeded': this.#failingReads(Infinity),
       [unjudgedTitle]: [...opaque.unjudged],
       [untrackedTitle]: [...databases.values()].flatMap((database) => database.limits?.() ?? []),
       [unconfirmedTitle]: this.#unconfirmed,
@@ -134,6 +137,13 @@ export class Exploration {
       const shown = all.length > maxListed + 1 ? [...all.slice(0, maxListed), `${all.length - maxListed} more`] : all;
       return all.length === 0 ? [] : [`${title}: ${formatList(shown)}`];
     });
+  }
+
+  /** Among the first `count` reads. */
+  #failingReads(count: number): string[] {
+    return [...this.#serial.specification.laterReads.failing]
+      .filter(([at]) => at < count)
+      .map(([, answer]) => `${answer.request} (${responseText(answer, this.#options.race.redactor)})`);
   }
 
   async #check(order: RaceOrder): Promise<Executed> {

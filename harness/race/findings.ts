@@ -5,6 +5,7 @@ import type { Difference } from '../../checkers/races/compare.ts';
 import { type Item, isFields } from '../../checkers/races/items.ts';
 import type { Data, Fields, RaceResponse, SerialOutcome } from '../../checkers/races/outcome.ts';
 import type { Mismatch, Remark } from '../../checkers/races/specification.ts';
+import { gainedCookies } from '../../checkers/races/winners.ts';
 import type { Race } from '../../system-under-test/contract/race.ts';
 import { formatList } from '../diagnosis/grammar.ts';
 import type { AssertionResult } from '../environments/assertions/tally.ts';
@@ -103,13 +104,21 @@ export function mismatchFinding(race: Race, executed: Executed, mismatch: Mismat
   const isOnlyInReads = anomaly === 'wrong later read';
   const title = `${anomaly} in ${placesOf(isOnlyInReads ? inLaterReads! : difference)}`;
   const finding = findingOf(race, executed, anomaly, title, () => [
-    ...(isOnlyInReads ? [] : dataSections()),
+    ...(difference.found.length + difference.expected.length === 0 ? [] : dataSections()),
+    ...cookieSections(race, executed, mismatch),
     ...(inLaterReads === undefined ? [] : readSections(race, executed, inLaterReads)),
   ]);
   const held = executed.order.isSerial
     ? undefined
     : steps.find(({ request }, at) => request !== steps[at + 1]?.request);
   return { ...finding, heldAfter: held && race.redactor.text(held.shape) };
+}
+
+function cookieSections({ requests }: Race, { outcome }: Executed, { serial }: Mismatch): Section[] {
+  const items = serial.order.flatMap((at) =>
+    gainedCookies(outcome, serial, at).map((text) => ({ subject: requests[at]!.name, text })),
+  );
+  return items.length === 0 ? [] : [{ title: 'Cookies that are set only here', items }];
 }
 
 export const laterReadsTitle = 'A later read gets';
@@ -180,7 +189,7 @@ export function noteOf(
   if (remark.kind === 'other-response' || remark.kind === 'repeated-removal') {
     const what =
       remark.kind === 'other-response'
-        ? 'get a response that no serial order has'
+        ? `get a response that no serial order has (${responseText(outcome.responses[request]!, race.redactor)})`
         : 'succeed after its row was removed';
     return {
       key: remark.kind,

@@ -8,6 +8,8 @@ type Http = StateReaders['http'];
 export interface Race {
   readonly name: string;
   readonly requests: readonly RaceRequest[];
+  /** How many of the prepared reads, from the first, are those of the field `reads`. */
+  readonly listedReads: number;
   /** Patterns of the tables, columns, keys and fields that are not compared. */
   readonly ignore: readonly string[];
   /** The titles of findings that do not fail the race. */
@@ -48,6 +50,8 @@ export interface RaceAnswer {
   /** Absent if there was no response. The body is then the reason. */
   readonly status?: number;
   readonly body: Json;
+  /** The names of the cookies that the response sets. */
+  readonly cookies?: readonly string[];
   /** There was a response, but it exceeds a limit or cannot be decoded. */
   readonly isUnreadable?: true;
 }

@@ -51,7 +51,7 @@ export class Summary {
     for (const note of notes) {
       const [, lane, rest = note] = /^(first|second) (.*)/s.exec(note) ?? [];
       const [own, other] = lane === 'second' ? routes.toReversed() : routes;
-      const key = `${own} ${/^can get HTTP \d+/.exec(rest) ?? rest}`;
+      const key = `${own} ${/^can get (HTTP \d+|a response)/.exec(rest) ?? rest}`;
       const subject =
         lane === undefined || other === undefined
           ? `${race}:`
@@ -104,8 +104,8 @@ export class Summary {
           this.ignored.has(pattern) ? [] : [`ignored, but matching nothing that changed: ${pattern}`],
         ),
         ...accept.flatMap((title) => (this.#titles.has(title) ? [] : [`accepted, but not found: ${title}`])),
-        ...this.#remarks.values(),
         ...[...this.#limits].filter((limit) => shownLimits.some((title) => limit.startsWith(title))),
+        ...this.#remarks.values(),
       ],
       ...{ requests: [], findings: [], limits: [...this.#limits].sort(), routes, ...this.#effort },
       seconds: Math.round(performance.now() - this.#startMs) / 1000,

@@ -46,7 +46,15 @@ export function compileRace(
   return (newScope) => {
     const { redaction } = newScope();
     return {
-      ...{ name, requests, ignore, accept, restart, lenient, redactor: redaction, withinMs: parseDurationMs(within) },
+      name,
+      requests,
+      listedReads: reads.length,
+      ignore,
+      accept,
+      restart,
+      lenient,
+      redactor: redaction,
+      withinMs: parseDurationMs(within),
       async setUp(http) {
         const scope = { ...newScope(), redaction };
         for (const send of [shared.setUp, setUp])
@@ -96,10 +104,13 @@ export async function answerTo(
     onResponse?.(response);
     const { kind, isDefault } = await request.classify(response, globals);
     const { status, headers, body = null } = response;
+    const cookies = [headers['set-cookie'] ?? []].flat().flatMap((line) => /^[^=]+(?==[^;"])/.exec(line) ?? []);
+    const answer = { kind, status, body, cookies, request: describe() };
     // A form answers with a redirect. Its target is compared like a body, so it does not matter what it means.
-    if (status < 300 || status >= 400) return { kind, status, body, request: describe() };
-    const location = (headers.location ?? null) as Json;
-    return { kind: isDefault ? 'ok' : kind, status, body: { location }, request: describe() };
+    if (status >= 300 && status < 400)
+      return { ...answer, kind: isDefault ? 'ok' : kind, body: { location: (headers.location ?? null) as Json } };
+    const htmxTarget = headers['hx-redirect'] as Json | undefined;
+    return htmxTarget === undefined ? answer : { ...answer, body: { location: htmxTarget } };
   } catch (error) {
     return {
       kind: 'unknown',

@@ -13,7 +13,8 @@ function thenRead(given: Outcome, answers: Data[], reads: string[]): Outcome {
 }
 
 function resultOf(serial: Outcome, found: Outcome, isLenient = true) {
-  const judgement = specificationOf({ '01': () => serial }, [], isLenient).judge(found);
+  const untouched = thenRead(outcome(0, [], [null, null]), ['page', 'page'], []);
+  const judgement = specificationOf({ '01': () => serial, '': () => untouched }, [], isLenient).judge(found);
   return judgement.isLegal ? judgement.remarks[0]!.kind : 'illegal';
 }
 
@@ -47,6 +48,34 @@ describe('two successes with the data of one', () => {
 
   test('another body is harmless if its request does the same as in the serial order', () => {
     expect(resultOf(both([update], acting('PUT /', 1)), both([update], acting('PUT /', 2)))).toBe('other-response');
+  });
+
+  test.each<[Data, Data, boolean]>([
+    [{ valid: true }, { valid: false }, false],
+    [{ discount: 20 }, { discount: 0 }, false],
+    [{ state: 'admitted' }, { state: 'seen before' }, false],
+    [{ total: 10 }, { total: 20 }, true],
+    [{ left: 1 }, { left: 0 }, true],
+  ])('both write and get %j, where the second one gets %j', (won, lost, isLegal) => {
+    const of = (first: Data, second: Data) =>
+      both([row({ n: Object(lost).left ?? 4 }, { n: 2 })], acting('POST /', second), acting('POST /', first));
+    const specification = specificationOf({ '01': () => of(won, lost), 10: () => of(lost, won) }, [], true);
+    expect(specification.judge(of(won, won)).isLegal).toBe(isLegal);
+  });
+
+  test('a token must not be replaced where a serial order hands out the same one', () => {
+    const of = (first: string, second: RaceResponse) =>
+      both([row({ token: second.body })], second, acting('POST /', first));
+    const specification = specificationOf({ '01': (run) => of(`f3a${run}`, ok(`f3a${run}`)) }, [], true);
+    expect(specification.judge(of('f3a7', acting('POST /', 'f3a8'))).isLegal).toBe(false);
+  });
+
+  test.each<[RaceResponse, boolean]>([
+    [{ ...acting('GET /'), cookies: ['login'] }, false],
+    [{ ...acting('GET /'), cookies: ['flash'] }, true],
+    [{ ...ok(), cookies: ['login'] }, true],
+  ])('a cookie can be what is handed out: %j', (second, isLegal) => {
+    expect(specificationOf({ '01': () => both([update]) }).judge(both([update], second)).isLegal).toBe(isLegal);
   });
 
   test('a field that varies between serial executions does not hide the others', () => {
@@ -105,6 +134,7 @@ describe('the content of a session', () => {
   test.each<[string, RowChange[], RowChange[], Data[], string, string]>([
     ['may differ in a flash message', [update, full], [update, joined], ['Joined', 'page'], 'db/sessions', 'session'],
     ['must not change later reads', [update, full], [update, joined], ['cart', 'cart'], 'db/sessions', 'illegal'],
+    ['needs a read that shows it', [update, full], [update, joined], ['page', 'page'], 'db/sessions', 'illegal'],
     ['needs a read of it', [update, full], [update, joined], ['Full', 'page'], 'db/t', 'illegal'],
     ['is not the only effect', [full], [joined], ['Full', 'page'], 'db/sessions', 'illegal'],
     ['is no number', [update, session(2)], [update, session(1)], ['Full', 'page'], 'db/sessions', 'illegal'],

@@ -197,6 +197,7 @@ export const evidence: Group = {
     ],
     encrypted: ['wrong later read in wallets.amount', { ...pair('topUp'), reads: [get('amount')] }],
     'encrypted-and-not-shown': [unjudged, { ...pair('topUp'), reads: [get('wallets')] }],
+    'misspelt-read': ["undecided: a request in 'reads'", { ...pair('topUp'), reads: [get('amont')] }],
     'encrypted-and-not-read': [unjudged, pair('topUp')],
     'encrypted-and-checked': ['pass', pair('topUp?checked=1')],
     'encrypted-and-replaced': ['pass', { ...pair('fill'), reads: [get('amount')] }],
