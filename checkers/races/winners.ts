@@ -1,4 +1,4 @@
-/** Tells a harmless difference in a response from a second winner, where the data is as after a serial order. */
+/** Distinguishes a harmless difference in a response from a second winner, where the data is as after a serial order. */
 import type { Baseline } from './baseline.ts';
 import { itemOfResponse, itemOfRow, leavesOf, partsOf } from './items.ts';
 import { isAmong, isRead, nameOf, type Outcome, type RowChange, type SerialOutcome } from './outcome.ts';

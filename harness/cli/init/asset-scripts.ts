@@ -1,4 +1,4 @@
-/** Tells the scripts of package.json that build or serve assets from those that start the application. */
+/** Distinguishes the scripts of package.json that build or serve assets from those that start the application. */
 import { engineOf } from './findings.ts';
 import type { Project } from './project.ts';
 

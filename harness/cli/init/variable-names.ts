@@ -29,7 +29,7 @@ const parts: readonly (readonly [Part, RegExp])[] = [
   ['password', /_(PASSWORD|PASS|PASSWD|PWD)$/],
   ['user', /_USER(_?NAME)?$/],
   ['database', /((DB|DATABASE)_NAME|_DBNAME|^DATABASE)$/],
-  // After any other word, as in SEED_DATABASE or GEOIP_DB, only the code that reads it can tell.
+  // After any other word, as in SEED_DATABASE or GEOIP_DB, the meaning depends on the code that reads it.
   [
     'database',
     /(^|_)(DB|DATABASE|PG|\w*SQL|POSTGRES|MARIADB|TYPEORM|RDS|REDIS|VALKEY)(_TEST|_CACHE|_QUEUE)?_(DATABASE|DB)$/,
