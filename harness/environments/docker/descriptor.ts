@@ -29,7 +29,7 @@ export const docker: EnvironmentDescriptor = {
   },
   async clean() {
     const engine = await reachEngine().catch(() => undefined);
-    const runs = engine === undefined ? [] : await (await import('./containers.ts')).cleanDocker(engine);
+    const runs = engine === undefined ? [] : await (await import('./remove-resources.ts')).cleanDocker(engine);
     return { lines: runs.map((run) => `run ${run}: removed its containers and its network`) };
   },
 };

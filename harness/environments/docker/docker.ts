@@ -54,14 +54,7 @@ import { linksOfTopology, peerAddressOf, routesBetween } from '../topology-links
 import { observeUpgrades, upgradesOf } from '../upgrades.ts';
 import { type EngineCapabilities, engineCapabilities } from './capabilities.ts';
 import { ContainerHits } from './container-hits.ts';
-import {
-  createHost,
-  createNetwork,
-  isMissingLoopDevices,
-  limitCpu,
-  removeRunResources,
-  throttledMs,
-} from './containers.ts';
+import { createHost, createNetwork, isMissingLoopDevices, limitCpu, throttledMs } from './containers.ts';
 import {
   clientPort,
   dataDirectory,
@@ -76,6 +69,7 @@ import {
 } from './host.ts';
 import { HostHandle } from './host-handle.ts';
 import { ensureImage, engine as reachEngine } from './image.ts';
+import { removeRunResources } from './remove-resources.ts';
 
 const loopback = '127.0.0.1';
 const routeProbeTimeoutMs = 300;

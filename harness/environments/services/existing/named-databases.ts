@@ -1,5 +1,5 @@
 /** Finds the databases that SQL names. All names are in lower case. */
-import { wordSet } from '../../tracking/access.ts';
+import { wordSet } from '../../../support/word-set.ts';
 import { type Syntax, type Token, tokenize } from '../../tracking/sql/tokens.ts';
 
 export interface NamedDatabases {

@@ -1,5 +1,6 @@
+import { wordSet } from '../../../support/word-set.ts';
 import type { Statement } from '../../statements/exchange.ts';
-import { noAccess, readsAll, usesSession, wordSet, writesAll } from '../access.ts';
+import { noAccess, readsAll, usesSession, writesAll } from '../access.ts';
 import { tableOfChannel } from '../messages.ts';
 import type { Access } from '../tracked-database.ts';
 

@@ -1,5 +1,7 @@
 /** Finds what SQL may touch without parsing it: a word that is the name of a table counts as that table. */
-import { noAccess, readsAll, usesSession, wordSet, writesAll } from '../access.ts';
+
+import { wordSet } from '../../../support/word-set.ts';
+import { noAccess, readsAll, usesSession, writesAll } from '../access.ts';
 import type { Access } from '../tracked-database.ts';
 import { type Syntax, type Token, tokenize } from './tokens.ts';
 
