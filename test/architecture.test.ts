@@ -24,9 +24,9 @@ const withoutExeca = [
   'harness/environments/docker/inside/disk-tracer.ts',
   'harness/environments/docker/inside/loop-disk.ts',
   'harness/environments/docker/inside/written-files.ts',
-  'harness/environments/network/chains.ts',
   'harness/environments/simulated/runtime/builtins/refused-apis.ts',
   'harness/environments/simulated/runtime/threads/fork.ts',
+  'harness/network/chains.ts',
   'harness/support/process-table.ts',
   'harness/support/version.ts',
   'system-under-test/plug-in/gateway/gateway.mjs',
@@ -40,7 +40,8 @@ const impureFiles: readonly RegExp[] = [
   // A non-blocking check with resource limits needs the clock, memory gauges and threads. The algorithms in the rest of
   // checkers receive them as arguments.
   /^checkers\/parallel\//,
-  /^harness\/(api|campaign|cli|config|environments|package|race|report|serve|store)\//,
+  /^harness\/(api|campaign|cli|config|package|race|report|serve|store)\//,
+  /^harness\/(environments|network|cluster)\//,
   /^harness\/client\/(http-transport|open-connections|open-stream|websocket)\.ts$/,
   /^harness\/run\/(follow\/|(history-file|stored-run|run-progress|interruptible-check|try-faults)\.ts$)/,
   /^harness\/support\/(?!(time|random|units|format|errors|exit-codes)\.ts$)/,

@@ -1,7 +1,7 @@
 import { availableParallelism, freemem, tmpdir } from 'node:os';
+import type { DoctorCheck, EnvironmentDescriptor } from '../cluster/descriptor.ts';
 import { systemNamed } from '../config/systems.ts';
 import { environments, requireField } from '../environments/catalogue.ts';
-import type { DoctorCheck, EnvironmentDescriptor } from '../environments/descriptor.ts';
 import { tryFaults } from '../run/try-faults.ts';
 import { UsageError } from '../support/errors.ts';
 import { exitCodes } from '../support/exit-codes.ts';

@@ -1,10 +1,10 @@
 import type { System } from '../../system-under-test/contract/system.ts';
+import type { EnvironmentDescriptor } from '../cluster/descriptor.ts';
+import { defaultReadyTimeoutMs, type Environment } from '../cluster/environment.ts';
 import { UsageError, unknownName } from '../support/errors.ts';
 import { printable } from '../support/terminal.ts';
 import { compose } from './compose/descriptor.ts';
-import type { EnvironmentDescriptor } from './descriptor.ts';
 import { docker } from './docker/descriptor.ts';
-import { defaultReadyTimeoutMs, type Environment } from './environment.ts';
 import { external } from './external/descriptor.ts';
 import { local } from './local/descriptor.ts';
 import { simulated } from './simulated/descriptor.ts';

@@ -3,8 +3,8 @@ import { isRead, type Outcome, type RaceResponse } from '../../checkers/races/ou
 import type { Invariant } from '../../system-under-test/contract/application.ts';
 import type { PreparedRace, Race } from '../../system-under-test/contract/race.ts';
 import { timeoutSetting } from '../client/request-timeout.ts';
-import type { AssertionResult } from '../environments/assertions/tally.ts';
-import type { Crash } from '../environments/environment.ts';
+import type { AssertionResult } from '../cluster/assertions/tally.ts';
+import type { Crash } from '../cluster/environment.ts';
 import type { RaceOrder } from '../store/race-record.ts';
 import { dataUseOf } from './data-use.ts';
 import { NeedsNewProcesses, Undecided } from './errors.ts';

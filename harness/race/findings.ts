@@ -7,9 +7,9 @@ import type { Data, Fields, RaceResponse, SerialOutcome } from '../../checkers/r
 import type { Mismatch, Remark } from '../../checkers/races/specification.ts';
 import { gainedCookies } from '../../checkers/races/winners.ts';
 import type { Race } from '../../system-under-test/contract/race.ts';
+import type { AssertionResult } from '../cluster/assertions/tally.ts';
+import { exitMessage } from '../cluster/node-log.ts';
 import { formatList } from '../diagnosis/grammar.ts';
-import type { AssertionResult } from '../environments/assertions/tally.ts';
-import { exitMessage } from '../environments/node-log.ts';
 import type { RaceEvidence, RaceFinding } from '../store/race-record.ts';
 import { counted } from '../support/format.ts';
 import type { Executed } from './executor.ts';

@@ -6,10 +6,10 @@ import { clientNodes, mockRoles, roleOf, serviceRoles } from '../../system-under
 import { RequestContext } from '../client/request-context.ts';
 import { timeoutOfAtLeast } from '../client/request-timeout.ts';
 import type { Transport } from '../client/transport.ts';
-import { type AssertionResult, isSafety } from '../environments/assertions/tally.ts';
+import { type AssertionResult, isSafety } from '../cluster/assertions/tally.ts';
+import type { ClusterPlan, Crash, RunningCluster } from '../cluster/environment.ts';
+import { exitMessage } from '../cluster/node-log.ts';
 import { createEnvironment, readyTimeoutMs } from '../environments/catalogue.ts';
-import type { ClusterPlan, Crash, RunningCluster } from '../environments/environment.ts';
-import { exitMessage } from '../environments/node-log.ts';
 import { protocolOf, StatementProxy } from '../environments/statements/statement-proxy.ts';
 import { trackDatabase } from '../environments/tracking/track.ts';
 import { untilReady } from '../run/readiness.ts';

@@ -3,7 +3,7 @@ import type { MockCall } from '../../system-under-test/contract/role-state.ts';
 import type { Endpoint, Role, Send } from '../../system-under-test/contract/topology.ts';
 import { resumePath, rewindPath } from '../../system-under-test/define/mock/recorded-calls.ts';
 import type { Transport } from '../client/transport.ts';
-import type { RunningCluster } from '../environments/environment.ts';
+import type { RunningCluster } from '../cluster/environment.ts';
 import { EnvironmentError } from '../support/errors.ts';
 
 const timeoutMs = 10_000;

@@ -2,7 +2,7 @@ import type { Operation } from '../../system-under-test/contract/operation.ts';
 import { clientNodes } from '../../system-under-test/contract/topology.ts';
 import { Client, type ClientResult, type ProtocolError } from '../client/client.ts';
 import { watcherOf } from '../client/watcher.ts';
-import type { RunningCluster } from '../environments/environment.ts';
+import type { RunningCluster } from '../cluster/environment.ts';
 import type { OutcomeCounts } from '../store/run-record.ts';
 import { randomFrom } from '../support/random.ts';
 import { aborted, sleep, type Time } from '../support/time.ts';

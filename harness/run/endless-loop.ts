@@ -1,5 +1,5 @@
 /** An endless loop is detected by a limit in real time, so one run alone does not prove it. */
-import type { Crash } from '../environments/environment.ts';
+import type { Crash } from '../cluster/environment.ts';
 import { endlessLoop, retryStalled } from '../environments/simulated/stalled.ts';
 import { seconds } from '../support/format.ts';
 

@@ -1,7 +1,7 @@
 import type { Fault } from '../../nemesis/fault.ts';
 import { preparationMs } from '../../nemesis/minority.ts';
 import { clientNodes, serviceRoles } from '../../system-under-test/contract/topology.ts';
-import type { RunningCluster } from '../environments/environment.ts';
+import type { RunningCluster } from '../cluster/environment.ts';
 import { asRecorded, playbackGenerator } from '../schedule/playback.ts';
 import { withLeader } from '../schedule/swap-leader.ts';
 import { randomFrom } from '../support/random.ts';

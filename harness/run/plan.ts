@@ -7,13 +7,13 @@ import type { OptionDeclaration } from '../../system-under-test/contract/options
 import type { System } from '../../system-under-test/contract/system.ts';
 import { clientNodes, managedNodes } from '../../system-under-test/contract/topology.ts';
 import { withRequestTimeout } from '../client/request-timeout.ts';
+import type { EnvironmentDescriptor } from '../cluster/descriptor.ts';
 import { faultSettingsFor } from '../config/fault-settings.ts';
 import { configArguments } from '../config/in-use.ts';
 import { declaredOptionName, documentedOptionName } from '../config/option-aliases.ts';
 import type { RunPlan, RunRequest } from '../config/request.ts';
 import { freshScope, referenceTo, simulatedSecret, systemNamed } from '../config/systems.ts';
 import { environmentNamed, environments, requireField } from '../environments/catalogue.ts';
-import type { EnvironmentDescriptor } from '../environments/descriptor.ts';
 import { serviceProvider } from '../environments/services/provide.ts';
 import { isSimulated } from '../environments/simulated/is-simulated.ts';
 import { UsageError, unknownName } from '../support/errors.ts';

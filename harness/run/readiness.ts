@@ -1,7 +1,7 @@
 import type { Health, Statuses } from '../../system-under-test/contract/health.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
 import { statusTimeoutMs, whyNotReady } from '../client/why-not-ready.ts';
-import type { RunningCluster } from '../environments/environment.ts';
+import type { RunningCluster } from '../cluster/environment.ts';
 import { nsPerMs, sleep, type Time } from '../support/time.ts';
 
 const pollMs = 50;

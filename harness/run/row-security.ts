@@ -1,5 +1,5 @@
 import { serviceRoles, type Topology } from '../../system-under-test/contract/topology.ts';
-import type { RunningCluster } from '../environments/environment.ts';
+import type { RunningCluster } from '../cluster/environment.ts';
 import { EnvironmentError } from '../support/errors.ts';
 
 /** Call it once the tables exist, and before the first invariant is read. Resolves to notes. @throws EnvironmentError */

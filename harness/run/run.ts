@@ -1,10 +1,10 @@
 import type { Statuses } from '../../system-under-test/contract/health.ts';
 import { clientNodes } from '../../system-under-test/contract/topology.ts';
+import type { ClusterPlan, Crash, RunningCluster } from '../cluster/environment.ts';
+import { exitMessage } from '../cluster/node-log.ts';
 import { disruptsClients, shapesLinks } from '../config/fault-settings.ts';
 import { withConfig } from '../config/in-use.ts';
 import { environmentNamed, outlivesRun, readyTimeoutMs } from '../environments/catalogue.ts';
-import type { ClusterPlan, Crash, RunningCluster } from '../environments/environment.ts';
-import { exitMessage } from '../environments/node-log.ts';
 import { isSimulated } from '../environments/simulated/is-simulated.ts';
 import { ScheduleRecording } from '../schedule/recording.ts';
 import type { Schedule } from '../schedule/schedule.ts';

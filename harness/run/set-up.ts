@@ -2,7 +2,7 @@ import type { System } from '../../system-under-test/contract/system.ts';
 import { clientNodes } from '../../system-under-test/contract/topology.ts';
 import { RequestContext } from '../client/request-context.ts';
 import { explainTimeout, timeoutOfAtLeast } from '../client/request-timeout.ts';
-import type { RunningCluster } from '../environments/environment.ts';
+import type { RunningCluster } from '../cluster/environment.ts';
 import { EnvironmentError } from '../support/errors.ts';
 import { sleep, type Time } from '../support/time.ts';
 

@@ -1,9 +1,9 @@
 import type { System } from '../../system-under-test/contract/system.ts';
 import { mockRoles } from '../../system-under-test/contract/topology.ts';
+import type { Notify } from '../cluster/descriptor.ts';
 import { nodeProgram, otherPrograms } from '../config/programs/commands.ts';
 import { differingPrograms, fingerprintOf, type StartedProgram } from '../config/programs/fingerprint.ts';
 import { environmentNamed } from '../environments/catalogue.ts';
-import type { Notify } from '../environments/descriptor.ts';
 import { outsideSimulation } from '../environments/simulated/runtime/current.ts';
 import type { Tested } from '../store/run-record.ts';
 import type { RunPlan } from './plan.ts';

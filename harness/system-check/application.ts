@@ -1,6 +1,6 @@
 /** The parts of `system check` for a system with `requests`. */
 import type { System } from '../../system-under-test/contract/system.ts';
-import type { RunningCluster } from '../environments/environment.ts';
+import type { RunningCluster } from '../cluster/environment.ts';
 import { InvariantChecks } from '../run/invariant-checks.ts';
 import { openReaders } from '../run/state-readers.ts';
 import type { Time } from '../support/time.ts';

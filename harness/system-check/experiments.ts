@@ -1,7 +1,7 @@
 import { fieldsIn, type Json } from '../../system-under-test/contract/json.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
 import { noConnection } from '../../system-under-test/define/client-slot.ts';
-import type { RunningCluster } from '../environments/environment.ts';
+import type { RunningCluster } from '../cluster/environment.ts';
 import { untilReady } from '../run/readiness.ts';
 import type { Time } from '../support/time.ts';
 import { applicationExperiments } from './applications.ts';

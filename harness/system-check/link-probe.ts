@@ -3,7 +3,7 @@ import type { Cluster } from '../../nemesis/cluster.ts';
 import { allLinks } from '../../nemesis/faults/partition-shapes.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
 import { httpProbe } from '../../system-under-test/kit/client/http-probe.ts';
-import { sendProbe } from '../environments/network/link-probe.ts';
+import { sendProbe } from '../network/link-probe.ts';
 import { placeIn, SystemFileError } from './trial.ts';
 
 /** A node that has just become ready may be slow to reply. */

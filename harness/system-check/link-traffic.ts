@@ -1,7 +1,7 @@
 /** Checks that the nodes' own traffic takes the links on which network faults act. */
 
 import { linksIn } from '../../nemesis/faults/link-scope.ts';
-import type { RunningCluster } from '../environments/environment.ts';
+import type { RunningCluster } from '../cluster/environment.ts';
 import { placeIn, SystemFileError, type Trial } from './trial.ts';
 
 const rounds = 6;

@@ -1,8 +1,8 @@
 import type { Json } from '../../system-under-test/contract/json.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
 import type { Address } from '../client/http-transport.ts';
-import type { RunningCluster } from '../environments/environment.ts';
-import { LinkProxy } from '../environments/network/link-proxy.ts';
+import type { RunningCluster } from '../cluster/environment.ts';
+import { LinkProxy } from '../network/link-proxy.ts';
 import { placeIn, SystemFileError, type Trial } from './trial.ts';
 
 /** A mutation that is performed once normally and once with its response dropped. */

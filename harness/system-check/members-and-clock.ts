@@ -1,7 +1,7 @@
 import type { Membership, NodeName } from '../../nemesis/cluster.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
 import { RequestContext } from '../client/request-context.ts';
-import type { RunningCluster } from '../environments/environment.ts';
+import type { RunningCluster } from '../cluster/environment.ts';
 import { now } from '../support/host.ts';
 import type { Time } from '../support/time.ts';
 import { describeReply, InterceptingTransport } from './intercepting-transport.ts';

@@ -10,7 +10,7 @@ import { DirectPerformer, type Outcome } from '../client/performer.ts';
 import { explainTimeout } from '../client/request-timeout.ts';
 import { TimeLimit } from '../client/time-limit.ts';
 import type { Transport } from '../client/transport.ts';
-import type { RunningCluster } from '../environments/environment.ts';
+import type { RunningCluster } from '../cluster/environment.ts';
 import { nsPerMs, sleep, type Time } from '../support/time.ts';
 import { InterceptingTransport } from './intercepting-transport.ts';
 

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
-import { logLimit } from '../../harness/environments/log-limit.ts';
+import { logLimit } from '../../harness/cluster/log-limit.ts';
 import { durationMs, sizeBytes } from '../../harness/support/units.ts';
 
 const read = (path: string): string => readFileSync(join(import.meta.dirname, '../..', path), 'utf8');

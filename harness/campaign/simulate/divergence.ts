@@ -1,5 +1,5 @@
 import type { HistoryEvent } from '../../../checkers/history/operation.ts';
-import type { Crash } from '../../environments/environment.ts';
+import type { Crash } from '../../cluster/environment.ts';
 import { nsPerSecond } from '../../support/time.ts';
 
 /** The first difference between two runs of one seed. */

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
+import type { Crash } from '../../cluster/environment.ts';
 import { describeExpected } from '../../diagnosis/expected-violation.ts';
-import type { Crash } from '../../environments/environment.ts';
 import { simulatedEnvironment } from '../../environments/simulated/simulated.ts';
 import { loopAmong, repeatAfterLoop } from '../../run/endless-loop.ts';
 import { HistoryBuffer } from '../../run/history-buffer.ts';

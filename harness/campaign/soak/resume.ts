@@ -1,4 +1,4 @@
-import type { Notify } from '../../environments/descriptor.ts';
+import type { Notify } from '../../cluster/descriptor.ts';
 import { UsageError } from '../../support/errors.ts';
 import { oneLine } from '../../support/terminal.ts';
 import { Checkpoint } from '../work/checkpoint.ts';

@@ -1,11 +1,11 @@
 /** Remembers the user's code as it was when the work started, and notices when it changes. */
 import { relative, resolve, sep } from 'node:path';
 import { z } from 'zod';
+import type { Notify } from '../../cluster/descriptor.ts';
 import { attempt, digestOfFile, isWithin, statsOf } from '../../config/programs/files.ts';
 import { differingPrograms, type Fingerprint, fingerprintOf, type Program } from '../../config/programs/fingerprint.ts';
 import { isCode } from '../../config/programs/sources.ts';
 import { environmentNamed } from '../../environments/catalogue.ts';
-import type { Notify } from '../../environments/descriptor.ts';
 import type { RunRequest } from '../../run/plan.ts';
 import { monotonicMs } from '../../support/host.ts';
 import { oneLine } from '../../support/terminal.ts';

@@ -4,11 +4,11 @@
  */
 import { createHash } from 'node:crypto';
 import { faultNameIn } from '../../../nemesis/fault-length.ts';
+import type { Notify } from '../../cluster/descriptor.ts';
 import { builtInSystems } from '../../config/built-in-systems.ts';
 import { configInUse } from '../../config/in-use.ts';
 import { attempt } from '../../config/programs/files.ts';
 import { simulatedSecret, systemNamed } from '../../config/systems.ts';
-import type { Notify } from '../../environments/descriptor.ts';
 import { defaults, type RunRequest } from '../../run/plan.ts';
 import { builtInCode, configCode, configProject, declaredVersion } from './code-version.ts';
 import { CodeWatch, describeFiles } from './code-watch.ts';

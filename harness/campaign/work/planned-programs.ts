@@ -7,11 +7,11 @@ import { systems as referenceSystems } from '../../../system-under-test/catalogu
 import type { NodeLaunch } from '../../../system-under-test/contract/nodes.ts';
 import type { System } from '../../../system-under-test/contract/system.ts';
 import { dependencyAddresses, managedNodes, onceNodes, roleOf } from '../../../system-under-test/contract/topology.ts';
+import { assignPorts, portsPerNode } from '../../cluster/ports.ts';
 import { nodeProgram, otherPrograms } from '../../config/programs/commands.ts';
 import type { StartedProgram } from '../../config/programs/fingerprint.ts';
 import { simulatedSecret, systemNamed } from '../../config/systems.ts';
 import { environmentNamed } from '../../environments/catalogue.ts';
-import { assignPorts, portsPerNode } from '../../environments/ports.ts';
 import type { RunRequest } from '../../run/plan.ts';
 
 /** The part of a request that selects its programs. */

@@ -1,4 +1,4 @@
-import type { Notify } from '../../environments/descriptor.ts';
+import type { Notify } from '../../cluster/descriptor.ts';
 import { counted } from '../../support/format.ts';
 import { oneLine } from '../../support/terminal.ts';
 import { type CodeWatch, describeFiles } from './code-watch.ts';

@@ -3,14 +3,14 @@ import { chownSync, closeSync, existsSync, mkdirSync, openSync, rmSync, statSync
 import { join } from 'node:path';
 import type { Command } from '../../../system-under-test/contract/nodes.ts';
 import { roleOf } from '../../../system-under-test/contract/topology.ts';
+import { type AssertionReport, AssertionTally, bufferingAdvice } from '../../cluster/assertions/tally.ts';
+import type { ClusterPlan } from '../../cluster/environment.ts';
+import { chunksOf } from '../../cluster/log-limit.ts';
 import { files } from '../../store/names.ts';
 import type { Time } from '../../support/time.ts';
-import type { ClusterPlan } from '../environment.ts';
 import { userIdsOf } from '../local/os-user.ts';
-import { chunksOf } from '../log-limit.ts';
 import { type Channel, fileChannel, makePipe, pipeChannel } from './channels.ts';
 import { startsGo } from './go-program.ts';
-import { type AssertionReport, AssertionTally, bufferingAdvice } from './tally.ts';
 
 const variable = 'ANTITHESIS_SDK_LOCAL_OUTPUT';
 const pollIntervalMs = 20;

@@ -3,7 +3,7 @@ import { type Readable, Writable } from 'node:stream';
 import { finished } from 'node:stream/promises';
 import { setTimeout as wait } from 'node:timers/promises';
 import type Docker from 'dockerode';
-import { limitedLogStream } from '../log-limit.ts';
+import { limitedLogStream } from '../../cluster/log-limit.ts';
 
 const timestamp = /^(\d{4}-\d\d-\d\dT[\d:.]+Z) /gm;
 /** Time for the last lines to arrive from a container that keeps running. */

@@ -5,8 +5,8 @@
 import { connect, isIP } from 'node:net';
 import { type Duplex, pipeline } from 'node:stream';
 import type { NodeName } from '../../../nemesis/cluster.ts';
+import type { ClusterPlan } from '../../cluster/environment.ts';
 import { EnvironmentError } from '../../support/errors.ts';
-import type { ClusterPlan } from '../environment.ts';
 import type { Attachment } from './inside/rules.ts';
 import { type HelperOptions, NetworkHelper } from './network-helper.ts';
 import { inspectNetwork, type NodeNetwork } from './node-network.ts';

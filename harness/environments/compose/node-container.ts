@@ -2,7 +2,7 @@
 import type Docker from 'dockerode';
 import type { ProcessState } from '../../../nemesis/cluster.ts';
 import type { Endpoint } from '../../../system-under-test/contract/topology.ts';
-import { logTail } from '../node-log.ts';
+import { logTail } from '../../cluster/node-log.ts';
 import type { Route } from './client-route.ts';
 import { ContainerLog } from './container-log.ts';
 import type { StateFile } from './project-state.ts';

@@ -2,9 +2,9 @@
 
 import type Docker from 'dockerode';
 import type { System } from '../../../system-under-test/contract/system.ts';
+import type { DoctorCheck } from '../../cluster/descriptor.ts';
 import { findCompose, runSync } from '../../config/compose-command.ts';
 import { resolveCompose } from '../../config/compose-project.ts';
-import type { DoctorCheck } from '../descriptor.ts';
 import { engine as reachEngine } from '../docker/engine.ts';
 import { ensureImage } from '../docker/image.ts';
 import { labelsOf } from '../docker/labels.ts';

@@ -1,8 +1,8 @@
 /** Confirms that faults hit a user's program in containers, which share nothing but their network. */
 import type { HitCheck, Link, LinkEffect, Miss, NodeName } from '../../../nemesis/cluster.ts';
-import { joinsSameNodes, noFailedWrite, unlessUsed, untilCountRises } from '../misses.ts';
-import { unshapedDatagrams } from '../network/direct-traffic.ts';
-import { usedLinksOf } from '../network/proxy-control.ts';
+import { joinsSameNodes, noFailedWrite, unlessUsed, untilCountRises } from '../../cluster/misses.ts';
+import { unshapedDatagrams } from '../../network/direct-traffic.ts';
+import { usedLinksOf } from '../../network/proxy-control.ts';
 import type { Host } from './host.ts';
 
 const diagnosticFile = /^\/var\/log\/|\.(log|out|err|pid|lock)$/;

@@ -1,5 +1,5 @@
 import type Docker from 'dockerode';
-import { limitedLogStream } from '../log-limit.ts';
+import { limitedLogStream } from '../../cluster/log-limit.ts';
 import { ContainerRpc } from './container-rpc.ts';
 import type { Host, HostMessage, HostNodeState, NodeExit } from './host.ts';
 

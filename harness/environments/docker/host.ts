@@ -8,10 +8,10 @@ import type { Link, LinkQuality, NodeName, ProcessState, Remains } from '../../.
 import type { HttpRequest } from '../../../system-under-test/contract/http.ts';
 import type { Command } from '../../../system-under-test/contract/nodes.ts';
 import type { Reply } from '../../client/transport.ts';
-import type { DirectTraffic } from '../network/direct-traffic.ts';
-import type { ProbeRequest, ProbeResult } from '../network/link-probe.ts';
-import type { ProxyReport, ProxyRequest } from '../network/proxy-control.ts';
-import type { Ports } from '../ports.ts';
+import type { Ports } from '../../cluster/ports.ts';
+import type { DirectTraffic } from '../../network/direct-traffic.ts';
+import type { ProbeRequest, ProbeResult } from '../../network/link-probe.ts';
+import type { ProxyReport, ProxyRequest } from '../../network/proxy-control.ts';
 import type { RpcResponse } from './inside/serve.ts';
 
 /** Every node has its own host, so all use the same ports. */

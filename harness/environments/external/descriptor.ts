@@ -1,4 +1,4 @@
-import type { EnvironmentDescriptor } from '../descriptor.ts';
+import type { EnvironmentDescriptor } from '../../cluster/descriptor.ts';
 
 export const external: EnvironmentDescriptor = {
   name: 'external',

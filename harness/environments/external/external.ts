@@ -22,15 +22,15 @@ import { type Address, HttpTransport } from '../../client/http-transport.ts';
 import type { Performer } from '../../client/performer.ts';
 import { RequestContext } from '../../client/request-context.ts';
 import type { Transport } from '../../client/transport.ts';
+import type { ClusterPlan, Environment, RunningCluster } from '../../cluster/environment.ts';
+import { startOrStop } from '../../cluster/start-or-stop.ts';
 import { EnvironmentError } from '../../support/errors.ts';
 import { signal } from '../../support/process-table.ts';
 import { realTime } from '../../support/real-time.ts';
 import { sleep, type Time } from '../../support/time.ts';
-import type { ClusterPlan, Environment, RunningCluster } from '../environment.ts';
 import { acceptsConnections } from '../local/node-process.ts';
 import { SupervisedClients } from '../local/supervised-clients.ts';
 import { NodeControl } from '../node-control.ts';
-import { startOrStop } from '../start-or-stop.ts';
 
 /** Timeouts for a hook to finish, and then for its effect to become visible. */
 const hookTimeoutMs = 30_000;

@@ -6,10 +6,10 @@ import { clientNodes } from '../../../system-under-test/contract/topology.ts';
 import { type Address, HttpTransport } from '../../client/http-transport.ts';
 import { DirectPerformer, type Performer } from '../../client/performer.ts';
 import { TimeLimit } from '../../client/time-limit.ts';
+import type { ClusterPlan } from '../../cluster/environment.ts';
 import { environmentFor } from '../../config/systems.ts';
+import { ClientProxies } from '../../network/client-proxies.ts';
 import type { Time } from '../../support/time.ts';
-import type { ClusterPlan } from '../environment.ts';
-import { ClientProxies } from '../network/client-proxies.ts';
 import { ClientProcess, ProcessPerformer } from './client-processes.ts';
 
 const script = fileURLToPath(new URL('../../cli/client-process.ts', import.meta.url));

@@ -1,14 +1,14 @@
 /** Confirms that faults hit local processes, which share a host and so have many ways around them. */
 import type { HitCheck, Link, LinkEffect, Miss, NodeName, ProcessState } from '../../../nemesis/cluster.ts';
 import { roleOf } from '../../../system-under-test/contract/topology.ts';
+import type { ClusterPlan } from '../../cluster/environment.ts';
+import { joinsSameNodes, noTraffic } from '../../cluster/misses.ts';
+import { allPortsOf, type Ports } from '../../cluster/ports.ts';
+import { usedLinksOf, usedSince } from '../../network/proxy-control.ts';
+import { canIdentifySocketOwners, socketsOf } from '../../network/socket-owners.ts';
+import { isLoopback, readSocketTable } from '../../network/socket-table.ts';
+import { SourcePorts } from '../../network/source-ports.ts';
 import type { SessionLeader } from '../../support/process-scan.ts';
-import type { ClusterPlan } from '../environment.ts';
-import { joinsSameNodes, noTraffic } from '../misses.ts';
-import { usedLinksOf, usedSince } from '../network/proxy-control.ts';
-import { canIdentifySocketOwners, socketsOf } from '../network/socket-owners.ts';
-import { isLoopback, readSocketTable } from '../network/socket-table.ts';
-import { SourcePorts } from '../network/source-ports.ts';
-import { allPortsOf, type Ports } from '../ports.ts';
 import { type DirectRoute, DirectRoutes } from './direct-routes.ts';
 import { acceptsConnections } from './node-process.ts';
 import type { OutsideServers } from './outside-servers.ts';

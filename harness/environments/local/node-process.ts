@@ -9,12 +9,12 @@ import { setTimeout as wait } from 'node:timers/promises';
 import type { NodeName, ProcessState } from '../../../nemesis/cluster.ts';
 import type { Announcement, Command } from '../../../system-under-test/contract/nodes.ts';
 import type { Address } from '../../client/http-transport.ts';
+import { watchLogSize } from '../../cluster/log-limit.ts';
+import { describeLog } from '../../cluster/node-log.ts';
+import { allPortsOf, type Ports } from '../../cluster/ports.ts';
 import type { OwnedProcess } from '../../support/process-scan.ts';
 import { killOrphans, processState, send, signal } from '../../support/process-table.ts';
 import { oneLine } from '../../support/terminal.ts';
-import { watchLogSize } from '../log-limit.ts';
-import { describeLog } from '../node-log.ts';
-import { allPortsOf, type Ports } from '../ports.ts';
 import { describeExit, hasExited, stopGracefully, waitForExit } from './child.ts';
 
 /** On an idle host, a node needs about 100 ms. */

@@ -4,9 +4,9 @@ import { basename } from 'node:path';
 import { execaSync } from 'execa';
 import type { NodeName } from '../../../nemesis/cluster.ts';
 import type { Endpoint } from '../../../system-under-test/contract/topology.ts';
+import { socketsOf } from '../../network/socket-owners.ts';
+import { isLoopback, isWildcard, readTcpTableSync, type SocketRow } from '../../network/socket-table.ts';
 import { allPids, type SessionLeader, textOf } from '../../support/process-scan.ts';
-import { socketsOf } from '../network/socket-owners.ts';
-import { isLoopback, isWildcard, readTcpTableSync, type SocketRow } from '../network/socket-table.ts';
 import { databaseAtPort, databaseNamed, type KnownDatabase } from './known-databases.ts';
 
 export interface OutsideConnection {

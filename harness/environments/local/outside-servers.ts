@@ -9,10 +9,10 @@ import {
   serviceRoles,
   type Topology,
 } from '../../../system-under-test/contract/topology.ts';
+import { canIdentifySocketOwners, whySocketsHidden } from '../../network/socket-owners.ts';
+import { isLoopback } from '../../network/socket-table.ts';
 import { EnvironmentError } from '../../support/errors.ts';
 import { namesIn, type SessionLeader, textOf } from '../../support/process-scan.ts';
-import { canIdentifySocketOwners, whySocketsHidden } from '../network/socket-owners.ts';
-import { isLoopback } from '../network/socket-table.ts';
 import { unwatchedNotes } from '../services/unwatched.ts';
 import {
   type DatabaseUrl,

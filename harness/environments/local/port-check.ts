@@ -3,12 +3,12 @@ import { join } from 'node:path';
 import type { NodeName } from '../../../nemesis/cluster.ts';
 import type { Command } from '../../../system-under-test/contract/nodes.ts';
 import { type Endpoint, type Role, roleOf } from '../../../system-under-test/contract/topology.ts';
+import { type ClusterPlan, type Crash, defaultReadyTimeoutMs } from '../../cluster/environment.ts';
+import { describeLog } from '../../cluster/node-log.ts';
+import type { Listener } from '../../network/socket-owners.ts';
 import { files } from '../../store/names.ts';
 import { EnvironmentError } from '../../support/errors.ts';
 import { nsPerMs, sleep, type Time } from '../../support/time.ts';
-import { type ClusterPlan, type Crash, defaultReadyTimeoutMs } from '../environment.ts';
-import type { Listener } from '../network/socket-owners.ts';
-import { describeLog } from '../node-log.ts';
 
 const pollMs = 100;
 /** Finding a node's listeners scans all processes. */

@@ -6,13 +6,13 @@ import { isClientName, isServiceName, type MessageBody } from '../../../system-u
 import { didNotHappen, type Operation } from '../../../system-under-test/contract/operation.ts';
 import { outcomeOf, type Performer } from '../../client/performer.ts';
 import { failedReply, type Transport } from '../../client/transport.ts';
+import type { ClusterPlan, Crash, RunningCluster } from '../../cluster/environment.ts';
+import { unlessUsed } from '../../cluster/misses.ts';
+import { exitMessage } from '../../cluster/node-log.ts';
 import type { MessageCounts } from '../../store/run-record.ts';
 import { EnvironmentError } from '../../support/errors.ts';
 import { nsPerMs } from '../../support/time.ts';
 import { emptyReply, errorCodes, RpcError, replyWithAnyFields } from '../../workloads/maelstrom/protocol.ts';
-import type { ClusterPlan, Crash, RunningCluster } from '../environment.ts';
-import { unlessUsed } from '../misses.ts';
-import { exitMessage } from '../node-log.ts';
 import { linkCapabilities } from '../simulated/link-capabilities.ts';
 import { HeldInput } from './held-input.ts';
 import type { SentMessage } from './journal.ts';

@@ -1,6 +1,6 @@
 import { appendFileSync } from 'node:fs';
+import { trimLog } from '../../cluster/log-limit.ts';
 import { type JournalEntry, type MessageFate, maxJournalText } from '../../store/message-journal.ts';
-import { trimLog } from '../log-limit.ts';
 import type { Message } from './message.ts';
 
 const bufferLength = 256 * 1024;

@@ -1,5 +1,5 @@
 import type { Cluster, NodeName, Processes, ProcessState } from '../../../nemesis/cluster.ts';
-import type { Crash } from '../environment.ts';
+import type { Crash } from '../../cluster/environment.ts';
 import type { Timing } from './router.ts';
 
 export interface NodeEvents {

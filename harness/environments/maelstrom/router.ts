@@ -1,12 +1,12 @@
 import { join } from 'node:path';
 import type { Link } from '../../../nemesis/cluster.ts';
 import { isClientName, type MaelstromSettings } from '../../../system-under-test/contract/maelstrom.ts';
+import type { ClusterPlan } from '../../cluster/environment.ts';
 import type { MessageFate } from '../../store/message-journal.ts';
 import { files } from '../../store/names.ts';
 import type { MessageCounts } from '../../store/run-record.ts';
 import { exponential, type Random, randomFrom } from '../../support/random.ts';
 import { nsPerMs, type Time } from '../../support/time.ts';
-import type { ClusterPlan } from '../environment.ts';
 import { LinkSet } from '../simulated/link-set.ts';
 import { JournalWriter, type SentMessage } from './journal.ts';
 import type { Message } from './message.ts';

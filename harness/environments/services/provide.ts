@@ -9,8 +9,8 @@ import {
 } from '../../../system-under-test/contract/service.ts';
 import type { System } from '../../../system-under-test/contract/system.ts';
 import { type Endpoint, type Role, roleOf, serviceRoles } from '../../../system-under-test/contract/topology.ts';
+import type { EnvironmentDescriptor } from '../../cluster/descriptor.ts';
 import { UsageError } from '../../support/errors.ts';
-import type { EnvironmentDescriptor } from '../descriptor.ts';
 import { Connection, withConnection } from './connection.ts';
 import { ExistingServer } from './existing/existing-server.ts';
 import { openGuarded } from './existing/guard.ts';

@@ -1,7 +1,7 @@
 import { appendFileSync } from 'node:fs';
+import { trimLog } from '../../cluster/log-limit.ts';
+import { tailOf } from '../../cluster/node-log.ts';
 import { virtualTimestamp } from '../../support/virtual-timestamp.ts';
-import { trimLog } from '../log-limit.ts';
-import { tailOf } from '../node-log.ts';
 import type { Simulation } from './simulation.ts';
 
 const bufferLength = 256 * 1024;

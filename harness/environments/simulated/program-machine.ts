@@ -1,4 +1,4 @@
-import { allPortsOf } from '../ports.ts';
+import { allPortsOf } from '../../cluster/ports.ts';
 import { type LatencyProfile, latencyProfileOf } from './latency-profile.ts';
 import type { ProgramLaunches } from './program-launch.ts';
 import { Volume } from './runtime/fs/volume.ts';

@@ -5,8 +5,8 @@ import type { HostedNode, HostWorld } from '../../../system-under-test/contract/
 import type { System } from '../../../system-under-test/contract/system.ts';
 import { AdjustableClock, type HostClock } from '../../../system-under-test/kit/world/clock.ts';
 import { seededRandom } from '../../../system-under-test/kit/world/random.ts';
+import type { ClusterPlan } from '../../cluster/environment.ts';
 import { randomFrom } from '../../support/random.ts';
-import type { ClusterPlan } from '../environment.ts';
 import { DiskContents } from './disk-contents.ts';
 import { drawMs, type LatencyProfile } from './latency-profile.ts';
 import { PauseGate } from './pause-gate.ts';

@@ -1,7 +1,7 @@
 /** Prepares and starts a cluster of unchanged programs on virtual time. */
 import { clientsEnd } from '../../../nemesis/cluster.ts';
+import type { ClusterPlan, RunningCluster } from '../../cluster/environment.ts';
 import { sleep } from '../../support/time.ts';
-import type { ClusterPlan, RunningCluster } from '../environment.ts';
 import { clientSourceOf } from './clients/client-source.ts';
 import { loadClients } from './clients/fresh-clients.ts';
 import { borrowServers, type Migrations, type PreparedServers } from './lockstep/prepared-servers.ts';

@@ -1,5 +1,5 @@
+import type { EnvironmentDescriptor } from '../../cluster/descriptor.ts';
 import { runSync } from '../../config/compose-command.ts';
-import type { EnvironmentDescriptor } from '../descriptor.ts';
 
 export const ssh: EnvironmentDescriptor = {
   name: 'ssh',

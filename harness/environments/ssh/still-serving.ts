@@ -2,8 +2,8 @@
 import type { Miss } from '../../../nemesis/cluster.ts';
 import { RequestContext } from '../../client/request-context.ts';
 import type { Transport } from '../../client/transport.ts';
+import type { ClusterPlan } from '../../cluster/environment.ts';
 import type { Time } from '../../support/time.ts';
-import type { ClusterPlan } from '../environment.ts';
 import { acceptsConnections } from '../local/node-process.ts';
 import type { Host } from './host.ts';
 

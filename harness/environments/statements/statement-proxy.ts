@@ -3,7 +3,7 @@ import net from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { Link } from '../../../nemesis/cluster.ts';
 import type { Endpoint } from '../../../system-under-test/contract/topology.ts';
-import { linkName } from '../network/link-capabilities.ts';
+import { linkName } from '../../network/link-capabilities.ts';
 import type { Protocol, ProxyListener } from './exchange.ts';
 import { Relay } from './relay.ts';
 

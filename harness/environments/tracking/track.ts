@@ -1,6 +1,6 @@
 import type { Role } from '../../../system-under-test/contract/topology.ts';
+import type { RunningCluster } from '../../cluster/environment.ts';
 import { EnvironmentError } from '../../support/errors.ts';
-import type { RunningCluster } from '../environment.ts';
 import { Connection } from '../services/connection.ts';
 import { servers } from '../services/servers.ts';
 import type { TrackedServer } from './admin-session.ts';

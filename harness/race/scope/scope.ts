@@ -1,7 +1,7 @@
 /** Adds to a result what the application does beyond the statements that were raced. */
 import type { Redactor } from '../../../system-under-test/contract/application.ts';
 import type { Topology } from '../../../system-under-test/contract/topology.ts';
-import { canIdentifySocketOwners } from '../../environments/network/socket-owners.ts';
+import { canIdentifySocketOwners } from '../../network/socket-owners.ts';
 import type { RaceVerdict } from '../../store/race-record.ts';
 import type { Testbed } from '../testbed.ts';
 import { Jobs } from './jobs.ts';

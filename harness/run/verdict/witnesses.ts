@@ -3,8 +3,8 @@ import type { Checker, Finding } from '../../../checkers/checker.ts';
 import { pass, undecided, violation } from '../../../checkers/verdict.ts';
 import type { Statuses } from '../../../system-under-test/contract/health.ts';
 import type { ProtocolError } from '../../client/client.ts';
-import type { Crash } from '../../environments/environment.ts';
-import { exitMessage } from '../../environments/node-log.ts';
+import type { Crash } from '../../cluster/environment.ts';
+import { exitMessage } from '../../cluster/node-log.ts';
 import { counted, seconds } from '../../support/format.ts';
 import type { LivenessFailure } from '../liveness.ts';
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { defineSystem, didNotHappen } from '../../../harness/api/index.ts';
 import { HttpTransport } from '../../../harness/client/http-transport.ts';
-import type { RunningCluster } from '../../../harness/environments/environment.ts';
+import type { RunningCluster } from '../../../harness/cluster/environment.ts';
 import { realTime } from '../../../harness/support/real-time.ts';
 import { Trial } from '../../../harness/system-check/trial.ts';
 import { systemIn } from '../../../system-under-test/define/system-in.ts';

@@ -4,7 +4,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { afterAll, expect, test } from 'vitest';
 import { type DefinedOperations, defineSystem, didNotHappen } from '../../../harness/api/index.ts';
 import { HttpTransport } from '../../../harness/client/http-transport.ts';
-import type { RunningCluster } from '../../../harness/environments/environment.ts';
+import type { RunningCluster } from '../../../harness/cluster/environment.ts';
 import { realTime } from '../../../harness/support/real-time.ts';
 import { checkLostResponses } from '../../../harness/system-check/lost-responses.ts';
 import { Trial } from '../../../harness/system-check/trial.ts';

@@ -1,10 +1,10 @@
 import { appendFileSync, closeSync, ftruncateSync, openSync, readdirSync, statSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { AssertionTally, assertionLimits } from '../../../harness/cluster/assertions/tally.ts';
 import { fileChannel } from '../../../harness/environments/assertions/channels.ts';
 import { startsGo } from '../../../harness/environments/assertions/go-program.ts';
 import { LocalAssertions } from '../../../harness/environments/assertions/local-assertions.ts';
-import { AssertionTally, assertionLimits } from '../../../harness/environments/assertions/tally.ts';
 import { assertionCheckers } from '../../../harness/run/verdict/assertions.ts';
 import { writeProject } from '../../support/project.ts';
 

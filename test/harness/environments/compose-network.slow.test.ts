@@ -8,7 +8,7 @@ import { NetworkFaults } from '../../../harness/environments/compose/network-fau
 import { removeLeftoverRules } from '../../../harness/environments/compose/network-helper.ts';
 import { ensureImage } from '../../../harness/environments/docker/image.ts';
 import { runFilter } from '../../../harness/environments/docker/labels.ts';
-import { connectionCapability } from '../../../harness/environments/network/proxy-control.ts';
+import { connectionCapability } from '../../../harness/network/proxy-control.ts';
 import type { Link } from '../../../nemesis/cluster.ts';
 import { engineFor } from './docker/need-engine.ts';
 

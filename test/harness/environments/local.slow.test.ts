@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import type { ClusterPlan } from '../../../harness/environments/environment.ts';
+import type { ClusterPlan } from '../../../harness/cluster/environment.ts';
 import { clean, formatCleanResult } from '../../../harness/environments/local/clean.ts';
 import {
   type LiveRun,
@@ -16,9 +16,9 @@ import {
   readLive,
 } from '../../../harness/environments/local/live-registry.ts';
 import { type LocalCluster, localEnvironment } from '../../../harness/environments/local/local.ts';
-import { freePorts } from '../../../harness/environments/network/free-ports.ts';
-import { type Links, linkCapabilities } from '../../../harness/environments/network/link-capabilities.ts';
-import { sendProbe } from '../../../harness/environments/network/link-probe.ts';
+import { freePorts } from '../../../harness/network/free-ports.ts';
+import { type Links, linkCapabilities } from '../../../harness/network/link-capabilities.ts';
+import { sendProbe } from '../../../harness/network/link-probe.ts';
 import { EnvironmentError, UsageError } from '../../../harness/support/errors.ts';
 import { end, identify, isAlive, processState } from '../../../harness/support/process-table.ts';
 import { sleep } from '../../../harness/support/time.ts';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { cleanUpRun, liveDirectoryOf, readLive } from '../../../harness/environments/local/live-registry.ts';
-import { canIdentifySocketOwners } from '../../../harness/environments/network/socket-owners.ts';
+import { canIdentifySocketOwners } from '../../../harness/network/socket-owners.ts';
 import { server, startServers, statusQueries } from './two-servers.ts';
 
 let directory: string;

@@ -7,7 +7,7 @@ import { afterAll, describe, expect, test, vi } from 'vitest';
 import { run } from '../../../harness/api/index.ts';
 import type { RunOptions } from '../../../harness/api/run.ts';
 import { acceptsConnections } from '../../../harness/environments/local/node-process.ts';
-import { freePorts } from '../../../harness/environments/network/free-ports.ts';
+import { freePorts } from '../../../harness/network/free-ports.ts';
 import type { RunRecord } from '../../../harness/store/run-record.ts';
 import { defineSystem } from '../../../system-under-test/define/define-system.ts';
 import { temporaryStore } from '../../support/command-line.ts';

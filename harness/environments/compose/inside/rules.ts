@@ -3,7 +3,7 @@
  * legacy table could not be removed again.
  */
 import { isIP } from 'node:net';
-import { acknowledgements, type Family, Chains as FamilyChains, prefix } from '../../network/chains.ts';
+import { acknowledgements, type Family, Chains as FamilyChains, prefix } from '../../../network/chains.ts';
 
 export type { Family };
 

@@ -9,18 +9,23 @@ import type { HttpRequest } from '../../../../system-under-test/contract/http.ts
 import type { Json } from '../../../../system-under-test/contract/json.ts';
 import type { Command } from '../../../../system-under-test/contract/nodes.ts';
 import { failedReply, type Reply } from '../../../client/transport.ts';
+import { nodeSeed } from '../../../cluster/node-seed.ts';
+import { peerPortsOf } from '../../../cluster/ports.ts';
+import type { DirectTraffic } from '../../../network/direct-traffic.ts';
+import { startEchoServer } from '../../../network/echo-server.ts';
+import { Gate } from '../../../network/gate.ts';
+import { linkName } from '../../../network/link-capabilities.ts';
+import { type ProbeRequest, type ProbeResult, sendProbe } from '../../../network/link-probe.ts';
+import { LinkProxy } from '../../../network/link-proxy.ts';
+import {
+  controlProxies,
+  type ProxiedLink,
+  type ProxyReport,
+  type ProxyRequest,
+} from '../../../network/proxy-control.ts';
 import { processesOfUser } from '../../../support/process-scan.ts';
 import { localDiskDamage } from '../../local/disk-damage.ts';
 import { NodeProcess } from '../../local/node-process.ts';
-import type { DirectTraffic } from '../../network/direct-traffic.ts';
-import { startEchoServer } from '../../network/echo-server.ts';
-import { Gate } from '../../network/gate.ts';
-import { linkName } from '../../network/link-capabilities.ts';
-import { type ProbeRequest, type ProbeResult, sendProbe } from '../../network/link-probe.ts';
-import { LinkProxy } from '../../network/link-proxy.ts';
-import { controlProxies, type ProxiedLink, type ProxyReport, type ProxyRequest } from '../../network/proxy-control.ts';
-import { nodeSeed } from '../../node-seed.ts';
-import { peerPortsOf } from '../../ports.ts';
 import {
   clientPort,
   dataDirectory,

@@ -1,6 +1,6 @@
 import { closeSync, ftruncateSync, openSync } from 'node:fs';
 import type { Writable } from 'node:stream';
-import { chunksOf, consumeTail, gapMarker, type LogLimit, logLimit, trimLog } from '../../log-limit.ts';
+import { chunksOf, consumeTail, gapMarker, type LogLimit, logLimit, trimLog } from '../../../cluster/log-limit.ts';
 
 const relayIntervalMs = 200;
 

@@ -4,8 +4,8 @@
  */
 import net from 'node:net';
 import type { GuardedDatabase } from '../../../../system-under-test/contract/service.ts';
-import { listenOnFreePort } from '../../network/link-proxy.ts';
-import { isLoopback } from '../../network/socket-table.ts';
+import { listenOnFreePort } from '../../../network/link-proxy.ts';
+import { isLoopback } from '../../../network/socket-table.ts';
 import type { Reply, Statement } from '../../statements/exchange.ts';
 import type { Target } from '../server.ts';
 import { tlsOf } from '../tls.ts';

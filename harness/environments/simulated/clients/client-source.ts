@@ -1,10 +1,10 @@
 /** Decides whether the clients of a system can get fresh modules for each seed. */
 import { relative } from 'node:path';
 import { messageOf, withTimeout } from '../../../../system-under-test/define/client-slot.ts';
+import type { ClusterPlan } from '../../../cluster/environment.ts';
 import { type DefinitionFile, definitionFileOf } from '../../../config/definition-file.ts';
 import { isInline } from '../../../config/in-use.ts';
 import { sleep } from '../../../support/time.ts';
-import type { ClusterPlan } from '../../environment.ts';
 import { type ProgramLaunches, programLaunches } from '../program-launch.ts';
 import { ProgramMachine } from '../program-machine.ts';
 import { unknownPortGraceMs } from '../runtime/net/tcp-network.ts';

@@ -1,4 +1,4 @@
-import type { DoctorCheck } from '../../descriptor.ts';
+import type { DoctorCheck } from '../../../cluster/descriptor.ts';
 import { findServer, installHint } from '../../services/server-command.ts';
 import { servers } from '../../services/servers.ts';
 import { Conductor } from './conductor.ts';

@@ -5,7 +5,7 @@ import { channel } from 'node:diagnostics_channel';
 import { EventEmitter } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import { expect, test } from 'vitest';
-import { exitMessage } from '../../../../harness/environments/node-log.ts';
+import { exitMessage } from '../../../../harness/cluster/node-log.ts';
 import { Lifecycle } from '../../../../harness/environments/simulated/runtime/builtins/lifecycle.ts';
 import { restoreSharedObjectsAfter } from '../../../../harness/environments/simulated/runtime/builtins/shared-objects.ts';
 import { simulated } from './in-process.ts';

@@ -6,12 +6,12 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { execa } from 'execa';
-import { freePorts } from '../../../../harness/environments/network/free-ports.ts';
 import { latencyProfileOf } from '../../../../harness/environments/simulated/latency-profile.ts';
 import { Volume } from '../../../../harness/environments/simulated/runtime/fs/volume.ts';
 import { parseNodeCommand } from '../../../../harness/environments/simulated/runtime/modules/node-command.ts';
 import { TcpNetwork } from '../../../../harness/environments/simulated/runtime/net/tcp-network.ts';
 import { startProgram } from '../../../../harness/environments/simulated/runtime/start-program.ts';
+import { freePorts } from '../../../../harness/network/free-ports.ts';
 import { type Scene, simulated } from './in-process.ts';
 
 export interface ProgramResult {

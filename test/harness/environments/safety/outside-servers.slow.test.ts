@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { acceptsConnections } from '../../../../harness/environments/local/node-process.ts';
-import { freePorts } from '../../../../harness/environments/network/free-ports.ts';
+import { freePorts } from '../../../../harness/network/free-ports.ts';
 import { faultline } from '../../../support/command-line.ts';
 import { needs } from '../../../system-under-test/plug-in/need-program.ts';
 import { scratchDirectory, startRoles } from './start-roles.ts';

@@ -1,4 +1,4 @@
-import type { ConnectionDisruptor, DisruptableConnection } from '../../../network/connection-disruptor.ts';
+import type { ConnectionDisruptor, DisruptableConnection } from '../../../../network/connection-disruptor.ts';
 
 interface Endpoint {
   readonly peer: Endpoint | undefined;

@@ -1,6 +1,6 @@
 import type { Connections, Link } from '../../../../../nemesis/cluster.ts';
+import { ConnectionDisruptor } from '../../../../network/connection-disruptor.ts';
 import { randomFrom } from '../../../../support/random.ts';
-import { ConnectionDisruptor } from '../../../network/connection-disruptor.ts';
 import type { LatencyProfile } from '../../latency-profile.ts';
 import { SimulatedNetwork } from '../../simulated-network.ts';
 import type { Simulation } from '../../simulation.ts';

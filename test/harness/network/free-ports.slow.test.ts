@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { freePorts } from '../../../../harness/environments/network/free-ports.ts';
+import { freePorts } from '../../../harness/network/free-ports.ts';
 
 test.runIf(process.platform === 'linux')(
   'a reserved port is not handed out again, even if nothing listens on it',

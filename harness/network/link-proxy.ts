@@ -13,8 +13,8 @@
  * directions (`admit`), the reverse traffic belongs to the opposite link and is subject to its faults.
  */
 import net from 'node:net';
-import { type LinkQuality, retransmissionMs } from '../../../nemesis/cluster.ts';
-import type { Address } from '../../client/http-transport.ts';
+import { type LinkQuality, retransmissionMs } from '../../nemesis/cluster.ts';
+import type { Address } from '../client/http-transport.ts';
 import { ConnectionDisruptor } from './connection-disruptor.ts';
 
 const maxConsecutiveLosses = 5;

@@ -3,10 +3,10 @@ import { once } from 'node:events';
 import net, { type AddressInfo } from 'node:net';
 import { createInterface } from 'node:readline';
 import { afterEach, expect, test } from 'vitest';
-import { Gate } from '../../../../harness/environments/network/gate.ts';
-import { LinkProxy } from '../../../../harness/environments/network/link-proxy.ts';
-import { canIdentifySocketOwners, SocketOwners } from '../../../../harness/environments/network/socket-owners.ts';
-import { needs } from '../../../system-under-test/plug-in/need-program.ts';
+import { Gate } from '../../../harness/network/gate.ts';
+import { LinkProxy } from '../../../harness/network/link-proxy.ts';
+import { canIdentifySocketOwners, SocketOwners } from '../../../harness/network/socket-owners.ts';
+import { needs } from '../../system-under-test/plug-in/need-program.ts';
 
 const host = '127.0.0.1';
 const cleanups: (() => unknown)[] = [];

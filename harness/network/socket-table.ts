@@ -2,8 +2,8 @@
 import { readFile } from 'node:fs/promises';
 import { SocketAddress } from 'node:net';
 import { endianness } from 'node:os';
-import type { Endpoint } from '../../../system-under-test/contract/topology.ts';
-import { textOf } from '../../support/process-scan.ts';
+import type { Endpoint } from '../../system-under-test/contract/topology.ts';
+import { textOf } from '../support/process-scan.ts';
 
 export interface SocketRow {
   readonly local: Endpoint;

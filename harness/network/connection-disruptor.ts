@@ -1,4 +1,4 @@
-import type { Disruption, ReplyLoss } from '../../../nemesis/cluster.ts';
+import type { Disruption, ReplyLoss } from '../../nemesis/cluster.ts';
 
 const resetIntervalMs = 500;
 /** Keeps the history small under a high rate. */

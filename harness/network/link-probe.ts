@@ -3,8 +3,8 @@
  * port, and back.
  */
 import net from 'node:net';
-import type { LinkProbeBytes } from '../../../system-under-test/contract/system.ts';
-import type { Address } from '../../client/http-transport.ts';
+import type { LinkProbeBytes } from '../../system-under-test/contract/system.ts';
+import type { Address } from '../client/http-transport.ts';
 
 export interface ProbeRequest extends LinkProbeBytes {
   readonly address: Address;

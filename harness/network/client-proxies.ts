@@ -1,6 +1,6 @@
-import { clientsEnd, type Link, type NodeName } from '../../../nemesis/cluster.ts';
-import { stream } from '../../../nemesis/random.ts';
-import type { Address } from '../../client/http-transport.ts';
+import { clientsEnd, type Link, type NodeName } from '../../nemesis/cluster.ts';
+import { stream } from '../../nemesis/random.ts';
+import type { Address } from '../client/http-transport.ts';
 import { LinkProxy } from './link-proxy.ts';
 import { controlProxies, type ProxiedLink, type ProxyControl } from './proxy-control.ts';
 

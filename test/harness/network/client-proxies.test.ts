@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import net from 'node:net';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { ClientProxies } from '../../../../harness/environments/network/client-proxies.ts';
+import { ClientProxies } from '../../../harness/network/client-proxies.ts';
 
 let received: string[];
 let server: net.Server;

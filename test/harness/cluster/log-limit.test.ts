@@ -13,7 +13,6 @@ import { Writable } from 'node:stream';
 import { finished } from 'node:stream/promises';
 import fc from 'fast-check';
 import { afterEach, expect, test, vi } from 'vitest';
-import { LogRelay } from '../../../harness/environments/docker/inside/log-relay.ts';
 import {
   consumeTail,
   gapMarker,
@@ -21,8 +20,9 @@ import {
   logLimit,
   trimLog,
   watchLogSize,
-} from '../../../harness/environments/log-limit.ts';
-import { exitMessage, logTail } from '../../../harness/environments/node-log.ts';
+} from '../../../harness/cluster/log-limit.ts';
+import { exitMessage, logTail } from '../../../harness/cluster/node-log.ts';
+import { LogRelay } from '../../../harness/environments/docker/inside/log-relay.ts';
 import { logExcerpts } from '../../../harness/report/log-excerpts.ts';
 import { scratchDirectory } from '../../system-under-test/kit/world/scratch.ts';
 

@@ -1,8 +1,8 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { serviceRoles } from '../../../system-under-test/contract/topology.ts';
-import { namesIn } from '../../support/process-scan.ts';
-import type { ClusterPlan } from '../environment.ts';
+import { serviceRoles } from '../../system-under-test/contract/topology.ts';
+import { namesIn } from '../support/process-scan.ts';
+import type { ClusterPlan } from './environment.ts';
 
 /** Applications often log their database's URL. Nodes write to their logs directly, so this must wait until they stop. */
 export function redactLogs({ system: { topology, redact, application }, runDirectory }: ClusterPlan): void {

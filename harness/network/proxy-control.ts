@@ -2,7 +2,7 @@
  * Connection faults on a set of link proxies. The proxies may be in the harness, the supervisor or a container, so
  * requests and reports are JSON.
  */
-import type { Cluster, ConnectionEvent, Disruption, Link } from '../../../nemesis/cluster.ts';
+import type { Cluster, ConnectionEvent, Disruption, Link } from '../../nemesis/cluster.ts';
 import { linkName } from './link-capabilities.ts';
 import type { LinkProxy } from './link-proxy.ts';
 

@@ -1,5 +1,5 @@
 import net from 'node:net';
-import type { Address } from '../../client/http-transport.ts';
+import type { Address } from '../client/http-transport.ts';
 import { LinkProxy, listenOnFreePort } from './link-proxy.ts';
 
 interface Links {

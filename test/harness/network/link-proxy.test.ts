@@ -2,8 +2,8 @@ import { once } from 'node:events';
 import net, { type AddressInfo, type Socket } from 'node:net';
 import { setTimeout as wait } from 'node:timers/promises';
 import { afterEach, describe, expect, test } from 'vitest';
-import { Gate } from '../../../../harness/environments/network/gate.ts';
-import { LinkProxy } from '../../../../harness/environments/network/link-proxy.ts';
+import { Gate } from '../../../harness/network/gate.ts';
+import { LinkProxy } from '../../../harness/network/link-proxy.ts';
 
 const host = '127.0.0.1';
 const cleanups: (() => unknown)[] = [];

@@ -1,7 +1,7 @@
 import { randomInt } from 'node:crypto';
 import net from 'node:net';
-import { UsageError } from '../../support/errors.ts';
-import type { ClusterPlan } from '../environment.ts';
+import type { ClusterPlan } from '../cluster/environment.ts';
+import { UsageError } from '../support/errors.ts';
 
 const host = '127.0.0.1';
 

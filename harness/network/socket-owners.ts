@@ -1,7 +1,7 @@
 /** Finds the local process at the other end of a TCP connection. Only Linux exposes this cheaply enough. */
 import { readdirSync, readlinkSync } from 'node:fs';
 import { isIPv4, type Socket } from 'node:net';
-import { findNodeProcesses, namesIn, type SessionLeader } from '../../support/process-scan.ts';
+import { findNodeProcesses, namesIn, type SessionLeader } from '../support/process-scan.ts';
 import { readTcpTableSync } from './socket-table.ts';
 
 export const canIdentifySocketOwners = process.platform === 'linux';

@@ -7,8 +7,8 @@ import type {
   NodeName,
   Partitioning,
   ProcessState,
-} from '../../../nemesis/cluster.ts';
-import type { System } from '../../../system-under-test/contract/system.ts';
+} from '../../nemesis/cluster.ts';
+import type { System } from '../../system-under-test/contract/system.ts';
 import type { ProbeRequest, ProbeResult } from './link-probe.ts';
 
 /**

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { exitMessage } from '../../../harness/environments/node-log.ts';
+import { exitMessage } from '../../../harness/cluster/node-log.ts';
 
 const thrown = [
   'server.js:3',

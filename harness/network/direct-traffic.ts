@@ -1,5 +1,5 @@
-import type { Link, Miss } from '../../../nemesis/cluster.ts';
-import { joinsSameNodes } from '../misses.ts';
+import type { Link, Miss } from '../../nemesis/cluster.ts';
+import { joinsSameNodes } from '../cluster/misses.ts';
 import type { PacketCount } from './chains.ts';
 import type { UsedLink } from './proxy-control.ts';
 
