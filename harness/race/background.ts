@@ -1,5 +1,5 @@
 import { nameOf, type RowChange } from '../../checkers/races/outcome.ts';
-import type { ProxiedConnection } from '../environments/statements/exchange.ts';
+import type { ProxiedConnection } from '../databases/statements/exchange.ts';
 import { Footprint } from './footprint.ts';
 import { forward, type Step } from './step.ts';
 

@@ -4,7 +4,7 @@
  */
 import { setTimeout as wait } from 'node:timers/promises';
 import type { RaceAnswer, RaceRequest } from '../../system-under-test/contract/race.ts';
-import type { Exchange, ProxiedConnection } from '../environments/statements/exchange.ts';
+import type { Exchange, ProxiedConnection } from '../databases/statements/exchange.ts';
 import type { RaceFault, RaceOrder } from '../store/race-record.ts';
 import { Footprint } from './footprint.ts';
 import { Lane } from './lane.ts';

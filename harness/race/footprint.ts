@@ -1,4 +1,4 @@
-import type { Access } from '../environments/tracking/tracked-database.ts';
+import type { Access } from '../databases/tracking/tracked-database.ts';
 
 /** The tables and keys that a step may read and write, as `role/name`. `role/*` stands for all of a role. */
 export class Footprint {

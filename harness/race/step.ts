@@ -1,6 +1,6 @@
 import type { Link } from '../../nemesis/cluster.ts';
-import type { Exchange, Protocol, ProxiedConnection, Statement } from '../environments/statements/exchange.ts';
-import type { Access } from '../environments/tracking/tracked-database.ts';
+import type { Exchange, Protocol, ProxiedConnection, Statement } from '../databases/statements/exchange.ts';
+import type { Access } from '../databases/tracking/tracked-database.ts';
 import { Footprint } from './footprint.ts';
 
 /** An exchange with a database or a mock, and what it may touch. */

@@ -1,8 +1,8 @@
 /** Routes the statements of the application: to the running execution, to the background, or straight to the server. */
 import { setImmediate as afterIo, setTimeout as wait } from 'node:timers/promises';
 import { roleOf, type Topology } from '../../system-under-test/contract/topology.ts';
-import type { Exchange, ProxiedConnection, ProxyListener, Statement } from '../environments/statements/exchange.ts';
-import type { Access, TrackedDatabase } from '../environments/tracking/tracked-database.ts';
+import type { Exchange, ProxiedConnection, ProxyListener, Statement } from '../databases/statements/exchange.ts';
+import type { Access, TrackedDatabase } from '../databases/tracking/tracked-database.ts';
 import { Background } from './background.ts';
 import { forward, type Step, stepOf } from './step.ts';
 

@@ -3,9 +3,9 @@ import net from 'node:net';
 import type { Link } from '../../../nemesis/cluster.ts';
 import type { Endpoint } from '../../../system-under-test/contract/topology.ts';
 import type { ClusterPlan } from '../../cluster/environment.ts';
+import { decodableRoutes } from '../../databases/statements/protocols.ts';
 import { linkName } from '../../network/link-capabilities.ts';
 import { listenOnFreePort } from '../../network/link-proxy.ts';
-import { decodableRoutes } from '../statements/protocols.ts';
 
 export class InterceptedRoutes {
   readonly used = new Set<Link>();

@@ -9,11 +9,11 @@ import {
   serviceRoles,
   type Topology,
 } from '../../../system-under-test/contract/topology.ts';
+import { unwatchedNotes } from '../../databases/services/unwatched.ts';
 import { canIdentifySocketOwners, whySocketsHidden } from '../../network/socket-owners.ts';
 import { isLoopback } from '../../network/socket-table.ts';
 import { EnvironmentError } from '../../support/errors.ts';
 import { namesIn, type SessionLeader, textOf } from '../../support/process-scan.ts';
-import { unwatchedNotes } from '../services/unwatched.ts';
 import {
   type DatabaseUrl,
   databaseAtPort,

@@ -6,6 +6,7 @@
 import { rmSync } from 'node:fs';
 import type { Link } from '../../../nemesis/cluster.ts';
 import { stream } from '../../../nemesis/random.ts';
+import { StatementRecorder } from '../../databases/statements/recorder.ts';
 import { startEchoServer } from '../../network/echo-server.ts';
 import { Gate, type LinksOf } from '../../network/gate.ts';
 import { linkName } from '../../network/link-capabilities.ts';
@@ -13,7 +14,6 @@ import { LinkProxy } from '../../network/link-proxy.ts';
 import { controlProxies, type ProxyReport, type ProxyRequest } from '../../network/proxy-control.ts';
 import { canIdentifySocketOwners, SocketOwners } from '../../network/socket-owners.ts';
 import { SourcePorts } from '../../network/source-ports.ts';
-import { StatementRecorder } from '../statements/recorder.ts';
 import { cleanUpRun, identityOf, killRunProcesses, type LiveRun, writeLive } from './live-registry.ts';
 import type {
   SupervisorCall,

@@ -11,6 +11,7 @@ import type { ClusterPlan, Crash, RunningCluster } from '../../cluster/environme
 import { noFailedWrite, unlessUsed, untilCountRises } from '../../cluster/misses.ts';
 import { startInOrder } from '../../cluster/start-order.ts';
 import { linksOfTopology, peerAddressOf, routesBetween } from '../../cluster/topology-links.ts';
+import { StatementRecorder } from '../../databases/statements/recorder.ts';
 import type { RecordedStatement } from '../../diagnosis/statements.ts';
 import { files } from '../../store/names.ts';
 import type { Tested } from '../../store/run-record.ts';
@@ -18,7 +19,6 @@ import { EnvironmentError } from '../../support/errors.ts';
 import { sleep } from '../../support/time.ts';
 import { runOnceRole } from '../local/once-role.ts';
 import { NodeControl } from '../node-control.ts';
-import { StatementRecorder } from '../statements/recorder.ts';
 import { linkCapabilities } from './link-capabilities.ts';
 import { LockstepServer } from './lockstep/lockstep-server.ts';
 import type { PreparedServers } from './lockstep/prepared-servers.ts';

@@ -1,5 +1,5 @@
 /** Recognizes the statements of job queues. This only words what a pass left out, and never affects a verdict. */
-import type { Protocol, Statement } from '../../environments/statements/exchange.ts';
+import type { Protocol, Statement } from '../../databases/statements/exchange.ts';
 
 export interface QueueUse {
   /**

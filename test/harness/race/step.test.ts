@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { Exchange } from '../../../harness/environments/statements/exchange.ts';
-import { readsAll, usesSession } from '../../../harness/environments/tracking/access.ts';
+import type { Exchange } from '../../../harness/databases/statements/exchange.ts';
+import { readsAll, usesSession } from '../../../harness/databases/tracking/access.ts';
 import { stepOf } from '../../../harness/race/step.ts';
 
 test('a setting is a step, unless it only ever sets up new connections', () => {

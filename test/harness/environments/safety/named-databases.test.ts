@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { namedDatabases, onlyAdministers } from '../../../../harness/databases/services/existing/named-databases.ts';
 import { databaseUrlsIn } from '../../../../harness/environments/local/known-databases.ts';
-import { namedDatabases, onlyAdministers } from '../../../../harness/environments/services/existing/named-databases.ts';
 
 test.for([
   ['mysql', 'select 1; USE `Shop`', true],

@@ -5,7 +5,7 @@ import { ByteQueue } from '../../statements/byte-queue.ts';
 import type { Side } from '../../statements/decoder.ts';
 import type { Reply, Statement } from '../../statements/exchange.ts';
 import { createDecoder } from '../../statements/protocols.ts';
-import type { Syntax } from '../../tracking/sql/tokens.ts';
+import type { Syntax } from '../../statements/sql-tokens.ts';
 import { loginBarrier } from './dialects.ts';
 import { selectedDatabases } from './selected-databases.ts';
 

@@ -1,5 +1,5 @@
 import { afterAll, describe, expect, type TestContext, test, vi } from 'vitest';
-import type { ProxiedConnection } from '../../../../harness/environments/statements/exchange.ts';
+import type { ProxiedConnection } from '../../../../harness/databases/statements/exchange.ts';
 import { EnvironmentError } from '../../../../harness/support/errors.ts';
 import { intBetween, pick, stream } from '../../../../nemesis/random.ts';
 import { realMysqlPath } from '../../../support/real-mysql.ts';

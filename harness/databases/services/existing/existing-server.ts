@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { parseServiceUrl, passwordPrefix, type Service } from '../../../../system-under-test/contract/service.ts';
 import { EnvironmentError } from '../../../support/errors.ts';
-import type { Syntax } from '../../tracking/sql/tokens.ts';
+import type { Syntax } from '../../statements/sql-tokens.ts';
 import { Connection, withConnection } from '../connection.ts';
 import type { Target } from '../server.ts';
 import { servers } from '../servers.ts';

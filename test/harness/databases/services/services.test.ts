@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { loginOf } from '../../../harness/environments/compose/databases.ts';
-import { exactNumber, isoTime, requireQuery } from '../../../harness/environments/services/rows.ts';
+import { exactNumber, isoTime, requireQuery } from '../../../../harness/databases/services/rows.ts';
+import { loginOf } from '../../../../harness/environments/compose/databases.ts';
 
 test.each([
   ['10.50', 10.5],

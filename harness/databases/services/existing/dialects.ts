@@ -1,5 +1,5 @@
 /** The statements that manage a run's databases and its user on an existing server. The user is named like the database. */
-import type { Syntax } from '../../tracking/sql/tokens.ts';
+import type { Syntax } from '../../statements/sql-tokens.ts';
 import { switchingRoleOf } from '../row-security.ts';
 
 interface Dialect {

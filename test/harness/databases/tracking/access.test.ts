@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { redisAccess } from '../../../../harness/environments/tracking/redis/access.ts';
-import { SqlAccess } from '../../../../harness/environments/tracking/sql/access.ts';
-import type { Access } from '../../../../harness/environments/tracking/tracked-database.ts';
+import { redisAccess } from '../../../../harness/databases/tracking/redis/access.ts';
+import { SqlAccess } from '../../../../harness/databases/tracking/sql/access.ts';
+import type { Access } from '../../../../harness/databases/tracking/tracked-database.ts';
 
 const relations = [
   ...[{ name: 'users' }, { name: 'orders', parents: ['users'] }, { name: 'items', parents: ['orders'] }],

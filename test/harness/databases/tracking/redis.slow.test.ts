@@ -1,6 +1,6 @@
 import { Redis } from 'ioredis';
 import { expect, test } from 'vitest';
-import type { ProxiedConnection } from '../../../../harness/environments/statements/exchange.ts';
+import type { ProxiedConnection } from '../../../../harness/databases/statements/exchange.ts';
 import { intBetween, pick, stream } from '../../../../nemesis/random.ts';
 import { needs } from '../../../system-under-test/plug-in/need-program.ts';
 import { startServer } from './start-server.ts';

@@ -1,4 +1,4 @@
-import type { Exchange } from '../../../../harness/environments/statements/exchange.ts';
+import type { Exchange } from '../../../../harness/databases/statements/exchange.ts';
 
 export const link = { from: 'app1', to: 'db1' };
 

@@ -1,9 +1,9 @@
 /** Finds what SQL may touch without parsing it: a word that is the name of a table counts as that table. */
 
 import { wordSet } from '../../../support/word-set.ts';
+import { type Syntax, type Token, tokenize } from '../../statements/sql-tokens.ts';
 import { noAccess, readsAll, usesSession, writesAll } from '../access.ts';
 import type { Access } from '../tracked-database.ts';
-import { type Syntax, type Token, tokenize } from './tokens.ts';
 
 export interface Relation {
   /** As in SQL, without a schema or quotes. */

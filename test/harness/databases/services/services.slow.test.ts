@@ -7,16 +7,16 @@ import { Redis } from 'ioredis';
 import mysql from 'mysql2/promise';
 import pg from 'pg';
 import { describe, expect, type TestContext, test } from 'vitest';
-import { localEnvironment } from '../../../harness/environments/local/local.ts';
-import { serviceProvider } from '../../../harness/environments/services/provide.ts';
-import { allPids, textOf } from '../../../harness/support/process-scan.ts';
-import type { Json } from '../../../system-under-test/contract/json.ts';
-import type { System } from '../../../system-under-test/contract/system.ts';
-import { managedNodes } from '../../../system-under-test/contract/topology.ts';
-import { defineSystem } from '../../../system-under-test/define/define-system.ts';
-import type { RoleDefinition } from '../../../system-under-test/define/definition.ts';
-import { needs } from '../../system-under-test/plug-in/need-program.ts';
-import { engineFor } from './docker/need-engine.ts';
+import { serviceProvider } from '../../../../harness/databases/services/provide.ts';
+import { localEnvironment } from '../../../../harness/environments/local/local.ts';
+import { allPids, textOf } from '../../../../harness/support/process-scan.ts';
+import type { Json } from '../../../../system-under-test/contract/json.ts';
+import type { System } from '../../../../system-under-test/contract/system.ts';
+import { managedNodes } from '../../../../system-under-test/contract/topology.ts';
+import { defineSystem } from '../../../../system-under-test/define/define-system.ts';
+import type { RoleDefinition } from '../../../../system-under-test/define/definition.ts';
+import { needs } from '../../../system-under-test/plug-in/need-program.ts';
+import { engineFor } from '../../environments/docker/need-engine.ts';
 
 const logsItsUrl = 'console.log(process.env.URL); net.createServer().listen(process.env.PORT, "127.0.0.1")';
 
