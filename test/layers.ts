@@ -5,7 +5,7 @@
 export const layers: Readonly<Record<string, string>> = {
   '.': 'harness checkers|nemesis|system-under-test',
   harness:
-    'package cli api serve race campaign system-check run report environments databases network cluster diagnosis store schedule config in-process client workloads support',
+    'package cli api serve race campaign system-check run report environments processes databases network cluster diagnosis store schedule config in-process client workloads support',
   'harness/databases': 'tracking services statements',
   'system-under-test': 'catalogue.ts reference plug-in define kit contract',
   'system-under-test/reference': '*',

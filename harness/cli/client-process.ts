@@ -10,11 +10,7 @@ import { type Address, HttpTransport } from '../client/http-transport.ts';
 import { DirectPerformer } from '../client/performer.ts';
 import { TimeLimit } from '../client/time-limit.ts';
 import { systemBehind } from '../config/systems.ts';
-import type {
-  ClientProcessConfig,
-  ClientProcessRequest,
-  ClientProcessResponse,
-} from '../environments/local/client-protocol.ts';
+import type { ClientProcessConfig, ClientProcessRequest, ClientProcessResponse } from '../processes/client-protocol.ts';
 import { realTime } from '../support/real-time.ts';
 
 const { system, nodes, headers } = JSON.parse(process.argv[2]!) as ClientProcessConfig;

@@ -18,10 +18,10 @@ import { RequestContext } from '../client/request-context.ts';
 import { sendOnce } from '../client/send-once.ts';
 import { TimeLimit } from '../client/time-limit.ts';
 import type { Transport } from '../client/transport.ts';
+import { acceptsConnections } from '../processes/node-process.ts';
 import { nsPerMs, type Time } from '../support/time.ts';
 import { administrationOf } from './administration.ts';
 import { DataLossTracker } from './data-loss.ts';
-import { acceptsConnections } from './local/node-process.ts';
 import { type Hosts, MemberListManager } from './member-list.ts';
 import { selfIdentifyingMembership } from './self-identifying-membership.ts';
 

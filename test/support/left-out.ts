@@ -29,7 +29,7 @@ export const leftOut: Readonly<Record<string, readonly RegExp[]>> = {
     /a harness killed/,
     /syncs of any program/,
   ],
-  'environments/npm-registries': all,
+  'processes/npm-registries': all,
   'environments/roles': [/does not recover/, /does not start gets link faults/, /in containers/],
   'runtime/contract-versions': all,
   'ssh/restore': all,

@@ -6,9 +6,9 @@ import { roleOf } from '../../../system-under-test/contract/topology.ts';
 import { type AssertionReport, AssertionTally, bufferingAdvice } from '../../cluster/assertions/tally.ts';
 import type { ClusterPlan } from '../../cluster/environment.ts';
 import { chunksOf } from '../../cluster/log-limit.ts';
+import { userIdsOf } from '../../processes/os-user.ts';
 import { files } from '../../store/names.ts';
 import type { Time } from '../../support/time.ts';
-import { userIdsOf } from '../local/os-user.ts';
 import { type Channel, fileChannel, makePipe, pipeChannel } from './channels.ts';
 import { startsGo } from './go-program.ts';
 

@@ -24,12 +24,12 @@ import { RequestContext } from '../../client/request-context.ts';
 import type { Transport } from '../../client/transport.ts';
 import type { ClusterPlan, Environment, RunningCluster } from '../../cluster/environment.ts';
 import { startOrStop } from '../../cluster/start-or-stop.ts';
+import { acceptsConnections } from '../../processes/node-process.ts';
+import { SupervisedClients } from '../../processes/supervised-clients.ts';
 import { EnvironmentError } from '../../support/errors.ts';
 import { signal } from '../../support/process-table.ts';
 import { realTime } from '../../support/real-time.ts';
 import { sleep, type Time } from '../../support/time.ts';
-import { acceptsConnections } from '../local/node-process.ts';
-import { SupervisedClients } from '../local/supervised-clients.ts';
 import { NodeControl } from '../node-control.ts';
 
 /** Timeouts for a hook to finish, and then for its effect to become visible. */

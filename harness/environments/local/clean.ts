@@ -3,8 +3,8 @@
  * is alive, or a process that has merely reused a recorded pid.
  */
 
+import { type CleanedRun, cleanUpRun, readLive } from '../../processes/live-registry.ts';
 import { isAlive } from '../../support/process-table.ts';
-import { type CleanedRun, cleanUpRun, readLive } from './live-registry.ts';
 
 export interface CleanResult {
   readonly ended: readonly (CleanedRun & { readonly cluster: string })[];

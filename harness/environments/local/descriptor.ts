@@ -11,7 +11,7 @@ export const local: EnvironmentDescriptor = {
   async clean(store) {
     const [{ clean, formatCleanResult }, { liveDirectoryOf }] = await Promise.all([
       import('./clean.ts'),
-      import('./live-registry.ts'),
+      import('../../processes/live-registry.ts'),
     ]);
     return { lines: formatCleanResult(clean(liveDirectoryOf(store))) };
   },

@@ -8,11 +8,11 @@ import { usedLinksOf, usedSince } from '../../network/proxy-control.ts';
 import { canIdentifySocketOwners, socketsOf } from '../../network/socket-owners.ts';
 import { isLoopback, readSocketTable } from '../../network/socket-table.ts';
 import { SourcePorts } from '../../network/source-ports.ts';
+import { acceptsConnections } from '../../processes/node-process.ts';
+import type { SupervisorHandle } from '../../processes/supervisor-handle.ts';
 import type { SessionLeader } from '../../support/process-scan.ts';
 import { type DirectRoute, DirectRoutes } from './direct-routes.ts';
-import { acceptsConnections } from './node-process.ts';
 import type { OutsideServers } from './outside-servers.ts';
-import type { SupervisorHandle } from './supervisor-handle.ts';
 
 export interface LocalHitsOptions {
   readonly plan: ClusterPlan;

@@ -43,6 +43,20 @@ import { assertPortsAvailable, freePorts } from '../../network/free-ports.ts';
 import { linkCapabilities, linkName } from '../../network/link-capabilities.ts';
 import { connectionCapability } from '../../network/proxy-control.ts';
 import { canIdentifySocketOwners, listenersOf } from '../../network/socket-owners.ts';
+import { LocalClients } from '../../processes/clients.ts';
+import { localDiskDamage } from '../../processes/disk-damage.ts';
+import { liveDirectoryOf, livePath, markData, removeData } from '../../processes/live-registry.ts';
+import {
+  acceptsConnections,
+  type LocalNode,
+  NodeProcess,
+  type NodeProcessOptions,
+} from '../../processes/node-process.ts';
+import { withPackage } from '../../processes/npm-package.ts';
+import { runOnceRole, unusedServiceNotes } from '../../processes/once-role.ts';
+import { userIdsOf } from '../../processes/os-user.ts';
+import { startNode } from '../../processes/start-child.ts';
+import { SupervisorHandle } from '../../processes/supervisor-handle.ts';
 import { files } from '../../store/names.ts';
 import { EnvironmentError } from '../../support/errors.ts';
 import { environmentMarkerOf, ProcessScanner, type SessionLeader } from '../../support/process-scan.ts';
@@ -53,21 +67,12 @@ import { LocalAssertions } from '../assertions/local-assertions.ts';
 import { ServiceContainer } from '../docker/service-container.ts';
 import { NodeControl } from '../node-control.ts';
 import { observeUpgrades, upgradesOf } from '../upgrades.ts';
-import { LocalClients } from './clients.ts';
 import { CpuActivity } from './cpu-activity.ts';
-import { localDiskDamage } from './disk-damage.ts';
 import { assertFaultsCanReach } from './fault-reachability.ts';
 import { InterceptedRoutes } from './intercepted-routes.ts';
-import { liveDirectoryOf, livePath, markData, removeData } from './live-registry.ts';
 import { LocalHits } from './local-hits.ts';
-import { acceptsConnections, type LocalNode, NodeProcess, type NodeProcessOptions } from './node-process.ts';
-import { withPackage } from './npm-package.ts';
-import { runOnceRole, unusedServiceNotes } from './once-role.ts';
-import { userIdsOf } from './os-user.ts';
 import { OutsideServers } from './outside-servers.ts';
 import { PortCheck } from './port-check.ts';
-import { startNode } from './start-child.ts';
-import { SupervisorHandle } from './supervisor-handle.ts';
 
 const host = '127.0.0.1';
 const readyCheckTimeoutMs = 2000;

@@ -10,7 +10,7 @@ export const simulated: EnvironmentDescriptor = {
     for (const version of [plan, plan.upgraded]) {
       const spec = await version?.system.processes?.npmPackage?.();
       if (spec !== undefined)
-        await (await import('../local/npm-package.ts')).npmPackage(spec, notify, signal && { signal });
+        await (await import('../../processes/npm-package.ts')).npmPackage(spec, notify, signal && { signal });
     }
   },
   checkTools: async () => (await import('./lockstep/doctor.ts')).checkLockstep(),

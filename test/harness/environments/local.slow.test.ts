@@ -8,17 +8,17 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { ClusterPlan } from '../../../harness/cluster/environment.ts';
 import { clean, formatCleanResult } from '../../../harness/environments/local/clean.ts';
+import { type LocalCluster, localEnvironment } from '../../../harness/environments/local/local.ts';
+import { freePorts } from '../../../harness/network/free-ports.ts';
+import { type Links, linkCapabilities } from '../../../harness/network/link-capabilities.ts';
+import { sendProbe } from '../../../harness/network/link-probe.ts';
 import {
   type LiveRun,
   liveDirectoryOf,
   markData,
   markerFile,
   readLive,
-} from '../../../harness/environments/local/live-registry.ts';
-import { type LocalCluster, localEnvironment } from '../../../harness/environments/local/local.ts';
-import { freePorts } from '../../../harness/network/free-ports.ts';
-import { type Links, linkCapabilities } from '../../../harness/network/link-capabilities.ts';
-import { sendProbe } from '../../../harness/network/link-probe.ts';
+} from '../../../harness/processes/live-registry.ts';
 import { EnvironmentError, UsageError } from '../../../harness/support/errors.ts';
 import { end, identify, isAlive, processState } from '../../../harness/support/process-table.ts';
 import { sleep } from '../../../harness/support/time.ts';

@@ -3,8 +3,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { cleanUpRun, liveDirectoryOf, readLive } from '../../../harness/environments/local/live-registry.ts';
 import { canIdentifySocketOwners } from '../../../harness/network/socket-owners.ts';
+import { cleanUpRun, liveDirectoryOf, readLive } from '../../../harness/processes/live-registry.ts';
 import { server, startServers, statusQueries } from './two-servers.ts';
 
 let directory: string;

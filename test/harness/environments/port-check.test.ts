@@ -1,9 +1,9 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
-import { runOnceRole } from '../../../harness/environments/local/once-role.ts';
 import { PortCheck } from '../../../harness/environments/local/port-check.ts';
 import { type Listener, listenersOf } from '../../../harness/network/socket-owners.ts';
+import { runOnceRole } from '../../../harness/processes/once-role.ts';
 import { nsPerMs } from '../../../harness/support/time.ts';
 import type { System } from '../../../system-under-test/contract/system.ts';
 import { topologyOf } from '../../../system-under-test/define/roles.ts';

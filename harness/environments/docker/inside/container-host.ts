@@ -23,9 +23,9 @@ import {
   type ProxyReport,
   type ProxyRequest,
 } from '../../../network/proxy-control.ts';
+import { localDiskDamage } from '../../../processes/disk-damage.ts';
+import { NodeProcess } from '../../../processes/node-process.ts';
 import { processesOfUser } from '../../../support/process-scan.ts';
-import { localDiskDamage } from '../../local/disk-damage.ts';
-import { NodeProcess } from '../../local/node-process.ts';
 import {
   clientPort,
   dataDirectory,

@@ -5,10 +5,10 @@ import { closeSync, openSync, readSync, realpathSync, writeFileSync } from 'node
 import type { Socket } from 'node:net';
 import { join } from 'node:path';
 import { execa } from 'execa';
+import { userIdsOf } from '../../../processes/os-user.ts';
 import { EnvironmentError } from '../../../support/errors.ts';
 import { oneLine } from '../../../support/terminal.ts';
 import { nsPerMs } from '../../../support/time.ts';
-import { userIdsOf } from '../../local/os-user.ts';
 import { scratchParent } from '../runtime/sqlite/scratch.ts';
 import { nativeBuild } from './native-build.ts';
 

@@ -1,6 +1,6 @@
 /** Lock files that pin the packages of built-in systems. `npm run locks` writes them. */
 import { join } from 'node:path';
-import { root } from '../../support/installation.ts';
+import { root } from '../support/installation.ts';
 
 export const locksDirectory = join(root, 'system-under-test/plug-in/npm-locks');
 

@@ -5,8 +5,8 @@ import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { lockFileOf, manifestOf } from '../../../harness/environments/local/npm-locks.ts';
-import { type FetchOptions, npmPackage } from '../../../harness/environments/local/npm-package.ts';
+import { lockFileOf, manifestOf } from '../../../harness/processes/npm-locks.ts';
+import { type FetchOptions, npmPackage } from '../../../harness/processes/npm-package.ts';
 import { type MockRegistry, mockRegistry } from './mock-registry.ts';
 
 const token = 'token-of-the-private-registry';

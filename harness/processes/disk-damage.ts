@@ -1,8 +1,8 @@
 /** Corrupts the files in the data directories of local nodes that are down. */
 import { chownSync, existsSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import type { DiskDamage, NodeName, ProcessState } from '../../../nemesis/cluster.ts';
-import type { LogOnDisk } from '../../../system-under-test/contract/clocks-and-disks.ts';
+import type { DiskDamage, NodeName, ProcessState } from '../../nemesis/cluster.ts';
+import type { LogOnDisk } from '../../system-under-test/contract/clocks-and-disks.ts';
 
 export interface DiskDamageContext {
   readonly log: LogOnDisk;

@@ -2,8 +2,8 @@
 import type { ChildProcess } from 'node:child_process';
 import { closeSync, openSync } from 'node:fs';
 import { execa } from 'execa';
-import type { Command } from '../../../system-under-test/contract/nodes.ts';
-import { compileCache } from '../../support/installation.ts';
+import type { Command } from '../../system-under-test/contract/nodes.ts';
+import { compileCache } from '../support/installation.ts';
 import type { UserIds } from './os-user.ts';
 
 /**

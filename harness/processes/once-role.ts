@@ -1,12 +1,12 @@
 /** Runs a role with `once`, such as a migration, to completion. */
 import { join } from 'node:path';
-import type { Link } from '../../../nemesis/cluster.ts';
-import { type Role, serviceRoles, type Topology } from '../../../system-under-test/contract/topology.ts';
-import type { ClusterPlan } from '../../cluster/environment.ts';
-import { databaseError, describeTail, quoteLog } from '../../cluster/node-log.ts';
-import { files } from '../../store/names.ts';
-import { EnvironmentError } from '../../support/errors.ts';
-import { sleep, type Time } from '../../support/time.ts';
+import type { Link } from '../../nemesis/cluster.ts';
+import { type Role, serviceRoles, type Topology } from '../../system-under-test/contract/topology.ts';
+import type { ClusterPlan } from '../cluster/environment.ts';
+import { databaseError, describeTail, quoteLog } from '../cluster/node-log.ts';
+import { files } from '../store/names.ts';
+import { EnvironmentError } from '../support/errors.ts';
+import { sleep, type Time } from '../support/time.ts';
 import type { NodeProcess } from './node-process.ts';
 
 const minTimeoutMs = 120_000;

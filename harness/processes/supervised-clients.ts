@@ -1,6 +1,6 @@
 import { join } from 'node:path';
-import type { Cluster } from '../../../nemesis/cluster.ts';
-import type { Performer } from '../../client/performer.ts';
+import type { Cluster } from '../../nemesis/cluster.ts';
+import type { Performer } from '../client/performer.ts';
 import { type ClientsContext, LocalClients } from './clients.ts';
 import { liveDirectoryOf, livePath } from './live-registry.ts';
 import { SupervisorHandle } from './supervisor-handle.ts';

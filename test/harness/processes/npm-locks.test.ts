@@ -1,13 +1,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, matchesGlob, relative } from 'node:path';
 import { expect, test } from 'vitest';
-import {
-  lockFileOf,
-  locksDirectory,
-  manifestOf,
-  packageNameOf,
-} from '../../../harness/environments/local/npm-locks.ts';
 import { builtInNpmSpecs } from '../../../harness/package/npm-specs.ts';
+import { lockFileOf, locksDirectory, manifestOf, packageNameOf } from '../../../harness/processes/npm-locks.ts';
 import { root } from '../../../harness/support/installation.ts';
 
 const specs = await builtInNpmSpecs();

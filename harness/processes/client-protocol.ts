@@ -1,7 +1,7 @@
 /** The IPC messages between the harness and a client process. */
-import type { Address } from '../../client/http-transport.ts';
-import type { Attempt, Outcome } from '../../client/performer.ts';
-import type { SystemReference } from '../../config/systems.ts';
+import type { Address } from '../client/http-transport.ts';
+import type { Attempt, Outcome } from '../client/performer.ts';
+import type { SystemReference } from '../config/systems.ts';
 
 export interface ClientProcessConfig {
   readonly system: SystemReference;

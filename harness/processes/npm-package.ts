@@ -2,9 +2,9 @@ import { createHash, randomUUID } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { mkdir, rename, rm, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { ClusterPlan, NpmPackage, UpgradePlan } from '../../cluster/environment.ts';
-import { EnvironmentError } from '../../support/errors.ts';
-import { userCache } from '../../support/installation.ts';
+import type { ClusterPlan, NpmPackage, UpgradePlan } from '../cluster/environment.ts';
+import { EnvironmentError } from '../support/errors.ts';
+import { userCache } from '../support/installation.ts';
 import { fileNameOf, lockFileOf, manifestOf, packageNameOf } from './npm-locks.ts';
 import { type NpmContext, type NpmSettings, npmSettings, runNpm } from './npm-settings.ts';
 

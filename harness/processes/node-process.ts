@@ -6,15 +6,15 @@ import type { ChildProcess } from 'node:child_process';
 import net from 'node:net';
 import type { Readable } from 'node:stream';
 import { setTimeout as wait } from 'node:timers/promises';
-import type { NodeName, ProcessState } from '../../../nemesis/cluster.ts';
-import type { Announcement, Command } from '../../../system-under-test/contract/nodes.ts';
-import type { Address } from '../../client/http-transport.ts';
-import { watchLogSize } from '../../cluster/log-limit.ts';
-import { describeLog } from '../../cluster/node-log.ts';
-import { allPortsOf, type Ports } from '../../cluster/ports.ts';
-import type { OwnedProcess } from '../../support/process-scan.ts';
-import { killOrphans, processState, send, signal } from '../../support/process-table.ts';
-import { oneLine } from '../../support/terminal.ts';
+import type { NodeName, ProcessState } from '../../nemesis/cluster.ts';
+import type { Announcement, Command } from '../../system-under-test/contract/nodes.ts';
+import type { Address } from '../client/http-transport.ts';
+import { watchLogSize } from '../cluster/log-limit.ts';
+import { describeLog } from '../cluster/node-log.ts';
+import { allPortsOf, type Ports } from '../cluster/ports.ts';
+import type { OwnedProcess } from '../support/process-scan.ts';
+import { killOrphans, processState, send, signal } from '../support/process-table.ts';
+import { oneLine } from '../support/terminal.ts';
 import { describeExit, hasExited, stopGracefully, waitForExit } from './child.ts';
 
 /** On an idle host, a node needs about 100 ms. */

@@ -5,8 +5,8 @@
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { z } from 'zod';
-import { findNodeProcesses } from '../../support/process-scan.ts';
-import { end, identify, type ProcessIdentity, send } from '../../support/process-table.ts';
+import { findNodeProcesses } from '../support/process-scan.ts';
+import { end, identify, type ProcessIdentity, send } from '../support/process-table.ts';
 
 const identity = z.object({ pid: z.int().positive(), started: z.string() });
 const schema = z.object({

@@ -1,10 +1,10 @@
 /** The IPC protocol between the harness and its supervisor. Every request gets a response. */
 
-import type { Link, LinkQuality } from '../../../nemesis/cluster.ts';
-import type { Address } from '../../client/http-transport.ts';
-import type { Protocol } from '../../databases/statements/exchange.ts';
-import type { RecordedStatement } from '../../diagnosis/statements.ts';
-import type { ProxyReport, ProxyRequest } from '../../network/proxy-control.ts';
+import type { Link, LinkQuality } from '../../nemesis/cluster.ts';
+import type { Address } from '../client/http-transport.ts';
+import type { Protocol } from '../databases/statements/exchange.ts';
+import type { RecordedStatement } from '../diagnosis/statements.ts';
+import type { ProxyReport, ProxyRequest } from '../network/proxy-control.ts';
 
 /** Passed to the supervisor as JSON, in its only argument. */
 export interface SupervisorConfig {

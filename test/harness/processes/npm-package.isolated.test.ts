@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import { npmPackage } from '../../../harness/environments/local/npm-package.ts';
+import { npmPackage } from '../../../harness/processes/npm-package.ts';
 import { EnvironmentError } from '../../../harness/support/errors.ts';
 
 afterEach(() => vi.unstubAllEnvs());

@@ -1,18 +1,18 @@
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import type { Cluster } from '../../../nemesis/cluster.ts';
-import { clientNodes } from '../../../system-under-test/contract/topology.ts';
-import { type Address, HttpTransport } from '../../client/http-transport.ts';
-import { DirectPerformer, type Performer } from '../../client/performer.ts';
-import { TimeLimit } from '../../client/time-limit.ts';
-import type { ClusterPlan } from '../../cluster/environment.ts';
-import { environmentFor } from '../../config/systems.ts';
-import { ClientProxies } from '../../network/client-proxies.ts';
-import type { Time } from '../../support/time.ts';
+import type { Cluster } from '../../nemesis/cluster.ts';
+import { clientNodes } from '../../system-under-test/contract/topology.ts';
+import { type Address, HttpTransport } from '../client/http-transport.ts';
+import { DirectPerformer, type Performer } from '../client/performer.ts';
+import { TimeLimit } from '../client/time-limit.ts';
+import type { ClusterPlan } from '../cluster/environment.ts';
+import { environmentFor } from '../config/systems.ts';
+import { ClientProxies } from '../network/client-proxies.ts';
+import type { Time } from '../support/time.ts';
 import { ClientProcess, ProcessPerformer } from './client-processes.ts';
 
-const script = fileURLToPath(new URL('../../cli/client-process.ts', import.meta.url));
+const script = fileURLToPath(new URL('../cli/client-process.ts', import.meta.url));
 
 export interface ClientsContext {
   readonly plan: ClusterPlan;

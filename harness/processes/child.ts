@@ -1,6 +1,6 @@
 /** Lifecycle helpers for child processes. */
 import type { ChildProcess } from 'node:child_process';
-import { signal } from '../../support/process-table.ts';
+import { signal } from '../support/process-table.ts';
 
 const exitGraceMs = 300;
 

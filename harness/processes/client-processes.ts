@@ -1,10 +1,10 @@
 /** Clients that run in separate processes. */
 import type { ChildProcess } from 'node:child_process';
 import { setTimeout as wait } from 'node:timers/promises';
-import type { ProcessState } from '../../../nemesis/cluster.ts';
-import type { Address } from '../../client/http-transport.ts';
-import type { Attempt, Outcome, Performer } from '../../client/performer.ts';
-import { processState, signal } from '../../support/process-table.ts';
+import type { ProcessState } from '../../nemesis/cluster.ts';
+import type { Address } from '../client/http-transport.ts';
+import type { Attempt, Outcome, Performer } from '../client/performer.ts';
+import { processState, signal } from '../support/process-table.ts';
 import { describeExit, hasExited, stopGracefully } from './child.ts';
 import type { ClientProcessConfig, ClientProcessRequest, ClientProcessResponse } from './client-protocol.ts';
 import { startIpcChild } from './start-child.ts';

@@ -4,16 +4,16 @@
  * process of the run, including stopped ones, removes the run's data and registry entry, and exits.
  */
 import { rmSync } from 'node:fs';
-import type { Link } from '../../../nemesis/cluster.ts';
-import { stream } from '../../../nemesis/random.ts';
-import { StatementRecorder } from '../../databases/statements/recorder.ts';
-import { startEchoServer } from '../../network/echo-server.ts';
-import { Gate, type LinksOf } from '../../network/gate.ts';
-import { linkName } from '../../network/link-capabilities.ts';
-import { LinkProxy } from '../../network/link-proxy.ts';
-import { controlProxies, type ProxyReport, type ProxyRequest } from '../../network/proxy-control.ts';
-import { canIdentifySocketOwners, SocketOwners } from '../../network/socket-owners.ts';
-import { SourcePorts } from '../../network/source-ports.ts';
+import type { Link } from '../../nemesis/cluster.ts';
+import { stream } from '../../nemesis/random.ts';
+import { StatementRecorder } from '../databases/statements/recorder.ts';
+import { startEchoServer } from '../network/echo-server.ts';
+import { Gate, type LinksOf } from '../network/gate.ts';
+import { linkName } from '../network/link-capabilities.ts';
+import { LinkProxy } from '../network/link-proxy.ts';
+import { controlProxies, type ProxyReport, type ProxyRequest } from '../network/proxy-control.ts';
+import { canIdentifySocketOwners, SocketOwners } from '../network/socket-owners.ts';
+import { SourcePorts } from '../network/source-ports.ts';
 import { cleanUpRun, identityOf, killRunProcesses, type LiveRun, writeLive } from './live-registry.ts';
 import type {
   SupervisorCall,
