@@ -10,7 +10,7 @@ const folders = ['checkers', 'nemesis', 'system-under-test', 'harness'] as const
 
 /** Packages that only these files may import, because they talk to processes and container engines. */
 const restrictedPackages: Record<string, RegExp> = {
-  execa: /^harness\/(environments|processes|databases|campaign|cli|config|support|package|race\/derive)\//,
+  execa: /^harness\/(environments|simulator|processes|databases|campaign|cli|config|support|package|race\/derive)\//,
   dockerode: /^harness\/environments\/(compose|docker)\//,
 };
 
@@ -24,9 +24,9 @@ const withoutExeca = [
   'harness/environments/docker/inside/disk-tracer.ts',
   'harness/environments/docker/inside/loop-disk.ts',
   'harness/environments/docker/inside/written-files.ts',
-  'harness/environments/simulated/runtime/builtins/refused-apis.ts',
-  'harness/environments/simulated/runtime/threads/fork.ts',
   'harness/network/chains.ts',
+  'harness/simulator/runtime/builtins/refused-apis.ts',
+  'harness/simulator/runtime/threads/fork.ts',
   'harness/support/process-table.ts',
   'harness/support/version.ts',
   'system-under-test/plug-in/gateway/gateway.mjs',
@@ -41,7 +41,7 @@ const impureFiles: readonly RegExp[] = [
   // checkers receive them as arguments.
   /^checkers\/parallel\//,
   /^harness\/(api|campaign|cli|config|package|race|report|serve|store)\//,
-  /^harness\/(environments|processes|databases|network|cluster)\//,
+  /^harness\/(environments|simulator|processes|databases|network|cluster)\//,
   /^harness\/client\/(http-transport|open-connections|open-stream|websocket)\.ts$/,
   /^harness\/run\/(follow\/|(history-file|stored-run|run-progress|interruptible-check|try-faults)\.ts$)/,
   /^harness\/support\/(?!(time|random|units|format|errors|exit-codes)\.ts$)/,

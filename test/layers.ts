@@ -5,8 +5,9 @@
 export const layers: Readonly<Record<string, string>> = {
   '.': 'harness checkers|nemesis|system-under-test',
   harness:
-    'package cli api serve race campaign system-check run report environments processes databases network cluster diagnosis store schedule config in-process client workloads support',
+    'package cli api serve race campaign system-check run report environments simulator processes databases network cluster diagnosis store schedule config in-process client workloads support',
   'harness/databases': 'tracking services statements',
+  'harness/simulator': 'clients programs lockstep runtime core',
   'system-under-test': 'catalogue.ts reference plug-in define kit contract',
   'system-under-test/reference': '*',
   'system-under-test/kit': 'coordination|atomic-commit service consensus node client world',

@@ -5,10 +5,10 @@ import { join } from 'node:path';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { simulatedRun } from '../../harness/campaign/simulate/one-run.ts';
-import { installPatches } from '../../harness/environments/simulated/runtime/patches.ts';
-import { scratchParent } from '../../harness/environments/simulated/runtime/sqlite/scratch.ts';
 import { defaults } from '../../harness/run/plan.ts';
-import { writeSystem } from '../harness/environments/lockstep/system.ts';
+import { installPatches } from '../../harness/simulator/runtime/patches.ts';
+import { scratchParent } from '../../harness/simulator/runtime/sqlite/scratch.ts';
+import { writeSystem } from '../harness/simulator/lockstep/system.ts';
 import { print } from './print.ts';
 
 installPatches();

@@ -30,11 +30,8 @@ const inSource = (): Record<string, number> => ({
   '`repeat` in a campaign file': evaluated('harness/campaign/campaign-file.ts', /repeat: .*\.max\((\w+)\)/),
   '`jobs` in a campaign file': evaluated('harness/campaign/campaign-file.ts', /jobs: .*\.max\((\w+)\)/),
   shards: constant('harness/campaign/shard.ts', 'maxShards'),
-  'memory of a simulated node': constant('harness/environments/simulated/runtime/memory-limit.ts', 'maxNodeBytes'),
-  'one callback of a simulated node': constant(
-    'harness/environments/simulated/runtime/runtime.ts',
-    'defaultCallbackTimeoutMs',
-  ),
+  'memory of a simulated node': constant('harness/simulator/runtime/memory-limit.ts', 'maxNodeBytes'),
+  'one callback of a simulated node': constant('harness/simulator/runtime/runtime.ts', 'defaultCallbackTimeoutMs'),
   'time for `setUp`': constant('harness/run/set-up.ts', 'limitMs'),
   'time for a request of an application': evaluated('harness/workloads/requests.ts', /timeoutMs: (\w+)/),
   'time for an invariant': constant('harness/run/invariant-checks.ts', 'timeoutMs'),

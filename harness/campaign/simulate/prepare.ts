@@ -8,7 +8,7 @@ import type { RunPlan } from '../../run/plan.ts';
  */
 export async function patchNodeFor(system: string | undefined): Promise<void> {
   if (system !== undefined && Object.hasOwn(systems, system)) return;
-  (await import('../../environments/simulated/runtime/patches.ts')).installPatches();
+  (await import('../../simulator/runtime/patches.ts')).installPatches();
 }
 
 /** Fills the cache, so that threads do not all download the same package. @throws EnvironmentError */

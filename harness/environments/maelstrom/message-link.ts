@@ -1,8 +1,8 @@
 import { type LinkQuality, retransmissionMs } from '../../../nemesis/cluster.ts';
+import type { LinkClock, NetworkLink, Packet } from '../../simulator/core/link-set.ts';
+import { maxOutOfBandDelayMs } from '../../simulator/core/simulated-link.ts';
 import type { MessageFate } from '../../store/message-journal.ts';
 import type { Random } from '../../support/random.ts';
-import type { LinkClock, NetworkLink, Packet } from '../simulated/link-set.ts';
-import { maxOutOfBandDelayMs } from '../simulated/simulated-link.ts';
 
 export interface MessageLinkContext {
   readonly time: LinkClock;

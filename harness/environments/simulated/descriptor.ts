@@ -13,6 +13,6 @@ export const simulated: EnvironmentDescriptor = {
         await (await import('../../processes/npm-package.ts')).npmPackage(spec, notify, signal && { signal });
     }
   },
-  checkTools: async () => (await import('./lockstep/doctor.ts')).checkLockstep(),
+  checkTools: async () => (await import('../../simulator/lockstep/doctor.ts')).checkLockstep(),
   create: async () => (await import('./simulated.ts')).simulatedEnvironment(),
 };

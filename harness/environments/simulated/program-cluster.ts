@@ -14,25 +14,25 @@ import { linksOfTopology, peerAddressOf, routesBetween } from '../../cluster/top
 import { StatementRecorder } from '../../databases/statements/recorder.ts';
 import type { RecordedStatement } from '../../diagnosis/statements.ts';
 import { runOnceRole } from '../../processes/once-role.ts';
+import { linkCapabilities } from '../../simulator/core/link-capabilities.ts';
+import { epochMs, type Simulation } from '../../simulator/core/simulation.ts';
+import type { ServerCommand } from '../../simulator/lockstep/server-command.ts';
+import { LockstepServer } from '../../simulator/programs/lockstep-server.ts';
+import type { PreparedServers } from '../../simulator/programs/prepared-servers.ts';
+import { host, type ProgramLaunches } from '../../simulator/programs/program-launch.ts';
+import { ProgramLog } from '../../simulator/programs/program-log.ts';
+import type { ProgramMachine } from '../../simulator/programs/program-machine.ts';
+import { ProgramNode, programClocks } from '../../simulator/programs/program-node.ts';
+import { SimulatedMock } from '../../simulator/programs/simulated-mock.ts';
+import type { Volume } from '../../simulator/runtime/fs/volume.ts';
+import type { TcpNetwork } from '../../simulator/runtime/net/tcp-network.ts';
+import type { Runtime } from '../../simulator/runtime/runtime.ts';
 import { files } from '../../store/names.ts';
 import type { Tested } from '../../store/run-record.ts';
 import { EnvironmentError } from '../../support/errors.ts';
 import { sleep } from '../../support/time.ts';
 import { NodeControl } from '../node-control.ts';
-import { linkCapabilities } from './link-capabilities.ts';
-import { LockstepServer } from './lockstep/lockstep-server.ts';
-import type { PreparedServers } from './lockstep/prepared-servers.ts';
-import type { ServerCommand } from './lockstep/server-command.ts';
 import { PolledStatuses } from './polled-statuses.ts';
-import { host, type ProgramLaunches } from './program-launch.ts';
-import { ProgramLog } from './program-log.ts';
-import type { ProgramMachine } from './program-machine.ts';
-import { ProgramNode, programClocks } from './program-node.ts';
-import type { Volume } from './runtime/fs/volume.ts';
-import type { TcpNetwork } from './runtime/net/tcp-network.ts';
-import type { Runtime } from './runtime/runtime.ts';
-import { SimulatedMock } from './simulated-mock.ts';
-import { epochMs, type Simulation } from './simulation.ts';
 
 const readyCheckTimeoutMs = 1000;
 

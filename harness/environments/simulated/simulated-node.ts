@@ -6,13 +6,13 @@ import type { System } from '../../../system-under-test/contract/system.ts';
 import { AdjustableClock, type HostClock } from '../../../system-under-test/kit/world/clock.ts';
 import { seededRandom } from '../../../system-under-test/kit/world/random.ts';
 import type { ClusterPlan } from '../../cluster/environment.ts';
+import { DiskContents } from '../../simulator/core/disk-contents.ts';
+import { drawMs, type LatencyProfile } from '../../simulator/core/latency-profile.ts';
+import { SimulatedDisk } from '../../simulator/core/simulated-disk.ts';
+import type { SimulatedNetwork } from '../../simulator/core/simulated-network.ts';
+import { epochMs, type Simulation } from '../../simulator/core/simulation.ts';
 import { randomFrom } from '../../support/random.ts';
-import { DiskContents } from './disk-contents.ts';
-import { drawMs, type LatencyProfile } from './latency-profile.ts';
 import { PauseGate } from './pause-gate.ts';
-import { SimulatedDisk } from './simulated-disk.ts';
-import type { SimulatedNetwork } from './simulated-network.ts';
-import { epochMs, type Simulation } from './simulation.ts';
 
 export interface SimulatedNodeContext {
   readonly simulation: Simulation;

@@ -1,8 +1,8 @@
 import type { HttpRequest } from '../../../system-under-test/contract/http.ts';
 import { failedReply, type Reply, type SendOptions, type Transport } from '../../client/transport.ts';
+import type { Simulation } from '../../simulator/core/simulation.ts';
 import type { PauseGate } from './pause-gate.ts';
 import type { SimulatedNode } from './simulated-node.ts';
-import type { Simulation } from './simulation.ts';
 
 export interface SimulatedTransportContext {
   readonly simulation: Simulation;

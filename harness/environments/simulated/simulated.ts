@@ -9,17 +9,17 @@ import type { NodeStatus } from '../../../system-under-test/contract/health.ts';
 import { DirectPerformer, type Performer } from '../../client/performer.ts';
 import type { Transport } from '../../client/transport.ts';
 import type { ClusterPlan, Crash, Environment, RunningCluster } from '../../cluster/environment.ts';
+import type { DiskContents } from '../../simulator/core/disk-contents.ts';
+import { drawMs, type LatencyProfile, latencyProfileOf } from '../../simulator/core/latency-profile.ts';
+import { linkCapabilities } from '../../simulator/core/link-capabilities.ts';
+import { SimulatedNetwork } from '../../simulator/core/simulated-network.ts';
+import { epochMs, Simulation } from '../../simulator/core/simulation.ts';
 import { EnvironmentError } from '../../support/errors.ts';
 import { randomFrom } from '../../support/random.ts';
 import { NodeControl } from '../node-control.ts';
-import type { DiskContents } from './disk-contents.ts';
-import { drawMs, type LatencyProfile, latencyProfileOf } from './latency-profile.ts';
-import { linkCapabilities } from './link-capabilities.ts';
 import { PauseGate } from './pause-gate.ts';
-import { SimulatedNetwork } from './simulated-network.ts';
 import { SimulatedNode, type SimulatedNodeContext, type Wire } from './simulated-node.ts';
 import { SimulatedTransport } from './simulated-transport.ts';
-import { epochMs, Simulation } from './simulation.ts';
 
 export interface SimulatedEnvironment extends Environment {
   readonly drive: NonNullable<Environment['drive']>;

@@ -1,16 +1,16 @@
 /** Prepares and starts a cluster of unchanged programs on virtual time. */
 import { clientsEnd } from '../../../nemesis/cluster.ts';
 import type { ClusterPlan, RunningCluster } from '../../cluster/environment.ts';
+import { clientSourceOf } from '../../simulator/clients/client-source.ts';
+import { loadClients } from '../../simulator/clients/fresh-clients.ts';
+import { Simulation } from '../../simulator/core/simulation.ts';
+import { retryStalled } from '../../simulator/core/stalled.ts';
+import { borrowServers, type Migrations, type PreparedServers } from '../../simulator/programs/prepared-servers.ts';
+import { type ProgramLaunches, programLaunches } from '../../simulator/programs/program-launch.ts';
+import { ProgramMachine } from '../../simulator/programs/program-machine.ts';
+import type { RuntimeOptions } from '../../simulator/runtime/runtime.ts';
 import { sleep } from '../../support/time.ts';
-import { clientSourceOf } from './clients/client-source.ts';
-import { loadClients } from './clients/fresh-clients.ts';
-import { borrowServers, type Migrations, type PreparedServers } from './lockstep/prepared-servers.ts';
 import { ProgramCluster } from './program-cluster.ts';
-import { type ProgramLaunches, programLaunches } from './program-launch.ts';
-import { ProgramMachine } from './program-machine.ts';
-import type { RuntimeOptions } from './runtime/runtime.ts';
-import { Simulation } from './simulation.ts';
-import { retryStalled } from './stalled.ts';
 
 type Options = Omit<RuntimeOptions, 'seed'>;
 

@@ -1,12 +1,12 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { simulatedRun } from '../../../harness/campaign/simulate/one-run.ts';
 import { swarmRequest } from '../../../harness/campaign/simulate/swarm.ts';
-import { EventQueue, ScheduledEvent } from '../../../harness/environments/simulated/event-queue.ts';
-import { latencyProfileOf } from '../../../harness/environments/simulated/latency-profile.ts';
 import { type SimulatedEnvironment, simulatedEnvironment } from '../../../harness/environments/simulated/simulated.ts';
-import { SimulatedNetwork } from '../../../harness/environments/simulated/simulated-network.ts';
 import { SimulatedNode } from '../../../harness/environments/simulated/simulated-node.ts';
-import { Simulation } from '../../../harness/environments/simulated/simulation.ts';
+import { EventQueue, ScheduledEvent } from '../../../harness/simulator/core/event-queue.ts';
+import { latencyProfileOf } from '../../../harness/simulator/core/latency-profile.ts';
+import { SimulatedNetwork } from '../../../harness/simulator/core/simulated-network.ts';
+import { Simulation } from '../../../harness/simulator/core/simulation.ts';
 import { randomFrom } from '../../../harness/support/random.ts';
 import { allLinks } from '../../../nemesis/faults/partition-shapes.ts';
 import { systems } from '../../../system-under-test/catalogue.ts';

@@ -76,7 +76,7 @@ describe.concurrent.each([
   });
 
   test("simulates a user's server in threads, with equal digests", async () => {
-    const system = join(root, 'test/harness/environments/runtime/store/store.yaml');
+    const system = join(root, 'test/harness/simulator/runtime/store/store.yaml');
     const runArgs = ['--system', system, '--workload', 'set', '--nemesis', 'power', '--time-limit', '5s', '--json'];
     const summaryOf = async (jobs: string) =>
       JSON.parse(await faultline('simulate', ...runArgs, '--rate', '20', '--seeds', '1..2', '--jobs', jobs));

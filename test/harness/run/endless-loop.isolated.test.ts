@@ -2,9 +2,9 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, describe, expect, test, vi } from 'vitest';
 import { simulateSeed } from '../../../harness/campaign/simulate/one-run.ts';
-import { endlessLoop, StalledSimulation } from '../../../harness/environments/simulated/stalled.ts';
 import { defaults, plan, type RunRequest } from '../../../harness/run/plan.ts';
 import { runAndStore } from '../../../harness/run/stored-run.ts';
+import { endlessLoop, StalledSimulation } from '../../../harness/simulator/core/stalled.ts';
 import { temporaryStore } from '../../support/command-line.ts';
 
 /** A number is the virtual time of an endless loop, in seconds. */

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { MaelstromCluster } from '../../../../harness/environments/maelstrom/cluster.ts';
-import { Simulation } from '../../../../harness/environments/simulated/simulation.ts';
+import { Simulation } from '../../../../harness/simulator/core/simulation.ts';
 import { sleep } from '../../../../harness/support/time.ts';
 import { defaultMaelstromSettings } from '../../../../system-under-test/contract/maelstrom.ts';
 

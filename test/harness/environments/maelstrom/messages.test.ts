@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { type Message, parseMessage, textWithId } from '../../../../harness/environments/maelstrom/message.ts';
 import { NodeOutput } from '../../../../harness/environments/maelstrom/node-output.ts';
 import { RpcClient } from '../../../../harness/environments/maelstrom/rpc-client.ts';
-import { Simulation } from '../../../../harness/environments/simulated/simulation.ts';
+import { Simulation } from '../../../../harness/simulator/core/simulation.ts';
 import { anyList } from '../../../../harness/workloads/maelstrom/fields.ts';
 import { replyWith } from '../../../../harness/workloads/maelstrom/protocol.ts';
 

@@ -5,7 +5,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { DeliveryQueue } from '../../../../harness/environments/maelstrom/delivery-queue.ts';
 import { messageOf } from '../../../../harness/environments/maelstrom/message.ts';
 import { Router } from '../../../../harness/environments/maelstrom/router.ts';
-import { Simulation } from '../../../../harness/environments/simulated/simulation.ts';
+import { Simulation } from '../../../../harness/simulator/core/simulation.ts';
 import { sleep } from '../../../../harness/support/time.ts';
 import { defaultMaelstromSettings } from '../../../../system-under-test/contract/maelstrom.ts';
 
