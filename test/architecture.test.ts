@@ -11,7 +11,7 @@ const folders = ['checkers', 'nemesis', 'system-under-test', 'harness'] as const
 /** Packages that only these files may import, because they talk to processes and container engines. */
 const restrictedPackages: Record<string, RegExp> = {
   execa: /^harness\/(environments|simulator|processes|databases|campaign|cli|config|support|package|race\/derive)\//,
-  dockerode: /^harness\/environments\/(compose|docker)\//,
+  dockerode: /^harness\/environments\/(compose|docker|engine)\//,
 };
 
 /** Child processes start through execa, except in these files. Each gives its reason in a comment. */

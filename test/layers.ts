@@ -8,6 +8,7 @@ export const layers: Readonly<Record<string, string>> = {
     'package cli api serve race campaign system-check run report environments simulator processes databases network cluster diagnosis store schedule config in-process client workloads support',
   'harness/databases': 'tracking services statements',
   'harness/simulator': 'clients programs lockstep runtime core',
+  'harness/environments': 'catalogue.ts compose|docker|external|local|simulated|ssh control|engine|maelstrom',
   'system-under-test': 'catalogue.ts reference plug-in define kit contract',
   'system-under-test/reference': '*',
   'system-under-test/kit': 'coordination|atomic-commit service consensus node client world',

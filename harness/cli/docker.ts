@@ -8,7 +8,7 @@ export const docker: Command = {
       .positional('build', { choices: ['build'] })
       .option('base', { type: 'string', describe: 'base image; default: a local image, or else one is pulled' }),
   async run(args) {
-    const { buildImage, engine } = await import('../environments/docker/image.ts');
+    const { buildImage, engine } = await import('../environments/engine/image.ts');
     const print = (line: string) => process.stdout.write(`${line}\n`);
     const tag = await buildImage(await engine(), print, { base: text(args, 'base') });
     print(`${tag} is ready, also tagged as faultline-node`);

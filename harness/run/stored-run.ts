@@ -6,7 +6,7 @@ import type { Crash } from '../cluster/environment.ts';
 import { configPath } from '../config/in-use.ts';
 import { projectCommit } from '../config/project-commit.ts';
 import { createEnvironment, environmentNamed } from '../environments/catalogue.ts';
-import { FaultJournal } from '../environments/fault-journal.ts';
+import { FaultJournal } from '../environments/control/fault-journal.ts';
 import { writeReport } from '../report/write-report.ts';
 import type { Schedule } from '../schedule/schedule.ts';
 import { StalledSimulation } from '../simulator/core/stalled.ts';

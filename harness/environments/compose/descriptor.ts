@@ -27,7 +27,7 @@ export const compose: EnvironmentDescriptor = {
   },
   preflight: async (system) => (await import('./preflight.ts')).checkCompose(system, {}),
   async clean() {
-    const [{ cleanCompose }, { engine }] = await Promise.all([import('./release.ts'), import('../docker/engine.ts')]);
+    const [{ cleanCompose }, { engine }] = await Promise.all([import('./release.ts'), import('../engine/engine.ts')]);
     return cleanCompose(await engine().catch(() => undefined));
   },
 };

@@ -15,7 +15,7 @@ import { joinsSameNodes, noTraffic } from '../../cluster/misses.ts';
 import { unshapedDatagrams } from '../../network/direct-traffic.ts';
 import { type LinkContext, linkCapabilities, linkName } from '../../network/link-capabilities.ts';
 import { type ProxyControl, type ProxyRequest, usedLinksOf, usedSince } from '../../network/proxy-control.ts';
-import { ensureImage } from '../docker/image.ts';
+import { ensureImage } from '../engine/image.ts';
 import type { Namespace } from './inside/namespace.ts';
 import type { Family } from './inside/rules.ts';
 import { type HelperOptions, NetworkHelper, removeLeftoverRules } from './network-helper.ts';

@@ -2,10 +2,10 @@
 import { randomUUID } from 'node:crypto';
 import { PassThrough } from 'node:stream';
 import type Docker from 'dockerode';
-import { ContainerRpc } from '../docker/container-rpc.ts';
-import { ensureImage, networkHelperProgram } from '../docker/image.ts';
-import type { RpcResponse } from '../docker/inside/serve.ts';
-import { labelsOf } from '../docker/labels.ts';
+import { ContainerRpc } from '../engine/container-rpc.ts';
+import { ensureImage, networkHelperProgram } from '../engine/image.ts';
+import { labelsOf } from '../engine/labels.ts';
+import type { RpcResponse } from '../engine/serve.ts';
 import type { Namespace } from './inside/namespace.ts';
 import { helperGid } from './inside/rules.ts';
 import type { TunnelMessage } from './inside/tunnel.ts';

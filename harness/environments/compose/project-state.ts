@@ -3,9 +3,9 @@ import { randomBytes } from 'node:crypto';
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { z } from 'zod';
-import { configuredDockerHost } from '../docker/context.ts';
-import { labelsOf } from '../docker/labels.ts';
-import { requirePrivate, stateFiles, writableDirectory } from '../private-state.ts';
+import { requirePrivate, stateFiles, writableDirectory } from '../control/private-state.ts';
+import { configuredDockerHost } from '../engine/context.ts';
+import { labelsOf } from '../engine/labels.ts';
 
 export const uniqueProjectName = (): string => `faultline-${randomBytes(8).toString('hex')}`;
 

@@ -13,7 +13,7 @@ import type { ComposeNode } from '../../config/compose-roles.ts';
 import { composeLabels } from '../../config/compose-services.ts';
 import { EnvironmentError, UsageError } from '../../support/errors.ts';
 import { identify, send } from '../../support/process-table.ts';
-import { isOwnerAlive } from '../docker/labels.ts';
+import { isOwnerAlive } from '../engine/labels.ts';
 import { buildImages, imageOverrides } from './copy-images.ts';
 import {
   currentEngine,

@@ -6,8 +6,8 @@ import type Docker from 'dockerode';
 import { composeLabels } from '../../config/compose-services.ts';
 import { EnvironmentError } from '../../support/errors.ts';
 import { isAlive, send } from '../../support/process-table.ts';
-import { isOwnerAlive, runOf } from '../docker/labels.ts';
-import { removeRunResources } from '../docker/remove-resources.ts';
+import { isOwnerAlive, runOf } from '../engine/labels.ts';
+import { removeRunResources } from '../engine/remove-resources.ts';
 import { removeLeftoverRules } from './network-helper.ts';
 import { currentEngine, overridesPath, type ProjectState, projectStateFiles, readState } from './project-state.ts';
 

@@ -1,6 +1,6 @@
 /** A detached process that releases a Compose project if its harness dies, which closes this process's stdin. */
 import { once } from 'node:events';
-import { engine } from '../docker/engine.ts';
+import { engine } from '../engine/engine.ts';
 import { readState } from './project-state.ts';
 import { release } from './release.ts';
 

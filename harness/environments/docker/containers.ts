@@ -1,9 +1,9 @@
 import type Docker from 'dockerode';
 import type { NodeName } from '../../../nemesis/cluster.ts';
 import { EnvironmentError } from '../../support/errors.ts';
+import { hostProgram } from '../engine/image.ts';
+import { labelsOf } from '../engine/labels.ts';
 import { clientPort } from './host.ts';
-import { hostProgram } from './image.ts';
-import { labelsOf } from './labels.ts';
 
 const loopControl = '/dev/loop-control';
 /** The limit applies to tasks, so threads count too (Linux, admin-guide/cgroup-v1/pids.rst). */

@@ -1,6 +1,6 @@
 import type { EnvironmentDescriptor } from '../../cluster/descriptor.ts';
 
-const reachEngine = async () => (await import('./engine.ts')).engine();
+const reachEngine = async () => (await import('../engine/engine.ts')).engine();
 
 const needsLoopDevices = 'use a Docker engine that lets containers mount loop devices';
 const needsPtrace = 'use a Docker engine that allows ptrace';
@@ -19,7 +19,7 @@ export const docker: EnvironmentDescriptor = {
   nodes: 'containers',
   offers: ({ processes }) => processes !== undefined,
   prepare: async ({ system }, notify) =>
-    (await import('./image.ts')).ensureImage(await reachEngine(), notify, system.processes?.install),
+    (await import('../engine/image.ts')).ensureImage(await reachEngine(), notify, system.processes?.install),
   create: async (notify) => (await import('./docker.ts')).dockerEnvironment(notify),
   async checkTools() {
     const { engineCapabilities } = await import('./capabilities.ts');
@@ -29,7 +29,7 @@ export const docker: EnvironmentDescriptor = {
   },
   async clean() {
     const engine = await reachEngine().catch(() => undefined);
-    const runs = engine === undefined ? [] : await (await import('./remove-resources.ts')).cleanDocker(engine);
+    const runs = engine === undefined ? [] : await (await import('../engine/remove-resources.ts')).cleanDocker(engine);
     return { lines: runs.map((run) => `run ${run}: removed its containers and its network`) };
   },
 };

@@ -50,8 +50,10 @@ import { files } from '../../store/names.ts';
 import { UsageError } from '../../support/errors.ts';
 import { realTime } from '../../support/real-time.ts';
 import type { Time } from '../../support/time.ts';
-import { NodeControl } from '../node-control.ts';
-import { observeUpgrades, upgradesOf } from '../upgrades.ts';
+import { NodeControl } from '../control/node-control.ts';
+import { observeUpgrades, upgradesOf } from '../control/upgrades.ts';
+import { ensureImage, engine as reachEngine } from '../engine/image.ts';
+import { removeRunResources } from '../engine/remove-resources.ts';
 import { type EngineCapabilities, engineCapabilities } from './capabilities.ts';
 import { ContainerHits } from './container-hits.ts';
 import { createHost, createNetwork, isMissingLoopDevices, limitCpu, throttledMs } from './containers.ts';
@@ -68,8 +70,6 @@ import {
   upgradeHome,
 } from './host.ts';
 import { HostHandle } from './host-handle.ts';
-import { ensureImage, engine as reachEngine } from './image.ts';
-import { removeRunResources } from './remove-resources.ts';
 
 const loopback = '127.0.0.1';
 const routeProbeTimeoutMs = 300;

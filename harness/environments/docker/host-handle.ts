@@ -1,6 +1,6 @@
 import type Docker from 'dockerode';
 import { limitedLogStream } from '../../cluster/log-limit.ts';
-import { ContainerRpc } from './container-rpc.ts';
+import { ContainerRpc } from '../engine/container-rpc.ts';
 import type { Host, HostMessage, HostNodeState, NodeExit } from './host.ts';
 
 export interface HostEvents {

@@ -12,7 +12,7 @@ import type { Ports } from '../../cluster/ports.ts';
 import type { DirectTraffic } from '../../network/direct-traffic.ts';
 import type { ProbeRequest, ProbeResult } from '../../network/link-probe.ts';
 import type { ProxyReport, ProxyRequest } from '../../network/proxy-control.ts';
-import type { RpcResponse } from './inside/serve.ts';
+import type { RpcResponse } from '../engine/serve.ts';
 
 /** Every node has its own host, so all use the same ports. */
 export const clientPort = 8000;

@@ -30,7 +30,7 @@ import { EnvironmentError } from '../../support/errors.ts';
 import { signal } from '../../support/process-table.ts';
 import { realTime } from '../../support/real-time.ts';
 import { sleep, type Time } from '../../support/time.ts';
-import { NodeControl } from '../node-control.ts';
+import { NodeControl } from '../control/node-control.ts';
 
 /** Timeouts for a hook to finish, and then for its effect to become visible. */
 const hookTimeoutMs = 30_000;

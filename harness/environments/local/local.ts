@@ -63,10 +63,10 @@ import { environmentMarkerOf, ProcessScanner, type SessionLeader } from '../../s
 import { signal } from '../../support/process-table.ts';
 import { realTime } from '../../support/real-time.ts';
 import type { Time } from '../../support/time.ts';
-import { LocalAssertions } from '../assertions/local-assertions.ts';
-import { ServiceContainer } from '../docker/service-container.ts';
-import { NodeControl } from '../node-control.ts';
-import { observeUpgrades, upgradesOf } from '../upgrades.ts';
+import { NodeControl } from '../control/node-control.ts';
+import { observeUpgrades, upgradesOf } from '../control/upgrades.ts';
+import { ServiceContainer } from '../engine/service-container.ts';
+import { LocalAssertions } from './assertions/local-assertions.ts';
 import { CpuActivity } from './cpu-activity.ts';
 import { assertFaultsCanReach } from './fault-reachability.ts';
 import { InterceptedRoutes } from './intercepted-routes.ts';
@@ -98,7 +98,7 @@ async function start(
   if (process.platform === 'win32')
     throw new EnvironmentError('the local environment needs signals that Windows lacks: use WSL, Linux or macOS');
   if (plan.system.maelstrom !== undefined) {
-    const { startLocalNodes } = await import('../maelstrom/local-nodes.ts');
+    const { startLocalNodes } = await import('./maelstrom-nodes.ts');
     return startLocalNodes(plan, time, signal);
   }
   await assertPortsAvailable(plan);

@@ -31,7 +31,7 @@ import { files } from '../../store/names.ts';
 import type { Tested } from '../../store/run-record.ts';
 import { EnvironmentError } from '../../support/errors.ts';
 import { sleep } from '../../support/time.ts';
-import { NodeControl } from '../node-control.ts';
+import { NodeControl } from '../control/node-control.ts';
 import { PolledStatuses } from './polled-statuses.ts';
 
 const readyCheckTimeoutMs = 1000;

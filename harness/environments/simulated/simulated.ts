@@ -16,7 +16,7 @@ import { SimulatedNetwork } from '../../simulator/core/simulated-network.ts';
 import { epochMs, Simulation } from '../../simulator/core/simulation.ts';
 import { EnvironmentError } from '../../support/errors.ts';
 import { randomFrom } from '../../support/random.ts';
-import { NodeControl } from '../node-control.ts';
+import { NodeControl } from '../control/node-control.ts';
 import { PauseGate } from './pause-gate.ts';
 import { SimulatedNode, type SimulatedNodeContext, type Wire } from './simulated-node.ts';
 import { SimulatedTransport } from './simulated-transport.ts';
@@ -38,7 +38,7 @@ export function simulatedEnvironment(wire: Wire = (value) => value, callbackTime
     drive: (work) => simulation.drive(work),
     async start(plan, signal) {
       if (plan.system.maelstrom !== undefined) {
-        const { startSimulatedNodes } = await simulation.waitFor(import('../maelstrom/simulated-nodes.ts'));
+        const { startSimulatedNodes } = await simulation.waitFor(import('./maelstrom-nodes.ts'));
         return startSimulatedNodes(plan, { simulation, callbackTimeoutMs }, signal);
       }
       if (plan.system.simulation === undefined) {

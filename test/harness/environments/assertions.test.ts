@@ -2,9 +2,9 @@ import { appendFileSync, closeSync, ftruncateSync, openSync, readdirSync, statSy
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { AssertionTally, assertionLimits } from '../../../harness/cluster/assertions/tally.ts';
-import { fileChannel } from '../../../harness/environments/assertions/channels.ts';
-import { startsGo } from '../../../harness/environments/assertions/go-program.ts';
-import { LocalAssertions } from '../../../harness/environments/assertions/local-assertions.ts';
+import { fileChannel } from '../../../harness/environments/local/assertions/channels.ts';
+import { startsGo } from '../../../harness/environments/local/assertions/go-program.ts';
+import { LocalAssertions } from '../../../harness/environments/local/assertions/local-assertions.ts';
 import { assertionCheckers } from '../../../harness/run/verdict/assertions.ts';
 import { writeProject } from '../../support/project.ts';
 

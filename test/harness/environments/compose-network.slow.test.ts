@@ -6,11 +6,11 @@ import type Docker from 'dockerode';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { NetworkFaults } from '../../../harness/environments/compose/network-faults.ts';
 import { removeLeftoverRules } from '../../../harness/environments/compose/network-helper.ts';
-import { ensureImage } from '../../../harness/environments/docker/image.ts';
-import { runFilter } from '../../../harness/environments/docker/labels.ts';
+import { ensureImage } from '../../../harness/environments/engine/image.ts';
+import { runFilter } from '../../../harness/environments/engine/labels.ts';
 import { connectionCapability } from '../../../harness/network/proxy-control.ts';
 import type { Link } from '../../../nemesis/cluster.ts';
-import { engineFor } from './docker/need-engine.ts';
+import { engineFor } from './engine/need-engine.ts';
 
 /** Runs as root. Echoes lines on port 7000, and records them with their sender's address. */
 const server = `

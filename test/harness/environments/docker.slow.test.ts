@@ -10,11 +10,11 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { ClusterPlan, RunningCluster } from '../../../harness/cluster/environment.ts';
 import { systemNamed } from '../../../harness/config/systems.ts';
 import { dockerEnvironment } from '../../../harness/environments/docker/docker.ts';
-import { cleanDocker } from '../../../harness/environments/docker/remove-resources.ts';
+import { cleanDocker } from '../../../harness/environments/engine/remove-resources.ts';
 import { allLinks } from '../../../nemesis/faults/partition-shapes.ts';
 import { systems } from '../../../system-under-test/catalogue.ts';
 import type { System } from '../../../system-under-test/contract/system.ts';
-import { engineFor } from './docker/need-engine.ts';
+import { engineFor } from './engine/need-engine.ts';
 import { faultsOfDisks, faultsOnProcesses, injectUntilProven, whileWriting } from './inject-once.ts';
 
 let engine: Docker;

@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { dockerEnvironment } from '../../../harness/environments/docker/docker.ts';
 import { localEnvironment } from '../../../harness/environments/local/local.ts';
 import { canIdentifySocketOwners } from '../../../harness/network/socket-owners.ts';
-import { engineFor } from './docker/need-engine.ts';
+import { engineFor } from './engine/need-engine.ts';
 import { startServers, statusQueries } from './two-servers.ts';
 
 test.for(['processes', 'containers'])(

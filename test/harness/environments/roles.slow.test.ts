@@ -12,7 +12,7 @@ import type { RunRecord } from '../../../harness/store/run-record.ts';
 import { defineSystem } from '../../../system-under-test/define/define-system.ts';
 import { temporaryStore } from '../../support/command-line.ts';
 import { retryInconclusive } from '../../support/retry.ts';
-import { engineFor } from './docker/need-engine.ts';
+import { engineFor } from './engine/need-engine.ts';
 import { counters } from './roles/counters.ts';
 
 const store = temporaryStore();

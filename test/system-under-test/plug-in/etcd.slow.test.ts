@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { afterAll, beforeEach, describe, expect, test } from 'vitest';
-import { engineFor } from '../../harness/environments/docker/need-engine.ts';
+import { engineFor } from '../../harness/environments/engine/need-engine.ts';
 import { summaryOfRun, temporaryStore } from '../../support/command-line.ts';
 import { needs } from './need-program.ts';
 

@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeEach, describe, expect, test } from 'vitest';
-import { engineFor } from '../../harness/environments/docker/need-engine.ts';
+import { engineFor } from '../../harness/environments/engine/need-engine.ts';
 import { faultline, summaryOfRun, temporaryStore } from '../../support/command-line.ts';
 import { needs } from './need-program.ts';
 

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { afterAll, beforeEach, expect, test } from 'vitest';
-import { engineFor } from '../../harness/environments/docker/need-engine.ts';
+import { engineFor } from '../../harness/environments/engine/need-engine.ts';
 import { faultline, temporaryStore } from '../../support/command-line.ts';
 
 const store = temporaryStore();

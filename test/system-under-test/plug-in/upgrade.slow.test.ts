@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { engineFor } from '../../harness/environments/docker/need-engine.ts';
+import { engineFor } from '../../harness/environments/engine/need-engine.ts';
 import { faultline, summaryOfRun, temporaryStore } from '../../support/command-line.ts';
 
 const store = temporaryStore();

@@ -1,5 +1,5 @@
 /** The network helper's process. It removes its rules before it exits, so a killed or frozen harness leaves no fault. */
-import { serve } from '../../docker/inside/serve.ts';
+import { serve } from '../../engine/serve.ts';
 import { Namespace } from './namespace.ts';
 
 const heartbeatTimeoutMs = 30_000;

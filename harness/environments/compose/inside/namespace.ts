@@ -16,7 +16,7 @@ import {
   type ProxyReport,
   type ProxyRequest,
 } from '../../../network/proxy-control.ts';
-import { writeMessage } from '../../docker/inside/serve.ts';
+import { writeMessage } from '../../engine/serve.ts';
 import { Datagrams } from './datagrams.ts';
 import { type AddressRules, type Attachment, Chains, type Family, inboundRedirects, removeRules } from './rules.ts';
 import { readSockets, type Sockets } from './sockets.ts';

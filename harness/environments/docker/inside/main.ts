@@ -2,8 +2,9 @@
  * A container's first process. Serves the harness's calls, and exits, taking the container with it, when the harness
  * disconnects.
  */
+
+import { serve, writeMessage } from '../../engine/serve.ts';
 import { ContainerHost } from './container-host.ts';
-import { serve, writeMessage } from './serve.ts';
 
 const send = (message: object): void => writeMessage({ ...message, ...host.nodeState });
 const host = new ContainerHost((end) => send({ kind: 'ended', ...end }));

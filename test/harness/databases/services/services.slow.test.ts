@@ -16,7 +16,7 @@ import { managedNodes } from '../../../../system-under-test/contract/topology.ts
 import { defineSystem } from '../../../../system-under-test/define/define-system.ts';
 import type { RoleDefinition } from '../../../../system-under-test/define/definition.ts';
 import { needs } from '../../../system-under-test/plug-in/need-program.ts';
-import { engineFor } from '../../environments/docker/need-engine.ts';
+import { engineFor } from '../../environments/engine/need-engine.ts';
 
 const logsItsUrl = 'console.log(process.env.URL); net.createServer().listen(process.env.PORT, "127.0.0.1")';
 

@@ -9,12 +9,12 @@ import type { RunningCluster } from '../../../../harness/cluster/environment.ts'
 import { findCompose } from '../../../../harness/config/compose-command.ts';
 import { faultSettingsFor } from '../../../../harness/config/fault-settings.ts';
 import { composeEnvironment } from '../../../../harness/environments/compose/compose.ts';
-import { baseImage } from '../../../../harness/environments/docker/base-image.ts';
+import { baseImage } from '../../../../harness/environments/engine/base-image.ts';
 import { plan } from '../../../../harness/run/plan.ts';
 import { root } from '../../../../harness/support/installation.ts';
 import { choose, parseNemesis } from '../../../../nemesis/nemeses.ts';
 import { eachInShare } from '../../../support/share.ts';
-import { engineFor } from '../docker/need-engine.ts';
+import { engineFor } from '../engine/need-engine.ts';
 
 const image = `faultline-test-no-shell-${randomBytes(4).toString('hex')}`;
 const slowly = { timeout: 60_000, interval: 100 };

@@ -5,7 +5,7 @@ import { afterAll, beforeEach, describe, expect, test } from 'vitest';
 import type { RunSummary } from '../../../../harness/store/run-summary.ts';
 import { faultline, temporaryStore } from '../../../support/command-line.ts';
 import { retryInconclusive } from '../../../support/retry.ts';
-import { engineFor } from '../docker/need-engine.ts';
+import { engineFor } from '../engine/need-engine.ts';
 
 const system = join(import.meta.dirname, 'system.yaml');
 const store = temporaryStore();

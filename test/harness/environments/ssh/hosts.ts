@@ -4,8 +4,8 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type Docker from 'dockerode';
 import { execa } from 'execa';
-import { baseImage, imageExists } from '../../../../harness/environments/docker/base-image.ts';
-import { labelsOf } from '../../../../harness/environments/docker/labels.ts';
+import { baseImage, imageExists } from '../../../../harness/environments/engine/base-image.ts';
+import { labelsOf } from '../../../../harness/environments/engine/labels.ts';
 
 export const docker = async (...args: string[]): Promise<string> => (await execa('docker', args)).stdout;
 

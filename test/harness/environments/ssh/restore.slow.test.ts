@@ -9,7 +9,7 @@ import { afterAll, afterEach, beforeEach, describe, expect, onTestFinished, test
 import { Host } from '../../../../harness/environments/ssh/host.ts';
 import type { SshHosts } from '../../../../system-under-test/contract/existing-cluster.ts';
 import { cliFor } from '../../../support/command-line.ts';
-import { engineFor } from '../docker/need-engine.ts';
+import { engineFor } from '../engine/need-engine.ts';
 import { type SystemdHost, startSystemdHost } from './systemd-host.ts';
 
 type Node = Pick<SshHosts, 'unit' | 'process' | 'start'>;

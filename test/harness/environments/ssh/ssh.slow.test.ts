@@ -5,13 +5,13 @@ import { afterAll, afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { cleanFaults } from '../../../../harness/cli/clean-faults.ts';
 import type { RunningCluster } from '../../../../harness/cluster/environment.ts';
 import { systemNamed } from '../../../../harness/config/systems.ts';
-import { FaultJournal, storedJournals } from '../../../../harness/environments/fault-journal.ts';
+import { FaultJournal, storedJournals } from '../../../../harness/environments/control/fault-journal.ts';
 import { checkSsh } from '../../../../harness/environments/ssh/preflight.ts';
 import { Session } from '../../../../harness/environments/ssh/session.ts';
 import { sshEnvironment } from '../../../../harness/environments/ssh/ssh.ts';
 import { allLinks } from '../../../../nemesis/faults/partition-shapes.ts';
 import type { SshHosts } from '../../../../system-under-test/contract/existing-cluster.ts';
-import { engineFor } from '../docker/need-engine.ts';
+import { engineFor } from '../engine/need-engine.ts';
 import { startHosts, type TestHosts } from './hosts.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'faultline-test-'));

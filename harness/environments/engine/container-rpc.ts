@@ -1,7 +1,7 @@
 import { createInterface } from 'node:readline';
 import { PassThrough, type Writable } from 'node:stream';
 import type Docker from 'dockerode';
-import type { RpcCall, RpcResponse } from './inside/serve.ts';
+import type { RpcCall, RpcResponse } from './serve.ts';
 
 interface PendingCall {
   resolve(value: unknown): void;

@@ -3,11 +3,11 @@
  * the cluster nor return with their old data, so a removed node has no process and no data until it joins as a new
  * member.
  */
-import type { Membership, NodeName } from '../../nemesis/cluster.ts';
-import type { NodeStatus } from '../../system-under-test/contract/health.ts';
-import type { Json } from '../../system-under-test/contract/json.ts';
-import type { Candidate, Members } from '../../system-under-test/contract/members.ts';
-import type { NodeContext } from '../../system-under-test/contract/operation.ts';
+import type { Membership, NodeName } from '../../../nemesis/cluster.ts';
+import type { NodeStatus } from '../../../system-under-test/contract/health.ts';
+import type { Json } from '../../../system-under-test/contract/json.ts';
+import type { Candidate, Members } from '../../../system-under-test/contract/members.ts';
+import type { NodeContext } from '../../../system-under-test/contract/operation.ts';
 import { type CommandContext, retryOnLeader, withConnections } from './leader-commands.ts';
 
 /** The operations that an environment must provide to add and remove nodes. */

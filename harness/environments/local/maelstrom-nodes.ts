@@ -20,10 +20,10 @@ import { firstLineOf } from '../../support/first-line.ts';
 import { environmentMarkerOf, ProcessScanner } from '../../support/process-scan.ts';
 import { printable } from '../../support/terminal.ts';
 import { sleep, type Time } from '../../support/time.ts';
-import { MaelstromCluster } from './cluster.ts';
-import { DeliveryQueue } from './delivery-queue.ts';
-import type { NodeEvents, NodeHost } from './node-host.ts';
-import { needsShell, type PipedProcess, startPiped } from './piped-process.ts';
+import { MaelstromCluster } from '../maelstrom/cluster.ts';
+import { DeliveryQueue } from '../maelstrom/delivery-queue.ts';
+import type { NodeEvents, NodeHost } from '../maelstrom/node-host.ts';
+import { needsShell, type PipedProcess, startPiped } from '../maelstrom/piped-process.ts';
 
 /** A node that is paused, or does not read, loses further messages. */
 const maxUnreadBytes = 64 * 2 ** 20;

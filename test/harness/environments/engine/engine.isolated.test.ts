@@ -3,7 +3,7 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { engine } from '../../../../harness/environments/docker/image.ts';
+import { engine } from '../../../../harness/environments/engine/image.ts';
 import { EnvironmentError } from '../../../../harness/support/errors.ts';
 import { start } from '../../../support/command-line.ts';
 

@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import { withProgress } from '../../../../harness/environments/docker/progress.ts';
+import { withProgress } from '../../../../harness/environments/engine/progress.ts';
 
 afterEach(() => vi.useRealTimers());
 

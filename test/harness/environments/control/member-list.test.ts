@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import { MemberListManager } from '../../../harness/environments/member-list.ts';
-import type { HttpRequest } from '../../../system-under-test/contract/http.ts';
-import type { Json } from '../../../system-under-test/contract/json.ts';
-import type { Members } from '../../../system-under-test/contract/members.ts';
-import { VirtualTime } from '../../support/virtual-time.ts';
+import { MemberListManager } from '../../../../harness/environments/control/member-list.ts';
+import type { HttpRequest } from '../../../../system-under-test/contract/http.ts';
+import type { Json } from '../../../../system-under-test/contract/json.ts';
+import type { Members } from '../../../../system-under-test/contract/members.ts';
+import { VirtualTime } from '../../../support/virtual-time.ts';
 
 /** A cluster that executes every command, unless it has no leader or the test drops a command or its response. */
 class FakeMemberList {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { DataLossTracker } from '../../../harness/environments/data-loss.ts';
+import { DataLossTracker } from '../../../../harness/environments/control/data-loss.ts';
 
 /** Nodes that recover only when the test says so. */
 function cluster(size: number) {

@@ -19,9 +19,9 @@ import { firstLineOf } from '../../support/first-line.ts';
 import { randomFrom } from '../../support/random.ts';
 import { printable } from '../../support/terminal.ts';
 import { sleep } from '../../support/time.ts';
-import { MaelstromCluster } from './cluster.ts';
-import type { NodeEvents, NodeHost } from './node-host.ts';
-import { needsShell } from './piped-process.ts';
+import { MaelstromCluster } from '../maelstrom/cluster.ts';
+import type { NodeEvents, NodeHost } from '../maelstrom/node-host.ts';
+import { needsShell } from '../maelstrom/piped-process.ts';
 
 /**
  * Each link takes a constant time in this range besides its latency, so that it keeps messages in order, and nodes that

@@ -9,17 +9,17 @@ import type {
   Membership,
   NodeName,
   ProcessState,
-} from '../../nemesis/cluster.ts';
-import type { NodeStatus, Statuses } from '../../system-under-test/contract/health.ts';
-import { NoResponse } from '../../system-under-test/contract/operation.ts';
-import type { System } from '../../system-under-test/contract/system.ts';
-import { type Endpoint, type Role, roleOf } from '../../system-under-test/contract/topology.ts';
-import { RequestContext } from '../client/request-context.ts';
-import { sendOnce } from '../client/send-once.ts';
-import { TimeLimit } from '../client/time-limit.ts';
-import type { Transport } from '../client/transport.ts';
-import { acceptsConnections } from '../processes/node-process.ts';
-import { nsPerMs, type Time } from '../support/time.ts';
+} from '../../../nemesis/cluster.ts';
+import type { NodeStatus, Statuses } from '../../../system-under-test/contract/health.ts';
+import { NoResponse } from '../../../system-under-test/contract/operation.ts';
+import type { System } from '../../../system-under-test/contract/system.ts';
+import { type Endpoint, type Role, roleOf } from '../../../system-under-test/contract/topology.ts';
+import { RequestContext } from '../../client/request-context.ts';
+import { sendOnce } from '../../client/send-once.ts';
+import { TimeLimit } from '../../client/time-limit.ts';
+import type { Transport } from '../../client/transport.ts';
+import { acceptsConnections } from '../../processes/node-process.ts';
+import { nsPerMs, type Time } from '../../support/time.ts';
 import { administrationOf } from './administration.ts';
 import { DataLossTracker } from './data-loss.ts';
 import { type Hosts, MemberListManager } from './member-list.ts';

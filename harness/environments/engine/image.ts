@@ -15,7 +15,7 @@ export { engine } from './engine.ts';
 const sourceDirectories = packaged ? ['dist'] : ['checkers', 'harness', 'nemesis', 'system-under-test'];
 
 /** Each container's first process, relative to the package root. */
-export const hostProgram = relative(root, fileURLToPath(new URL('./inside/main.ts', import.meta.url)));
+export const hostProgram = relative(root, fileURLToPath(new URL('../docker/inside/main.ts', import.meta.url)));
 export const networkHelperProgram = relative(
   root,
   fileURLToPath(new URL('../compose/inside/main.ts', import.meta.url)),

@@ -1,9 +1,9 @@
 /** Membership changes for systems whose nodes report their own member id, such as raft-kv. */
-import type { MemberOrder, Membership, NodeName } from '../../nemesis/cluster.ts';
-import type { NodeStatus } from '../../system-under-test/contract/health.ts';
-import type { Json } from '../../system-under-test/contract/json.ts';
-import type { Candidate, Member, Members } from '../../system-under-test/contract/members.ts';
-import type { NodeContext } from '../../system-under-test/contract/operation.ts';
+import type { MemberOrder, Membership, NodeName } from '../../../nemesis/cluster.ts';
+import type { NodeStatus } from '../../../system-under-test/contract/health.ts';
+import type { Json } from '../../../system-under-test/contract/json.ts';
+import type { Candidate, Member, Members } from '../../../system-under-test/contract/members.ts';
+import type { NodeContext } from '../../../system-under-test/contract/operation.ts';
 import { type CommandContext, retryOnLeader, withConnections } from './leader-commands.ts';
 
 export interface SelfIdentifyingMembershipContext extends CommandContext {

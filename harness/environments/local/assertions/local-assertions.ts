@@ -1,14 +1,14 @@
 /** Collects what local nodes report through Antithesis's SDKs. */
 import { chownSync, closeSync, existsSync, mkdirSync, openSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Command } from '../../../system-under-test/contract/nodes.ts';
-import { roleOf } from '../../../system-under-test/contract/topology.ts';
-import { type AssertionReport, AssertionTally, bufferingAdvice } from '../../cluster/assertions/tally.ts';
-import type { ClusterPlan } from '../../cluster/environment.ts';
-import { chunksOf } from '../../cluster/log-limit.ts';
-import { userIdsOf } from '../../processes/os-user.ts';
-import { files } from '../../store/names.ts';
-import type { Time } from '../../support/time.ts';
+import type { Command } from '../../../../system-under-test/contract/nodes.ts';
+import { roleOf } from '../../../../system-under-test/contract/topology.ts';
+import { type AssertionReport, AssertionTally, bufferingAdvice } from '../../../cluster/assertions/tally.ts';
+import type { ClusterPlan } from '../../../cluster/environment.ts';
+import { chunksOf } from '../../../cluster/log-limit.ts';
+import { userIdsOf } from '../../../processes/os-user.ts';
+import { files } from '../../../store/names.ts';
+import type { Time } from '../../../support/time.ts';
 import { type Channel, fileChannel, makePipe, pipeChannel } from './channels.ts';
 import { startsGo } from './go-program.ts';
 

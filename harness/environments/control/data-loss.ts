@@ -1,5 +1,5 @@
-import type { DataLoss, Membership, NodeName } from '../../nemesis/cluster.ts';
-import type { NodeStatus } from '../../system-under-test/contract/health.ts';
+import type { DataLoss, Membership, NodeName } from '../../../nemesis/cluster.ts';
+import type { NodeStatus } from '../../../system-under-test/contract/health.ts';
 
 export interface DataLossContext {
   readonly nodes: readonly NodeName[];

@@ -2,7 +2,7 @@ import { PassThrough } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import type Docker from 'dockerode';
 import { expect, test } from 'vitest';
-import { buildImage, ensureImage } from '../../../../harness/environments/docker/image.ts';
+import { buildImage, ensureImage } from '../../../../harness/environments/engine/image.ts';
 import { engineFor } from './need-engine.ts';
 
 /** Without a registry, the first build must bootstrap a base image from packages. */

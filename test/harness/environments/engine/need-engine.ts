@@ -1,6 +1,6 @@
 import type Docker from 'dockerode';
 import type { TestContext } from 'vitest';
-import { engine } from '../../../../harness/environments/docker/image.ts';
+import { engine } from '../../../../harness/environments/engine/image.ts';
 
 /**
  * Returns the engine for a container test. Without one, the test fails in CI, and is otherwise skipped with a reason.

@@ -10,8 +10,8 @@ import { randomUUID } from 'node:crypto';
 import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { z } from 'zod';
-import type { ActiveFault, Journal } from '../../nemesis/journal.ts';
-import { identityOf } from '../processes/live-registry.ts';
+import type { ActiveFault, Journal } from '../../../nemesis/journal.ts';
+import { identityOf } from '../../processes/live-registry.ts';
 import { requirePrivate, stateFiles, writableDirectory } from './private-state.ts';
 
 const activeFault: z.ZodType<ActiveFault> = z.union([

@@ -2,8 +2,8 @@
 import { chmodSync, existsSync, lstatSync, readdirSync } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
 import { isAbsolute, join } from 'node:path';
-import { EnvironmentError } from '../support/errors.ts';
-import { makeWritable } from '../support/host.ts';
+import { EnvironmentError } from '../../support/errors.ts';
+import { makeWritable } from '../../support/host.ts';
 
 /** The second is for users without a writable home directory, as in many containers. */
 function directories(kind: string): string[] {

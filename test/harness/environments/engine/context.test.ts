@@ -5,8 +5,8 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test, vi } from 'vitest';
-import { configuredDockerHost, isRemoteHost } from '../../../../harness/environments/docker/context.ts';
-import { engine } from '../../../../harness/environments/docker/engine.ts';
+import { configuredDockerHost, isRemoteHost } from '../../../../harness/environments/engine/context.ts';
+import { engine } from '../../../../harness/environments/engine/engine.ts';
 
 const home = mkdtempSync(join(tmpdir(), 'faultline-test-'));
 afterAll(() => rmSync(home, { recursive: true }));

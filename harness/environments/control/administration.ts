@@ -1,5 +1,5 @@
-import type { Administration } from '../../nemesis/cluster.ts';
-import type { AdminCommand } from '../../system-under-test/contract/admin.ts';
+import type { Administration } from '../../../nemesis/cluster.ts';
+import type { AdminCommand } from '../../../system-under-test/contract/admin.ts';
 import { type CommandContext, withConnections } from './leader-commands.ts';
 
 /** Admin commands may move data, so they take longer than ordinary requests. */

@@ -1,10 +1,10 @@
 /** Sends commands to the current leader, retrying until one succeeds. */
-import type { NodeName } from '../../nemesis/cluster.ts';
-import type { NodeStatus } from '../../system-under-test/contract/health.ts';
-import { type NodeContext, NoResponse } from '../../system-under-test/contract/operation.ts';
-import { RequestContext } from '../client/request-context.ts';
-import type { Transport } from '../client/transport.ts';
-import { nsPerMs, sleep, type Time } from '../support/time.ts';
+import type { NodeName } from '../../../nemesis/cluster.ts';
+import type { NodeStatus } from '../../../system-under-test/contract/health.ts';
+import { type NodeContext, NoResponse } from '../../../system-under-test/contract/operation.ts';
+import { RequestContext } from '../../client/request-context.ts';
+import type { Transport } from '../../client/transport.ts';
+import { nsPerMs, sleep, type Time } from '../../support/time.ts';
 
 /** Longer than a node takes to report an indeterminate outcome. */
 const replyTimeoutMs = 3000;

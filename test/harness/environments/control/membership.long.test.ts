@@ -2,12 +2,12 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import type { Environment, RunningCluster } from '../../../harness/cluster/environment.ts';
-import { localEnvironment } from '../../../harness/environments/local/local.ts';
-import { simulatedEnvironment } from '../../../harness/environments/simulated/simulated.ts';
-import { untilReady, untilRecovered } from '../../../harness/run/readiness.ts';
-import { systems } from '../../../system-under-test/catalogue.ts';
-import type { System } from '../../../system-under-test/contract/system.ts';
+import type { Environment, RunningCluster } from '../../../../harness/cluster/environment.ts';
+import { localEnvironment } from '../../../../harness/environments/local/local.ts';
+import { simulatedEnvironment } from '../../../../harness/environments/simulated/simulated.ts';
+import { untilReady, untilRecovered } from '../../../../harness/run/readiness.ts';
+import { systems } from '../../../../system-under-test/catalogue.ts';
+import type { System } from '../../../../system-under-test/contract/system.ts';
 
 const nodes = ['n1', 'n2', 'n3'];
 
