@@ -207,7 +207,7 @@ test('heals after the harness or a helper is killed', async () => {
   const url = (path: string) => JSON.stringify(new URL(`../../../harness/environments/${path}`, import.meta.url));
   const script = `
     const { NetworkFaults } = await import(${url('compose/network-faults.ts')});
-    const engine = await (await import(${url('docker/engine.ts')})).engine();
+    const engine = await (await import(${url('engine/engine.ts')})).engine();
     const containers = new Map(${JSON.stringify([...ids()])});
     const faults = await NetworkFaults.attach({
       engine, cluster: '${cluster}', seed: 1, containers, usesProxies: true, state: () => 'running', notify() {} });
