@@ -1,5 +1,6 @@
 import { availableParallelism, freemem, tmpdir } from 'node:os';
 import type { DoctorCheck, EnvironmentDescriptor } from '../cluster/descriptor.ts';
+import { defaultSystem } from '../config/default-system.ts';
 import { systemNamed } from '../config/systems.ts';
 import { environments, requireField } from '../environments/catalogue.ts';
 import { tryFaults } from '../run/try-faults.ts';
@@ -23,13 +24,13 @@ export const doctor: Command = {
       .option('environment', {
         type: 'string',
         choices: withPreflight.map(({ name }) => name),
-        describe: 'with --system: the one to check; default: each that the system defines',
+        describe: 'the environment of the system to check; default: each that the system defines',
       }),
   async run(args) {
     const system = text(args, 'system');
     const only = withPreflight.find(({ name }) => name === text(args, 'environment'));
-    if (system !== undefined) return exitCodeOf(await checkClusters(system, only));
-    if (only !== undefined) throw new UsageError(`--environment ${only.name} needs --system`);
+    if (system !== undefined || only !== undefined)
+      return exitCodeOf(await checkClusters(system ?? defaultSystem(), only));
     const found = await Promise.all([checkNode(), checkHost(), checkDisk()]);
     const toolsOf = async (environment: EnvironmentDescriptor) => (await environment.checkTools?.()) ?? [];
     const existing = await Promise.all(environments.filter(({ nodes }) => nodes === 'existing').map(toolsOf));

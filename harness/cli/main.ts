@@ -1,5 +1,6 @@
+import { existsSync } from 'node:fs';
 import yargs, { type Argv } from 'yargs';
-import { configIn } from '../config/find.ts';
+import { configIn, defaultSystemFile } from '../config/find.ts';
 import { isSimulated } from '../environments/simulated/is-simulated.ts';
 import { describeDiskError } from '../support/disk-errors.ts';
 import { EnvironmentError, UsageError } from '../support/errors.ts';
@@ -35,7 +36,8 @@ async function execute({ hasVerdict, ignoresConfig, load }: CommandEntry, args: 
   const config = text(settled, 'config');
   const usesConfig = (config ?? configIn(process.cwd())) !== undefined;
   const [system, environment] = [text(settled, 'system'), text(settled, 'environment')];
-  if ((environment === undefined ? simulates : isSimulated(environment)) && (usesConfig || system !== undefined))
+  const hasSystem = usesConfig || system !== undefined || existsSync(defaultSystemFile);
+  if ((environment === undefined ? simulates : isSimulated(environment)) && hasSystem)
     await (await import('../campaign/simulate/prepare.ts')).patchNodeFor(system);
   // Imported only when needed, because it slows down the start.
   if (usesConfig) await (await import('../api/use-config.ts')).useConfig(config);

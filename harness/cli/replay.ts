@@ -27,7 +27,7 @@ import { storeOption } from './store-option.ts';
 export const replay: Command = {
   simulates: true,
   options: (argv: Argv) =>
-    choiceOptions(storeOption(argv), { systemDemanded: false })
+    choiceOptions(storeOption(argv))
       .positional('what', { type: 'string', describe: 'directories of runs or races, schedule files, or seeds' })
       .option('environment', {
         type: 'string',

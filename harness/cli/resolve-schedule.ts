@@ -11,6 +11,7 @@ import { readTextFile } from '../support/text-file.ts';
 import { type Args, text } from './command.ts';
 import { warnIgnoredForSeeds } from './ignored-settings.ts';
 import { replayRequest } from './replay-settings.ts';
+import { withSystem } from './run-options.ts';
 import { seedRequests } from './simulate.ts';
 
 /**
@@ -20,7 +21,7 @@ import { seedRequests } from './simulate.ts';
  * @throws UsageError
  */
 export async function resolveSchedule(given: string, args: Args): Promise<Schedule> {
-  if (/^\d+$/.test(given) && !existsSync(given)) return scheduleOfSeed(Number(given), args);
+  if (/^\d+$/.test(given) && !existsSync(given)) return scheduleOfSeed(Number(given), withSystem(args));
   const path = [resolve(given), resolve(text(args, 'store')!, given)].find((path) => existsSync(path));
   if (path === undefined) throw new UsageError(`'${given}' is not a run, a schedule or a seed`);
   const file = statSync(path).isDirectory() ? join(path, files.schedule) : path;
@@ -48,8 +49,6 @@ function requireKnownOperations({ request, operations }: Schedule, file: string)
 }
 
 async function scheduleOfSeed(seed: number, args: Args): Promise<Schedule> {
-  if (text(args, 'system') === undefined)
-    throw new UsageError(`missing --system: to replay seed ${seed}, pass the same options as to 'faultline simulate'`);
   const request = seedRequests(args)(seed);
   warnIgnoredForSeeds(args, plan(request));
   const { schedule, verdict, infrastructureError } = await simulatedRun(request);

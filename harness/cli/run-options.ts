@@ -1,5 +1,6 @@
 import type { Argv } from 'yargs';
 import { requestForBug } from '../campaign/scorecard/bug-request.ts';
+import { defaultSystem } from '../config/default-system.ts';
 import { systemNamed } from '../config/systems.ts';
 import { environments } from '../environments/catalogue.ts';
 import { whyNoWorkload } from '../run/no-workload.ts';
@@ -25,11 +26,11 @@ export function runOptions(argv: Argv): Argv {
 }
 
 /** The options that describe a run, apart from environment and seed. `givenSettings` parses them. */
-export function choiceOptions(argv: Argv, { systemDemanded: requireSystem = true } = {}): Argv {
+export function choiceOptions(argv: Argv): Argv {
   return argv
     .option('system', {
       type: 'string',
-      demandOption: requireSystem,
+      defaultDescription: "faultline.yaml, or the config's only system",
       describe: 'system to test; see faultline systems',
     })
     .option('workload', {
@@ -70,6 +71,9 @@ export function choiceOptions(argv: Argv, { systemDemanded: requireSystem = true
     })
     .option('option', { type: 'string', describe: 'set an option of the system: NAME=VALUE; see faultline systems' });
 }
+
+/** @throws UsageError */
+export const withSystem = (args: Args): Args => ({ ...args, system: text(args, 'system') ?? defaultSystem() });
 
 /** The settings given on the command line, without defaults. */
 export function givenSettings(args: Args): Partial<RunRequest> & Pick<RunRequest, 'system'> {

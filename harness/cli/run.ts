@@ -11,7 +11,7 @@ import { onInterrupt } from '../support/interrupt.ts';
 import { printable, wantsColour } from '../support/terminal.ts';
 import { type Command, flag, logToStderr, number, text } from './command.ts';
 import { warnIgnoredSettings } from './ignored-settings.ts';
-import { runOptions, runRequest } from './run-options.ts';
+import { runOptions, runRequest, withSystem } from './run-options.ts';
 
 /** `faultline run`: executes one run, from cluster startup to the report. */
 export const run: Command = {
@@ -29,7 +29,7 @@ export const run: Command = {
       .option('campaign', { type: 'string', hidden: true, describe: 'the campaign that the run belongs to' })
       .option('end-with-stdin', { type: 'boolean', hidden: true, describe: 'stop when standard input closes' }),
   async run(args) {
-    const plan = planOf(runRequest(args, freshSeed()));
+    const plan = planOf(runRequest(withSystem(args), freshSeed()));
     const basePort = number(args, 'base-port');
     if (
       basePort !== undefined &&

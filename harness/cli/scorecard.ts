@@ -9,6 +9,7 @@ import { type MeasureOptions, measureBug } from '../campaign/scorecard/measure.t
 import { onProcesses } from '../campaign/scorecard/on-processes.ts';
 import { scorecardPage } from '../campaign/scorecard/page.ts';
 import type { Score } from '../campaign/scorecard/score.ts';
+import { referenceSystemNote } from '../config/default-system.ts';
 import { environmentNamed } from '../environments/catalogue.ts';
 import { isSimulated } from '../environments/simulated/is-simulated.ts';
 import { defaults } from '../run/plan.ts';
@@ -50,6 +51,8 @@ export const scorecard: Command = {
   async run(args) {
     const system = systems[text(args, 'system')!];
     if (system === undefined) throw unknownName('system', text(args, 'system')!, Object.keys(systems));
+    const note = referenceSystemNote(system.name);
+    if (note !== undefined) logToStderr(`note: ${note}`);
     const bugs = selectBugs(system.bugs, texts(args, 'bug'));
     const environment = text(args, 'environment')!;
     const json = flag(args, 'json');

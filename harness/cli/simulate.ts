@@ -26,7 +26,7 @@ import { CiReporter, ciOptions } from './ci-reporter.ts';
 import { type Args, type Command, flag, logToStderr, number, text, warnIgnored } from './command.ts';
 import { endExecution, executionOptions, openCheckpoint, openResumable, queueUrl } from './execution.ts';
 import { warnIgnoredForSeeds } from './ignored-settings.ts';
-import { choiceOptions, givenSettings, runRequest } from './run-options.ts';
+import { choiceOptions, givenSettings, runRequest, withSystem } from './run-options.ts';
 import { storeOption } from './store-option.ts';
 
 const progressEveryMs = 1000;
@@ -71,7 +71,8 @@ export const simulate: Command = {
         describe: 'stop shrinking after this many runs',
       })
       .option('json', { type: 'boolean', describe: 'print one JSON object' }),
-  async run(args) {
+  async run(parsed) {
+    const args = withSystem(parsed);
     const stopAfter = countOf(args, 'stop-after');
     const shrinkRuns = countOf(args, 'shrink-runs');
     if (!flag(args, 'shrink')) warnIgnored(args, ['shrink-runs'], '--no-shrink is set');

@@ -4,6 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { System } from '../../system-under-test/contract/system.ts';
 import { withRequestTimeout } from '../client/request-timeout.ts';
+import { defaultSystem } from '../config/default-system.ts';
+import { defaultSystemFile } from '../config/find.ts';
 import { freshScope, systemNamed } from '../config/systems.ts';
 import { serviceProvider } from '../databases/services/provide.ts';
 import { createEnvironment, environmentNamed, environments, requireField } from '../environments/catalogue.ts';
@@ -31,6 +33,7 @@ export const system: Command = {
       .positional('file', {
         type: 'string',
         describe: 'a YAML file, or a TypeScript config; check also takes the name of a system',
+        defaultDescription: "faultline.yaml; for check, also the config's only system",
       })
       .option('environment', {
         type: 'string',
@@ -59,15 +62,18 @@ export const system: Command = {
     const fromCompose = text(args, 'compose') !== undefined;
     if (fromCompose && args.action === 'check')
       throw new UsageError('--compose applies only to init; to check a Compose project, use --environment compose');
-    const file = text(args, 'file') ?? (fromCompose ? defaultComposeStarter : undefined);
-    if (file === undefined) throw new UsageError('missing argument: faultline system <action> <file>');
+    const file = text(args, 'file');
     const workload = text(args, 'workload');
     if (args.action === 'init') {
       warnIgnored(args, ['environment', 'request-timeout'], 'it applies only to check');
-      return initSystem({ ...args, workload: workload ?? initialWorkload }, file);
+      return initSystem(
+        { ...args, workload: workload ?? initialWorkload },
+        file ?? (fromCompose ? defaultComposeStarter : defaultSystemFile),
+      );
     }
     warnIgnored(args, ['command'], 'it applies only to init');
-    return check(systemNamed(file), text(args, 'environment') ?? 'local', workload, text(args, 'request-timeout'));
+    const checked = systemNamed(file ?? defaultSystem('argument: faultline system check <file>'));
+    return check(checked, text(args, 'environment') ?? 'local', workload, text(args, 'request-timeout'));
   },
 };
 

@@ -1,6 +1,8 @@
 import { existsSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 
+export const defaultSystemFile = 'faultline.yaml';
+
 const fileNames = ['ts', 'mts', 'js', 'mjs'].map((extension) => `faultline.config.${extension}`);
 
 /** Whether `path` is a config that is found in the working directory without `--config`. */
