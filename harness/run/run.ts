@@ -4,7 +4,7 @@ import type { ClusterPlan, Crash, RunningCluster } from '../cluster/environment.
 import { exitMessage } from '../cluster/node-log.ts';
 import { disruptsClients, shapesLinks } from '../config/fault-settings.ts';
 import { withConfig } from '../config/in-use.ts';
-import { environmentNamed, outlivesRun, readyTimeoutMs } from '../environments/catalogue.ts';
+import { environmentNamed, outlivesRun } from '../environments/catalogue.ts';
 import { isSimulated } from '../environments/simulated/is-simulated.ts';
 import { ScheduleRecording } from '../schedule/recording.ts';
 import type { Schedule } from '../schedule/schedule.ts';
@@ -17,14 +17,13 @@ import { healJournal } from './heal-journal.ts';
 import { InvariantChecks } from './invariant-checks.ts';
 import { forLaterPhase, loadWithFaults } from './load-with-faults.ts';
 import { separateFromHost } from './on-virtual-time.ts';
-import { leaderIn, serverIn, untilReady, untilRecovered, type WaitOptions } from './readiness.ts';
+import { leaderIn, serverIn } from './readiness.ts';
 import { recordOf } from './record-run.ts';
 import { reloadedPlan } from './reloaded-plan.ts';
-import { applyRowSecurity } from './row-security.ts';
 import { type RunOptions, RunState } from './run-state.ts';
 import { noFaults, selectFaults, withoutLeader } from './select-faults.ts';
 import { setUp } from './set-up.ts';
-import { openReaders } from './state-readers.ts';
+import { StartedSystem } from './started-system.ts';
 import { stayedDown } from './stayed-down.ts';
 import { checkRun } from './verdict/check-run.ts';
 
@@ -70,6 +69,7 @@ async function runPhases(options: RunOptions): Promise<RunState> {
 
   state.phase('start');
   let running: RunningCluster | undefined;
+  let started: StartedSystem | undefined;
   let unhealed: string | undefined;
   // A simulated node cannot fill the host's disk.
   const isHostDiskFull = (crash: Crash): boolean => environment.drive === undefined && isDiskFull(crash);
@@ -78,6 +78,7 @@ async function runPhases(options: RunOptions): Promise<RunState> {
     const { cluster, definitions } = running;
     const plan = definitions === undefined ? options.plan : reloadedPlan(options.plan, definitions);
     state.options = { ...options, plan };
+    started = new StartedSystem(running, environment, plan, options.signal);
     state.whyShared = running.whyShared;
     state.tested = running.tested?.() ?? [];
     state.environmentNotes = running.notes?.() ?? [];
@@ -85,15 +86,15 @@ async function runPhases(options: RunOptions): Promise<RunState> {
       schedule === undefined ? withConfig(definitions?.config, () => selectFaults(plan, cluster)) : noFaults;
 
     state.phase('ready');
-    const statuses = await waitUntilReady(state, running);
+    const statuses = await waitUntilReady(state, started);
     if (statuses !== undefined) {
       const served = clientNodes(plan.system.topology, plan.nodes);
       const server = serverIn(plan.system.health, new Map(served.map((node) => [node, statuses.get(node)])));
-      await secure(state, running);
+      await secure(state, started);
       await setUp(plan.system, running, server, environment.time, options.signal);
       // The set-up may have created tables.
-      if (plan.system.setUp !== undefined) await secure(state, running);
-      state.invariants = invariantChecks(state, running);
+      if (plan.system.setUp !== undefined) await secure(state, started);
+      state.invariants = invariantChecks(state, started);
       await state.invariants?.beforeLoad();
       const leader = leaderIn(plan.system.health, statuses);
       const { faults, skipped } = leader === undefined ? withoutLeader(plan, selection) : selection;
@@ -104,7 +105,7 @@ async function runPhases(options: RunOptions): Promise<RunState> {
       } finally {
         unhealed = await healRemaining(state, running);
       }
-      if (!endsEarly(state)) await recover(state, running);
+      if (!endsEarly(state)) await recover(state, started);
       // Run these even if the cluster did not recover: the nodes that respond may reveal lost data.
       if (!endsEarly(state) && (schedule?.final ?? true)) await finalOperations(state, clients);
       const { topology } = plan.system;
@@ -141,8 +142,7 @@ async function runPhases(options: RunOptions): Promise<RunState> {
     state.assertions = running?.assertions?.();
     state.environmentNotes = [
       ...state.progressNotes,
-      ...(running?.notes?.() ?? []),
-      ...(state.assertions?.notes ?? []),
+      ...(started?.notes ?? []),
       ...state.securityNotes,
       ...changedServers(state),
       ...state.finalNotes,
@@ -152,9 +152,9 @@ async function runPhases(options: RunOptions): Promise<RunState> {
   return state;
 }
 
-async function secure(state: RunState, running: RunningCluster): Promise<void> {
+async function secure(state: RunState, started: StartedSystem): Promise<void> {
   const { topology } = state.options.plan.system;
-  if (appliesRowSecurity(state.options)) state.securityNotes = await applyRowSecurity(topology, running);
+  if (appliesRowSecurity(state.options)) await started.applyRowSecurity();
   else if (topology?.roles.some((role) => role.applyRowSecurity !== undefined))
     state.securityNotes = [
       'the recorded run bypassed row-level security, and so does this replay. PostgreSQL now has another user, so the timing may differ',
@@ -221,34 +221,20 @@ function clusterPlan({ plan, runDirectory, storeDirectory, basePort, journal }: 
   };
 }
 
-const waitFor = ({ options }: RunState, running: RunningCluster): Omit<WaitOptions, 'limitMs'> => {
-  const { plan, environment, signal } = options;
-  return {
-    running,
-    system: plan.system,
-    health: plan.system.health,
-    nodes: plan.nodes,
-    time: environment.time,
-    signal,
-  };
-};
-
 /** Resolves to the nodes' statuses, or to undefined if the cluster never became ready. */
-async function waitUntilReady(state: RunState, running: RunningCluster): Promise<Statuses | undefined> {
-  const { system, environment } = state.options.plan;
-  const limitMs = readyTimeoutMs(system, environment);
-  const { missing, statuses } = await untilReady({ ...waitFor(state, running), limitMs });
+async function waitUntilReady(state: RunState, started: StartedSystem): Promise<Statuses | undefined> {
+  const { missing, statuses } = await started.untilReady();
   if (missing === undefined) return statuses;
   state.notReady = state.interrupted ?? `the cluster never became ready: ${missing}`;
   return undefined;
 }
 
-function invariantChecks({ options, recorder }: RunState, running: RunningCluster): InvariantChecks | undefined {
+function invariantChecks({ options, recorder }: RunState, started: StartedSystem): InvariantChecks | undefined {
   const { plan, environment, signal } = options;
-  const { application, topology } = plan.system;
+  const { application } = plan.system;
   if (application === undefined || plan.workload.object !== 'request') return undefined;
   const { time } = environment;
-  const readers = openReaders(topology, running, time, plan.system.requestTimeoutMs);
+  const readers = started.openReaders();
   return new InvariantChecks({ application, readers, recorder, time, signal });
 }
 
@@ -270,19 +256,16 @@ function startClients(state: RunState, running: RunningCluster, leader: string |
   return clients;
 }
 
-async function recover(state: RunState, running: RunningCluster): Promise<void> {
+async function recover(state: RunState, started: StartedSystem): Promise<void> {
   state.phase('recover');
-  // Killed nodes must restart, so allow the system's startup time.
-  const { system, environment } = state.options.plan;
-  const limitMs = state.progressWithinMs ?? readyTimeoutMs(system, environment);
   const { stopsAtCrash } = state;
-  const { missing, statuses, divergence } = await untilRecovered({ ...waitFor(state, running), limitMs, stopsAtCrash });
+  const { missing, statuses, divergence } = await started.untilRecovered(stopsAtCrash, state.progressWithinMs);
   state.statuses = statuses;
   state.divergence = divergence;
   const healErrors = state.nemesis?.healing.troubles ?? [];
   if (healErrors.length > 0) state.notRecovered = `healing failed: ${healErrors.join('; ')}`;
   else if (missing !== undefined) state.notRecovered ??= `after the faults ended, ${missing}`;
-  const [crash] = running.crashes();
+  const [crash] = started.running.crashes();
   if (stopsAtCrash && crash !== undefined) state.stopEarly(`${crash.node} crashed`);
 }
 

@@ -11,11 +11,10 @@ import type { DoctorCheck } from '../cluster/descriptor.ts';
 import type { Environment, RunningCluster } from '../cluster/environment.ts';
 import { EnvironmentError } from '../support/errors.ts';
 import { nsPerMs, sleep } from '../support/time.ts';
-import { untilReady } from './readiness.ts';
+import { StartedSystem } from './started-system.ts';
 
 const seed = 1;
 const system = systems['raft-kv']!;
-const readyWithinMs = 15_000;
 /** Long enough that no single fault is shortened. */
 const scheduleMs = 60_000;
 const writeEveryMs = 5;
@@ -32,15 +31,7 @@ export async function tryFaults(environment: Environment): Promise<readonly Doct
       { system, nodes, options: {}, bugs: [], seed, clientProcesses: 1, ...where },
       signal,
     );
-    const { time } = environment;
-    const { missing } = await untilReady({
-      running,
-      health: system.health,
-      nodes,
-      time,
-      limitMs: readyWithinMs,
-      signal,
-    });
+    const { missing } = await new StartedSystem(running, environment, { system, nodes }, signal).untilReady();
     if (missing !== undefined) return [{ what: 'a cluster', state: `never became ready: ${missing}`, ok: false }];
     return await injectAll(running, environment);
   } catch (error) {

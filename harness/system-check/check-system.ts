@@ -4,9 +4,9 @@ import { clientNodes, managedNodes, type Role, roleOf } from '../../system-under
 import { sendOnce } from '../client/send-once.ts';
 import { TimeLimit } from '../client/time-limit.ts';
 import type { ClusterPlan, Environment, RunningCluster } from '../cluster/environment.ts';
-import { environmentNamed, outlivesRun, readyTimeoutMs } from '../environments/catalogue.ts';
-import { untilReady } from '../run/readiness.ts';
+import { environmentNamed, outlivesRun } from '../environments/catalogue.ts';
 import { setUp } from '../run/set-up.ts';
+import { StartedSystem } from '../run/started-system.ts';
 import { files } from '../store/names.ts';
 import { EnvironmentError } from '../support/errors.ts';
 import type { Time } from '../support/time.ts';
@@ -208,20 +208,13 @@ function serveWorkloads(system: System, chosen: Workload | undefined): string | 
 async function becomesReady(
   system: System,
   running: RunningCluster,
-  { name, time }: Environment,
+  environment: Environment,
   runDirectory: string,
   signal: AbortSignal,
 ): Promise<void> {
   const { nodes } = running.cluster;
-  const { missing, statuses } = await untilReady({
-    running,
-    system,
-    health: system.health,
-    nodes,
-    time,
-    limitMs: readyTimeoutMs(system, name),
-    signal,
-  });
+  const { time } = environment;
+  const { missing, statuses } = await new StartedSystem(running, environment, { system, nodes }, signal).untilReady();
   if (missing === undefined) {
     const leaders = [...statuses.values()].filter((status) => status?.role === 'leader').map((status) => status!.id);
     if (leaders.length <= 1) return;

@@ -1,0 +1,48 @@
+import type { ClusterPlan, Environment, RunningCluster } from '../cluster/environment.ts';
+import { readyTimeoutMs } from '../environments/catalogue.ts';
+import { untilReady, untilRecovered, type WaitOptions, type WaitResult } from './readiness.ts';
+import { applyRowSecurity } from './row-security.ts';
+import { type OpenReaders, openReaders } from './state-readers.ts';
+
+/** The startup that runs and races share once the nodes exist: wait until they are ready, and open their databases. */
+export class StartedSystem {
+  readonly running: RunningCluster;
+  readonly #wait: WaitOptions & Pick<ClusterPlan, 'system'>;
+  #securityNotes: readonly string[] = [];
+
+  constructor(
+    running: RunningCluster,
+    { name, time }: Environment,
+    { system, nodes }: Pick<ClusterPlan, 'system' | 'nodes'>,
+    signal: AbortSignal,
+  ) {
+    this.running = running;
+    this.#wait = { running, system, health: system.health, nodes, time, limitMs: readyTimeoutMs(system, name), signal };
+  }
+
+  untilReady(options: Partial<WaitOptions> = {}): Promise<WaitResult> {
+    return untilReady({ ...this.#wait, ...options });
+  }
+
+  /** Killed nodes must restart, so the default limit is the system's startup time. */
+  untilRecovered(stopsAtCrash: boolean, limitMs = this.#wait.limitMs): Promise<WaitResult> {
+    return untilRecovered({ ...this.#wait, stopsAtCrash, limitMs });
+  }
+
+  /** Call it again after tables were created. @throws EnvironmentError */
+  async applyRowSecurity(): Promise<void> {
+    this.#securityNotes = await applyRowSecurity(this.#wait.system.topology, this.running);
+  }
+
+  /** The caller closes them. */
+  openReaders(): OpenReaders {
+    const { system, time } = this.#wait;
+    return openReaders(system.topology, this.running, time, system.requestTimeoutMs);
+  }
+
+  /** Doubts about what was tested. Complete once the nodes have stopped. */
+  get notes(): string[] {
+    const { running } = this;
+    return [...(running.notes?.() ?? []), ...(running.assertions?.().notes ?? []), ...this.#securityNotes];
+  }
+}
