@@ -40,7 +40,9 @@ const impureFiles: readonly RegExp[] = [
   // A non-blocking check with resource limits needs the clock, memory gauges and threads. The algorithms in the rest of
   // checkers receive them as arguments.
   /^checkers\/parallel\//,
-  /^harness\/(api|campaign|cli|config|package|race|report|serve|store)\//,
+  /^harness\/(api|campaign|cli|config|package|report|serve|store)\//,
+  // The scheduler and the search receive their time. The executor needs the wall clock to recognize timestamps in rows.
+  /^harness\/race\/(?!(background|decide|execution|exploration|invariants|oracle|race-time|search|serial-orders|traffic)\.ts$)/,
   /^harness\/(environments|simulator|processes|databases|network|cluster)\//,
   /^harness\/client\/(http-transport|open-connections|open-stream|websocket)\.ts$/,
   /^harness\/run\/(follow\/|(history-file|stored-run|run-progress|interruptible-check|try-faults)\.ts$)/,

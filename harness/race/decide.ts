@@ -3,6 +3,7 @@ import { formatList } from '../diagnosis/grammar.ts';
 import type { RaceOrder, RaceSettings, RaceVerdict } from '../store/race-record.ts';
 import { EnvironmentError } from '../support/errors.ts';
 import { count, counted } from '../support/format.ts';
+import { nowMs } from '../support/time.ts';
 import { CutShort, Undecided, Unrepeatable } from './errors.ts';
 import { Exploration, type ExplorationOptions } from './exploration.ts';
 import { Isolation } from './isolation.ts';
@@ -31,13 +32,13 @@ export interface Decision extends Pick<Exploration, 'ignored'> {
 export async function decide(task: RaceTask, options: DecideOptions): Promise<Decision> {
   const { race, orders } = task;
   const { testbed, settings, signal, onProgress } = options;
-  const startMs = performance.now();
+  const startMs = nowMs(testbed.time);
   let executions = 0;
   let exploration: Exploration;
   const onExecution = (): void => onProgress(`${race.name}: ${counted(++executions, 'execution')}`);
   function checkLimits(): void {
     if (signal.aborted) throw new Undecided(String(signal.reason));
-    if (performance.now() - startMs < settings.timeLimitMs) return;
+    if (nowMs(testbed.time) - startMs < settings.timeLimitMs) return;
     const { completed } = exploration.counts;
     const done = completed < 1 ? '' : `, after all orders with up to ${counted(completed, 'preemption')}`;
     throw new CutShort(
@@ -88,7 +89,7 @@ export async function decide(task: RaceTask, options: DecideOptions): Promise<De
     limits: [...isolation.notes, ...limits, ...unseen.map((title) => `in 'accept', but not found: ${title}`)],
     ...{ restarts: isolation.restarts, executions, faults },
     orders: { executed: counts.executed, skipped: counts.skipped },
-    seconds: Math.round(performance.now() - startMs) / 1000,
+    seconds: Math.round(nowMs(testbed.time) - startMs) / 1000,
   };
   return { result, doubt, ignored: exploration.ignored };
 }

@@ -2,21 +2,24 @@
  * Runs the requests of a race once, one step at a time. Only one request moves at any time, which is how a statement is
  * attributed to it. A wrong guess can hide an order but cannot invent one: the application only ever sees delays.
  */
-import { setTimeout as wait } from 'node:timers/promises';
+
 import type { RaceAnswer, RaceRequest } from '../../system-under-test/contract/race.ts';
 import type { Exchange, ProxiedConnection } from '../databases/statements/exchange.ts';
 import type { RaceFault, RaceOrder } from '../store/race-record.ts';
+import { nowMs, sleep } from '../support/time.ts';
 import { Footprint } from './footprint.ts';
 import { Lane } from './lane.ts';
 import type { Profile } from './profile.ts';
+import { type RaceTime, whileBusy } from './race-time.ts';
 import { nextRequest, type RaceEvent, type Trace } from './search.ts';
 import { type Step, widenFootprints } from './step.ts';
 import type { Testbed } from './testbed.ts';
-import { type Scheduler, whileBusy } from './traffic.ts';
+import type { Scheduler } from './traffic.ts';
 import { Transcript } from './transcript.ts';
 
 export interface ExecutionOptions {
-  readonly testbed: Testbed;
+  readonly time: RaceTime;
+  readonly testbed: Pick<Testbed, 'traffic' | 'hangMs' | 'seesCpu' | 'isBusy' | 'areBlocked' | 'kill' | 'startKilled'>;
   readonly profile: Profile;
   readonly requests: readonly (RaceRequest & { readonly node: string })[];
   /** How long after its response a request is first awaited, to see whether it does more. */
@@ -246,7 +249,7 @@ export class Execution implements Scheduler, Trace {
     const lane = this.#current;
     while (lane?.isDone && lane.request === this.faulted && lane.answer!.kind === 'unknown') {
       // A broken connection crashes many applications.
-      await wait(lane.attempts > 1 || lane.answer!.status === undefined ? retryDelayMs : 0);
+      await sleep(this.#options.time, lane.attempts > 1 || lane.answer!.status === undefined ? retryDelayMs : 0);
       if (lane.hasSteps) return;
       await this.#recover();
       if (lane.attempts > this.#options.requests[lane.request]!.retries) return;
@@ -257,13 +260,13 @@ export class Execution implements Scheduler, Trace {
 
   /** Waits until the application has sent everything that it can. */
   async #settle(lane: Lane): Promise<void> {
-    const { profile, lateMs } = this.#options;
+    const { profile, lateMs, time } = this.#options;
     while (!this.hasHung) {
       const { state, isInApplication, isDone } = lane;
       const isAnyWaiting = this.lanes.some(({ isInApplication }) => isInApplication);
       const whole = isAnyWaiting ? this.lanes.map(({ state }) => state).join('\0') : state;
       if (!isInApplication && profile.settled.has(whole)) return;
-      const beganMs = performance.now();
+      const beganMs = nowMs(time);
       const expectedMs = Math.max(2 * profile.gapMs(state), isDone && this.#isAlone ? lateMs : 0);
       const awaited = isInApplication ? 'waiting' : isDone ? 'afterResponse' : 'parallel';
       if (isInApplication && this.#enabled.length === 0) await this.#untilProgress();
@@ -272,7 +275,7 @@ export class Execution implements Scheduler, Trace {
         else if (profile.gapMs(state) === 0) profile.settled.add(whole);
         return;
       }
-      if (this.#isAlone) profile.recordGap(state, performance.now() - beganMs);
+      if (this.#isAlone) profile.recordGap(state, nowMs(time) - beganMs);
     }
   }
 
@@ -281,18 +284,18 @@ export class Execution implements Scheduler, Trace {
     const progress = this.#progress;
     const nodes = [...new Set([...this.lanes.map(({ node }) => node), ...profile.helpers])];
     if (await this.#hasProgressed(baseMs * (testbed.seesCpu ? 1 : blindFactor) + gapMs)) return false;
-    await whileBusy(() => progress === this.#progress && testbed.isBusy(nodes));
+    await whileBusy(this.#options.time, () => progress === this.#progress && testbed.isBusy(nodes));
     return progress === this.#progress;
   }
 
   /** No request can be moved. One may be waiting for a statement that is held as background work. */
   async #untilProgress(): Promise<void> {
-    const { testbed, profile, checkLimits } = this.#options;
+    const { testbed, profile, checkLimits, time } = this.#options;
     const earlier = testbed.traffic.background.held;
-    const endMs = performance.now() + testbed.hangMs;
+    const endMs = nowMs(time) + testbed.hangMs;
     for (let ms = patienceMs + profile.gapMs(this.#current!.state); !(await this.#hasProgressed(ms)); ms = 20) {
       checkLimits();
-      this.hasHung = performance.now() > endMs;
+      this.hasHung = nowMs(time) > endMs;
       if (this.hasHung || (this.#isAlone && this.#adopt(earlier))) return;
       testbed.traffic.release();
     }
@@ -324,9 +327,9 @@ export class Execution implements Scheduler, Trace {
 
   #hasProgressed(withinMs: number): Promise<boolean> {
     return new Promise((resolve) => {
-      const timer = setTimeout(resolve, withinMs, false);
+      const timer = this.#options.time.after(withinMs, () => resolve(false));
       this.#wake = () => {
-        clearTimeout(timer);
+        timer.cancel();
         resolve(true);
       };
     });

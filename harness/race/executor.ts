@@ -68,7 +68,7 @@ export class Executor {
     const startMs = restarts ? setUpMs : Date.now();
     const crashes = testbed.crashes.length;
     const send = (request: number) => this.#prepared!.send(request, testbed.http(request, requests[request]!.node));
-    const execution = new Execution({ ...this.#options, profile: this.#profile, send }, order);
+    const execution = new Execution({ ...this.#options, time: testbed.time, profile: this.#profile, send }, order);
     onExecution();
     await execution.run();
     testbed.requireIntact();

@@ -1,5 +1,4 @@
 /** One attempt to decide a race: the serial orders, the interleavings, and then the faults. */
-import { setImmediate as afterIo } from 'node:timers/promises';
 import { idsOf } from '../../checkers/races/outcome.ts';
 import { formatList } from '../diagnosis/grammar.ts';
 import type { RaceFault, RaceFinding, RaceOrder, RaceSettings } from '../store/race-record.ts';
@@ -215,7 +214,7 @@ export class Exploration {
         maxPreemptions: settings.preemptions,
         reducesFrom: !settings.reduces ? Infinity : sharesMemory ? 2 : 1,
         execute: async (prefix) => (await this.#check({ isSerial: false, requests: prefix })).execution,
-        checkpoint: () => afterIo().then(checkLimits),
+        checkpoint: () => this.#options.testbed.time.afterIo().then(checkLimits),
       },
       this.counts,
     );

@@ -1,7 +1,6 @@
-import { setTimeout as wait } from 'node:timers/promises';
 import type { Invariant, Observation } from '../../system-under-test/contract/application.ts';
 import { TimeLimit } from '../client/time-limit.ts';
-import { realTime } from '../support/real-time.ts';
+import { nowMs, sleep } from '../support/time.ts';
 import { Undecided } from './errors.ts';
 import type { Testbed } from './testbed.ts';
 
@@ -32,12 +31,13 @@ export class RaceInvariants {
 
   /** With `waits`, background work runs until those with a deadline hold. @throws Undecided if one cannot be evaluated */
   async firstBroken(invariants: readonly Invariant[], waits: boolean): Promise<BrokenInvariant | undefined> {
-    const startMs = performance.now();
+    const { time } = this.#testbed;
+    const startMs = nowMs(time);
     const open = new Set(invariants.filter(({ withinMs }) => waits || withinMs === undefined));
     for (;;) {
       for (const invariant of open) {
         const { name, withinMs } = invariant;
-        const isDue = performance.now() - startMs >= (withinMs ?? 0);
+        const isDue = nowMs(time) - startMs >= (withinMs ?? 0);
         const failure = await this.#failureOf(invariant);
         if (failure !== undefined && isDue) return { ...failure, name };
         if (failure === undefined && withinMs !== undefined) open.delete(invariant);
@@ -45,7 +45,7 @@ export class RaceInvariants {
       if ([...open].every(({ withinMs }) => withinMs === undefined)) return undefined;
       this.#checkLimits();
       await this.#testbed.runBackground();
-      await wait(pollMs);
+      await sleep(time, pollMs);
       await this.#testbed.traffic.pause();
     }
   }
@@ -62,7 +62,7 @@ export class RaceInvariants {
   async #failureOf(invariant: Invariant): Promise<Observation | undefined> {
     const { name, place } = invariant;
     if (this.skipped.has(name)) return undefined;
-    const limit = new TimeLimit(realTime());
+    const limit = new TimeLimit(this.#testbed.time);
     const seen = await limit
       .within(timeoutMs, this.#evaluate(invariant))
       .catch(({ message }: Error) =>

@@ -1,8 +1,9 @@
 /** Executes one order and decides on it. A finding counts only if it repeats, between serial executions that do. */
-import { setTimeout as wait } from 'node:timers/promises';
+
 import { nameOf } from '../../checkers/races/outcome.ts';
 import type { Race } from '../../system-under-test/contract/race.ts';
 import type { RaceFinding, RaceOrder } from '../store/race-record.ts';
+import { nowMs, sleep } from '../support/time.ts';
 import { Unrepeatable } from './errors.ts';
 import type { Executed, Executor } from './executor.ts';
 import { assertionFinding, crashFinding, invariantFinding, mismatchFinding, noteOf } from './findings.ts';
@@ -95,10 +96,10 @@ export class Oracle {
     let executed = await executor.execute(order);
     const isRecovering = (): boolean =>
       order.fault !== undefined && !serial.specification.judge(executed.outcome).isLegal;
-    for (const endMs = performance.now() + this.#withinMs; isRecovering() && performance.now() < endMs; ) {
+    for (const endMs = nowMs(testbed.time) + this.#withinMs; isRecovering() && nowMs(testbed.time) < endMs; ) {
       checkLimits();
       await testbed.runBackground();
-      await wait(pollMs);
+      await sleep(testbed.time, pollMs);
       await testbed.traffic.pause();
       executed = { ...executed, outcome: await executor.outcomeOf(executed.execution, executed.outcome.startMs) };
     }

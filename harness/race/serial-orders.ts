@@ -1,8 +1,9 @@
 /** Executes the serial orders of a race, which are its specification. */
-import { setTimeout as wait } from 'node:timers/promises';
+
 import type { SerialOutcome } from '../../checkers/races/outcome.ts';
 import { Specification } from '../../checkers/races/specification.ts';
 import type { Race } from '../../system-under-test/contract/race.ts';
+import { sleep } from '../support/time.ts';
 import { CausedByIdRanges, LateStatements, NothingToRace, Unrepeatable } from './errors.ts';
 import type { Executed, Executor } from './executor.ts';
 import { orderText, placesOf, sectionOf } from './findings.ts';
@@ -121,7 +122,7 @@ export class SerialOrders {
       if (isKilled) await testbed.kill(testbed.servers.slice(0, 1));
       await testbed.startKilled();
       await testbed.runBackground();
-      await wait(ms);
+      await sleep(testbed.time, ms);
       await testbed.traffic.pause();
       this.#outcomes.push({ ...(await this.#executor.outcomeOf(execution, outcome.startMs)), order, settledBy: after });
     }

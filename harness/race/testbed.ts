@@ -1,5 +1,5 @@
 /** The running application, with the means to read and restore its state. */
-import { setTimeout as wait } from 'node:timers/promises';
+import { setImmediate as afterIo } from 'node:timers/promises';
 import { nameOf, type RowChange } from '../../checkers/races/outcome.ts';
 import type { StateReaders } from '../../system-under-test/contract/application.ts';
 import { clientNodes, mockRoles, roleOf, serviceRoles } from '../../system-under-test/contract/topology.ts';
@@ -11,17 +11,18 @@ import type { ClusterPlan, Crash, RunningCluster } from '../cluster/environment.
 import { exitMessage } from '../cluster/node-log.ts';
 import { protocolOf, StatementProxy } from '../databases/statements/statement-proxy.ts';
 import { trackDatabase } from '../databases/tracking/track.ts';
-import { createEnvironment, readyTimeoutMs } from '../environments/catalogue.ts';
-import { untilReady } from '../run/readiness.ts';
-import { applyRowSecurity } from '../run/row-security.ts';
-import { type OpenReaders, openReaders } from '../run/state-readers.ts';
+import { createEnvironment } from '../environments/catalogue.ts';
+import { StartedSystem } from '../run/started-system.ts';
+import type { OpenReaders } from '../run/state-readers.ts';
 import { EnvironmentError } from '../support/errors.ts';
-import { sleep, type Time } from '../support/time.ts';
+import { realTime } from '../support/real-time.ts';
+import { sleep } from '../support/time.ts';
 import { Undecided } from './errors.ts';
 import { Footprint } from './footprint.ts';
+import { type RaceTime, whileBusy } from './race-time.ts';
 import type { Step } from './step.ts';
 import { TrackedMock } from './tracked-mock.ts';
-import { Traffic, whileBusy } from './traffic.ts';
+import { Traffic } from './traffic.ts';
 
 export type TestbedPlan = ClusterPlan & { readonly environment: string };
 
@@ -34,6 +35,7 @@ export const minHangMs = 10_000;
 const hangsPerTimeout = 12;
 
 export class Testbed {
+  readonly time: RaceTime = { ...realTime(), afterIo };
   readonly traffic: Traffic;
   /** How long the requests of an execution may make no progress. */
   readonly hangMs: number;
@@ -45,12 +47,10 @@ export class Testbed {
   readonly #transports = new Map<number, Transport>();
   readonly #killed = new Set<string>();
   readonly #timesFalse = new Map<AssertionResult, number | undefined>();
-  #running!: RunningCluster;
-  #time!: Time;
+  #started!: StartedSystem;
   #readers: OpenReaders | undefined;
   #mocks: readonly TrackedMock[] = [];
   #restartedCrashes = 0;
-  #securityNotes: readonly string[] = [];
   #round = 0;
   /** No request has been sent yet. */
   #isFresh = true;
@@ -64,7 +64,7 @@ export class Testbed {
     this.#signal = signal;
     this.hangMs = timeoutOfAtLeast(minHangMs, plan.system);
     this.servers = clientNodes(plan.system.topology, plan.nodes);
-    this.traffic = new Traffic(plan.system.topology!);
+    this.traffic = new Traffic(plan.system.topology!, this.time);
     this.#proxy = new StatementProxy(this.traffic);
   }
 
@@ -74,16 +74,16 @@ export class Testbed {
     const environment = await createEnvironment(this.#plan.environment);
     const intercept: ClusterPlan['intercept'] = (link, client, server) =>
       this.#proxy.accept(link, protocolOf(roleOf(topology, link.to)!), client, server);
-    this.#time = environment.time;
-    this.#running = await environment.start({ ...this.#plan, intercept }, this.#signal);
-    await this.#untilReady(this.#running.cluster.nodes);
-    this.seesCpu = this.#running.isBusy?.(this.servers[0]!) !== undefined;
+    const running = await environment.start({ ...this.#plan, intercept }, this.#signal);
+    this.#started = new StartedSystem(running, environment, this.#plan, this.#signal);
+    await this.#untilReady(this.running.cluster.nodes);
+    this.seesCpu = this.running.isBusy?.(this.servers[0]!) !== undefined;
     await this.untilIdle();
-    this.#securityNotes = await applyRowSecurity(topology, this.#running);
-    this.#readers = openReaders(topology, this.#running, this.#time, this.#plan.system.requestTimeoutMs);
+    await this.#started.applyRowSecurity();
+    this.#readers = this.#started.openReaders();
     for (const role of serviceRoles(topology))
-      this.traffic.databases.set(role.name, await trackDatabase(role, this.#running));
-    this.#mocks = await Promise.all(mockRoles(topology).map((role) => TrackedMock.open(role, this.#running)));
+      this.traffic.databases.set(role.name, await trackDatabase(role, this.running));
+    this.#mocks = await Promise.all(mockRoles(topology).map((role) => TrackedMock.open(role, this.running)));
     await this.#watch(idleMs);
   }
 
@@ -92,21 +92,16 @@ export class Testbed {
     this.traffic.mode = 'free';
     const open = [...this.traffic.databases.values(), ...this.#mocks, ...this.#transports.values(), this.#readers];
     await Promise.allSettled(open.map((one) => one?.close()));
-    await this.#running?.stop();
+    await this.#started?.running.stop();
     this.#proxy.close();
-    if (this.#running === undefined) return [];
+    if (this.#started === undefined) return [];
     // Stopping scans the connections once more.
-    const failure = this.#running.infrastructureError();
-    return [
-      ...(failure === undefined ? [] : [failure]),
-      ...this.#securityNotes,
-      ...(this.#running.notes?.() ?? []),
-      ...(this.#running.assertions?.().notes ?? []),
-    ];
+    const failure = this.running.infrastructureError();
+    return [...(failure === undefined ? [] : [failure]), ...this.#started.notes];
   }
 
   get running(): RunningCluster {
-    return this.#running;
+    return this.#started.running;
   }
 
   get mocks(): readonly TrackedMock[] {
@@ -123,7 +118,7 @@ export class Testbed {
 
   /** Why statements may have bypassed the scheduler. */
   get failure(): string | undefined {
-    return this.traffic.unreadable ?? this.#running.infrastructureError();
+    return this.traffic.unreadable ?? this.running.infrastructureError();
   }
 
   /** @throws Undecided */
@@ -134,14 +129,14 @@ export class Testbed {
 
   /** The assertions in the application that have failed since the last call. */
   takeFailedAssertions(): AssertionResult[] {
-    const { results = [] } = this.#running.assertions?.() ?? {};
+    const { results = [] } = this.running.assertions?.() ?? {};
     const failed = results.filter((one) => isSafety(one.kind) && one.timesFalse !== this.#timesFalse.get(one));
     for (const one of failed) this.#timesFalse.set(one, one.timesFalse);
     return failed;
   }
 
   get crashes(): readonly Crash[] {
-    return this.#running.crashes();
+    return this.running.crashes();
   }
 
   /** The nodes that the servers call, directly or not. */
@@ -159,8 +154,8 @@ export class Testbed {
     return async (request) => {
       // Each further request could change a database that is not the run's.
       this.requireIntact();
-      if (!this.#transports.has(client)) this.#transports.set(client, this.#running.transport());
-      const context = { node, nodes: this.servers, transport: this.#transports.get(client)!, time: this.#time };
+      if (!this.#transports.has(client)) this.#transports.set(client, this.running.transport());
+      const context = { node, nodes: this.servers, transport: this.#transports.get(client)!, time: this.time };
       const headers = { ...request.headers };
       // A check against request forgery compares these with the node's address, which no file can know.
       for (const name of ['origin', 'referer'].filter((name) => headers[name]?.startsWith('/')))
@@ -176,12 +171,12 @@ export class Testbed {
 
   /** With the port. Undefined if the node is down. */
   hostOf(node: string): string | undefined {
-    const address = this.#running.cluster.addressOf?.(node);
+    const address = this.running.cluster.addressOf?.(node);
     return address && `${address.host}:${address.port}`;
   }
 
   isBusy(nodes: readonly string[]): boolean {
-    return this.traffic.isBusy || nodes.some((node) => this.#running.isBusy?.(node));
+    return this.traffic.isBusy || nodes.some((node) => this.running.isBusy?.(node));
   }
 
   async areBlocked(steps: readonly Step[]): Promise<boolean> {
@@ -201,7 +196,7 @@ export class Testbed {
   async #watch(ms: number): Promise<boolean> {
     const { revision } = this.traffic.background;
     this.traffic.mode = 'idle';
-    await sleep(this.#time, ms, this.#signal);
+    await sleep(this.time, ms, this.#signal);
     await this.traffic.pause();
     return this.traffic.background.revision > revision;
   }
@@ -310,7 +305,7 @@ export class Testbed {
     if (background.held.length === 0) return;
     const nodes = new Set(background.held.map(({ exchange }) => exchange.connection.link.from));
     this.traffic.mode = 'free';
-    await whileBusy(() => this.isBusy([...nodes]));
+    await whileBusy(this.time, () => this.isBusy([...nodes]));
     await this.traffic.pause();
     await Promise.all(this.#stores.map((store) => store.restore()));
   }
@@ -321,7 +316,7 @@ export class Testbed {
   }
 
   async kill(nodes: readonly string[] = this.#application): Promise<void> {
-    await Promise.all(nodes.map((node) => this.#running.cluster.processes!.kill(node)));
+    await Promise.all(nodes.map((node) => this.running.cluster.processes!.kill(node)));
     for (const node of nodes) {
       this.#killed.add(node);
       this.traffic.closeConnectionsOf(node);
@@ -339,7 +334,7 @@ export class Testbed {
     this.traffic.mode = 'free';
     for (const { nodes } of this.#plan.system.topology!.roles) {
       const own = nodes.filter((node) => killed.includes(node));
-      await Promise.all(own.map((node) => this.#running.cluster.processes!.start(node)));
+      await Promise.all(own.map((node) => this.running.cluster.processes!.start(node)));
       if (own.length > 0) await this.#untilReady(own);
     }
     await this.untilIdle();
@@ -351,27 +346,17 @@ export class Testbed {
   }
 
   get #application(): string[] {
-    return this.#running.cluster.nodes.filter((node) => this.servers.includes(node) || this.traffic.nodes.has(node));
+    return this.running.cluster.nodes.filter((node) => this.servers.includes(node) || this.traffic.nodes.has(node));
   }
 
   async untilIdle(minMs = graceMs): Promise<void> {
-    if (minMs > 0) await wait(minMs);
-    await whileBusy(() => this.isBusy(this.#application));
+    if (minMs > 0) await sleep(this.time, minMs);
+    await whileBusy(this.time, () => this.isBusy(this.#application));
   }
 
   async #untilReady(nodes: readonly string[]): Promise<void> {
-    const { system, environment, runDirectory } = this.#plan;
-    const limitMs = readyTimeoutMs(system, environment);
-    const health = { status: system.health.status };
-    const { missing } = await untilReady({
-      running: this.#running,
-      system,
-      health,
-      nodes,
-      time: this.#time,
-      limitMs,
-      signal: this.#signal,
-    });
+    const { system, runDirectory } = this.#plan;
+    const { missing } = await this.#started.untilReady({ nodes, health: { status: system.health.status } });
     if (missing === undefined) return;
     const crash = this.crashes[this.#restartedCrashes];
     const cause =

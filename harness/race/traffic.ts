@@ -1,9 +1,10 @@
 /** Routes the statements of the application: to the running execution, to the background, or straight to the server. */
-import { setImmediate as afterIo, setTimeout as wait } from 'node:timers/promises';
+
 import { roleOf, type Topology } from '../../system-under-test/contract/topology.ts';
 import type { Exchange, ProxiedConnection, ProxyListener, Statement } from '../databases/statements/exchange.ts';
 import type { Access, TrackedDatabase } from '../databases/tracking/tracked-database.ts';
 import { Background } from './background.ts';
+import { type RaceTime, whileBusy } from './race-time.ts';
 import { forward, type Step, stepOf } from './step.ts';
 
 export interface Scheduler {
@@ -34,8 +35,6 @@ interface Observer {
 }
 
 const callAccess: Access = { kind: 'write', reads: [], writes: ['*'] };
-/** A blocking pop or a node that always computes must not stop the search. */
-const maxBusyMs = 1000;
 
 export class Traffic implements ProxyListener {
   background = new Background();
@@ -48,6 +47,7 @@ export class Traffic implements ProxyListener {
   onServed: ((step: Step) => void) | undefined;
   observer: Observer | undefined;
   readonly #topology: Topology;
+  readonly #time: RaceTime;
   readonly #connections = new Set<ProxiedConnection>();
   /** The exchanges that run without being scheduled, and that their client is about to follow with more. */
   readonly #running = new Set<Exchange>();
@@ -58,7 +58,8 @@ export class Traffic implements ProxyListener {
   #mode: Mode = 'free';
   #hasServed = false;
 
-  constructor(topology: Topology) {
+  constructor(topology: Topology, time: RaceTime) {
+    this.#time = time;
     this.#topology = topology;
   }
 
@@ -146,7 +147,7 @@ export class Traffic implements ProxyListener {
     this.mode = 'held';
     const isOpen = (one: ProxiedConnection): boolean => one.isInTransaction && this.#inBackground.has(one);
     for (const connection of [...this.#connections].filter(isOpen)) this.release(connection);
-    await whileBusy(() => this.isBusy || [...this.#connections].some(isOpen));
+    await whileBusy(this.#time, () => this.isBusy || [...this.#connections].some(isOpen));
     // Some drivers never end the transaction of a read, and use its connection for the next request.
     for (const connection of this.#connections) this.#inBackground.delete(connection);
   }
@@ -161,15 +162,5 @@ export class Traffic implements ProxyListener {
     if (!mayBlock) this.#running.add(step.exchange);
     if (step.kind !== 'none') this.#inBackground.add(connection);
     this.background.run(step);
-  }
-}
-
-/** Work that has just ended may have sent something, so the condition must be false both before and after reading. */
-export async function whileBusy(isBusy: () => boolean): Promise<void> {
-  for (const endMs = performance.now() + maxBusyMs; performance.now() < endMs; await wait(1)) {
-    if (isBusy()) continue;
-    await afterIo();
-    await afterIo();
-    if (!isBusy()) return;
   }
 }

@@ -32,3 +32,5 @@ export const aborted = (signal: AbortSignal): Promise<void> =>
 
 export const nsPerMs = 1_000_000;
 export const nsPerSecond = 1_000_000_000;
+
+export const nowMs = (time: Time): number => time.nowNs() / nsPerMs;

@@ -1,0 +1,101 @@
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { SearchCounts, search } from '../../../harness/race/search.ts';
+import { type Script, ScriptedApplication } from './scripted-application.ts';
+
+/** The final data of every order that the search executes. */
+async function outcomesOf(scripts: Script[]) {
+  const application = await new ScriptedApplication(scripts).calibrate();
+  const outcomes = new Set<string>();
+  async function execute(requests: readonly number[]) {
+    const execution = await application.execute({ isSerial: false, requests });
+    expect(execution.steps.map(({ request }) => request)).toEqual(application.senders);
+    outcomes.add(execution.hasHung ? 'hung' : textOf(application.data));
+    return execution;
+  }
+  const counts = new SearchCounts();
+  await search({ maxPreemptions: 8, reducesFrom: 1, execute, checkpoint: async () => undefined }, counts);
+  return [...outcomes].sort();
+}
+
+const textOf = ({ a = 0, b = 0 }) => `${a} ${b}`;
+const increment: Script = async ({ query }) => query('set a', (await query('get a')) + 1);
+const withLock =
+  (key: string, script: Script): Script =>
+  async (context) => {
+    await context.query(`lock ${key}`);
+    await script(context);
+    await context.query(`unlock ${key}`);
+  };
+
+test('reaches exactly the outcomes of all interleavings, however long the application sleeps', async () => {
+  const step = fc.record({
+    verb: fc.constantFrom('get', 'set'),
+    key: fc.constantFrom('a', 'b'),
+    sleepMs: fc.constantFrom(0, 1, 40, 2000),
+  });
+  type Steps = readonly { verb: string; key: string; sleepMs: number }[];
+  // Each request writes a number that depends on everything that it has read.
+  function interleave(programs: Steps[], values: number[], data: Record<string, number>): string[] {
+    if (programs.flat().length === 0) return [textOf(data)];
+    return programs.flatMap(([first, ...rest], at) => {
+      if (first === undefined) return [];
+      const left = programs.with(at, rest);
+      return first.verb === 'set'
+        ? interleave(left, values, { ...data, [first.key]: values[at]! })
+        : interleave(left, values.with(at, 3 * values[at]! + (data[first.key] ?? 0)), data);
+    });
+  }
+  const scriptOf =
+    (steps: Steps, at: number): Script =>
+    async ({ query, sleep }) => {
+      let value = at + 1;
+      for (const { verb, key, sleepMs } of steps) {
+        await sleep(sleepMs);
+        if (verb === 'set') await query(`set ${key}`, value);
+        else value = 3 * value + (await query(`get ${key}`));
+      }
+    };
+  const program = fc.array(step, { minLength: 2, maxLength: 3 });
+  await fc.assert(
+    fc.asyncProperty(fc.tuple(program, program), async (programs) => {
+      expect(await outcomesOf(programs.map(scriptOf))).toEqual([...new Set(interleave(programs, [1, 2], {}))].sort());
+    }),
+    { seed: 1, numRuns: 60 },
+  );
+});
+
+test('finds a lost update, but not under a lock of the database', async () => {
+  expect(await outcomesOf([increment, increment])).toEqual(['1 0', '2 0']);
+  expect(await outcomesOf([withLock('l', increment), withLock('l', increment)])).toEqual(['2 0']);
+});
+
+test('continues when a request waits for a mutex in the application', async () => {
+  let last: Promise<unknown> = Promise.resolve();
+  const guarded: Script = (context) => {
+    last = last.then(() => increment(context));
+    return last;
+  };
+  expect(await outcomesOf([guarded, guarded])).toEqual(['2 0']);
+});
+
+test('reports requests that wait for each other as hung', async () => {
+  const scripts = [withLock('k', withLock('l', increment)), withLock('l', withLock('k', increment))];
+  expect(await outcomesOf(scripts)).toEqual(['2 0', 'hung']);
+});
+
+test('schedules the statements that follow a response', async () => {
+  const late: Script = async (context) => void context.sleep(30).then(() => increment(context));
+  expect(await outcomesOf([late, increment])).toEqual(['1 0', '2 0']);
+});
+
+test.each([
+  ['kill', 1],
+  ['kill-after', 2],
+  ['lost-reply', 2],
+] as const)('after %s at a write, the retry leaves %i', async (kind, a) => {
+  const application = await new ScriptedApplication([increment]).calibrate();
+  const execution = await application.execute({ isSerial: true, requests: [0], fault: { kind, step: 1 } });
+  expect(execution).toMatchObject({ faulted: 0, lanes: [{ attempts: 2, answer: { status: 200 } }] });
+  expect(application.data).toEqual({ a });
+});
