@@ -1,7 +1,9 @@
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { files, latest } from '../store/names.ts';
+import { kindOf } from '../store/stored-directory.ts';
 import { UsageError } from '../support/errors.ts';
+import { shellCommand } from '../support/format.ts';
 
 /** History file names in order of preference: faultline's, then Jepsen's and Maelstrom's from most to least precise. */
 const historyFileNames = ['history.jsonl', 'history.edn', 'history.txt', 'jepsen.log'];
@@ -27,9 +29,15 @@ export function historyPath(argument: string, store: string): string {
   throw new UsageError(`'${given}' has no history: expected one of ${historyFileNames.join(', ')}${hint}`);
 }
 
+/** @throws UsageError for races */
 export function inStoreOrAsGiven(argument: string, store: string): string {
   const inStore = join(store, argument);
-  return !existsSync(argument) && existsSync(inStore) ? inStore : argument;
+  const path = !existsSync(argument) && existsSync(inStore) ? inStore : argument;
+  if (kindOf(path) !== 'races') return path;
+  const command = (name: string): string => shellCommand(['faultline', name, path]);
+  throw new UsageError(
+    `'${argument}' holds races, which have no history to check or export. To see their results, run ${command('report')}; to test their findings again, run ${command('replay')}`,
+  );
 }
 
 function isDirectory(path: string): boolean {

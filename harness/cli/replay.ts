@@ -10,8 +10,8 @@ import { plan } from '../run/plan.ts';
 import { runAndStore, type StoredRun } from '../run/stored-run.ts';
 import type { Schedule } from '../schedule/schedule.ts';
 import { files } from '../store/names.ts';
-import { findRaceRecord } from '../store/race-record.ts';
 import { endOf, summarise } from '../store/run-summary.ts';
+import { findStored } from '../store/stored-directory.ts';
 import { UsageError } from '../support/errors.ts';
 import { type ExitOutcome, exitCodes, mostSevere } from '../support/exit-codes.ts';
 import { requireWritable } from '../support/host.ts';
@@ -49,11 +49,12 @@ export const replay: Command = {
     const store = resolve(text(args, 'store')!);
     requireWritable(store);
     const times = atLeastOne(number(args, 'times')!, '--times');
-    const [races] = texts(args, 'what').flatMap((given) => findRaceRecord(given, store) ?? []);
+    const stored = texts(args, 'what').map((given) => findStored(given, store));
+    const races = stored.find((one) => one?.kind === 'races');
     if (races !== undefined) {
-      if (texts(args, 'what').length > 1 || times > 1)
+      if (stored.length > 1 || times > 1)
         throw new UsageError('expected the directory of races alone, without --times: its orders are forced');
-      return (await import('./race.ts')).replayRaces(races, args);
+      return (await import('./race.ts')).replayRaces(join(races.directory, files.races), args);
     }
     const json = flag(args, 'json');
     const environment = text(args, 'environment');

@@ -1,10 +1,9 @@
 import { existsSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { execa } from 'execa';
-import { writeRaceReport } from '../report/race/page.ts';
 import { writeReport } from '../report/write-report.ts';
 import { files } from '../store/names.ts';
-import { findRaceRecord, readRaceRecord } from '../store/race-record.ts';
+import { findStored } from '../store/stored-directory.ts';
 import { UsageError } from '../support/errors.ts';
 import { exitCodes } from '../support/exit-codes.ts';
 import { oneLine } from '../support/terminal.ts';
@@ -15,26 +14,22 @@ import { storeOption } from './store-option.ts';
 export const report: Command = {
   options: (argv) =>
     storeOption(argv)
-      .positional('run', { type: 'string', describe: "a run directory, or 'latest'" })
+      .positional('run', { type: 'string', describe: "the directory of a run or of races, or 'latest'" })
       .option('open', { type: 'boolean', describe: 'open the report in the browser' }),
   async run(args) {
-    const [given, store] = [text(args, 'run')!, text(args, 'store')!];
-    const races = findRaceRecord(given, store);
-    const path = await (races === undefined
-      ? writeReport(runDirectory(given, store))
-      : writeRaceReport(dirname(races), readRaceRecord(races)));
+    const path = await writeReport(reportDirectory(text(args, 'run')!, text(args, 'store')!));
     process.stdout.write(`${oneLine(path)}\n`);
     if (flag(args, 'open')) await open(path);
     return exitCodes.pass;
   },
 };
 
-/** Resolves a run directory given as a path or relative to the store. */
-export function runDirectory(given: string, store: string): string {
-  const found = [resolve(given), resolve(store, given)].find((path) => existsSync(join(path, files.history)));
-  if (found !== undefined) return found;
+/** A run from a worker may have a report but no history to rebuild it from. */
+function reportDirectory(given: string, store: string): string {
+  const found = findStored(given, store);
+  if (found && (found.kind === 'races' || existsSync(join(found.directory, files.history)))) return found.directory;
   throw new UsageError(
-    `no run at '${given}': expected a directory that contains ${files.history} (faultline runs lists them)`,
+    `no run at '${given}': expected a directory that contains ${files.history} or ${files.races} (faultline runs lists them)`,
   );
 }
 

@@ -1,5 +1,6 @@
 import { relative } from 'node:path';
 import { styleText } from 'node:util';
+import { seedOrRaces } from '../report/overview/summaries.ts';
 import { type RunFilter, storedRuns } from '../store/stored-runs.ts';
 import { UsageError, unknownName } from '../support/errors.ts';
 import { exitCodes } from '../support/exit-codes.ts';
@@ -8,12 +9,12 @@ import { oneLine, printable } from '../support/terminal.ts';
 import { type Command, flag, logToStderr, number, text } from './command.ts';
 import { storeOption } from './store-option.ts';
 
-/** `faultline runs`: lists the stored runs, newest first. */
+/** `faultline runs`: lists the stored runs and races, newest first. */
 export const runs: Command = {
   options: (argv) =>
     storeOption(argv)
       .option('system', { type: 'string', describe: 'only runs of this system' })
-      .option('workload', { type: 'string', describe: 'only runs of this workload' })
+      .option('workload', { type: 'string', describe: "only runs of this workload; 'races' for races" })
       .option('nemesis', { type: 'string', describe: 'only runs with this nemesis' })
       .option('verdict', {
         choices: ['pass', 'violation', 'undecided', 'interrupted'] as const,
@@ -37,7 +38,7 @@ export const runs: Command = {
         const style = run.verdict === 'pass' ? 'green' : run.verdict === 'violation' ? 'red' : 'yellow';
         const verdict = styleText(style, run.verdict.padEnd(11), { stream: process.stdout });
         const bugs = run.bugs.length === 0 ? '' : ` with ${run.bugs.join(', ')}`;
-        const details = `${run.startedAt.slice(0, 19)}  ${run.system} ${run.workload} ${run.nemesis}${bugs}  seed ${run.seed}  ${relative('.', run.directory)}`;
+        const details = `${run.startedAt.slice(0, 19)}  ${run.system} ${run.workload} ${run.nemesis}${bugs}  ${seedOrRaces(run)}  ${relative('.', run.directory)}`;
         process.stdout.write(`${verdict} ${oneLine(details)}\n`);
       }
       if (found.length === 0) process.stdout.write('no runs\n');

@@ -2,29 +2,36 @@ import { join } from 'node:path';
 import type { History } from '../../checkers/history/history.ts';
 import { writeFileAtomic } from '../store/atomic-file.ts';
 import { files } from '../store/names.ts';
+import { readRaceRecord } from '../store/race-record.ts';
 import type { VerdictRecord } from '../store/run-record.ts';
+import { kindOf } from '../store/stored-directory.ts';
 import { html } from './html.ts';
 import { citedOperations } from './messages/focus.ts';
 import { readMessages } from './messages/read-messages.ts';
+import { racePage } from './race/page.ts';
 import { readRunFiles, reportOfHistory } from './run-files.ts';
 import { shippedBundle } from './shipped-bundle.ts';
 
-/**
- * Writes `report.html` and returns its path. It needs only `run.json`, `history.jsonl` and `verdict.json`, so it can be
- * regenerated later, even for an interrupted run.
- */
-export async function writeReport(runDirectory: string): Promise<string> {
-  const [report, bundle] = await Promise.all([readRunFiles(runDirectory), shippedBundle('report')]);
-  const path = join(runDirectory, files.report);
+/** Writes `report.html` from the other files of the directory, and returns its path. */
+export async function writeReport(directory: string): Promise<string> {
+  const path = join(directory, files.report);
+  await writeFileAtomic(path, await reportPage(directory));
+  return path;
+}
+
+/** @throws UsageError for races without a readable record. An interrupted run has a page. */
+export async function reportPage(directory: string): Promise<string> {
+  const bundle = await shippedBundle('report');
+  if (kindOf(directory) === 'races') return racePage(readRaceRecord(join(directory, files.races)), bundle.css);
+  const report = await readRunFiles(directory);
   const problems = [...report.problems];
-  const messages = await readMessages(join(runDirectory, files.messages), citedOperations(report)).catch(
+  const messages = await readMessages(join(directory, files.messages), citedOperations(report)).catch(
     (error: NodeJS.ErrnoException) => {
       if (error.code !== 'ENOENT') problems.push(`${files.messages} cannot be read: ${error.message}`);
       return undefined;
     },
   );
-  await writeFileAtomic(path, html({ ...report, problems }, bundle, messages));
-  return path;
+  return html({ ...report, problems }, bundle, messages);
 }
 
 export interface HistoryReport {

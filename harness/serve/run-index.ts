@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { setImmediate as othersTurn } from 'node:timers/promises';
 import type { RunDot } from '../report/overview/overview.ts';
 import { dotOf } from '../report/overview/run-dot.ts';
-import { readRunHead, readVerdictHead } from '../store/record-heads.ts';
+import { readHead } from '../store/record-heads.ts';
 import { monotonicMs } from '../support/host.ts';
 import { lastChangeMs } from './last-change.ts';
 
@@ -33,7 +33,7 @@ export class RunIndex {
   readonly #gone = new Map<string, number>();
   /** Newest last. */
   #unread: string[] = [];
-  /** The runs without a verdict, with the modification times of their directories. */
+  /** The modification times of the directories in `open`. */
   readonly #open = new Map<string, number>();
   #reading = false;
   #version = 0;
@@ -52,7 +52,7 @@ export class RunIndex {
     return this.#unread.length;
   }
 
-  /** The runs without a verdict: in progress or interrupted. */
+  /** The directories that may still change: runs without a verdict, and races, which may be resumed. */
   get open(): string[] {
     return [...this.#open.keys()];
   }
@@ -112,12 +112,10 @@ export class RunIndex {
 
   #read(id: string): void {
     const changedMs = lastChangeMs(join(this.#store, id));
-    const directory = join(this.#store, id);
-    const run = readRunHead(directory);
-    const verdict = readVerdictHead(directory);
-    if (verdict === undefined) this.#open.set(id, changedMs);
+    const head = readHead(join(this.#store, id));
+    if (head?.verdict === undefined || head.kind === 'races') this.#open.set(id, changedMs);
     else this.#open.delete(id);
-    if (run !== undefined) this.put(dotOf(id, run, verdict));
+    if (head !== undefined) this.put(dotOf(id, head.run, head.verdict));
   }
 
   #forget(id: string): void {

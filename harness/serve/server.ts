@@ -2,13 +2,13 @@ import { createServer, type IncomingMessage, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { dirname } from 'node:path';
 import type { Bundle } from '../report/bundle.ts';
-import { html } from '../report/html.ts';
 import type { RunDetails } from '../report/overview/updates.ts';
-import { readRunFiles } from '../report/run-files.ts';
 import { shippedBundle } from '../report/shipped-bundle.ts';
+import { reportPage } from '../report/write-report.ts';
 import { readRunRecord, readVerdictRecord } from '../store/layout.ts';
 import { files } from '../store/names.ts';
-import { EnvironmentError } from '../support/errors.ts';
+import { readHead } from '../store/record-heads.ts';
+import { EnvironmentError, UsageError } from '../support/errors.ts';
 import { rejectionOf } from './guard.ts';
 import { jsonReply, ownPolicy, type Reply, reportPolicy, sendReply } from './replies.ts';
 import { openInStore, runInStore } from './store-file.ts';
@@ -36,7 +36,7 @@ export async function serve({ store, port, name }: ServeOptions): Promise<Runnin
   };
   const server = createServer((request, response) => {
     handleRequest(request, served)
-      .catch((error: unknown): Reply => ({ status: 500, body: `${(error as Error).message}\n` }))
+      .catch((error: Error): Reply => ({ status: error instanceof UsageError ? 404 : 500, body: `${error.message}\n` }))
       .then((found) => sendReply(response, found))
       .catch(() => response.destroy());
   });
@@ -120,7 +120,11 @@ const document = `<!doctype html>
 
 async function recordsOf(run: string): Promise<RunDetails> {
   const [record, verdict] = await Promise.all([readRunRecord(run), readVerdictRecord(run)]);
-  return { run: record.ok ? record.record : undefined, verdict: verdict.ok ? verdict.record : undefined };
+  return {
+    head: readHead(run),
+    run: record.ok ? record.record : undefined,
+    verdict: verdict.ok ? verdict.record : undefined,
+  };
 }
 
 /** A running or interrupted run has no report yet, so one is rendered from its current files without being stored. */
@@ -131,5 +135,5 @@ async function fileOf(store: string, path: string): Promise<Reply> {
   if (file !== undefined) return { ...form, body: file };
   const run = isReport ? await runInStore(store, dirname(path)) : undefined;
   if (run === undefined) return notFound;
-  return { ...form, body: html(await readRunFiles(run), await shippedBundle('report')) };
+  return { ...form, body: await reportPage(run) };
 }

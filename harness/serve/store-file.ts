@@ -1,7 +1,7 @@
 import { constants } from 'node:fs';
 import { type FileHandle, open, readdir, realpath } from 'node:fs/promises';
 import { join, sep } from 'node:path';
-import { files } from '../store/names.ts';
+import { kindOf } from '../store/stored-directory.ts';
 
 /**
  * Opens a file by its URL path; undefined unless it is a regular file inside the store. The check uses the real path,
@@ -29,8 +29,7 @@ export async function runInStore(store: string, path: string): Promise<string | 
   const real = await resolveInStore(store, path);
   if (real === undefined) return undefined;
   const entries = await readdir(real, { withFileTypes: true }).catch(() => []);
-  const isRun = entries.some(({ name }) => name === files.run);
-  return isRun && entries.every((entry) => entry.isFile() || entry.isDirectory()) ? real : undefined;
+  return kindOf(real) && entries.every((entry) => entry.isFile() || entry.isDirectory()) ? real : undefined;
 }
 
 async function resolveInStore(store: string, path: string): Promise<string | undefined> {

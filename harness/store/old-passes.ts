@@ -1,7 +1,7 @@
 import { lstatSync, mkdirSync, readdirSync, realpathSync, renameSync, rmSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import { files, maelstromFiles } from './names.ts';
-import { readRunHead, readVerdictHead } from './record-heads.ts';
+import { readHead } from './record-heads.ts';
 
 /** A passing run that may be deleted. */
 export interface OldPass {
@@ -28,6 +28,18 @@ const runFiles: readonly string[] = [
 const auxiliaryFile = /^((n|c)\d+|keeper)\.log$|^\..*\.tmp$/;
 const isRunFile = (name: string): boolean => runFiles.includes(name) || auxiliaryFile.test(name);
 
+/** The record does not list the nodes, whose logs are named by role. A log that was written later is the user's. */
+function isRaceFile(name: string, directory: string): boolean {
+  if (name === files.races || name === files.report || auxiliaryFile.test(name)) return true;
+  const writtenMs = (file: string): number => lstatSync(join(directory, file)).mtimeMs;
+  return /\d\.log$/.test(name) && writtenMs(name) <= writtenMs(files.races);
+}
+
+const contents = {
+  run: { verdictFile: files.verdict, isOwnFile: isRunFile },
+  races: { verdictFile: files.races, isOwnFile: isRaceFile },
+};
+
 /** A run writes its report after its verdict, so a run with a more recent verdict may still be writing. */
 const reportWithinMs = 60_000;
 
@@ -42,11 +54,13 @@ export function oldPasses(store: string, { olderThanMs, nowMs }: { olderThanMs: 
     .flatMap(directoriesIn)
     .filter((directory) => runName.test(basename(directory)) && !linked.has(realpathSync(directory)))
     .flatMap((directory) => {
-      const run = readRunHead(directory);
-      if (run === undefined || readVerdictHead(directory)?.verdict !== 'pass') return [];
-      const ageMs = nowMs - Date.parse(run.startedAt);
-      const verdictAgeMs = nowMs - statSync(join(directory, files.verdict)).mtimeMs;
-      const bytes = bytesWritten(directory);
+      const head = readHead(directory);
+      // Races pass if all of their findings are accepted, but those can still be replayed.
+      if (head?.verdict?.verdict !== 'pass' || head.run.races?.some(({ findings }) => findings > 0)) return [];
+      const { verdictFile, isOwnFile } = contents[head.kind];
+      const ageMs = nowMs - Date.parse(head.run.startedAt);
+      const verdictAgeMs = nowMs - statSync(join(directory, verdictFile)).mtimeMs;
+      const bytes = bytesWritten(directory, (name) => isOwnFile(name, directory));
       if (!(ageMs > olderThanMs) || verdictAgeMs < reportWithinMs || bytes === undefined) return [];
       return [{ directory, group: basename(dirname(directory)), ageMs, bytes }];
     })
@@ -86,13 +100,13 @@ function latestOf(path: string): string[] {
 }
 
 /** The total size of the run's files. Undefined if the directory contains anything that a run does not write. */
-function bytesWritten(directory: string): number | undefined {
+function bytesWritten(directory: string, isOwnFile: (name: string) => boolean): number | undefined {
   const all = readdirSync(directory, { withFileTypes: true });
   const entries = all.filter((entry) => !(entry.isDirectory() && entry.name === maelstromFiles.nodeLogs));
   // Maelstrom nodes may have any name. Each of their logs is in both directories.
   const logs = entries.length < all.length ? readdirSync(join(directory, maelstromFiles.nodeLogs)) : [];
   if (!logs.every((log) => log.endsWith('.log') && entries.some(({ name }) => name === log))) return undefined;
-  if (!entries.every((entry) => entry.isFile() && (isRunFile(entry.name) || logs.includes(entry.name))))
+  if (!entries.every((entry) => entry.isFile() && (isOwnFile(entry.name) || logs.includes(entry.name))))
     return undefined;
   return entries.reduce((sum, { name }) => sum + lstatSync(join(directory, name)).size, 0);
 }

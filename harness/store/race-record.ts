@@ -1,6 +1,6 @@
 /** `races.json`: what one `faultline race` found. Fields that are added after version 1 must be optional. */
 import { existsSync } from 'node:fs';
-import { basename, join, resolve } from 'node:path';
+import { dirname } from 'node:path';
 import { z } from 'zod';
 import { UsageError } from '../support/errors.ts';
 import { oneLine } from '../support/terminal.ts';
@@ -99,7 +99,7 @@ const settings = z.object({
   requestTimeout: z.string().optional(),
 });
 
-const raceRecord = z.object({
+export const raceRecordSchema = z.object({
   version: z.literal(1),
   name: z.string(),
   startedAt: z.string(),
@@ -118,17 +118,15 @@ export type RaceFinding = z.infer<typeof finding>;
 export type RouteCoverage = z.infer<typeof route>;
 export type RaceVerdict = z.infer<typeof result>;
 export type RaceSettings = z.infer<typeof settings>;
-export type RaceRecord = z.infer<typeof raceRecord>;
-
-/** Takes the file or its directory, as a path or relative to the store. Undefined for anything else. */
-export const findRaceRecord = (given: string, store: string): string | undefined =>
-  [resolve(given), resolve(store, given)]
-    .map((path) => (basename(path) === files.races ? path : join(path, files.races)))
-    .find((path) => existsSync(path));
+export type RaceRecord = z.infer<typeof raceRecordSchema>;
 
 /** @throws UsageError */
 export function readRaceRecord(path: string): RaceRecord {
-  const read = parseRecord(raceRecord, readTextFile(path, 'record of races'));
+  if (!existsSync(path))
+    throw new UsageError(
+      `the races in '${dirname(path)}' have no ${files.races}: faultline race is still running, was killed, or could not start the system; see the logs there`,
+    );
+  const read = parseRecord(raceRecordSchema, readTextFile(path, 'record of races'));
   if (read.ok) return read.record;
   throw new UsageError(`${path} is not a record of races: ${oneLine(read.problem)}`);
 }

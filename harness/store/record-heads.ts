@@ -1,32 +1,24 @@
 import { closeSync, constants, openSync, readFileSync, readSync } from 'node:fs';
 import { join } from 'node:path';
 import type { z } from 'zod';
+import { runHead, type StoredHead, type VerdictHead, verdictHead } from './head.ts';
 import { files } from './names.ts';
-import { runRecordSchema, verdictRecordSchema } from './run-record.ts';
+import { headOfRaces, unfinishedRaces } from './race-head.ts';
+import { raceRecordSchema } from './race-record.ts';
+import { kindOf } from './stored-directory.ts';
 
-const runHead = runRecordSchema.pick({
-  commit: true,
-  system: true,
-  workload: true,
-  nemesis: true,
-  environment: true,
-  seed: true,
-  bugs: true,
-  startedAt: true,
-  campaign: true,
-  command: true,
-  operations: true,
-});
-const verdictHead = verdictRecordSchema.pick({ verdict: true, why: true, diagnosis: true });
+/** Undefined if the directory holds neither races nor a readable run. */
+export function readHead(directory: string): StoredHead | undefined {
+  const run = read(join(directory, files.run), 'faults', runHead);
+  if (run !== undefined) return { kind: 'run', run, verdict: readVerdictHead(directory) };
+  if (kindOf(directory) !== 'races') return undefined;
+  const record = read(join(directory, files.races), undefined, raceRecordSchema);
+  if (record !== undefined) return headOfRaces(record);
+  const unfinished = unfinishedRaces(directory);
+  return unfinished && { kind: 'races', run: unfinished, verdict: undefined };
+}
 
-/** The fields that a run listing needs. They come first in the records, which are about ten times larger. */
-export type RunHead = z.infer<typeof runHead>;
-export type VerdictHead = z.infer<typeof verdictHead>;
-
-/** Undefined if the record is missing or unreadable. */
-export const readRunHead = (directory: string): RunHead | undefined =>
-  read(join(directory, files.run), 'opsPerSecond', runHead);
-export function readVerdictHead(directory: string): VerdictHead | undefined {
+function readVerdictHead(directory: string): VerdictHead | undefined {
   const path = join(directory, files.verdict);
   const head = read(path, 'findings', verdictHead);
   // The diagnosis may also come after the findings.
@@ -39,8 +31,8 @@ function read<Head>(path: string, next: string | undefined, schema: z.ZodType<He
   try {
     // A symlink could point outside the store.
     file = openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW);
-    const head = next === undefined ? undefined : parseHead(file, next);
-    return schema.safeParse(head ?? JSON.parse(readFileSync(file, 'utf8'))).data;
+    const head = next === undefined ? undefined : schema.safeParse(parseHead(file, next)).data;
+    return head ?? schema.safeParse(JSON.parse(readFileSync(file, 'utf8'))).data;
   } catch {
     return undefined;
   } finally {

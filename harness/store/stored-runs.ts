@@ -1,25 +1,16 @@
-import { type Dirent, existsSync } from 'node:fs';
+import type { Dirent } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { basename, join, resolve } from 'node:path';
 import { normalizeNemesis } from '../support/format.ts';
-import { readRunRecord, readVerdictRecord } from './layout.ts';
-import { files } from './names.ts';
+import type { RunHead } from './head.ts';
+import { readHead } from './record-heads.ts';
 import type { OutcomeCounts, RunRecord, VerdictKind } from './run-record.ts';
 
-/** An entry in a listing of runs. */
-export interface StoredRun {
+/** An entry in a listing of runs and races. */
+export interface StoredRun extends Omit<RunHead, 'operations' | 'command' | 'commit' | 'campaign'> {
   /** Absolute path. */
   readonly directory: string;
-  readonly system: string;
-  readonly workload: string;
-  readonly nemesis: string;
-  readonly environment: string;
-  readonly seed: number;
-  /** ISO 8601. */
-  readonly startedAt: string;
-  readonly bugs: readonly string[];
   readonly operations: OutcomeCounts;
-  readonly opsPerSecond: number;
   /** `interrupted`: the run has no verdict (yet). */
   readonly verdict: VerdictKind | 'interrupted';
   readonly why: string;
@@ -36,7 +27,7 @@ export async function storedRuns(store: string, filter: RunFilter = {}, limit = 
   const found: StoredRun[] = [];
   for (const directory of (await runDirectories(resolve(store))).sort(newestFirst)) {
     if (found.length >= limit) break;
-    const run = await readRun(directory);
+    const run = readRun(directory);
     if (run !== undefined && conditions.every(([field, value]) => matches(run, field, value))) found.push(run);
   }
   return found;
@@ -46,18 +37,12 @@ export async function storedRuns(store: string, filter: RunFilter = {}, limit = 
 const matches = (run: StoredRun, field: keyof RunFilter, value: string): boolean =>
   field === 'nemesis' ? normalizeNemesis(run.nemesis) === normalizeNemesis(value) : run[field] === value;
 
-async function readRun(directory: string): Promise<StoredRun | undefined> {
-  const run = await readRunRecord(directory);
-  if (!run.ok) return undefined;
-  const verdict = await readVerdictRecord(directory);
-  const { system, workload, nemesis, environment, seed, startedAt, bugs, opsPerSecond } = run.record;
-  return {
-    ...{ directory, system, workload, nemesis, environment, seed, startedAt, bugs },
-    operations: totalOf(run.record),
-    opsPerSecond,
-    verdict: verdict.ok ? verdict.record.verdict : 'interrupted',
-    why: verdict.ok ? verdict.record.why : '',
-  };
+function readRun(directory: string): StoredRun | undefined {
+  const head = readHead(directory);
+  if (head === undefined) return undefined;
+  const { command: _command, commit: _commit, campaign: _campaign, ...run } = head.run;
+  const { verdict = 'interrupted', why = '' } = head.verdict ?? {};
+  return { directory, ...run, operations: totalOf(run), verdict, why };
 }
 
 /** All operations of the run, over every phase and kind. */
@@ -74,11 +59,11 @@ export function totalOf(run: Pick<RunRecord, 'operations'>): OutcomeCounts {
 const newestFirst = (a: string, b: string): number =>
   basename(a) < basename(b) ? 1 : basename(a) > basename(b) ? -1 : 0;
 
-/** Directories two levels down that hold a `run.json`; `latest` is a link and therefore not followed. */
+/** Directories two levels down; `latest` is a link and therefore not followed. */
 async function runDirectories(store: string): Promise<string[]> {
   const groups = await subdirectories(store);
   const inside = await Promise.all(groups.map(subdirectories));
-  return inside.flat().filter((directory) => existsSync(join(directory, files.run)));
+  return inside.flat();
 }
 
 /** Directories that start with a dot are being created or deleted. */

@@ -1,4 +1,5 @@
-import type { Latency, OutcomeCounts } from '../../store/run-record.ts';
+import type { RunHead, VerdictHead } from '../../store/head.ts';
+import type { Latency, OutcomeCounts, RunRecord } from '../../store/run-record.ts';
 import { count, seconds, shellCommand } from '../../support/format.ts';
 import { formatCompact } from '../data/format.ts';
 import type { RunDetails } from './updates.ts';
@@ -18,8 +19,9 @@ type Properties = Readonly<Record<string, string | undefined>>;
 /** Compares two runs section by section, omitting rows that are empty for both. */
 export function comparisonOf(a: RunDetails, b: RunDetails): readonly ComparisonSection[] {
   const parts: readonly (readonly [string, (details: RunDetails) => Properties])[] = [
-    ['Outcome', outcome],
-    ['Configuration', plan],
+    ['Outcome', ({ verdict, head }) => outcome(verdict ?? head?.verdict)],
+    ['Races', races],
+    ['Configuration', ({ run, head }) => ({ ...subject(run ?? head?.run), ...(run && plan(run)) })],
     ['Operations', operations],
     ['Latency: median, 99th percentile, maximum', latencies],
     ['Faults', faults],
@@ -34,32 +36,35 @@ export function comparisonOf(a: RunDetails, b: RunDetails): readonly ComparisonS
   });
 }
 
-const outcome = ({ verdict }: RunDetails): Properties => ({
+const outcome = (verdict: VerdictHead | undefined): Properties => ({
   verdict: verdict?.verdict ?? 'interrupted',
   headline: verdict?.diagnosis?.headline ?? verdict?.why,
   when: verdict?.diagnosis?.sentence,
   story: verdict?.diagnosis?.story.map(({ atNs, text }) => `${seconds(atNs)}  ${text}`).join('\n'),
 });
 
-const plan = ({ run }: RunDetails): Properties =>
-  run === undefined
-    ? {}
-    : {
-        system: run.system,
-        workload: run.workload,
-        faults: run.nemesis,
-        commit: run.commit,
-        'planted bugs': run.bugs.join(', '),
-        environment: run.environment,
-        nodes: String(run.nodes.length),
-        clients: String(run.concurrency),
-        'requested operations per second': run.rate === undefined ? undefined : count(run.rate),
-        'time limit': `${run.timeLimitMs / 1000} s`,
-        options: formatCompact(run.options),
-        seed: String(run.seed),
-        started: run.startedAt,
-        command: shellCommand(run.command),
-      };
+const races = ({ head }: RunDetails): Properties =>
+  Object.fromEntries((head?.run.races ?? []).map(({ race, verdict, why }) => [race, `${verdict}: ${why}`]));
+
+const subject = (run: RunHead | undefined): Properties => ({
+  system: run?.system,
+  workload: run?.workload,
+  faults: run?.nemesis,
+  environment: run?.environment,
+  started: run?.startedAt,
+});
+
+const plan = (run: RunRecord): Properties => ({
+  commit: run.commit,
+  'planted bugs': run.bugs.join(', '),
+  nodes: String(run.nodes.length),
+  clients: String(run.concurrency),
+  'requested operations per second': run.rate === undefined ? undefined : count(run.rate),
+  'time limit': `${run.timeLimitMs / 1000} s`,
+  options: formatCompact(run.options),
+  seed: String(run.seed),
+  command: shellCommand(run.command),
+});
 
 function operations({ run }: RunDetails): Properties {
   if (run === undefined) return {};

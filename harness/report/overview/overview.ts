@@ -1,3 +1,4 @@
+import type { RaceHead } from '../../store/head.ts';
 import type { VerdictKind } from '../../store/run-record.ts';
 import { normalizeNemesis } from '../../support/format.ts';
 
@@ -11,6 +12,8 @@ export interface RunDot {
   readonly environment: string;
   readonly bugs: readonly string[];
   readonly seed: number;
+  /** Only for the directory of a `faultline race`. */
+  readonly races?: readonly RaceHead[];
   /** ISO 8601. */
   readonly startedAt: string;
   readonly verdict: VerdictKind | 'interrupted' | 'error';

@@ -1,4 +1,4 @@
-import type { RunHead } from '../../store/record-heads.ts';
+import type { RunHead } from '../../store/head.ts';
 import type { RunSummary } from '../../store/run-summary.ts';
 import { totalOf } from '../../store/stored-runs.ts';
 import type { RunDot } from './overview.ts';
@@ -9,9 +9,12 @@ type VerdictSummary = Pick<RunSummary, 'verdict' | 'why' | 'diagnosis'>;
 export function dotOf(id: string, run: RunHead, verdict: VerdictSummary | undefined): RunDot {
   const { system, workload, nemesis, environment, bugs, seed, startedAt, campaign, commit, command } = run;
   const { ok, failed, unknown } = totalOf(run);
+  const failedRace = run.races?.find((race) => race.verdict === 'violation');
   return {
     ...{ id, system, workload, nemesis, environment, bugs, seed, startedAt, command },
     ...outcomeOf(verdict),
+    ...(run.races && { races: run.races }),
+    ...(failedRace && { kind: kindOf(failedRace) }),
     operations: ok + failed + unknown,
     ...(commit === undefined ? {} : { commit }),
     ...(campaign === undefined ? {} : { campaign }),

@@ -4,6 +4,13 @@ import type { RunDot } from './overview.ts';
 /** Includes errors, where the run could not be executed. */
 export const isFailure = ({ verdict }: RunDot): boolean => verdict === 'violation' || verdict === 'error';
 
+/** Distinguishes runs of one configuration: `seed 42`, or `same-seat and 2 more` for races. */
+export function seedOrRaces({ seed, races }: Pick<RunDot, 'seed' | 'races'>): string {
+  if (races === undefined) return `seed ${seed}`;
+  const first = races.find(({ verdict }) => verdict === 'violation') ?? races[0];
+  return `${first?.race ?? 'no results'}${races.length > 1 ? ` and ${races.length - 1} more` : ''}`;
+}
+
 export const failedOf = (runs: readonly RunDot[]): string =>
   `${count(runs.filter(isFailure).length)} of ${count(runs.length)} failed`;
 

@@ -1,3 +1,4 @@
+import type { StoredHead } from '../../store/head.ts';
 import type { RunRecord, SkippedFault, VerdictRecord } from '../../store/run-record.ts';
 import type { RunDot } from './overview.ts';
 import type { SoakView } from './soak.ts';
@@ -53,6 +54,8 @@ export interface LiveRun {
 
 /** A run's stored records, without its history and logs. */
 export interface RunDetails {
+  /** Races have only this. */
+  readonly head?: StoredHead | undefined;
   readonly run?: RunRecord | undefined;
   readonly verdict?: VerdictRecord | undefined;
 }

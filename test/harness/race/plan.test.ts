@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { planRaces, planReplay, raceDefaults } from '../../../harness/race/plan.ts';
 import { racePage } from '../../../harness/report/race/page.ts';
 import { raceLines } from '../../../harness/report/race/text.ts';
-import { findRaceRecord, readRaceRecord } from '../../../harness/store/race-record.ts';
+import { readRaceRecord } from '../../../harness/store/race-record.ts';
 import { all, groups, systemOf } from './suite/suite.ts';
 
 const root = join(import.meta.dirname, '../../..');
@@ -32,7 +32,7 @@ test.each([
 });
 
 test('a stored record of version 1 is shown, and its orders can be replayed', () => {
-  const record = readRaceRecord(findRaceRecord('races', join(root, 'test/testdata'))!);
+  const record = readRaceRecord(join(root, 'test/testdata/races/races.json'));
   expect(raceLines(record.results[0]!).join('\n')).toContain('bob  HTTP 409 {"error":"the seat is taken"}');
   expect(racePage(record, '')).toContain('this reply is lost');
   const { tasks } = planReplay(

@@ -2,7 +2,7 @@ import { duration } from '../../../support/format.ts';
 import { Command } from '../../page/command.tsx';
 import { SkippedFaults } from '../../page/skipped-faults.tsx';
 import type { RunDot } from '../overview.ts';
-import { isFailure, summarizeFailureKinds, summarizeRuns } from '../summaries.ts';
+import { isFailure, seedOrRaces, summarizeFailureKinds, summarizeRuns } from '../summaries.ts';
 import type { CampaignHead } from '../updates.ts';
 import { Cells } from './cells.tsx';
 import { Failures } from './failures.tsx';
@@ -117,9 +117,9 @@ function Undecided({ runs }: { readonly runs: readonly RunDot[] }) {
         {undecided.slice(0, 20).map((run) => (
           <li key={run.id}>
             <RunLink run={run}>
-              {run.workload} with {run.nemesis}, seed {run.seed}
+              {run.workload} with {run.nemesis}, {seedOrRaces(run)}
             </RunLink>
-            : {run.headline || 'the run ended before it was checked'}
+            : {run.headline || (run.races ? 'still running, or ended early' : 'the run ended before it was checked')}
           </li>
         ))}
         {undecided.length > 20 && (

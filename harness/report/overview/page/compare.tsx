@@ -2,6 +2,7 @@ import { useEffect, useState } from 'preact/hooks';
 import { Scroll } from '../../page/scroll.tsx';
 import { comparisonOf } from '../comparison.ts';
 import type { RunDot } from '../overview.ts';
+import { seedOrRaces } from '../summaries.ts';
 import type { RunDetails } from '../updates.ts';
 import { linkTo } from './route.ts';
 import { Dot, RunLink } from './run-link.tsx';
@@ -50,7 +51,7 @@ function Head({ run, id }: { readonly run: RunDot | undefined; readonly id: stri
         <>
           <Dot run={run} />{' '}
           <RunLink run={run}>
-            {nameOf(run)}, seed {run.seed}
+            {nameOf(run)}, {seedOrRaces(run)}
           </RunLink>
         </>
       )}

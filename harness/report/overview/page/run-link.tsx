@@ -2,13 +2,13 @@ import type { ComponentChildren } from 'preact';
 import { useContext } from 'preact/hooks';
 import { counted } from '../../../support/format.ts';
 import type { RunDot } from '../overview.ts';
-import { isFailure } from '../summaries.ts';
+import { isFailure, seedOrRaces } from '../summaries.ts';
 import { reportOf, Store } from './state.ts';
 
 /** A verdict marker that links to the run's report. Both colour and shape encode the verdict. */
 export function Dot({ run }: { readonly run: RunDot }) {
   const report = reportOf(useContext(Store).base, run);
-  const label = [`${run.verdict}, seed ${run.seed}`, run.headline].filter(Boolean).join(': ');
+  const label = [`${run.verdict}, ${seedOrRaces(run)}`, run.headline].filter(Boolean).join(': ');
   const attributes = { class: `run-dot ${run.verdict}`, title: label, 'aria-label': label };
   // Hundreds of passes would obstruct keyboard navigation. They remain reachable in the run list.
   const focus = isFailure(run) ? {} : { tabIndex: -1 };
@@ -22,8 +22,8 @@ export function RunLink({ run, children }: { readonly run: RunDot; readonly chil
 
 export const describeRun = (run: RunDot): string =>
   [
-    `seed ${run.seed}`,
-    counted(run.operations, 'operation'),
+    seedOrRaces(run),
+    ...(run.races ? [] : [counted(run.operations, 'operation')]),
     ...(run.bugs.length === 0 ? [] : [`planted bug ${run.bugs.join(', ')}`]),
   ].join(' · ');
 

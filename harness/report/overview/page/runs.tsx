@@ -3,6 +3,7 @@ import { count, counted } from '../../../support/format.ts';
 import { Scroll } from '../../page/scroll.tsx';
 import { type FilterName, filterRuns, valuesOf } from '../filter.ts';
 import type { RunDot } from '../overview.ts';
+import { seedOrRaces } from '../summaries.ts';
 import { linkTo, navigate, type Route } from './route.ts';
 import { Dot, formatMinute, RunLink } from './run-link.tsx';
 
@@ -26,7 +27,7 @@ export function Runs({ runs, query, comparable }: RunsProps) {
       <Filters runs={runs} query={query} />
       {compared && (
         <p class="notice">
-          Comparing {nameOf(compared)}, seed {compared.seed}. Select the other run below, or{' '}
+          Comparing {nameOf(compared)}, {seedOrRaces(compared)}. Select the other run below, or{' '}
           <a href={linkTo('runs', { ...query, compare: undefined })}>cancel</a>.
         </p>
       )}
@@ -66,7 +67,7 @@ export const nameOf = ({ system, workload, nemesis }: RunDot): string =>
   `${system} · ${workload} · ${nemesis === 'none' ? 'no faults' : nemesis}`;
 
 function Row({ run, query, comparable }: { readonly run: RunDot } & Omit<RunsProps, 'runs'>) {
-  const { id, verdict, headline, startedAt, seed, bugs, commit, missing } = run;
+  const { id, verdict, headline, startedAt, bugs, commit, missing } = run;
   const compare = query.compare;
   return (
     <tr>
@@ -76,7 +77,7 @@ function Row({ run, query, comparable }: { readonly run: RunDot } & Omit<RunsPro
       <td class="prose">
         <RunLink run={run}>{nameOf(run)}</RunLink>
         <small>
-          seed {seed}
+          {seedOrRaces(run)}
           {bugs.length > 0 && ` · planted bug ${bugs.join(', ')}`}
           {commit !== undefined && ` · ${commit}`}
           {missing && ' · its files were deleted'}
@@ -89,7 +90,7 @@ function Row({ run, query, comparable }: { readonly run: RunDot } & Omit<RunsPro
           {!missing && id !== compare && (
             <a
               href={compare ? linkTo('compare', { a: compare, b: id }) : linkTo('runs', { ...query, compare: id })}
-              aria-label={`${compare ? 'Compare with' : 'Compare'} ${nameOf(run)}, seed ${seed}`}
+              aria-label={`${compare ? 'Compare with' : 'Compare'} ${nameOf(run)}, ${seedOrRaces(run)}`}
             >
               {compare ? 'with this' : 'compare'}
             </a>

@@ -2,7 +2,7 @@ import { relative } from 'node:path';
 import type { CampaignRecord } from '../../../../harness/campaign/record.ts';
 import type { RunDot } from '../../../../harness/report/overview/overview.ts';
 import { dotOf } from '../../../../harness/report/overview/run-dot.ts';
-import { readRunHead, readVerdictHead } from '../../../../harness/store/record-heads.ts';
+import { readHead } from '../../../../harness/store/record-heads.ts';
 import type { RunRecord } from '../../../../harness/store/run-record.ts';
 import { sampleVerdict } from '../../store/sample-run.ts';
 import { sampleDiagnosis } from '../sample-diagnosis.ts';
@@ -22,7 +22,8 @@ export async function storedDot(store: string, run: Partial<RunRecord>, failureK
           diagnosis: sampleDiagnosis({ kind: failureKind, headline: `${failureKind} at n3` }),
         });
   const directory = await writeSampleRun(store, { operations: 20, seed: run.seed ?? 1, verdict, run });
-  return dotOf(relative(store, directory), readRunHead(directory)!, readVerdictHead(directory));
+  const head = readHead(directory)!;
+  return dotOf(relative(store, directory), head.run, head.verdict);
 }
 
 export const campaignOf = (runs: readonly RunDot[], changes: Partial<CampaignRecord> = {}): CampaignRecord => ({
