@@ -1,4 +1,6 @@
 import { dirname, join, resolve } from 'node:path';
+import { type Scripts, scriptsIn, scriptTexts } from '../../config/commands/package-scripts.ts';
+import { nestedWords } from '../../config/commands/shell.ts';
 import { UsageError } from '../../support/errors.ts';
 import { buildsOnlyAssets, otherServer } from './asset-scripts.ts';
 import { connectionVariables } from './connection.ts';
@@ -23,7 +25,7 @@ export interface NodePackage {
   readonly content: Readonly<Record<string, unknown>>;
   readonly manager: Manager;
   readonly dependencies: readonly string[];
-  readonly scripts: Readonly<Record<string, unknown>>;
+  readonly scripts: Scripts;
   readonly runner: readonly string[];
 }
 
@@ -47,7 +49,7 @@ export function readNodePackage(project: Project): NodePackage | undefined {
     project.notes.warnings.push("this is the root of a workspace; init guesses better in the application's directory");
   const [manager, source] = managerOf(project, string(content.packageManager));
   project.guess(`package manager: ${manager}`, source);
-  return { content, manager, dependencies, scripts: mapping(content.scripts), runner: runners[manager] };
+  return { content, manager, dependencies, scripts: scriptsIn(content.scripts), runner: runners[manager] };
 }
 
 /** In a workspace, the lock file is in a parent directory. */
@@ -67,8 +69,8 @@ function managerOf(project: Project, declared = ''): readonly [Manager, string] 
 
 /** With `needsMigration`, it also looks for a migration script. */
 export function nodeStack(project: Project, node: NodePackage, needsMigration: boolean): Stack {
-  const names = Object.keys(node.scripts).filter(
-    (name) => /migrat/.test(name) || !buildsOnlyAssets(scriptTexts(node, name), node.dependencies),
+  const names = [...node.scripts.keys()].filter(
+    (name) => /migrat/.test(name) || !buildsOnlyAssets(scriptTexts(node.scripts, name), node.dependencies),
   );
   const first = (...wanted: string[]) => wanted.find((name) => names.includes(name));
   const run = (name: string): Program => {
@@ -85,26 +87,15 @@ export function nodeStack(project: Project, node: NodePackage, needsMigration: b
   const migrate = needsMigration
     ? first('migrate:deploy', 'db:migrate', 'migrate', 'migrate:up', 'migration:run')
     : undefined;
-  const isBuilt = /\b(dist|build|\.output)\b|\bnext start/.test(String(node.scripts[start ?? ''] ?? main));
+  const isBuilt = /\b(dist|build|\.output)\b|\bnext start/.test(String(node.scripts.get(start ?? '') ?? main));
   return {
     databases: databasesOf(node.dependencies, from),
     app: start === undefined ? (main ? { command: ['node', literal(main)], from } : undefined) : run(start),
     workers: workers.slice(0, 2).map(run),
     migrate: migrate === undefined ? undefined : run(migrate),
     variables: migrate === undefined ? [] : scriptConnection(project, node, migrate),
-    build: isBuilt && 'build' in node.scripts ? `${node.manager} run build` : undefined,
+    build: isBuilt && node.scripts.has('build') ? `${node.manager} run build` : undefined,
   };
-}
-
-/** The script with its hooks, and the scripts that those run. */
-function scriptTexts({ scripts }: NodePackage, name: string): string[] {
-  const names = new Set([name]);
-  for (const one of names) {
-    const called = /\b(npm|pnpm|yarn|bun|run-[sp]|npm-run-all)\b(.*)/.exec(String(scripts[one]))?.[2] ?? '';
-    for (const other of [`pre${one}`, `post${one}`, ...called.split(/[\s"';&]+|npm:/)])
-      if (Object.hasOwn(scripts, other)) names.add(other);
-  }
-  return [...names].map((one) => String(scripts[one]));
 }
 
 /** Tools that replace variables that are already set, unlike dotenv and `node --env-file`. */
@@ -112,7 +103,7 @@ const overridingLoader =
   /\benv-cmd\b(?!.*--no-override)|\bdotenvx?\b.* (-o|--overload|--override)\b|dotenv_config_override|(\bsource|(^|[\s;&])\.) +\S*\.env|\b(cat|grep) [^|;]*\.env|\b(doppler|railway|infisical|heroku|op) run\b|\bdocker\b/i;
 
 function checkScript(project: Project, node: NodePackage, name: string): void {
-  const text = scriptTexts(node, name).join('\n');
+  const text = scriptTexts(node.scripts, name).join('\n');
   const script = `the script '${name}' in ${from}`;
   const assigned = [...text.matchAll(/\b([A-Z][A-Z\d_]*)=/g)].map(([, variable]) => variable!);
   const setsDatabase = assigned.some((variable) => meaningOf({ name: variable, from })?.part !== undefined);
@@ -123,10 +114,10 @@ function checkScript(project: Project, node: NodePackage, name: string): void {
 }
 
 function scriptConnection(project: Project, node: NodePackage, name: string) {
-  const words = scriptTexts(node, name).flatMap((text) => text.split(/\s+/));
+  const words = scriptTexts(node.scripts, name).flatMap(nestedWords);
   const files = words.map((word) => join(word)).filter((word) => project.files.includes(word) && /[jt]s$/.test(word));
   if (files.length === 0) {
-    project.notes.hazards.push(`cannot tell which database the script '${name}' in ${from} migrates; check it`);
+    project.notes.hazards.push(`cannot determine which database the script '${name}' in ${from} migrates; check it`);
     return [];
   }
   const context = files.flatMap((file) => withImports(project, file));

@@ -3,9 +3,10 @@ import { readFileSync } from 'node:fs';
 import { basename, delimiter, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 import type { ProgramCommand } from '../../../system-under-test/contract/nodes.ts';
 import { firstLineOf } from '../../support/first-line.ts';
+import { type PackageCommand, packageCommand, type Scripts, scriptsIn } from '../commands/package-scripts.ts';
+import { approximateCommands, approximateWord } from '../commands/shell.ts';
 import { attempt, isDirectory, isFile, isWithin } from './files.ts';
 import { isProgram, languageOf, moduleAt, pythonImports, pythonModulesAt } from './imports.ts';
-import { expanded, simpleCommands } from './shell.ts';
 import { isCode, nearestWith } from './sources.ts';
 
 export interface Named {
@@ -72,7 +73,7 @@ class Search {
     const name = basename(first);
     if (name === 'cd') this.#changeDirectory(args.at(-1) ?? '', scope);
     else if (packageManagers.test(name) || (javascript.test(name) && this.#namesScript(args, scope)))
-      this.#packageScript(args, scope);
+      this.#packageScript(packageCommand(name.replace(/\.\w+$/, ''), args, scope.directory), scope);
     else if (name === 'make') this.#make(args, scope, isMain);
     else if (builders.test(name) || (name === 'dotnet' && /^(run|build)$/.test(args[0] ?? '')))
       this.#build(args, scope);
@@ -160,10 +161,10 @@ class Search {
   }
 
   #text(text: string, scope: Scope, isMain: boolean): void {
-    const commands = simpleCommands(text);
+    const commands = approximateCommands(text);
     for (const command of commands) {
       const [words, written] = [command.words, command.written].map((all) =>
-        all.map((word) => expanded(word, scope.variables)),
+        all.map((word) => approximateWord(word, scope.variables)),
       );
       for (const word of written!) this.#written(word, scope);
       this.command(words!, scope, isMain && command === commands.at(-1));
@@ -212,24 +213,20 @@ class Search {
 
   /** `node --run start`, `bun run start`. */
   #namesScript([first, name]: readonly string[], { directory }: Scope): boolean {
-    return /^(--)?run$/.test(first ?? '') && Object.hasOwn(packageAt(directory).scripts, name ?? '');
+    return /^(--)?run$/.test(first ?? '') && packageAt(directory).scripts.has(name ?? '');
   }
 
-  #packageScript(args: readonly string[], scope: Scope): void {
-    const words = args.flatMap((word) => (word.startsWith('--') ? word.split('=') : word));
-    const at = words.findIndex((word) => /^(--prefix|--cwd|--dir|-C|--workspace|-w)$/.test(word));
-    const [, prefix = ''] = at === -1 ? [] : words.splice(at, 2);
-    const { directory, scripts } = packageAt(resolve(scope.directory, prefix));
-    const [name = '', ...rest] = words.filter((word) => !/^(-|run(-script)?$)/.test(word));
+  #packageScript({ verb, name, args, otherFlags, directory: start }: PackageCommand, scope: Scope): void {
+    const { directory, scripts } = packageAt(start);
     const inner = (): Scope => ({ directory, variables: { ...scope.variables } });
-    const text = scripts[name] ?? (name === 'start' ? 'node server.js' : undefined);
+    const text = verb === 'exec' ? undefined : scripts.get(name);
     const key = join(directory, `package.json#${name}`);
-    if (text === undefined) this.command(/^(exec|dlx|x)$/.test(name) ? rest : [name, ...rest], scope, false);
+    if (text === undefined) this.command([name.replace(/^(dlx|x)$/, 'npx'), ...args, ...otherFlags], scope, false);
     else if (!this.#scripts.has(key)) {
       this.#scripts.add(key);
-      this.#text(scripts[`pre${name}`] ?? '', inner(), false);
+      this.#text(scripts.get(`pre${name}`) ?? '', inner(), false);
       this.#text(text, inner(), true);
-      this.arguments(rest, inner());
+      this.arguments([...args, ...otherFlags], inner());
     }
   }
 
@@ -285,9 +282,8 @@ function withoutWrappers(words: readonly string[], { variables }: Scope): readon
 
 const isWrapper = (word: string): boolean => wrappers.test(systemDirectory.test(word) ? basename(word) : word);
 
-function packageAt(from: string): { directory: string; scripts: Readonly<Record<string, string | undefined>> } {
+function packageAt(from: string): { directory: string; scripts: Scripts } {
   const directory = nearestWith(['package.json'], from) ?? from;
   const scripts = attempt(() => JSON.parse(readFileSync(join(directory, 'package.json'), 'utf8')).scripts);
-  const texts = Object.entries(scripts ?? {}).filter(([, text]) => typeof text === 'string');
-  return { directory, scripts: Object.assign(Object.create(null), Object.fromEntries(texts)) };
+  return { directory, scripts: scriptsIn(scripts, true) };
 }

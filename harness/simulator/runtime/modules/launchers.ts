@@ -2,9 +2,11 @@
 import { closeSync, openSync, readSync } from 'node:fs';
 import { basename, delimiter, dirname, join, resolve } from 'node:path';
 import host from 'node:process';
+import { hooksOf, packageCommand, scriptsIn } from '../../../config/commands/package-scripts.ts';
+import { commandsOf, expand, isAssignment, type ShellContext } from '../../../config/commands/shell.ts';
+import { shellCommand } from '../../../support/format.ts';
 import { hostFiles } from './files.ts';
 import { manifestIn, searchPathsOf } from './packages.ts';
-import { commandsOf, expand, isAssignment, quoted, type ShellContext } from './shell.ts';
 
 export interface Invocation {
   /** The program and its arguments. */
@@ -107,7 +109,7 @@ function shellScript(script: string, parameters: readonly string[], outer: Invoc
     onUnset: (name) => forbidsUnset && refuse(`reads the unset variable ${name} after "set -u"`, 'set it'),
     refuseSyntax: (syntax) => refuse(`has the shell syntax "${syntax}" in its command`, startDirectly),
   };
-  const commands = commandsOf(script, context);
+  const commands = commandsOf(script, context.refuseSyntax).map(({ words }) => words);
   for (const command of commands) {
     const assignments: string[] = [];
     while (isAssignment(command[0] ?? '')) assignments.push(command.shift()!);
@@ -142,7 +144,7 @@ function projectOf(start: string, refuse: Refuse) {
 }
 
 const packageScript = (script: string, args: readonly string[], invocation: Invocation, refuse: Refuse): Invocation =>
-  shellScript([script, ...args.map(quoted)].join(' '), ['sh'], invocation, refuse);
+  shellScript(`${script} ${shellCommand(args)}`, ['sh'], invocation, refuse);
 
 /** Unlike npm, Node runs no scripts before and after. */
 function nodeRun(invocation: Invocation, refuse: Refuse): Invocation {
@@ -157,33 +159,20 @@ function nodeRun(invocation: Invocation, refuse: Refuse): Invocation {
 
 function packageManager(invocation: Invocation, refuse: Refuse): Invocation {
   const manager = programOf(invocation);
-  const rest = invocation.words.slice(1);
-  const words = manager === 'npx' ? ['exec'] : [];
-  const hasVerb = (): boolean => /^(run|run-script|exec)$/.test(words[0] ?? '');
-  let [start, skipsScripts] = [invocation.directory, false];
-  // npm takes flags up to "--", and the others up to the name of the script or program.
-  while (rest.length > 0 && (manager === 'npm' || words.length < (hasVerb() ? 2 : 1))) {
-    const word = rest.shift()!;
-    if (word === '--') break;
-    if (word === '--ignore-scripts') skipsScripts = true;
-    else if (/^--(prefix|dir|cwd)(=|$)/.test(word)) start = resolve(start, word.split('=')[1] ?? rest.shift() ?? '');
-    else if (!word.startsWith('-')) words.push(word);
-    else if (!/^(-[sqy]|--(silent|quiet|yes|no|no-install|offline|prefer-offline|loglevel=\w+))$/.test(word))
-      refuse(`runs ${manager} with ${word}`, `put the server's arguments after "--", or ${startDirectly}`);
-  }
-  if (manager === 'yarn' && rest[0] === '--') rest.shift();
-  const [name = '', ...args] = [...words.slice(hasVerb() ? 1 : 0), ...rest];
+  const command = packageCommand(manager, invocation.words.slice(1), invocation.directory);
+  const { verb, name, args, otherFlags, directory: start } = command;
+  if (otherFlags.length > 0)
+    refuse(`runs ${manager} with ${otherFlags[0]}`, `put the server's arguments after "--", or ${startDirectly}`);
   const asProgram = withLocalPrograms({ ...invocation, directory: start, words: [name, ...args] });
-  if (words[0] === 'exec') return asProgram;
-  if (manager === 'npm' && !hasVerb() && name !== 'start') refuse(`runs "npm ${name}"`, 'use "npm run SCRIPT"');
+  if (verb === 'exec') return asProgram;
+  if (manager === 'npm' && verb === undefined && name !== 'start') refuse(`runs "npm ${name}"`, 'use "npm run SCRIPT"');
 
   const { directory, file, manifest } = projectOf(start, refuse);
-  const hasServer = hostFiles.kindOf(join(directory, 'server.js')) === 'file';
-  const scripts: Record<string, string> = { ...(hasServer && { start: 'node server.js' }), ...manifest.scripts };
-  if (scripts[name] === undefined && manager !== 'npm') return asProgram;
-  const script = scripts[name] ?? refuse(`runs the script "${name}", which is not in ${file}`, 'add it');
-  const other = [`pre${name}`, `post${name}`].find((one) => scripts[one]);
-  if (other !== undefined && !(skipsScripts && manager === 'npm'))
+  const scripts = scriptsIn(manifest.scripts, hostFiles.kindOf(join(directory, 'server.js')) === 'file');
+  if (!scripts.has(name) && manager !== 'npm') return asProgram;
+  const script = scripts.get(name) ?? refuse(`runs the script "${name}", which is not in ${file}`, 'add it');
+  const [other] = hooksOf(scripts, name);
+  if (other !== undefined && !command.skipsHooks)
     refuse(
       `also runs the script "${other}" of ${file}`,
       `run it separately and use "npm run ${name} --ignore-scripts"`,
