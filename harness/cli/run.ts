@@ -1,22 +1,25 @@
 import { resolve } from 'node:path';
 import type { Argv } from 'yargs';
+import { resultsOfError } from '../campaign/ci/results.ts';
 import { runSummary } from '../report/run-text.ts';
-import { plan as planOf } from '../run/plan.ts';
+import { plan as planOf, type RunPlan } from '../run/plan.ts';
 import { runAndStore } from '../run/stored-run.ts';
-import { endOf, summarise } from '../store/run-summary.ts';
+import { endOf, type RunSummary, summarise } from '../store/run-summary.ts';
 import { UsageError } from '../support/errors.ts';
-import { exitCodes } from '../support/exit-codes.ts';
-import { freshSeed, requireWritable } from '../support/host.ts';
+import { exitCodes, mostSevere } from '../support/exit-codes.ts';
+import { freshSeed, now, requireWritable } from '../support/host.ts';
 import { onInterrupt } from '../support/interrupt.ts';
 import { printable, wantsColour } from '../support/terminal.ts';
-import { type Command, flag, logToStderr, number, text } from './command.ts';
+import { CiReporter, ciOptions } from './ci-reporter.ts';
+import { type Args, type Command, flag, logToStderr, number, text } from './command.ts';
 import { warnIgnoredSettings } from './ignored-settings.ts';
 import { runOptions, runRequest, withSystem } from './run-options.ts';
+import { resultsOfRun } from './run-results.ts';
 
 /** `faultline run`: executes one run, from cluster startup to the report. */
 export const run: Command = {
   options: (argv: Argv) =>
-    runOptions(argv)
+    ciOptions(runOptions(argv))
       .option('base-port', {
         type: 'number',
         describe: 'client port of n1; the other nodes use the next ones; default: any free ports',
@@ -29,38 +32,51 @@ export const run: Command = {
       .option('campaign', { type: 'string', hidden: true, describe: 'the campaign that the run belongs to' })
       .option('end-with-stdin', { type: 'boolean', hidden: true, describe: 'stop when standard input closes' }),
   async run(args) {
-    const plan = planOf(runRequest(withSystem(args), freshSeed()));
-    const basePort = number(args, 'base-port');
-    if (
-      basePort !== undefined &&
-      !(Number.isInteger(basePort) && basePort > 0 && basePort + plan.nodes.length <= 65_536)
-    ) {
-      throw new UsageError(
-        `--base-port: expected a port from 1 to ${65_536 - plan.nodes.length} for ${plan.nodes.length} nodes, got ${basePort}`,
-      );
-    }
-    // A campaign passes every setting, including the defaults.
-    if (!flag(args, 'end-with-stdin')) warnIgnoredSettings(args, plan);
-    const stopOnViolation = flag(args, 'stop-on-violation');
-    const store = resolve(text(args, 'store')!);
-    requireWritable(store);
-    const json = flag(args, 'json');
-    const interrupt = onInterrupt({ endWithStdin: flag(args, 'end-with-stdin') });
+    // A campaign writes the job summary and annotations of its runs itself.
+    const ci = new CiReporter(args, flag(args, 'end-with-stdin') ? {} : process.env);
+    const startedAt = now();
     try {
-      const { signal } = interrupt;
-      const campaign = text(args, 'campaign');
-      const done = await runAndStore({ plan, store, basePort, signal, stopOnViolation, campaign, quiet: json });
-      const { record, verdict, reportPath } = done;
-      const summary = summarise(done);
-      process.stdout.write(
-        json
-          ? `${printable(JSON.stringify(summary))}\n`
-          : `\n${runSummary({ run: record, verdict, reportPath }, { colour: wantsColour(process.stdout) })}`,
-      );
-      if (done.infrastructureError !== undefined) logToStderr(`faultline: ${done.infrastructureError}`);
-      return exitCodes[endOf(summary)];
-    } finally {
-      interrupt.done();
+      const plan = planOf(runRequest(withSystem(args), freshSeed()));
+      const summary = await runAndPrint(plan, args);
+      return exitCodes[mostSevere([endOf(summary), await ci.report(resultsOfRun(plan, summary, startedAt), 'run')])];
+    } catch (error) {
+      await ci.report(resultsOfError('faultline run', 'run', (error as Error).message, startedAt), 'run');
+      throw error;
     }
   },
 };
+
+async function runAndPrint(plan: RunPlan, args: Args): Promise<RunSummary> {
+  const basePort = number(args, 'base-port');
+  if (
+    basePort !== undefined &&
+    !(Number.isInteger(basePort) && basePort > 0 && basePort + plan.nodes.length <= 65_536)
+  ) {
+    throw new UsageError(
+      `--base-port: expected a port from 1 to ${65_536 - plan.nodes.length} for ${plan.nodes.length} nodes, got ${basePort}`,
+    );
+  }
+  // A campaign passes every setting, including the defaults.
+  if (!flag(args, 'end-with-stdin')) warnIgnoredSettings(args, plan);
+  const stopOnViolation = flag(args, 'stop-on-violation');
+  const store = resolve(text(args, 'store')!);
+  requireWritable(store);
+  const json = flag(args, 'json');
+  const interrupt = onInterrupt({ endWithStdin: flag(args, 'end-with-stdin') });
+  try {
+    const { signal } = interrupt;
+    const campaign = text(args, 'campaign');
+    const done = await runAndStore({ plan, store, basePort, signal, stopOnViolation, campaign, quiet: json });
+    const { record, verdict, reportPath } = done;
+    const summary = summarise(done);
+    process.stdout.write(
+      json
+        ? `${printable(JSON.stringify(summary))}\n`
+        : `\n${runSummary({ run: record, verdict, reportPath }, { colour: wantsColour(process.stdout) })}`,
+    );
+    if (done.infrastructureError !== undefined) logToStderr(`faultline: ${done.infrastructureError}`);
+    return summary;
+  } finally {
+    interrupt.done();
+  }
+}

@@ -1,0 +1,24 @@
+import type { CiResults } from '../campaign/ci/results.ts';
+import { invariantDetails } from '../report/story-text.ts';
+import { commandOf, type RunPlan } from '../run/plan.ts';
+import { endOf, type RunSummary } from '../store/run-summary.ts';
+import { shellCommand } from '../support/format.ts';
+import { now } from '../support/host.ts';
+
+/** The CI results of a single run that has just ended. */
+export function resultsOfRun(plan: RunPlan, summary: RunSummary, startedAt: Date): CiResults {
+  const { system, workload, nemesis, diagnosis, invariants = [], notes = [] } = summary;
+  const verdict = endOf(summary);
+  const group = `${system}.${workload}`;
+  const seconds = (now().getTime() - startedAt.getTime()) / 1000;
+  const headline = verdict === 'error' ? summary.infrastructureError! : (diagnosis?.headline ?? summary.why);
+  const explanation = [...invariantDetails(invariants, diagnosis), ...notes];
+  const repeat = shellCommand(commandOf(plan));
+  const details = [`seed ${summary.seed}`, `run ${summary.dir}`, `repeat ${repeat}`];
+  return {
+    title: 'faultline run',
+    startedAt,
+    cases: [{ group, name: nemesis, verdict, seconds, headline, explanation, details }],
+    problems: verdict === 'pass' ? [] : [{ verdict, title: `${group} ${nemesis}`, text: headline, repeat }],
+  };
+}
