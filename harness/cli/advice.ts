@@ -13,11 +13,6 @@ const misplacedOptionHints: Readonly<Record<string, string>> = {
   'simulate --seed': 'use --seeds 7 for one seed, or --seeds 1..100 for many',
 };
 
-const missingOptionHints: Readonly<Record<string, string>> = {
-  system: 'missing --system; see faultline systems',
-  seeds: 'missing --seeds: expected a range, such as --seeds 1..100',
-};
-
 /** Turns the parser's `message` into a usage error that explains what is wrong with the arguments and how to fix it. */
 export async function explainUsageError(given: readonly string[], message: string): Promise<UsageError> {
   const [command, ...words] = positionalsOf(given);
@@ -46,7 +41,7 @@ export async function explainUsageError(given: readonly string[], message: strin
   if (shown !== undefined) return new UsageError(`unexpected argument '${shown}'; see faultline ${command} --help`);
   const [, first] = /^Missing required arguments?: (\w+)/.exec(message) ?? [];
   if (first === undefined) return new UsageError(message);
-  return new UsageError(missingOptionHints[first] ?? `missing --${first}; see faultline ${command} --help`);
+  return new UsageError(`missing --${first}; see faultline ${command} --help`);
 }
 
 const nameIn = (usage: string): string => usage.split(' ')[0]!;

@@ -185,15 +185,14 @@ export const commandGroups: readonly CommandGroup[] = [
     commands: [
       {
         usage: 'init [path]',
-        summary: 'inspect a web application and write a system file that tests it with its database',
-        examples: ['init', 'init services/api --openapi docs/api.yaml'],
-        ignoresConfig: true,
+        summary: 'write a system file: for a web application by inspecting it, or a template for a cluster',
+        examples: ['init', 'init services/api --openapi docs/api.yaml', "init --command './db --port {{clientPort}}'"],
         load: async () => (await import('./init/init.ts')).init,
       },
       {
         usage: 'system <action> [file]',
-        summary: 'init: write a starter file for your system; check: start the system and test that file',
-        examples: ['system init my-db.yaml', 'system init --compose compose.yaml', 'system check my-db.yaml'],
+        summary: 'check: start your system and test its file; init: write a template for a cluster, as init does',
+        examples: ['system check', 'system check my-db.yaml', 'system init my-db.yaml'],
         hasVerdict: true,
         load: async () => (await import('./system.ts')).system,
       },

@@ -18,9 +18,7 @@ import { checkSystem, type SystemCheck } from '../system-check/check-system.ts';
 import { workloadNamed } from '../workloads/catalogue.ts';
 import { fitToSystem } from '../workloads/fit-to-system.ts';
 import { type Command, text, warnIgnored } from './command.ts';
-import { defaultCommand, defaultComposeStarter, initSystem } from './system-init.ts';
-
-const initialWorkload = 'register';
+import { clusterOptions, initCluster } from './init/cluster.ts';
 
 /** The check kills and pauses real nodes. */
 const checkable = environments.filter(({ nodes, hasOnlyOwnFaults }) => nodes !== 'virtual' && !hasOnlyOwnFaults);
@@ -28,12 +26,12 @@ const checkable = environments.filter(({ nodes, hasOnlyOwnFaults }) => nodes !==
 /** `faultline system check FILE | init FILE`: validates or creates a system definition file. */
 export const system: Command = {
   options: (argv) =>
-    argv
+    clusterOptions(argv)
       .positional('action', { choices: ['check', 'init'] })
       .positional('file', {
         type: 'string',
         describe: 'a YAML file, or a TypeScript config; check also takes the name of a system',
-        defaultDescription: "faultline.yaml; for check, also the config's only system",
+        defaultDescription: "faultline.yaml, or system.yaml with --compose; for check, also the config's only system",
       })
       .option('environment', {
         type: 'string',
@@ -43,20 +41,11 @@ export const system: Command = {
       })
       .option('workload', {
         type: 'string',
-        describe: `init: the workload to test the system with (default: ${initialWorkload}); check: also try the operations of this workload`,
+        describe: 'init: the workload to draft (default: register); check: also try the operations of this workload',
       })
       .option('request-timeout', {
         type: 'string',
         describe: 'check: how long a client waits for a response, such as 5s',
-      })
-      .option('command', {
-        type: 'string',
-        defaultDescription: JSON.stringify(defaultCommand),
-        describe: 'init: the command that starts a node',
-      })
-      .option('compose', {
-        type: 'string',
-        describe: `init: propose roles and ports from this Compose file; file then defaults to ${defaultComposeStarter}`,
       }),
   async run(args) {
     const fromCompose = text(args, 'compose') !== undefined;
@@ -66,10 +55,7 @@ export const system: Command = {
     const workload = text(args, 'workload');
     if (args.action === 'init') {
       warnIgnored(args, ['environment', 'request-timeout'], 'it applies only to check');
-      return initSystem(
-        { ...args, workload: workload ?? initialWorkload },
-        file ?? (fromCompose ? defaultComposeStarter : defaultSystemFile),
-      );
+      return initCluster(args, file ?? (fromCompose ? 'system.yaml' : defaultSystemFile));
     }
     warnIgnored(args, ['command'], 'it applies only to init');
     const checked = systemNamed(file ?? defaultSystem('argument: faultline system check <file>'));

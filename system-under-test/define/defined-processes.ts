@@ -122,6 +122,9 @@ function readyCheckOf(
   };
 }
 
+/** Marks what `faultline init` could not determine. */
+export const placeholder = 'FILL-IN';
+
 function starterOf(
   field: Field,
   { start, command = [], environment = {} }: Pick<ValidRole, 'start' | 'command' | 'environment'>,
@@ -136,6 +139,8 @@ function starterOf(
     const context = { ...variablesOf(launch), ...globals };
     // A template that is a single expression keeps the type of its value, which may be a list or absent.
     const command = ((await words(context)) as readonly Json[]).flat().filter((word) => word !== null);
+    if (command[0] === placeholder)
+      throw compiler.error([...field, 'command'], `replace ${placeholder} with the program and its arguments`);
     return commandOf({
       command: command.map(String),
       environment: (await variables(context)) as Record<string, string>,

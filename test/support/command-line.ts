@@ -31,6 +31,7 @@ export interface RunningCommand {
 
 interface StartOptions {
   readonly script?: string;
+  readonly cwd?: string;
   /** Starts a process group, so that `process.kill(-pid)` acts like Ctrl-C in a terminal. */
   readonly ownGroup?: boolean;
 }
@@ -38,10 +39,14 @@ interface StartOptions {
 /** Runs `faultline` in a separate process, as a user would. */
 export function start(
   args: readonly string[],
-  { script = cliFor(args), ownGroup = false }: StartOptions = {},
+  { script = cliFor(args), ownGroup = false, cwd }: StartOptions = {},
 ): RunningCommand {
   const began = performance.now();
-  const child = spawn(process.execPath, [script, ...args], { stdio: ['ignore', 'pipe', 'pipe'], detached: ownGroup });
+  const child = spawn(process.execPath, [script, ...args], {
+    stdio: ['ignore', 'pipe', 'pipe'],
+    detached: ownGroup,
+    cwd,
+  });
   let stdout = '';
   let stderr = '';
   let wake = (): void => undefined;

@@ -19,30 +19,26 @@ export interface ApiOperation {
 
 const methods = ['post', 'put', 'patch', 'delete', 'get'];
 
+/** @throws UsageError */
+export function requireDescription(project: Project, file: string): string {
+  const { openapi, swagger } = mapping(project.data(file));
+  if ((openapi ?? swagger) !== undefined) return file;
+  throw new UsageError(`${file}: expected an OpenAPI description, found no field 'openapi' or 'swagger'`);
+}
+
 export class ApiDescription {
-  /** References to other files, or to nothing. */
-  readonly unresolved = new Set<string>();
+  readonly #lookUp: (reference: string) => unknown;
   readonly #root: Node;
 
-  /** @throws UsageError */
-  constructor(project: Project, file: string) {
-    this.#root = mapping(project.data(file));
-    if ((this.#root.openapi ?? this.#root.swagger) === undefined)
-      throw new UsageError(`${file}: expected an OpenAPI description, found no field 'openapi' or 'swagger'`);
+  constructor(lookUp: (reference: string) => unknown) {
+    this.#lookUp = lookUp;
+    this.#root = mapping(lookUp('#'));
   }
 
   /** Follows `$ref`. */
-  resolve(value: unknown, depth = 0): Node {
+  resolve(value: unknown): Node {
     const { $ref, ...rest } = mapping(value);
-    if (typeof $ref !== 'string') return rest;
-    const steps = $ref.replaceAll('%7B', '{').replaceAll('%7D', '}').split('/');
-    const target = steps.reduce<unknown>(
-      (node, step) => mapping(node)[step.replaceAll('~1', '/').replaceAll('~0', '~')],
-      { '#': this.#root },
-    );
-    if (target !== undefined && depth < 10) return { ...this.resolve(target, depth + 1), ...rest };
-    this.unresolved.add($ref);
-    return rest;
+    return typeof $ref === 'string' ? { ...mapping(this.#lookUp($ref)), ...rest } : rest;
   }
 
   /** Merges `allOf`, and takes the first alternative of `oneOf` and `anyOf`. */
@@ -60,10 +56,10 @@ export class ApiDescription {
 
   operations(): ApiOperation[] {
     const base = this.#basePath();
-    return Object.entries(mapping(this.#root.paths)).flatMap(([path, value]) => {
+    return Object.entries(this.resolve(this.#root.paths)).flatMap(([path, value]) => {
       const item = this.resolve(value);
       const present = path.startsWith('/') ? methods.filter((method) => item[method] !== undefined) : [];
-      return present.map((method) => this.#operation(method, base + path, mapping(item[method]), item));
+      return present.map((method) => this.#operation(method, base + path, this.resolve(item[method]), item));
     });
   }
 

@@ -1,6 +1,7 @@
 /** Turns the operations of an API description into requests. */
 import type { Json } from '../../../system-under-test/contract/json.ts';
-import { ApiDescription, type ApiOperation } from './api-description.ts';
+import { ApiDescription, type ApiOperation, requireDescription } from './api-description.ts';
+import { loadReferences } from './api-references.ts';
 import type { Request } from './findings.ts';
 import { mapping, type Project } from './project.ts';
 import { sampleValue } from './sample-value.ts';
@@ -10,12 +11,12 @@ const [maxWrites, maxReads] = [8, 2];
 type Names = ReadonlyMap<ApiOperation, string>;
 
 /** @throws UsageError if `given`, the file that the user named, cannot be read */
-export function apiRequests(project: Project, given: string | undefined): Record<string, Request> {
+export async function apiRequests(project: Project, given: string | undefined): Promise<Record<string, Request>> {
   const from = given ?? project.find(/(^|[/.])(openapi|swagger|api-docs)([.-][\w.-]+)?\.(ya?ml|json)$/i)[0];
   if (from === undefined) return {};
-  const read = () => new ApiDescription(project, from);
-  const api = given === undefined ? project.attempt(read) : read();
-  if (api === undefined) return {};
+  if (given !== undefined) requireDescription(project, from);
+  else if (project.attempt(() => requireDescription(project, from)) === undefined) return {};
+  const api = new ApiDescription(await loadReferences(project, from));
   const all = api.operations();
   const names = namesOf(chosen(all));
   const requests = [...names].map(([operation, name]) => [name, requestOf(api, operation, names)] as const);
@@ -23,8 +24,6 @@ export function apiRequests(project: Project, given: string | undefined): Record
   const guarded = [...names].filter(([operation]) => operation.needsAuthentication).map(([, name]) => name);
   const { warnings } = project.notes;
   if (guarded.length > 0) warnings.push(`${from} requires credentials for ${guarded.join(', ')}: add them as headers`);
-  if (api.unresolved.size > 0)
-    warnings.push(`${from}: cannot follow $ref ${[...api.unresolved][0]}; bundle the description into one file`);
   return Object.fromEntries(requests);
 }
 

@@ -95,7 +95,7 @@ export function connectionVariables(
     ...[...new Set(fixed)].map((place) => `${place} has a fixed database address; ${advice}`),
     ...[...new Set(unclear)]
       .filter((place) => !fixed.includes(place))
-      .map((place) => `cannot tell which database ${place} uses; ${advice}`),
+      .map((place) => `cannot determine which database ${place} uses; ${advice}`),
   );
   if (hasAddress) project.traced.add(family);
   return [...implied, ...named, ...read];

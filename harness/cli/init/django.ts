@@ -59,7 +59,9 @@ function databaseSettings(project: Project, context: readonly string[]): Configu
       if (urlParser.test(name!) || name === 'DATABASES') continue;
       const found = next === undefined ? definitionsOf(project, [name!], context) : [];
       if (found.length === 0)
-        project.notes.hazards.push(`cannot tell which database ${placeIn(file, code, index + 1)} takes from ${name}`);
+        project.notes.hazards.push(
+          `cannot determine which database ${placeIn(file, code, index + 1)} takes from ${name}`,
+        );
       for (const one of found) all.set(one.file + one.code, one);
     }
   return [...all.values()];

@@ -1,7 +1,11 @@
+import { parseEnv } from 'node:util';
 import type { Variable } from './findings.ts';
 import { type Project, placeIn } from './project.ts';
 
-/** A quoted value may span lines, and its lines must not be taken for names. */
+/**
+ * Finds the entries, whose quoted values may span lines. `parseEnv` reads only the values, because in a whole file it
+ * loses the name after a stray line (Node 20) or after a blank value (Node 24), and that name may be a real database's.
+ */
 const assignment =
   /^[^\S\n]*(?:(?:export|set)[^\S\n]+)?([A-Za-z_][\w.-]*)[^\S\n]*(?:=|: )[^\S\n]*("(?:\\.|[^"\\])*"|'[^']*'|`[^`]*`|.*).*/gm;
 
@@ -26,6 +30,8 @@ export function envFileVariables(project: Project): Variable[] {
     const rest = text.replace(assignment, (found) => found.replaceAll(/./g, ''));
     const stray = from === '.envrc' ? -1 : rest.search(/^[^\S\n]*[^#\s]/m);
     if (stray !== -1) warnings.push(`${placeIn(from, rest, stray)}: expected NAME=VALUE; such lines were ignored`);
-    return Array.from(text.matchAll(assignment), ([, name, value]) => variableOf(name!, value, from));
+    return Array.from(text.matchAll(assignment), ([, name, value]) =>
+      variableOf(name!, parseEnv(`V=${value}\n`).V, from),
+    );
   });
 }

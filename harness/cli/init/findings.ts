@@ -1,8 +1,7 @@
 /** What the inspection of a project finds, and what the system file is written from. */
 import type { Json } from '../../../system-under-test/contract/json.ts';
 
-/** Marks a value that the user must supply. */
-export const placeholder = 'FILL-IN';
+export { placeholder } from '../../../system-under-test/define/defined-processes.ts';
 
 export type Engine = 'postgres' | 'mysql' | 'redis' | 'valkey';
 

@@ -1,22 +1,25 @@
-import { lstatSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
+import { defaultSystemFile } from '../../config/find.ts';
+import { isDirectory } from '../../config/programs/files.ts';
 import { UsageError } from '../../support/errors.ts';
 import { exitCodes } from '../../support/exit-codes.ts';
+import { shellCommand } from '../../support/format.ts';
+import { isModulePath } from '../../support/module-file.ts';
 import { oneLine } from '../../support/terminal.ts';
-import { type Command, text } from '../command.ts';
-import { type Findings, placeholder } from './findings.ts';
+import { type Command, text, warnIgnored } from '../command.ts';
+import { clusterOptions, initCluster } from './cluster.ts';
+import { naming, writeDraft } from './draft.ts';
+import type { Findings } from './findings.ts';
 import { inspect } from './inspect.ts';
 import { systemFile } from './system-file.ts';
 
-const defaultFile = 'faultline.yaml';
-
-/** `faultline init [PATH]`: writes a system file for the application in a directory, unless the file exists. */
+/** `faultline init [PATH]`: writes a system file for the application in a directory, or for a cluster. */
 export const init: Command = {
   options: (argv) =>
-    argv
+    clusterOptions(argv)
       .positional('path', {
         type: 'string',
-        describe: `the project's directory, or the YAML file to write in it; default: ${defaultFile}`,
+        describe: `the project's directory, or the file to write: YAML, or a TypeScript config for a cluster; default: ${defaultSystemFile}`,
       })
       .option('openapi', {
         type: 'string',
@@ -24,36 +27,32 @@ export const init: Command = {
       }),
   async run(args) {
     const path = outputPath(text(args, 'path') ?? '.');
+    if (isModulePath(path) || (args.command ?? args.compose ?? args.workload) !== undefined) {
+      warnIgnored(args, ['openapi'], 'it applies only to a web application');
+      return initCluster(args, path);
+    }
+    warnIgnored(args, ['config'], 'the draft of an application uses nothing from a config file');
     const directory = dirname(path);
     const openApi = text(args, 'openapi');
     if (openApi === '') throw new UsageError('--openapi: expected the path of a file, such as openapi.yaml');
-    const findings = inspect({ directory, openApi: openApi && relative(directory, openApi), shell: process.env });
-    try {
-      writeFileSync(path, systemFile(findings), { flag: 'wx' });
-    } catch (error) {
-      throw new UsageError(`cannot write ${path}: ${(error as Error).message}`, { cause: error });
-    }
+    const findings = await inspect({ directory, openApi: openApi && relative(directory, openApi), shell: process.env });
+    writeDraft(path, systemFile(findings));
     process.stdout.write(`${summary(findings, path).map(oneLine).join('\n')}\n`);
     return exitCodes.pass;
   },
 };
 
 function outputPath(given: string): string {
-  const isFile = /\.ya?ml$/.test(given);
-  const path = isFile ? given : join(given, defaultFile);
-  if (!statSync(dirname(path), { throwIfNoEntry: false })?.isDirectory())
-    throw new UsageError(
-      `expected a project's directory or a .yaml file in it, got '${given}'; for a TypeScript config, use system init`,
-    );
-  if (lstatSync(path, { throwIfNoEntry: false }) !== undefined)
-    throw new UsageError(`cannot write ${path}: the file already exists; name another, as in init other.yaml`);
-  return path;
+  if (isDirectory(given)) return join(given, defaultSystemFile);
+  if ((/\.ya?ml$/.test(given) || isModulePath(given)) && isDirectory(dirname(given))) return given;
+  throw new UsageError(`expected a project's directory, or a .yaml file or TypeScript config in it, got '${given}'`);
 }
 
 function summary({ notes, build }: Findings, path: string): string[] {
   const section = (title: string, lines: readonly string[]): string[] =>
     lines.length === 0 ? [] : [title, ...[...new Set(lines)].map((line) => `  ${line}`), ''];
-  const argument = /^[\w./-]+$/.test(path) ? path : `'${path.replaceAll("'", "'\\''")}'`;
+  const command = (...words: string[]): string => `  npx faultline ${shellCommand(words)}`;
+  const enter = shellCommand(['cd', dirname(path)]);
   return [
     ...section(
       'Guessed:',
@@ -62,11 +61,14 @@ function summary({ notes, build }: Findings, path: string): string[] {
     ...section('Not found:', notes.missing),
     ...section('Check:', notes.warnings),
     ...section('Unsafe: a test might reach your real database, so the commands are disabled:', notes.hazards),
-    `Wrote ${path}. Check it, and complete any role that is marked ${placeholder}.`,
-    ...(build === undefined ? [] : ['Build the application:', `  ${build}`]),
-    'To find races without an invariant, record tests that send their requests to BASE_URL:',
-    `  npx faultline race --system ${argument} --record 'YOUR TEST COMMAND'`,
-    'To inject faults, complete the requests and at least one invariant, then run:',
-    `  npx faultline run --system ${argument} --nemesis kill:app`,
+    ...section('Once the application starts:', [
+      'To find races, record tests that send their requests to BASE_URL:',
+      command('race', ...naming(path, '--system'), '--record', 'YOUR TEST COMMAND'),
+      'To inject faults, complete the requests and at least one invariant:',
+      command('run', ...naming(path, '--system'), '--nemesis', 'kill:app'),
+    ]),
+    `Wrote ${path}. Review it. Then start the application, and list what is left to fill in:`,
+    ...(build === undefined ? [] : [dirname(path) === '.' ? `  ${build}` : `  (${enter} && ${build})`]),
+    command('system', 'check', ...naming(path)),
   ];
 }

@@ -25,7 +25,7 @@ export interface Inspection {
 }
 
 /** @throws UsageError if package.json or the given API description is invalid */
-export function inspect({ directory, openApi, shell }: Inspection): Findings {
+export async function inspect({ directory, openApi, shell }: Inspection): Promise<Findings> {
   const project = new Project(directory);
   const { missing, hazards } = project.notes;
   // The package.json of such a project only builds its assets.
@@ -66,10 +66,12 @@ export function inspect({ directory, openApi, shell }: Inspection): Findings {
   if (migrate !== undefined && (!hasSql || declared?.engine === 'other'))
     hazards.push(`the migrations in ${migrate.from} may use a database other than PostgreSQL or MySQL`);
   if (hazards.length === 0 && !project.traced.has(hasSql ? 'sql' : 'redis'))
-    hazards.push('cannot tell which database the application uses; make sure that it takes the address from this file');
+    hazards.push(
+      'cannot determine which database the application uses; make sure that it takes the address from this file',
+    );
   if (migrate === undefined && hasSql)
     missing.push('migrations: add a role with once: true if the database needs them');
-  if (app === undefined) missing.push('the command that starts the application');
+  if (app === undefined) missing.push('the command that starts the application (for a cluster, use init --command)');
   if (framework === undefined && ports.length === 0) missing.push('a variable for the port: PORT is assumed');
   const named = [
     ['migrate', migrate] as const,
@@ -79,7 +81,7 @@ export function inspect({ directory, openApi, shell }: Inspection): Findings {
   for (const [role, program] of named)
     if (program) project.guess(`${role}: ${program.command.join(' ')}`, program.from);
 
-  const requests = apiRequests(project, openApi);
+  const requests = await apiRequests(project, openApi);
   if (Object.keys(requests).length === 0) missing.push('an OpenAPI description with operations (see --openapi)');
   const tables = tool?.tables?.length ? tool.tables : sqlTables(project);
   if (tables.length === 0 && hasSql) missing.push('the names of tables');

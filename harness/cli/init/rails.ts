@@ -12,7 +12,7 @@ export function railsStack(project: Project): Stack | undefined {
   project.traced.add('sql');
   for (const file of project.find(/^(app|config|lib)\/.*\.rb$/))
     if (/\bestablish_connection(\(\s*| +)(?!ENV|if\b)[\w{]/.test(project.code(file)))
-      project.notes.hazards.push(`cannot tell which database establish_connection in ${file} uses; check it`);
+      project.notes.hazards.push(`cannot determine which database establish_connection in ${file} uses; check it`);
   return {
     databases: [
       ...databases.flatMap(([, settings]) => databasesOf([string(mapping(settings).adapter)], from)),
@@ -43,7 +43,7 @@ function developmentDatabases(project: Project): Readonly<Record<string, unknown
     return project.data(from, text);
   };
   const development = mapping(project.attempt(read, project.notes.hazards)).development;
-  if (!development) project.notes.hazards.push(`cannot tell which database ${from} uses: expected 'development'`);
+  if (!development) project.notes.hazards.push(`cannot determine which database ${from} uses: expected 'development'`);
   if (typeof development === 'string') return { primary: { url: development } };
   const values = Object.values(mapping(development));
   const isSeveral = values.length > 0 && values.every((value) => Object.keys(mapping(value)).length > 0);

@@ -3,8 +3,8 @@ import { djangoProject, initialized, knexProject, packageJson, prismaProject, ra
 
 const url = { DATABASE_URL: '{{urls.db}}' };
 
-test('Knex, with Redis and a worker', () => {
-  const { name, roles, guesses, hazards, text } = initialized({
+test('Knex, with Redis and a worker', async () => {
+  const { name, roles, guesses, hazards, text } = await initialized({
     ...knexProject(),
     ...packageJson({ scripts: { start: 'node server.js', worker: 'node worker.js', 'worker:dev': 'nodemon' } }),
     'compose.yaml': 'services:\n  cache:\n    image: docker.io/library/redis:7-alpine\n',
@@ -34,8 +34,8 @@ test('Knex, with Redis and a worker', () => {
   expect(text).toContain('select show_id, seat from bookings group by show_id, seat having count(*) > 1');
 });
 
-test('Prisma, with pnpm', () => {
-  const { roles, text } = initialized({
+test('Prisma, with pnpm', async () => {
+  const { roles, text } = await initialized({
     ...prismaProject(),
     'pnpm-lock.yaml': '',
     'prisma/migrations/1/migration.sql': '',
@@ -47,8 +47,8 @@ test('Prisma, with pnpm', () => {
   expect(text).toContain('select "showId", seat from "Booking"');
 });
 
-test('Prisma 7, without migrations', () => {
-  const { roles } = initialized({
+test('Prisma 7, without migrations', async () => {
+  const { roles } = await initialized({
     ...packageJson({ packageManager: 'yarn@4.1.0' }),
     'prisma/schema.prisma': 'datasource db {\n  provider = "mysql"\n}',
     'prisma.config.ts': "export default defineConfig({ datasource: { url: env('MAIN') } });",
@@ -62,8 +62,8 @@ test('Prisma 7, without migrations', () => {
 test.each([
   [{}, 'push'],
   [{ 'sql/0000_first.sql': '' }, 'migrate'],
-])('Drizzle, with the files %j', (files, action) => {
-  const { roles, text } = initialized({
+])('Drizzle, with the files %j', async (files, action) => {
+  const { roles, text } = await initialized({
     ...{ ...packageJson(), ...files },
     'drizzle.config.ts': `import { url } from './src/env.js';
       export default { dialect: 'postgresql', out: './sql', casing: 'snake_case', dbCredentials: { url } };`,
@@ -75,8 +75,8 @@ test.each([
   expect(text).toContain('select team_id, email from "user"');
 });
 
-test('a migration script and plain SQL', () => {
-  const { roles, text } = initialized({
+test('a migration script and plain SQL', async () => {
+  const { roles, text } = await initialized({
     ...packageJson({ main: 'app.js', scripts: { migrate: 'node ./migrate.js' }, dependencies: { pg: '8' } }),
     'app.js': '',
     'migrate.js': 'new Client({ connectionString: process.env.DATABASE_URL });',
@@ -89,8 +89,8 @@ test('a migration script and plain SQL', () => {
   expect(text).toContain('select price, hall from seats');
 });
 
-test('Django', () => {
-  const { roles, text } = initialized({
+test('Django', async () => {
+  const { roles, text } = await initialized({
     ...djangoProject("{'default': dj_database_url.config(default='postgres://localhost/dev')}"),
     ...{ 'uv.lock': '', 'site1/celery.py': '' },
   });
@@ -104,8 +104,8 @@ test('Django', () => {
   expect(text).toContain('select show_id, seat from seats_booking');
 });
 
-test('Rails, with several databases', () => {
-  const { roles, text } = initialized(railsProject('  primary: { <<: *default }\n  queue: { <<: *default }\n'));
+test('Rails, with several databases', async () => {
+  const { roles, text } = await initialized(railsProject('  primary: { <<: *default }\n  queue: { <<: *default }\n'));
   expect(roles).toMatchObject({
     db: { service: 'mysql' },
     migrate: { command: ['bin/rails', 'db:prepare'] },
@@ -119,27 +119,27 @@ test('Rails, with several databases', () => {
   expect(text).toContain('select `key` from orders');
 });
 
-test('the name of a variable is enough to guess a service', () => {
-  const { roles } = initialized({ 'main.go': 'os.Getenv("REDIS_ADDR")' });
+test('the name of a variable is enough to guess a service', async () => {
+  const { roles } = await initialized({ 'main.go': 'os.Getenv("REDIS_ADDR")' });
   expect(roles.redis).toEqual({ service: 'redis' });
   expect(roles.app?.environment?.REDIS_ADDR).toBe('{{services.redis.host}}:{{services.redis.port}}');
 });
 
-test('an empty directory gets placeholders, and no active invariant', () => {
-  const written = initialized({});
+test('an empty directory gets placeholders, and no active invariant', async () => {
+  const written = await initialized({});
   expect(written).toMatchObject({
     roles: { app: { command: ['FILL-IN'] } },
     requests: { placeholder: { path: '/FILL-IN' } },
   });
   expect(written).not.toHaveProperty('invariants');
-  expect(written.missing).toContain('the command that starts the application');
+  expect(written.missing.join()).toContain('the command that starts the application');
 });
 
 test.each([
   ["use_env_variable: 'DATABASE_URL'", ['npx', '--no', '--', 'sequelize-cli', 'db:migrate']],
   ["host: 'db.example.com', database: 'shop'", ['FILL-IN']],
-])('Sequelize with %s', (connection, command) => {
-  const { roles, text } = initialized({
+])('Sequelize with %s', async (connection, command) => {
+  const { roles, text } = await initialized({
     ...packageJson({ scripts: { start: 'node server.js' }, devDependencies: { 'sequelize-cli': '6' } }),
     '.sequelizerc': "module.exports = { config: path.resolve('db', 'config.js') };",
     'db/config.js': `module.exports = { development: { dialect: 'postgres', ${connection} } };`,
@@ -157,7 +157,7 @@ test.each<[object, string, string | undefined]>([
   [{ scripts: { start: 'webpack serve', dev: 'tsc && node out/api.js' } }, 'README', 'app: npm run dev'],
   [{ scripts: { dev: 'vite dev' }, devDependencies: { '@sveltejs/kit': '2' } }, 'README', 'app: npm run dev'],
   [{ dependencies: { express: '5' } }, 'requirements.txt', 'app: npm start'],
-])('an asset script is not the application: %j beside %s', (content, file, app) => {
-  const { guesses } = initialized({ ...packageJson(content), [file]: '' });
+])('an asset script is not the application: %j beside %s', async (content, file, app) => {
+  const { guesses } = await initialized({ ...packageJson(content), [file]: '' });
   expect(guesses.find(({ what }) => what.startsWith('app:'))?.what).toBe(app);
 });

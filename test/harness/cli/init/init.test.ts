@@ -24,19 +24,19 @@ test('init writes nothing if package.json or the named description is invalid', 
   expect(existsSync(join(path, 'faultline.yaml'))).toBe(false);
   const other = projectWith({ 'api.yaml': 'paths: {}' });
   await expect(init.run({ path: other, openapi: join(other, 'api.yaml') })).rejects.toThrow("no field 'openapi'");
-  await expect(init.run({ path: join(other, 'faultline.config.ts') })).rejects.toThrow('use system init');
+  await expect(init.run({ path: join(other, 'notes.txt') })).rejects.toThrow("expected a project's directory");
 });
 
-test('another invalid file is named', () => {
-  const { warnings } = initialized({ 'compose.yaml': 'services: [', 'openapi.json': '{\n"a" 1' });
+test('another invalid file is named', async () => {
+  const { warnings } = await initialized({ 'compose.yaml': 'services: [', 'openapi.json': '{\n"a" 1' });
   expect(warnings.join()).toMatch(/cannot read compose.yaml:1:\d+: not YAML.*cannot read openapi.json:2:/);
 });
 
 test.each<[string, (text: string) => Uint8Array]>([
   ['a byte-order mark and CRLF', (text) => Buffer.from(`\uFEFF${text.replaceAll('\n', '\r\n')}`)],
   ['UTF-16', (text) => Buffer.from(`\uFEFF${text}`, 'utf16le')],
-])('files with %s give the same result', (_, saved) => {
+])('files with %s give the same result', async (_, saved) => {
   const files = { ...knexProject(), '.env': 'DB_HOST=a\nDB_PORT=1\n', 'compose.yml': 'services: {a: {image: redis}}' };
   const variant = Object.fromEntries(Object.entries(files).map(([path, text]) => [path, saved(text)]));
-  expect(initialized(variant)).toEqual(initialized(files));
+  expect(await initialized(variant)).toEqual(await initialized(files));
 });

@@ -32,9 +32,9 @@ export function projectWith(files: Files): string {
 }
 
 /** Inspects a project, and loads the resulting file as a run would. */
-export function initialized(files: Files, options: Partial<Inspection> = {}) {
+export async function initialized(files: Files, options: Partial<Inspection> = {}) {
   const directory = projectWith(files);
-  const findings = inspect({ directory, shell: {}, ...options });
+  const findings = await inspect({ directory, shell: {}, ...options });
   const text = systemFile(findings);
   writeFileSync(join(directory, 'faultline.yaml'), text);
   systemNamed(join(directory, 'faultline.yaml'));

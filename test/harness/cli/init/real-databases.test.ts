@@ -9,8 +9,8 @@ import {
   railsProject,
 } from './projects.ts';
 
-test('every database variable is overridden or flagged, and no value is copied', () => {
-  const { roles, warnings, guesses, text } = initialized(
+test('every database variable is overridden or flagged, and no value is copied', async () => {
+  const { roles, warnings, guesses, text } = await initialized(
     {
       ...knexProject(),
       '.env.example': 'DIRECT_URL=\nDB_HOST=\nDB_SSL=true\nSTRIPE_KEY=hunter2\nSHADOW_DATABASE_URL=\n',
@@ -70,18 +70,18 @@ test.each<[string, Files]>([
   ['knexfile.js:3 has a fixed', knexProject("'postgres://u:hunter2@real.invalid/x'")],
   ['knexfile.js:3 has a fixed', knexProject("{ host: 'real.invalid', password: process.env.DB_PASSWORD }")],
   ['knexfile.js:3 has a fixed', knexProject('{ host: process.env.DB_HOST, port: 5432 }')],
-  ['cannot tell which database knexfile.js', knexProject('{ database: process.env.DB_NAME }')],
-  ['cannot tell which database knexfile.js', knexProject('secrets.load()')],
+  ['cannot determine which database knexfile.js', knexProject('{ database: process.env.DB_NAME }')],
+  ['cannot determine which database knexfile.js', knexProject('secrets.load()')],
   ['knexfile.js:3 has a fixed', knexProject("{ database: 'dev' }, production: { connection: process.env.DB_URL }")],
   [
-    'cannot tell which database knexfile.js:3',
+    'cannot determine which database knexfile.js:3',
     knexProject('vault.dev, production: { connection: process.env.DB_URL }'),
   ],
   ['db.js:1 has a fixed', { ...knexProject(), 'db.js': "new Pool('postgres://real.invalid/x')" }],
   ['prisma/schema.prisma:3 has a fixed', prismaProject('"postgresql://real.invalid/x"')],
   ['other than PostgreSQL or MySQL', { ...prismaProject(undefined, 'sqlite'), '.env': 'A=postgres://x' }],
   ['base.py:2 has a fixed', djangoProject("{'default': {'HOST': 'real.invalid', 'PORT': os.getenv('DB_PORT')}}")],
-  ['cannot tell which database', djangoProject("{'default': {'NAME': BASE_DIR / 'db.sqlite3'}}")],
+  ['cannot determine which database', djangoProject("{'default': {'NAME': BASE_DIR / 'db.sqlite3'}}")],
   ['takes precedence over DATABASE_URL', railsProject('  <<: *default\n  url: <%= credentials.url %>\n')],
   ['cannot read config/database.yml:', railsProject('  a: [\n')],
   [
@@ -92,8 +92,8 @@ test.each<[string, Files]>([
   ["the script 'start'", withStart({ start: 'node .', prestart: 'npm run up', up: 'DB_HOST=x knex migrate:latest' })],
   ["the script 'migrate'", packageJson({ scripts: { migrate: 'flyway migrate' }, dependencies: { pg: '8' } })],
   ['found no variable for the address', packageJson({ dependencies: { pg: '8' } })],
-])("starts none of the project's programs: %s (%#)", (reason, files) => {
-  const { roles, hazards, text } = initialized(files);
+])("starts none of the project's programs: %s (%#)", async (reason, files) => {
+  const { roles, hazards, text } = await initialized(files);
   expect(hazards.join()).toContain(reason);
   expect(new Set(Object.values(roles).flatMap(({ command = [] }) => command))).toEqual(new Set(['FILL-IN']));
   expect(text).not.toMatch(/hunter2|real\.invalid/);
@@ -108,16 +108,16 @@ test.each<Files>([
   { ...knexProject(), 'db.js': "const config = require('./knexfile');\nrequire('knex')(config);" },
   withSettings(`main = {'NAME': os.getenv('DB_NAME'), ${address}}\nDATABASES = {'default': main}`),
   djangoProject("{'default': env.db(default='sqlite:///db.sqlite3')}"),
-])('a connection that is traced to variables is safe (%#)', (files) => {
-  const { roles, hazards } = initialized(files);
+])('a connection that is traced to variables is safe (%#)', async (files) => {
+  const { roles, hazards } = await initialized(files);
   expect(hazards).toEqual([]);
   expect(roles.app?.command).not.toContain('FILL-IN');
 });
 
-test('a variable that only mentions a database is left alone', () => {
+test('a variable that only mentions a database is left alone', async () => {
   const others = 'WIPE_DATABASE= GEOIP_DB=a.mmdb USE_POSTGRES_DB= DB_SERVER_TIMEOUT=5 PRINT_DB_URL=false'.split(' ');
   const parts = ['DATABASE_URL=', 'POSTGRES_DB=', 'SHOP_DB_NAME=', 'DB_PASSWORD=1', 'REDIS_URL=', 'REDIS_DB=1'];
-  const { roles } = initialized({ ...knexProject(), '.env': [...others, ...parts].join('\n') });
+  const { roles } = await initialized({ ...knexProject(), '.env': [...others, ...parts].join('\n') });
   expect(Object.keys(roles.migrate!.environment!)).toEqual(parts.map((line) => line.split('=')[0]));
 });
 
@@ -127,8 +127,22 @@ test.each<Files>([
   { ...knexProject("config.main,\n  debug: require('./config').debug"), 'config.js': 'exports.main = process.env.X;' },
   djangoProject("{'default': {\n'HOST': os.environ.get('SQL_HOST', 'db'),\n'PORT': env('SQL_PORT')}}"),
   railsProject('  <<: *default\n  url: <%= ENV.fetch("MAIN") { "mysql2://localhost" } %>\n'),
-])('a fallback for a variable is safe (%#)', (files) => {
-  const { roles, hazards } = initialized(files);
+])('a fallback for a variable is safe (%#)', async (files) => {
+  const { roles, hazards } = await initialized(files);
   expect(hazards).toEqual([]);
   expect(JSON.stringify(roles.migrate?.environment)).toMatch(/urls.db|services.db.host.*services.db.port/);
 });
+
+test.each(['A= \n', 'stray\n', '=x\n', 'export  '])('a database in .env is found after %j', async (before) => {
+  const { roles } = await initialized({ ...knexProject(), '.env': `${before}REPORTS='postgres://real.invalid/x'` });
+  expect(roles.migrate?.environment).toHaveProperty('REPORTS', '{{urls.db}}');
+});
+
+test.each(['concurrently "npm:api"', `sh -c 'yarn "api"|cat'`, 'npm-run-all -p api', 'node --run api'])(
+  'an unsafe script is found behind %s',
+  async (start) => {
+    const scripts = { start, api: 'env-cmd node server.js' };
+    const { hazards } = await initialized({ ...knexProject(), ...packageJson({ scripts }) });
+    expect(hazards.join()).toContain("the script 'start' in package.json may replace");
+  },
+);
