@@ -3,6 +3,7 @@ import { verdictLine } from '../store/run-summary.ts';
 import type { Bundle } from './bundle.ts';
 import { type Messages, packMessages } from './data/messages.ts';
 import { packOperations, packReport, type Report } from './data/report.ts';
+import { type Content, h, renderToString } from './preact.js';
 
 /** Renders the report page of one run. */
 export function html(report: Report, bundle: Bundle, messages?: Messages): string {
@@ -35,47 +36,46 @@ export const pagePolicy = "default-src 'none'; script-src 'unsafe-inline'; style
  * base64 or escaped text, so no value from a history can become markup.
  */
 export function pageDocument({ title, headline, noscript, data, later, journal }: PageParts, bundle: Bundle): string {
-  return `${documentHead(title, bundle.css)}
-<body>
-<noscript><h1>${escapeHtml(headline)}</h1><p>${escapeHtml(noscript)}</p></noscript>
-<main id="page"></main>
-${dataElement('data', data)}
-<script>${inlineScript(bundle.js)}</script>
-${later === undefined ? '' : dataElement('later', later)}${journal === undefined ? '' : dataElement('journal', journal)}
-</body>
-</html>
-`;
+  return htmlDocument(title, selfContained(bundle.css), [
+    h('noscript', null, h('h1', null, headline), h('p', null, noscript)),
+    h('main', { id: 'page' }),
+    dataElement('data', data),
+    h('script', unescaped(inlineScript(bundle.js))),
+    later && dataElement('later', later),
+    journal && dataElement('journal', journal),
+  ]);
 }
 
-export const documentHead = (title: string, css: string): string => `<!doctype html>
-<html lang="en">
-<head>
-<meta charset="utf-8">
-<meta name="viewport" content="width=device-width, initial-scale=1">
-<meta name="color-scheme" content="light dark">
-<meta http-equiv="Content-Security-Policy" content="${pagePolicy}">
-<title>${escapeHtml(title)}</title>
-<style>${css.replaceAll('</style', '<\\/style')}</style>
-</head>`;
+/** The shell of every page. */
+export function htmlDocument(title: string, head: Content, body: Content): string {
+  const common = [
+    h('meta', { charset: 'utf-8' }),
+    h('meta', { name: 'viewport', content: 'width=device-width, initial-scale=1' }),
+    h('meta', { name: 'color-scheme', content: 'light dark' }),
+    h('title', null, title),
+  ];
+  const root = h('html', { lang: 'en' }, h('head', null, common, head), h('body', null, body));
+  return `<!doctype html>\n${renderToString(root)}\n`;
+}
+
+/** The head of a page that is one file. */
+export const selfContained = (css: string): Content => [
+  h('meta', { 'http-equiv': 'Content-Security-Policy', content: pagePolicy }),
+  h('style', unescaped(css.replaceAll('</style', '<\\/style'))),
+];
+
+const unescaped = (code: string) => ({ dangerouslySetInnerHTML: { __html: code } });
 
 /** Favours speed, because the data is already packed tightly. */
 const compressionLevel = 4;
 
-const dataElement = (id: string, data: Uint8Array): string =>
-  `<script type="application/octet-stream" id="${id}">${deflateRawSync(data, { level: compressionLevel }).toString('base64')}</script>`;
+function dataElement(id: string, data: Uint8Array): Content {
+  const base64 = deflateRawSync(data, { level: compressionLevel }).toString('base64');
+  return h('script', { type: 'application/octet-stream', id, ...unescaped(base64) });
+}
 
 /**
  * Escapes sequences that would close the script element or open an HTML comment. They can only occur in string
  * literals, where the escape does not change the value.
  */
 const inlineScript = (code: string): string => code.replaceAll(/<\/(script)/gi, '<\\/$1').replaceAll('<!--', '<\\!--');
-
-const entities: Readonly<Record<string, string>> = {
-  '&': '&amp;',
-  '<': '&lt;',
-  '>': '&gt;',
-  '"': '&quot;',
-  "'": '&#39;',
-};
-
-export const escapeHtml = (text: string): string => text.replaceAll(/[&<>"']/g, (character) => entities[character]!);

@@ -2,7 +2,9 @@ import { createServer, type IncomingMessage, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { dirname } from 'node:path';
 import type { Bundle } from '../report/bundle.ts';
+import { htmlDocument } from '../report/html.ts';
 import type { RunDetails } from '../report/overview/updates.ts';
+import { h } from '../report/preact.js';
 import { shippedBundle } from '../report/shipped-bundle.ts';
 import { reportPage } from '../report/write-report.ts';
 import { readRunRecord, readVerdictRecord } from '../store/layout.ts';
@@ -100,23 +102,12 @@ async function handleRequest(request: IncomingMessage, { store, updates, page }:
 
 const notFound: Reply = { status: 404, body: 'not found\n' };
 
-const document = `<!doctype html>
-<html lang="en">
-<head>
-<meta charset="utf-8">
-<meta name="viewport" content="width=device-width, initial-scale=1">
-<meta name="color-scheme" content="light dark">
-<title>faultline</title>
-<link rel="icon" href="data:,">
-<link rel="stylesheet" href="/page.css">
-</head>
-<body>
-<noscript><p>This page needs JavaScript; <code>faultline runs</code> lists the runs on a terminal.</p></noscript>
-<main id="page"></main>
-<script src="/page.js"></script>
-</body>
-</html>
-`;
+const links = [h('link', { rel: 'icon', href: 'data:,' }), h('link', { rel: 'stylesheet', href: '/page.css' })];
+const document = htmlDocument('faultline', links, [
+  h('noscript', null, 'This page needs JavaScript; ', h('code', null, 'faultline runs'), ' lists the runs too.'),
+  h('main', { id: 'page' }),
+  h('script', { src: '/page.js' }),
+]);
 
 async function recordsOf(run: string): Promise<RunDetails> {
   const [record, verdict] = await Promise.all([readRunRecord(run), readVerdictRecord(run)]);

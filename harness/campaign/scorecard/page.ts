@@ -1,5 +1,6 @@
 import type { PlantedBug } from '../../../system-under-test/contract/planted-bug.ts';
-import { escapeHtml } from '../../report/html.ts';
+import { htmlDocument, selfContained } from '../../report/html.ts';
+import { h } from '../../report/preact.js';
 import { cells, header, isGap, summaryOf } from './format.ts';
 import type { Score } from './score.ts';
 
@@ -17,37 +18,27 @@ export function scorecardPage({ system, environment, scores, bugs, commandOf }: 
   const rows = scores.map((score) => {
     const bug = bugs.find(({ name }) => name === score.bug)!;
     const [name, ...figures] = cells(score);
-    return `<tr${isGap(score) ? ' class="gap"' : ''}>
-<td><details><summary>${escapeHtml(name!)}</summary>
-<p>${escapeHtml(bug.defect)}.</p><p>${escapeHtml(bug.story)}</p>
-<p>Replaces: ${escapeHtml(bug.replaces)}. Inspired by: ${escapeHtml(bug.inspiredBy)}.</p><pre>${escapeHtml(commandOf(bug))}</pre></details></td>
-${figures.map((figure) => `<td>${escapeHtml(figure)}</td>`).join('')}</tr>`;
+    const description = [
+      h('summary', null, name),
+      h('p', null, `${bug.defect}.`),
+      h('p', null, bug.story),
+      h('p', null, `Replaces: ${bug.replaces}. Inspired by: ${bug.inspiredBy}.`),
+      h('pre', null, commandOf(bug)),
+    ];
+    const columns = [h('details', null, description), ...figures].map((content) => h('td', null, content));
+    return h('tr', { class: isGap(score) ? 'gap' : undefined }, columns);
   });
-  return `<!doctype html>
-<html lang="en">
-<head>
-<meta charset="utf-8">
-<meta name="viewport" content="width=device-width, initial-scale=1">
-<meta name="color-scheme" content="light dark">
-<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
-<title>Scorecard of ${escapeHtml(system)}</title>
-<style>${style}</style>
-</head>
-<body>
-<h1>Detection of planted bugs in ${escapeHtml(system)}</h1>
-<p>${escapeHtml(summaryOf(scores))}. Environment: ${escapeHtml(environment)}. Figures are medians over the seeds that caught the bug:
-virtual seconds and completed operations until the bug was observable, operations in the counterexample, and
-CPU seconds per catch. “False alarms” counts failures of the same runs without the bug.</p>
-<table>
-<thead><tr>${header.map((title) => `<th>${escapeHtml(title)}</th>`).join('')}</tr></thead>
-<tbody>
-${rows.join('\n')}
-</tbody>
-</table>
-</body>
-</html>
-`;
+  const titles = header.map((title) => h('th', null, title));
+  return htmlDocument(`Scorecard of ${system}`, selfContained(style), [
+    h('h1', null, `Detection of planted bugs in ${system}`),
+    h('p', null, `${summaryOf(scores)}. Environment: ${environment}. ${legend}`),
+    h('table', null, h('thead', null, h('tr', null, titles)), h('tbody', null, rows)),
+  ]);
 }
+
+const legend = `Figures are medians over the seeds that caught the bug:
+virtual seconds and completed operations until the bug was observable, operations in the counterexample, and
+CPU seconds per catch. “False alarms” counts failures of the same runs without the bug.`;
 
 const style = `
 body { font: 15px/1.45 system-ui, sans-serif; margin: 2rem auto; max-width: 80rem; padding: 0 1rem; }

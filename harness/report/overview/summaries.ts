@@ -4,11 +4,11 @@ import type { RunDot } from './overview.ts';
 /** Includes errors, where the run could not be executed. */
 export const isFailure = ({ verdict }: RunDot): boolean => verdict === 'violation' || verdict === 'error';
 
-/** Distinguishes runs of one configuration: `seed 42`, or `same-seat and 2 more` for races. */
+/** Distinguishes runs of one configuration: `seed 42`, or the first names of races. */
 export function seedOrRaces({ seed, races }: Pick<RunDot, 'seed' | 'races'>): string {
   if (races === undefined) return `seed ${seed}`;
-  const first = races.find(({ verdict }) => verdict === 'violation') ?? races[0];
-  return `${first?.race ?? 'no results'}${races.length > 1 ? ` and ${races.length - 1} more` : ''}`;
+  const names = races.slice(0, 2).map(({ race }) => race);
+  return (races.length > names.length ? [...names, '…'] : names).join(', ') || 'no results';
 }
 
 export const failedOf = (runs: readonly RunDot[]): string =>

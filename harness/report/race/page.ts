@@ -2,32 +2,13 @@
 import { join } from 'node:path';
 import { writeFileAtomic } from '../../store/atomic-file.ts';
 import { files } from '../../store/names.ts';
+import { bySeverity, verdictOfRaces } from '../../store/race-head.ts';
 import type { RaceEvidence, RaceFinding, RaceLine, RaceRecord, RaceVerdict } from '../../store/race-record.ts';
-import { mostSevere } from '../../support/exit-codes.ts';
-import { counted, shellCommand } from '../../support/format.ts';
-import { documentHead, escapeHtml } from '../html.ts';
+import { shellCommand } from '../../support/format.ts';
+import { htmlDocument, selfContained } from '../html.ts';
+import { type Content, h } from '../preact.js';
 import { shippedBundle } from '../shipped-bundle.ts';
 import { acceptHint, effortOf, parametersText, routeTable } from './text.ts';
-
-/** Markup. Any plain string is escaped when it is inserted. */
-interface Html {
-  readonly markup: string;
-}
-
-type Content = string | Html | readonly Content[] | false | undefined;
-
-const markupOf = (content: Content): string =>
-  !content
-    ? ''
-    : typeof content === 'string'
-      ? escapeHtml(content)
-      : 'markup' in content
-        ? content.markup
-        : content.map(markupOf).join('');
-
-const h = (parts: TemplateStringsArray, ...values: Content[]): Html => ({
-  markup: parts.map((part, at) => part + markupOf(values[at])).join(''),
-});
 
 const styles = `
 .race table { width: 100%; margin: 8px 0 }
@@ -48,77 +29,82 @@ export async function writeRaceReport(directory: string, record: RaceRecord): Pr
   return path;
 }
 
-export function racePage({ name, startedAt, results, replay, notes }: RaceRecord, css: string): string {
-  const verdict = mostSevere(results.map(({ verdict }) => verdict));
-  const sorted = ['violation', 'undecided', 'pass'].flatMap((kind) =>
-    results.filter(({ verdict, routes }) => verdict === kind && routes === undefined),
-  );
+export function racePage(record: RaceRecord, css: string): string {
+  const { name, startedAt, results, replay, notes } = record;
+  const { verdict, why } = verdictOfRaces(record);
+  const sorted = bySeverity.flatMap((kind) => results.filter((result) => result.verdict === kind && !result.routes));
   const summary = results.find(({ routes }) => routes !== undefined);
-  const { length } = results.filter((result) => result.verdict === verdict);
-  const ending = verdict === 'pass' ? 'passed' : verdict === 'violation' ? 'failed' : 'could not be decided';
-  const body = h`<main>
-<header class="banner ${verdict}">
-<p class="subject"><strong>${verdict}</strong> · ${name} · ${startedAt}</p>
-<h1>${summary?.why ?? `${length} of ${counted(results.length, 'race')} ${ending}`}</h1>
-${notRaced(results)}
-${results.some(({ findings }) => findings.length > 0) && h`<p>To repeat the orders below: <code>${shellCommand(replay)}</code></p>`}
-${list(notes, 'problems')}
-</header>
-${summary && overview(summary, sorted)}${sorted.map(section)}
-</main>`;
-  return `${documentHead(`${verdict} · races of ${name}`, css + styles)}\n<body>\n${body.markup}\n</body>\n</html>\n`;
+  const banner = h('header', { class: `banner ${verdict}` }, [
+    h('p', { class: 'subject' }, h('strong', null, verdict), ` · ${name} · ${startedAt}`),
+    h('h1', null, why),
+    notRaced(results),
+    results.some(({ findings }) => findings.length > 0) &&
+      h('p', null, 'To repeat the orders below: ', h('code', null, shellCommand(replay))),
+    list(notes, 'problems'),
+  ]);
+  const main = h('main', null, banner, summary && overview(summary, sorted), sorted.map(section));
+  return htmlDocument(`${verdict} · races of ${name}`, selfContained(css + styles), main);
 }
 
-const list = (items: readonly string[], name = ''): Content =>
-  items.length > 0 && h`<ul class="${name}">${items.map((item) => h`<li>${item}</li>`)}</ul>`;
+const each = (tag: string, items: readonly Content[], attributes = {}): Content =>
+  items.map((item) => h(tag, attributes, item));
+const list = (items: readonly Content[], name?: string): Content =>
+  items.length > 0 && h('ul', { class: name }, each('li', items));
+const muted = (text: string, tag = 'span'): Content => h(tag, { class: 'muted' }, text);
+const details = (summary: string, body: Content): Content => h('details', null, h('summary', null, summary), body);
+const table = (header: readonly string[], rows: readonly Content[], name?: string): Content =>
+  h('table', { class: name }, h('tr', null, each('th', header, { scope: 'col' })), each('tr', rows));
 
 function notRaced(results: readonly RaceVerdict[]): Content {
   const items = new Set(results.flatMap((result) => result.notRaced ?? []));
-  return items.size > 0 && h`<p><strong>Not raced:</strong> ${[...items].join('; ')}</p>`;
+  return items.size > 0 && h('p', null, h('strong', null, 'Not raced:'), ` ${[...items].join('; ')}`);
 }
 
-function overview(summary: RaceVerdict, results: readonly RaceVerdict[]): Html {
+function overview(summary: RaceVerdict, results: readonly RaceVerdict[]): Content {
   const { header, rows } = routeTable(summary.routes!);
-  return h`<section class="race"><h2>Overview <span class="muted">· ${effortOf(summary)}</span></h2>
-<ul>${results.map(({ race, why }) => h`<li><a href="#race-${race}">${race}</a>: ${why}</li>`)}</ul>
-<table><tr>${header.map((name) => h`<th scope="col">${name}</th>`)}</tr>
-${rows.map((row) => h`<tr>${row.map((text) => h`<td>${text}</td>`)}</tr>\n`)}</table>
-${list(summary.notes.map((note) => `Note: ${note}`))}
-<details><summary>What was renamed, ignored or left out</summary>${list(summary.limits, 'hint')}</details>
-</section>`;
+  const cells = rows.map((row) => each('td', row));
+  return h('section', { class: 'race' }, [
+    h('h2', null, 'Overview ', muted(`· ${effortOf(summary)}`)),
+    list(results.map(({ race, why }) => [h('a', { href: `#race-${race}` }, race), `: ${why}`])),
+    table(header, cells),
+    list(summary.notes.map((note) => `Note: ${note}`)),
+    details('What was renamed, ignored or left out', list(summary.limits, 'hint')),
+  ]);
 }
 
-const section = (result: RaceVerdict): Html => h`<section class="race" id="race-${result.race}">
-<h2><span class="verdict-word ${result.verdict}">${result.verdict}</span> ${result.race}</h2>
-<p><strong>${result.why}</strong> <span class="muted">· ${effortOf(result)}</span></p>
-${notRaced([result])}
-${result.findings.map((one) =>
-  one.isAccepted
-    ? h`<details><summary>Accepted: ${one.title}</summary>${finding(one, result)}</details>`
-    : finding(one, result),
-)}
-${result.evidence && evidence(result.evidence, result)}
-${list(result.notes.map((note) => `Note: ${note}`))}${list(result.limits, 'hint')}
-</section>`;
+const section = (result: RaceVerdict): Content =>
+  h('section', { class: 'race', id: `race-${result.race}` }, [
+    h('h2', null, h('span', { class: `verdict-word ${result.verdict}` }, result.verdict), ` ${result.race}`),
+    h('p', null, h('strong', null, result.why), ' ', muted(`· ${effortOf(result)}`)),
+    notRaced([result]),
+    result.findings.map((one) => finding(one, result)),
+    result.evidence && evidence(result.evidence, result),
+    list(result.notes.map((note) => `Note: ${note}`)),
+    list(result.limits, 'hint'),
+  ]);
 
-const finding = (one: RaceFinding, result: RaceVerdict): Html => h`<p>${one.summary}</p>
-${evidence(one, result)}
-${one.remedies.length > 0 && h`<h3>Usual remedies</h3>${list(one.remedies)}`}
-${!one.isAccepted && h`<p class="hint">To tolerate it, add to the ${result.entry ? 'command' : 'race'}: <code>${result.entry ? shellCommand(['--accept', one.title]) : acceptHint(one)}</code></p>`}`;
+function finding(one: RaceFinding, result: RaceVerdict): Content {
+  const remedies = one.remedies.length > 0 && [h('h3', null, 'Usual remedies'), list(one.remedies)];
+  const body = [h('p', null, one.summary), evidence(one, result), remedies];
+  if (one.isAccepted) return details(`Accepted: ${one.title}`, body);
+  const [place, text] = result.entry ? ['command', shellCommand(['--accept', one.title])] : ['race', acceptHint(one)];
+  return [body, h('p', { class: 'hint' }, `To tolerate it, add to the ${place}: `, h('code', null, text))];
+}
 
-const evidence = ({ lines, sections }: RaceEvidence, { requests }: RaceVerdict): Content => [
-  lines.length > 0 &&
-    h`<table class="race-lanes"><tr>${requests.map(({ name, node }) => h`<th scope="col">${name} on ${node}</th>`)}</tr>
-${lines.map((line) => h`<tr>${requests.map((_, at) => (at === line.request ? cell(line) : h`<td></td>`))}</tr>\n`)}</table>`,
-  sections.map(({ title, items }) => [
-    h`<h3>${title}</h3>`,
-    items.length === 0
-      ? h`<p class="muted">Nothing.</p>`
-      : h`<table>${items.map(({ subject, text }) => h`<tr><th scope="row">${subject}</th><td>${text}</td></tr>`)}</table>`,
-  ]),
-];
+function evidence({ lines, sections }: RaceEvidence, { requests }: RaceVerdict): Content {
+  const header = requests.map(({ name, node }) => `${name} on ${node}`);
+  const rows = lines.map((line) => requests.map((_, at) => (at === line.request ? cell(line) : h('td', null))));
+  return [lines.length > 0 && table(header, rows, 'race-lanes'), sections.map(outcome)];
+}
 
-const cell = (line: RaceLine): Html =>
-  h`<td class="line-${line.kind}">${line.role && h`<span class="muted">${line.role}:</span> `}${line.text} ${parametersText(line)}${
-    line.result && h`<div class="muted">→ ${line.result}</div>`
-  }</td>`;
+function outcome({ title, items }: RaceEvidence['sections'][number]): Content {
+  const rows = items.map(({ subject, text }) => h('tr', null, h('th', { scope: 'row' }, subject), h('td', null, text)));
+  return [h('h3', null, title), rows.length === 0 ? muted('Nothing.', 'p') : h('table', null, rows)];
+}
+
+const cell = (line: RaceLine): Content =>
+  h('td', { class: `line-${line.kind}` }, [
+    line.role && muted(`${line.role}: `),
+    `${line.text} ${parametersText(line)}`,
+    line.result && muted(`→ ${line.result}`, 'div'),
+  ]);

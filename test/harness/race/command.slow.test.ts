@@ -58,7 +58,7 @@ describe.runIf(canRun(group))('faultline race', () => {
     expect(ignored.limits).toContain("in 'ignore', but matching nothing that changed: acounts");
     expect(readFileSync(junit, 'utf8')).toContain('tests="3" failures="1" errors="0"');
     const page = readFileSync(found.report, 'utf8');
-    expect(page).toContain('insert into bookings (who) values ($1) returning id [&quot;&lt;b&gt;bob&quot;]');
+    expect(page).toContain('insert into bookings (who) values ($1) returning id [&quot;&lt;b>bob&quot;]');
     expect(page).toContain('returning id [&quot;***&quot;]');
 
     const replayed = await faultline('replay', found.dir, '--store', store.path, '--json');

@@ -62,7 +62,7 @@ describe('a scorecard', () => {
       bugs,
       commandOf: () => 'run',
     });
-    expect(page).toContain('a &lt;script&gt;');
+    expect(page).toContain('a &lt;script>');
     expect(page).not.toContain('<script');
   });
 });
