@@ -32,7 +32,7 @@ const isRunFile = (name: string): boolean => runFiles.includes(name) || auxiliar
 function isRaceFile(name: string, directory: string): boolean {
   if (name === files.races || name === files.report || auxiliaryFile.test(name)) return true;
   const writtenMs = (file: string): number => lstatSync(join(directory, file)).mtimeMs;
-  return /\d\.log$/.test(name) && writtenMs(name) <= writtenMs(files.races);
+  return /(\d|-keeper)\.log$/.test(name) && writtenMs(name) <= writtenMs(files.races);
 }
 
 const contents = {

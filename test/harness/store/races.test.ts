@@ -94,7 +94,7 @@ test.each<[string, () => unknown]>([
   ['a log that was added later', () => writeAt('attempt2.log', '2099')],
 ])('prune selects only passing races, and keeps those with %s', async (_, protect) => {
   const selected = () => oldPasses(store, { olderThanMs: 0, nowMs: Date.parse('2100') });
-  writeAt('app1.log', '2000');
+  for (const log of ['app1.log', 'job2-db1.log', 'job2-keeper.log']) writeAt(log, '2000');
   expect(selected()).toMatchObject([{ directory: passed }]);
   await protect();
   expect(selected()).toEqual([]);
