@@ -11,6 +11,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { startingFile } from '../../system-under-test/define/yaml/starting-file.ts';
 import { CommandHost } from '../support/command-host.ts';
 import { cliFor } from '../support/command-line.ts';
 import { blocksOf, type Command, pages, root } from './commands.ts';
@@ -113,6 +114,12 @@ export function createInputs(directory: string, documented: Command, store: stri
       else if (stored !== undefined) symlinkSync(join(root, stored), join(directory, word));
     }
   }
+  // Without an argument, the command reads the file that `init` has written.
+  if (command.endsWith('system check'))
+    write(
+      'faultline.yaml',
+      startingFile({ name: 'draft', operations: ['read', 'write', 'cas'], command: ['./server'] }),
+    );
   const config = blocksOf(pages.get(page)!).find(
     ({ language, text }) =>
       language === 'ts' &&

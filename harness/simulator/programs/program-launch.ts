@@ -1,12 +1,14 @@
 /** Assigns ports and directories to the nodes of a simulated cluster, and evaluates their start commands. */
 import { join } from 'node:path';
 import type { NodeName } from '../../../nemesis/cluster.ts';
-import type { NodeLaunch, NodeProcesses } from '../../../system-under-test/contract/nodes.ts';
+import type { Command, NodeLaunch, NodeProcesses } from '../../../system-under-test/contract/nodes.ts';
 import { dependencyAddresses, onceNodes, roleOf } from '../../../system-under-test/contract/topology.ts';
+import { FileError } from '../../../system-under-test/define/yaml/located-yaml.ts';
 import type { ClusterPlan, NpmPackage } from '../../cluster/environment.ts';
 import { nodeSeed } from '../../cluster/node-seed.ts';
 import { assignPorts, type Ports, portsPerNode } from '../../cluster/ports.ts';
 import { npmPackage } from '../../processes/npm-package.ts';
+import { UsageError } from '../../support/errors.ts';
 import { printable } from '../../support/terminal.ts';
 import { requireSimulable, type ServerCommand, serverCommandOf } from '../lockstep/server-command.ts';
 import { type NodeCommand, parseNodeCommand } from '../runtime/modules/node-command.ts';
@@ -60,7 +62,12 @@ export async function programLaunches(plan: ClusterPlan, signal: AbortSignal): P
     };
     const role = roleOf(topology, id);
     const who = role === undefined ? `system '${system.name}'` : `role '${role.name}'`;
-    const given = await processes.command(launch);
+    let given: Command;
+    try {
+      given = await processes.command(launch);
+    } catch (error) {
+      throw error instanceof FileError ? new UsageError(error.message, { cause: error }) : error;
+    }
     const command = serverCommandOf(role, given, launch, directory) ?? parseNodeCommand(who, given, directory);
     launches.set(id, { launch, command });
   }
