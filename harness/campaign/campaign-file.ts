@@ -5,13 +5,16 @@ import { maelstromPrefix } from '../../system-under-test/contract/maelstrom.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
 import { fields } from '../../system-under-test/define/source.ts';
 import { FileError, LocatedYaml } from '../../system-under-test/define/yaml/located-yaml.ts';
+import { defaultSystem } from '../config/default-system.ts';
 import { systemNamed } from '../config/systems.ts';
 import { findEnvironment, outlivesRun } from '../environments/catalogue.ts';
+import { planRaces, raceDefaults } from '../race/plan.ts';
 import { defaults, defaultsFor, isolationWhereChecked, plan, type RunPlan, type RunRequest } from '../run/plan.ts';
 import { UsageError } from '../support/errors.ts';
 import { readTextFile } from '../support/text-file.ts';
 import { workloadsFor } from '../workloads/catalogue.ts';
 import { exceededLimit } from '../workloads/known-limits.ts';
+import { jobOf, type RaceJob } from './races/jobs.ts';
 
 const oneOrMore = z
   .union([z.string(), z.array(z.string()).min(1)])
@@ -34,6 +37,8 @@ const numeral = z.preprocess(
 const matrix = fields({
   systems: names.optional(),
   workloads: names.optional(),
+  races: names.optional(),
+  preemptions: numeral.optional(),
   nemeses: oneOrMore.optional(),
   environment: z.string().optional(),
   nodes: numeral.optional(),
@@ -120,6 +125,31 @@ export function expandCampaign(
     const requests = Array.from({ length: given.repeat ?? 1 }, () => cells[at]!).flat();
     return requests.map((request) => plan({ ...request, seed: next++ }));
   });
+}
+
+const onlyForRuns = ['workloads', 'nodes', 'concurrency', 'rate', 'seed', 'repeat', 'isolation', 'bugs'] as const;
+
+/** Systems × nemeses × races. Empty for a matrix of runs. @throws UsageError */
+export function racesOf(given: Matrix, overrides: CampaignOverrides): RaceJob[] {
+  const { races, preemptions, nemeses = [raceDefaults.nemesis] } = given;
+  if (races === undefined && preemptions !== undefined) throw new UsageError("'preemptions' needs 'races'");
+  if (races === undefined) return [];
+  const unused = onlyForRuns.find((field) => given[field] !== undefined);
+  if (unused) throw new UsageError(`'${unused}' does not apply to 'races'; list runs and races as separate entries`);
+  const request = {
+    environment: overrides.environment ?? given.environment ?? raceDefaults.environment,
+    requestTimeout: overrides.requestTimeout ?? given['request-timeout'],
+    timeLimit: given['time-limit'],
+    options: given.options ?? {},
+    preemptions,
+    reduces: true,
+    strict: false,
+  };
+  const systems = overrides.system === undefined ? (given.systems ?? [defaultSystem("'systems'")]) : [overrides.system];
+  const chosen = races.join() === 'all' ? [] : races;
+  return systems
+    .flatMap((system) => nemeses.map((nemesis) => planRaces({ ...request, system, nemesis }, chosen)))
+    .flatMap((planned) => planned.tasks.map(({ race }) => jobOf(planned, { race: race.name })));
 }
 
 /** The runs of one repetition. */

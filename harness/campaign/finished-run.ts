@@ -1,19 +1,26 @@
 import { relative, resolve, sep } from 'node:path';
 import { dotOf, outcomeOf } from '../report/overview/run-dot.ts';
+import { detailLines } from '../report/race/text.ts';
 import { invariantDetails } from '../report/story-text.ts';
-import { commandOf } from '../run/plan.ts';
 import { readRunRecord } from '../store/layout.ts';
 import { endOf } from '../store/run-summary.ts';
 import { storedRuns } from '../store/stored-runs.ts';
 import type { FinishedRun } from './campaign.ts';
+import { commandOfJob } from './races/jobs.ts';
 import type { CampaignRun } from './record.ts';
 
 /** Builds the campaign record's entry for a finished run. */
 export async function campaignRun(store: string, campaign: string, run: FinishedRun): Promise<CampaignRun> {
   const { result, wallMs } = run;
   const idOf = (directory: string): string => relative(resolve(store), directory).split(sep).join('/');
+  if (result.kind === 'races') {
+    const own = result.record.results[0]!;
+    const races = [{ race: own.race, verdict: own.verdict, why: own.why, findings: own.findings.length }];
+    const explanation = [...detailLines(own), ...result.record.notes];
+    return { ...withoutDirectory(run), ...outcomeOf(own), id: idOf(result.dir!), races, explanation, campaign, wallMs };
+  }
   if (result.kind !== 'summary') {
-    const left = await findCrashedRun(store, run);
+    const left = 'races' in run.plan ? undefined : await findCrashedRun(store, run);
     const outcome = result.kind === 'error' ? error(result.why) : outcomeOf(undefined);
     return { ...withoutDirectory(run), ...outcome, id: left === undefined ? '' : idOf(left), campaign, wallMs };
   }
@@ -61,6 +68,7 @@ function withoutDirectory({ plan, startedAt }: FinishedRun): Omit<CampaignRun, '
     bugs: [...bugs],
     startedAt: startedAt.toISOString(),
     operations: 0,
-    command: commandOf(plan),
+    command: commandOfJob(plan),
+    ...('races' in plan && { races: [{ race: plan.request.race!, verdict: 'undecided', why: '', findings: 0 }] }),
   };
 }

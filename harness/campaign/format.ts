@@ -1,5 +1,5 @@
 import type { Cell, FailureGroup, Overview, RunDot } from '../report/overview/overview.ts';
-import { summarizeCell } from '../report/overview/summaries.ts';
+import { seedOrRaces, summarizeCell } from '../report/overview/summaries.ts';
 import { wrapText, wrapWithPrefix } from '../report/wrap.ts';
 import { counted, shellCommand } from '../support/format.ts';
 import { oneLine, type Paint } from '../support/terminal.ts';
@@ -66,10 +66,11 @@ function paintCell(text: string, cellWidth: number, paint: Paint): string {
 export function failureLines({ groups }: Overview, reportOf: (run: RunDot) => string | undefined): string[] {
   return groups.flatMap((group, i) => {
     const { smallest } = group;
-    const { workload, nemesis, seed, operations, bugs, headline, command } = smallest;
+    const { workload, nemesis, races, operations, bugs, headline, command } = smallest;
     const report = reportOf(smallest);
     const planted = bugs.length === 0 ? [] : [`bug ${bugs.join(', ')}`];
-    const where = [workload, nemesis, ...planted, `seed ${seed}`, counted(operations, 'operation')];
+    const size = races ? [] : [counted(operations, 'operation')];
+    const where = [workload, nemesis, ...planted, seedOrRaces(smallest), ...size];
     return [
       ...(i === 0 ? [] : ['']),
       ...wrapText(oneLine(formatFailureGroup(group)), width),
@@ -88,10 +89,10 @@ export const formatFailureGroup = ({ kind, fault, runs, system }: FailureGroup):
 /** Lists the undecided and interrupted runs. */
 export function undecidedLines(runs: readonly RunDot[]): string[] {
   const open = runs.filter(({ verdict }) => verdict === 'undecided' || verdict === 'interrupted');
-  return open.flatMap(({ workload, nemesis, seed, verdict, headline }) => {
+  return open.flatMap(({ workload, nemesis, verdict, headline, ...run }) => {
     const head = `${verdict}  `;
     const reason = headline === '' ? '' : `: ${oneLine(headline)}`;
-    return wrapWithPrefix(head, `${oneLine(workload)} · ${nemesis} · seed ${seed}${reason}`, width);
+    return wrapWithPrefix(head, `${oneLine(workload)} · ${nemesis} · ${oneLine(seedOrRaces(run))}${reason}`, width);
   });
 }
 

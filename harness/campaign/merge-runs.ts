@@ -70,7 +70,8 @@ async function freeName(run: string, to: string, id: string): Promise<{ id: stri
  */
 async function identityOf(directory: string): Promise<string | undefined> {
   try {
-    const { campaign: _, ...record } = JSON.parse(await readFile(join(directory, files.run), 'utf8'));
+    const name = existsSync(join(directory, files.races)) ? files.races : files.run;
+    const { campaign: _, ...record } = JSON.parse(await readFile(join(directory, name), 'utf8'));
     return JSON.stringify(record);
   } catch {
     return readdir(directory).then(

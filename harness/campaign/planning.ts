@@ -1,16 +1,17 @@
 import { createHash } from 'node:crypto';
 import { configArguments } from '../config/in-use.ts';
 import { whyNoWorkload } from '../run/no-workload.ts';
-import { commandOf, type RunPlan } from '../run/plan.ts';
 import { UsageError } from '../support/errors.ts';
 import {
   type CampaignOverrides,
   defaultCampaign,
   expandCampaign,
   type Matrix,
+  racesOf,
   readCampaignFile,
 } from './campaign-file.ts';
 import { configCampaign } from './config-campaign.ts';
+import { commandOfJob, type JobPlan } from './races/jobs.ts';
 import type { CampaignRecord } from './record.ts';
 import { itemsOfShard, parseShard } from './shard.ts';
 
@@ -25,7 +26,7 @@ export interface CampaignRequest extends CampaignOverrides {
 
 /** A run and its position in the campaign: see `CampaignRun`. */
 export interface PlannedRun {
-  readonly plan: RunPlan;
+  readonly plan: JobPlan;
   readonly place: number;
   readonly repetition: number;
 }
@@ -41,18 +42,23 @@ export interface PlannedCampaign extends Pick<CampaignRecord, 'command' | 'plann
 /** @throws UsageError naming the file and the field */
 export function planCampaign({ file, shard, freshSeed, ...overrides }: CampaignRequest): PlannedCampaign {
   const matrices = file === undefined ? (configCampaign() ?? defaultCampaign(overrides)) : readCampaignFile(file);
-  const all = withFileContext(file, () => expandCampaign(matrices, freshSeed, overrides));
+  const ofRuns = matrices.filter(({ races }) => races === undefined);
+  const all = withFileContext(file, () => [
+    ...expandCampaign(ofRuns, freshSeed, overrides),
+    ...matrices.flatMap((given) => racesOf(given, overrides)),
+  ]);
   const warnings = systemsWithoutRuns(matrices, overrides);
   if (all.length === 0) throw new UsageError(['the campaign has no runs', ...warnings].join('; '));
+  if (ofRuns.length === 0 && overrides.seed !== undefined) warnings.push('--seed is ignored: races have no seed');
   const common = {
     warnings,
-    command: commandFor(file, matrices, all[0]!.seed, overrides),
+    command: commandFor(file, ofRuns, all[0]!.seed, overrides),
     jobs: matrices[0]?.jobs ?? 1,
   };
   const runs = withPlaces(all);
   if (shard === undefined) return { ...common, runs, planned: all.length };
   const own = parseShard(shard);
-  if (overrides.seed === undefined && matrices[0]?.seed === undefined)
+  if (overrides.seed === undefined && ofRuns.length > 0 && ofRuns[0]!.seed === undefined)
     throw new UsageError('--shard: all shards need the same --seed, so that they split the same list of runs');
   const part = itemsOfShard(runs, own, expectedMs);
   const sharding = { of: own.of, here: [own.index], plan: digestOf(all), planned: all.length };
@@ -60,7 +66,7 @@ export function planCampaign({ file, shard, freshSeed, ...overrides }: CampaignR
 }
 
 function systemsWithoutRuns(matrices: readonly Matrix[], { system }: CampaignOverrides): string[] {
-  const open = matrices.filter(({ workloads }) => workloads === undefined);
+  const open = matrices.filter(({ workloads, races }) => (workloads ?? races) === undefined);
   // The default campaign has a matrix for each workload, so it may have none.
   if (matrices.length > 0 && open.length === 0) return [];
   const names = system === undefined ? open.flatMap(({ systems = [] }) => systems) : [system];
@@ -70,12 +76,17 @@ function systemsWithoutRuns(matrices: readonly Matrix[], { system }: CampaignOve
 /** Approximate time to start a cluster, wait for recovery and check the history, regardless of the load. */
 const runOverheadMs = 8_000;
 
-const expectedMs = ({ plan }: PlannedRun): number => plan.timeLimitMs + runOverheadMs;
+const expectedMs = ({ plan }: PlannedRun): number => ('races' in plan ? 0 : plan.timeLimitMs) + runOverheadMs;
 
-function withPlaces(plans: readonly RunPlan[]): PlannedRun[] {
+function withPlaces(plans: readonly JobPlan[]): PlannedRun[] {
   const counts = new Map<string, number>();
   return plans.map((plan, place) => {
-    const cell = JSON.stringify([plan.system.name, plan.workload.name, plan.nemesis]);
+    const cell = JSON.stringify([
+      plan.system.name,
+      plan.workload.name,
+      plan.nemesis,
+      'races' in plan && plan.request.race,
+    ]);
     const repetition = (counts.get(cell) ?? 0) + 1;
     counts.set(cell, repetition);
     return { plan, place, repetition };
@@ -107,14 +118,14 @@ function commandFor(
     ...(environment === undefined ? [] : ['--environment', environment]),
     ...(isolation === undefined ? [] : ['--isolation', isolation]),
     ...(requestTimeout === undefined ? [] : ['--request-timeout', requestTimeout]),
-    ...(hasOwnSeed ? [] : ['--seed', String(firstSeed)]),
+    ...(hasOwnSeed || matrices.length === 0 ? [] : ['--seed', String(firstSeed)]),
     ...configArguments(),
   ];
 }
 
 /** A short hash that identifies the list of runs. */
-function digestOf(plans: readonly RunPlan[]): string {
+function digestOf(plans: readonly JobPlan[]): string {
   const digest = createHash('sha256');
-  for (const plan of plans) digest.update(`${JSON.stringify(commandOf(plan))}\n`);
+  for (const plan of plans) digest.update(`${JSON.stringify(commandOfJob(plan))}\n`);
   return digest.digest('hex').slice(0, 16);
 }

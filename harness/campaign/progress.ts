@@ -1,21 +1,22 @@
-import type { RunPlan } from '../run/plan.ts';
 import { endOf } from '../store/run-summary.ts';
 import type { ExitOutcome } from '../support/exit-codes.ts';
 import { oneLine } from '../support/terminal.ts';
 import type { FinishedRun } from './campaign.ts';
+import type { JobPlan } from './races/jobs.ts';
 
 export interface Progress {
-  readonly start: (plan: RunPlan) => void;
+  readonly start: (plan: JobPlan) => void;
   readonly end: (run: FinishedRun, replaces?: FinishedRun) => void;
 }
 
 export const silentProgress: Progress = { start: () => undefined, end: () => undefined };
 
-const nameOf = (plan: RunPlan): string => oneLine(`${plan.system.name} ${plan.workload.name} ${plan.nemesis}`);
+const nameOf = (plan: JobPlan): string =>
+  oneLine(`${plan.system.name} ${'races' in plan ? plan.request.race : plan.workload.name} ${plan.nemesis}`);
 
 /** Prints one line per finished run. On a terminal, also keeps a status line with the runs in progress. */
 export function progressOf(total: number): Progress {
-  const running = new Set<RunPlan>();
+  const running = new Set<JobPlan>();
   let ended = 0;
   const terminal = process.stderr.isTTY;
   const clear = terminal ? '\r\u001b[2K' : '';
@@ -45,6 +46,7 @@ export function progressOf(total: number): Progress {
 
 export const verdictOf = ({ result }: FinishedRun): ExitOutcome => {
   if (result.kind === 'summary') return endOf(result.summary);
+  if (result.kind === 'races') return result.record.results[0]!.verdict;
   return result.kind === 'error' ? 'error' : 'undecided';
 };
 
@@ -52,6 +54,7 @@ export const verdictOf = ({ result }: FinishedRun): ExitOutcome => {
 export function reasonOf({ result }: FinishedRun): string {
   if (result.kind === 'interrupted') return 'interrupted';
   if (result.kind === 'error') return result.why;
+  if (result.kind === 'races') return result.record.results.find(({ verdict }) => verdict !== 'pass')?.why ?? '';
   const { verdict, why, diagnosis, infrastructureError } = result.summary;
   if (infrastructureError !== undefined && verdict !== 'violation') return infrastructureError;
   return verdict === 'pass' ? '' : (diagnosis?.headline ?? why);

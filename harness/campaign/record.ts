@@ -28,6 +28,18 @@ const campaignRun = z.object({
   kind: z.string(),
   fault: z.string().exactOptional(),
   operations: z.number(),
+  /** Set if the job is a race. See `RaceHead`. */
+  races: z
+    .array(
+      z.object({
+        race: z.string(),
+        verdict: z.enum(['pass', 'violation', 'undecided']),
+        why: z.string(),
+        findings: z.number(),
+      }),
+    )
+    .readonly()
+    .exactOptional(),
   commit: z.string().exactOptional(),
   campaign: z.string().exactOptional(),
   command: z.array(z.string()),

@@ -1,12 +1,12 @@
 import type { Overview } from '../report/overview/overview.ts';
-import { summarizeCell } from '../report/overview/summaries.ts';
-import { commandOf } from '../run/plan.ts';
+import { seedOrRaces, summarizeCell } from '../report/overview/summaries.ts';
 import type { ExitOutcome } from '../support/exit-codes.ts';
 import { shellCommand } from '../support/format.ts';
 import type { CiCase, CiProblem, CiResults } from './ci/results.ts';
 import { formatFailureGroup } from './format.ts';
 import { gapsOf, missingRuns } from './gaps.ts';
 import type { PlannedRun } from './planning.ts';
+import { commandOfJob } from './races/jobs.ts';
 import type { CampaignRecord, CampaignRun } from './record.ts';
 
 /**
@@ -62,21 +62,21 @@ function missingCases(record: CampaignRecord, planned: readonly PlannedRun[] | u
     .map(({ plan, repetition }) => ({
       ...notRun,
       group: `${plan.system.name}.${plan.workload.name}`,
-      name: `${plan.nemesis} ${repetition}`,
-      details: [`seed ${plan.seed}`, `repeat ${shellCommand(commandOf(plan))}`],
+      name: `${'races' in plan ? `${plan.request.race} ` : ''}${plan.nemesis} ${repetition}`,
+      details: [`seed ${plan.seed}`, `repeat ${shellCommand(commandOfJob(plan))}`],
     }));
 }
 
 function caseOf(run: CampaignRun): CiCase {
-  const { system, workload, nemesis, repetition = 1, verdict, wallMs = 0, headline, seed, id, command } = run;
+  const { system, workload, nemesis, repetition = 1, verdict, wallMs = 0, headline, id, command } = run;
   return {
     group: `${system}.${workload}`,
-    name: `${nemesis} ${repetition}`,
+    name: `${run.races ? `${seedOrRaces(run)} ` : ''}${nemesis} ${repetition}`,
     verdict: endedAs(verdict),
     seconds: wallMs / 1000,
     headline,
     ...(run.explanation && { explanation: run.explanation }),
-    details: [`seed ${seed}`, ...(id === '' ? [] : [`run ${id}`]), `repeat ${shellCommand(command)}`],
+    details: [seedOrRaces(run), ...(id === '' ? [] : [`run ${id}`]), `repeat ${shellCommand(command)}`],
   };
 }
 

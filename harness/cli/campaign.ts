@@ -1,18 +1,18 @@
 import { resolve } from 'node:path';
 import type { Argv } from 'yargs';
 import { systems } from '../../system-under-test/catalogue.ts';
-import { type FinishedRun, runCampaign } from '../campaign/campaign.ts';
+import { type FinishedRun, isExclusive, runCampaign } from '../campaign/campaign.ts';
 import { mergeResults, resultsOfError } from '../campaign/ci/results.ts';
 import { finishCampaign } from '../campaign/finish.ts';
 import { campaignRun } from '../campaign/finished-run.ts';
 import { planCampaign } from '../campaign/planning.ts';
 import { progressOf, reasonOf, silentProgress, verdictOf } from '../campaign/progress.ts';
+import type { JobPlan } from '../campaign/races/jobs.ts';
 import { CampaignRecordWriter } from '../campaign/record-writer.ts';
 import { resultsOf } from '../campaign/results.ts';
 import { formatCampaign } from '../campaign/summary.ts';
 import { configInUse } from '../config/in-use.ts';
-import { environmentNamed, outlivesRun } from '../environments/catalogue.ts';
-import type { RunPlan } from '../run/plan.ts';
+import { environmentNamed } from '../environments/catalogue.ts';
 import { type ExitOutcome, exitCodes, mostSevere } from '../support/exit-codes.ts';
 import { clustersThatFit, freshSeed, now, requireWritable } from '../support/host.ts';
 import { onInterrupt } from '../support/interrupt.ts';
@@ -131,17 +131,17 @@ export const campaign: Command = {
   },
 };
 
-async function prepareEnvironments(plans: readonly RunPlan[]): Promise<void> {
+async function prepareEnvironments(plans: readonly JobPlan[]): Promise<void> {
   const distinct = new Map(plans.map((plan) => [`${plan.environment} ${plan.system.name}`, plan]));
   for (const plan of distinct.values()) await environmentNamed(plan.environment).prepare?.(plan, logToStderr);
 }
 
-const jobsThatFit = (jobs: number, plans: readonly RunPlan[]): number =>
+const jobsThatFit = (jobs: number, plans: readonly JobPlan[]): number =>
   Math.min(Math.max(1, Math.floor(jobs)), clustersThatFit(Math.max(...plans.map(({ nodes }) => nodes.length))));
 
-function warnAboutJobs(given: number | undefined, used: number, plans: readonly RunPlan[]): void {
+function warnAboutJobs(given: number | undefined, used: number, plans: readonly JobPlan[]): void {
   if (given === undefined) return;
-  if (given > 1 && plans.every(({ environment }) => outlivesRun(environment)))
+  if (given > 1 && plans.every(isExclusive))
     warn('--jobs is ignored: runs on an existing cluster execute one at a time');
   else if (!Number.isInteger(given) || given < 1) warn(`--jobs: expected a whole number of at least 1; using ${used}`);
   else if (used < Math.min(given, plans.length)) warn(`--jobs is reduced to ${used}: no more clusters fit into memory`);
@@ -149,6 +149,8 @@ function warnAboutJobs(given: number | undefined, used: number, plans: readonly 
 
 const jsonOf = (run: FinishedRun): object => {
   const { plan, result } = run;
+  if (result.kind === 'races')
+    return { ...result.record.results[0], system: plan.system.name, nemesis: plan.nemesis, dir: result.dir };
   return result.kind === 'summary'
     ? result.summary
     : {

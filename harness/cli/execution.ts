@@ -1,4 +1,4 @@
-/** Where and how `simulate`, `campaign` and `scorecard` execute their units: on this machine or on a queue, new or resumed. */
+/** Where and how `simulate`, `campaign`, `race` and `scorecard` execute their units: on this machine or on a queue, new or resumed. */
 import { resolve } from 'node:path';
 import type { Argv } from 'yargs';
 import { Checkpoint, type CheckpointOptions } from '../campaign/work/checkpoint.ts';
@@ -23,7 +23,7 @@ export const executionOptions = (argv: Argv): Argv =>
       type: 'string',
       describe: `let faultline worker do the work, through this Redis or Valkey URL; without a value, ${queueVariable}`,
     })
-    .option('job-timeout', { type: 'string', describe: 'with --queue: time limit of one seed or run, such as 10m' });
+    .option('job-timeout', { type: 'string', describe: 'with --queue: time limit of one job, such as 10m' });
 
 /** Undefined without `--queue`. @throws UsageError */
 export function queueUrl(args: Args): string | undefined {

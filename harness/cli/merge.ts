@@ -8,6 +8,7 @@ import { finishCampaign } from '../campaign/finish.ts';
 import { missingRuns } from '../campaign/gaps.ts';
 import { mergeStores } from '../campaign/merge.ts';
 import { mergeSeeds } from '../campaign/merge-seeds.ts';
+import { mergeRaces } from '../campaign/races/merge-races.ts';
 import { endedAs, resultsOf } from '../campaign/results.ts';
 import { formatSeedsSummary } from '../campaign/simulate/summary.ts';
 import { formatCampaign } from '../campaign/summary.ts';
@@ -18,6 +19,7 @@ import { onInterrupt } from '../support/interrupt.ts';
 import { printable, wantsColour } from '../support/terminal.ts';
 import { CiReporter, ciOptions } from './ci-reporter.ts';
 import { type Command, flag, logToStderr, text, texts } from './command.ts';
+import { formatRace, formatRaceTotals, resultsOfRaces } from './race-output.ts';
 import { storeOption } from './store-option.ts';
 
 /** `faultline merge STORE…`: merges the stores of several shards, as if one host had run everything. */
@@ -51,9 +53,11 @@ export const merge: Command = {
     }
     const { campaigns, notes } = merged;
     const seeds = await mergeSeeds(stores, target);
+    const { merged: races, damaged: damagedRaces } = await mergeRaces(stores, target);
+    damaged.push(...damagedRaces);
     for (const message of damaged) logToStderr(`faultline: ${message}`);
     for (const note of [...notes, ...seeds.flatMap((one) => one.notes)]) logToStderr(note);
-    const isEmpty = campaigns.length + seeds.length === 0;
+    const isEmpty = campaigns.length + seeds.length + races.length === 0;
     if (isEmpty) logToStderr(`no campaign found; single runs are in ${target}`);
     const finished = await Promise.all(campaigns.map((campaign) => finishCampaign(target, campaign)));
     for (const one of finished) {
@@ -64,16 +68,23 @@ export const merge: Command = {
       process.stdout.write(
         flag(args, 'json') ? `${printable(JSON.stringify(summary))}\n` : `\n${printable(formatSeedsSummary(summary))}`,
       );
+    for (const one of races) {
+      for (const note of one.record.notes) logToStderr(`note: ${note}`);
+      const report = one.record.results.map(formatRace).join('') + formatRaceTotals(one);
+      process.stdout.write(flag(args, 'json') ? `${printable(JSON.stringify(one.record))}\n` : report);
+    }
     const results = mergeResults([
       ...finished.map(({ record, overview }) => resultsOf(record, overview)),
       ...seeds.map(({ record, summary }) => resultsOfSeeds({ ...record, startedAt: now(), summary })),
+      ...races.map(({ record }) => resultsOfRaces(record)),
       ...damaged.map((message) => resultsOfError('faultline merge', 'unreadable record', message, now())),
     ]);
-    const ciOutcome = await ci.report(results, campaigns.length > 0 ? 'run' : 'simulation');
+    const ciOutcome = await ci.report(results, campaigns.length > 0 ? 'run' : races.length > 0 ? 'race' : 'simulation');
     interrupt.done();
     const unread: ExitOutcome[] = damaged.length > 0 ? ['error'] : [];
     const missing: ExitOutcome[] = isEmpty || campaigns.some((one) => missingRuns(one) > 0) ? ['undecided'] : [];
     const ended = campaigns.flatMap(({ runs }) => runs.map(({ verdict }) => endedAs(verdict)));
+    ended.push(...races.flatMap(({ record }) => record.results.map(({ verdict }) => verdict)));
     return exitCodes[
       mostSevere([...ended, ...seeds.map(({ summary }) => summary.verdict), ...missing, ...unread, ciOutcome])
     ];

@@ -1,35 +1,46 @@
 import { join, resolve } from 'node:path';
 import type { Argv } from 'yargs';
-import { type CiResults, resultsOfError, tally } from '../campaign/ci/results.ts';
-import { auditDefaults, planRaces, planReplay, type RacePlan, raceDefaults } from '../race/plan.ts';
-import { runRaces } from '../race/run-races.ts';
+import { resultsOfError } from '../campaign/ci/results.ts';
+import { jobOf, type RaceJob, whyOneCopy } from '../campaign/races/jobs.ts';
+import { RaceCommand } from '../campaign/races/race-command.ts';
+import { serveSession } from '../campaign/races/session-process.ts';
+import { parseShard } from '../campaign/shard.ts';
+import { atLeastOne } from '../campaign/simulate/seeds.ts';
+import { requiredCode } from '../campaign/work/admission.ts';
+import { defaultSystem } from '../config/default-system.ts';
+import { auditDefaults, planRaces, planReplay, type RacePlan, type RaceRequest, raceDefaults } from '../race/plan.ts';
+import { type RaceRun, runRaces, type StoredRaces } from '../race/run-races.ts';
 import { minHangMs } from '../race/testbed.ts';
-import { detailLines, raceLines } from '../report/race/text.ts';
 import { files } from '../store/names.ts';
-import { type RaceRecord, type RaceVerdict, readRaceRecord } from '../store/race-record.ts';
+import { type RaceVerdict, readRaceRecord } from '../store/race-record.ts';
+import { UsageError } from '../support/errors.ts';
 import { exitCodes, mostSevere } from '../support/exit-codes.ts';
-import { shellCommand } from '../support/format.ts';
-import { now } from '../support/host.ts';
+import { clustersThatFit, now } from '../support/host.ts';
 import { onInterrupt } from '../support/interrupt.ts';
 import { StatusLine } from '../support/status-line.ts';
-import { oneLine, painter, printable, wantsColour } from '../support/terminal.ts';
+import { printable } from '../support/terminal.ts';
 import { CiReporter, ciOptions } from './ci-reporter.ts';
-import { type Args, type Command, flag, logToStderr, number, text, texts, warnIgnored } from './command.ts';
+import { type Args, type Command, flag, logToStderr, number, text, texts, warn, warnIgnored } from './command.ts';
+import { endExecution, executionOptions, openCheckpoint, openResumable, queueUrl } from './execution.ts';
+import { formatRace, formatRaceTotals, resultsOfRaces, title } from './race-output.ts';
 import { recordedFlags } from './replay-settings.ts';
 import { givenOptions } from './run-options.ts';
 import { storeOption } from './store-option.ts';
 
-const title = 'faultline race';
-const maxWidth = 160;
+/** Each part of a recording records again, and the number of workers is not known in advance. */
+const queuedParts = 4;
 /** Without a terminal, as in CI. */
 const logEveryMs = 30_000;
 
 /** `faultline race`: tries the orders of concurrent requests, and compares their outcomes with those of serial orders. */
 export const race: Command = {
   options: (argv: Argv) =>
-    ciOptions(storeOption(argv))
+    executionOptions(ciOptions(storeOption(argv)))
       .positional('name', { type: 'string', describe: 'races of the system; default: all' })
-      .option('system', { type: 'string', demandOption: true, describe: 'an application with a database' })
+      .option('system', {
+        type: 'string',
+        describe: "an application with a database; default: the project's only system",
+      })
       .option('record', {
         type: 'string',
         describe: 'derive the races from the requests that this shell command sends to BASE_URL',
@@ -75,10 +86,18 @@ export const race: Command = {
         describe: 'where nodes run: local or compose',
       })
       .option('option', { type: 'string', describe: 'set an option of the system: NAME=VALUE' })
+      .option('jobs', { type: 'number', describe: 'number of parallel copies of the application; default: 1' })
+      .option('shard', { type: 'string', describe: 'run one shard of the races: 2/5 is the second of five' })
+      .option('session', { type: 'boolean', hidden: true, describe: 'execute the jobs of the parent process' })
       .option('json', { type: 'boolean', describe: 'print one JSON object per race' }),
   run(args) {
+    if (flag(args, 'session')) return serveSession().then(() => exitCodes.pass);
     const request = {
-      ...{ system: text(args, 'system')!, environment: text(args, 'environment')!, options: givenOptions(args) },
+      ...{
+        system: text(args, 'system') ?? defaultSystem(),
+        environment: text(args, 'environment')!,
+        options: givenOptions(args),
+      },
       ...{
         nemesis: text(args, 'nemesis')!,
         preemptions: number(args, 'preemptions'),
@@ -91,9 +110,46 @@ export const race: Command = {
         ...{ fromRequests: flag(args, 'from-requests'), ignore: texts(args, 'ignore'), accept: texts(args, 'accept') },
       },
     };
-    return execute(planRaces(request, texts(args, 'name')), args);
+    const plan = planRaces(request, texts(args, 'name'));
+    return execute(plan, args, (run) => runAsJobs(plan, request, args, run));
   },
 };
+
+async function runAsJobs(
+  plan: RacePlan,
+  request: RaceRequest,
+  args: Args,
+  run: Required<RaceRun>,
+): Promise<StoredRaces> {
+  const shard = args.shard === undefined ? undefined : parseShard(text(args, 'shard')!);
+  const first = jobOf(plan, { race: plan.tasks[0]?.race.name }, request.recording);
+  // Refuses the command before it has a directory.
+  if (queueUrl(args) !== undefined) requiredCode({ kind: 'race', request: first.request, place: 0 });
+  const jobs = queueUrl(args) === undefined ? localJobs(first, args) : queuedParts;
+  const settings = ['race', { ...first.request, race: texts(args, 'name') }, shard];
+  const checkpoint = await openCheckpoint(args, settings, () => [request.system]);
+  const command = new RaceCommand(plan, { ...run, request, shard, jobs, checkpoint });
+  await command.openDirectory();
+  await using executor = await openResumable(args, checkpoint, { jobs, sessions: command.sessions }, run.signal);
+  let stored: StoredRaces | undefined;
+  try {
+    stored = await command.run(executor);
+    return stored;
+  } finally {
+    run.onProgress('');
+    const hasWorkLeft = stored === undefined ? checkpoint.earlier.size > 0 : stored.error !== undefined;
+    endExecution(checkpoint, executor, run.signal.aborted || hasWorkLeft);
+  }
+}
+
+function localJobs(job: RaceJob, args: Args): number {
+  const wanted = atLeastOne(number(args, 'jobs') ?? 1, '--jobs');
+  const conflict = wanted > 1 && whyOneCopy(job);
+  if (conflict) throw new UsageError(`--jobs: ${conflict}; use --shard on separate machines`);
+  const jobs = Math.min(wanted, clustersThatFit(job.nodes.length));
+  if (jobs < wanted) warn(`--jobs is reduced to ${jobs}: no more copies of the application fit into memory`);
+  return jobs;
+}
 
 /** `faultline replay` on the path of a `races.json`. */
 export function replayRaces(path: string, args: Args): Promise<number> {
@@ -101,30 +157,25 @@ export function replayRaces(path: string, args: Args): Promise<number> {
   warnIgnored(args, [...recordedFlags, 'bug', 'isolation'], 'a replay of races repeats their stored orders');
   const environment = text(args, 'environment') ?? record.settings.environment;
   const requestTimeout = text(args, 'request-timeout') ?? record.settings.requestTimeout;
-  return execute(
-    planReplay(record, { environment, requestTimeout, options: { ...record.settings.options, ...givenOptions(args) } }),
-    args,
-  );
+  const options = { ...record.settings.options, ...givenOptions(args) };
+  const plan = planReplay(record, { environment, requestTimeout, options });
+  return execute(plan, args, (run) => runRaces(plan, run));
 }
 
-async function execute(plan: RacePlan, args: Args): Promise<number> {
+async function execute(
+  plan: RacePlan,
+  args: Args,
+  work: (run: Required<RaceRun>) => Promise<StoredRaces>,
+): Promise<number> {
   if ((plan.cluster.system.requestTimeoutMs ?? minHangMs) < minHangMs)
     warnIgnored(args, ['request-timeout'], `a race holds requests, so it waits at least ${minHangMs / 1000} s`);
   const reporter = new CiReporter(args);
   const json = flag(args, 'json');
-  const layout = {
-    width: Math.min(process.stdout.columns || 120, maxWidth),
-    paint: painter(wantsColour(process.stdout)),
-  };
   const status = new StatusLine(process.stderr);
-  const print = (lines: readonly string[]): void => void process.stdout.write(`${lines.join('\n')}\n`);
   function onResult(result: RaceVerdict, dir: string): void {
     status.clear();
-    print(
-      json
-        ? [printable(JSON.stringify({ ...result, dir, report: join(dir, files.report) }))]
-        : raceLines(result, layout),
-    );
+    const report = join(dir, files.report);
+    process.stdout.write(json ? `${printable(JSON.stringify({ ...result, dir, report }))}\n` : formatRace(result));
   }
   let loggedMs = performance.now();
   function onProgress(line: string): void {
@@ -135,7 +186,7 @@ async function execute(plan: RacePlan, args: Args): Promise<number> {
   }
   const { signal, done } = onInterrupt();
   const store = resolve(text(args, 'store')!);
-  const { record, report, saved } = await runRaces(plan, { store, signal, onResult, onProgress })
+  const stored = await work({ store, signal, onResult, onProgress })
     .finally(() => {
       status.clear();
       done();
@@ -144,28 +195,11 @@ async function execute(plan: RacePlan, args: Args): Promise<number> {
       await reporter.report(resultsOfError(title, plan.cluster.system.name, error.message, now()), 'race');
       throw error;
     });
+  const { record, error } = stored;
   const verdicts = record.results.map(({ verdict }) => verdict);
   for (const note of record.notes) logToStderr(`note: ${note}`);
-  const replay = record.results.some(({ findings }) => findings.length > 0)
-    ? [`replay  ${shellCommand(record.replay)}`]
-    : [];
-  const totals = plan.audit === undefined ? [tally(verdicts, 'race')] : [];
-  if (!json)
-    print(['', ...totals, `report  ${report}`, ...(saved ? [`races   ${saved}`] : []), ...replay].map(oneLine));
-  return exitCodes[mostSevere([...verdicts, await reporter.report(ciResultsOf(record), 'race')])];
+  if (error !== undefined) logToStderr(`faultline: ${error}`);
+  if (!json) process.stdout.write(formatRaceTotals(stored));
+  const reported = await reporter.report(resultsOfRaces(record), 'race');
+  return exitCodes[mostSevere([...verdicts, error === undefined ? reported : 'error'])];
 }
-
-const ciResultsOf = ({ name, startedAt, results, replay }: RaceRecord): CiResults => ({
-  title,
-  startedAt: new Date(startedAt),
-  cases: results.map((result) => {
-    const { race, verdict, seconds, why } = result;
-    const explanation = [...(verdict === 'pass' ? [why] : []), ...detailLines(result)];
-    return { group: `${name}.races`, name: race, verdict, seconds, headline: why, explanation, details: [] };
-  }),
-  problems: results.flatMap(({ race, verdict, why, findings }) =>
-    verdict === 'pass'
-      ? []
-      : [{ verdict, title: race, text: why, ...(findings.length > 0 && { repeat: shellCommand(replay) }) }],
-  ),
-});

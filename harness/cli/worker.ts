@@ -3,6 +3,7 @@ import { threadProgram } from '../api/thread-program.ts';
 import { connect } from '../campaign/queue/connection.ts';
 import { Performer } from '../campaign/queue/performer.ts';
 import { QueueWorker } from '../campaign/queue/worker.ts';
+import { digestOfSource } from '../race/derive/source.ts';
 import { exitCodes } from '../support/exit-codes.ts';
 import { onInterrupt } from '../support/interrupt.ts';
 import { durationMs } from '../support/units.ts';
@@ -10,22 +11,28 @@ import { type Command, logToStderr, text } from './command.ts';
 import { queueUrl, queueVariable } from './execution.ts';
 import { threadsOf } from './simulate.ts';
 
-/** `faultline worker`: executes the seeds and runs that other commands submit with `--queue`, until it is stopped. */
+/** `faultline worker`: executes the seeds, runs and races that other commands submit with `--queue`, until it is stopped. */
 export const worker: Command = {
   options: (argv: Argv) =>
     argv
       .option('queue', { type: 'string', describe: `URL of the Redis or Valkey server; default: ${queueVariable}` })
-      .option('jobs', { type: 'number', describe: 'number of parallel seeds or runs; default: one per core' })
+      .option('jobs', { type: 'number', describe: 'number of parallel jobs; default: one per core, but only one race' })
+      .option('record', { type: 'string', describe: 'also take the jobs of race --record with this shell command' })
+      .option('har', { type: 'string', describe: 'also take the jobs of race --har with this file' })
       .option('lock-duration', { type: 'string', default: '20s', hidden: true }),
   async run(args) {
     const slots = threadsOf(args);
+    const maxRaces = args.jobs === undefined ? 1 : slots;
+    const recording = { record: text(args, 'record'), har: text(args, 'har') };
+    // Reports an unreadable file before the first job.
+    digestOfSource(recording);
     const lockMs = Math.ceil(durationMs(text(args, 'lock-duration')!, '--lock-duration'));
     const connection = await connect(queueUrl({ queue: text(args, 'queue') ?? '' })!, logToStderr);
     const { signal, done } = onInterrupt();
     try {
-      await using performer = new Performer(slots, threadProgram, logToStderr);
+      await using performer = new Performer(slots, threadProgram, logToStderr, recording);
       const { perform } = performer;
-      await new QueueWorker(connection, { slots, lockMs, perform, signal, notify: logToStderr }).serve();
+      await new QueueWorker(connection, { slots, maxRaces, lockMs, perform, signal, notify: logToStderr }).serve();
       return exitCodes.pass;
     } finally {
       connection.redis.disconnect();

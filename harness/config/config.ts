@@ -10,6 +10,10 @@ export interface CampaignConfig {
   readonly systems?: OneOrMore<string>;
   /** Names of workloads. */
   readonly workloads?: OneOrMore<string>;
+  /** Names of races, or `'all'`, in place of `workloads`. */
+  readonly races?: OneOrMore<string>;
+  /** With `races`: max switches away from a request that could continue. */
+  readonly preemptions?: number;
   /** Faults to inject, as in `['partition', 'kill,pause']`. */
   readonly nemeses?: OneOrMore<string>;
   /** Where the nodes run. */

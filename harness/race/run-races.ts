@@ -7,13 +7,9 @@ import { createRunDirectory, markLatest } from '../store/layout.ts';
 import { files } from '../store/names.ts';
 import type { RaceRecord, RaceVerdict } from '../store/race-record.ts';
 import { now, requireWritable } from '../support/host.ts';
-import { decide } from './decide.ts';
-import { Audit } from './derive/audit.ts';
 import { saveRaces } from './derive/saved-races.ts';
 import type { RacePlan } from './plan.ts';
-import { Scope } from './scope/scope.ts';
-import { WrittenFiles } from './scope/written-files.ts';
-import { Testbed } from './testbed.ts';
+import { RaceSession } from './session.ts';
 
 export interface RaceRun {
   readonly store: string;
@@ -28,48 +24,48 @@ export interface StoredRaces {
   readonly report: string;
   /** The file with the findings of a recording, as entries under `races`. */
   readonly saved: string | undefined;
+  /** Why a job has no result. */
+  readonly error?: string | undefined;
 }
 
 /** Starts the system once, decides each race, and stores the results. @throws EnvironmentError if it does not start */
-export async function runRaces({ settings, cluster, tasks, audit }: RacePlan, run: RaceRun): Promise<StoredRaces> {
-  const { store, signal, onProgress = () => undefined, onResult } = run;
+export async function runRaces(plan: RacePlan, run: RaceRun): Promise<StoredRaces> {
+  const record = recordOf(plan, now());
+  const directory = await createRaceDirectory(run.store, record);
+  const session = new RaceSession(plan, { ...run, directory });
+  try {
+    for (const selection of plan.audit ? [{}] : plan.tasks.map(({ race }) => ({ race: race.name })))
+      for (const result of await session.decide(selection)) {
+        record.results.push(result);
+        run.onResult?.(result, directory);
+      }
+  } finally {
+    record.notes = await session.stop();
+  }
+  return storeRaces(run.store, directory, record);
+}
+
+export function recordOf({ cluster, settings }: RacePlan, start: Date, results: RaceVerdict[] = []): RaceRecord {
   const { name } = cluster.system;
-  const startedAt = now();
+  return { version: 1, name, startedAt: start.toISOString(), settings, replay: [], notes: [], results };
+}
+
+/** The result of a race that was not executed. */
+export function undecidedRace(race: string, why: string): RaceVerdict {
+  const effort = { restarts: false, executions: 0, orders: { executed: 0, skipped: 0 }, faults: 0, seconds: 0 };
+  return { race, verdict: 'undecided', why, requests: [], findings: [], notes: [], limits: [], ...effort };
+}
+
+export function createRaceDirectory(store: string, { name: system, settings, startedAt }: RaceRecord): Promise<string> {
   requireWritable(store);
   const nemesis = settings.faults.join(',') || 'none';
-  const directory = await createRunDirectory(store, { system: name, workload: 'races', nemesis, seed: 0, startedAt });
-  const where = { environment: settings.environment, runDirectory: directory, storeDirectory: store };
-  const written = new WrittenFiles(cluster.system, store, audit?.source.kind === 'command');
-  const { system } = written;
-  const testbed = new Testbed({ ...cluster, ...where, system, bugs: [], seed: 0, clientProcesses: 0 }, signal);
-  const scope = new Scope(testbed, written);
-  const results: RaceVerdict[] = [];
-  function add(result: RaceVerdict): void {
-    results.push(result);
-    onResult?.(result, directory);
-  }
-  let notes: readonly string[];
-  try {
-    onProgress(`starting ${name}`);
-    // After an interrupt, every race is undecided.
-    await testbed.start().catch((error: unknown) => (signal.aborted ? undefined : Promise.reject(error)));
-    const options = { testbed, settings, signal, onProgress };
-    for (const task of tasks) {
-      const { result } = await decide(task, options);
-      add(await scope.addTo(result, task.race.redactor));
-    }
-    if (audit !== undefined) {
-      const summaries: RaceVerdict[] = [];
-      await new Audit(audit, options, (result) => (result.routes ? summaries.push(result) : add(result))).run();
-      for (const summary of summaries) add(await scope.addTo(summary, audit.client.redactor));
-    }
-  } finally {
-    notes = await testbed.stop();
-  }
-  const replay = [...replayCommand(directory), ...configArguments()];
-  const record: RaceRecord = { version: 1, name, startedAt: startedAt.toISOString(), settings, replay, notes, results };
+  return createRunDirectory(store, { system, workload: 'races', nemesis, seed: 0, startedAt: new Date(startedAt) });
+}
+
+export async function storeRaces(store: string, directory: string, given: RaceRecord): Promise<StoredRaces> {
+  const record = { ...given, replay: [...replayCommand(directory), ...configArguments()] };
   await writeFileAtomic(join(directory, files.races), `${JSON.stringify(record, null, 2)}\n`);
   const report = await writeRaceReport(directory, record);
   await markLatest(store, directory);
-  return { record, directory, report, saved: await saveRaces(directory, results) };
+  return { record, directory, report, saved: await saveRaces(directory, record.results) };
 }

@@ -61,6 +61,14 @@ const route = z.object({
   why: z.string().optional(),
 });
 
+const derivedRace = z.object({
+  key: z.string(),
+  routes: texts,
+  /** An `open` race was left to another job. */
+  state: z.enum(['open', 'skipped', 'undecided', 'decided']),
+  findings: texts.optional(),
+});
+
 const result = z.object({
   race: z.string(),
   verdict: z.enum(['pass', 'violation', 'undecided']),
@@ -85,6 +93,10 @@ const result = z.object({
   entry: z.unknown().optional(),
   /** Of the last result of a recording, which sums up all of its races. */
   routes: z.array(route).optional(),
+  /** With `entry`: the routes of its requests. */
+  raced: texts.optional(),
+  /** With `routes`: what is needed to join the results of several jobs. `remarks` fail with `--strict`. */
+  derived: z.object({ races: z.array(derivedRace), doubts: texts, remarks: texts }).optional(),
 });
 
 const settings = z.object({
@@ -108,8 +120,11 @@ export const raceRecordSchema = z.object({
   replay: texts,
   notes: texts,
   results: z.array(result),
+  /** `plan` is a digest that the shards of one command share. */
+  sharding: z.object({ index, of: index.max(10_000), plan: z.string() }).optional(),
 });
 
+export type DerivedRace = z.infer<typeof derivedRace>;
 export type RaceFault = z.infer<typeof fault>;
 export type RaceOrder = z.infer<typeof order>;
 export type RaceLine = z.infer<typeof line>;

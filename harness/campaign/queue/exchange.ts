@@ -146,7 +146,7 @@ export class Exchange<Job extends PendingJob> {
 
   async #collect(ids: readonly string[]): Promise<void> {
     const jobs = ids.flatMap((id) => this.pending.get(id) ?? []);
-    const hasRuns = jobs.some(({ data }) => data.unit.kind === 'run');
+    const hasRuns = jobs.some(({ data }) => data.unit.kind !== 'seed');
     for (const batch of batches(jobs, hasRuns ? runsPerRead : batchSize)) {
       const texts = await this.#submission.outcomes(batch);
       const outcomes = texts.map((text) => (text === null ? undefined : (parsed(outcome, text) ?? invalidOutcome)));

@@ -67,7 +67,9 @@ export class Inbox {
     const bare: PackedRun = { result: finding.run.result };
     let why = 'the worker could not send it';
     try {
-      if (finding.run.evidence !== undefined) return { result: await unpackRun(finding.run, store), receipt: 'stored' };
+      // The result of a race has its evidence, apart from the logs.
+      const isComplete = finding.run.evidence !== undefined || bare.result.result.kind === 'races';
+      if (isComplete) return { result: await unpackRun(finding.run, store), receipt: 'stored' };
     } catch (error) {
       why = messageOf(error);
     }

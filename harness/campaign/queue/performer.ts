@@ -4,14 +4,23 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { environmentNamed } from '../../environments/catalogue.ts';
-import { plan } from '../../run/plan.ts';
+import type { RecordingRequest } from '../../race/derive/source.ts';
+import { clusterOf, plan } from '../../run/plan.ts';
 import { EnvironmentError, UsageError } from '../../support/errors.ts';
 import { durationMs } from '../../support/units.ts';
+import { raceInChildProcess } from '../races/sessions.ts';
 import { runInChildProcess } from '../work/child-run.ts';
 import { packRun } from '../work/evidence.ts';
 import { withOfferedCode } from '../work/fleet-code.ts';
 import { LocalExecutor } from '../work/local-executor.ts';
-import type { RunResult, RunUnit, SeedUnit, WorkUnit } from '../work/unit.ts';
+import {
+  hasViolation,
+  type RaceUnit,
+  type RunResult,
+  type RunUnit,
+  type SeedUnit,
+  type WorkUnit,
+} from '../work/unit.ts';
 import { messageOf } from './connection.ts';
 import { type Outcome, processName } from './protocol.ts';
 
@@ -30,9 +39,11 @@ const defaultTimeoutMs = ({ request }: WorkUnit): number =>
 export class Performer implements AsyncDisposable {
   readonly #threads: LocalExecutor;
   readonly #notify: (line: string) => void;
+  readonly #recording: RecordingRequest;
   readonly #prepared = new Map<string, Promise<unknown>>();
 
-  constructor(jobs: number, threadProgram: URL, notify: (line: string) => void) {
+  constructor(jobs: number, threadProgram: URL, notify: (line: string) => void, recording: RecordingRequest = {}) {
+    this.#recording = recording;
     this.#threads = new LocalExecutor({ jobs, threadProgram, store: tmpdir() });
     this.#notify = notify;
   }
@@ -48,7 +59,7 @@ export class Performer implements AsyncDisposable {
       const limitMs = Math.min(givenMs ?? defaultTimeoutMs(unit), maxTimerMs);
       timer = setTimeout(() => abort.abort(`exceeded the time limit of ${limitMs / 1000} s (--job-timeout)`), limitMs);
       return await withOfferedCode(unit, () =>
-        unit.kind === 'seed' ? this.#simulate(unit, abort.signal) : runAndPack(unit, abort.signal),
+        unit.kind === 'seed' ? this.#simulate(unit, abort.signal) : runAndPack(unit, this.#recording, abort.signal),
       );
     } catch (error) {
       if (error instanceof UsageError) return { kind: 'error', error: 'usage', message: error.message };
@@ -64,10 +75,11 @@ export class Performer implements AsyncDisposable {
   }
 
   /** Downloads packages and builds images once, however many slots need them. */
-  #prepare({ request }: WorkUnit, stop: AbortSignal): Promise<unknown> {
+  #prepare({ kind, request }: WorkUnit, stop: AbortSignal): Promise<unknown> {
     const key = JSON.stringify([request.system, request.environment, request.options]);
+    const planned = () => (kind === 'race' ? clusterOf(request) : plan(request));
     const prepare = async (): Promise<unknown> =>
-      environmentNamed(request.environment).prepare?.(plan(request), this.#notify, stop);
+      environmentNamed(request.environment).prepare?.(planned(), this.#notify, stop);
     const prepared = this.#prepared.get(key) ?? prepare();
     this.#prepared.set(key, prepared);
     prepared.catch(() => this.#prepared.delete(key));
@@ -91,11 +103,18 @@ export class Performer implements AsyncDisposable {
 }
 
 /** Each attempt has a store of its own, which is removed once the run is packed. */
-async function runAndPack(unit: RunUnit, signal: AbortSignal): Promise<Outcome> {
+async function runAndPack(
+  unit: RunUnit | RaceUnit,
+  recording: RecordingRequest,
+  signal: AbortSignal,
+): Promise<Outcome> {
   const store = await mkdtemp(join(tmpdir(), 'faultline-worker-'));
   try {
     signal.throwIfAborted();
-    const done = await runInChildProcess(unit, store, signal, killAfterMs);
+    const done =
+      unit.kind === 'race'
+        ? await raceInChildProcess(unit, store, signal, recording)
+        : await runInChildProcess(unit, store, signal, killAfterMs);
     const why = failureOf(done, signal);
     if (why === undefined) return { kind: 'run', run: await packRun(done, store) };
     // The verdict of a run that was cut short is not that of the unit.
@@ -106,8 +125,9 @@ async function runAndPack(unit: RunUnit, signal: AbortSignal): Promise<Outcome> 
 }
 
 function failureOf({ result }: RunResult, signal: AbortSignal): string | undefined {
-  if (result.kind === 'summary' && result.summary.verdict === 'violation') return undefined;
+  if (hasViolation(result)) return undefined;
   if (signal.aborted) return String(signal.reason);
+  if (result.kind === 'races') return undefined;
   if (result.kind === 'summary') return result.summary.infrastructureError;
   return result.kind === 'error' ? result.why : 'the run was interrupted';
 }

@@ -9,7 +9,7 @@ import { z } from 'zod';
 import type { SeedResult } from '../simulate/one-run.ts';
 import type { PackedRun } from '../work/evidence.ts';
 import type { QueuedUnit } from '../work/fleet-code.ts';
-import { idOf, type WorkUnit } from '../work/unit.ts';
+import { hasViolation, idOf, type WorkUnit } from '../work/unit.ts';
 
 export const prefix = 'faultline';
 export const maxAttempts = 3;
@@ -67,8 +67,7 @@ export type Notice = z.infer<typeof notice>;
 
 export function isViolation(given: Outcome): given is Finding {
   if (given.kind === 'seed') return given.result.report.verdict === 'violation';
-  const result = given.kind === 'run' ? given.run.result.result : undefined;
-  return result?.kind === 'summary' && result.summary?.verdict === 'violation';
+  return given.kind === 'run' && hasViolation(given.run.result.result);
 }
 
 export const withoutEvidence = (given: Finding): Finding =>

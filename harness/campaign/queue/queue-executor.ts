@@ -14,6 +14,7 @@ import {
   type Leftovers,
   type MachineFailure,
   NoResult,
+  type RaceUnit,
   type RunResult,
   type RunUnit,
   type SeedUnit,
@@ -128,7 +129,7 @@ class QueueExecutor implements Executor {
     return (await this.#submit(unit, signal)) as SeedResult;
   }
 
-  async run(unit: RunUnit, signal: AbortSignal): Promise<RunResult> {
+  async run(unit: RunUnit | RaceUnit, signal: AbortSignal): Promise<RunResult> {
     const startedAt = now().toISOString();
     // Outside the `try`, because a unit that cannot go to a queue is a usage error of the whole command.
     const result = this.#submit(unit, signal);
@@ -281,7 +282,7 @@ class QueueExecutor implements Executor {
     const job = this.#exchange.pending.get(id);
     if (job === undefined) return false;
     const { kind, request } = job.data.unit;
-    if ('report' in result ? kind !== 'seed' || result.report.seed !== request.seed : kind !== 'run') return false;
+    if ('report' in result ? kind !== 'seed' || result.report.seed !== request.seed : kind === 'seed') return false;
     this.#countResult();
     this.#exchange.settle(job);
     job.resolve(result);
@@ -298,10 +299,10 @@ class QueueExecutor implements Executor {
     if (outcome.kind === 'error') throw new errorClasses[outcome.error](outcome.message);
     if (outcome.kind === 'failure') {
       const error = fail(outcome.worker, outcome.why);
-      if (outcome.run === undefined || unit.kind !== 'run') throw error;
+      if (outcome.run === undefined || unit.kind === 'seed') throw error;
       return unpackRun(outcome.run, this.#options.store);
     }
-    if (outcome.kind === 'run' && unit.kind === 'run') return unpackRun(outcome.run, this.#options.store);
+    if (outcome.kind === 'run' && unit.kind !== 'seed') return unpackRun(outcome.run, this.#options.store);
     if (outcome.kind === 'seed' && unit.kind === 'seed' && outcome.result.report.seed === unit.request.seed)
       return outcome.result;
     throw fail('an unknown worker', 'the result belongs to another job');

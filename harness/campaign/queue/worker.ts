@@ -29,6 +29,8 @@ import { Slots } from './slots.ts';
 
 export interface WorkerOptions {
   readonly slots: number;
+  /** Default: 1, because copies of an application may share files or a fixed port. */
+  readonly maxRaces?: number;
   /** The jobs of a silent worker go to another one after at most 1.5 times this. */
   readonly lockMs: number;
   readonly perform: Perform;
@@ -64,7 +66,7 @@ export class QueueWorker {
   constructor(connection: Connection, options: WorkerOptions) {
     this.#connection = connection;
     this.#options = options;
-    this.#slots = new Slots(options.slots);
+    this.#slots = new Slots(options.slots, undefined, options.maxRaces);
     setMaxListeners(0, options.signal);
   }
 

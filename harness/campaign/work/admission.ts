@@ -1,5 +1,6 @@
 /** Decides which units may go through a queue. A job selects among code that the worker has, and supplies none. */
 
+import { whyOneCopy } from '../races/jobs.ts';
 import { z } from 'zod';
 import { maelstromPrefix } from '../../../system-under-test/contract/maelstrom.ts';
 import { builtInSystems } from '../../config/built-in-systems.ts';
@@ -7,14 +8,14 @@ import { configInUse } from '../../config/in-use.ts';
 import { declaredOptionName } from '../../config/option-aliases.ts';
 import { simulatedSecret, systemNamed } from '../../config/systems.ts';
 import { environments } from '../../environments/catalogue.ts';
-import { plan, type RunRequest } from '../../run/plan.ts';
+import { clusterOf, plan, type RunRequest } from '../../run/plan.ts';
 import { UsageError, unknownName } from '../../support/errors.ts';
 import { isModulePath } from '../../support/module-file.ts';
 import { oneLine } from '../../support/terminal.ts';
 import { workloadNamed } from '../../workloads/catalogue.ts';
 import { builtInCode } from './code-version.ts';
 import { codeOf, configCodes, outdated, usesConfig } from './fleet-code.ts';
-import type { WorkUnit } from './unit.ts';
+import type { UnitRequest, WorkUnit } from './unit.ts';
 
 /** In the others, a run would act on a cluster that workers share. */
 const queued = environments.filter(({ nodes }) => nodes !== 'existing').map(({ name }) => name);
@@ -52,6 +53,23 @@ const request = z.strictObject({
   requestTimeout: name.optional(),
 });
 
+const patterns = z.array(z.string().max(1000)).max(1000);
+
+const raceRequest = request
+  .omit({ concurrency: true, rate: true, bugs: true, isolation: true, hasDrawnFaults: true })
+  .extend({
+    workload: z.literal('races'),
+    preemptions: z.int(),
+    reduces: z.boolean(),
+    strict: z.boolean(),
+    race: name.optional(),
+    part: z.strictObject({ index: z.int().positive(), of: z.int().positive(), finished: z.array(name) }).optional(),
+    derived: z
+      .strictObject({ source: name, origin: z.string().optional(), ignore: patterns, accept: patterns })
+      .optional(),
+  })
+  .refine(({ race, derived }) => (race === undefined) !== (derived === undefined), 'expected a race or a recording');
+
 /** See `QueuedUnit`. */
 const programs = z.string().max(200).optional();
 
@@ -73,6 +91,7 @@ const workUnit = z.discriminatedUnion('kind', [
     place: z.int().nonnegative(),
     programs,
   }),
+  z.strictObject({ kind: z.literal('race'), request: raceRequest, place: z.int().nonnegative(), programs }),
 ]);
 
 const job = z.strictObject({ code: z.string().max(300), unit: z.unknown() });
@@ -111,7 +130,8 @@ export function admit(data: unknown): { unit: WorkUnit } | { refusal: string } {
     requireNoPaths(unit.request);
     requireKnown(unit.request);
     requireCode(code, usesConfig(unit.request) ? configCodes() : [builtInCode()]);
-    plan(unit.request);
+    // A race is planned when it starts, with the worker's own recording.
+    if (unit.kind !== 'race') plan(unit.request);
     return { unit };
   } catch (error) {
     return { refusal: oneLine((error as Error).message.slice(0, maxRefusalLength)) };
@@ -143,7 +163,7 @@ export function requireNoPaths({ system, workload }: Pick<RunRequest, 'system' |
     );
 }
 
-function requireKnown(request: RunRequest): void {
+function requireKnown(request: UnitRequest): void {
   const { system, environment, options } = request;
   const systems = [...builtInSystems, ...(configInUse().systemNames ?? [])];
   if (!systems.includes(system)) throw unknownName('system', system, systems);
@@ -158,12 +178,14 @@ function requireKnown(request: RunRequest): void {
         `option '${option}': expected a word or a number, found '${value}'; list the value in the option's 'values'`,
       );
   }
+  const conflict = 'preemptions' in request && whyOneCopy({ environment, system: clusterOf(request).system });
+  if (conflict) throw new UsageError(conflict);
 }
 
 /** A value that the worker's own code lists may be anything, even a path. */
-function isListed(request: RunRequest, option: string, value: string): boolean {
+function isListed(request: UnitRequest, option: string, value: string): boolean {
   const system = systemNamed(request.system, simulatedSecret);
-  const { values = [] } =
-    system.options[declaredOptionName(system, option)] ?? workloadNamed(request.workload).options?.[option] ?? {};
+  const workload = 'preemptions' in request ? undefined : workloadNamed(request.workload);
+  const { values = [] } = system.options[declaredOptionName(system, option)] ?? workload?.options?.[option] ?? {};
   return values.includes(value) || value.split('..').every((side) => values.includes(side));
 }

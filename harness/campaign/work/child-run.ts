@@ -9,7 +9,7 @@ import { bundledCliFor } from './clone-bundle.ts';
 import type { RunResult, RunUnit } from './unit.ts';
 
 const sigintDelayMs = 2000;
-const launcher = join(root, 'harness/cli/faultline.js');
+export const launcher = join(root, 'harness/cli/faultline.js');
 
 /**
  * Each run is a separate process, so a crash affects no other run and the timestamps in its history depend only on its own

@@ -6,11 +6,11 @@ import { attempt, digestOfFile, isWithin, statsOf } from '../../config/programs/
 import { differingPrograms, type Fingerprint, fingerprintOf, type Program } from '../../config/programs/fingerprint.ts';
 import { isCode } from '../../config/programs/sources.ts';
 import { environmentNamed } from '../../environments/catalogue.ts';
-import type { RunRequest } from '../../run/plan.ts';
 import { monotonicMs } from '../../support/host.ts';
 import { oneLine } from '../../support/terminal.ts';
 import { builtInCode, type Project } from './code-version.ts';
 import { isReference, plannedPrograms, type Setup, setupOf } from './planned-programs.ts';
+import type { UnitRequest } from './unit.ts';
 
 /** What a later process needs to decide whether it has the same code. Names are relative to the project. */
 export const codeState = z.object({
@@ -109,7 +109,7 @@ export class CodeWatch {
   }
 
   /** Checks the code before, while and after a job executes on this machine. See `changed` for the result. */
-  async during<Result>(request: RunRequest, work: () => Promise<Result>): Promise<Result> {
+  async during<Result>(request: UnitRequest, work: () => Promise<Result>): Promise<Result> {
     const own = await this.#watch(request);
     if (own === undefined && this.#files.size === 0) return work();
     const check = (): void => {
@@ -145,7 +145,7 @@ export class CodeWatch {
    * A node may write files into its project, such as its own settings. New files, and settings that are written during
    * the first job of a kind, are taken for such output. Code that exists never is.
    */
-  #beginFirstJob({ system, environment, options, nemesis }: RunRequest): (() => void) | undefined {
+  #beginFirstJob({ system, environment, options, nemesis }: UnitRequest): (() => void) | undefined {
     const kind = JSON.stringify([system, environment, options, nemesis]);
     // A simulated node cannot write real files.
     if (environmentNamed(environment).nodes === 'virtual' || this.#kindsOfJob.has(kind)) return undefined;

@@ -1,14 +1,17 @@
 /** Moves a run from a worker's store to the submitter's. */
+
 import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join, relative, resolve, sep } from 'node:path';
 import { z } from 'zod';
 import { configArguments } from '../../config/in-use.ts';
+import { createRaceDirectory, storeRaces } from '../../race/run-races.ts';
 import { relocatedReport } from '../../report/relocate-report.ts';
 import { replayCommand } from '../../run/stored-run.ts';
 import { parseSchedule } from '../../schedule/schedule.ts';
 import { markLatest } from '../../store/layout.ts';
 import { files } from '../../store/names.ts';
+import { type RaceRecord, raceRecordSchema } from '../../store/race-record.ts';
 import { parseRunRecord, type RunRecord, serialise } from '../../store/run-record.ts';
 import { endOf } from '../../store/run-summary.ts';
 import { describeDiskError } from '../../support/disk-errors.ts';
@@ -47,6 +50,7 @@ const resultSchema = z.object({
         infrastructureError: z.string().optional(),
       }),
     }),
+    z.object({ kind: z.literal('races'), record: raceRecordSchema }),
     z.object({ kind: z.literal('error'), why: z.string() }),
     z.object({ kind: z.literal('interrupted') }),
   ]),
@@ -59,6 +63,14 @@ const resultSchema = z.object({
 export async function packRun(given: RunResult, store: string, limit = maxEvidence): Promise<PackedRun> {
   const prefix = JSON.stringify(resolve(store) + sep).slice(1, -1);
   const result = JSON.parse(JSON.stringify(given).replaceAll(prefix, '')) as RunResult;
+  if (given.result.kind === 'races') {
+    const { record, dir } = given.result;
+    // The logs of a recording may have its credentials.
+    if (record.results.some(({ derived }) => derived !== undefined)) return { result };
+    const isPass = record.results.every(({ verdict }) => verdict === 'pass');
+    const packed = await packFiles(dir!, isPass, limit).catch(() => undefined);
+    return { result, ...(packed && { evidence: { id: relative(store, dir!), ...packed } }) };
+  }
   const summary = given.result.kind === 'summary' ? given.result.summary : undefined;
   const directory = summary?.dir ?? (await onlyRunIn(store));
   if (directory === undefined || !existsSync(directory)) return { result };
@@ -87,6 +99,10 @@ export async function unpackRun(
 ): Promise<RunResult> {
   try {
     resultSchema.parse(result);
+    if (result.result.kind === 'races') {
+      const contents = evidence && (await unpackFiles(packedFiles.parse(evidence), limit));
+      return { ...result, result: await storeRaceJob(store, result.result.record, contents) };
+    }
     let dir = resolve(store);
     if (evidence !== undefined) {
       const checked = evidenceSchema.parse(evidence);
@@ -101,6 +117,15 @@ export async function unpackRun(
       cause: error,
     });
   }
+}
+
+/** Takes only the logs, and writes the other files again. */
+async function storeRaceJob(store: string, given: RaceRecord, contents = new Map<string, Buffer>()) {
+  requireNoPaths({ system: given.settings.system, workload: 'races' });
+  const dir = await createRaceDirectory(store, given);
+  for (const [name, content] of contents) if (name.endsWith('.log')) await writeFile(join(dir, name), content);
+  const { record } = await storeRaces(store, dir, given);
+  return { kind: 'races', record, dir } as const;
 }
 
 /** Two workers may start the same seed in the same millisecond, so only an equal record means the same run. */

@@ -9,16 +9,16 @@ import { builtInSystems } from '../../config/built-in-systems.ts';
 import { configInUse } from '../../config/in-use.ts';
 import { attempt } from '../../config/programs/files.ts';
 import { simulatedSecret, systemNamed } from '../../config/systems.ts';
-import { defaults, type RunRequest } from '../../run/plan.ts';
+import { defaults } from '../../run/plan.ts';
 import { builtInCode, configCode, configProject, declaredVersion } from './code-version.ts';
 import { CodeWatch, describeFiles } from './code-watch.ts';
 import { type Setup, setupOf } from './planned-programs.ts';
-import type { WorkUnit } from './unit.ts';
+import type { UnitRequest, WorkUnit } from './unit.ts';
 
 /** `programs` is present if no worker could know them in advance, as when a free option value selects them. */
 export type QueuedUnit = WorkUnit & { readonly programs?: string };
 
-export function usesConfig({ system, workload, nemesis }: RunRequest): boolean {
+export function usesConfig({ system, workload, nemesis }: UnitRequest): boolean {
   const { workloads = [], faults = [] } = configInUse();
   const named = nemesis.split(',').map(faultNameIn);
   return (
@@ -56,16 +56,16 @@ const noPrograms = 'no programs';
 
 /** The submitter's side. By setup. */
 const required = new Map<string, string>();
-const keyOf = (request: RunRequest): string => JSON.stringify(setupOf(request));
+const keyOf = (request: UnitRequest): string => JSON.stringify(setupOf(request));
 
 /** Call `forQueue` first. */
-export const codeOf = (request: RunRequest): string =>
+export const codeOf = (request: UnitRequest): string =>
   usesConfig(request) ? (required.get(keyOf(request)) ?? configCode()) : builtInCode();
 
 /** Returns a function that fingerprints a unit's programs, for `codeOf` or else in the unit itself. */
 export function forQueue(watch: CodeWatch): <Unit extends WorkUnit>(unit: Unit) => Promise<Unit> {
   const extras = new Map<string, Promise<{ programs?: string }>>();
-  async function extraOf(request: RunRequest): Promise<{ programs?: string }> {
+  async function extraOf(request: UnitRequest): Promise<{ programs?: string }> {
     const programs = await programsCode(watch, request);
     if (!configInUse().systemNames?.includes(request.system) || declaredVersion() !== undefined) return {};
     const isForeseen = programs !== undefined && (await foreseenPrograms(watch, request.system)).includes(programs);

@@ -1,9 +1,10 @@
 import inspector from 'node:inspector';
 import { isInline } from '../../config/in-use.ts';
+import { raceInChildProcess, type Sessions } from '../races/sessions.ts';
 import type { SeedResult } from '../simulate/one-run.ts';
 import { Simulators } from '../simulate/simulators.ts';
 import { runInChildProcess } from './child-run.ts';
-import type { Executor, Leftovers, RunResult, RunUnit, SeedUnit } from './unit.ts';
+import type { Executor, Leftovers, RaceUnit, RunResult, RunUnit, SeedUnit } from './unit.ts';
 
 export interface LocalExecutorOptions {
   readonly jobs: number;
@@ -11,6 +12,8 @@ export interface LocalExecutorOptions {
   readonly threadProgram?: URL | undefined;
   /** Replaces `threadProgram` with threads that the caller also uses. They end with the executor. */
   readonly simulators?: Simulators;
+  /** Execute the races, if all are of one plan. The caller stops them. */
+  readonly sessions?: Sessions;
   /** Receives the runs. */
   readonly store: string;
 }
@@ -44,8 +47,10 @@ export class LocalExecutor implements Executor {
     return result;
   }
 
-  run(unit: RunUnit, signal: AbortSignal): Promise<RunResult> {
-    return runInChildProcess(unit, this.#options.store, signal);
+  run(unit: RunUnit | RaceUnit, signal: AbortSignal): Promise<RunResult> {
+    const { sessions, store } = this.#options;
+    if (unit.kind === 'race') return sessions?.run(unit) ?? raceInChildProcess(unit, store, signal);
+    return runInChildProcess(unit, store, signal);
   }
 
   /** Its units are all executing, and a new thread would cost more than the rest of a seed. */

@@ -1,7 +1,7 @@
 import type { SeedResult } from '../simulate/one-run.ts';
 import type { Checkpoint } from './checkpoint.ts';
 import { forwarding } from './forwarding.ts';
-import { type Executor, idOf, type RunResult, type RunUnit, type SeedUnit } from './unit.ts';
+import { type Executor, idOf, type RunResult, type SeedUnit } from './unit.ts';
 
 /** Records the results of `inner` in the checkpoint, and answers from it what was finished before an interruption. */
 export function resumingExecutor(inner: Executor, checkpoint: Checkpoint): Executor {
@@ -14,7 +14,7 @@ export function resumingExecutor(inner: Executor, checkpoint: Checkpoint): Execu
       checkpoint.add(id, { report: result.report });
       return result;
     },
-    async run(unit: RunUnit, signal): Promise<RunResult> {
+    async run(unit, signal): Promise<RunResult> {
       const id = idOf(unit);
       const earlier = checkpoint.earlier.get(id);
       if (earlier !== undefined) return earlier as RunResult;
@@ -27,6 +27,7 @@ export function resumingExecutor(inner: Executor, checkpoint: Checkpoint): Execu
 
 /** A violation stands even if its run was cut short. Other such runs, and those that their machine failed, are repeated. */
 function isFinished({ result }: RunResult, signal: AbortSignal): boolean {
+  if (result.kind === 'races') return !signal.aborted;
   if (result.kind !== 'summary') return false;
   const { verdict, infrastructureError } = result.summary;
   return verdict === 'violation' || (infrastructureError === undefined && (verdict === 'pass' || !signal.aborted));

@@ -1,6 +1,12 @@
-/** The unit of work of `simulate`, `campaign` and `scorecard`, and the interface of whatever executes it. */
+/** The unit of work of `simulate`, `campaign`, `race` and `scorecard`, and the interface of whatever executes it. */
+
+import type { Setup } from './planned-programs.ts';
 import { createHash } from 'node:crypto';
+import type { RecordingRequest } from '../../race/derive/source.ts';
+import type { RaceRequest } from '../../race/plan.ts';
+import type { Selection } from '../../race/session.ts';
 import type { RunRequest } from '../../run/plan.ts';
+import type { RaceRecord } from '../../store/race-record.ts';
 import type { RunSummary } from '../../store/run-summary.ts';
 import { EnvironmentError } from '../../support/errors.ts';
 import type { SeedJob, SeedResult } from '../simulate/one-run.ts';
@@ -20,8 +26,20 @@ export interface RunUnit {
   readonly place: number;
 }
 
+/** The fields that select the code and the resources of any unit. */
+export type UnitRequest = Setup & Pick<RunRequest, 'workload' | 'nemesis' | 'timeLimit' | 'seed'>;
+
+/** For `source`, see `digestOfSource`. */
+type Derivation = Pick<RecordingRequest, 'origin' | 'ignore' | 'accept'> & { readonly source: string };
+
+/** One listed race, or a part of the races of a recording. */
+export interface RaceUnit extends Pick<RunUnit, 'place'> {
+  readonly kind: 'race';
+  readonly request: UnitRequest & Omit<RaceRequest, 'recording'> & Selection & { readonly derived?: Derivation };
+}
+
 /** Units and their results are JSON. */
-export type WorkUnit = SeedUnit | RunUnit;
+export type WorkUnit = SeedUnit | RunUnit | RaceUnit;
 
 /** A run interrupted by Ctrl-C may exit before it reports a summary or an error. */
 export interface RunResult {
@@ -30,8 +48,15 @@ export interface RunResult {
   readonly wallMs: number;
   readonly result:
     | { readonly kind: 'summary'; readonly summary: RunSummary }
+    | { readonly kind: 'races'; readonly record: RaceRecord; readonly dir?: string }
     | { readonly kind: 'error'; readonly why: string }
     | { readonly kind: 'interrupted' };
+}
+
+/** Accepts a result from a queue before it is validated. */
+export function hasViolation(result: RunResult['result'] | undefined): boolean {
+  if (result?.kind === 'races') return result.record?.results?.some?.((one) => one?.verdict === 'violation') === true;
+  return result?.kind === 'summary' && result.summary?.verdict === 'violation';
 }
 
 /** Equal for equal units. */
@@ -39,11 +64,13 @@ export const idOf = (unit: WorkUnit): string =>
   createHash('sha256').update(JSON.stringify(unit)).digest('base64url').slice(0, 22);
 
 /** Identifies a unit within its command. Unlike the id, it ignores the fields that an executor adds on the way. */
-export const keyOf = (unit: WorkUnit): string => JSON.stringify([unit.request, unit.kind === 'run' && unit.place]);
+export const keyOf = (unit: WorkUnit): string => JSON.stringify([unit.request, unit.kind !== 'seed' && unit.place]);
 
 /** `seed 7`, `raft-kv register kill, seed 7`. */
 export const describeUnit = ({ kind, request }: WorkUnit): string =>
-  `${kind === 'run' ? `${request.system} ${request.workload} ${request.nemesis}, ` : ''}seed ${request.seed}`;
+  kind === 'race'
+    ? `${request.system} race ${request.race ?? `part ${request.part?.index}`}`
+    : `${kind === 'run' ? `${request.system} ${request.workload} ${request.nemesis}, ` : ''}seed ${request.seed}`;
 
 /** An attempt at a unit that failed because of a worker, not because of the system under test. */
 export interface MachineFailure {
@@ -74,7 +101,7 @@ export interface Executor extends AsyncDisposable {
   /** @throws NoResult; any error of the simulation, with the seed in its message; the reason of an abort */
   simulate(unit: SeedUnit, signal: AbortSignal): Promise<SeedResult>;
   /** The run's directory is in the caller's store. A unit without a result resolves to an `error`. */
-  run(unit: RunUnit, signal: AbortSignal): Promise<RunResult>;
+  run(unit: RunUnit | RaceUnit, signal: AbortSignal): Promise<RunResult>;
   /**
    * No further result is needed. Each pending unit settles soon, with its result or with `NoResult`. Resolves when no
    * worker that responds is still executing an attempt, or after `limitMs`. No command may pass before that.

@@ -2,7 +2,7 @@
 
 import type { Race, RaceClient, RaceEntry, RequestEntry } from '../../../system-under-test/contract/race.ts';
 import { formatList } from '../../diagnosis/grammar.ts';
-import type { RaceSettings, RaceVerdict } from '../../store/race-record.ts';
+import type { DerivedRace, RaceSettings, RaceVerdict } from '../../store/race-record.ts';
 import { counted } from '../../support/format.ts';
 import { asUndecided, type DecideOptions, type Decision, decide, type RaceTask } from '../decide.ts';
 import { CutShort, NothingToRace } from '../errors.ts';
@@ -12,6 +12,7 @@ import { Cursor } from './cursor.ts';
 import { withMissingWrites } from './divergence.ts';
 import { Findings } from './findings.ts';
 import { laterReadsOf } from './later-reads.ts';
+import { isInPart, keyOfShapes, type Part, whole } from './parts.ts';
 import { scriptOf } from './script.ts';
 import { setupsOf } from './setups.ts';
 import { record, type Source } from './source.ts';
@@ -23,6 +24,8 @@ export interface AuditPlan extends Pick<Race, 'ignore' | 'accept'> {
   readonly client: RaceClient;
 }
 
+type Queued = Candidate & { readonly race: DerivedRace };
+
 /** One slow race must not use up the time of the others. */
 const raceLimitMs = ({ timeLimitMs }: RaceSettings): number => Math.max(30_000, timeLimitMs / 10);
 /** A list that was requested early lacks the row that the race is about to create. */
@@ -33,28 +36,27 @@ const outOfTime = 'the time limit was reached';
 export class Audit {
   readonly #plan: AuditPlan;
   readonly #options: DecideOptions;
-  readonly #onResult: (result: RaceVerdict) => void;
   readonly #summary: Summary;
   readonly #findings: Findings;
   #script: readonly SurveyedRequest[] = [];
   #cursor!: Cursor;
-  #queue: Candidate[] = [];
+  #queue: Queued[] = [];
 
   constructor(plan: AuditPlan, options: DecideOptions, onResult: (result: RaceVerdict) => void) {
     this.#plan = plan;
     this.#options = options;
-    this.#onResult = onResult;
     this.#summary = new Summary(plan, options.settings);
     this.#findings = new Findings(onResult, this.#summary.notes);
   }
 
-  async run(): Promise<void> {
+  /** Resolves to the summary. */
+  async run(part = whole): Promise<RaceVerdict> {
     const { signal: interrupt, settings } = this.#options;
     const limit = new AbortController();
     const signal = AbortSignal.any([interrupt, limit.signal]);
     const timer = setTimeout(() => limit.abort(outOfTime), Math.min(settings.timeLimitMs, 2 ** 31 - 1));
     try {
-      await this.#prepare(signal);
+      await this.#prepare(part, signal);
       while (this.#queue.length > 0 && !signal.aborted) await this.#explore(this.#queue.shift()!, signal);
       for (const at of this.#cursor.unreliable)
         this.#summary.notes.add(
@@ -68,10 +70,10 @@ export class Audit {
     if (signal.aborted && this.#queue.length > 0) this.#summary.doubts.push(String(signal.reason));
     for (const candidate of this.#queue)
       this.#summary.coverage.addRace(this.#routesOf(candidate), String(signal.reason));
-    this.#onResult(this.#summary.result(this.#findings.all));
+    return this.#summary.result(this.#findings.all);
   }
 
-  async #prepare(signal: AbortSignal): Promise<void> {
+  async #prepare(part: Part, signal: AbortSignal): Promise<void> {
     const { source, client } = this.#plan;
     const { testbed, settings, onProgress } = this.#options;
     const { coverage, notes, doubts } = this.#summary;
@@ -109,11 +111,24 @@ export class Audit {
       notes.add(
         `in ${formatList(crowded)}, each request was paired only with the ${maxPartners} kinds of request before it`,
       );
-    this.#queue = all;
+    for (const candidate of all) this.#enqueue(candidate, part);
     this.#cursor = new Cursor(this.#script, testbed, client, signal);
   }
 
-  async #explore(candidate: Candidate, signal: AbortSignal): Promise<void> {
+  #enqueue(candidate: Candidate, part: Part): void {
+    const { races, coverage } = this.#summary;
+    const { requests } = candidate;
+    let key = keyOfShapes([...requests.map((at) => this.#script[at]!.shape), `${new Set(requests).size}`]);
+    // A request may race with itself from several states.
+    while (races.has(key)) key = keyOfShapes([key]);
+    const isOwn = isInPart(key, part);
+    const race: DerivedRace = { key, routes: this.#routesOf(candidate), state: isOwn ? 'undecided' : 'open' };
+    races.set(key, race);
+    if (isOwn) this.#queue.push({ ...candidate, race });
+    else coverage.leaveToOthers(race.routes);
+  }
+
+  async #explore(candidate: Queued, signal: AbortSignal): Promise<void> {
     const { client } = this.#plan;
     const routes = this.#routesOf(candidate);
     const entry = this.#entryOf(candidate, laterReadsOf(this.#script, candidate));
@@ -147,6 +162,8 @@ export class Audit {
       );
     const why = doubt instanceof CutShort ? 'a race needed more than its share of --time-limit' : result.why;
     this.#summary.coverage.addRace(routes, result.verdict === 'undecided' ? why : undefined);
+    if (result.verdict !== 'undecided' && !signal.aborted) candidate.race.state = 'decided';
+    candidate.race.findings = result.findings.map((finding) => this.#findings.causeOf(finding, routes)!.finding.title);
     if (result.evidence !== undefined) this.#findings.addUndecided(result, routes, entry);
   }
 
@@ -155,11 +172,14 @@ export class Audit {
     return requests[request] === position && this.#script[position]!.kind === 'ok';
   }
 
-  #skip(candidate: Candidate, { isError, request }: NothingToRace): void {
+  #skip(candidate: Queued, { isError, request }: NothingToRace): void {
     if (isError) this.#summary.erring.add(this.#routesOf(candidate)[request!]!);
     const fallback = fallbackOf(this.#script, candidate);
-    if (fallback === undefined) this.#summary.impossible++;
-    else this.#queue.splice(this.#queue.findLastIndex((other) => inOrder(other, fallback) <= 0) + 1, 0, fallback);
+    if (fallback === undefined) candidate.race.state = 'skipped';
+    else {
+      const at = this.#queue.findLastIndex((other) => inOrder(other, fallback) <= 0) + 1;
+      this.#queue.splice(at, 0, { ...fallback, race: candidate.race });
+    }
   }
 
   #confirm(found: RaceVerdict, candidate: Candidate, signal: AbortSignal): Promise<RaceVerdict> {

@@ -79,7 +79,7 @@ export const inOrder = (a: Candidate, b: Candidate): number =>
   passOf(a) - passOf(b) || a.position - b.position || a.requests.at(-1)! - b.requests.at(-1)!;
 
 /** The other races of a request that was too slow or unrepeatable in one will probably be so too. */
-export const postponing = (request: number, queue: readonly Candidate[]): Candidate[] =>
+export const postponing = <One extends Candidate>(request: number, queue: readonly One[]): One[] =>
   queue.map((one) => (one.requests.includes(request) ? { ...one, rank: one.rank + ranks.slow } : one)).sort(inOrder);
 
 /** If the later request cannot come first, the earlier one is repeated in its state. A refused one has substitutes. */

@@ -45,6 +45,10 @@ export class Coverage {
     }
   }
 
+  leaveToOthers(routes: readonly string[]): void {
+    for (const route of routes) this.#idle.set(route, 'its races were skipped, or belong to other shards');
+  }
+
   addFinding(routes: readonly string[], race: string): void {
     for (const row of routes.map((route) => this.#row(route))) row.findings = [...new Set([...row.findings, race])];
   }

@@ -53,7 +53,7 @@ export class Findings {
     const name = this.#newName(routes);
     const report = (result: RaceVerdict, entry: RaceEntry): RaceVerdict => {
       for (const finding of result.findings) this.#causes.push({ race: name, routes, finding });
-      this.#onResult({ ...result, race: name, entry });
+      this.#onResult({ ...result, race: name, entry, raced: routes });
       return result;
     };
     // Accepted findings recur in every run, and need no proof.
@@ -85,11 +85,20 @@ export class Findings {
     };
   }
 
+  /** Reports a result of another job, unless its causes are known. */
+  adopt(result: RaceVerdict, routes: readonly string[]): void {
+    if (result.findings.length === 0) this.addUndecided(result, routes, result.entry);
+    if (result.findings.every((finding) => this.causeOf(finding, routes) !== undefined)) return;
+    const race = this.#newName(routes);
+    for (const finding of result.findings) this.#causes.push({ race, routes, finding });
+    this.#onResult({ ...result, race });
+  }
+
   /** Reports the evidence of an undecided race, once per route. */
-  addUndecided(result: RaceVerdict, routes: readonly string[], entry: RaceEntry): void {
+  addUndecided(result: RaceVerdict, routes: readonly string[], entry: unknown): void {
     if (routes.some((route) => this.#doubted.has(route))) return;
     for (const route of routes) this.#doubted.add(route);
-    this.#onResult({ ...result, race: this.#newName(routes), entry });
+    this.#onResult({ ...result, race: this.#newName(routes), entry, raced: routes });
   }
 
   #newName(routes: readonly string[]): string {

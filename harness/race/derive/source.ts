@@ -1,9 +1,11 @@
 /** Where the requests of a recording come from. */
+import { createHash } from 'node:crypto';
 import { execa } from 'execa';
 import type { StateReaders } from '../../../system-under-test/contract/application.ts';
 import type { RaceClient } from '../../../system-under-test/contract/race.ts';
 import { UsageError } from '../../support/errors.ts';
 import { killOrphans } from '../../support/process-table.ts';
+import { readTextFile } from '../../support/text-file.ts';
 import { Undecided } from '../errors.ts';
 import type { Testbed } from '../testbed.ts';
 import { readHar } from './har.ts';
@@ -46,6 +48,12 @@ export function sourceOf({
   if (record !== undefined) return { kind: 'command', command: record };
   if (har !== undefined) return { kind: 'har', recording: readHar(har, origin) };
   return fromRequests ? { kind: 'requests' } : undefined;
+}
+
+/** Identifies a command or a HAR file, which may contain credentials. @throws UsageError */
+export function digestOfSource({ record, har }: RecordingRequest): string {
+  const content = JSON.stringify([record, har && readTextFile(har, 'HAR file')]);
+  return createHash('sha256').update(content).digest('hex').slice(0, 8);
 }
 
 /** @throws Undecided, or UsageError if a command sends nothing */

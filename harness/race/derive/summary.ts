@@ -2,7 +2,7 @@
 
 import type { Race } from '../../../system-under-test/contract/race.ts';
 import { formatList } from '../../diagnosis/grammar.ts';
-import type { RaceFinding, RaceSettings, RaceVerdict } from '../../store/race-record.ts';
+import type { DerivedRace, RaceFinding, RaceSettings, RaceVerdict, RouteCoverage } from '../../store/race-record.ts';
 import { count, counted } from '../../support/format.ts';
 import { seriousLimits } from '../exploration.ts';
 import { oneInstanceNote } from '../isolation.ts';
@@ -13,13 +13,13 @@ const shownLimits = [...seriousLimits, oneInstanceNote];
 
 export class Summary {
   readonly coverage = new Coverage();
+  /** By key. */
+  readonly races = new Map<string, DerivedRace>();
   readonly notes = new Set<string>();
   /** The patterns that have matched something. */
   readonly ignored = new Set<string>();
   /** Each rules out a pass. */
   readonly doubts: string[] = [];
-  /** The pairs whose requests could not both succeed. */
-  impossible = 0;
   /** The routes that got only server errors in a skipped pair. */
   readonly erring = new Set<string>();
   readonly #given: Pick<Race, 'ignore' | 'accept'>;
@@ -62,35 +62,17 @@ export class Summary {
 
   result(findings: readonly RaceFinding[]): RaceVerdict {
     const { explored, unexplored, lost, routes, writeless } = this.coverage;
-    const { strict, preemptions } = this.#settings;
     const { ignore, accept } = this.#given;
-    const { length } = findings.filter(({ isAccepted }) => !isAccepted);
-    const doubts = [
-      ...this.doubts,
-      ...(lost === 0 ? [] : [`${counted(lost, 'request')} could not be replayed`]),
-      ...(unexplored === 0 ? [] : [`${counted(unexplored, 'race')} left undecided`]),
-    ];
-    if (explored === 0 && doubts.length === 0) doubts.push('no request both succeeded and wrote through the proxy');
-    const failingNotes = strict ? this.#remarks.size : 0;
-    const found = [
-      length > 0 ? counted(length, 'finding') : `no ${findings.length > 0 ? 'new ' : ''}finding`,
-      ...(failingNotes > 0 ? [counted(failingNotes, 'note')] : []),
-    ];
-    const scope = `${counted(explored, 'race')} on ${count(routes.filter((one) => one.explored > 0).length)} of ${counted(routes.length, 'route')}`;
+    const doubts = [...this.doubts, ...(lost === 0 ? [] : [`${counted(lost, 'request')} could not be replayed`])];
+    const remarks = [...this.#remarks.keys()];
+    const races = [...this.races.values()];
     return {
       race: 'recording',
-      verdict: length + failingNotes > 0 ? 'violation' : doubts.length > 0 ? 'undecided' : 'pass',
-      why: [
-        ...(explored === 0
-          ? []
-          : [`${formatList(found)} in ${scope}, with up to ${counted(preemptions, 'preemption')}`]),
-        ...doubts,
-      ].join('; '),
+      ...conclusionOf(this.#settings, { explored, unexplored, elsewhere: 0, doubts, findings, remarks, routes }),
+      derived: { races, doubts, remarks },
       notes: [
         ...this.notes,
-        ...(this.impossible === 0
-          ? []
-          : [`skipped ${counted(this.impossible, 'pair')} whose requests could not both succeed`]),
+        ...skippedPairsNote(races.filter(({ state }) => state === 'skipped').length),
         ...(this.erring.size === 0
           ? []
           : [`skipped pairs in which ${formatList([...this.erring])} got a 5xx or no response in each order`]),
@@ -111,4 +93,40 @@ export class Summary {
       seconds: Math.round(performance.now() - this.#startMs) / 1000,
     };
   }
+}
+
+export const skippedPairsNote = (pairs: number): string[] =>
+  pairs === 0 ? [] : [`skipped ${counted(pairs, 'pair')} whose requests could not both succeed`];
+
+/** Such a note is true of a recording only if it is true of each part. */
+export const isAboutAbsence = (note: string): boolean => /^(ignored|accepted), but /.test(note);
+
+interface Totals extends Pick<Coverage, 'explored' | 'unexplored'> {
+  /** The races of other shards. */
+  readonly elsewhere: number;
+  readonly doubts: readonly string[];
+  readonly findings: readonly RaceFinding[];
+  readonly remarks: readonly string[];
+  readonly routes: readonly RouteCoverage[];
+}
+
+export function conclusionOf(
+  { strict, preemptions }: RaceSettings,
+  totals: Totals,
+): Pick<RaceVerdict, 'verdict' | 'why'> {
+  const { explored, unexplored, elsewhere, findings, remarks, routes } = totals;
+  const { length } = findings.filter(({ isAccepted }) => !isAccepted);
+  const doubts = [...totals.doubts, ...(unexplored === 0 ? [] : [`${counted(unexplored, 'race')} left undecided`])];
+  if (explored + elsewhere + doubts.length === 0) doubts.push('no request both succeeded and wrote through the proxy');
+  const failingNotes = strict ? remarks.length : 0;
+  const found = [
+    length > 0 ? counted(length, 'finding') : `no ${findings.length > 0 ? 'new ' : ''}finding`,
+    ...(failingNotes > 0 ? [counted(failingNotes, 'note')] : []),
+  ];
+  const scope = `${counted(explored, 'race')} on ${count(routes.filter((one) => one.explored > 0).length)} of ${counted(routes.length, 'route')}`;
+  const bounds = `${formatList(found)} in ${scope}, with up to ${counted(preemptions, 'preemption')}`;
+  return {
+    verdict: length + failingNotes > 0 ? 'violation' : doubts.length > 0 ? 'undecided' : 'pass',
+    why: [...(explored === 0 ? [] : [bounds]), ...doubts].join('; ') || 'this shard has no race to explore',
+  };
 }

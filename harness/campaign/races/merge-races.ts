@@ -1,0 +1,51 @@
+/** Joins the shards of `faultline race`. */
+import { createHash } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { joinParts } from '../../race/derive/parts.ts';
+import type { RacePlan, RaceRequest } from '../../race/plan.ts';
+import { createRaceDirectory, type StoredRaces, storeRaces, undecidedRace } from '../../race/run-races.ts';
+import { files } from '../../store/names.ts';
+import { type RaceRecord, raceRecordSchema } from '../../store/race-record.ts';
+import { now } from '../../support/host.ts';
+import { missingShards } from '../gaps.ts';
+import { runsIn } from '../merge-runs.ts';
+import { readRecord } from '../record-file.ts';
+import type { Shard } from '../shard.ts';
+import { jobOf } from './jobs.ts';
+
+export function shardingOf(plan: RacePlan, { recording }: RaceRequest, shard: Shard): RaceRecord['sharding'] {
+  // The path of the system may differ between machines.
+  const request = { ...jobOf(plan, {}, recording).request, system: plan.cluster.system.name };
+  const text = JSON.stringify([request, plan.tasks.map(({ race }) => race.name), shard.of]);
+  return { ...shard, plan: createHash('sha256').update(text).digest('hex').slice(0, 16) };
+}
+
+/** Races have no seed that tells two commands apart, so older shards in the target do not replace missing ones. */
+export async function mergeRaces(
+  stores: readonly string[],
+  target: string,
+): Promise<{ merged: StoredRaces[]; damaged: string[] }> {
+  const shards = new Map<string, RaceRecord>();
+  const damaged: string[] = [];
+  for (const store of stores)
+    for (const path of (await runsIn(store)).map((id) => join(store, id, files.races)).filter(existsSync)) {
+      const record = await readRecord(path, raceRecordSchema);
+      if (record === undefined) damaged.push(`cannot read ${path}; its races are not counted`);
+      else if (record.sharding !== undefined) shards.set(JSON.stringify(record), record);
+    }
+  const merged: StoredRaces[] = [];
+  for (const own of Map.groupBy(shards.values(), ({ sharding }) => sharding!.plan).values()) {
+    const record = joinShards(own);
+    merged.push(await storeRaces(target, await createRaceDirectory(target, record), record));
+  }
+  return { merged, damaged };
+}
+
+function joinShards(shards: readonly RaceRecord[]): RaceRecord {
+  const { sharding, ...first } = shards[0]!;
+  const missing = missingShards({ of: sharding!.of, here: shards.map((shard) => shard.sharding!.index) });
+  const results = [...shards.flatMap((shard) => shard.results), ...missing.map((why) => undecidedRace('shards', why))];
+  const notes = [...new Set(shards.flatMap((shard) => shard.notes))];
+  return { ...first, startedAt: now().toISOString(), notes, results: joinParts(results, first.settings) };
+}

@@ -1,0 +1,74 @@
+import type { RaceVerdict } from '../store/race-record.ts';
+import { type DecideOptions, decide } from './decide.ts';
+import { Audit } from './derive/audit.ts';
+import type { Part } from './derive/parts.ts';
+import type { RacePlan } from './plan.ts';
+import { Scope } from './scope/scope.ts';
+import { WrittenFiles } from './scope/written-files.ts';
+import { Testbed } from './testbed.ts';
+
+export interface SessionOptions {
+  readonly store: string;
+  /** Receives the logs. */
+  readonly directory: string;
+  readonly signal: AbortSignal;
+  onProgress?(text: string): void;
+  /** Reports the findings of a recording before its summary is known. */
+  onFinding?(result: RaceVerdict): void;
+}
+
+/** A listed race, or a part of the plan's recording. Default: the whole recording. */
+export interface Selection {
+  readonly race?: string | undefined;
+  readonly part?: Part | undefined;
+}
+
+/** One copy of the application and its databases. It starts for its first race, and decides one race at a time. */
+export class RaceSession {
+  readonly #plan: RacePlan;
+  readonly #options: DecideOptions & SessionOptions;
+  readonly #scope: Scope;
+  #started: Promise<void> | undefined;
+
+  constructor(plan: RacePlan, options: SessionOptions) {
+    const { settings, cluster, audit } = plan;
+    const { store, directory, signal, onProgress = () => undefined } = options;
+    const where = { environment: settings.environment, runDirectory: directory, storeDirectory: store };
+    const written = new WrittenFiles(cluster.system, store, audit?.source.kind === 'command');
+    const { system } = written;
+    const testbed = new Testbed({ ...cluster, ...where, system, bugs: [], seed: 0, clientProcesses: 0 }, signal);
+    this.#plan = plan;
+    this.#options = { ...options, testbed, settings, onProgress };
+    this.#scope = new Scope(testbed, written);
+  }
+
+  /** @throws EnvironmentError if the system does not start */
+  async decide({ race, part }: Selection): Promise<RaceVerdict[]> {
+    const { tasks, audit } = this.#plan;
+    this.#started ??= this.#start();
+    await this.#started;
+    if (audit === undefined) {
+      const task = tasks.find((one) => one.race.name === race)!;
+      const { result } = await decide(task, this.#options);
+      return [await this.#scope.addTo(result, task.race.redactor)];
+    }
+    const found: RaceVerdict[] = [];
+    const summary = await new Audit(audit, this.#options, (result) => {
+      found.push(result);
+      this.#options.onFinding?.(result);
+    }).run(part);
+    return [...found, await this.#scope.addTo(summary, audit.client.redactor)];
+  }
+
+  /** Resolves to the environment's notes. */
+  stop(): Promise<readonly string[]> {
+    return this.#options.testbed.stop();
+  }
+
+  async #start(): Promise<void> {
+    const { testbed, signal, onProgress } = this.#options;
+    onProgress(`starting ${this.#plan.cluster.system.name}`);
+    // After an interrupt, every race is undecided.
+    await testbed.start().catch((error: unknown) => (signal.aborted ? undefined : Promise.reject(error)));
+  }
+}
