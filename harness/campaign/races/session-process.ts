@@ -1,6 +1,7 @@
 /** Both ends of a `RaceSession` in a child process. Sessions that shared an event loop would delay each other. */
-import { type ChildProcess, fork } from 'node:child_process';
+
 import { on } from 'node:events';
+import { execa, type ResultPromise } from 'execa';
 import { configArguments } from '../../config/in-use.ts';
 import { planRaces, type RaceRequest } from '../../race/plan.ts';
 import { RaceSession, type Selection, type SessionOptions } from '../../race/session.ts';
@@ -21,39 +22,28 @@ type Reply = { progress: string } | { value: unknown } | { error: string; isUsag
 /** Time for an aborted session to stop its application. */
 const killAfterMs = 60_000;
 
-export class SessionProcess {
-  readonly #child: ChildProcess;
-  readonly #setup: Setup;
-  readonly #exited: Promise<Reply>;
-  #onReply: (reply: Reply) => void = () => undefined;
+/** Detached, so that Ctrl-C reaches the parent first. Standard output is for the results. */
+const spawning = { stdio: ['ignore', 2, 2], ipc: true, buffer: false, detached: true, reject: false } as const;
 
-  constructor(
-    request: RaceRequest,
-    names: readonly string[],
-    { store, directory, signal, onProgress }: SessionOptions,
-  ) {
+export class SessionProcess {
+  readonly #child: ResultPromise<typeof spawning>;
+  readonly #setup: Setup;
+  readonly #options: SessionOptions;
+  readonly #replies: AsyncIterator<unknown>;
+
+  constructor(request: RaceRequest, names: readonly string[], options: SessionOptions) {
+    const { store, directory, signal } = options;
+    this.#options = options;
     this.#setup = { request, names, store, directory };
-    // Detached, so that Ctrl-C reaches this process first. Standard output is for the results.
-    const child = fork(launcher, ['race', '--session', ...configArguments()], {
-      stdio: ['ignore', 2, 2, 'ipc'],
-      detached: true,
-      execArgv: [],
-    });
-    this.#child = child;
-    child.on('message', (reply: Reply) => ('progress' in reply ? onProgress?.(reply.progress) : this.#onReply(reply)));
+    this.#child = execa(process.execPath, [launcher, 'race', '--session', ...configArguments()], spawning);
+    this.#replies = this.#child.getEachMessage();
     const abort = (): void => {
-      this.#send({ abort: String(signal.reason) });
-      setTimeout(() => child.kill('SIGKILL'), killAfterMs).unref();
+      void this.#send({ abort: String(signal.reason) });
+      setTimeout(() => this.#child.kill('SIGKILL'), killAfterMs).unref();
     };
     if (signal.aborted) abort();
     signal.addEventListener('abort', abort);
-    this.#exited = new Promise<string>((resolve) => {
-      child.on('error', ({ message }) => resolve(message));
-      child.on('close', (code, killedBy) => resolve(killedBy ?? `exit code ${code}`));
-    }).then((how) => {
-      signal.removeEventListener('abort', abort);
-      return { error: `the process of a job ended with ${how}`, isUsage: false };
-    });
+    void this.#child.then(() => signal.removeEventListener('abort', abort));
   }
 
   decide({ race, part }: Selection): Promise<RaceVerdict[]> {
@@ -62,23 +52,27 @@ export class SessionProcess {
 
   async stop(): Promise<readonly string[]> {
     const notes = await this.#call<string[]>({ setup: this.#setup }).catch(({ message }: Error) => [message]);
-    await this.#exited;
+    await this.#child;
     return notes;
   }
 
   async #call<Value>(call: Call): Promise<Value> {
-    const replied = new Promise<Reply>((resolve) => {
-      this.#onReply = resolve;
-    });
-    this.#send(call);
-    const reply = await Promise.race([replied, this.#exited]);
-    if ('error' in reply) throw new (reply.isUsage ? UsageError : EnvironmentError)(reply.error);
-    return (reply as { value: Value }).value;
+    await this.#send(call);
+    for (let next = await this.#replies.next(); !next.done; next = await this.#replies.next()) {
+      const reply = next.value as Reply;
+      if ('value' in reply) return reply.value as Value;
+      if ('error' in reply) throw new (reply.isUsage ? UsageError : EnvironmentError)(reply.error);
+      this.#options.onProgress?.(reply.progress);
+    }
+    const { signal, exitCode } = await this.#child;
+    throw new EnvironmentError(`the process of a job ended with ${signal ?? `exit code ${exitCode}`}`);
   }
 
-  /** If the child is gone, `#exited` reports that. */
-  #send(call: Call): void {
-    this.#child.send(call, () => undefined);
+  /** If the child is gone, its replies end. */
+  async #send(call: Call): Promise<void> {
+    await Promise.resolve()
+      .then(() => this.#child.sendMessage(call))
+      .catch(() => undefined);
   }
 }
 
