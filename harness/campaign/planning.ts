@@ -1,6 +1,8 @@
 import { createHash } from 'node:crypto';
+import { referenceSystemNote } from '../config/default-system.ts';
 import { configArguments } from '../config/in-use.ts';
 import { whyNoWorkload } from '../run/no-workload.ts';
+import { defaults } from '../run/plan.ts';
 import { UsageError } from '../support/errors.ts';
 import {
   type CampaignOverrides,
@@ -41,7 +43,8 @@ export interface PlannedCampaign extends Pick<CampaignRecord, 'command' | 'plann
 
 /** @throws UsageError naming the file and the field */
 export function planCampaign({ file, shard, freshSeed, ...overrides }: CampaignRequest): PlannedCampaign {
-  const matrices = file === undefined ? (configCampaign() ?? defaultCampaign(overrides)) : readCampaignFile(file);
+  const listed = file === undefined ? configCampaign() : readCampaignFile(file);
+  const matrices = listed ?? defaultCampaign(overrides);
   const ofRuns = matrices.filter(({ races }) => races === undefined);
   const all = withFileContext(file, () => [
     ...expandCampaign(ofRuns, freshSeed, overrides),
@@ -50,6 +53,9 @@ export function planCampaign({ file, shard, freshSeed, ...overrides }: CampaignR
   const warnings = systemsWithoutRuns(matrices, overrides);
   if (all.length === 0) throw new UsageError(['the campaign has no runs', ...warnings].join('; '));
   if (ofRuns.length === 0 && overrides.seed !== undefined) warnings.push('--seed is ignored: races have no seed');
+  const namesNoSystem = listed === undefined || ofRuns.some(({ systems }) => systems === undefined);
+  const note = overrides.system === undefined && namesNoSystem && referenceSystemNote(defaults.system);
+  if (note) warnings.push(note);
   const common = {
     warnings,
     command: commandFor(file, ofRuns, all[0]!.seed, overrides),

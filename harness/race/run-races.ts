@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { configArguments } from '../config/in-use.ts';
-import { writeRaceReport } from '../report/race/page.ts';
+import { writeReport } from '../report/write-report.ts';
 import { replayCommand } from '../run/stored-run.ts';
 import { writeFileAtomic } from '../store/atomic-file.ts';
 import { createRunDirectory, markLatest } from '../store/layout.ts';
@@ -65,7 +65,7 @@ export function createRaceDirectory(store: string, { name: system, settings, sta
 export async function storeRaces(store: string, directory: string, given: RaceRecord): Promise<StoredRaces> {
   const record = { ...given, replay: [...replayCommand(directory), ...configArguments()] };
   await writeFileAtomic(join(directory, files.races), `${JSON.stringify(record, null, 2)}\n`);
-  const report = await writeRaceReport(directory, record);
+  const report = await writeReport(directory);
   await markLatest(store, directory);
   return { record, directory, report, saved: await saveRaces(directory, record.results) };
 }

@@ -21,7 +21,7 @@ export function shardingOf(plan: RacePlan, { recording }: RaceRequest, shard: Sh
   return { ...shard, plan: createHash('sha256').update(text).digest('hex').slice(0, 16) };
 }
 
-/** Races have no seed that tells two commands apart, so older shards in the target do not replace missing ones. */
+/** Races have no seed that distinguishes two commands, so older shards in the target do not replace missing ones. */
 export async function mergeRaces(
   stores: readonly string[],
   target: string,

@@ -1,13 +1,9 @@
 /** The report of `faultline race`. It shares the styles of a run's report, and needs no script. */
-import { join } from 'node:path';
-import { writeFileAtomic } from '../../store/atomic-file.ts';
-import { files } from '../../store/names.ts';
 import { bySeverity, verdictOfRaces } from '../../store/race-head.ts';
 import type { RaceEvidence, RaceFinding, RaceLine, RaceRecord, RaceVerdict } from '../../store/race-record.ts';
 import { shellCommand } from '../../support/format.ts';
 import { htmlDocument, selfContained } from '../html.ts';
 import { type Content, h } from '../preact.js';
-import { shippedBundle } from '../shipped-bundle.ts';
 import { acceptHint, effortOf, parametersText, routeTable } from './text.ts';
 
 const styles = `
@@ -21,13 +17,6 @@ const styles = `
 .line-wait { color: var(--doubt) }
 .line-fault { color: var(--violation) }
 .race th[scope=row] { width: 1% }`;
-
-/** Resolves to its path. */
-export async function writeRaceReport(directory: string, record: RaceRecord): Promise<string> {
-  const path = join(directory, files.report);
-  await writeFileAtomic(path, racePage(record, (await shippedBundle('report')).css));
-  return path;
-}
 
 export function racePage(record: RaceRecord, css: string): string {
   const { name, startedAt, results, replay, notes } = record;
