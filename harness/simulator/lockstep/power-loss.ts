@@ -2,9 +2,9 @@
 import fs from 'node:fs';
 import { join } from 'node:path';
 import type { Remains } from '../../../nemesis/cluster.ts';
+import { writeBackMs } from '../../cluster/durability.ts';
 import type { Random } from '../../support/random.ts';
 import { nsPerMs } from '../../support/time.ts';
-import { writeBackMs } from '../runtime/fs/journal.ts';
 import { entriesBelow } from './directory-snapshot.ts';
 
 interface UndoRecord {

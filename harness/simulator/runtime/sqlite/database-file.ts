@@ -5,10 +5,10 @@
  */
 import { closeSync, openSync, readFileSync, readSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { writeBackMs } from '../../../cluster/durability.ts';
 import { outsideSimulation } from '../current.ts';
 import type { Descriptors } from '../fs/descriptors.ts';
 import { type Directory, RegularFile } from '../fs/inodes.ts';
-import { writeBackMs } from '../fs/journal.ts';
 import type { Volume } from '../fs/volume.ts';
 import type { SimulatedProcess } from '../simulated-process.ts';
 import { createScratch, removeScratch } from './scratch.ts';
