@@ -172,6 +172,20 @@ export interface DiskSpace {
   free(node: NodeName): Promise<void>;
   /** The free space available to the node, if known. */
   leftBytes?(node: NodeName): Promise<number>;
+  /** Describes the node's calls that have failed since `fill`, if they are traced. */
+  failedCalls?(node: NodeName): Promise<readonly string[]>;
+}
+
+export const diskCalls = ['syncs', 'writes', 'reads'] as const;
+export type DiskCalls = (typeof diskCalls)[number];
+
+export interface DiskErrors {
+  /** Fails these calls with EIO until the node exits. The data of a failed sync is then lost. */
+  fail(node: NodeName, calls: DiskCalls): Promise<void>;
+  /** Kills the node if its disk is failing. */
+  repair(node: NodeName): Promise<void>;
+  /** Describes the node's calls that have failed since `fail`. */
+  failedCalls(node: NodeName): Promise<readonly string[]>;
 }
 
 /** Which of two marker files, written before a power loss, survived it. */
@@ -180,9 +194,21 @@ export interface Remains {
   readonly unsynced: boolean;
 }
 
+/** An unsynced change that a power loss has undone. */
+export type Discarded = { readonly what: string; readonly bytes: number };
+
+/** A traced disk has no marker files, because it reports the node's own changes. */
+export interface TracedRemains extends Partial<Remains> {
+  /** The numbers of the node's calls since the load began. */
+  readonly changes: number;
+  readonly syncs: number;
+  /** The largest first. */
+  readonly discarded: readonly Discarded[];
+}
+
 export interface Power {
-  /** Kills the process and discards all unsynced writes. The node stays down, as after a kill. */
-  cut(node: NodeName): Promise<Remains>;
+  /** Kills the process and discards unsynced writes. The node stays down, as after a kill. */
+  cut(node: NodeName): Promise<Remains | TracedRemains>;
 }
 
 export interface Processors {
@@ -302,9 +328,11 @@ export interface HitObserver {
   links?(links: readonly Link[], effect: LinkEffect): Promise<HitCheck>;
   /** For kills and pauses. */
   stop?(nodes: readonly NodeName[]): Promise<HitCheck>;
+  clock?(nodes: readonly NodeName[]): Promise<HitCheck>;
   power?(nodes: readonly NodeName[]): Promise<HitCheck>;
   fullDisk?(nodes: readonly NodeName[]): Promise<HitCheck>;
   slowDisk?(nodes: readonly NodeName[]): Promise<HitCheck>;
+  stuckDisk?(nodes: readonly NodeName[]): Promise<HitCheck>;
   upgrade?(nodes: readonly NodeName[]): Promise<HitCheck>;
 }
 
@@ -353,6 +381,8 @@ export interface Cluster {
   readonly upgrades?: Upgrades;
   /** Fills disks. */
   readonly space?: DiskSpace;
+  /** Fails reads, writes and syncs. */
+  readonly diskErrors?: DiskErrors;
   /** Throttles CPUs. */
   readonly processors?: Processors;
   /** Simulates power loss. */

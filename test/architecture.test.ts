@@ -10,7 +10,8 @@ const folders = ['checkers', 'nemesis', 'system-under-test', 'harness'] as const
 
 /** Packages that only these files may import, because they talk to processes and container engines. */
 const restrictedPackages: Record<string, RegExp> = {
-  execa: /^harness\/(environments|simulator|processes|databases|campaign|cli|config|support|package|race\/derive)\//,
+  execa:
+    /^harness\/(environments|tracer|simulator|processes|databases|campaign|cli|config|support|package|race\/derive)\//,
   dockerode: /^harness\/environments\/(compose|docker|engine)\//,
 };
 
@@ -43,7 +44,8 @@ const impureFiles: readonly RegExp[] = [
   /^harness\/(api|campaign|cli|config|package|report|serve|store)\//,
   // The scheduler and the search receive their time. The executor needs the wall clock to recognize timestamps in rows.
   /^harness\/race\/(?!(background|decide|execution|exploration|invariants|oracle|race-time|search|serial-orders|traffic)\.ts$)/,
-  /^harness\/(environments|simulator|processes|databases|network|cluster)\//,
+  /^harness\/(environments|tracer|simulator|processes|databases|network)\//,
+  /^harness\/cluster\/(?!durability\.ts$)/,
   /^harness\/client\/(http-transport|open-connections|open-stream|websocket)\.ts$/,
   /^harness\/run\/(follow\/|(history-file|stored-run|run-progress|interruptible-check|try-faults)\.ts$)/,
   /^harness\/support\/(?!(time|random|units|format|errors|exit-codes)\.ts$)/,

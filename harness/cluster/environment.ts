@@ -15,6 +15,7 @@ import type { Transport } from '../client/transport.ts';
 import type { ResolvedCompose } from '../config/compose-project.ts';
 import type { Definitions } from '../config/definition-file.ts';
 import type { SystemReference } from '../config/systems.ts';
+import type { TracedCalls } from '../config/traced-calls.ts';
 import type { RecordedStatement } from '../diagnosis/statements.ts';
 import type { MessageCounts } from '../store/run-record.ts';
 import type { Time } from '../support/time.ts';
@@ -31,6 +32,8 @@ export interface ClusterPlan {
   readonly protocol?: MaelstromProtocol | undefined;
   /** The run has faults that act in proxies between the nodes: slow links, lost replies or resets. */
   readonly proxiesNodes?: boolean;
+  /** What the run's faults need from a tracer, in an environment that has no other means. */
+  readonly traced?: TracedCalls;
   /** Takes over each connection of a node to a `service` or a mock, instead of the link's proxy. */
   readonly intercept?: (link: Link, client: Duplex, server: Endpoint) => void;
   readonly nodes: readonly string[];
@@ -90,6 +93,8 @@ export interface RunningCluster {
    * processes, `worker` selects the process. `process` is the client's number in the history.
    */
   client(worker: number, process?: number): Performer;
+  /** Called after the setup, before the first client starts. */
+  beginLoad?(): Promise<void>;
   /** Creates a transport for the harness's own requests. */
   transport(): Transport;
   /** Resolves to undefined if the node does not respond within `timeoutMs`. */

@@ -35,6 +35,31 @@ export const noFailedWrite = (nodes: readonly NodeName[]): Miss => ({
   remedy: 'keep the data in {{directory}}; a node that preallocates its files needs a longer fault or a higher --rate',
 });
 
+const useDirectory = 'keep all files in {{directory}}, the only disk that gets faults';
+
+export const isDiagnosticFile = (path: string): boolean => /^\/var\/log\/|\.(log|out|err|pid|lock)$/.test(path);
+
+export const dataOutside = (node: NodeName, path: string): Miss => ({
+  kind: 'bypassed',
+  what: `${node} writes ${path}, outside the data directory`,
+  remedy: useDirectory,
+});
+
+export const outsideFileNote = (node: NodeName, path: string): string =>
+  `${node} writes ${path}; if that file holds data, disk faults missed it: ${useDirectory}`;
+
+export const noDataWritten = (nodes: readonly NodeName[]): Miss => ({
+  kind: 'inapplicable',
+  what: `${nodes.join(', ')} wrote no file in the data directory during the load`,
+  remedy: useDirectory,
+});
+
+export const noClockRead = (nodes: readonly NodeName[]): Miss => ({
+  kind: 'inapplicable',
+  what: `${nodes.join(', ')} did not read a skewed clock`,
+  remedy: 'a program that reads only the monotonic clock is affected only by clock:drift',
+});
+
 /** Reports `miss` until the count of one of the nodes has risen. */
 export async function untilCountRises(
   nodes: readonly NodeName[],

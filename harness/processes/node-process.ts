@@ -50,6 +50,8 @@ export interface NodeProcessOptions {
   spawn(command: Command, logPath: string): ChildProcess;
   /** For nodes that may fork: the live processes in the process tree of `pid`. */
   descendants?(pid: number): readonly OwnedProcess[];
+  /** Called once the process tree is dead. Kills and starts wait for it. */
+  afterExit?(): Promise<void> | undefined;
   /** Removes all data. */
   wipe(): void;
   /** Called before a process is spawned. */
@@ -247,7 +249,7 @@ export class NodeProcess {
     });
     child.once('exit', () => {
       if (child.pid !== undefined) killOrphans(child.pid);
-      this.#descendantsKilled = this.#waitForSignal(child, 'SIGKILL');
+      this.#descendantsKilled = this.#waitForSignal(child, 'SIGKILL').then(this.#options.afterExit);
       this.#descendantsKilled.catch(() => undefined); // reported where it is awaited
       onExit(child.pid ?? 0, describeExit(child), this.#expectedToExit === child);
       if (this.#child !== child) return;

@@ -18,27 +18,30 @@ const helperEnv = { ...env, FAULTLINE_HELPER_PROCESS: '1' };
 
 /**
  * Starts a node that appends to `logPath`. Without `program`, it is a Node script that announces itself on stdout and
- * exits when stdin closes.
+ * exits when stdin closes. A `launcher` executes the command, and changes the user itself.
  */
-export const startNode = (
-  { program, arguments: args, environment }: Command,
+export function startNode(
+  { program, arguments: given, environment }: Command,
   logPath: string,
   directory?: string,
   user?: UserIds,
-): ChildProcess =>
-  withLog(logPath, (log) =>
+  launcher: readonly string[] = [],
+): ChildProcess {
+  const [file, ...args] = [...launcher, program ?? process.execPath, ...given];
+  return withLog(logPath, (log) =>
     program === undefined
-      ? execa(process.execPath, args, { ...common, env, stdin: 'pipe', stdout: 'pipe', stderr: log })
-      : execa(program, args, {
+      ? execa(file!, args, { ...common, env, stdin: 'pipe', stdout: 'pipe', stderr: log })
+      : execa(file!, args, {
           ...common,
           ...(directory === undefined ? {} : { cwd: directory }),
-          ...user,
+          ...(launcher.length === 0 && user),
           env: { ...environment },
           stdin: 'ignore',
           stdout: log,
           stderr: log,
         }),
   );
+}
 
 /** Starts a helper or client process, which communicates over IPC and exits when the channel closes. */
 export const startIpcChild = (

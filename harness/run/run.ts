@@ -4,6 +4,7 @@ import type { ClusterPlan, Crash, RunningCluster } from '../cluster/environment.
 import { exitMessage } from '../cluster/node-log.ts';
 import { disruptsClients, shapesLinks } from '../config/fault-settings.ts';
 import { withConfig } from '../config/in-use.ts';
+import { tracedCallsFor } from '../config/traced-calls.ts';
 import { environmentNamed, outlivesRun } from '../environments/catalogue.ts';
 import { isSimulated } from '../environments/simulated/is-simulated.ts';
 import { ScheduleRecording } from '../schedule/recording.ts';
@@ -99,6 +100,7 @@ async function runPhases(options: RunOptions): Promise<RunState> {
       const leader = leaderIn(plan.system.health, statuses);
       const { faults, skipped } = leader === undefined ? withoutLeader(plan, selection) : selection;
       state.skippedFaults = skipped;
+      if (running.beginLoad !== undefined) await running.beginLoad();
       const clients = startClients(state, running, leader);
       try {
         await loadWithFaults(state, running, faults);
@@ -216,6 +218,7 @@ function clusterPlan({ plan, runDirectory, storeDirectory, basePort, journal }: 
     clientProcesses,
     journal,
     protocol: workload.maelstrom,
+    traced: tracedCallsFor(plan.nemesis, system),
     ...where,
     ...upgraded,
   };

@@ -134,7 +134,7 @@ function statOf(pid: number): Stat {
     number,
     number,
   ];
-  return { pid, state: stateOf(fields[0]!), parent, session, startedTicks };
+  return { pid, state: stateOf(fields[0]!, pid), parent, session, startedTicks };
 }
 
 export function namesIn(directory: string): string[] {

@@ -5,6 +5,7 @@
 // Not execa: importing it takes about 130 ms of CPU time, and every system lookup loads this file.
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
+import { constants } from 'node:os';
 import type { ProcessState } from '../../nemesis/cluster.ts';
 
 export interface ProcessIdentity {
@@ -20,16 +21,25 @@ interface Entry {
 
 /** A zombie (exited but not yet reaped) counts as `gone`. */
 export function processState(pid: number): ProcessState {
-  return stateOf(entryOf(pid)?.letter ?? '');
+  return stateOf(entryOf(pid)?.letter ?? '', pid);
 }
 
 /**
- * Maps a state letter of proc(5) and ps(1). A traced process (`t`) stops only briefly at system calls, so it counts as
- * running.
+ * The threads that our tracers keep stopped: after SIGSTOP, or in a blocked call. The kernel shows them with the same state
+ * as during the brief stop at a system call.
  */
-export function stateOf(letter: string): ProcessState {
+export const tracedStops = new Map<number, 'paused' | 'held'>();
+
+/** Maps a state letter of proc(5) and ps(1). */
+export function stateOf(letter: string, pid: number): ProcessState {
   if ('ZX'.includes(letter)) return 'gone';
-  return letter === 'T' ? 'stopped' : 'running';
+  const traced = letter === 't' ? tracedStops.get(pid) : undefined;
+  return letter === 'T' || traced === 'paused' || (traced === 'held' && hasPendingStop(pid)) ? 'stopped' : 'running';
+}
+
+function hasPendingStop(pid: number): boolean {
+  const [, mask = '0'] = /^ShdPnd:\s+(\w+)/m.exec(read(`/proc/${pid}/status`) ?? '') ?? [];
+  return ((BigInt(`0x${mask}`) >> BigInt(constants.signals.SIGSTOP - 1)) & 1n) === 1n;
 }
 
 /** Undefined when there is no such process. */

@@ -10,7 +10,17 @@ import type { ActionDefinition, CapabilityMethod, CapabilityName } from './defin
 import { administer } from './kinds/admin.ts';
 import { driftClocks, stepClock } from './kinds/clocks.ts';
 import { loseReplies, resetConnections } from './kinds/connections.ts';
-import { destroyData, fillDisk, flipBit, forgeData, rotData, slowSyncs, stallSyncs, tearLog } from './kinds/disks.ts';
+import {
+  destroyData,
+  failDisk,
+  fillDisk,
+  flipBit,
+  forgeData,
+  rotData,
+  slowSyncs,
+  stallSyncs,
+  tearLog,
+} from './kinds/disks.ts';
 import { cut, type DirectedLink, shape } from './kinds/links.ts';
 import { add, handOver, order, takeOut } from './kinds/membership.ts';
 import { kill, pause, pauseClient, starveCpu, upgrade } from './kinds/processes.ts';
@@ -28,6 +38,7 @@ export const actionKinds = {
   'rot-data': rotData,
   'forge-data': forgeData,
   'destroy-data': destroyData,
+  'fail-disk': failDisk,
   'starve-cpu': starveCpu,
   pause,
   kill,

@@ -25,6 +25,8 @@ const readOnlyMethods: { readonly [Name in Exclude<CapabilityMethod, Recorded>]:
   'disks.syncMs': true,
   'stalls.waitingMs': true,
   'space.leftBytes': true,
+  'space.failedCalls': true,
+  'diskErrors.failedCalls': true,
   'diskDamage.hasLog': true,
   'dataLoss.missing': true,
   'processors.withheldMs': true,

@@ -62,6 +62,8 @@ export const clock = (only?: ClockChange['kind']): Fault<ClockTarget> => ({
       : undefined;
   },
 
+  observe: ({ hits }, { nodes }) => hits?.clock?.(nodes),
+
   inject: (stage: Stage, target) => onEach(target.nodes, (node) => skew(stage, node, target.change)),
 
   async hold({ cluster, time, signal }: Stage, { nodes, change }) {

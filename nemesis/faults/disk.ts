@@ -3,13 +3,14 @@
  *
  * - `torn`: a power loss leaves a partial record after the synced ones, which recovery must truncate.
  * - `full`: writes fail for lack of space, so the node must stop without acknowledging them.
+ * - `error`: syncs, writes or reads fail with EIO. The node may stop, but must not serve wrong data. Only by name.
  * - `rot`: one bit flips in data that the node can recover from its peers. It must do so, and never serve the bad data.
  * - `forge`: like `rot`, but everything derived from the data is changed to match.
  * - `flip`: one bit flips in synced data. Consensus then guarantees only that the node notices and refuses to start, so
  *   this variant runs only if requested by name, and healing restores the disk.
  */
 
-import type { Cluster, DiskSpace, NodeName } from '../cluster.ts';
+import { type Cluster, type DiskCalls, type DiskSpace, diskCalls, type NodeName } from '../cluster.ts';
 import {
   type Evidence,
   type Fault,
@@ -20,12 +21,13 @@ import {
   unproven,
 } from '../fault.ts';
 import { minorityTargetSets } from './data-loss.ts';
+import { untilCallsFail } from './failed-calls.ts';
 import { type FaultKind, perNode } from './kind.ts';
 import { formatStates, inState, processStates } from './process-states.ts';
 import { queryNode } from './query-node.ts';
 import { chooseTargets, type TargetSet } from './targets.ts';
 
-export const diskFaultKinds = ['torn', 'full', 'rot', 'forge', 'flip'] as const;
+export const diskFaultKinds = ['torn', 'full', 'rot', 'forge', 'flip', 'error'] as const;
 export type DiskFaultKind = (typeof diskFaultKinds)[number];
 /** Every correct system survives these. */
 const survivableDiskFaultKinds = ['torn', 'full'] as const;
@@ -38,6 +40,8 @@ export type DiskTarget = {
   readonly nodes: readonly NodeName[];
   /** The fraction of the record that was written, or the bit's relative position in the log, from 0 to 1. */
   readonly share: number;
+  /** For `error`. */
+  readonly calls?: DiskCalls;
 };
 
 /** Time for a node to write something and find its disk full. */
@@ -46,7 +50,7 @@ const pollIntervalMs = 50;
 
 export const disk = (only?: DiskFaultKind): Fault<DiskTarget> => ({
   name: 'disk',
-  summary: `disk faults: ${defaultDiskFaultKinds.join(', ')}; flip only if named`,
+  summary: `disk faults: ${defaultDiskFaultKinds.join(', ')}; flip and error only if named`,
   rhythm: { holdMs: [300, 3000], gapMs: [800, 2500] },
 
   possible(cluster) {
@@ -59,15 +63,18 @@ export const disk = (only?: DiskFaultKind): Fault<DiskTarget> => ({
     const trouble =
       only ?? context.draw(defaultDiskFaultKinds.filter((one) => supportedKinds(context.cluster).includes(one)));
     // Only a running node can find its disk full. Preventing more than a minority from starting would test nothing new.
-    const candidates = trouble === 'full' ? context.running : context.cluster.nodes;
+    const candidates = trouble === 'full' || trouble === 'error' ? context.running : context.cluster.nodes;
     const target =
       trouble === 'rot' || trouble === 'forge'
         ? chooseTargets(context, candidates, undefined, minorityTargetSets)
         : chooseTargets(context, candidates, trouble === 'flip' ? 'minority' : undefined);
-    return target.nodes.length > 0 ? { trouble, ...target, share: context.random() } : undefined;
+    // Programs most often mishandle a failed sync, so the first injection tests that.
+    const calls = trouble === 'error' && { calls: context.gentle ? diskCalls[0] : context.draw(diskCalls) };
+    return target.nodes.length > 0 ? { trouble, ...target, ...calls, share: context.random() } : undefined;
   },
 
-  observe: ({ hits }, { trouble, nodes }) => (trouble === 'full' ? hits?.fullDisk?.(nodes) : undefined),
+  observe: ({ hits }, { trouble, nodes }) =>
+    trouble === 'full' || trouble === 'error' ? hits?.fullDisk?.(nodes) : undefined,
 
   inject: (stage: Stage, target) => injectors[target.trouble](stage, target),
 
@@ -77,6 +84,7 @@ export const disk = (only?: DiskFaultKind): Fault<DiskTarget> => ({
       nodes.map(async (node) => {
         if (trouble === 'flip') await required(cluster.diskDamage).restore(node);
         if (trouble === 'full') await freeSpace(cluster, node);
+        if (trouble === 'error') await required(cluster.diskErrors).repair(node);
         await processes.start(node);
       }),
     );
@@ -87,7 +95,7 @@ export const disk = (only?: DiskFaultKind): Fault<DiskTarget> => ({
   },
 });
 
-function supportedKinds({ processes, diskDamage, space }: Cluster): readonly DiskFaultKind[] {
+function supportedKinds({ processes, diskDamage, space, diskErrors }: Cluster): readonly DiskFaultKind[] {
   if (processes === undefined) return [];
   const capabilities = {
     torn: diskDamage,
@@ -95,6 +103,7 @@ function supportedKinds({ processes, diskDamage, space }: Cluster): readonly Dis
     rot: diskDamage?.rot,
     forge: diskDamage?.forge,
     flip: diskDamage,
+    error: diskErrors,
   };
   return diskFaultKinds.filter((trouble) => capabilities[trouble] !== undefined);
 }
@@ -117,6 +126,7 @@ const injectors: Readonly<Record<DiskFaultKind, (stage: Stage, target: DiskTarge
     // A node that another fault had already stopped did not stop for lack of space.
     const nodes = target.nodes.filter((_, index) => filled[index] !== undefined);
     if (nodes.length === 0) return unmeasurable('another fault stopped the nodes before their disks were full', {});
+    if (space.failedCalls !== undefined) return untilCallsFail(stage, nodes, 'ENOSPC', space.failedCalls);
     for (;;) {
       const states = await processStates(processes, nodes);
       const gone = inState(states, 'gone');
@@ -129,6 +139,12 @@ const injectors: Readonly<Record<DiskFaultKind, (stage: Stage, target: DiskTarge
       }
       await stage.time.sleep(pollIntervalMs, stage.signal);
     }
+  },
+
+  async error(stage, { nodes, calls }) {
+    const errors = required(stage.cluster.diskErrors);
+    await Promise.all(nodes.map((node) => errors.fail(node, calls!)));
+    return untilCallsFail(stage, nodes, 'EIO', errors.failedCalls);
   },
 
   rot: (stage, target) => corruptData(stage, target, 'rot', 'a flipped bit in their data'),
@@ -196,10 +212,11 @@ export const diskKind: FaultKind<DiskTarget, DiskFaultKind> = {
   inAll: 'always',
   needs: 'space',
   remedy: 'use --environment docker',
-  actions: ['flip-bit', 'tear-log', 'rot-data', 'forge-data', 'fill-disk'],
+  actions: ['flip-bit', 'tear-log', 'rot-data', 'forge-data', 'fill-disk', 'fail-disk'],
   steps: ['kill'],
-  actionsOf: ({ nodes, trouble, share }) =>
+  actionsOf: ({ nodes, trouble, share, calls }) =>
     perNode(nodes, (node) => {
+      if (calls !== undefined) return { kind: 'fail-disk', node, calls };
       if (trouble === 'full') return { kind: 'fill-disk', node };
       return trouble === 'flip' ? { kind: 'flip-bit', node, share } : { kind: 'kill', node };
     }),

@@ -1,10 +1,10 @@
 /**
- * Power loss, for any program: the process is killed and its disk loses all unsynced writes. Evidence: of two marker
- * files, the synced one survives and the unsynced one does not.
+ * Power loss, for any program: the process is killed and its disk loses unsynced writes. Evidence: the node's own traced
+ * changes, or else two marker files, of which only the synced one survives.
  */
 
-import type { Cluster, Power } from '../cluster.ts';
-import { type Fault, proven, type Stage, unproven } from '../fault.ts';
+import type { Cluster, NodeName, Power, Remains, TracedRemains } from '../cluster.ts';
+import { type Evidence, type Fault, proven, type Stage, unproven } from '../fault.ts';
 import { type KillTarget, kill } from './kill.ts';
 import { byTargetSet, type FaultKind, perNode } from './kind.ts';
 import type { TargetSet } from './targets.ts';
@@ -22,12 +22,26 @@ export const power = (only?: TargetSet): Fault<KillTarget> => ({
   async inject({ cluster }: Stage, { nodes }) {
     const supply = powerOf(cluster);
     const left = await Promise.all(nodes.map((node) => supply.cut(node)));
-    const measured = { left: Object.fromEntries(nodes.map((node, index) => [node, { ...left[index]! }])) };
+    if (left.length > 0 && left.every((one) => 'discarded' in one)) return describeLosses(nodes, left);
+    const measured = { left: Object.fromEntries(nodes.map((node, index) => [node, { ...(left[index] as Remains) }])) };
     return left.every(({ synced, unsynced }) => synced && !unsynced)
       ? proven(`the disks of ${nodes.join(', ')} kept only what was synced`, measured)
       : unproven('a disk kept unsynced data, or lost synced data', measured);
   },
 });
+
+const maxShown = 3;
+const maxStored = 20;
+
+function describeLosses(nodes: readonly NodeName[], left: readonly TracedRemains[]): Evidence {
+  const lines = left.map(({ discarded, changes, syncs }, at) => {
+    if (discarded.length === 0) return `${nodes[at]} lost nothing after ${changes} changes and ${syncs} syncs`;
+    const more = discarded.length > maxShown ? [`and ${discarded.length - maxShown} more`] : [];
+    return `${nodes[at]} lost: ${[...discarded.slice(0, maxShown).map(({ what }) => what), ...more].join(', ')}`;
+  });
+  const stored = left.map((one, at) => [nodes[at], { ...one, discarded: one.discarded.slice(0, maxStored) }]);
+  return proven(lines.join('; '), { left: Object.fromEntries(stored) });
+}
 
 function powerOf({ power }: Cluster): Power {
   if (power === undefined) throw new Error('power: this environment cannot cut the power of nodes');

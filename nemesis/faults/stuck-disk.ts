@@ -26,6 +26,8 @@ export const stuckDisk = (only?: TargetSet): Fault<StuckDiskTarget> => ({
     return target.nodes.length > 0 ? target : undefined;
   },
 
+  observe: ({ hits }, { nodes }) => hits?.stuckDisk?.(nodes),
+
   async inject({ cluster, time, signal }: Stage, { nodes }) {
     const stalls = stallsOf(cluster);
     await Promise.all(nodes.map((node) => stalls.stall(node)));

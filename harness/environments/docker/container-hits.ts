@@ -1,12 +1,18 @@
 /** Confirms that faults hit a user's program in containers, which share nothing but their network. */
 import type { HitCheck, Link, LinkEffect, Miss, NodeName } from '../../../nemesis/cluster.ts';
-import { joinsSameNodes, noFailedWrite, unlessUsed, untilCountRises } from '../../cluster/misses.ts';
+import {
+  dataOutside,
+  isDiagnosticFile,
+  joinsSameNodes,
+  noDataWritten,
+  noFailedWrite,
+  outsideFileNote,
+  unlessUsed,
+  untilCountRises,
+} from '../../cluster/misses.ts';
 import { unshapedDatagrams } from '../../network/direct-traffic.ts';
 import { usedLinksOf } from '../../network/proxy-control.ts';
 import type { Host } from './host.ts';
-
-const diagnosticFile = /^\/var\/log\/|\.(log|out|err|pid|lock)$/;
-const remedy = 'keep all files in {{directory}}, the only disk that gets faults';
 
 export class ContainerHits {
   /** On the hosts' clock. The files that a node wrote before, such as its configuration, hold no data of clients. */
@@ -47,24 +53,22 @@ export class ContainerHits {
 
   readonly power = async (nodes: readonly NodeName[]): Promise<HitCheck> => {
     const outside = await this.#dataOutside(nodes);
-    const what = `${nodes.join(', ')} wrote no file in the data directory during the load`;
     const isUsed = nodes.some((node) => this.#usesDisk.has(node));
-    return async () => outside ?? (isUsed ? undefined : { kind: 'inapplicable', what, remedy });
+    return async () => outside ?? (isUsed ? undefined : noDataWritten(nodes));
   };
 
   async #dataOutside(nodes: readonly NodeName[]): Promise<Miss | undefined> {
     await Promise.all(nodes.map((node) => this.#findFiles(node)));
     const node = nodes.find((one) => this.#outside.has(one));
     if (node === undefined) return undefined;
-    return { kind: 'bypassed', what: `${node} writes ${this.#outside.get(node)}, outside the data directory`, remedy };
+    return dataOutside(node, this.#outside.get(node)!);
   }
 
   async #findFiles(node: NodeName): Promise<void> {
     const { onDisk, elsewhere } = await this.#hostOf(node).writtenFiles(this.loadStartMs ?? 0);
     if (onDisk.length > 0) this.#usesDisk.add(node);
-    const data = elsewhere.find((path) => !diagnosticFile.test(path));
+    const data = elsewhere.find((path) => !isDiagnosticFile(path));
     if (data !== undefined) this.#outside.set(node, data);
-    else if (elsewhere.length > 0 && this.notes.length === 0)
-      this.notes.push(`${node} writes ${elsewhere[0]}; if that file holds data, disk faults missed it: ${remedy}`);
+    else if (elsewhere.length > 0 && this.notes.length === 0) this.notes.push(outsideFileNote(node, elsewhere[0]!));
   }
 }

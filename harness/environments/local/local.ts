@@ -73,6 +73,7 @@ import { InterceptedRoutes } from './intercepted-routes.ts';
 import { LocalHits } from './local-hits.ts';
 import { OutsideServers } from './outside-servers.ts';
 import { PortCheck } from './port-check.ts';
+import { TracedNodes, tracerFor } from './traced-nodes.ts';
 
 const host = '127.0.0.1';
 const readyCheckTimeoutMs = 2000;
@@ -103,7 +104,8 @@ async function start(
   }
   await assertPortsAvailable(plan);
   const withProgram = await withPackage(plan, options.notify ?? (() => undefined), signal);
-  return startOrStop(new LocalCluster(withProgram, time, options), signal).catch((error: Error) => {
+  const tracer = await tracerFor(plan);
+  return startOrStop(new LocalCluster(withProgram, time, options, tracer), signal).catch((error: Error) => {
     // It may quote a node's log.
     error.message = plan.system.redact?.(error.message) ?? error.message;
     throw error;
@@ -123,6 +125,7 @@ export class LocalCluster implements RunningCluster {
   readonly #headers: Readonly<Record<string, string>>;
   readonly #control: NodeControl;
   readonly #assertions: LocalAssertions;
+  readonly #traced: TracedNodes | undefined;
   readonly #crashes: Crash[] = [];
   /** The originals of logs in which a bit was flipped. These nodes are expected to exit. */
   readonly #flipped = new Map<NodeName, Buffer>();
@@ -152,7 +155,12 @@ export class LocalCluster implements RunningCluster {
   #stopped: Promise<void> | undefined;
 
   /** Does not start any process. */
-  constructor(plan: ClusterPlan, time: Time, { keepData = false, notify = () => undefined }: LocalOptions) {
+  constructor(
+    plan: ClusterPlan,
+    time: Time,
+    { keepData = false, notify = () => undefined }: LocalOptions,
+    tracer?: string,
+  ) {
     this.#plan = plan;
     this.#time = time;
     this.#keepData = keepData;
@@ -163,6 +171,14 @@ export class LocalCluster implements RunningCluster {
     markData(this.dataDirectory, this.#clusterId);
     this.#assertions = new LocalAssertions(plan, time, this.dataDirectory);
     mkdirSync(plan.runDirectory, { recursive: true });
+    if (tracer !== undefined)
+      this.#traced = new TracedNodes({
+        program: tracer,
+        plan,
+        time,
+        dataDirectory: this.dataDirectory,
+        processOf: (node) => this.#processOf(node),
+      });
     this.#nodes = new Map(
       [...plan.nodes, ...onceNodes(plan.system.topology)].map((name, index) => [name, this.#node(name, index)]),
     );
@@ -340,6 +356,10 @@ export class LocalCluster implements RunningCluster {
     return address && tls ? { ...address, tls } : address;
   }
 
+  async beginLoad(): Promise<void> {
+    await this.#traced?.disks?.beginLoad();
+  }
+
   client(worker: number): Performer {
     return this.#clients!.client(worker);
   }
@@ -362,7 +382,14 @@ export class LocalCluster implements RunningCluster {
 
   notes(): readonly string[] {
     const ofGuards = [...this.#guarded.values()].flatMap(({ notes }) => [...notes]);
-    return [...this.#mockNotes, ...(this.#hits?.notes ?? []), ...this.#outside.notes, ...ofGuards, ...this.#onceNotes];
+    return [
+      ...this.#mockNotes,
+      ...(this.#hits?.notes ?? []),
+      ...this.#outside.notes,
+      ...ofGuards,
+      ...this.#onceNotes,
+      ...(this.#traced?.notes ?? []),
+    ];
   }
 
   outsideServers(): readonly string[] {
@@ -385,7 +412,7 @@ export class LocalCluster implements RunningCluster {
   infrastructureError(): string | undefined {
     const exitStatus = this.#stopped === undefined ? this.#supervisor?.exitStatus : undefined;
     return exitStatus === undefined
-      ? this.#trespass
+      ? (this.#trespass ?? this.#traced?.failure)
       : `the run's supervisor, which hosts all links between nodes, terminated with ${exitStatus}`;
   }
 
@@ -405,6 +432,7 @@ export class LocalCluster implements RunningCluster {
     // A start in progress settles soon, since the nodes are halted. Wait for it, so that what it created is stopped
     // too.
     await this.#starting?.catch(() => undefined);
+    await this.#traced?.close();
     this.#hits?.close();
     this.#intercepted.close();
     this.#assertions.close();
@@ -457,6 +485,7 @@ export class LocalCluster implements RunningCluster {
     const dataDirectory = join(this.dataDirectory, name);
     const role = roleOf(system.topology, name);
     const { redact = (text) => text } = system;
+    let launcher: readonly string[] | undefined;
     const node: NodeProcessOptions = {
       name,
       host,
@@ -469,8 +498,9 @@ export class LocalCluster implements RunningCluster {
           chmodSync(this.dataDirectory, 0o711);
           chownSync(dataDirectory, user.uid, user.gid);
         }
-        return startNode(command, path, system.processes?.folder, user);
+        return startNode(command, path, system.processes?.folder, user, launcher);
       },
+      afterExit: () => this.#traced?.end(name),
       ...(system.processes?.fixedPorts === undefined
         ? {}
         : {
@@ -512,6 +542,7 @@ export class LocalCluster implements RunningCluster {
         return { ...command, environment: { ...environment, ...environmentMarkerOf(this.#clusterId, name) } };
       },
       onStarting: async () => {
+        launcher = await this.#traced?.start(name, userIdsOf(role?.user));
         await this.#requireSupervisor().setStarting(name, true);
         // A node may connect to its own address as soon as it listens. MongoDB leaves its replica set if that fails.
         const port = this.#ports.get(name)?.peerPort;
@@ -560,7 +591,7 @@ export class LocalCluster implements RunningCluster {
 
   /** Reference systems are single processes that know only the addresses of the proxies. */
   #observeHits(): Pick<Cluster, 'hits'> {
-    if (this.#ports.size === 0) return {};
+    if (this.#ports.size === 0) return this.#traced === undefined ? {} : { hits: this.#traced.hits };
     const isProcess = (node: NodeName): boolean => this.#nodeOf(node) instanceof NodeProcess;
     const commandOf = (node: NodeName) => (isProcess(node) ? this.#processOf(node).command : undefined);
     this.#hits = new LocalHits({
@@ -574,7 +605,7 @@ export class LocalCluster implements RunningCluster {
       processesOf: (node) => this.#processesOf(node),
     });
     const { links, stop } = this.#hits;
-    return { hits: { links, stop, ...observeUpgrades(this.#plan.system, commandOf) } };
+    return { hits: { links, stop, ...this.#traced?.hits, ...observeUpgrades(this.#plan.system, commandOf) } };
   }
 
   #diskDamage(): Pick<Cluster, 'diskDamage'> {
@@ -670,6 +701,8 @@ export class LocalCluster implements RunningCluster {
       ...links,
       ...linksOfTopology(system, routes),
       ...connectionCapability([...routes, ...proxies.routes], [supervisor.control, proxies.control]),
+      // The hooks of a reference system take precedence.
+      ...this.#traced?.capabilities,
       ...(clocks === undefined ? {} : { clocks }),
       ...(membership === undefined ? {} : { membership }),
       ...(disks === undefined ? {} : { disks }),

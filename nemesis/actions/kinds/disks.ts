@@ -1,3 +1,5 @@
+import { z } from 'zod';
+import { diskCalls } from '../../cluster.ts';
 import { at, define, ms, node, repairEach, share } from '../definition.ts';
 import { uniformWording } from '../wording.ts';
 import { startUnlessKilled } from './processes.ts';
@@ -78,6 +80,38 @@ export const fillDisk = define({
     state: 'bad disk',
     several: { started: 'given full disks', active: 'out of disk space', ended: 'given disk space again' },
     one: { of: 'disk', onsetVerb: 'became', started: (be) => `${be} full`, ended: (be) => `${be} emptied` },
+  },
+});
+
+/** The node may stop. At the end, it restarts on a working disk. */
+export const failDisk = define({
+  fields: { node, calls: z.enum(diskCalls) },
+  capability: 'diskErrors',
+  endsWithProcess: true,
+  stopsNode: true,
+  begin: (errors, { node, calls }) => errors.fail(node, calls),
+  async end(errors, action, now) {
+    await errors.repair(action.node);
+    await startUnlessKilled(action, now);
+  },
+  heal: (errors, { nodes }) => repairEach(nodes, 'repair the disk of', (node) => errors.repair(node)),
+  recorders: {
+    'diskErrors.fail'(log, node, calls) {
+      if (!log.isActiveOn('kill', node)) log.begin({ node, calls });
+    },
+    'diskErrors.repair'(log, node) {
+      if (log.isActive(at(node))) log.endProcess(node);
+    },
+  },
+  wording: {
+    state: 'bad disk',
+    several: { started: 'given failing disks', active: 'on failing disks', ended: 'restarted on working disks' },
+    one: {
+      of: 'disk',
+      onsetVerb: 'began',
+      started: (be, [action]) => `${be} failing all ${action!.calls}`,
+      ended: (be) => `${be} repaired, with a restart`,
+    },
   },
 });
 

@@ -1,0 +1,130 @@
+/** The disk faults of traced nodes, and the checks that they hit the nodes' data. */
+import { realpathSync } from 'node:fs';
+import type { Cluster, HitCheck, HitObserver, NodeName, TracedRemains } from '../../../nemesis/cluster.ts';
+import { mockRoles } from '../../../system-under-test/contract/topology.ts';
+import type { ClusterPlan } from '../../cluster/environment.ts';
+import { dataOutside, isDiagnosticFile, noDataWritten, outsideFileNote } from '../../cluster/misses.ts';
+import type { NodeProcess } from '../../processes/node-process.ts';
+import { compileCache } from '../../support/installation.ts';
+import { type Random, randomFrom } from '../../support/random.ts';
+import { TracedDisk } from '../../tracer/disk/traced-disk.ts';
+
+export class TracedDisks {
+  /** A power loss that was applied only in part leaves a state that no machine would. */
+  failure: string | undefined;
+  readonly #plan: ClusterPlan;
+  readonly #disks: ReadonlyMap<NodeName, TracedDisk>;
+  readonly #processOf: (node: NodeName) => NodeProcess;
+  readonly #random: ReadonlyMap<NodeName, Random>;
+  /** The starts of the paths that the harness has made the nodes write. */
+  readonly #ownPaths: readonly string[];
+  readonly #failing = new Set<NodeName>();
+
+  constructor(plan: ClusterPlan, directoryOf: (node: NodeName) => string, processOf: (node: NodeName) => NodeProcess) {
+    // The journal of a mock is the record of what an outside service has done.
+    const mocks = mockRoles(plan.system.topology).flatMap(({ nodes }) => nodes);
+    const nodes = plan.nodes.filter((node) => !mocks.includes(node));
+    this.#plan = plan;
+    this.#processOf = processOf;
+    this.#disks = new Map(nodes.map((node) => [node, new TracedDisk(directoryOf(node), plan.traced!.reads)]));
+    this.#random = new Map(nodes.map((node) => [node, randomFrom(plan.seed, `power ${node}`)]));
+    this.#ownPaths = [realpathSync(plan.runDirectory), compileCache, directoryOf('.assertions')];
+  }
+
+  of(node: NodeName): TracedDisk | undefined {
+    return this.#disks.get(node);
+  }
+
+  async beginLoad(): Promise<void> {
+    await Promise.all(Array.from(this.#disks.values(), (disk) => disk.beginLoad()));
+  }
+
+  close(): void {
+    for (const { cache } of this.#disks.values()) cache.clear();
+  }
+
+  get capabilities(): Pick<Cluster, 'power' | 'disks' | 'stalls' | 'space' | 'diskErrors'> {
+    const failedCalls = async (node: NodeName): Promise<string[]> => [...(this.of(node)?.failedCalls ?? [])];
+    const diskErrors: Cluster['diskErrors'] = {
+      fail: (node, calls) => {
+        this.#failing.add(node);
+        return this.#fail(node, { calls, code: 'EIO' });
+      },
+      repair: async (node) => {
+        if (this.#failing.delete(node)) await this.#processOf(node).kill();
+      },
+      failedCalls,
+    };
+    return {
+      power: { cut: (node) => this.#processOf(node).killAnd(async () => this.#losePower(node)) },
+      disks: {
+        slowSync: async (node, delayMs) => this.of(node)?.slowSyncs(delayMs),
+        syncMs: async (node) => this.of(node)?.gate.medianMs ?? 0,
+      },
+      stalls: {
+        stall: async (node) => this.of(node)?.setStalled(true),
+        release: async (node) => this.of(node)?.setStalled(false),
+        waitingMs: async (node) => this.of(node)?.gate.waitingMs ?? 0,
+      },
+      space: {
+        // Overwrites fail too, as on btrfs and ZFS.
+        fill: (node) => this.#fail(node, { calls: 'writes', code: 'ENOSPC' }),
+        free: async (node) => this.of(node)?.fail(undefined),
+        failedCalls,
+      },
+      ...(this.#plan.traced!.reads && { diskErrors }),
+    };
+  }
+
+  get hits(): HitObserver {
+    const observe =
+      async (nodes: readonly NodeName[]): Promise<HitCheck> =>
+      async () => {
+        for (const node of nodes)
+          for (const [path, isSynced] of this.#outsideFilesOf(node))
+            if (isSynced || !isDiagnosticFile(path)) return dataOutside(node, path);
+        return nodes.some((node) => this.of(node)?.isUsed) ? undefined : noDataWritten(nodes);
+      };
+    return { power: observe, fullDisk: observe, slowDisk: observe, stuckDisk: observe };
+  }
+
+  get notes(): string[] {
+    const disks = [...this.#disks];
+    const refused = new Set(disks.flatMap(([, disk]) => [...disk.refused]));
+    const outside = disks.flatMap(([node]) => this.#outsideFilesOf(node).map(([path]) => outsideFileNote(node, path)));
+    const limits = new Set(disks.flatMap(([, disk]) => [...disk.cache.limits]));
+    const mapping = disks.find(([, disk]) => disk.hasMappedFile && disk.failedCalls.size > 0);
+    return [
+      ...Array.from(
+        refused,
+        (name) => `the nodes were denied ${name}, which cannot be traced, so their use of it was not tested`,
+      ),
+      ...outside.slice(0, 1),
+      ...Array.from(limits, (limit) => `no fault could discard ${limit}`).slice(0, 3),
+      ...(mapping ? [`${mapping[0]} maps files into memory, where reads and writes did not fail`] : []),
+    ];
+  }
+
+  async #fail(node: NodeName, failure: Parameters<TracedDisk['fail']>[0]): Promise<void> {
+    const process = this.#processOf(node);
+    // A node that is starting would fail its start, which is another fault's heal.
+    await process.exclusively(async () => {
+      process.allowExit();
+      await this.of(node)?.fail(failure);
+    });
+  }
+
+  #losePower(node: NodeName): TracedRemains {
+    const { cache, changes = 0, syncs = 0 } = this.of(node) ?? {};
+    try {
+      return { changes, syncs, discarded: cache?.losePower(this.#random.get(node)!) ?? [] };
+    } catch (error) {
+      this.failure ??= `the power loss of ${node} could not be applied: ${(error as Error).message}`;
+      throw error;
+    }
+  }
+
+  #outsideFilesOf(node: NodeName): [path: string, isSynced: boolean][] {
+    return [...(this.of(node)?.outside ?? [])].filter(([path]) => !this.#ownPaths.some((own) => path.startsWith(own)));
+  }
+}

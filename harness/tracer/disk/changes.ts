@@ -1,0 +1,137 @@
+/** Interprets a call at its entry: saves what it is about to destroy, and records its change once it has happened. */
+import fs from 'node:fs';
+import { basename, dirname } from 'node:path';
+import type { TraceEvent } from '../protocol.ts';
+import { readMemory } from '../tracer.ts';
+import type { PathArgument, StorageRule } from './calls.ts';
+import { type Inode, ifExists, raw, readRange, statsOf } from './inodes.ts';
+import { maxCopyBytes } from './mapped-file.ts';
+import type { PageCache } from './page-cache.ts';
+import type { Entry } from './undo.ts';
+
+/** `result` is undefined if the thread was killed during the call. */
+export type Completion = (result: number | undefined) => void;
+
+const AT_FDCWD = -100;
+const PATH_MAX = 4096;
+const fallocateModes = { keepSize: 0x1, zeroes: 0x12, shifts: 0x28 };
+const unread = new Uint8Array();
+
+export const isSynchronous = ({ flags }: TraceEvent): boolean => (flags & fs.constants.O_DSYNC) !== 0;
+
+/** Undefined if the call changes nothing in the directory. */
+export function beginChange(cache: PageCache, event: TraceEvent, rule: StorageRule): Completion | undefined {
+  if (rule.paths !== undefined) return beginOnPaths(cache, event, rule);
+  // The event of a write is read late, but any later change of its path waits for the harness.
+  const file = cache.inodes.known(event.inode) ?? cache.inodes.at(event.path);
+  if (file?.number !== event.inode || file.kind !== 'file') return undefined;
+  const { args } = event;
+  if (rule.effect === 'write') return beginWrite(cache, file, event);
+  if (rule.effect === 'truncate') return beginResize(cache, file, args[1]!);
+  if (rule.effect === 'allocate') return beginAllocation(cache, file, event);
+  if (rule.effect === 'map') return () => cache.map(file);
+  const position = integerAt(event, rule.operand) ?? event.position;
+  // A call transfers less than 2 GiB, whatever it asks for.
+  const length = args[rule.detail!]! < 0 ? 2 ** 31 : args[rule.detail!]!;
+  return beginWrite(cache, file, withPreviousBytes(file, event, position, length));
+}
+
+function beginWrite(cache: PageCache, file: Inode, event: TraceEvent): Completion {
+  const { position, size, data } = event;
+  return (result) => {
+    const length = result ?? Math.min(event.length, statsOf(file).size - position);
+    if (length <= 0) return;
+    const isSaved = data.length >= Math.min(length, size - position);
+    cache.addData(
+      file,
+      isSaved ? { position, length, bytes: unread, previous: data.subarray(0, length), previousSize: size } : undefined,
+    );
+    if (result !== undefined && isSynchronous(event)) cache.sync(file);
+  };
+}
+
+function withPreviousBytes(file: Inode, event: TraceEvent, position: number, length: number): TraceEvent {
+  const end = position < 0 ? position : Math.min(event.size, position + Math.min(length, maxCopyBytes));
+  return { ...event, position, length, data: readRange(file, position, end) };
+}
+
+function beginResize(cache: PageCache, file: Inode, position: number): Completion | undefined {
+  const previousSize = statsOf(file).size;
+  if (position === previousSize || position < 0) return undefined;
+  const previous = previousSize - position > maxCopyBytes ? unread : readRange(file, position, previousSize);
+  return () => {
+    if (statsOf(file).size === previousSize) return;
+    const isSaved = position + previous.length >= previousSize;
+    cache.addData(file, isSaved ? { position, length: 0, bytes: undefined, previous, previousSize } : undefined);
+  };
+}
+
+function beginAllocation(cache: PageCache, file: Inode, event: TraceEvent): Completion | undefined {
+  const [, mode = 0, position = 0, length = 0] = event.args;
+  if (mode & fallocateModes.shifts) return () => cache.addData(file, undefined);
+  const grows = !(mode & fallocateModes.keepSize) && position + length > event.size;
+  const resize = grows ? beginResize(cache, file, position + length) : undefined;
+  if (!(mode & fallocateModes.zeroes)) return resize;
+  const write = beginWrite(cache, file, withPreviousBytes(file, event, position, length));
+  return (result) => {
+    write(result || Math.min(length, event.size - position));
+    resize?.(result);
+  };
+}
+
+function beginOnPaths(cache: PageCache, event: TraceEvent, rule: StorageRule): Completion | undefined {
+  const { inodes } = cache;
+  const paths = rule.paths!.map((argument) => pathOf(event, argument, rule.effect !== 'name'));
+  const inside = paths.filter((path) => inodes.contains(dirname(path)));
+  // What has left the directory is out of reach, and the changes before it cannot be undone without it.
+  const leaves = paths.includes(inodes.root) || (paths.length === 2 && inside.length === 1 && inside[0] === paths[0]);
+  if (leaves && rule.effect === 'name') return (result = 0) => void (result === 0 && cache.syncAll());
+  if (inside.length === 0) return undefined;
+  const before = inside.map((path) => inodes.at(path));
+  if (rule.effect === 'name' || !fs.existsSync(raw(inside[0]!))) return beginNaming(cache, rule, inside, before);
+  if (before[0]?.kind !== 'file') return undefined;
+  if (rule.effect === 'truncate') return beginResize(cache, before[0], event.args[1]!);
+  return openFlagsOf(event, rule) & fs.constants.O_TRUNC ? beginResize(cache, before[0], 0) : undefined;
+}
+
+/** Compares the entries, which also works if the thread is killed during its call. */
+function beginNaming(
+  cache: PageCache,
+  rule: StorageRule,
+  paths: readonly string[],
+  before: readonly (Inode | undefined)[],
+): Completion {
+  const { inodes } = cache;
+  const directories = paths.map((path) => inodes.at(dirname(path))!);
+  const verb = rule.effect === 'open' ? 'create' : rule.name.replace(/at2?$/, '');
+  return () => {
+    const entries = paths
+      .map((path, at): Entry => [directories[at]!, basename(path), before[at], inodes.at(path)])
+      .filter(([, , was, is]) => was !== is);
+    const affected = entries.flatMap(([, , was, is]) => [was, is]).filter((inode) => inode !== undefined);
+    const what = `${verb} ${paths.map((path) => inodes.nameOf(path)).join(' to ')}`;
+    if (entries.length > 0) cache.addEntries({ entries, inodes: affected, what });
+  };
+}
+
+function openFlagsOf(event: TraceEvent, { name, detail }: StorageRule): number {
+  if (detail === undefined) return fs.constants.O_TRUNC;
+  return (name === 'openat2' ? integerAt(event, detail) : event.args[detail]) ?? 0;
+}
+
+/** The 64-bit integer that an argument points to. */
+function integerAt({ thread, args }: TraceEvent, argument = -1): number | undefined {
+  const bytes = args[argument] ? readMemory(thread, args[argument], 8) : undefined;
+  return bytes?.length === 8 ? Number(bytes.readBigInt64LE()) : undefined;
+}
+
+/** A real path, apart from a last component that is missing or not followed. Empty if the call will fail. */
+function pathOf({ thread, args }: TraceEvent, [path, directory]: PathArgument, followsLink: boolean): string {
+  const text = readMemory(thread, args[path]!, PATH_MAX).toString('latin1').split('\0', 1)[0]!;
+  const descriptor = directory === undefined ? AT_FDCWD : args[directory]! | 0;
+  const base = text.startsWith('/') ? 'root' : descriptor === AT_FDCWD ? 'cwd' : `fd/${descriptor}`;
+  const given = `/proc/${thread}/${base}/${text.replace(/^\/proc\/self\b|^\/dev(?=\/fd\/)/, `/proc/${thread}`)}`;
+  const resolve = (name: string) => ifExists(() => fs.realpathSync.native(raw(name), 'latin1'));
+  if (/^\.{0,2}$/.test(basename(text))) return '';
+  return (followsLink ? resolve(given) : undefined) ?? resolve(dirname(given))?.concat('/', basename(given)) ?? '';
+}

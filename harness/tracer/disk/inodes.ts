@@ -1,0 +1,112 @@
+/**
+ * Holds files open, so that they can be found after a rename, and read after their removal. Paths are in Latin-1, which
+ * keeps every byte.
+ */
+import fs from 'node:fs';
+
+export interface Inode {
+  readonly kind: 'file' | 'directory' | 'symlink';
+  readonly number: bigint;
+  /** Of a symlink. */
+  readonly target: Buffer | undefined;
+  /** Replaced when a power loss brings back a removed inode. */
+  descriptor: number;
+}
+
+const O_PATH = 0o10000000;
+
+export const raw = (path: string): Buffer => Buffer.from(path, 'latin1');
+export const openPath = (path: string): number => fs.openSync(raw(path), O_PATH | fs.constants.O_NOFOLLOW);
+/** Leads to the inode itself, whatever has become of its names. */
+export const handleOf = ({ descriptor }: Inode): string => `/proc/self/fd/${descriptor}`;
+export const currentPathOf = (inode: Inode): string => fs.readlinkSync(handleOf(inode), 'latin1');
+export const statsOf = ({ descriptor }: Inode): fs.Stats => fs.fstatSync(descriptor);
+
+/** Undefined where the program's own call on that path fails too, or its thread has been killed. */
+export function ifExists<Result>(act: () => Result): Result | undefined {
+  try {
+    return act();
+  } catch (error) {
+    if (/^(ENOENT|ENOTDIR|ELOOP|ENAMETOOLONG|EACCES|ESRCH)$/.test((error as NodeJS.ErrnoException).code ?? ''))
+      return undefined;
+    throw error;
+  }
+}
+
+export class Inodes {
+  readonly root: string;
+  readonly #open = new Map<bigint, Inode>();
+
+  /** `directory` is a real path. */
+  constructor(directory: string) {
+    this.root = Buffer.from(directory).toString('latin1');
+  }
+
+  get count(): number {
+    return this.#open.size;
+  }
+
+  contains(realPath: string): boolean {
+    return realPath === this.root || realPath.startsWith(`${this.root}/`);
+  }
+
+  /** For reports. */
+  nameOf(path: string): string {
+    return raw(this.contains(path) ? path.slice(this.root.length + 1) || '.' : path)
+      .toString()
+      .replace(/ \(deleted\)$/, '');
+  }
+
+  known(number: bigint): Inode | undefined {
+    return this.#open.get(number);
+  }
+
+  /** Does not follow a final symlink. Undefined for sockets, pipes and devices. */
+  at(path: string): Inode | undefined {
+    const descriptor = ifExists(() => openPath(path));
+    if (descriptor === undefined) return undefined;
+    const stats = fs.fstatSync(descriptor, { bigint: true });
+    const kind = kindOf(stats);
+    if (kind === undefined || this.#open.has(stats.ino)) fs.closeSync(descriptor);
+    else {
+      const target = kind === 'symlink' ? fs.readlinkSync(raw(path), 'buffer') : undefined;
+      this.#open.set(stats.ino, { kind, number: stats.ino, target, descriptor });
+    }
+    return this.#open.get(stats.ino);
+  }
+
+  /** Everything below the root, without following links. */
+  list(directory = this.root): { readonly path: string; readonly stats: fs.BigIntStats }[] {
+    return (ifExists(() => fs.readdirSync(raw(directory), 'latin1')) ?? []).flatMap((name) => {
+      const path = `${directory}/${name}`;
+      const stats = ifExists(() => fs.lstatSync(raw(path), { bigint: true }));
+      return stats === undefined ? [] : [{ path, stats }, ...(stats.isDirectory() ? this.list(path) : [])];
+    });
+  }
+
+  closeAllExcept(needed: ReadonlySet<Inode> = new Set()): void {
+    for (const inode of this.#open.values()) {
+      if (needed.has(inode)) continue;
+      fs.closeSync(inode.descriptor);
+      this.#open.delete(inode.number);
+    }
+  }
+}
+
+function kindOf(stats: fs.BigIntStats): Inode['kind'] | undefined {
+  if (stats.isFile()) return 'file';
+  if (stats.isDirectory()) return 'directory';
+  return stats.isSymbolicLink() ? 'symlink' : undefined;
+}
+
+/** The bytes that the file has in this range. Shorter if they cannot be read. */
+export function readRange(file: Inode, start: number, end: number): Buffer {
+  const bytes = Buffer.allocUnsafe(Math.max(0, end - start));
+  const descriptor = bytes.length === 0 ? undefined : ifExists(() => fs.openSync(handleOf(file), 'r'));
+  if (descriptor === undefined) return Buffer.alloc(0);
+  try {
+    return bytes.subarray(0, fs.readSync(descriptor, bytes, 0, bytes.length, start));
+  } finally {
+    fs.closeSync(descriptor);
+  }
+}

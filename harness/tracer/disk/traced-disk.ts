@@ -1,0 +1,205 @@
+/** The disk of a traced node: decides whether each call runs, waits or fails. Its faults end with the incarnation. */
+import fs from 'node:fs';
+import { constants } from 'node:os';
+import type { DiskCalls } from '../../../nemesis/cluster.ts';
+import { nsPerMs } from '../../support/time.ts';
+import type { TraceEvent } from '../protocol.ts';
+import type { Interceptor, Tracer } from '../tracer.ts';
+import { readRules, type StorageRule, storageRules } from './calls.ts';
+import { beginChange, type Completion, isSynchronous } from './changes.ts';
+import { ifExists } from './inodes.ts';
+import { PageCache } from './page-cache.ts';
+import { SyncGate } from './sync-gate.ts';
+
+type Failure = { readonly calls: DiskCalls; readonly code: 'EIO' | 'ENOSPC' };
+type File = Pick<TraceEvent, 'inode' | 'path'>;
+
+const maxListed = 100;
+const isWrite = ({ effect }: StorageRule): boolean => ['write', 'copy', 'allocate'].includes(effect);
+
+export class TracedDisk implements Interceptor {
+  readonly rules: readonly StorageRule[];
+  readonly cache: PageCache;
+  /** The interfaces that the program has tried in vain. */
+  readonly refused = new Set<string>();
+  /** The files that it has changed outside its directory, and whether it has synced them. */
+  readonly outside = new Map<string, boolean>();
+  /** Since the last `fail`. */
+  readonly failedCalls = new Set<string>();
+  changes = 0;
+  syncs = 0;
+  hasMappedFile = false;
+  gate!: SyncGate;
+  #tracer!: Tracer;
+  #failure: Failure | undefined;
+  readonly #failedToSync = new Set<bigint>();
+  /** By thread. */
+  readonly #calls = new Map<number, { readonly complete: Completion; readonly isSync: boolean }>();
+  readonly #mappingsToSync = new Map<number, readonly File[]>();
+  /** The tracer lets only one thread at a time change files. */
+  #changingThread: number | undefined;
+
+  constructor(directory: string, tracesReads: boolean) {
+    this.rules = [...storageRules, ...(tracesReads ? readRules : [])];
+    this.cache = new PageCache(directory);
+  }
+
+  /** Whether the program has used its directory since the load began. */
+  get isUsed(): boolean {
+    return this.changes + this.syncs + this.failedCalls.size > 0 || this.hasMappedFile;
+  }
+
+  onStart(tracer: Tracer): void {
+    this.#tracer = tracer;
+    this.#failure = undefined;
+    this.gate = new SyncGate((thread) => tracer.send('proceed', thread));
+    this.cache.revalidate();
+    void this.#updateGates();
+  }
+
+  onEnd(): void {
+    this.gate.releaseAll();
+    this.#completeKilledChange();
+    this.#calls.clear();
+    this.cache.onProcessesEnded(this.#failedToSync);
+    this.#failedToSync.clear();
+  }
+
+  /** Makes the installation and the first start durable, as on a machine that has been up for a while. */
+  async beginLoad(): Promise<void> {
+    await this.#tracer.readClocks();
+    this.cache.syncAll();
+    this.cache.limits.clear();
+    this.outside.clear();
+    this.changes = 0;
+    this.syncs = 0;
+  }
+
+  slowSyncs(delayMs: number): Promise<void> {
+    this.gate.delayMs = delayMs;
+    return this.#updateGates();
+  }
+
+  setStalled(isStalled: boolean): Promise<void> {
+    if (isStalled) this.gate.isStalled = true;
+    else this.gate.releaseAll();
+    return this.#updateGates();
+  }
+
+  fail(failure: Failure | undefined): Promise<void> {
+    this.#failure = failure;
+    if (failure !== undefined) this.failedCalls.clear();
+    return this.#updateGates();
+  }
+
+  onEvent(event: TraceEvent, rule: StorageRule): void {
+    if (event.type === 'gate') this.#onGate(event, rule);
+    else if (event.type === 'exit') this.#onExit(event, rule);
+    else if (event.type === 'outside') this.#onOutside(event, rule);
+    else if (rule.action === 'sync') this.#onSync(event, rule);
+    else this.#onChange(event, rule);
+  }
+
+  async #updateGates(): Promise<void> {
+    const failing = this.#failure?.calls;
+    for (const rule of this.rules) {
+      const isAtRisk =
+        rule.effect === 'read'
+          ? failing === 'reads'
+          : (isWrite(rule) || rule.action === 'sync') && (failing !== undefined || this.gate.isActive);
+      // The mappings of a process can only be read while it waits.
+      this.#tracer.setGated([rule], isAtRisk || rule.effect === 'refused' || rule.effect === 'sync-map');
+    }
+    await this.#tracer.readClocks();
+  }
+
+  #onGate(event: TraceEvent, rule: StorageRule): void {
+    const { thread } = event;
+    const files = rule.effect === 'sync-map' ? this.#findMappings(event) : [event];
+    const isSync = files.length > 0 && (rule.action === 'sync' || (isWrite(rule) && isSynchronous(event)));
+    // sync(2) cannot fail.
+    const isAmong = { syncs: isSync && rule.name !== 'sync', writes: isWrite(rule), reads: rule.effect === 'read' };
+    if (rule.effect === 'refused') {
+      this.refused.add(rule.name);
+      this.#tracer.send('return', thread, [-constants.errno.ENOSYS]);
+    } else if (this.#failure !== undefined && isAmong[this.#failure.calls]) {
+      const name = this.cache.inodes.nameOf(files[0]!.path) || 'the file system';
+      const what = rule.effect === 'write' ? `${event.length} bytes to ${name}` : name;
+      if (this.failedCalls.size < maxListed) this.failedCalls.add(`${rule.name} of ${what}`);
+      if (rule.action === 'sync') for (const { inode } of files) this.#failedToSync.add(inode);
+      this.#tracer.send('return', thread, [-constants.errno[this.#failure.code]]);
+    } else if (isSync && this.gate.isActive) this.gate.hold(thread);
+    else this.#tracer.send('proceed', thread);
+  }
+
+  #findMappings({ thread, args: [start = 0, length = 0] }: TraceEvent): File[] {
+    const maps = ifExists(() => fs.readFileSync(`/proc/${thread}/maps`, 'latin1')) ?? '';
+    const files = [...maps.matchAll(/^(\w+)-(\w+) ...s \S+ \S+ (\d+) +(.*)$/gm)]
+      .filter(([, from, to]) => Number(`0x${from}`) < start + length && start < Number(`0x${to}`))
+      .filter(([, , , , path]) => this.cache.inodes.contains(path!))
+      // On overlayfs, older kernels list the number of the underlying inode.
+      .map(([, , , inode, path]) => ({ inode: this.cache.inodes.at(path!)?.number ?? BigInt(inode!), path: path! }));
+    this.#mappingsToSync.set(thread, files);
+    return files;
+  }
+
+  /** A sync covers the changes before its entry, and counts once it has succeeded. */
+  #onSync(event: TraceEvent, { effect }: StorageRule): void {
+    const { cache } = this;
+    const { order } = cache;
+    const files = this.#mappingsToSync.get(event.thread) ?? [];
+    this.#mappingsToSync.delete(event.thread);
+    const complete: Completion = (result) => {
+      if (result !== 0) return;
+      if (effect === 'sync-all') cache.syncAll(order);
+      for (const { inode } of effect === 'sync-map' ? files : [event]) {
+        const known = cache.inodes.known(inode);
+        if (known !== undefined) cache.sync(known, order);
+      }
+    };
+    this.#calls.set(event.thread, { complete, isSync: effect !== 'sync-map' || files.length > 0 });
+  }
+
+  #onChange(event: TraceEvent, rule: StorageRule): void {
+    this.#completeKilledChange();
+    this.cache.tidy();
+    const complete = beginChange(this.cache, event, rule);
+    if (complete !== undefined) {
+      this.changes++;
+      this.hasMappedFile ||= rule.effect === 'map';
+      this.#changingThread = event.thread;
+      this.#calls.set(event.thread, { complete, isSync: isWrite(rule) && isSynchronous(event) });
+    }
+    if (rule.action === 'change') this.#tracer.send(complete === undefined ? 'ignore' : 'proceed', event.thread);
+  }
+
+  #onExit({ thread, result, elapsedNs }: TraceEvent, { action }: StorageRule): void {
+    if (this.#calls.get(thread)?.isSync) {
+      this.syncs++;
+      this.gate.onSynced(elapsedNs / nsPerMs);
+    }
+    this.#complete(thread, result);
+    if (action === 'change') this.#tracer.send('proceed', thread);
+  }
+
+  #completeKilledChange(): void {
+    if (this.#changingThread !== undefined) this.#complete(this.#changingThread, undefined);
+  }
+
+  #complete(thread: number, result: number | undefined): void {
+    this.#calls.get(thread)?.complete(result);
+    this.#calls.delete(thread);
+    if (this.#changingThread === thread) this.#changingThread = undefined;
+  }
+
+  #onOutside({ path }: TraceEvent, { effect }: StorageRule): void {
+    const isVolatile = /^\/(dev\/(?!shm\/)|proc\/|sys\/|dev\/shm\/(PostgreSQL|sem)\.)|\/hsperfdata_| \(deleted\)$/.test(
+      path,
+    );
+    // Some programs sync all parents of their directory.
+    const isParent = this.cache.inodes.root.startsWith(path.replace(/\/?$/, '/'));
+    if (effect === 'read' || isVolatile || isParent || this.outside.size >= maxListed) return;
+    const name = this.cache.inodes.nameOf(path);
+    this.outside.set(name, this.outside.get(name) || effect === 'sync');
+  }
+}

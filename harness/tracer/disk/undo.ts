@@ -1,0 +1,103 @@
+/** Takes back changes to real files. No process of the node may be running. */
+import fs from 'node:fs';
+import type { Content, DataChange, EntryChange } from '../../cluster/durability.ts';
+import { currentPathOf, handleOf, type Inode, type Inodes, openPath, raw, statsOf } from './inodes.ts';
+
+export interface UndoableData extends DataChange {
+  /** Of a write: empty until it is undone, which reads them from the file. */
+  bytes: Uint8Array | undefined;
+  readonly length: number;
+  /** What the file had at `position`. */
+  readonly previous: Uint8Array;
+  readonly previousSize: number;
+}
+
+export type Entry = readonly [directory: Inode, name: string, before: Inode | undefined, after: Inode | undefined];
+
+export interface UndoableEntries extends EntryChange<Inode> {
+  readonly entries: readonly Entry[];
+  /** As in "rename a.tmp a". */
+  readonly what: string;
+}
+
+export class OpenFile implements Content {
+  readonly #descriptor: number;
+
+  /** The program may have made the file read-only after it wrote it. */
+  constructor(file: Inode) {
+    const { mode } = statsOf(file);
+    fs.chmodSync(handleOf(file), mode | 0o600);
+    this.#descriptor = fs.openSync(handleOf(file), 'r+');
+    fs.fchmodSync(this.#descriptor, mode);
+  }
+
+  get size(): number {
+    return fs.fstatSync(this.#descriptor).size;
+  }
+
+  slice(start: number, end: number): Buffer {
+    const bytes = Buffer.allocUnsafe(end - start);
+    return bytes.subarray(0, fs.readSync(this.#descriptor, bytes, 0, bytes.length, start));
+  }
+
+  write(bytes: Uint8Array, position: number): void {
+    for (let done = 0; done < bytes.length; )
+      done += fs.writeSync(this.#descriptor, bytes, done, bytes.length - done, position + done);
+  }
+
+  truncate(size: number): void {
+    fs.ftruncateSync(this.#descriptor, size);
+  }
+
+  close(): void {
+    fs.closeSync(this.#descriptor);
+  }
+
+  /** The changes must be the latest ones of the file. */
+  undo(changes: readonly UndoableData[]): void {
+    for (const change of changes.toReversed()) {
+      change.bytes &&= this.slice(change.position, change.position + change.length);
+      this.write(change.previous, change.position);
+      this.truncate(change.previousSize);
+    }
+  }
+}
+
+/** Undoes the changes, the latest first. */
+export function undoEntries(inodes: Inodes, changes: readonly UndoableEntries[]): void {
+  if (changes.length === 0) return;
+  const attic = fs.mkdtempSync(raw(`${inodes.root}/.faultline-`) as never, 'latin1');
+  let count = 0;
+  for (const { entries } of changes.toReversed()) {
+    if (!entries.every(([directory]) => inodes.contains(currentPathOf(directory)))) continue;
+    const moved = new Map<Inode, Buffer>();
+    for (const [directory, name, , after] of entries) {
+      if (after === undefined) continue;
+      moved.set(after, raw(`${attic}/${count++}`));
+      fs.renameSync(raw(`${handleOf(directory)}/${name}`), moved.get(after)!);
+    }
+    for (const [directory, name, before] of entries) {
+      if (before === undefined) continue;
+      const path = `${handleOf(directory)}/${name}`;
+      // A socket or a pipe may have taken the name.
+      fs.rmSync(raw(path), { force: true });
+      if (moved.has(before)) fs.renameSync(moved.get(before)!, raw(path));
+      else recreate(inodes, before, path);
+    }
+  }
+  fs.rmSync(raw(attic), { recursive: true });
+}
+
+function recreate(inodes: Inodes, inode: Inode, path: string): void {
+  const { ino, nlink, mode, uid, gid } = fs.fstatSync(inode.descriptor, { bigint: true });
+  const otherName = nlink > 0 ? inodes.list().find(({ stats }) => stats.ino === ino) : undefined;
+  if (otherName !== undefined) fs.linkSync(raw(otherName.path), raw(path));
+  else {
+    if (inode.kind === 'file') fs.copyFileSync(handleOf(inode), raw(path), fs.constants.COPYFILE_EXCL);
+    else if (inode.kind === 'directory') fs.mkdirSync(raw(path), Number(mode));
+    else fs.symlinkSync(inode.target!, raw(path));
+    fs.lchownSync(raw(path), Number(uid), Number(gid));
+  }
+  fs.closeSync(inode.descriptor);
+  inode.descriptor = openPath(path);
+}

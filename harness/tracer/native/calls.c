@@ -1,0 +1,97 @@
+// Takes an intercepted call through its gate, the lock, its entry and its exit.
+#include "tracer.h"
+
+// From the kernel's linux/errno.h. A tracer sees them at the exit of an interrupted call.
+enum { ERESTARTNOHAND = 514, ERESTART_RESTARTBLOCK = 516 };
+
+// Calls that change files run one at a time, so their events have the true order, positions and previous bytes.
+static struct thread *lock_holder;
+
+unsigned long long *argument(struct user_regs_struct *r, long index) {
+  unsigned long long *all[] = {&r->rdi, &r->rsi, &r->rdx, &r->r10, &r->r8, &r->r9};
+  return all[index];
+}
+
+static const struct rule *rule_of(const struct thread *thread) { return &rules[thread->saved.orig_rax % MAX_CALLS]; }
+
+void return_from_call(struct thread *thread, long result) {
+  thread->saved.orig_rax = -1;
+  thread->saved.rax = result;
+  ptrace(PTRACE_SETREGS, thread->id, 0, &thread->saved);
+  resume(thread, RUNNING, 0);
+}
+
+void replace_argument(struct thread *thread, long index, const void *slot) {
+  char *own = memcpy(shared->slots[thread - threads], slot, SLOT_BYTES);
+  struct user_regs_struct changed = thread->saved;
+  *argument(&changed, index) = SHARED_ADDRESS + (own - (char *)shared);
+  ptrace(PTRACE_SETREGS, thread->id, 0, &changed);
+  thread->has_changed_registers = true;
+  resume(thread, IN_CALL, 0);
+}
+
+static void advance(struct thread *thread, bool is_past_gate) {
+  const struct rule *rule = rule_of(thread);
+  char path[PATH_MAX];
+  bool needs_gate = rule->is_gated && !is_past_gate;
+  if (rule->action == DEADLINE) translate_deadline(thread, rule);
+  else if (rule->action == READ_CLOCK) answer_clock_call(thread);
+  else if ((rule->action == PASS && !needs_gate) || !is_in_directory(thread, rule, path)) resume(thread, RUNNING, 0);
+  else if (needs_gate) {
+    thread->state = AT_GATE;
+    emit_call(thread, rule, GATE, path);
+  } else if (rule->action != SYNC && lock_holder) thread->state = QUEUED;
+  else {
+    if (rule->action != SYNC) lock_holder = thread;
+    emit_call(thread, rule, ENTER, path);
+    if (rule->action == CHANGE) thread->state = AT_ENTRY;
+    else resume(thread, IN_CALL, 0);
+  }
+}
+
+// The next holder is the next queued thread in the table, so that none starves.
+void unlock(struct thread *thread) {
+  if (lock_holder != thread) return;
+  lock_holder = NULL;
+  for (int step = 1; step <= thread_count && !lock_holder; step++) {
+    struct thread *next = &threads[(thread - threads + step) % thread_count];
+    if (next->state == QUEUED) advance(next, true);
+  }
+}
+
+static void finish(struct thread *thread) {
+  resume(thread, RUNNING, 0);
+  unlock(thread);
+}
+
+void on_entry(struct thread *thread) {
+  thread->entered_ns = real_ns(CLOCK_MONOTONIC);
+  if (!ptrace(PTRACE_GETREGS, thread->id, 0, &thread->saved)) advance(thread, false);
+}
+
+void on_exit_of_call(struct thread *thread) {
+  struct user_regs_struct registers;
+  if (ptrace(PTRACE_GETREGS, thread->id, 0, &registers)) return;
+  long result = registers.rax;
+  if (thread->has_changed_registers) {
+    // An interrupted wait must start again from the program's own deadline, not from the translated one.
+    thread->saved.rax = result == -ERESTART_RESTARTBLOCK ? -ERESTARTNOHAND : result;
+    ptrace(PTRACE_SETREGS, thread->id, 0, &thread->saved);
+    thread->has_changed_registers = false;
+  } else {
+    struct event event = event_of(thread, EXIT);
+    event.result = result;
+    emit(event, "", NULL);
+  }
+  if (rule_of(thread)->action == CHANGE) thread->state = AT_EXIT;
+  else finish(thread);
+}
+
+void on_reply(struct thread *thread, const struct command *reply) {
+  if (thread->state == AT_ENTRY && reply->type == PROCEED) resume(thread, IN_CALL, 0);
+  else if (thread->state == AT_ENTRY || thread->state == AT_EXIT) finish(thread);
+  else if (thread->state != AT_GATE) return;
+  else if (reply->type == RETURN) return_from_call(thread, reply->values[0]);
+  else if (reply->type == REPLACE) replace_argument(thread, reply->values[0], &reply->values[1]);
+  else advance(thread, true);
+}

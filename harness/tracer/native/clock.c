@@ -1,0 +1,137 @@
+// A shifted clock reads: real time + shift + drift * (real time - since).
+#include "tracer.h"
+#include <sys/time.h>
+
+// These functions are copied into the program, so that reading a clock never stops it. They may use only each other.
+#define STUB __attribute__((section("stubs"), no_sanitize("address", "undefined"), noinline)) static
+
+#define WALL_CLOCKS (1 << CLOCK_REALTIME | 1 << CLOCK_TAI)
+#define SHIFTED_CLOCKS (WALL_CLOCKS | 1 << CLOCK_MONOTONIC | 1 << CLOCK_MONOTONIC_RAW | 1 << CLOCK_BOOTTIME)
+enum { MILLION = 1000000 };
+
+typedef int (*clock_reader)(int, struct timespec *);
+
+// A coarse clock lags, so it could go back when the drift changes. Returns -1 for a clock that is not shifted.
+STUB int precise_clock(int clock) {
+  if (clock == CLOCK_REALTIME_COARSE || clock == CLOCK_MONOTONIC_COARSE) return clock - CLOCK_REALTIME_COARSE;
+  return clock >= 0 && clock < CLOCKS && (SHIFTED_CLOCKS >> clock & 1) ? clock : -1;
+}
+
+STUB long shift_at(volatile struct shared *page, int clock, long now_ns) {
+  long elapsed = now_ns - page->clocks[clock].since_ns, drift = page->drift_ppm;
+  return page->clocks[clock].shift_ns + elapsed / MILLION * drift + elapsed % MILLION * drift / MILLION;
+}
+
+STUB long shifted_ns(volatile struct shared *page, clock_reader read_real, int clock) {
+  for (;;) {
+    long version = page->version;
+    struct timespec now;
+    read_real(clock, &now);
+    long now_ns = now.tv_sec * NS + now.tv_nsec, shifted = now_ns + shift_at(page, clock, now_ns);
+    if (version & 1 || version != page->version) continue;
+    if (page->clocks[clock].read_version != version) page->clocks[clock].read_version = version;
+    return shifted;
+  }
+}
+
+STUB long own_ns(int clock) { return shifted_ns((void *)SHARED_ADDRESS, *(clock_reader *)CODE_ADDRESS, clock); }
+
+STUB long stub_clock_gettime(int clock, struct timespec *time) {
+  if (precise_clock(clock) < 0) return (*(clock_reader *)CODE_ADDRESS)(clock, time);
+  long now_ns = own_ns(precise_clock(clock));
+  time->tv_sec = now_ns / NS;
+  time->tv_nsec = now_ns % NS;
+  return 0;
+}
+
+STUB long stub_gettimeofday(struct timeval *time, struct timezone *zone) {
+  if (zone) zone->tz_minuteswest = zone->tz_dsttime = 0;
+  if (!time) return 0;
+  long now_ns = own_ns(CLOCK_REALTIME);
+  time->tv_sec = now_ns / NS;
+  time->tv_usec = now_ns % NS / 1000;
+  return 0;
+}
+
+STUB long stub_time(long *time) {
+  long seconds = own_ns(CLOCK_REALTIME) / NS;
+  if (time) *time = seconds;
+  return seconds;
+}
+
+// The page of code starts with the address of the real clock_gettime. Returns 0 for a symbol without a stub.
+long stub_address(const char *symbol) {
+  long base = CODE_ADDRESS + sizeof(long) - (long)__start_stubs;
+  if (!strcmp(symbol, "clock_gettime")) return base + (long)stub_clock_gettime;
+  if (!strcmp(symbol, "gettimeofday")) return base + (long)stub_gettimeofday;
+  return strcmp(symbol, "time") ? 0 : base + (long)stub_time;
+}
+
+long real_ns(int clock) {
+  struct timespec now;
+  clock_gettime(clock, &now);
+  return now.tv_sec * NS + now.tv_nsec;
+}
+
+// A monotonic clock keeps its shift after a reset, because it must not go back.
+void set_clocks(long jump_ns, long drift_ppm, bool resets) {
+  __atomic_add_fetch(&shared->version, 1, __ATOMIC_SEQ_CST);
+  for (int clock = 0; clock < CLOCKS; clock++) {
+    if (precise_clock(clock) != clock) continue;
+    long now_ns = real_ns(clock), shift_ns = shift_at(shared, clock, now_ns);
+    if (WALL_CLOCKS >> clock & 1) shift_ns = resets ? 0 : shift_ns + jump_ns;
+    shared->clocks[clock].since_ns = now_ns;
+    shared->clocks[clock].shift_ns = shift_ns;
+  }
+  shared->drift_ppm = drift_ppm;
+  __atomic_add_fetch(&shared->version, 1, __ATOMIC_SEQ_CST);
+  // The waits start again, with their deadlines on the new clocks.
+  for (struct thread *thread = threads; thread < threads + thread_count; thread++)
+    if (thread->state == IN_CALL && rules[thread->saved.orig_rax].action == DEADLINE)
+      ptrace(PTRACE_INTERRUPT, thread->id, 0, 0);
+}
+
+// The arguments are the version, and for the wall and the monotonic clock: the shift and the last version read.
+void emit_clocks(void) {
+  long wall_read = 0, monotonic_read = 0;
+  for (int clock = 0; clock < CLOCKS; clock++) {
+    long *read = WALL_CLOCKS >> clock & 1 ? &wall_read : &monotonic_read;
+    if (shared->clocks[clock].read_version > *read) *read = shared->clocks[clock].read_version;
+  }
+  long wall = shift_at(shared, CLOCK_REALTIME, real_ns(CLOCK_REALTIME));
+  long monotonic = shift_at(shared, CLOCK_MONOTONIC, real_ns(CLOCK_MONOTONIC));
+  struct event event = {.type = CLOCK, .arguments = {shared->version, wall, wall_read, monotonic, monotonic_read}};
+  emit(event, "", NULL);
+}
+
+// For a program that bypasses the vDSO. Where the vDSO makes the call itself, the stub adds the shift.
+void answer_clock_call(struct thread *thread) {
+  const struct user_regs_struct *r = &thread->saved;
+  int clock = r->orig_rax == SYS_clock_gettime ? precise_clock(r->rdi) : CLOCK_REALTIME;
+  long real_clock = ptrace(PTRACE_PEEKDATA, thread->id, CODE_ADDRESS, 0);
+  bool is_from_vdso = labs((long)r->rip - real_clock) < (long)PAGE_SIZE;
+  if (clock < 0 || is_from_vdso) return resume(thread, RUNNING, 0);
+  long now_ns = shifted_ns(shared, clock_gettime, clock);
+  long time[] = {now_ns / NS, now_ns % NS / (r->orig_rax == SYS_gettimeofday ? 1000 : 1)};
+  long to = r->orig_rax == SYS_clock_gettime ? r->rsi : r->rdi;
+  bool is_seconds = r->orig_rax == SYS_time;
+  if (to && !write_memory(thread->id, to, time, is_seconds ? sizeof *time : sizeof time)) resume(thread, RUNNING, 0);
+  else return_from_call(thread, is_seconds ? time[0] : 0);
+}
+
+// The kernel compares an absolute deadline with the real clock. No machine is up for 30 years, so a later deadline is on
+// the wall clock.
+void translate_deadline(struct thread *thread, const struct rule *rule) {
+  struct timespec times[2] = {0}, *time = &times[rule->is_array];
+  long from = *argument(&thread->saved, rule->operand);
+  bool is_read = read_memory(thread->id, from, times, (rule->is_array + 1) * sizeof *time);
+  if (!is_read && errno == EPERM) fail("a process hides its deadlines with PR_SET_DUMPABLE");
+  if (!is_read || time->tv_sec <= 0 || time->tv_sec > 4L * NS || (unsigned long)time->tv_nsec >= NS)
+    return resume(thread, RUNNING, 0);
+  int clock = time->tv_sec > NS ? CLOCK_REALTIME : CLOCK_MONOTONIC;
+  long now_ns = real_ns(clock);
+  __int128 left_ns = time->tv_sec * NS + time->tv_nsec - now_ns - shift_at(shared, clock, now_ns);
+  __int128 due_ns = now_ns + left_ns * MILLION / (MILLION + shared->drift_ppm) + 1;
+  if (due_ns > 0) *time = (struct timespec){due_ns / NS, due_ns % NS};
+  replace_argument(thread, rule->operand, times);
+}

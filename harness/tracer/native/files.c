@@ -1,0 +1,80 @@
+// Describes the file that a call uses, while its thread is stopped. It only reads.
+#include "tracer.h"
+
+// Of a larger overwrite, no previous bytes are sent, and the harness keeps it.
+enum { MAX_SAVED_BYTES = 64 << 20 };
+
+static const char *descriptor_path(struct thread *thread, const struct rule *rule, const char *kind) {
+  static char path[64];
+  snprintf(path, sizeof path, "/proc/%d/%s/%d", thread->id, kind, (int)*argument(&thread->saved, rule->file));
+  return path;
+}
+
+struct event event_of(struct thread *thread, enum event_type type) {
+  struct event event = {.type = type, .thread = thread->id, .call = thread->saved.orig_rax};
+  for (int at = 0; at < 6; at++) event.arguments[at] = *argument(&thread->saved, at);
+  event.elapsed_ns = real_ns(CLOCK_MONOTONIC) - thread->entered_ns;
+  return event;
+}
+
+// Also true for a call without a descriptor, which the harness examines itself.
+bool is_in_directory(struct thread *thread, const struct rule *rule, char *path) {
+  *path = 0;
+  if (rule->file < 0) return true;
+  ssize_t length = readlink(descriptor_path(thread, rule, "fd"), path, PATH_MAX - 1);
+  struct user_regs_struct alive;
+  if (length < 0 && errno == EACCES && !ptrace(PTRACE_GETREGS, thread->id, 0, &alive))
+    fail("a process hides its files with PR_SET_DUMPABLE");
+  if (length <= 0 || *path != '/') return false;
+  path[length] = 0;
+  size_t prefix = strlen(directory);
+  if (strncmp(path, directory, prefix) || (path[prefix] && path[prefix] != '/')) {
+    emit(event_of(thread, OUTSIDE), path, NULL);
+    return false;
+  }
+  // A write to a named pipe could block while it holds the lock.
+  struct stat file;
+  return !stat(descriptor_path(thread, rule, "fd"), &file) && (S_ISREG(file.st_mode) || S_ISDIR(file.st_mode));
+}
+
+static ssize_t read_file(const char *path, void *to, size_t size, off_t position) {
+  int file = open(path, O_RDONLY);
+  if (file < 0) return 0;
+  ssize_t count = pread(file, to, size, position);
+  close(file);
+  return count < 0 ? 0 : count;
+}
+
+static long length_of_write(struct thread *thread, const struct rule *rule) {
+  unsigned long count = thread->saved.rdx, length = rule->is_array ? 0 : count;
+  static struct iovec parts[IOV_MAX];
+  if (rule->is_array && count <= IOV_MAX && read_memory(thread->id, thread->saved.rsi, parts, count * sizeof *parts))
+    while (count > 0) length += parts[--count].iov_len;
+  return length < INT_MAX ? length : INT_MAX;
+}
+
+// The data of a write's entry is the bytes that it is about to overwrite.
+void emit_call(struct thread *thread, const struct rule *rule, enum event_type type, const char *path) {
+  struct event event = event_of(thread, type);
+  struct stat file;
+  if (rule->file >= 0 && !stat(descriptor_path(thread, rule, "fd"), &file)) {
+    char info[128] = "";
+    if (rule->action != SYNC) read_file(descriptor_path(thread, rule, "fdinfo"), info, sizeof info - 1, 0);
+    sscanf(info, "pos: %ld flags: %lo", &event.position, (unsigned long *)&event.flags);
+    event.inode = file.st_ino;
+    event.size = file.st_size;
+  }
+  char *previous = NULL;
+  if (rule->action == WRITE) {
+    long options = event.call == SYS_pwritev2 ? event.arguments[5] : 0;
+    if (options & (RWF_SYNC | RWF_DSYNC)) event.flags |= O_DSYNC;
+    if (rule->operand >= 0 && event.arguments[rule->operand] >= 0) event.position = event.arguments[rule->operand];
+    if (event.flags & O_APPEND || options & RWF_APPEND) event.position = event.size;
+    event.length = length_of_write(thread, rule);
+    long overlap = event.size - event.position < event.length ? event.size - event.position : event.length;
+    if (type == ENTER && overlap > 0 && overlap <= MAX_SAVED_BYTES && (previous = malloc(overlap)))
+      event.data_bytes = read_file(descriptor_path(thread, rule, "fd"), previous, overlap, event.position);
+  }
+  emit(event, path, previous);
+  free(previous);
+}

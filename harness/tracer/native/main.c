@@ -1,0 +1,162 @@
+// `tracer serve DIRECTORY` reads commands from standard input and writes events to standard output.
+#include "tracer.h"
+#include <poll.h>
+#include <sys/signalfd.h>
+#include <sys/wait.h>
+
+struct thread threads[MAX_THREADS];
+int thread_count;
+struct rule rules[MAX_CALLS];
+const char *directory;
+
+enum { FLUSH_MS = 20, STOPS_PER_POLL = 64 };
+static bool is_attached, is_ending;
+static long unflushed_since_ns;
+
+// Events that no thread waits for are sent in batches, so that they rarely wake the harness.
+void emit(struct event event, const char *path, const void *data) {
+  event.path_bytes = strlen(path);
+  fwrite(&event, sizeof event, 1, stdout);
+  fputs(path, stdout);
+  if (event.data_bytes > 0) fwrite(data, event.data_bytes, 1, stdout);
+  bool is_call = event.type == ENTER || event.type == EXIT;
+  bool may_wait = event.type == OUTSIDE || (is_call && rules[event.call].action != CHANGE);
+  if (!may_wait) fflush(stdout);
+  else if (!unflushed_since_ns) unflushed_since_ns = real_ns(CLOCK_MONOTONIC);
+}
+
+// The kernel then kills all traced processes.
+void fail(const char *what) {
+  char message[256];
+  snprintf(message, sizeof message, "%s: %s", what, strerror(errno));
+  emit((struct event){.type = PROBLEM}, message, NULL);
+  _exit(1);
+}
+
+void resume(struct thread *thread, enum state state, int signal) {
+  thread->state = state;
+  ptrace(state == RUNNING ? PTRACE_CONT : PTRACE_SYSCALL, thread->id, 0, signal);
+}
+
+static struct thread *find_thread(pid_t id) {
+  for (int at = 0; at < thread_count; at++)
+    if (threads[at].id == id) return &threads[at];
+  return NULL;
+}
+
+static struct thread *add_thread(pid_t id) {
+  struct thread *unused = find_thread(0);
+  errno = EAGAIN;
+  if (!unused && thread_count == MAX_THREADS) fail("too many threads");
+  if (!unused) unused = &threads[thread_count++];
+  unused->id = id;
+  return unused;
+}
+
+static void set_paused(struct thread *thread, bool is_paused) {
+  if (thread->is_paused != is_paused) emit(event_of(thread, is_paused ? PAUSED : RESUMED), "", NULL);
+  thread->is_paused = is_paused;
+}
+
+static void remove_thread(struct thread *thread) {
+  if (!thread) return;
+  set_paused(thread, false);
+  *thread = (struct thread){0};
+  unlock(thread);
+}
+
+static void on_stop(pid_t id, int status) {
+  struct thread *thread = find_thread(id) ?: add_thread(id);
+  int event = status >> 16, signal = WSTOPSIG(status);
+  set_paused(thread, event == PTRACE_EVENT_STOP && signal != SIGTRAP);
+  if (is_ending) kill(id, SIGKILL);
+  else if (thread->is_paused) ptrace(PTRACE_LISTEN, id, 0, 0);
+  else if (event == PTRACE_EVENT_SECCOMP) on_entry(thread);
+  else if (event == PTRACE_EVENT_EXEC) {
+    // The thread that called execve has taken over the id of the main thread.
+    unsigned long former = id;
+    ptrace(PTRACE_GETEVENTMSG, id, 0, &former);
+    remove_thread(thread);
+    remove_thread(find_thread(former));
+    on_exec(add_thread(id));
+  } else if (signal != (SIGTRAP | 0x80)) resume(thread, thread->state, event ? 0 : signal);
+  else if (thread->state == IN_CALL) on_exit_of_call(thread);
+  else continue_mapping(thread);
+}
+
+// Accepts one launcher, which must have the same parent as this process.
+static void attach(pid_t id) {
+  char path[64];
+  pid_t parent = 0;
+  snprintf(path, sizeof path, "/proc/%d/stat", id);
+  FILE *file = fopen(path, "r");
+  if (!file) return;
+  bool is_sibling = fscanf(file, "%*d (tracer) %*c %d", &parent) == 1 && parent == getppid();
+  fclose(file);
+  if (is_attached || !is_sibling) return;
+  long options = PTRACE_O_EXITKILL | PTRACE_O_TRACESYSGOOD | PTRACE_O_TRACESECCOMP | PTRACE_O_TRACEEXEC |
+                 PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK;
+  is_attached = ptrace(PTRACE_SEIZE, id, 0, options) == 0;
+  kill(id, is_attached ? SIGUSR1 : SIGKILL);
+  if (!is_attached) fail("ptrace");
+  add_thread(id);
+}
+
+static void read_command(void) {
+  struct command command;
+  for (size_t done = 0; done < sizeof command && !is_ending;) {
+    ssize_t count = read(STDIN_FILENO, (char *)&command + done, sizeof command - done);
+    is_ending = count <= 0;
+    done += count;
+  }
+  if (is_ending) {
+    for (int at = 0; at < thread_count; at++)
+      if (threads[at].id) kill(threads[at].id, SIGKILL);
+  } else if (command.type == SET_RULE) memcpy(&rules[command.target], command.values, sizeof(struct rule));
+  else if (command.type == SET_CLOCK) set_clocks(command.values[0], command.values[1], command.values[2]);
+  else if (command.type == GET_CLOCK) emit_clocks();
+  else if (find_thread(command.target)) on_reply(find_thread(command.target), &command);
+}
+
+// Returns like waitpid: 0 if no stop is left, and -1 if no process is.
+static pid_t handle_stops(void) {
+  pid_t id = 0;
+  int status;
+  for (int count = 0; count < STOPS_PER_POLL && (id = waitpid(-1, &status, __WALL | WNOHANG)) > 0; count++) {
+    if (WIFSTOPPED(status)) on_stop(id, status);
+    else remove_thread(find_thread(id));
+  }
+  return id;
+}
+
+static int serve(void) {
+  static char output[1 << 16];
+  setvbuf(stdout, output, _IOFBF, sizeof output);
+  sigset_t signals;
+  sigemptyset(&signals);
+  sigaddset(&signals, SIGCHLD);
+  sigaddset(&signals, SIGUSR1);
+  sigprocmask(SIG_BLOCK, &signals, NULL);
+  struct pollfd inputs[] = {{signalfd(-1, &signals, 0), POLLIN, 0}, {STDIN_FILENO, POLLIN, 0}};
+  create_shared();
+  for (;;) {
+    pid_t last = handle_stops();
+    if (last < 0 && (is_attached || is_ending)) return 0;
+    if (unflushed_since_ns && real_ns(CLOCK_MONOTONIC) - unflushed_since_ns > FLUSH_MS * 1000000L) {
+      fflush(stdout);
+      unflushed_since_ns = 0;
+    }
+    if (poll(inputs, is_ending ? 1 : 2, last > 0 ? 0 : unflushed_since_ns ? FLUSH_MS : -1) <= 0) continue;
+    if (!is_ending && inputs[1].revents) read_command();
+    struct signalfd_siginfo signal;
+    if (inputs[0].revents && read(inputs[0].fd, &signal, sizeof signal) > 0 && signal.ssi_signo == SIGUSR1)
+      attach(signal.ssi_pid);
+  }
+}
+
+int main(int count, char **arguments) {
+  if (count > 6 && !strcmp(arguments[1], "launch")) return launch(arguments + 2);
+  if (count != 3 || strcmp(arguments[1], "serve")) return 64;
+  directory = arguments[2];
+  return serve();
+}

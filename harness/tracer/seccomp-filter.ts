@@ -1,0 +1,34 @@
+/** Compiles rules to classic BPF, so that other calls never stop a program. See seccomp(2). */
+import type { Condition, Rule } from './protocol.ts';
+
+type Instruction = readonly [code: number, operand: number, ifTrue?: number, ifFalse?: number];
+
+const load = (offset: number): Instruction => [0x20, offset];
+const and = (mask: number): Instruction => [0x54, mask];
+const ifEqual = (value: number, skipped: number, otherwise = 0): Instruction => [0x15, value, skipped, otherwise];
+const allow: Instruction = [0x06, 0x7fff0000];
+const trace: Instruction = [0x06, 0x7ff00000];
+
+/** In `struct seccomp_data`. */
+const offsets = { call: 0, architecture: 4, arguments: 16 };
+const x86_64 = 0xc000003e;
+
+function allowUnless({ argument, mask = 0xffffffff, values }: Condition): Instruction[] {
+  const tests = values?.map((value, at) => ifEqual(value, values.length - at)) ?? [ifEqual(0, 0, 1)];
+  return [load(offsets.arguments + 8 * argument), and(mask), ...tests, allow];
+}
+
+export function filterOf(rules: readonly Rule[]): Buffer {
+  const cases = rules.flatMap(({ call, when = [] }) => {
+    const body = [...when.flatMap(allowUnless), trace];
+    return [ifEqual(call, 0, body.length), ...body];
+  });
+  const program = [load(offsets.architecture), ifEqual(x86_64, 1), allow, load(offsets.call), ...cases, allow];
+  return Buffer.concat(program.map(encode));
+}
+
+function encode([code, operand, ifTrue = 0, ifFalse = 0]: Instruction): Buffer {
+  const bytes = Buffer.from([code, 0, ifTrue, ifFalse, 0, 0, 0, 0]);
+  bytes.writeUInt32LE(operand, 4);
+  return bytes;
+}

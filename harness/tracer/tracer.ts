@@ -1,0 +1,146 @@
+/** The tracer of one process tree. It ends with the tree, and the tree with it. */
+import { closeSync, openSync, readSync } from 'node:fs';
+import type { Writable } from 'node:stream';
+import { execa } from 'execa';
+import type { UserIds } from '../processes/os-user.ts';
+import { tracedStops } from '../support/process-table.ts';
+import {
+  actions,
+  decodeEvent,
+  encodeCommand,
+  headerBytes,
+  type Rule,
+  sizeOfEvent,
+  type TraceEvent,
+} from './protocol.ts';
+import { filterOf } from './seccomp-filter.ts';
+
+/** Decides about some calls of a node, across its incarnations. No two interceptors have a rule for the same call. */
+export interface Interceptor {
+  readonly rules: readonly Rule[];
+  /** Before each incarnation starts. */
+  onStart(tracer: Tracer): void;
+  /** Receives the events of its rules, in order. An exception ends the node and the run. */
+  onEvent?(event: TraceEvent, rule: Rule): void;
+  /** No process of the incarnation is left. */
+  onEnd?(): void;
+}
+
+export class Tracer {
+  /** Why the tree was killed, or not observed completely. */
+  problem: string | undefined;
+  readonly #program: string;
+  readonly #pid: number | undefined;
+  readonly #input: Writable;
+  readonly #ended: Promise<void>;
+  readonly #rules = new Map<number, { readonly rule: Rule; readonly owner: Interceptor }>();
+  readonly #clockReaders: ((event?: TraceEvent) => void)[] = [];
+  #chunks: Buffer[] = [];
+  #missingBytes = headerBytes;
+
+  /** `directory` is a real path. */
+  constructor(program: string, directory: string, interceptors: readonly Interceptor[]) {
+    // In its own session, so that no signal for the node or the harness reaches it. It ends when its input closes.
+    const child = execa(program, ['serve', directory], {
+      detached: true,
+      reject: false,
+      encoding: 'buffer',
+      buffer: { stdout: false, stderr: true },
+    });
+    this.#program = program;
+    this.#pid = child.pid;
+    this.#input = child.stdin.on('error', () => undefined);
+    child.stdout.on('data', (chunk: Buffer) => this.#guard(() => this.#receive(chunk)));
+    this.#ended = child.then(({ exitCode, signal, code, stderr = [] }) => {
+      if (exitCode !== 0)
+        this.problem ??= `it ended with ${signal ?? code ?? `exit code ${exitCode}`} ${Buffer.from(stderr)}`.trim();
+      for (const resolve of this.#clockReaders.splice(0)) resolve();
+      for (const one of interceptors) this.#guard(() => one.onEnd?.());
+    });
+    for (const owner of interceptors) {
+      for (const rule of owner.rules) this.#rules.set(rule.call, { rule, owner });
+      this.setGated(owner.rules, false);
+      this.#guard(() => owner.onStart(this));
+    }
+  }
+
+  /** Resolves to the words that go before the command. This process must spawn it, without changing the user. */
+  async launcher(user?: UserIds): Promise<string[]> {
+    // The reply also shows that the tracer has its rules and expects the launcher's signal.
+    if ((await this.readClocks()) === undefined) throw new Error(`the tracer did not start: ${this.problem}`);
+    const filter = filterOf(Array.from(this.#rules.values(), ({ rule }) => rule));
+    return [this.#program, 'launch', this.#pid, user?.uid ?? -1, user?.gid ?? -1, filter.toString('hex')].map(String);
+  }
+
+  /** A gated call waits for `proceed`, `return` or `replace` before anything else happens to it. */
+  setGated(rules: readonly Rule[], isGated: boolean): void {
+    for (const { call, action, file = -1, operand = -1, isArray = false } of rules)
+      this.send('set-rule', call, [actions.indexOf(action), Number(isGated), file, operand, Number(isArray)]);
+  }
+
+  send(...command: Parameters<typeof encodeCommand>): void {
+    if (this.#input.writable) this.#input.write(encodeCommand(...command));
+  }
+
+  /** Resolves after all earlier commands and events, or to undefined if the tracer has ended. */
+  async readClocks(): Promise<TraceEvent | undefined> {
+    if (!this.#input.writable) return this.#ended.then(() => undefined);
+    this.send('get-clock');
+    return new Promise((resolve) => this.#clockReaders.push(resolve));
+  }
+
+  /** Kills what is left of the tree, and resolves after the last event. */
+  end(): Promise<void> {
+    this.#input.end();
+    return this.#ended;
+  }
+
+  #guard(act: () => void): void {
+    try {
+      act();
+    } catch (error) {
+      this.problem ??= (error as Error).message;
+      this.#input.end();
+    }
+  }
+
+  #receive(chunk: Buffer): void {
+    if (this.problem !== undefined) return;
+    this.#chunks.push(chunk);
+    this.#missingBytes -= chunk.length;
+    if (this.#missingBytes > 0) return;
+    for (let rest = Buffer.concat(this.#chunks); ; ) {
+      const size = rest.length < headerBytes ? headerBytes : sizeOfEvent(rest);
+      this.#chunks = [rest];
+      this.#missingBytes = size - rest.length;
+      if (this.#missingBytes > 0) return;
+      this.#dispatch(decodeEvent(rest));
+      rest = rest.subarray(size);
+    }
+  }
+
+  #dispatch(event: TraceEvent): void {
+    if (event.type === 'problem') throw new Error(event.path);
+    if (event.type === 'clock') this.#clockReaders.shift()?.(event);
+    else if (event.type === 'paused') tracedStops.set(event.thread, 'paused');
+    else if (event.type === 'resumed') tracedStops.delete(event.thread);
+    else {
+      const { rule, owner } = this.#rules.get(event.call)!;
+      owner.onEvent?.(event, rule);
+    }
+  }
+}
+
+/** Reads the memory of a waiting thread. Shorter than `length` at the end of a mapping, or if the thread was killed. */
+export function readMemory(thread: number, address: number, length: number): Buffer {
+  let file: number | undefined;
+  try {
+    file = openSync(`/proc/${thread}/mem`, 'r');
+    const bytes = Buffer.allocUnsafe(length);
+    return bytes.subarray(0, readSync(file, bytes, 0, length, address));
+  } catch {
+    return Buffer.alloc(0);
+  } finally {
+    if (file !== undefined) closeSync(file);
+  }
+}
