@@ -1,0 +1,28 @@
+import ctypes, errno, mmap, os, sys, threading
+
+libc = ctypes.CDLL(None, use_errno=True)
+
+
+def file(path, flags=0):
+    return os.open(path, os.O_RDWR | os.O_CREAT | flags, 0o644)
+
+
+def sync(path):
+    os.fsync(os.open(path, os.O_RDONLY))
+
+
+def append_forever(letter, acknowledged):
+    log = file('log', os.O_APPEND)
+    while True:
+        os.write(log, letter * 7)
+        os.fdatasync(log)
+        os.write(acknowledged, letter)
+
+
+for line in sys.stdin:
+    result = 'ok'
+    try:
+        exec(line)
+    except OSError as error:
+        result = errno.errorcode[error.errno]
+    print(result)

@@ -1,0 +1,106 @@
+import { readFileSync } from 'node:fs';
+import { describe, expect, test } from 'vitest';
+import { processState } from '../../../harness/support/process-table.ts';
+import { realTime } from '../../../harness/support/real-time.ts';
+import { TracedClock } from '../../../harness/tracer/traced-clock.ts';
+import { canTrace, python, scratchDirectory, startTraced } from './traced.ts';
+
+const daySeconds = 86_400;
+const patiently = { timeout: 30_000 };
+
+async function start() {
+  const clock = new TracedClock(realTime());
+  const program = await startTraced(python, scratchDirectory(), clock);
+  await program.ask('import time; longs = lambda *values: (ctypes.c_long * 8)(*values); t = longs()');
+  return { ...program, clock };
+}
+
+/** Each waits until the time `t` of the clock `c`. */
+const waits = [
+  'libc.clock_nanosleep(c, 1, t, None)',
+  's = longs(); libc.sem_init(s, 0, 0); libc.sem_clockwait(s, c, t)',
+  'f = libc.timerfd_create(c, 0); libc.timerfd_settime(f, 1, longs(0, 0, t[0], t[1]), None); os.read(f, 8)',
+];
+const waitFor = (wait: string, clock: number, ms: number) =>
+  `c = ${clock}; due = time.clock_gettime_ns(c) + ${ms} * 10**6; t = longs(*divmod(due, 10**9)); ${wait}; result = time.clock_gettime_ns(c) >= due == t[0] * 10**9 + t[1]`;
+
+describe.runIf(canTrace)('a traced clock', () => {
+  test('a jump reaches every way to read the wall clock, also in a child', async () => {
+    const { ask, clock, kill } = await start();
+    for (const days of [3, -3, 0]) {
+      await clock.reset();
+      await clock.jump(days * daySeconds * 1000);
+      for (const line of [
+        'result = time.time()',
+        'result = time.clock_gettime(5)',
+        'result = libc.time(None)',
+        'libc.gettimeofday(t, None); result = t[0]',
+        'libc.syscall(228, 0, t); result = t[0]',
+        'libc.syscall(96, t, None); result = t[0]',
+        'result = libc.syscall(201, None)',
+        "result = int(os.popen('date +%s').read())",
+      ])
+        expect((Number(await ask(line)) - Date.now() / 1000) / daySeconds, line).toBeCloseTo(days, 1);
+    }
+    await kill();
+  });
+
+  test('only a reading of a skewed clock is evidence', async () => {
+    const { ask, clock } = await start();
+    await ask('time.time()');
+    await clock.jump(1000);
+    await ask('time.monotonic()');
+    expect(await clock.wasRead()).toBe(false);
+    await ask('time.time()');
+    expect(await clock.wasRead()).toBe(true);
+  });
+
+  test('the monotonic clock drifts, and never goes back', async () => {
+    const { ask, clock } = await start();
+    let reply: string | undefined;
+    void ask('all = [time.monotonic_ns() for _ in range(10**6)]; result = all == sorted(all)').then((line) => {
+      reply = line;
+    });
+    while (reply === undefined) {
+      await clock.setRate(1000);
+      await clock.jump(-1000);
+      await clock.setRate(0.5);
+      await clock.reset();
+    }
+    expect(reply).toBe('True');
+    expect(BigInt(await ask('result = time.monotonic_ns()'))).toBeGreaterThan(process.hrtime.bigint());
+  });
+
+  test.each(waits)('a wait ends at its deadline on the skewed clock: %s', async (wait) => {
+    const { ask, clock } = await start();
+    await clock.setRate(0.5);
+    for (const days of [1, -2]) {
+      await clock.jump(days * daySeconds * 1000);
+      for (const id of [0, 1]) expect(await ask(waitFor(wait, id, 20))).toBe('True');
+    }
+  });
+
+  test.each(waits.slice(0, 2))('a jump past its deadline ends a wait: %s', async (wait) => {
+    const { ask, clock, pid } = await start();
+    const reply = ask(waitFor(wait, 0, daySeconds * 1000));
+    await expect.poll(() => readFileSync(`/proc/${pid}/syscall`, 'utf8'), patiently).toMatch(/^(202|230) /);
+    await clock.jump(daySeconds * 1000);
+    expect(await reply).toBe('True');
+  });
+
+  test('a killed tracer takes the process tree and its shared memory with it', async () => {
+    const { ask, pid, tracer } = await start();
+    const daemon = Number(await ask("result = os.posix_spawnp('sleep', ['sleep', '999'], {}, setsid=True)"));
+    const tracerPid = /TracerPid:\s+([1-9]\d*)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))![1];
+    const creators = () =>
+      readFileSync('/proc/sysvipc/shm', 'utf8')
+        .split('\n')
+        .map((line) => line.trim().split(/\s+/)[4]);
+    expect(creators()).toContain(tracerPid);
+    process.kill(Number(tracerPid), 'SIGKILL');
+    await expect.poll(() => [pid, daemon].map((one) => processState(one)), patiently).toEqual(['gone', 'gone']);
+    await expect.poll(creators, patiently).not.toContain(tracerPid);
+    await tracer.end();
+    expect(tracer.problem).toContain('SIGKILL');
+  });
+});

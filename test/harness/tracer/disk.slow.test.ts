@@ -1,0 +1,207 @@
+import fs from 'node:fs';
+import { join } from 'node:path';
+import fc from 'fast-check';
+import { describe, expect, test } from 'vitest';
+import { processState } from '../../../harness/support/process-table.ts';
+import { randomFrom } from '../../../harness/support/random.ts';
+import { TracedDisk } from '../../../harness/tracer/disk/traced-disk.ts';
+import { canTrace, python, scratchDirectory, startTraced } from './traced.ts';
+
+const losesAll = () => 0;
+const keepsAll = () => 0.7;
+const patiently = { timeout: 30_000 };
+
+async function start(files: Record<string, string> = {}) {
+  const directory = scratchDirectory();
+  for (const [name, text] of Object.entries(files)) fs.writeFileSync(join(directory, name), text);
+  const disk = new TracedDisk(directory, true);
+  const program = await startTraced(python, directory, disk);
+  async function losePower(random = losesAll) {
+    await program.kill();
+    disk.cache.losePower(random);
+    return treeOf(directory);
+  }
+  return { ...program, directory, disk, losePower };
+}
+
+function treeOf(directory: string, prefix = ''): Record<string, string> {
+  const tree: Record<string, string> = {};
+  for (const entry of fs.readdirSync(directory, { withFileTypes: true })) {
+    const [path, name] = [join(directory, entry.name), prefix + entry.name];
+    if (entry.isDirectory()) Object.assign(tree, { [name]: '/' }, treeOf(path, `${name}/`));
+    else tree[name] = entry.isFile() ? fs.readFileSync(path, 'latin1') : `-> ${fs.readlinkSync(path)}`;
+  }
+  return tree;
+}
+
+const path = fc.constantFrom('a', 'b', 'd', 'e', 'd/a', 'd/e', 'e/a').map((name) => `'${name}'`);
+const call = fc
+  .tuple(path, path, fc.nat(1500), fc.constantFrom(...'uvwxyz'))
+  .chain(([one, other, size, letter]) =>
+    fc.constantFrom(
+      `os.write(file(${one}, os.O_APPEND), b'${letter}' * ${size})`,
+      `os.write(file(${one}, os.O_TRUNC), b'${letter}' * ${size})`,
+      `os.pwrite(file(${one}), b'${letter}' * 700, ${size})`,
+      `os.writev(file(${one}), [b'${letter}' * ${size}, b'!'])`,
+      `os.truncate(${one}, ${size})`,
+      `os.posix_fallocate(file(${one}), 0, ${size + 1})`,
+      `libc.fallocate(file(${one}), 3, ctypes.c_long(100), ctypes.c_long(${size}))`,
+      `os.copy_file_range(file(${one}), file(${other}), 900, 0, ${size})`,
+      `os.sendfile(file(${one}), file(${other}), 0, ${size})`,
+      `os.rename(${one}, ${other})`,
+      `libc.renameat2(-100, b${one}, -100, b${other}, 2)`,
+      `os.link(${one}, ${other})`,
+      `os.symlink('/dev/null', ${one})`,
+      `os.unlink(${one})`,
+      `os.mkdir(${one})`,
+      `os.rmdir(${one})`,
+    ),
+  );
+const callsOf = (one: fc.Arbitrary<string>) => fc.array(one, { minLength: 25, maxLength: 40 });
+const runs = { seed: 1, numRuns: Number(process.env.FAULTLINE_SWEEP ?? 25), endOnFailure: true };
+
+describe.runIf(canTrace)('a traced disk', () => {
+  test('can return to the last synced state, or keep the latest one', () =>
+    fc.assert(
+      fc.asyncProperty(callsOf(call), callsOf(call), fc.boolean(), async (earlier, later, keeps) => {
+        const { ask, directory, disk, losePower } = await start();
+        for (const line of ["os.mkdir('d')", ...earlier]) await ask(line);
+        await disk.beginLoad();
+        const synced = treeOf(directory);
+        for (const line of later) await ask(line);
+        const latest = treeOf(directory);
+        expect(await losePower(keeps ? keepsAll : losesAll)).toEqual(keeps ? latest : synced);
+      }),
+      runs,
+    ));
+
+  test('keeps a file that was synced with its directories, whatever else is lost', () => {
+    const mixed = fc.oneof(
+      { weight: 6, arbitrary: call },
+      path.map((one) => `sync(${one})`),
+    );
+    return fc.assert(
+      fc.asyncProperty(callsOf(mixed), fc.nat(), async (lines, seed) => {
+        const { ask, directory, losePower } = await start();
+        for (const line of ["os.mkdir('d')", ...lines]) await ask(line);
+        const files = Object.entries(treeOf(directory)).filter(([, text]) => !/^[-/]/.test(text));
+        const chosen = files.filter((_, at) => at === seed % (files.length + 2));
+        const parts = chosen.flatMap(([name]) => ['.', ...name.split('/')]);
+        for (const at of parts.keys()) await ask(`sync('${parts.slice(0, at + 1).join('/')}')`);
+        expect(await losePower(randomFrom(seed, 'power'))).toMatchObject(Object.fromEntries(chosen));
+      }),
+      runs,
+    );
+  });
+
+  const write = "os.write(file('a'), b'new')";
+  const mapped = "m = mmap.mmap(file('a'), 3); m[:] = b'new'";
+  const replace = "os.write(file('t'), b'new'); sync('t'); os.rename('t', 'a')";
+  test.each([
+    [write, { a: 'old' }],
+    [`${write}; sync('.')`, { a: 'old' }],
+    [`${write}; libc.sync_file_range(file('a'), ctypes.c_long(0), ctypes.c_long(0), 7)`, { a: 'old' }],
+    [`${write}; sync('a')`, { a: 'new' }],
+    [`${write}; os.system('sync a')`, { a: 'new' }],
+    [`${write}; libc.syncfs(file('a'))`, { a: 'new' }],
+    [`${write}; os.chmod('a', 0o400)`, { a: 'old' }],
+    ["os.write(file('a', os.O_SYNC), b'new')", { a: 'new' }],
+    ["os.write(file('a', os.O_DSYNC), b'new')", { a: 'new' }],
+    ["os.pwritev(file('a'), [b'new'], 0, os.RWF_DSYNC)", { a: 'new' }],
+    ["os.system('echo new > a')", { a: 'old' }],
+    [mapped, { a: 'old' }],
+    [`${mapped}; m.flush()`, { a: 'new' }],
+    [`${mapped}; m.close(); sync('a')`, { a: 'new' }],
+    [replace, { a: 'old', t: 'new' }],
+    [`${replace}; sync('.')`, { a: 'new' }],
+    ["os.write(file('t'), b'new'); os.rename('t', 'a'); sync('.')", { a: '' }],
+    ["os.rename('a', b'\\xff')", { a: 'old' }],
+  ])('%s leaves %j', async (line, expected) => {
+    const { ask, losePower } = await start({ a: 'old' });
+    expect(await ask(line)).toBe('ok');
+    expect(await losePower()).toEqual(expected);
+  });
+
+  test('tears a write at sector boundaries, and reports the bytes', async () => {
+    const { ask, kill, disk, directory } = await start({ a: 'o'.repeat(4096) });
+    await ask("os.write(file('a'), b'n' * 4096)");
+    await kill();
+    const draws = [0.99, 0, 0.9, 0, 0.9];
+    expect(disk.cache.losePower(() => draws.shift() ?? 0)).toEqual([
+      { what: '1024 bytes of a from offset 512', bytes: 1024 },
+    ]);
+    expect(treeOf(directory).a).toBe([...'nononnnn'].map((letter) => letter.repeat(512)).join(''));
+  });
+
+  test('loses no acknowledged append of concurrent threads, which are killed at any point', async () => {
+    const acknowledged = join(scratchDirectory(), 'acknowledged');
+    const { ask, losePower } = await start();
+    await ask(
+      `for l in b'wxyz': threading.Thread(target=append_forever, args=(bytes([l]), file('${acknowledged}', os.O_APPEND))).start()`,
+    );
+    await expect.poll(() => fs.statSync(acknowledged).size, patiently).toBeGreaterThan(100);
+    const { log } = await losePower();
+    expect(log).toMatch(/^((\w)\2{6})+$/);
+    const count = (text: string, letter: string) => text.split(letter).length - 1;
+    for (const letter of 'wxyz')
+      expect(count(log!, letter) / 7).toBeGreaterThanOrEqual(count(fs.readFileSync(acknowledged, 'utf8'), letter));
+  });
+
+  test('changes nothing outside its directory, whatever leads there', async () => {
+    const outside = scratchDirectory();
+    const { ask, disk, losePower } = await start();
+    await ask(`os.mkdir('d'); os.write(file('d/moved'), b'3'); os.rename('d', '${outside}/d')`);
+    await ask(`os.symlink('${outside}', 'link'); os.write(file('link/soft'), b'1')`);
+    await ask("os.write(file('hard'), b'2'); os.link('hard', 'link/hard')");
+    await losePower();
+    expect(treeOf(outside)).toEqual({ soft: '1', hard: '2', d: '/', 'd/moved': '3' });
+    expect([...disk.outside.keys()]).toContain(join(outside, 'soft'));
+  });
+
+  test.each([
+    [undefined, 'old'],
+    ['edited', 'edited'],
+  ])('unsynced writes outlive a kill, unless the files are then changed to %s', async (edit, expected) => {
+    const { ask, kill, disk, directory, losePower } = await start({ a: 'old' });
+    await ask(write);
+    await kill();
+    if (edit) fs.writeFileSync(join(directory, 'a'), edit);
+    const second = await startTraced(python, directory, disk);
+    expect(await second.ask("result = open('a').read()")).toBe(edit ?? 'new');
+    await second.kill();
+    expect(await losePower()).toEqual({ a: expected });
+  });
+
+  test.each([
+    ['syncs', ['ok', 'EIO', 'ok'], 'old'],
+    ['writes', ['EIO', 'ok', 'ok'], 'old'],
+    ['reads', ['ok', 'ok', 'EIO'], 'new'],
+  ] as const)('fails only %s', async (calls, replies, a) => {
+    const { ask, kill, disk, directory } = await start({ a: 'old' });
+    await disk.fail({ calls, code: 'EIO' });
+    expect([await ask(write), await ask("sync('a')"), await ask("os.read(file('a'), 1)")]).toEqual(replies);
+    await kill();
+    expect(treeOf(directory)).toEqual({ a });
+  });
+
+  test('a process can be paused, also while its sync is blocked', async () => {
+    const { ask, disk, pid } = await start({ a: 'old' });
+    await disk.setStalled(true);
+    const reply = ask("sync('a')");
+    await expect.poll(() => disk.gate.waitingMs, patiently).toBeGreaterThan(0);
+    expect(processState(pid)).toBe('running');
+    process.kill(pid, 'SIGSTOP');
+    expect(processState(pid)).toBe('stopped');
+    await disk.setStalled(false);
+    await expect.poll(() => processState(pid), patiently).toBe('stopped');
+    process.kill(pid, 'SIGCONT');
+    expect(await reply).toBe('ok');
+    await expect.poll(() => processState(pid), patiently).toBe('running');
+  });
+
+  test('denies io_uring', async () => {
+    const { ask, disk } = await start();
+    expect(await ask('libc.syscall(425, 1, 0); result = errno.errorcode[ctypes.get_errno()]')).toBe('ENOSYS');
+    expect([...disk.refused]).toEqual(['io_uring']);
+  });
+});
