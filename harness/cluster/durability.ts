@@ -10,7 +10,7 @@
  * - Unsynced data reaches the disk independently of them, in whole sectors. Appended data survives as a prefix.
  * - Linux writes everything back after about 30 s (`vm.dirty_expire_centisecs`).
  *
- * Simulated and traced disks share this model. It is pure.
+ * Simulated and traced disks share this model, which is pure. They differ in one rule: see `commit`.
  */
 import { integer, pick, type Random } from '../support/random.ts';
 
@@ -62,6 +62,8 @@ export class PendingChanges<
   readonly #medium: Medium<Inode, Entries>;
   #entries: Stamped<Entries>[] = [];
   readonly #data = new Map<Inode, Stamped<Data>[]>();
+  /** The files in `#data` that may have a truncation, so that a commit need not search the others. */
+  readonly #truncated = new Set<Inode>();
   #order = 0;
   #nextWriteBackMs = writeBackMs;
 
@@ -91,6 +93,7 @@ export class PendingChanges<
   addData(file: Inode, change: Data): void {
     const stamped = this.#stamp(change);
     if (!this.#data.get(file)?.push(stamped)) this.#data.set(file, [stamped]);
+    if (change.bytes === undefined) this.#truncated.add(file);
   }
 
   /** Persists the changes of an inode up to `order`, and the earlier ones that they depend on. */
@@ -113,6 +116,24 @@ export class PendingChanges<
         names.set(directory, (names.get(directory) ?? new Set<string>()).add(name));
     }
     if (needed.size > 0) this.#persistEntries((change) => needed.has(change));
+  }
+
+  /**
+   * Like `sync`, but it also persists the earlier entries and truncations of all other inodes, as the journals of ext4 and
+   * XFS do. Simulated disks use `sync`, on which their seeds depend.
+   */
+  commit(inode: Inode, order: number): void {
+    const isOwn = ({ inodes, entries }: Entries): boolean =>
+      inodes.includes(inode) || entries.some(([directory]) => directory === inode);
+    const lastEntry = this.#entries.findLast((change) => change.order <= order && isOwn(change));
+    const lastData = this.#data.get(inode)?.findLast((change) => change.order <= order);
+    const last = Math.max(lastEntry?.order ?? 0, lastData?.order ?? 0);
+    this.syncData(inode, order);
+    if (this.#entries.length > 0) this.#persistEntries((change) => change.order <= last);
+    for (const file of this.#truncated) {
+      this.#persistData(file, (change) => change.bytes === undefined && change.order <= last);
+      if (!this.#data.get(file)?.some(({ bytes }) => bytes === undefined)) this.#truncated.delete(file);
+    }
   }
 
   /** Persists the data of a file, but not its names. */
@@ -150,6 +171,7 @@ export class PendingChanges<
   clear(): void {
     this.#entries = [];
     this.#data.clear();
+    this.#truncated.clear();
   }
 
   #stamp<Change>(change: Change): Stamped<Change> {
@@ -171,7 +193,9 @@ export class PendingChanges<
   #persistData(file: Inode, isDue: (change: Stamped<Data>) => boolean): void {
     const changes = this.#data.get(file) ?? [];
     for (const change of changes.splice(0, changes.findLastIndex(isDue) + 1)) this.#medium.persistData?.(file, change);
-    if (changes.length === 0) this.#data.delete(file);
+    if (changes.length > 0) return;
+    this.#data.delete(file);
+    this.#truncated.delete(file);
   }
 
   #persistSomeWrites(content: Content, writes: readonly DataChange[], random: Random): void {

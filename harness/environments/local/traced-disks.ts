@@ -19,6 +19,7 @@ export class TracedDisks {
   /** The starts of the paths that the harness has made the nodes write. */
   readonly #ownPaths: readonly string[];
   readonly #failing = new Set<NodeName>();
+  #hasLostPower = false;
 
   constructor(plan: ClusterPlan, directoryOf: (node: NodeName) => string, processOf: (node: NodeName) => NodeProcess) {
     // The journal of a mock is the record of what an outside service has done.
@@ -94,7 +95,9 @@ export class TracedDisks {
     const outside = disks.flatMap(([node]) => this.#outsideFilesOf(node).map(([path]) => outsideFileNote(node, path)));
     const limits = new Set(disks.flatMap(([, disk]) => [...disk.cache.limits]));
     const mapping = disks.find(([, disk]) => disk.hasMappedFile && disk.failedCalls.size > 0);
+    const model = 'power loss was modeled on XFS, and kept everything that was written before the load began';
     return [
+      ...(this.#hasLostPower ? [model] : []),
       ...Array.from(
         refused,
         (name) => `the nodes were denied ${name}, which cannot be traced, so their use of it was not tested`,
@@ -116,6 +119,7 @@ export class TracedDisks {
 
   #losePower(node: NodeName): TracedRemains {
     const { cache, changes = 0, syncs = 0 } = this.of(node) ?? {};
+    this.#hasLostPower = true;
     try {
       return { changes, syncs, discarded: cache?.losePower(this.#random.get(node)!) ?? [] };
     } catch (error) {

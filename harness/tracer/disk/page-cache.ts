@@ -44,22 +44,23 @@ export class PageCache {
   addData(file: Inode, change: UndoableData | undefined): void {
     const mapped = this.#mapped.get(file);
     if (mapped !== undefined) {
-      if (change?.bytes === undefined) mapped.sync();
+      if (change?.bytes === undefined) this.#keep(file);
     } else if (change !== undefined) this.#pending.addData(file, change);
     else {
-      this.#pending.sync(file, this.order);
+      this.#keep(file);
       this.limits.add(`a change to ${this.#nameOf(file)} that was too large or could not be read`);
     }
   }
 
   map(file: Inode): void {
-    this.#pending.syncData(file);
-    if (!this.#mapped.has(file)) this.#mapped.set(file, new MappedFile(file));
+    if (this.#mapped.has(file)) return;
+    this.sync(file);
+    this.#mapped.set(file, new MappedFile(file));
   }
 
   sync(inode: Inode, order = this.order): void {
-    this.#pending.sync(inode, order);
-    this.#mapped.get(inode)?.sync();
+    if (this.#mapped.has(inode)) this.#keep(inode);
+    else this.#pending.commit(inode, order);
   }
 
   syncAll(order = this.order): void {
@@ -108,7 +109,7 @@ export class PageCache {
       const open = new OpenFile(file);
       open.undo(changes.slice(changes.findLastIndex(({ bytes }) => bytes === undefined) + 1));
       open.close();
-      this.#pending.syncData(file);
+      this.sync(file);
     }
     this.#fingerprint = this.#readFingerprint();
   }
@@ -141,6 +142,13 @@ export class PageCache {
     this.inodes.closeAllExcept();
   }
 
+  /** Makes an unrecorded change durable. It takes a place in the journal, so that no earlier entry is lost either. */
+  #keep(file: Inode): void {
+    this.#pending.addEntries({ entries: [], inodes: [file], what: '' });
+    this.#pending.commit(file, this.order);
+    this.#mapped.get(file)?.sync();
+  }
+
   /** Returns a function that compares the file with its state before. */
   #undo(file: Inode, open: OpenFile, changes: readonly UndoableData[]): () => Discarded | undefined {
     const { size } = open;
@@ -165,7 +173,7 @@ export class PageCache {
     const names = Map.groupBy(this.inodes.list(), ({ stats }) => stats.ino);
     for (const file of this.#pending.data.keys()) {
       if (statsOf(file).nlink <= (names.get(file.number)?.length ?? 0)) continue;
-      this.#pending.syncData(file);
+      this.sync(file);
       this.limits.add(`writes to ${this.#nameOf(file)}, which also has a name outside the directory`);
     }
   }

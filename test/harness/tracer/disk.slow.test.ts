@@ -113,6 +113,8 @@ describe.runIf(canTrace)('a traced disk', () => {
     [`${mapped}; m.flush()`, { a: 'new' }],
     [`${mapped}; m.close(); sync('a')`, { a: 'new' }],
     [replace, { a: 'old', t: 'new' }],
+    [`${replace}; file('b'); sync('b')`, { a: 'new', b: '' }],
+    ["os.write(file('a', os.O_TRUNC), b'new'); file('b'); sync('b')", { a: '', b: '' }],
     [`${replace}; sync('.')`, { a: 'new' }],
     ["os.write(file('t'), b'new'); os.rename('t', 'a'); sync('.')", { a: '' }],
     ["os.rename('a', b'\\xff')", { a: 'old' }],
