@@ -27,6 +27,7 @@ const benches: ReadonlyMap<string, string> = new Map([
   ['queue', 'queue.ts'],
   ['report', 'report/main.ts'],
   ['restore', 'restore.ts'],
+  ['tracer', 'tracer.ts'],
 ]);
 /** Skipped by default, because each takes five minutes or more, or needs arguments. */
 const onlyWhenNamed = ['baseline', 'compare', 'derived-races', 'follow', 'lockstep', 'long-recording', 'queue'];
