@@ -1,4 +1,4 @@
-import { closeSync, constants, openSync, readFileSync, readSync } from 'node:fs';
+import { closeSync, constants, existsSync, openSync, readFileSync, readSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import type { z } from 'zod';
 import { runHead, type StoredHead, type VerdictHead, verdictHead } from './head.ts';
@@ -7,19 +7,22 @@ import { headOfRaces, unfinishedRaces } from './race-head.ts';
 import { raceRecordSchema } from './race-record.ts';
 import { kindOf } from './stored-directory.ts';
 
-/** Undefined if the directory holds neither races nor a readable run. */
-export function readHead(directory: string): StoredHead | undefined {
-  const run = read(join(directory, files.run), 'faults', runHead);
-  if (run !== undefined) return { kind: 'run', run, verdict: readVerdictHead(directory) };
+/** Undefined if the directory holds neither races nor a readable run. A symlink could point outside the store. */
+export function readHead(directory: string, followsLinks = false): StoredHead | undefined {
+  const pathOf = (name: string): string => {
+    const path = join(directory, name);
+    return followsLinks && existsSync(path) ? realpathSync(path) : path;
+  };
+  const run = read(pathOf(files.run), 'faults', runHead);
+  if (run !== undefined) return { kind: 'run', run, verdict: readVerdictHead(pathOf(files.verdict)) };
   if (kindOf(directory) !== 'races') return undefined;
-  const record = read(join(directory, files.races), undefined, raceRecordSchema);
+  const record = read(pathOf(files.races), undefined, raceRecordSchema);
   if (record !== undefined) return headOfRaces(record);
   const unfinished = unfinishedRaces(directory);
   return unfinished && { kind: 'races', run: unfinished, verdict: undefined };
 }
 
-function readVerdictHead(directory: string): VerdictHead | undefined {
-  const path = join(directory, files.verdict);
+function readVerdictHead(path: string): VerdictHead | undefined {
   const head = read(path, 'findings', verdictHead);
   // The diagnosis may also come after the findings.
   return head?.verdict === 'violation' && head.diagnosis === undefined ? read(path, undefined, verdictHead) : head;
@@ -29,7 +32,6 @@ function readVerdictHead(directory: string): VerdictHead | undefined {
 function read<Head>(path: string, next: string | undefined, schema: z.ZodType<Head>): Head | undefined {
   let file: number | undefined;
   try {
-    // A symlink could point outside the store.
     file = openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW);
     const head = next === undefined ? undefined : schema.safeParse(parseHead(file, next)).data;
     return head ?? schema.safeParse(JSON.parse(readFileSync(file, 'utf8'))).data;

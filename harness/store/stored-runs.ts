@@ -38,7 +38,7 @@ const matches = (run: StoredRun, field: keyof RunFilter, value: string): boolean
   field === 'nemesis' ? normalizeNemesis(run.nemesis) === normalizeNemesis(value) : run[field] === value;
 
 function readRun(directory: string): StoredRun | undefined {
-  const head = readHead(directory);
+  const head = readHead(directory, true);
   if (head === undefined) return undefined;
   const { command: _command, commit: _commit, campaign: _campaign, ...run } = head.run;
   const { verdict = 'interrupted', why = '' } = head.verdict ?? {};
