@@ -9,6 +9,9 @@ import { compileCache } from '../../support/installation.ts';
 import { type Random, randomFrom } from '../../support/random.ts';
 import { TracedDisk } from '../../tracer/disk/traced-disk.ts';
 
+/** What runtimes and package managers write when a node restarts. */
+const toolCache = /\/(__pycache__|node-compile-cache|\.cache|\.npm|go-build\d*)\/|\.so$/;
+
 export class TracedDisks {
   /** A power loss that was applied only in part leaves a state that no machine would. */
   failure: string | undefined;
@@ -18,7 +21,6 @@ export class TracedDisks {
   readonly #random: ReadonlyMap<NodeName, Random>;
   /** The starts of the paths that the harness has made the nodes write. */
   readonly #ownPaths: readonly string[];
-  readonly #failing = new Set<NodeName>();
   #hasLostPower = false;
 
   constructor(plan: ClusterPlan, directoryOf: (node: NodeName) => string, processOf: (node: NodeName) => NodeProcess) {
@@ -47,12 +49,9 @@ export class TracedDisks {
   get capabilities(): Pick<Cluster, 'power' | 'disks' | 'stalls' | 'space' | 'diskErrors'> {
     const failedCalls = async (node: NodeName): Promise<string[]> => [...(this.of(node)?.failedCalls ?? [])];
     const diskErrors: Cluster['diskErrors'] = {
-      fail: (node, calls) => {
-        this.#failing.add(node);
-        return this.#fail(node, { calls, code: 'EIO' });
-      },
+      fail: (node, calls) => this.#fail(node, { calls, code: 'EIO' }),
       repair: async (node) => {
-        if (this.#failing.delete(node)) await this.#processOf(node).kill();
+        if (this.of(node)?.errorCode === 'EIO') await this.#processOf(node).kill();
       },
       failedCalls,
     };
@@ -83,7 +82,7 @@ export class TracedDisks {
       async () => {
         for (const node of nodes)
           for (const [path, isSynced] of this.#outsideFilesOf(node))
-            if (isSynced || !isDiagnosticFile(path)) return dataOutside(node, path);
+            if (isSynced || !(isDiagnosticFile(path) || toolCache.test(path))) return dataOutside(node, path);
         return nodes.some((node) => this.of(node)?.isUsed) ? undefined : noDataWritten(nodes);
       };
     return { power: observe, fullDisk: observe, slowDisk: observe, stuckDisk: observe };

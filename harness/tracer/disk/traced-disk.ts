@@ -49,6 +49,10 @@ export class TracedDisk implements Interceptor {
     return this.changes + this.syncs + this.failedCalls.size > 0 || this.hasMappedFile;
   }
 
+  get errorCode(): Failure['code'] | undefined {
+    return this.#failure?.code;
+  }
+
   onStart(tracer: Tracer): void {
     this.#tracer = tracer;
     this.#failure = undefined;
