@@ -2,6 +2,17 @@
 #   docker build -f docker/Dockerfile -t faultline-node .
 # `npx faultline docker build` does the same, and builds a base image if no registry is reachable.
 ARG BASE=node:24-bookworm-slim
+
+# The compiler stays out of the final image. Without a package mirror, the image is built without the tracer.
+FROM ${BASE} AS tracer
+RUN [ "$(uname -m)" != x86_64 ] || command -v cc \
+  || { apt-get update && apt-get install -y --no-install-recommends gcc libc6-dev; } || true
+COPY harness/tracer/native /native
+# Set by faultline. An image that is built by hand needs no tracer.
+ARG TRACER_FLAGS=
+RUN mkdir /built && if [ -n "${TRACER_FLAGS}" ] && [ "$(uname -m)" = x86_64 ] && command -v cc; \
+  then cc -o /built/tracer /native/*.c ${TRACER_FLAGS}; fi
+
 FROM ${BASE}
 
 RUN dpkg -s iptables iproute2 libfaketime strace >/dev/null 2>&1 \
@@ -15,6 +26,7 @@ RUN [ -z "${INSTALL}" ] \
 # The official image has this user.
 RUN id node >/dev/null 2>&1 || useradd --uid 1000 --create-home node
 RUN install -d -o node -g node /data /var/cache/node
+COPY --from=tracer /built /usr/local/lib/faultline
 
 WORKDIR /faultline
 # Files cloned under a strict umask are readable only by their owner.

@@ -9,7 +9,7 @@ import { TracedClock } from './traced-clock.ts';
 import { Tracer } from './tracer.ts';
 
 /** The stubs of clock.c are copied, so they must refer to no data or function of the compiler. */
-const flags = ['-fno-stack-protector', '-fno-jump-tables', '-fno-tree-vectorize'];
+export const tracerFlags = ['-fno-stack-protector', '-fno-jump-tables', '-fno-tree-vectorize'];
 const trialTimeoutMs = 30_000;
 
 /** Builds the tracer and tries it. Resolves to its path. @throws EnvironmentError with the reason if it cannot work here */
@@ -20,7 +20,7 @@ export async function buildTracer(): Promise<string> {
     name: 'tracer',
     directory: join(root, 'harness/tracer/native'),
     platform: release(),
-    outputs: { tracer: { inputs: '', flags, sanitizers: 'address,undefined' } },
+    outputs: { tracer: { inputs: '', flags: tracerFlags, sanitizers: 'address,undefined' } },
   });
   const program = join(directory, 'tracer');
   await shiftClockOfDate(program);

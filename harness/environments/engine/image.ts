@@ -1,4 +1,6 @@
 import { createHash } from 'node:crypto';
+import { commonFlags } from '../../support/native-build.ts';
+import { tracerFlags } from '../../tracer/build.ts';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -12,7 +14,7 @@ import { followProgress, withProgress } from './progress.ts';
 export { engine } from './engine.ts';
 
 /** In a clone, these are the directories that .dockerignore leaves for a plain `docker build`. */
-const sourceDirectories = packaged ? ['dist'] : ['checkers', 'harness', 'nemesis', 'system-under-test'];
+const sourceDirectories = packaged ? ['dist', 'harness/tracer/native'] : ['checkers', 'harness', 'nemesis', 'system-under-test'];
 
 /** Each container's first process, relative to the package root. */
 export const hostProgram = relative(root, fileURLToPath(new URL('../docker/inside/main.ts', import.meta.url)));
@@ -56,6 +58,7 @@ export async function buildImage(
           BASE: from,
           SOURCES: hash,
           INSTALL: install,
+          TRACER_FLAGS: [...commonFlags, ...tracerFlags].join(' '),
           HOST: hostProgram,
           NETWORK_HELPER: networkHelperProgram,
           NODES: Object.values(systems)
