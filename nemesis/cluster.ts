@@ -77,6 +77,8 @@ export interface Processes {
 }
 
 export interface Clocks {
+  /** Absent if the clocks of all nodes can be set. */
+  canSet?(node: NodeName): boolean;
   /** Moves the wall clock forward or back by `byMs`. */
   jump(node: NodeName, byMs: number): Promise<void>;
   /**

@@ -30,6 +30,8 @@ const withoutExeca = [
   'harness/simulator/runtime/threads/fork.ts',
   'harness/support/process-table.ts',
   'harness/support/version.ts',
+  'harness/tracer/tracer.ts',
+  'harness/tracer/trial.ts',
   'system-under-test/plug-in/gateway/gateway.mjs',
 ];
 

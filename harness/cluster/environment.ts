@@ -21,6 +21,7 @@ import type { MessageCounts } from '../store/run-record.ts';
 import type { Time } from '../support/time.ts';
 import type { MaelstromProtocol } from '../workloads/maelstrom/rpc.ts';
 import type { AssertionReport } from './assertions/tally.ts';
+import type { SkipReason } from './tracing.ts';
 
 export interface ClusterPlan {
   readonly system: System;
@@ -123,6 +124,10 @@ export interface RunningCluster {
   assertions?(): AssertionReport;
   /** Describes a failure of the environment itself, such as dead link proxies. Undefined while it is healthy. */
   infrastructureError(): string | undefined;
+  /** Defined if the nodes are traced and the run could do without. `obstacle` describes a failure of the tracer. */
+  optionalTracer?(): { readonly obstacle: string | undefined } | undefined;
+  /** Explains why the cluster lacks a fault, where the environment knows more than the fault does. */
+  whySkipped?(fault: string): SkipReason | undefined;
   /** Stops everything that `start` created. Idempotent. Nothing is left behind once it resolves. */
   stop(): Promise<void>;
 }

@@ -54,11 +54,17 @@ export const noDataWritten = (nodes: readonly NodeName[]): Miss => ({
   remedy: useDirectory,
 });
 
-export const noClockRead = (nodes: readonly NodeName[]): Miss => ({
+const noClockRead = (nodes: readonly NodeName[]): Miss => ({
   kind: 'inapplicable',
   what: `${nodes.join(', ')} did not read a skewed clock`,
   remedy: 'a program that reads only the monotonic clock is affected only by clock:drift',
 });
+
+export const observeClockReads =
+  (hasReadSkewedClock: (node: NodeName) => Promise<boolean> | undefined) =>
+  async (nodes: readonly NodeName[]): Promise<HitCheck> =>
+  async () =>
+    (await Promise.all(nodes.map(hasReadSkewedClock))).includes(true) ? undefined : noClockRead(nodes);
 
 /** Reports `miss` until the count of one of the nodes has risen. */
 export async function untilCountRises(

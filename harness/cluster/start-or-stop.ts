@@ -1,7 +1,8 @@
 import { EnvironmentError, UsageError } from '../support/errors.ts';
+import { type MaybeTraced, obstacleAtStart, TracedStartError } from './tracing.ts';
 
 /** Starts the whole cluster, or stops all of it on failure or if `signal` aborts first. @throws EnvironmentError */
-export async function startOrStop<Cluster extends { start(): Promise<void>; stop(): Promise<void> }>(
+export async function startOrStop<Cluster extends MaybeTraced & { start(): Promise<void>; stop(): Promise<void> }>(
   cluster: Cluster,
   signal: AbortSignal,
 ): Promise<Cluster> {
@@ -14,6 +15,8 @@ export async function startOrStop<Cluster extends { start(): Promise<void>; stop
     return cluster;
   } catch (error) {
     await cluster.stop();
+    const obstacle = obstacleAtStart(cluster);
+    if (obstacle !== undefined) throw new TracedStartError(obstacle, { cause: error });
     if (error instanceof EnvironmentError || error instanceof UsageError) throw error;
     throw new EnvironmentError(error instanceof Error ? error.message : String(error), { cause: error });
   } finally {

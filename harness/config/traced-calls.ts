@@ -8,6 +8,8 @@ export interface TracedCalls {
   readonly reads: boolean;
   /** The faults come from `all`, which skips those that are impossible. */
   readonly isOptional: boolean;
+  /** Why an earlier attempt at this run failed under the tracer. The nodes then run without it. */
+  readonly obstacle?: string | undefined;
 }
 
 export function tracedCallsFor(nemesis: string, { clocks, disks }: System): TracedCalls {

@@ -50,6 +50,8 @@ export interface RunOptions {
   readonly stopsAtCrash?: boolean | undefined;
   /** The endless loop of an earlier attempt at this run. A loop is a violation only if it repeats this one. */
   readonly earlierLoop?: Crash | undefined;
+  /** See `TracedCalls.obstacle`. */
+  readonly tracerObstacle?: string | undefined;
   /** The monotonic clock for the checkers' budget, milliseconds. */
   readonly nowMs: () => number;
   readonly loopLag: () => RunRecord['loopLag'];
@@ -115,6 +117,8 @@ export class RunState {
   tested: readonly Tested[] = [];
   skippedFaults: readonly SkippedFault[] = [];
   whyShared: string | undefined;
+  /** The failure of a tracer that the run could do without. */
+  tracerObstacle: string | undefined;
   securityNotes: readonly string[] = [];
   environmentNotes: readonly string[] = [];
   messages: MessageCounts | undefined;

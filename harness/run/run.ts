@@ -2,9 +2,9 @@ import type { Statuses } from '../../system-under-test/contract/health.ts';
 import { clientNodes } from '../../system-under-test/contract/topology.ts';
 import type { ClusterPlan, Crash, RunningCluster } from '../cluster/environment.ts';
 import { exitMessage } from '../cluster/node-log.ts';
+import { obstacleAtStart, TracedStartError } from '../cluster/tracing.ts';
 import { disruptsClients, shapesLinks } from '../config/fault-settings.ts';
 import { withConfig } from '../config/in-use.ts';
-import { tracedCallsFor } from '../config/traced-calls.ts';
 import { environmentNamed, outlivesRun } from '../environments/catalogue.ts';
 import { isSimulated } from '../environments/simulated/is-simulated.ts';
 import { ScheduleRecording } from '../schedule/recording.ts';
@@ -26,6 +26,7 @@ import { noFaults, selectFaults, withoutLeader } from './select-faults.ts';
 import { setUp } from './set-up.ts';
 import { StartedSystem } from './started-system.ts';
 import { stayedDown } from './stayed-down.ts';
+import { tracedCallsOf, tracingNotes } from './tracing.ts';
 import { checkRun } from './verdict/check-run.ts';
 
 /**
@@ -47,6 +48,8 @@ export interface RunOutcome {
   readonly crashes: readonly Crash[];
   /** A failure of the environment or host, not of the system under test. */
   readonly infrastructureError?: string;
+  /** See `RunState`. */
+  readonly tracerObstacle?: string | undefined;
 }
 
 /**
@@ -75,7 +78,7 @@ async function runPhases(options: RunOptions): Promise<RunState> {
   // A simulated node cannot fill the host's disk.
   const isHostDiskFull = (crash: Crash): boolean => environment.drive === undefined && isDiskFull(crash);
   try {
-    running = await environment.start(clusterPlan(options), options.signal);
+    running = await environment.start({ ...clusterPlan(options), traced: tracedCallsOf(options) }, options.signal);
     const { cluster, definitions } = running;
     const plan = definitions === undefined ? options.plan : reloadedPlan(options.plan, definitions);
     state.options = { ...options, plan };
@@ -84,7 +87,7 @@ async function runPhases(options: RunOptions): Promise<RunState> {
     state.tested = running.tested?.() ?? [];
     state.environmentNotes = running.notes?.() ?? [];
     const selection =
-      schedule === undefined ? withConfig(definitions?.config, () => selectFaults(plan, cluster)) : noFaults;
+      schedule === undefined ? withConfig(definitions?.config, () => selectFaults(plan, cluster, running)) : noFaults;
 
     state.phase('ready');
     const statuses = await waitUntilReady(state, started);
@@ -121,7 +124,11 @@ async function runPhases(options: RunOptions): Promise<RunState> {
       running.infrastructureError() ??
       diskFullError(running.crashes().filter(isHostDiskFull)) ??
       neverStarted(state, running.crashes());
+    state.tracerObstacle = running.optionalTracer?.()?.obstacle;
   } catch (error) {
+    const mayRestart = state.clients === undefined && !options.signal.aborted;
+    const obstacle = running && mayRestart ? obstacleAtStart(running) : undefined;
+    if (obstacle !== undefined) throw new TracedStartError(obstacle, { cause: error });
     const cause = error instanceof EnvironmentError ? running?.infrastructureError() : undefined;
     if (cause !== undefined) throw new EnvironmentError(cause, { cause: error });
     // An interrupt makes the start or the set-up fail. Such a run is undecided, like any other interrupted run.
@@ -145,6 +152,7 @@ async function runPhases(options: RunOptions): Promise<RunState> {
     state.environmentNotes = [
       ...state.progressNotes,
       ...(started?.notes ?? []),
+      ...tracingNotes(state, running),
       ...state.securityNotes,
       ...changedServers(state),
       ...state.finalNotes,
@@ -173,12 +181,12 @@ const changedServers = ({ options, tested }: RunState): string[] =>
 
 /** Checks a finished run. */
 export function outcomeOf(state: RunState): RunOutcome {
-  const { infrastructureError, recording, crashes, tested } = state;
+  const { infrastructureError, recording, crashes, tested, tracerObstacle } = state;
   const servers = state.options.environment.drive !== undefined && tested.length > 0 && { servers: tested };
   const security = servers && appliesRowSecurity(state.options) && { appliesRowSecurity: true as const };
   const schedule = recording && { ...recording.schedule, ...servers, ...security };
   const outcome = { record: recordOf(state), verdict: checkRun(state), schedule, crashes };
-  return infrastructureError === undefined ? outcome : { ...outcome, infrastructureError };
+  return infrastructureError === undefined ? outcome : { ...outcome, infrastructureError, tracerObstacle };
 }
 
 /**
@@ -218,7 +226,6 @@ function clusterPlan({ plan, runDirectory, storeDirectory, basePort, journal }: 
     clientProcesses,
     journal,
     protocol: workload.maelstrom,
-    traced: tracedCallsFor(plan.nemesis, system),
     ...where,
     ...upgraded,
   };
@@ -226,7 +233,11 @@ function clusterPlan({ plan, runDirectory, storeDirectory, basePort, journal }: 
 
 /** Resolves to the nodes' statuses, or to undefined if the cluster never became ready. */
 async function waitUntilReady(state: RunState, started: StartedSystem): Promise<Statuses | undefined> {
-  const { missing, statuses } = await started.untilReady();
+  const { missing, statuses } = await started.untilReady({
+    stopsAtCrash: started.running.optionalTracer?.() !== undefined,
+  });
+  const obstacle = obstacleAtStart(started.running);
+  if (obstacle !== undefined) throw new TracedStartError(obstacle);
   if (missing === undefined) return statuses;
   state.notReady = state.interrupted ?? `the cluster never became ready: ${missing}`;
   return undefined;

@@ -6,12 +6,15 @@ import { faultKindNamed, faultKinds } from '../../nemesis/faults/catalogue.ts';
 import { linkEndsIn } from '../../nemesis/faults/link-scope.ts';
 import { choose, parseNemesis } from '../../nemesis/nemeses.ts';
 import type { NemesisReport } from '../../nemesis/nemesis.ts';
+import type { RunningCluster } from '../cluster/environment.ts';
+import { byName, notInAll, type SkipReason } from '../cluster/tracing.ts';
 import { faultSettingsFor } from '../config/fault-settings.ts';
 import { findEnvironment } from '../environments/catalogue.ts';
 import type { SkippedFault } from '../store/run-record.ts';
 import { UsageError } from '../support/errors.ts';
 import { exceededLimit } from '../workloads/known-limits.ts';
 import type { RunPlan } from './plan.ts';
+import { clockAssumptionOf } from './tracing.ts';
 
 export interface FaultSelection {
   readonly faults: readonly Fault[];
@@ -22,10 +25,11 @@ export const noFaults: FaultSelection = { faults: [], skipped: [] };
 
 /** In a shorter run of `all`, an exclusive fault would leave no time for the other faults to overlap. */
 const minExclusiveRunMs = 20_000;
-const byName = 'name it in --nemesis';
+
+type Explainer = Pick<RunningCluster, 'whySkipped'>;
 
 /** @throws UsageError if an explicitly requested fault cannot be injected into this cluster. */
-export function selectFaults(plan: RunPlan, cluster: Cluster): FaultSelection {
+export function selectFaults(plan: RunPlan, cluster: Cluster, running: Explainer = {}): FaultSelection {
   const { nemesis: text, workload, system, nodes } = plan;
   const settings = faultSettingsFor(system, nodes);
   const nemesis = parseNemesis(text, { ...settings, leaseMs: workload.leaseMs ?? settings.leaseMs });
@@ -35,22 +39,34 @@ export function selectFaults(plan: RunPlan, cluster: Cluster): FaultSelection {
   if (nemesis.kind === 'faults') return { faults: choice.faults, skipped: [] };
   const skipped = faultKinds.flatMap(({ name, make, needs }) => {
     const included = nemesis.faults.find((fault) => fault.name === name);
-    if (included !== undefined) return impossible(included, plan, cluster) ?? unsuitable(included, plan) ?? [];
+    if (included !== undefined) return impossible(included, plan, cluster, running) ?? unsuitable(included, plan) ?? [];
     // Clients get their proxies only in a run that names such a fault, so the cluster cannot show that it is possible.
-    const obstacle = needs === 'connections' ? undefined : impossible(make(undefined, settings), plan, cluster);
-    return obstacle ?? { name, reason: "it is not part of 'all' for this system", remedy: byName };
+    const obstacle =
+      needs === 'connections' ? undefined : impossible(make(undefined, settings), plan, cluster, running);
+    return obstacle ?? { name, ...notInAll };
   });
   return without({ faults: choice.faults, skipped: [] }, skipped);
 }
 
-function impossible(fault: Fault, { environment }: RunPlan, cluster: Cluster): SkippedFault | undefined {
+function impossible(fault: Fault, plan: RunPlan, cluster: Cluster, running: Explainer): SkippedFault | undefined {
   const { name } = fault;
   const reason = fault.possible(cluster);
   if (reason === true) return undefined;
   const { needs, remedy } = faultKindNamed(name)!;
   if (['partitioning', 'linkQualities'].includes(needs) && linkEndsIn(cluster).length < 2)
     return { name, reason: 'one node has no links', remedy: 'use two or more nodes' };
-  return { name, reason, remedy: findEnvironment(environment)?.remedies?.[name] ?? remedy };
+  const known = plan.system.maelstrom === undefined ? running.whySkipped?.(name) : skippedForMaelstrom(name);
+  const assumption = name === 'clock' && known === notInAll ? clockAssumptionOf(plan) : undefined;
+  if (known !== undefined) return { name, reason: assumption ?? known.reason, remedy: known.remedy };
+  return { name, reason, remedy: findEnvironment(plan.environment)?.remedies?.[name] ?? remedy };
+}
+
+/** These nodes are not traced, and do not run in containers. */
+function skippedForMaelstrom(name: string): SkipReason | undefined {
+  if (name === 'clock')
+    return { reason: 'Maelstrom nodes have it only in simulation', remedy: 'simulate a Node.js program' };
+  if (!['power', 'disk', 'slow-disk', 'stuck-disk', 'slow-cpu'].includes(name)) return undefined;
+  return { reason: 'Maelstrom nodes do not support it', remedy: 'test the program as a server, with a system file' };
 }
 
 function unsuitable(

@@ -3,6 +3,7 @@ import { cpus } from 'node:os';
 import { join, relative, resolve } from 'node:path';
 import { performance } from 'node:perf_hooks';
 import type { Crash } from '../cluster/environment.ts';
+import { TracedStartError } from '../cluster/tracing.ts';
 import { configPath } from '../config/in-use.ts';
 import { projectCommit } from '../config/project-commit.ts';
 import { createEnvironment, environmentNamed } from '../environments/catalogue.ts';
@@ -26,6 +27,7 @@ import type { RunPlan } from './plan.ts';
 import { outcomeOf, type RunOutcome, runUnchecked } from './run.ts';
 import { RunProgress } from './run-progress.ts';
 import { TestedPrograms } from './tested-programs.ts';
+import { repeatUntraced } from './tracing.ts';
 
 interface StoredRunOptions {
   readonly plan: RunPlan;
@@ -42,6 +44,7 @@ interface StoredRunOptions {
 
 interface Attempt extends StoredRunOptions {
   readonly earlierLoop: Crash | undefined;
+  readonly tracerObstacle: string | undefined;
 }
 
 export interface StoredRun extends RunOutcome {
@@ -58,7 +61,8 @@ export async function runAndStore(work: StoredRunOptions): Promise<StoredRun> {
   const directory = await newDirectory(work.store, work.plan).catch(rethrowStoreError);
   let outcome: RunOutcome;
   try {
-    const attempt = (earlierLoop: Crash | undefined) => inDirectory(directory, { ...work, earlierLoop });
+    const attempt = (earlierLoop: Crash | undefined) =>
+      repeatUntraced((tracerObstacle) => inDirectory(directory, { ...work, earlierLoop, tracerObstacle }), work.signal);
     outcome = await repeatAfterLoop(attempt, work.signal).catch(rethrowStoreError);
   } catch (error) {
     // Remove the directory of a run that failed before recording anything. Keep that of a run that failed later,
@@ -103,7 +107,7 @@ async function inDirectory(directory: string, given: Attempt): Promise<RunOutcom
   );
   const work = { ...given, signal: AbortSignal.any([given.signal, full.signal]) };
   const outcome = await runWithWatch(directory, work, history).catch((error: unknown) => {
-    if (error instanceof StalledSimulation) history.close();
+    if (error instanceof StalledSimulation || error instanceof TracedStartError) history.close();
     throw error;
   });
   return full.signal.aborted ? { ...outcome, infrastructureError: String(full.signal.reason) } : outcome;
@@ -132,7 +136,7 @@ async function runWithWatch(directory: string, work: Attempt, history: HistoryFi
 
 async function execute(
   directory: string,
-  { plan, schedule, store, basePort, campaign, signal, earlierLoop }: Attempt,
+  { plan, schedule, store, basePort, campaign, signal, earlierLoop, tracerObstacle }: Attempt,
   history: HistoryFile,
   progress: RunProgress | undefined,
   stopEarly: AbortSignal | undefined,
@@ -158,6 +162,7 @@ async function execute(
     signal,
     ...(stopEarly === undefined ? {} : { stopEarly }),
     earlierLoop,
+    tracerObstacle,
     nowMs: monotonicMs,
     loopLag: watchLoopLag(),
     ...(environment.drive === undefined && { hostUsage }),

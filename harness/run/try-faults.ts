@@ -9,6 +9,7 @@ import { schedule } from '../../nemesis/schedule.ts';
 import { systems } from '../../system-under-test/catalogue.ts';
 import type { DoctorCheck } from '../cluster/descriptor.ts';
 import type { Environment, RunningCluster } from '../cluster/environment.ts';
+import { tracedCallsFor } from '../config/traced-calls.ts';
 import { EnvironmentError } from '../support/errors.ts';
 import { nsPerMs, sleep } from '../support/time.ts';
 import { StartedSystem } from './started-system.ts';
@@ -25,14 +26,16 @@ export async function tryFaults(environment: Environment): Promise<readonly Doct
   const signal = new AbortController().signal;
   const nodes = ['n1', 'n2', 'n3'];
   const where = { runDirectory: join(directory, 'run'), storeDirectory: directory };
+  const traced = { ...tracedCallsFor('power,stuck-disk', system), isOptional: true };
   let running: RunningCluster | undefined;
   try {
     running = await environment.start(
-      { system, nodes, options: {}, bugs: [], seed, clientProcesses: 1, ...where },
+      { system, nodes, options: {}, bugs: [], seed, clientProcesses: 1, traced, ...where },
       signal,
     );
     const { missing } = await new StartedSystem(running, environment, { system, nodes }, signal).untilReady();
     if (missing !== undefined) return [{ what: 'a cluster', state: `never became ready: ${missing}`, ok: false }];
+    await running.beginLoad?.();
     return await injectAll(running, environment);
   } catch (error) {
     if (!(error instanceof EnvironmentError)) throw error;

@@ -24,6 +24,8 @@ const rules: readonly Rule[] = [
   { name: 'time', call: 201, action: 'read-clock' },
 ];
 
+export const tracedClockNote = 'clock faults did not change file times or the length of relative timeouts';
+
 export class TracedClock implements Interceptor {
   readonly rules = rules;
   readonly #time: Time;

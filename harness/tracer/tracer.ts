@@ -1,7 +1,8 @@
 /** The tracer of one process tree. It ends with the tree, and the tree with it. */
+// Not execa: this also runs in a container without node_modules.
+import { spawn } from 'node:child_process';
 import { closeSync, openSync, readSync } from 'node:fs';
 import type { Writable } from 'node:stream';
-import { execa } from 'execa';
 import type { UserIds } from '../processes/os-user.ts';
 import { tracedStops } from '../support/process-table.ts';
 import {
@@ -41,19 +42,17 @@ export class Tracer {
   /** `directory` is a real path. */
   constructor(program: string, directory: string, interceptors: readonly Interceptor[]) {
     // In its own session, so that no signal for the node or the harness reaches it. It ends when its input closes.
-    const child = execa(program, ['serve', directory], {
-      detached: true,
-      reject: false,
-      encoding: 'buffer',
-      buffer: { stdout: false, stderr: true },
-    });
+    const child = spawn(program, ['serve', directory], { detached: true });
+    const errors: (Buffer | string)[] = [];
+    child.stderr.on('data', (chunk: Buffer) => errors.push(chunk));
+    child.on('error', ({ message }) => errors.push(message));
     this.#program = program;
     this.#pid = child.pid;
     this.#input = child.stdin.on('error', () => undefined);
     child.stdout.on('data', (chunk: Buffer) => this.#guard(() => this.#receive(chunk)));
-    this.#ended = child.then(({ exitCode, signal, code, stderr = [] }) => {
+    this.#ended = new Promise((resolve) => child.once('close', resolve)).then((exitCode) => {
       if (exitCode !== 0)
-        this.problem ??= `it ended with ${signal ?? code ?? `exit code ${exitCode}`} ${Buffer.from(stderr)}`.trim();
+        this.problem ??= `it ended with ${child.signalCode ?? `exit code ${exitCode}`} ${errors.join('')}`.trim();
       for (const resolve of this.#clockReaders.splice(0)) resolve();
       for (const one of interceptors) this.#guard(() => one.onEnd?.());
     });

@@ -20,6 +20,7 @@ const readOnlyMethods: { readonly [Name in Exclude<CapabilityMethod, Recorded>]:
   'linkQualities.volley': true,
   'connections.routes': true,
   'connections.events': true,
+  'clocks.canSet': true,
   'clocks.read': true,
   'membership.voters': true,
   'disks.syncMs': true,

@@ -56,7 +56,8 @@ export const clock = (only?: ClockChange['kind']): Fault<ClockTarget> => ({
   possible: (cluster) => cluster.clocks !== undefined || 'the clocks of these nodes cannot be set',
 
   aim(context: TargetingContext) {
-    const target = chooseTargets(context, context.running, undefined, choices);
+    const candidates = context.running.filter((node) => context.cluster.clocks?.canSet?.(node) ?? true);
+    const target = chooseTargets(context, candidates, undefined, choices);
     return target.nodes.length > 0
       ? { ...target, change: drawChange(only ?? context.draw(clockChanges), context.random) }
       : undefined;
@@ -204,7 +205,7 @@ export const clockKind: FaultKind<ClockTarget, ClockChange['kind']> = {
   make: clock,
   inAll: 'always',
   needs: 'clocks',
-  remedy: "set the field 'clock' and use --environment docker, or simulate a Node.js program",
+  remedy: 'use --environment local or docker',
   actions: ['step-clock', 'bend-clocks'],
   actionsOf: ({ nodes, change }) =>
     perNode(nodes, (node) =>

@@ -211,7 +211,7 @@ export const diskKind: FaultKind<DiskTarget, DiskFaultKind> = {
   make: disk,
   inAll: 'always',
   needs: 'space',
-  remedy: 'use --environment docker',
+  remedy: 'name it in --nemesis, with --environment local or docker',
   actions: ['flip-bit', 'tear-log', 'rot-data', 'forge-data', 'fill-disk', 'fail-disk'],
   steps: ['kill'],
   actionsOf: ({ nodes, trouble, share, calls }) =>

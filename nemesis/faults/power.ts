@@ -15,7 +15,7 @@ export const power = (only?: TargetSet): Fault<KillTarget> => ({
   summary: 'cuts the power of nodes, which loses unsynced writes, and restarts them',
   possible: (cluster) =>
     cluster.power !== undefined ||
-    'power loss needs containers with their own disks (--environment docker), or your own Node.js program in simulation',
+    'power loss needs traced local processes, containers with their own disks, or your own Node.js program in simulation',
 
   observe: ({ hits }, { nodes }) => hits?.power?.(nodes),
 
@@ -53,7 +53,7 @@ export const powerKind: FaultKind<KillTarget, TargetSet> = {
   ...byTargetSet(power),
   inAll: 'always',
   needs: 'power',
-  remedy: 'use --environment docker',
+  remedy: 'name it in --nemesis, with --environment local or docker',
   actions: ['kill'],
   actionsOf: ({ nodes }) => perNode(nodes, (node) => ({ kind: 'kill', node })),
   stopsNodes: true,

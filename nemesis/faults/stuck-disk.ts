@@ -19,7 +19,7 @@ export const stuckDisk = (only?: TargetSet): Fault<StuckDiskTarget> => ({
   name: 'stuck-disk',
   summary: 'blocks every disk sync of a node',
   rhythm: defaultRhythm,
-  possible: ({ stalls }) => stalls !== undefined || 'a stuck disk needs containers (--environment docker)',
+  possible: ({ stalls }) => stalls !== undefined || 'a stuck disk needs traced local processes or containers',
 
   aim(context) {
     const target = chooseTargets(context, context.running, only);
@@ -67,7 +67,7 @@ export const stuckDiskKind: FaultKind<StuckDiskTarget, TargetSet> = {
   ...byTargetSet(stuckDisk),
   inAll: 'plugged-in',
   needs: 'stalls',
-  remedy: 'use --environment docker',
+  remedy: 'name it in --nemesis, with --environment local or docker',
   actions: ['stall-syncs'],
   actionsOf: ({ nodes }) => perNode(nodes, (node) => ({ kind: 'stall-syncs', node })),
   stopsNodes: true,

@@ -9,7 +9,6 @@ export const docker: EnvironmentDescriptor = {
   name: 'docker',
   summary: 'containers',
   remedies: {
-    clock: "set the field 'clock'",
     power: needsLoopDevices,
     disk: needsLoopDevices,
     'slow-disk': needsPtrace,

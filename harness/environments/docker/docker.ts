@@ -39,6 +39,7 @@ import { redactLogs } from '../../cluster/redact-logs.ts';
 import { startOrStop } from '../../cluster/start-or-stop.ts';
 import { startInOrder } from '../../cluster/start-order.ts';
 import { linksOfTopology, peerAddressOf, routesBetween } from '../../cluster/topology-links.ts';
+import type { SkipReason } from '../../cluster/tracing.ts';
 import { unwatchedNotes } from '../../databases/services/unwatched.ts';
 import { assertPortsAvailable } from '../../network/free-ports.ts';
 import { type LinkCapabilities, type Links, linkCapabilities } from '../../network/link-capabilities.ts';
@@ -56,6 +57,7 @@ import { ensureImage, engine as reachEngine } from '../engine/image.ts';
 import { removeRunResources } from '../engine/remove-resources.ts';
 import { type EngineCapabilities, engineCapabilities } from './capabilities.ts';
 import { ContainerHits } from './container-hits.ts';
+import { ContainerTracers } from './container-tracers.ts';
 import { createHost, createNetwork, isMissingLoopDevices, limitCpu, throttledMs } from './containers.ts';
 import {
   clientPort,
@@ -126,6 +128,7 @@ class DockerCluster implements RunningCluster {
   #peers: Readonly<Record<NodeName, string>> = {};
   #extraAddresses: NodeLaunch['addresses'] = {};
   readonly #crashes: Omit<Crash, 'logTail'>[] = [];
+  readonly #tracers: ContainerTracers;
   readonly #control: NodeControl;
   readonly #upgraded = new Set<NodeName>();
   /** Generation and member list of each node that has rejoined the cluster. */
@@ -149,6 +152,7 @@ class DockerCluster implements RunningCluster {
   constructor(options: DockerClusterOptions) {
     this.#options = options;
     const { system, nodes } = options.plan;
+    this.#tracers = new ContainerTracers(options.plan, options.time, (node) => this.#rpcOf(node));
     this.#clients = new SupervisedClients(
       { ...options, headers: this.#headers, addressOf: (node) => this.#addressOf(node) },
       this.#clusterId,
@@ -232,7 +236,8 @@ class DockerCluster implements RunningCluster {
         Object.fromEntries(Object.entries(ports).map(([name, port]) => [name, `${address}:${port}`])),
       ]),
     );
-    const role = { system: system.name, cluster: this.#clusterId, seed, options, bugs, addresses };
+    const tracing = await this.#tracers.prepare();
+    const role = { system: system.name, cluster: this.#clusterId, seed, options, bugs, addresses, ...tracing };
     await Promise.all(
       nodes.map(async (name, index) => {
         const { hasDisk, canSlowSyncs } = await this.#rpcOf(name).configure({
@@ -315,7 +320,7 @@ class DockerCluster implements RunningCluster {
   get cluster(): Cluster {
     const { system, nodes } = this.#options.plan;
     const { membership, dataLoss } = this.#control;
-    const clocks = this.#clocks();
+    const clocks = this.#tracers.clocks ?? this.#clocks();
     const routes = routesBetween(system, nodes, true);
     const { proxies } = this.#clients;
     const on = <Args extends readonly unknown[], Result>(act: (host: Host, ...args: Args) => Promise<Result>) => {
@@ -386,7 +391,15 @@ class DockerCluster implements RunningCluster {
     const { system } = this.#options.plan;
     if (system.processes?.fixedPorts === undefined) return {};
     const { links, power, fullDisk } = this.#hits;
-    return { hits: { links, power, fullDisk, ...observeUpgrades(system, (node) => this.#commands.get(node)) } };
+    return {
+      hits: {
+        links,
+        power,
+        fullDisk,
+        ...this.#tracers.hits,
+        ...observeUpgrades(system, (node) => this.#commands.get(node)),
+      },
+    };
   }
 
   #upgrades(): Pick<Cluster, 'upgrades'> {
@@ -422,7 +435,7 @@ class DockerCluster implements RunningCluster {
     });
   }
 
-  /** The container controls the wall clock. Nodes with test hooks can also skew their monotonic clock. */
+  /** Without the tracer, libfaketime controls the wall clock. Nodes with test hooks can also skew their monotonic clock. */
   #clocks(): Clocks | undefined {
     const { clocks, readClock: read } = this.#control;
     if (clocks === undefined && this.#options.plan.system.clocks === undefined) return undefined;
@@ -442,7 +455,11 @@ class DockerCluster implements RunningCluster {
   }
 
   notes(): readonly string[] {
-    return [...this.#hits.notes, ...unwatchedNotes(this.#options.plan.system.topology, 'in containers')];
+    return [
+      ...this.#hits.notes,
+      ...this.#tracers.notes,
+      ...unwatchedNotes(this.#options.plan.system.topology, 'in containers'),
+    ];
   }
 
   transport(): Transport {
@@ -460,7 +477,15 @@ class DockerCluster implements RunningCluster {
   infrastructureError(): string | undefined {
     if (this.#stopped !== undefined || this.#oomError !== undefined) return this.#oomError;
     const gone = [...this.#hosts].filter(([, host]) => host.gone).map(([node]) => node);
-    return gone.length === 0 ? undefined : `the containers of ${gone.join(', ')} exited during the run`;
+    return gone.length === 0 ? this.#tracers.failure : `the containers of ${gone.join(', ')} exited during the run`;
+  }
+
+  optionalTracer(): ContainerTracers['optional'] {
+    return this.#tracers.optional;
+  }
+
+  whySkipped(fault: string): SkipReason | undefined {
+    return fault === 'clock' ? this.#tracers.whySkipped : undefined;
   }
 
   stop(): Promise<void> {
@@ -501,7 +526,8 @@ class DockerCluster implements RunningCluster {
     return this.#hostOf(node).rpc;
   }
 
-  #onNodeExit(node: NodeName, { how, expected, oomKilled }: NodeExit): void {
+  #onNodeExit(node: NodeName, { how, expected, oomKilled, tracerProblem }: NodeExit): void {
+    if (tracerProblem !== undefined) this.#tracers.failure ??= `tracing ${node} failed: ${tracerProblem}`;
     if (expected || this.#control.isRemoved(node) || this.#stopped !== undefined) return;
     if (!oomKilled) this.#crashes.push({ node, atNs: this.#options.time.nowNs(), how });
     const limit = Math.round(memoryOf(this.#options.plan.system) / 2 ** 20);

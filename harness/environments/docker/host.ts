@@ -4,7 +4,7 @@
  * and host: one line of JSON per message, over the container's stdin and stdout.
  */
 
-import type { Link, LinkQuality, NodeName, ProcessState, Remains } from '../../../nemesis/cluster.ts';
+import type { ClockReading, Link, LinkQuality, NodeName, ProcessState, Remains } from '../../../nemesis/cluster.ts';
 import type { HttpRequest } from '../../../system-under-test/contract/http.ts';
 import type { Command } from '../../../system-under-test/contract/nodes.ts';
 import type { Reply } from '../../client/transport.ts';
@@ -46,6 +46,8 @@ export interface NodeAssignment {
     readonly listens: boolean;
     readonly probesEcho: boolean;
   };
+  /** Present if the node runs under the tracer. */
+  readonly tracing?: { readonly watchesWrites: boolean };
   /** The address of every host, including this one, by node. */
   readonly addresses: Readonly<Record<NodeName, string>>;
 }
@@ -59,7 +61,9 @@ export interface HostCapabilities {
 }
 
 export interface Host {
-  /** Must be called exactly once, before any other method. */
+  /** The reason that the tracer cannot run here, if it cannot. */
+  tracerObstacle(): Promise<string | undefined>;
+  /** Must be called exactly once, before any of the following methods. */
   configure(role: NodeAssignment): Promise<HostCapabilities>;
   start(): Promise<void>;
   kill(): Promise<void>;
@@ -112,10 +116,13 @@ export interface Host {
   wallMs(): Promise<number>;
   /** Moves every non-monotonic clock on this host forward or back. */
   jumpClock(byMs: number): Promise<void>;
-  /** Sets the rate of the same clocks. 1 is real time. */
+  /** Sets the rate of the same clocks, and for a traced node of the monotonic ones. 1 is real time. */
   setClockRate(rate: number): Promise<void>;
   /** Resets those clocks to real time. */
   resetClock(): Promise<void>;
+  /** Only for a traced node, as is `wasClockRead`. `atMs` has the host's own origin. */
+  readClock(): Promise<ClockReading>;
+  wasClockRead(): Promise<boolean>;
   tear(share: number): Promise<void>;
   /** Only for systems whose log supports `rotten`. */
   rot(share: number): Promise<void>;
@@ -132,6 +139,7 @@ export interface NodeExit {
   readonly expected: boolean;
   /** The OOM killer killed the node or one of its processes. */
   readonly oomKilled: boolean;
+  readonly tracerProblem?: string | undefined;
 }
 
 /** Included in every message from the host. */

@@ -8,6 +8,7 @@ export const local: EnvironmentDescriptor = {
   runsMaelstromNodes: true,
   offers: ({ processes, maelstrom }) => (processes ?? maelstrom) !== undefined,
   create: async (notify) => (await import('./local.ts')).localEnvironment({ notify }),
+  checkTools: async () => [await (await import('./tracer-choice.ts')).checkTracer()],
   async clean(store) {
     const [{ clean, formatCleanResult }, { liveDirectoryOf }] = await Promise.all([
       import('./clean.ts'),

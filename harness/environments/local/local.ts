@@ -36,6 +36,7 @@ import { redactLogs } from '../../cluster/redact-logs.ts';
 import { startOrStop } from '../../cluster/start-or-stop.ts';
 import { startInOrder } from '../../cluster/start-order.ts';
 import { linksOfTopology, peerAddressOf, routesBetween } from '../../cluster/topology-links.ts';
+import type { SkipReason } from '../../cluster/tracing.ts';
 import { imageOf } from '../../databases/services/server-command.ts';
 import { decodableRoutes } from '../../databases/statements/protocols.ts';
 import type { RecordedStatement } from '../../diagnosis/statements.ts';
@@ -73,7 +74,8 @@ import { InterceptedRoutes } from './intercepted-routes.ts';
 import { LocalHits } from './local-hits.ts';
 import { OutsideServers } from './outside-servers.ts';
 import { PortCheck } from './port-check.ts';
-import { TracedNodes, tracerFor } from './traced-nodes.ts';
+import { TracedNodes } from './traced-nodes.ts';
+import { type TracerChoice, tracerFor, whySkipped } from './tracer-choice.ts';
 
 const host = '127.0.0.1';
 const readyCheckTimeoutMs = 2000;
@@ -125,6 +127,7 @@ export class LocalCluster implements RunningCluster {
   readonly #headers: Readonly<Record<string, string>>;
   readonly #control: NodeControl;
   readonly #assertions: LocalAssertions;
+  readonly #tracer: TracerChoice;
   readonly #traced: TracedNodes | undefined;
   readonly #crashes: Crash[] = [];
   /** The originals of logs in which a bit was flipped. These nodes are expected to exit. */
@@ -159,7 +162,7 @@ export class LocalCluster implements RunningCluster {
     plan: ClusterPlan,
     time: Time,
     { keepData = false, notify = () => undefined }: LocalOptions,
-    tracer?: string,
+    tracer: TracerChoice = {},
   ) {
     this.#plan = plan;
     this.#time = time;
@@ -171,9 +174,10 @@ export class LocalCluster implements RunningCluster {
     markData(this.dataDirectory, this.#clusterId);
     this.#assertions = new LocalAssertions(plan, time, this.dataDirectory);
     mkdirSync(plan.runDirectory, { recursive: true });
-    if (tracer !== undefined)
+    this.#tracer = tracer;
+    if (tracer.program !== undefined)
       this.#traced = new TracedNodes({
-        program: tracer,
+        program: tracer.program,
         plan,
         time,
         dataDirectory: this.dataDirectory,
@@ -414,6 +418,15 @@ export class LocalCluster implements RunningCluster {
     return exitStatus === undefined
       ? (this.#trespass ?? this.#traced?.failure)
       : `the run's supervisor, which hosts all links between nodes, terminated with ${exitStatus}`;
+  }
+
+  optionalTracer(): TracedNodes | undefined {
+    // A node that has reached somebody's database must not get a second chance to.
+    return this.#plan.traced?.isOptional && this.#trespass === undefined ? this.#traced : undefined;
+  }
+
+  whySkipped(fault: string): SkipReason | undefined {
+    return whySkipped(fault, this.#plan.system, this.#tracer);
   }
 
   stop(): Promise<void> {

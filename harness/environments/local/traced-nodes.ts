@@ -2,35 +2,16 @@
 import { realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Clocks, Cluster, HitObserver, NodeName } from '../../../nemesis/cluster.ts';
-import { serviceRoles } from '../../../system-under-test/contract/topology.ts';
 import type { ClusterPlan } from '../../cluster/environment.ts';
-import { noClockRead } from '../../cluster/misses.ts';
-import { imageOf } from '../../databases/services/server-command.ts';
+import { observeClockReads } from '../../cluster/misses.ts';
 import type { NodeProcess } from '../../processes/node-process.ts';
 import type { UserIds } from '../../processes/os-user.ts';
-import { EnvironmentError, UsageError } from '../../support/errors.ts';
+import { EnvironmentError } from '../../support/errors.ts';
 import type { Time } from '../../support/time.ts';
-import { buildTracer } from '../../tracer/build.ts';
-import { TracedClock } from '../../tracer/traced-clock.ts';
+import { TracedClock, tracedClockNote } from '../../tracer/traced-clock.ts';
 import { Tracer } from '../../tracer/tracer.ts';
 import { TracedDisks } from './traced-disks.ts';
-
-/** Undefined if the run needs no tracer, or can do without. @throws UsageError */
-export async function tracerFor({ traced, system }: ClusterPlan): Promise<string | undefined> {
-  if (!traced?.clock && !traced?.storage) return undefined;
-  try {
-    const contained = serviceRoles(system.topology).find(({ service }) => imageOf(service!) !== undefined);
-    if (contained !== undefined) throw new EnvironmentError(`role '${contained.name}' runs in a container`);
-    return await buildTracer();
-  } catch (cause) {
-    if (!(cause instanceof EnvironmentError)) throw cause;
-    if (traced.isOptional) return undefined;
-    throw new UsageError(
-      `--nemesis: on local processes, this fault needs the tracer, but ${cause.message}; use --environment docker`,
-      { cause },
-    );
-  }
-}
+import { nodesWithClocks } from './tracer-choice.ts';
 
 export interface TracedNodesOptions {
   readonly program: string;
@@ -44,6 +25,7 @@ export interface TracedNodesOptions {
 export class TracedNodes {
   readonly disks: TracedDisks | undefined;
   readonly #program: string;
+  readonly #nodes: readonly NodeName[];
   readonly #directoryOf: (node: NodeName) => string;
   readonly #clocks: ReadonlyMap<NodeName, TracedClock>;
   /** Of the latest incarnations. */
@@ -52,8 +34,11 @@ export class TracedNodes {
   constructor({ program, plan, time, dataDirectory, processOf }: TracedNodesOptions) {
     const root = realpathSync(dataDirectory);
     this.#program = program;
+    this.#nodes = plan.nodes;
     this.#directoryOf = (node) => join(root, node);
-    this.#clocks = new Map(plan.traced!.clock ? plan.nodes.map((node) => [node, new TracedClock(time)]) : []);
+    this.#clocks = new Map(
+      plan.traced!.clock ? nodesWithClocks(plan).map((node) => [node, new TracedClock(time)]) : [],
+    );
     this.disks = plan.traced!.storage ? new TracedDisks(plan, this.#directoryOf, processOf) : undefined;
   }
 
@@ -62,6 +47,7 @@ export class TracedNodes {
     await this.end(node);
     if (this.failure !== undefined) throw new EnvironmentError(this.failure);
     const interceptors = [this.#clocks.get(node), this.disks?.of(node)].filter((one) => one !== undefined);
+    if (interceptors.length === 0) return [];
     const tracer = new Tracer(this.#program, this.#directoryOf(node), interceptors);
     this.#tracers.set(node, tracer);
     return tracer.launcher(user);
@@ -76,35 +62,41 @@ export class TracedNodes {
     this.disks?.close();
   }
 
+  get obstacle(): string | undefined {
+    const [node, tracer] = [...this.#tracers].find(([, { problem }]) => problem !== undefined) ?? [];
+    return tracer && `tracing ${node} failed: ${tracer.problem}`;
+  }
+
   get failure(): string | undefined {
-    for (const [node, { problem }] of this.#tracers)
-      if (problem !== undefined)
-        return `the tracer of ${node} failed: ${problem}; use --environment docker, or set FAULTLINE_TRACER=off to skip its faults`;
+    if (this.obstacle !== undefined) return `${this.obstacle}; use --environment docker, or choose other faults`;
     return this.disks?.failure;
   }
 
   get notes(): string[] {
-    const ofClocks =
-      this.#clocks.size > 0 ? ['clock faults did not change file times or the length of relative timeouts'] : [];
+    const spared = this.#nodes.filter((node) => !this.#clocks.has(node));
+    const ofSpared = spared.length > 0 ? [`clock faults left out mocks and containers: ${spared.join(', ')}`] : [];
+    const ofClocks = this.#clocks.size > 0 ? [tracedClockNote, ...ofSpared] : [];
     return [...ofClocks, ...(this.disks?.notes ?? [])];
   }
 
   get capabilities(): Partial<Cluster> {
-    const clockOf = (node: NodeName): TracedClock => this.#clocks.get(node)!;
+    const clockOf = (node: NodeName): TracedClock => {
+      const clock = this.#clocks.get(node);
+      if (clock === undefined) throw new Error(`the clock of ${node} cannot be set: it is a mock or a container`);
+      return clock;
+    };
     const clocks: Clocks = {
+      canSet: (node) => this.#clocks.has(node),
       jump: (node, byMs) => clockOf(node).jump(byMs),
       setRate: (node, rate) => clockOf(node).setRate(rate),
       reset: (node) => clockOf(node).reset(),
-      read: (node) => clockOf(node).read(),
+      read: async (node) => clockOf(node).read(),
     };
     return { ...(this.#clocks.size > 0 && { clocks }), ...this.disks?.capabilities };
   }
 
   get hits(): HitObserver {
-    const clock: HitObserver['clock'] = async (nodes) => async () => {
-      const wasRead = await Promise.all(nodes.map((node) => this.#clocks.get(node)!.wasRead()));
-      return wasRead.includes(true) ? undefined : noClockRead(nodes);
-    };
+    const clock = observeClockReads((node) => this.#clocks.get(node)?.wasRead());
     return { ...(this.#clocks.size > 0 && { clock }), ...this.disks?.hits };
   }
 }

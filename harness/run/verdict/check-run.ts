@@ -15,6 +15,7 @@ import { unconfirmedLoop } from '../endless-loop.ts';
 import { defaults } from '../plan.ts';
 import { faultsIn, opsPerSecond, recordOf, skippedFaultsIn } from '../record-run.ts';
 import type { RunState } from '../run-state.ts';
+import { clockSkewNotes } from '../tracing.ts';
 import { assertionCheckers, assertionsChecker } from './assertions.ts';
 import { claimsOf } from './claimed-faults.ts';
 import { coverageChecks, describeMiss, mayFailIn, skippedCheck } from './coverage.ts';
@@ -127,7 +128,8 @@ export function checkRun(state: RunState): VerdictRecord {
   // Put the fields that listings need before the findings, which may be long, so that a listing can stop reading there.
   const { version, verdict: kind, why, ...rest } = verdict;
   const listed = errors.length > 0 && { errors: listedErrors(errors) };
-  const lines = [...state.environmentNotes, ...timeoutNotes(verdict, errors, plan)];
+  const ofClocks = kind === 'violation' ? clockSkewNotes(state) : [];
+  const lines = [...ofClocks, ...state.environmentNotes, ...timeoutNotes(verdict, errors, plan)];
   const notes = lines.length > 0 && { notes: lines };
   const analysis = analysisOf(state, history, verdict);
   return { version, verdict: kind, why, ...analysis, ...figures, ...listed, ...notes, ...rest };

@@ -2,7 +2,15 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { chownSync, closeSync, existsSync, mkdirSync, openSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import type { DiskDamage, Link, LinkQuality, NodeName, ProcessState, Remains } from '../../../../nemesis/cluster.ts';
+import type {
+  ClockReading,
+  DiskDamage,
+  Link,
+  LinkQuality,
+  NodeName,
+  ProcessState,
+  Remains,
+} from '../../../../nemesis/cluster.ts';
 import { stream } from '../../../../nemesis/random.ts';
 import { systems } from '../../../../system-under-test/catalogue.ts';
 import type { HttpRequest } from '../../../../system-under-test/contract/http.ts';
@@ -38,12 +46,13 @@ import {
   peerPort,
   systemDirectory,
 } from '../host.ts';
-import { DiskTracer } from './disk-tracer.ts';
+import { type DiskCallControl, DiskTracer } from './disk-tracer.ts';
 import { FakedClock } from './faked-clock.ts';
 import { Firewall } from './firewall.ts';
 import { LogRelay } from './log-relay.ts';
 import { LoopDisk } from './loop-disk.ts';
 import { oomKillCount } from './memory.ts';
+import { TracedNode, tracerObstacle } from './traced-node.ts';
 import { writtenFiles } from './written-files.ts';
 
 const logPath = '/var/log/node.log';
@@ -60,7 +69,8 @@ export class ContainerHost implements Host {
   readonly #outbound: ProxiedLink[] = [];
   readonly #flipped = new Map<NodeName, Buffer>();
   readonly #log = new LogRelay(logPath, process.stderr);
-  readonly #tracer = new DiskTracer(() => processesOfUser(user.uid, '').map(({ pid }) => pid));
+  #traced: TracedNode | undefined;
+  #tracer: DiskCallControl = new DiskTracer(() => processesOfUser(user.uid, '').map(({ pid }) => pid));
   readonly #firewall = new Firewall();
   #disk: LoopDisk | undefined;
   #role: NodeAssignment | undefined;
@@ -80,10 +90,14 @@ export class ContainerHost implements Host {
     return { state: this.#node?.state ?? 'gone', isListening: this.#node?.clientAddress !== undefined };
   }
 
+  tracerObstacle = tracerObstacle;
+
   async configure(role: NodeAssignment): Promise<HostCapabilities> {
     const { name, seed, addresses, program } = role;
     this.#role = role;
     this.#command = program?.command;
+    this.#traced = role.tracing && new TracedNode(role.tracing.watchesWrites);
+    this.#tracer = this.#traced?.syncs ?? this.#tracer;
     await this.#firewall.open();
     if (program?.probesEcho) await startEchoServer('0.0.0.0', echoPort);
     const redirects = [];
@@ -170,13 +184,13 @@ export class ContainerHost implements Host {
 
   /** Detaches strace first: a traced process is indistinguishable from a stopped one. */
   async pause(): Promise<void> {
-    await this.#tracer.suspend();
+    await this.#tracer.suspend?.();
     await this.#process.pause();
   }
 
   async resume(): Promise<void> {
     await this.#process.resume();
-    await this.#tracer.resume();
+    await this.#tracer.resume?.();
   }
 
   slowSyncs = (delayMs: number): Promise<void> => this.#tracer.slow(delayMs);
@@ -252,16 +266,19 @@ export class ContainerHost implements Host {
   }
 
   async jumpClock(byMs: number): Promise<void> {
-    this.#clock.jump(byMs);
+    await (this.#traced?.clock ?? this.#clock).jump(byMs);
   }
 
   async setClockRate(rate: number): Promise<void> {
-    this.#clock.setRate(rate);
+    await (this.#traced?.clock ?? this.#clock).setRate(rate);
   }
 
   async resetClock(): Promise<void> {
-    this.#clock.reset();
+    await (this.#traced?.clock ?? this.#clock).reset();
   }
+
+  readClock = (): Promise<ClockReading> => this.#traced!.clock.read();
+  wasClockRead = (): Promise<boolean> => this.#traced!.clock.wasRead();
 
   tear = (share: number): Promise<void> => this.#withDisk((disk, node) => disk.tear(node, share));
   rot = (share: number): Promise<void> => this.#withDisk((disk, node) => disk.rot!(node, share));
@@ -337,7 +354,8 @@ export class ContainerHost implements Host {
         ? {}
         : { ports: () => program.ports, descendants: () => processesOfUser(user.uid, name) }),
       command: (incarnation, generation) => this.#command ?? this.#commandOf(this.#role!, incarnation, generation),
-      onStarting: async () => undefined,
+      onStarting: async () => this.#traced?.start(user),
+      afterExit: async () => void (await this.#traced?.end()),
       onSpawn: async () => undefined,
       onAddressChange: async (address) => {
         if (address !== undefined) this.#startedAtMs = Date.now();
@@ -346,7 +364,9 @@ export class ContainerHost implements Host {
         this.#log.relay();
         if (how !== 'SIGKILL' && this.#disk?.leftBytes === 0) this.#exitsOnFullDisk++;
         const oomKilled = oomKillCount() > this.#oomKillsAtStart;
-        this.#ended({ how, expected: expected || this.#flipped.size > 0, oomKilled });
+        const exit = { how, expected: expected || this.#flipped.size > 0, oomKilled };
+        if (this.#traced === undefined) this.#ended(exit);
+        else void this.#traced.end().then((tracerProblem) => this.#ended({ ...exit, tracerProblem }));
       },
     });
   }
@@ -380,12 +400,17 @@ export class ContainerHost implements Host {
   #spawn({ program, arguments: args, environment }: Command): ChildProcess {
     const log = openSync(logPath, 'a');
     try {
-      const faked = this.#role?.program?.supportsFakedClock === false ? {} : this.#clock.environment;
+      const [file, ...words] = [...(this.#traced?.launcher ?? []), program ?? process.execPath, ...args];
+      // The launcher changes the user itself.
+      const ids = this.#traced === undefined ? user : {};
+      const faked =
+        this.#traced !== undefined || this.#role?.program?.supportsFakedClock === false ? {} : this.#clock.environment;
       const env = { ...process.env, ...faked, ...environment };
-      const common = { ...user, env, detached: true, ...(existsSync(systemDirectory) ? { cwd: systemDirectory } : {}) };
-      return program === undefined
-        ? spawn(process.execPath, args, { ...common, stdio: ['pipe', 'pipe', log] })
-        : spawn(program, args, { ...common, stdio: ['ignore', log, log] });
+      const common = { ...ids, env, detached: true, ...(existsSync(systemDirectory) ? { cwd: systemDirectory } : {}) };
+      return spawn(file!, words, {
+        ...common,
+        stdio: program === undefined ? ['pipe', 'pipe', log] : ['ignore', log, log],
+      });
     } finally {
       closeSync(log);
     }

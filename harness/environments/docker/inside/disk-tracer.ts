@@ -17,6 +17,9 @@ const detachTimeoutMs = 1000;
 /** Longer than any run. A blocked call continues when strace detaches. */
 const foreverMs = 24 * 3_600_000;
 
+/** Our own tracer can stay attached during a pause. */
+export type DiskCallControl = Omit<DiskTracer, 'suspend' | 'resume'> & Partial<DiskTracer>;
+
 /**
  * Delays a process's syncs: strace stops the calling thread on entry (strace(1), tampering, `delay_enter`) and reports
  * each call's duration. It also reports the calls that fail for lack of space. Meanwhile other system calls take a few

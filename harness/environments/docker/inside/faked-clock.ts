@@ -8,6 +8,8 @@ const control = '/run/faultline-clock';
 const driftIntervalMs = 5;
 
 /**
+ * For reference systems, and for a program with the field `clock` that is not traced.
+ *
  * Uses libfaketime to move the wall clock of every process started with `environment`. Monotonic clocks are left alone,
  * so timers should be unaffected. The exceptions (measured with libfaketime 0.9.10) are a timerfd set to an absolute
  * monotonic time, and pthread_mutex_timedlock, pthread_cond_clockwait and sem_clockwait with a wall-clock deadline.

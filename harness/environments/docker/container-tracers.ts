@@ -1,0 +1,80 @@
+/** The harness's side of the tracers that shift the clocks of a user's program in containers. */
+import type { ClockReading, Clocks, HitObserver, NodeName } from '../../../nemesis/cluster.ts';
+import type { ClusterPlan } from '../../cluster/environment.ts';
+import { observeClockReads } from '../../cluster/misses.ts';
+import { notInAll, type SkipReason } from '../../cluster/tracing.ts';
+import { UsageError } from '../../support/errors.ts';
+import { nowMs, type Time } from '../../support/time.ts';
+import { settingObstacle } from '../../tracer/build.ts';
+import { tracedClockNote } from '../../tracer/traced-clock.ts';
+import type { Host, NodeAssignment } from './host.ts';
+
+const remedy = "set the field 'clock', so that libfaketime shifts the wall clock";
+
+export class ContainerTracers {
+  /** Describes the first failure of a tracer. */
+  failure: string | undefined;
+  readonly #plan: ClusterPlan;
+  readonly #time: Time;
+  readonly #hostOf: (node: NodeName) => Host;
+  /** By node: the run's time at which the host's began. Constant, so that delayed replies do not distort a rate. */
+  readonly #originsMs = new Map<NodeName, number>();
+  #isActive = false;
+  #obstacle: string | undefined;
+
+  constructor(plan: ClusterPlan, time: Time, hostOf: (node: NodeName) => Host) {
+    this.#plan = plan;
+    this.#time = time;
+    this.#hostOf = hostOf;
+  }
+
+  /** Decides whether the nodes are traced. @throws UsageError if they must be, and cannot */
+  async prepare(): Promise<Pick<NodeAssignment, 'tracing'>> {
+    const { traced, nodes } = this.#plan;
+    if (!traced?.clock) return {};
+    this.#obstacle = traced.obstacle ?? settingObstacle() ?? (await this.#hostOf(nodes[0]!).tracerObstacle());
+    this.#isActive = this.#obstacle === undefined;
+    // In containers, `all` includes full disks.
+    if (this.#isActive) return { tracing: { watchesWrites: traced.storage || traced.isOptional } };
+    if (this.#isOptional) return {};
+    throw new UsageError(`--nemesis: clock needs the tracer, but ${this.#obstacle}; ${remedy}`);
+  }
+
+  get #isOptional(): boolean {
+    return this.#plan.traced!.isOptional || this.#plan.system.clocks !== undefined;
+  }
+
+  get optional(): { readonly obstacle: string | undefined } | undefined {
+    return this.#isActive && this.#isOptional ? { obstacle: this.failure } : undefined;
+  }
+
+  get whySkipped(): SkipReason {
+    return this.#obstacle === undefined ? notInAll : { reason: `it needs the tracer, but ${this.#obstacle}`, remedy };
+  }
+
+  get notes(): string[] {
+    if (this.#isActive) return [tracedClockNote];
+    if (this.#obstacle === undefined || this.#plan.system.clocks === undefined) return [];
+    return [`clock faults changed only the wall clock, because the tracer was unavailable: ${this.#obstacle}`];
+  }
+
+  get clocks(): Clocks | undefined {
+    if (!this.#isActive) return undefined;
+    return {
+      jump: (node, byMs) => this.#hostOf(node).jumpClock(byMs),
+      setRate: (node, rate) => this.#hostOf(node).setClockRate(rate),
+      reset: (node) => this.#hostOf(node).resetClock(),
+      read: (node) => this.#read(node),
+    };
+  }
+
+  get hits(): HitObserver {
+    return this.#isActive ? { clock: observeClockReads((node) => this.#hostOf(node).wasClockRead()) } : {};
+  }
+
+  async #read(node: NodeName): Promise<ClockReading> {
+    const reading = await this.#hostOf(node).readClock();
+    if (!this.#originsMs.has(node)) this.#originsMs.set(node, nowMs(this.#time) - reading.atMs);
+    return { ...reading, atMs: this.#originsMs.get(node)! + reading.atMs };
+  }
+}

@@ -1,0 +1,73 @@
+/** Finds the tracer for local processes, and explains the faults that are missing without it. */
+import type { NodeName } from '../../../nemesis/cluster.ts';
+import type { System } from '../../../system-under-test/contract/system.ts';
+import { mockRoles, type Role, serviceRoles } from '../../../system-under-test/contract/topology.ts';
+import type { DoctorCheck } from '../../cluster/descriptor.ts';
+import type { ClusterPlan } from '../../cluster/environment.ts';
+import { notInAll, type SkipReason } from '../../cluster/tracing.ts';
+import { imageOf } from '../../databases/services/server-command.ts';
+import { EnvironmentError, UsageError } from '../../support/errors.ts';
+import { buildTracer, platformObstacle } from '../../tracer/build.ts';
+
+export interface TracerChoice {
+  /** Absent if the nodes are not traced. */
+  readonly program?: string;
+  /** The reason that they cannot be. */
+  readonly obstacle?: string | undefined;
+}
+
+const tracedFaults = ['clock', 'power', 'slow-disk', 'stuck-disk', 'disk'];
+const alternative = 'use --environment docker';
+
+const containedRoles = ({ topology }: System): Role[] =>
+  serviceRoles(topology).filter(({ service }) => imageOf(service!) !== undefined);
+
+function containerObstacle(system: System): string | undefined {
+  const [role] = containedRoles(system);
+  return role && `role '${role.name}' runs in a container`;
+}
+
+/** A mock is part of the harness, and a container is out of the tracer's reach. */
+export function nodesWithClocks({ system, nodes }: ClusterPlan): NodeName[] {
+  const others = [...containedRoles(system), ...mockRoles(system.topology)].flatMap((role) => role.nodes);
+  return nodes.filter((node) => !others.includes(node));
+}
+
+const tryBuild = (): Promise<TracerChoice> =>
+  buildTracer().then(
+    (program) => ({ program }),
+    (error: unknown) => {
+      if (error instanceof EnvironmentError) return { obstacle: error.message };
+      throw error;
+    },
+  );
+
+/** @throws UsageError if the run needs the tracer and cannot have it */
+export async function tracerFor(plan: ClusterPlan): Promise<TracerChoice> {
+  const { traced, system } = plan;
+  if (!traced?.clock && !traced?.storage) return { obstacle: platformObstacle() };
+  const needsAllNodes = traced.storage || nodesWithClocks(plan).length === 0;
+  const obstacle = traced.obstacle ?? (needsAllNodes ? containerObstacle(system) : undefined);
+  const choice = obstacle === undefined ? await tryBuild() : { obstacle };
+  if (choice.obstacle === undefined || traced.isOptional) return choice;
+  throw new UsageError(
+    `--nemesis: on local processes, this fault needs the tracer, but ${choice.obstacle}; ${alternative}`,
+  );
+}
+
+export function whySkipped(fault: string, system: System, choice: TracerChoice): SkipReason | undefined {
+  if (!tracedFaults.includes(fault)) return undefined;
+  const obstacle = choice.obstacle ?? (fault === 'clock' ? undefined : containerObstacle(system));
+  if (obstacle === undefined) return notInAll;
+  const remedy =
+    obstacle === containerObstacle(system) ? 'use a server that is installed on this machine' : alternative;
+  return { reason: `it needs the tracer, but ${obstacle}`, remedy };
+}
+
+export async function checkTracer(): Promise<DoctorCheck> {
+  const { obstacle } = await tryBuild();
+  const faults = `${tracedFaults.join(', ')} in your own programs`;
+  return obstacle === undefined
+    ? { what: 'tracer', state: `shifted the clock of a process; enables ${faults}`, ok: true }
+    : { what: 'tracer', state: `${obstacle}; for ${faults}, ${alternative}`, ok: undefined };
+}

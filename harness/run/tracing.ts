@@ -1,0 +1,65 @@
+/** Decides whether a run is traced, and repeats it if an optional tracer was in the way. */
+import { faultNameIn } from '../../nemesis/fault-length.ts';
+import { clockKind } from '../../nemesis/faults/clock.ts';
+import type { RunningCluster } from '../cluster/environment.ts';
+import { TracedStartError } from '../cluster/tracing.ts';
+import { type TracedCalls, tracedCallsFor } from '../config/traced-calls.ts';
+import type { RunPlan } from './plan.ts';
+import type { RunOptions, RunState } from './run-state.ts';
+
+export function tracedCallsOf({
+  plan,
+  schedule,
+  tracerObstacle,
+}: Pick<RunOptions, 'plan' | 'schedule' | 'tracerObstacle'>): TracedCalls {
+  const calls = { ...tracedCallsFor(plan.nemesis, plan.system), obstacle: tracerObstacle };
+  if (schedule === undefined) return { ...calls, clock: calls.clock && clockAssumptionOf(plan) === undefined };
+  const clock = calls.clock && schedule.actions.some(({ kind }) => clockKind.actions.includes(kind));
+  return { ...calls, clock, isOptional: calls.isOptional && !clock };
+}
+
+/** The reason that `all` does not trace clocks. Correct systems fail these checks, and cannot declare known limits. */
+export function clockAssumptionOf({ nemesis, workload, system }: RunPlan): string | undefined {
+  if (faultNameIn(nemesis) !== 'all') return undefined;
+  if (workload.object === 'lease') return 'locks without fencing tokens assume correct clocks';
+  const waitsForJobs =
+    workload.object === 'request'
+      ? system.application?.invariants.some(({ withinMs }) => withinMs !== undefined)
+      : workload.name === 'job-queue';
+  return waitsForJobs ? 'a clock jump can postpone background work beyond the deadline of its check' : undefined;
+}
+
+interface Attempted {
+  readonly verdict: { readonly verdict: string };
+  readonly tracerObstacle?: string | undefined;
+}
+
+/** A system that is broken in any case fails again, with its usual error. A violation is never discarded. */
+export async function repeatUntraced<Run extends Attempted>(
+  attempt: (tracerObstacle?: string) => Promise<Run>,
+  signal: AbortSignal,
+): Promise<Run> {
+  const first = await attempt().catch((error: unknown) => {
+    if (error instanceof TracedStartError) return error;
+    throw error;
+  });
+  if (first instanceof TracedStartError) return attempt(first.obstacle);
+  const isFinal = first.tracerObstacle === undefined || first.verdict.verdict === 'violation' || signal.aborted;
+  return isFinal ? first : attempt(first.tracerObstacle);
+}
+
+export function tracingNotes({ options, notReady }: RunState, running: RunningCluster | undefined): string[] {
+  if (options.tracerObstacle !== undefined)
+    return [`the run was started again without the tracer: ${options.tracerObstacle}`];
+  if (notReady === undefined || options.signal.aborted || running?.optionalTracer?.() === undefined) return [];
+  return ['the nodes ran under the tracer; if they start only without it, set FAULTLINE_TRACER=off'];
+}
+
+/** For a violation, since the user has not asked for clock faults by name. */
+export function clockSkewNotes({ options: { plan, environment }, nemesis }: RunState): string[] {
+  const isImplied = faultNameIn(plan.nemesis) === 'all' && plan.system.clocks?.hooks === undefined;
+  const wasSkewed = nemesis?.faults.some(({ name, evidence }) => name === 'clock' && evidence.length > 0);
+  return isImplied && wasSkewed && environment.drive === undefined
+    ? ["'all' also skewed the nodes' clocks; if the system assumes correct clocks, list the other faults in --nemesis"]
+    : [];
+}
