@@ -95,12 +95,9 @@ describe.runIf(process.platform === 'linux').concurrent('local processes', () =>
   test('all lists the faults that it skips', async () => {
     const { why, faults, skippedFaults, dir } = await expectPass('local', 'all', 'route=given', 1);
     expect(why).not.toContain('every kind of fault');
-    expect(faults.map(({ name }) => name)).toEqual(['kill', 'pause']);
-    expect(skippedFaults).toContainEqual({
-      name: 'clock',
-      reason: 'the clocks of these nodes cannot be set',
-      remedy: expect.stringContaining('--environment docker'),
-    });
+    expect(faults.map(({ name }) => name)).toEqual(['kill', 'pause', 'clock']);
+    for (const name of ['power', 'slow-disk', 'stuck-disk', 'disk'])
+      expect(skippedFaults).toContainEqual(expect.objectContaining({ name, remedy: 'name it in --nemesis' }));
     expect(JSON.parse(readFileSync(join(dir, 'run.json'), 'utf8')).skippedFaults).toEqual(skippedFaults);
   });
 });
@@ -119,6 +116,10 @@ describe.concurrent('containers', () => {
 
   test('a one-way partition cuts UDP', async () => {
     expect(failedWrites(await expectPass('docker', 'partition:one-way', 'route=udp'))).toBeGreaterThan(0);
+  });
+
+  test.runIf(process.arch === 'x64')('disk faults hit a node that is traced for its clock', async () => {
+    await expectPass('docker', 'clock:drift,slow-disk,stuck-disk,disk:full', 'storage=directory', 1);
   });
 
   test('power and disk:full hit a log in the data directory', async () => {

@@ -1,0 +1,42 @@
+import { expect, test } from 'vitest';
+import { obstacleAtStart } from '../../../harness/cluster/tracing.ts';
+import { defaults, plan } from '../../../harness/run/plan.ts';
+import { repeatUntraced, tracedCallsOf } from '../../../harness/run/tracing.ts';
+import type { Schedule } from '../../../harness/schedule/schedule.ts';
+import { workloadNamed } from '../../../harness/workloads/catalogue.ts';
+
+const etcd = plan({ ...defaults, system: 'etcd', workload: 'register', nemesis: 'all', seed: 1, bugs: [], options: {} });
+
+test.each([
+  ['kill', { clock: false }],
+  ['step-clock', { clock: true, isOptional: false }],
+  ['bend-clocks', { clock: true, isOptional: false }],
+])('a replay of all with the action %s needs %j', (kind, expected) => {
+  const schedule = { actions: [{ kind }] } as unknown as Schedule;
+  expect(tracedCallsOf({ plan: etcd, schedule })).toMatchObject(expected);
+});
+
+test.each([
+  ['register', 'all', true],
+  ['unfenced-lock', 'all', false],
+  ['job-queue', 'all', false],
+  ['unfenced-lock', 'clock', true],
+])('%s under %s traces clocks: %s', (name, nemesis, expected) => {
+  expect(tracedCallsOf({ plan: { ...etcd, nemesis, workload: workloadNamed(name) } }).clock).toBe(expected);
+});
+
+test('a start that only timed out is not repeated', () => {
+  expect(obstacleAtStart({ optionalTracer: () => ({ obstacle: undefined }), crashes: () => [] })).toBeUndefined();
+});
+
+test.each([
+  ['violation', [undefined]],
+  ['undecided', [undefined, 'it died']],
+])('after the verdict %s and a failed tracer, the attempts are %j', async (verdict, expected) => {
+  const attempts: (string | undefined)[] = [];
+  await repeatUntraced(async (obstacle) => {
+    attempts.push(obstacle);
+    return { verdict: { verdict }, tracerObstacle: 'it died' };
+  }, new AbortController().signal);
+  expect(attempts).toEqual(expected);
+});

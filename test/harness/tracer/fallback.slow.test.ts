@@ -1,0 +1,58 @@
+/** A system that cannot be traced still runs under `all`. */
+import { chmodSync, copyFileSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, describe, expect, test } from 'vitest';
+import { platformObstacle } from '../../../harness/tracer/build.ts';
+import { faultline, summaryOfRun, temporaryStore } from '../../support/command-line.ts';
+import { engineFor } from '../environments/engine/need-engine.ts';
+
+const store = temporaryStore();
+afterAll(store.remove);
+
+const fixture = join(import.meta.dirname, '../environments/hits');
+const isUntraced = 'grep -q "^TracerPid:.0" /proc/$$/status';
+
+/** The arguments of a run whose server starts through `wrapper`. */
+function wrapped(name: string, wrapper: readonly string[], nemesis = 'all'): string[] {
+  const path = join(store.path, `${name}.yaml`);
+  const words = wrapper.map((word) => `    - ${JSON.stringify(word)}\n`).join('');
+  const system = readFileSync(join(fixture, 'system.yaml'), 'utf8');
+  writeFileSync(
+    path,
+    system.replace('    - node\n', (line) => words + line),
+  );
+  copyFileSync(join(fixture, 'server.mjs'), join(store.path, 'server.mjs'));
+  chmodSync(store.path, 0o755); // for the user in a container
+  const settings = `--workload register --nodes 1 --rate 60 --seed 1 --time-limit 4s --nemesis ${nemesis}`;
+  return ['--system', path, '--store', store.path, ...settings.split(' ')];
+}
+
+const after = (script: string): string[] => ['sh', '-c', `${script}; exec "$@"`, 'sh'];
+const refusal = after(`${isUntraced} || { echo already traced; exit 3; }`);
+
+describe.runIf(platformObstacle() === undefined).concurrent('an optional tracer', () => {
+  test.for(['local', 'docker'])('is dropped for a node that exits under it: %s', async (environment, context) => {
+    if (environment === 'docker') await engineFor(context);
+    const summary = await summaryOfRun(...wrapped(environment, refusal), '--environment', environment);
+    expect(summary.verdict, summary.why).toBe('pass');
+    expect(summary.skippedFaults!.find(({ name }) => name === 'clock')!.reason).toMatch(/exit code 3.*already traced/);
+  });
+
+  test('is dropped if it dies during the load', async () => {
+    const killTracer = 'kill -9 $(awk "/^TracerPid/ { print \\$2 }" /proc/$$/status)';
+    const atRestart = after(`${isUntraced} || mkdir started || ${killTracer}`);
+    const { verdict, why, skippedFaults } = await summaryOfRun(...wrapped('dying', atRestart));
+    expect(verdict, why).toBe('pass');
+    expect(skippedFaults!.find(({ name }) => name === 'clock')!.reason).toMatch(/tracing n1 failed: .*SIGKILL/);
+  });
+
+  test('is kept if clock is named', async () => {
+    const { stderr } = await faultline('run', ...wrapped('named', refusal, 'clock'));
+    expect(stderr).toMatch(/n1 did not start: .*exit code 3/);
+  });
+
+  test('does not change the error of a missing program', async () => {
+    const { stderr } = await faultline('run', ...wrapped('missing', ['no-such-program']));
+    expect(stderr).toContain("node n1 did not start: program 'no-such-program' not found");
+  });
+});
