@@ -260,7 +260,7 @@ export const bindingSchema = fields({
   clock: fields({ request, milliseconds: expression.describe('milliseconds since 1970') })
     .optional()
     .describe(
-      'the request that reads the clock of a node; in containers, clock faults then change its wall clock (libfaketime)',
+      'the request that reads the clock of a node; clock faults need it only in containers without the tracer, as on arm64',
     ),
   probe: fields({ send: z.string(), expect: z.string() })
     .optional()

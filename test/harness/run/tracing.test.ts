@@ -5,7 +5,15 @@ import { repeatUntraced, tracedCallsOf } from '../../../harness/run/tracing.ts';
 import type { Schedule } from '../../../harness/schedule/schedule.ts';
 import { workloadNamed } from '../../../harness/workloads/catalogue.ts';
 
-const etcd = plan({ ...defaults, system: 'etcd', workload: 'register', nemesis: 'all', seed: 1, bugs: [], options: {} });
+const etcd = plan({
+  ...defaults,
+  system: 'etcd',
+  workload: 'register',
+  nemesis: 'all',
+  seed: 1,
+  bugs: [],
+  options: {},
+});
 
 test.each([
   ['kill', { clock: false }],
