@@ -254,6 +254,27 @@ export interface DataLoss {
   missing(): Promise<readonly NodeName[]>;
 }
 
+export const damageKinds = ['flip', 'truncate', 'wipe'] as const;
+export type DamageKind = (typeof damageKinds)[number];
+/** `bits` limits the flips per file, and `seed` selects the bytes. */
+export type Damage = { readonly how: DamageKind; readonly bits: number; readonly seed: number };
+/** `offsets` are those of the flipped bytes, or of the first removed byte. `bytes` counts the affected bytes. */
+export type DamagedFile = { readonly path: string; readonly offsets: readonly number[]; readonly bytes: number };
+/** Before it was ready, the node exited (`refused`), timed out (`silent`) or met another fault (`killed`). */
+export type DamageReaction = 'serves' | 'refused' | 'silent' | 'killed';
+export type DamageResult = { readonly files: readonly DamagedFile[]; readonly reaction: DamageReaction };
+
+export interface FileDamage {
+  /** The nodes that can be damaged in addition to `chosen` without exceeding a minority. */
+  candidates(how: DamageKind, chosen: readonly NodeName[]): readonly NodeName[];
+  /** Waits until the node has written data during the load, and more after that. False on a timeout. */
+  findLiveData(node: NodeName): Promise<boolean>;
+  /** Kills the node, damages its live data and starts it. `undefined` if it has none, or is not a candidate. */
+  damage(node: NodeName, damage: Damage): Promise<DamageResult | undefined>;
+  /** Restarts a damaged node that does not serve, after undoing as much damage as is safe. */
+  repair(node: NodeName): Promise<void>;
+}
+
 export type MemberOrder = 'add' | 'remove' | 'hand-over';
 
 /**
@@ -397,4 +418,6 @@ export interface Cluster {
   readonly diskDamage?: DiskDamage;
   /** Destroys the data of nodes that can recover it from their peers. */
   readonly dataLoss?: DataLoss;
+  /** Damages the files of any program. Present only if the run names such a fault. */
+  readonly fileDamage?: FileDamage;
 }

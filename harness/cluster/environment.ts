@@ -35,6 +35,8 @@ export interface ClusterPlan {
   readonly proxiesNodes?: boolean;
   /** What the run's faults need from a tracer, in an environment that has no other means. */
   readonly traced?: TracedCalls;
+  /** The run needs `Cluster.fileDamage`. */
+  readonly damagesFiles?: boolean;
   /** Takes over each connection of a node to a `service` or a mock, instead of the link's proxy. */
   readonly intercept?: (link: Link, client: Duplex, server: Endpoint) => void;
   readonly nodes: readonly string[];
@@ -94,8 +96,8 @@ export interface RunningCluster {
    * processes, `worker` selects the process. `process` is the client's number in the history.
    */
   client(worker: number, process?: number): Performer;
-  /** Called after the setup, before the first client starts. */
-  beginLoad?(): Promise<void>;
+  /** Called after the setup, before the first client starts. `signal` interrupts the run. */
+  beginLoad?(signal?: AbortSignal): Promise<void>;
   /** Creates a transport for the harness's own requests. */
   transport(): Transport;
   /** Resolves to undefined if the node does not respond within `timeoutMs`. */
@@ -104,6 +106,8 @@ export interface RunningCluster {
   connect?(role: Role, endpoint: Endpoint): Promise<Database>;
   /** Unexpected node exits so far: crashes and failed invariants. A run must report them. */
   crashes(): readonly Crash[];
+  /** The minority that does not serve because of damaged files, and need not recover. */
+  lostToDamage?(): readonly string[];
   /** Present if the harness can observe them: the links over which a connection has been opened. */
   usedLinks?(): Promise<readonly Link[]>;
   /** Whether a thread of the node is running or waiting for a CPU. Undefined if the harness cannot observe it. */

@@ -1,6 +1,6 @@
 import { definitionOf } from '../../nemesis/actions/action.ts';
 import type { CapabilityName } from '../../nemesis/actions/definition.ts';
-import { faultNameIn } from '../../nemesis/fault-length.ts';
+import { faultNameIn, splitDuration } from '../../nemesis/fault-length.ts';
 import { faultKinds } from '../../nemesis/faults/catalogue.ts';
 import type { FaultKind, FaultSettings } from '../../nemesis/faults/kind.ts';
 import { defaultFaultSettings } from '../../nemesis/nemeses.ts';
@@ -35,3 +35,11 @@ export const shapesLinks = (nemesis: string): boolean => mayUse('linkQualities',
 /** Whether the run may inject faults into the connections of its clients. */
 export const disruptsClients = (nemesis: string, { topology }: System): boolean =>
   mayUse('connections', nemesis, topology !== undefined);
+
+/** Whether the run names a fault that damages the files of a user's program. */
+export function damagesFiles(nemesis: string, { processes }: System): boolean {
+  const faults = nemesis.split(',').map((fault) => splitDuration(fault.trim()).name);
+  const isDamage = (fault: string): boolean =>
+    ['disk:flip', 'disk:truncate'].includes(fault) || faultNameIn(fault) === 'data-loss';
+  return processes?.fixedPorts !== undefined && faults.some(isDamage);
+}

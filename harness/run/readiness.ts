@@ -45,7 +45,8 @@ async function poll(wait: WaitOptions, missingIn: (statuses: Statuses) => string
   const { time, signal, health } = wait;
   const endNs = time.nowNs() + wait.limitMs * nsPerMs;
   for (;;) {
-    const statuses = await queryStatuses(wait);
+    const lost = wait.running.lostToDamage?.() ?? [];
+    const statuses = await queryStatuses({ ...wait, nodes: wait.nodes.filter((node) => !lost.includes(node)) });
     const missing = missingIn(statuses);
     const divergence = health.divergence?.(statuses);
     const failure = wait.running.infrastructureError();

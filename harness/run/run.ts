@@ -3,7 +3,7 @@ import { clientNodes } from '../../system-under-test/contract/topology.ts';
 import type { ClusterPlan, Crash, RunningCluster } from '../cluster/environment.ts';
 import { exitMessage } from '../cluster/node-log.ts';
 import { obstacleAtStart, TracedStartError } from '../cluster/tracing.ts';
-import { disruptsClients, shapesLinks } from '../config/fault-settings.ts';
+import { damagesFiles, disruptsClients, shapesLinks } from '../config/fault-settings.ts';
 import { withConfig } from '../config/in-use.ts';
 import { environmentNamed, outlivesRun } from '../environments/catalogue.ts';
 import { isSimulated } from '../environments/simulated/is-simulated.ts';
@@ -103,7 +103,7 @@ async function runPhases(options: RunOptions): Promise<RunState> {
       const leader = leaderIn(plan.system.health, statuses);
       const { faults, skipped } = leader === undefined ? withoutLeader(plan, selection) : selection;
       state.skippedFaults = skipped;
-      if (running.beginLoad !== undefined) await running.beginLoad();
+      if (running.beginLoad !== undefined) await running.beginLoad(options.signal);
       const clients = startClients(state, running, leader);
       try {
         await loadWithFaults(state, running, faults);
@@ -112,7 +112,8 @@ async function runPhases(options: RunOptions): Promise<RunState> {
       }
       if (!endsEarly(state)) await recover(state, started);
       // Run these even if the cluster did not recover: the nodes that respond may reveal lost data.
-      if (!endsEarly(state) && (schedule?.final ?? true)) await finalOperations(state, clients);
+      if (!endsEarly(state) && (schedule?.final ?? true))
+        await finalOperations(state, clients, running.lostToDamage?.() ?? []);
       const { topology } = plan.system;
       if (topology !== undefined && !endsEarly(state))
         state.notRecovered = stayedDown(topology, state.statuses, clients.finalAttempts) ?? state.notRecovered;
@@ -226,6 +227,7 @@ function clusterPlan({ plan, runDirectory, storeDirectory, basePort, journal }: 
     clientProcesses,
     journal,
     protocol: workload.maelstrom,
+    damagesFiles: damagesFiles(plan.nemesis, system),
     ...where,
     ...upgraded,
   };
@@ -283,7 +285,7 @@ async function recover(state: RunState, started: StartedSystem): Promise<void> {
   if (stopsAtCrash && crash !== undefined) state.stopEarly(`${crash.node} crashed`);
 }
 
-async function finalOperations(state: RunState, clients: Clients): Promise<void> {
+async function finalOperations(state: RunState, clients: Clients, lost: readonly string[]): Promise<void> {
   const { plan, environment } = state.options;
   const { time } = environment;
   const late = new AbortController();
@@ -310,10 +312,17 @@ async function finalOperations(state: RunState, clients: Clients): Promise<void>
     else late.abort();
   }
   const keys = plan.workload.finalSample ? state.keys.sample(randomFrom(plan.seed, 'final sample')) : state.keys.all;
-  await clients.work('final', forLaterPhase(plan.workload, plan.workload.final(clients.nodes, keys)), late.signal);
+  const nodes = clients.nodes.filter((node) => !lost.includes(node));
+  if (lost.length > 0) clients.avoided = lost;
+  await clients.work('final', forLaterPhase(plan.workload, plan.workload.final(nodes, keys)), late.signal);
   timer.cancel();
   // The state of an application is read by its invariants.
   if (state.invariants === undefined) state.finalNotes = state.keys.notes();
+  if (lost.length > 0)
+    state.finalNotes = [
+      ...state.finalNotes,
+      `the final operations omit ${lost.join(', ')}, which did not recover from damaged files`,
+    ];
   if (!late.signal.aborted) return;
   const isOver = remainingMs() <= 0;
   state.finalTimeout = isOver

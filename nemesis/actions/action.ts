@@ -11,6 +11,7 @@ import { administer } from './kinds/admin.ts';
 import { driftClocks, stepClock } from './kinds/clocks.ts';
 import { loseReplies, resetConnections } from './kinds/connections.ts';
 import {
+  damageFiles,
   destroyData,
   failDisk,
   fillDisk,
@@ -38,6 +39,7 @@ export const actionKinds = {
   'rot-data': rotData,
   'forge-data': forgeData,
   'destroy-data': destroyData,
+  'damage-files': damageFiles,
   'fail-disk': failDisk,
   'starve-cpu': starveCpu,
   pause,

@@ -30,6 +30,8 @@ const readOnlyMethods: { readonly [Name in Exclude<CapabilityMethod, Recorded>]:
   'diskErrors.failedCalls': true,
   'diskDamage.hasLog': true,
   'dataLoss.missing': true,
+  'fileDamage.candidates': true,
+  'fileDamage.findLiveData': true,
   'processors.withheldMs': true,
   'administration.orders': true,
 };

@@ -2,15 +2,15 @@
  * Kills nodes, destroys their data, and restarts them empty under the same names. Applies only to systems whose nodes
  * recover data from their peers, and to at most a minority: data that a majority loses is lost permanently. Evidence:
  * the log no longer exists; after the heal, the nodes report that they have recovered.
+ * For other programs, see `file-damage.ts`.
  */
 
 import type { Cluster, DataLoss, DiskDamage, NodeName, Processes } from '../cluster.ts';
 import { type Fault, proven, type Stage, type TargetingContext, unmeasurable, unproven } from '../fault.ts';
+import { type DamageTarget, orFileDamage } from './file-damage.ts';
 import type { KillTarget } from './kill.ts';
 import type { FaultKind } from './kind.ts';
-import { chooseTargets, type TargetSet } from './targets.ts';
-
-export const minorityTargetSets = ['one', 'minority', 'leader'] as const satisfies readonly TargetSet[];
+import { chooseTargets, minorityTargetSets, type TargetSet } from './targets.ts';
 
 /** Many times the duration of an election plus a full state transfer. */
 const recoveryTimeoutMs = 3000;
@@ -84,14 +84,14 @@ async function withLog(diskDamage: DiskDamage, nodes: readonly NodeName[]): Prom
 }
 
 /** Has no `actionsOf`, because an injection may spare some of its targets. */
-export const dataLossKind: FaultKind<KillTarget, TargetSet> = {
+export const dataLossKind: FaultKind<KillTarget | DamageTarget, TargetSet> = {
   name: 'data-loss',
   variants: minorityTargetSets,
-  make: dataLoss,
+  make: (only) => orFileDamage(dataLoss(only), 'wipe', only),
   inAll: 'always',
   needs: 'dataLoss',
   remedy: 'use membership:replace, which adds an empty node under a new identity',
-  actions: ['destroy-data'],
+  actions: ['destroy-data', 'damage-files'],
   steps: ['kill'],
   stopsNodes: true,
 };

@@ -8,6 +8,8 @@
  * - `forge`: like `rot`, but everything derived from the data is changed to match.
  * - `flip`: one bit flips in synced data. Consensus then guarantees only that the node notices and refuses to start, so
  *   this variant runs only if requested by name, and healing restores the disk.
+ *
+ * For `flip` and `truncate` on a user's program, see `file-damage.ts`.
  */
 
 import { type Cluster, type DiskCalls, type DiskSpace, diskCalls, type NodeName } from '../cluster.ts';
@@ -20,12 +22,12 @@ import {
   unmeasurable,
   unproven,
 } from '../fault.ts';
-import { minorityTargetSets } from './data-loss.ts';
 import { untilCallsFail } from './failed-calls.ts';
+import { type DamageTarget, orFileDamage } from './file-damage.ts';
 import { type FaultKind, perNode } from './kind.ts';
 import { formatStates, inState, processStates } from './process-states.ts';
 import { queryNode } from './query-node.ts';
-import { chooseTargets, type TargetSet } from './targets.ts';
+import { chooseTargets, minorityTargetSets, type TargetSet } from './targets.ts';
 
 export const diskFaultKinds = ['torn', 'full', 'rot', 'forge', 'flip', 'error'] as const;
 export type DiskFaultKind = (typeof diskFaultKinds)[number];
@@ -50,7 +52,7 @@ const pollIntervalMs = 50;
 
 export const disk = (only?: DiskFaultKind): Fault<DiskTarget> => ({
   name: 'disk',
-  summary: `disk faults: ${defaultDiskFaultKinds.join(', ')}; flip and error only if named`,
+  summary: `disk faults: ${defaultDiskFaultKinds.join(', ')}; flip, truncate and error only if named`,
   rhythm: { holdMs: [300, 3000], gapMs: [800, 2500] },
 
   possible(cluster) {
@@ -205,17 +207,29 @@ function required<Capability>(capability: Capability | undefined): Capability {
   return capability;
 }
 
-export const diskKind: FaultKind<DiskTarget, DiskFaultKind> = {
+const variants = [...diskFaultKinds, 'truncate'] as const;
+type Variant = (typeof variants)[number];
+
+function makeVariant(only: Variant | undefined): Fault<DiskTarget | DamageTarget> {
+  if (only === 'flip') return orFileDamage(disk(only), only);
+  if (only !== 'truncate') return disk(only);
+  const possible = (): string => "'truncate' needs a custom system on local processes or in containers";
+  return orFileDamage({ ...disk(), possible }, only);
+}
+
+export const diskKind: FaultKind<DiskTarget | DamageTarget, Variant> = {
   name: 'disk',
-  variants: diskFaultKinds,
-  make: disk,
+  variants,
+  make: makeVariant,
   inAll: 'always',
   needs: 'space',
   remedy: 'name it in --nemesis, with --environment local or docker',
-  actions: ['flip-bit', 'tear-log', 'rot-data', 'forge-data', 'fill-disk', 'fail-disk'],
+  actions: ['flip-bit', 'tear-log', 'rot-data', 'forge-data', 'fill-disk', 'fail-disk', 'damage-files'],
   steps: ['kill'],
-  actionsOf: ({ nodes, trouble, share, calls }) =>
-    perNode(nodes, (node) => {
+  actionsOf: (target) =>
+    perNode(target.nodes, (node) => {
+      if ('damage' in target) return { kind: 'damage-files', node, ...target.damage };
+      const { trouble, share, calls } = target;
       if (calls !== undefined) return { kind: 'fail-disk', node, calls };
       if (trouble === 'full') return { kind: 'fill-disk', node };
       return trouble === 'flip' ? { kind: 'flip-bit', node, share } : { kind: 'kill', node };

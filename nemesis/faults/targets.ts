@@ -5,6 +5,7 @@ import { intBetween, pick, shuffled } from '../random.ts';
 
 export const targetSets = ['one', 'minority', 'majority', 'leader', 'all'] as const;
 export type TargetSet = (typeof targetSets)[number];
+export const minorityTargetSets = ['one', 'minority', 'leader'] as const satisfies readonly TargetSet[];
 
 /** Chooses among `candidates`. Minority and majority sizes refer to the whole cluster. */
 export function chooseTargets(

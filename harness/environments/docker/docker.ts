@@ -3,6 +3,7 @@
  * only a Docker engine. Every resource that a run creates carries the run's label and is removed when the harness
  * exits.
  */
+
 import { randomUUID } from 'node:crypto';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -51,6 +52,7 @@ import { files } from '../../store/names.ts';
 import { UsageError } from '../../support/errors.ts';
 import { realTime } from '../../support/real-time.ts';
 import type { Time } from '../../support/time.ts';
+import { DamagedNodes } from '../control/damaged-nodes.ts';
 import { NodeControl } from '../control/node-control.ts';
 import { observeUpgrades, upgradesOf } from '../control/upgrades.ts';
 import { ensureImage, engine as reachEngine } from '../engine/image.ts';
@@ -137,6 +139,7 @@ class DockerCluster implements RunningCluster {
   readonly #hits = new ContainerHits((node) => this.#rpcOf(node));
   /** Each node's latest start command, for a user's program. */
   readonly #commands = new Map<NodeName, Command>();
+  #damaged: DamagedNodes | undefined;
   #haveDisks = true;
   #slowSyncs = true;
   #oomError: string | undefined;
@@ -154,7 +157,11 @@ class DockerCluster implements RunningCluster {
     const { system, nodes } = options.plan;
     this.#tracers = new ContainerTracers(options.plan, options.time, (node) => this.#rpcOf(node));
     this.#clients = new SupervisedClients(
-      { ...options, headers: this.#headers, addressOf: (node) => this.#addressOf(node) },
+      {
+        ...options,
+        headers: this.#headers,
+        addressOf: (node) => (this.#damaged?.isQuarantined(node) ? undefined : this.#addressOf(node)),
+      },
       this.#clusterId,
     );
     this.#control = new NodeControl({
@@ -250,6 +257,15 @@ class DockerCluster implements RunningCluster {
         this.#slowSyncs &&= canSlowSyncs;
       }),
     );
+    if (plan.damagesFiles)
+      this.#damaged = new DamagedNodes({
+        plan,
+        time: this.#options.time,
+        files: new Map(nodes.map((node) => [node, this.#rpcOf(node)])),
+        start: (node) => this.#startMember(node),
+        state: (node) => this.#hostOf(node).nodeState.state,
+        isReady: async (node) => (await this.status(node, readyCheckTimeoutMs)) !== undefined,
+      });
     if (!this.#haveDisks) notify(`power loss and full disks cannot be tested here: ${noDisks}`);
     this.#clockOffsetMs = await measureClockOffsetMs(this.#rpcOf(nodes[0]!));
     // Prefer container addresses: a published port adds a hop, and turns a dead node's ECONNREFUSED into a reset.
@@ -328,9 +344,7 @@ class DockerCluster implements RunningCluster {
     };
     const processes: Processes = {
       kill: on((host) => host.kill()),
-      start: async (node) => {
-        if (!this.#control.isRemoved(node)) await this.#rpcOf(node).start();
-      },
+      start: (node) => this.#damaged?.start(node) ?? this.#startMember(node),
       pause: on((host) => host.pause()),
       resume: on((host) => host.resume()),
       state: on((host) => host.state()),
@@ -383,6 +397,7 @@ class DockerCluster implements RunningCluster {
       ...(this.#haveDisks ? { space, power: { cut: on((host) => host.losePower()) } } : {}),
       ...(system.log === undefined ? {} : { diskDamage }),
       ...(dataLoss === undefined ? {} : { dataLoss }),
+      ...(this.#damaged && { fileDamage: this.#damaged }),
     };
   }
 
@@ -449,6 +464,10 @@ class DockerCluster implements RunningCluster {
     };
   }
 
+  async beginLoad(signal?: AbortSignal): Promise<void> {
+    await this.#damaged?.beginLoad(signal);
+  }
+
   client(worker: number): Performer {
     this.#hits.loadStartMs ??= Date.now() + this.#clockOffsetMs;
     return this.#clients.client(worker);
@@ -458,6 +477,7 @@ class DockerCluster implements RunningCluster {
     return [
       ...this.#hits.notes,
       ...this.#tracers.notes,
+      ...(this.#damaged?.notes ?? []),
       ...unwatchedNotes(this.#options.plan.system.topology, 'in containers'),
     ];
   }
@@ -468,6 +488,10 @@ class DockerCluster implements RunningCluster {
 
   status(node: NodeName, timeoutMs: number): Promise<NodeStatus | undefined> {
     return this.#control.status(node, timeoutMs);
+  }
+
+  lostToDamage(): readonly NodeName[] {
+    return this.#damaged?.lost ?? [];
   }
 
   crashes(): readonly Crash[] {
@@ -512,6 +536,10 @@ class DockerCluster implements RunningCluster {
     return address && tls ? { ...address, tls } : address;
   }
 
+  async #startMember(node: NodeName): Promise<void> {
+    if (!this.#control.isRemoved(node)) await this.#rpcOf(node).start();
+  }
+
   #logOf(node: NodeName): string {
     return join(this.#options.plan.runDirectory, files.nodeLog(node));
   }
@@ -529,6 +557,7 @@ class DockerCluster implements RunningCluster {
   #onNodeExit(node: NodeName, { how, expected, oomKilled, tracerProblem }: NodeExit): void {
     if (tracerProblem !== undefined) this.#tracers.failure ??= `tracing ${node} failed: ${tracerProblem}`;
     if (expected || this.#control.isRemoved(node) || this.#stopped !== undefined) return;
+    if (this.#damaged?.excusesExit(node, how)) return;
     if (!oomKilled) this.#crashes.push({ node, atNs: this.#options.time.nowNs(), how });
     const limit = Math.round(memoryOf(this.#options.plan.system) / 2 ** 20);
     if (oomKilled)

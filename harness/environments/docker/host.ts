@@ -12,6 +12,7 @@ import type { Ports } from '../../cluster/ports.ts';
 import type { DirectTraffic } from '../../network/direct-traffic.ts';
 import type { ProbeRequest, ProbeResult } from '../../network/link-probe.ts';
 import type { ProxyReport, ProxyRequest } from '../../network/proxy-control.ts';
+import type { NodeFiles } from '../../processes/data-files/data-files.ts';
 import type { RpcResponse } from '../engine/serve.ts';
 
 /** Every node has its own host, so all use the same ports. */
@@ -21,6 +22,8 @@ export const peerPort = 7000;
 export const echoPort = 6999;
 
 export const dataDirectory = '/data';
+/** Holds a copy of the data from before it was damaged. */
+export const backupDirectory = '/var/lib/node-backup';
 /** Mount point of the system's directory. */
 export const systemDirectory = '/system';
 /** Mount point of `System.npmPackage` and its dependencies. */
@@ -60,7 +63,7 @@ export interface HostCapabilities {
   readonly canSlowSyncs: boolean;
 }
 
-export interface Host {
+export interface Host extends NodeFiles {
   /** The reason that the tracer cannot run here, if it cannot. */
   tracerObstacle(): Promise<string | undefined>;
   /** Must be called exactly once, before any of the following methods. */

@@ -64,6 +64,7 @@ import { environmentMarkerOf, ProcessScanner, type SessionLeader } from '../../s
 import { signal } from '../../support/process-table.ts';
 import { realTime } from '../../support/real-time.ts';
 import type { Time } from '../../support/time.ts';
+import { DamagedNodes } from '../control/damaged-nodes.ts';
 import { NodeControl } from '../control/node-control.ts';
 import { observeUpgrades, upgradesOf } from '../control/upgrades.ts';
 import { ServiceContainer } from '../engine/service-container.ts';
@@ -71,6 +72,7 @@ import { LocalAssertions } from './assertions/local-assertions.ts';
 import { CpuActivity } from './cpu-activity.ts';
 import { assertFaultsCanReach } from './fault-reachability.ts';
 import { InterceptedRoutes } from './intercepted-routes.ts';
+import { localFiles } from './local-files.ts';
 import { LocalHits } from './local-hits.ts';
 import { OutsideServers } from './outside-servers.ts';
 import { PortCheck } from './port-check.ts';
@@ -129,6 +131,7 @@ export class LocalCluster implements RunningCluster {
   readonly #assertions: LocalAssertions;
   readonly #tracer: TracerChoice;
   readonly #traced: TracedNodes | undefined;
+  readonly #damaged: DamagedNodes | undefined;
   readonly #crashes: Crash[] = [];
   /** The originals of logs in which a bit was flipped. These nodes are expected to exit. */
   readonly #flipped = new Map<NodeName, Buffer>();
@@ -186,6 +189,15 @@ export class LocalCluster implements RunningCluster {
     this.#nodes = new Map(
       [...plan.nodes, ...onceNodes(plan.system.topology)].map((name, index) => [name, this.#node(name, index)]),
     );
+    if (plan.damagesFiles)
+      this.#damaged = new DamagedNodes({
+        plan,
+        time,
+        files: localFiles(plan, this.#nodes, this.dataDirectory, this.#traced?.disks),
+        start: (node) => this.#startMember(node),
+        state: (node) => this.#nodeOf(node).state,
+        isReady: async (node) => (await this.status(node, readyCheckTimeoutMs)) !== undefined,
+      });
     this.#outside = new OutsideServers({
       topology: plan.system.topology,
       processes: () => [...this.#nodes.keys()].flatMap((node) => this.#processesOf(node)),
@@ -280,7 +292,7 @@ export class LocalCluster implements RunningCluster {
       plan: this.#plan,
       time: this.#time,
       headers: this.#headers,
-      addressOf: (node) => this.address(node),
+      addressOf: (node) => (this.#damaged?.isQuarantined(node) ? undefined : this.address(node)),
     });
     const supervisor = this.#supervisor;
     await Promise.all([
@@ -360,7 +372,8 @@ export class LocalCluster implements RunningCluster {
     return address && tls ? { ...address, tls } : address;
   }
 
-  async beginLoad(): Promise<void> {
+  async beginLoad(signal?: AbortSignal): Promise<void> {
+    await this.#damaged?.beginLoad(signal);
     await this.#traced?.disks?.beginLoad();
   }
 
@@ -374,6 +387,10 @@ export class LocalCluster implements RunningCluster {
 
   status(node: NodeName, timeoutMs: number): Promise<NodeStatus | undefined> {
     return this.#control.status(node, timeoutMs);
+  }
+
+  lostToDamage(): readonly NodeName[] {
+    return this.#damaged?.lost ?? [];
   }
 
   crashes(): readonly Crash[] {
@@ -392,6 +409,7 @@ export class LocalCluster implements RunningCluster {
       ...this.#outside.notes,
       ...ofGuards,
       ...this.#onceNotes,
+      ...(this.#damaged?.notes ?? []),
       ...(this.#traced?.notes ?? []),
     ];
   }
@@ -460,6 +478,10 @@ export class LocalCluster implements RunningCluster {
     );
     if (!this.#keepData) removeData(this.dataDirectory, this.#clusterId);
     redactLogs(this.#plan);
+  }
+
+  async #startMember(node: NodeName): Promise<void> {
+    if (!this.#control.isRemoved(node)) await this.#nodeOf(node).start();
   }
 
   #requireSupervisor(): SupervisorHandle {
@@ -582,7 +604,7 @@ export class LocalCluster implements RunningCluster {
           .unregister(pid)
           .catch(() => undefined); // irrelevant once the supervisor has exited
         const isExpected = expected || this.#flipped.has(name) || this.#control.isRemoved(name);
-        if (!isExpected && this.#stopped === undefined)
+        if (!isExpected && this.#stopped === undefined && !this.#damaged?.excusesExit(name, how))
           this.#crashes.push({ node: name, atNs: this.#time.nowNs(), how, logTail: redact(logTail(logPath)) });
       },
     };
@@ -689,9 +711,7 @@ export class LocalCluster implements RunningCluster {
         });
     const processes: Processes = {
       kill: (node) => this.#nodeOf(node).kill(),
-      start: async (node) => {
-        if (!this.#control.isRemoved(node)) await this.#nodeOf(node).start();
-      },
+      start: (node) => this.#damaged?.start(node) ?? this.#startMember(node),
       pause: (node) => this.#nodeOf(node).pause(),
       resume: (node) => this.#nodeOf(node).resume(),
       state: async (node) => this.#nodeOf(node).state,
@@ -724,6 +744,7 @@ export class LocalCluster implements RunningCluster {
       ...this.#diskDamage(),
       ...this.#upgrades(),
       ...(dataLoss === undefined ? {} : { dataLoss }),
+      ...(this.#damaged && { fileDamage: this.#damaged }),
     };
   }
 }

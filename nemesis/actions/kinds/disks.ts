@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { diskCalls } from '../../cluster.ts';
+import { damageKinds, diskCalls } from '../../cluster.ts';
 import { at, define, ms, node, repairEach, share } from '../definition.ts';
 import { uniformWording } from '../wording.ts';
 import { startUnlessKilled } from './processes.ts';
@@ -183,4 +183,35 @@ export const destroyData = define({
   begin: (loss, { node }) => loss.destroy(node),
   recorders: { 'dataLoss.destroy': (log, node) => log.instant({ node }) },
   wording: { several: uniformWording('left without data'), one: { of: 'disk', started: (be) => `${be} emptied` } },
+});
+
+const damageWords = { flip: 'flipped bits', truncate: 'truncated files', wipe: 'no data' };
+
+/** Restarts the node on damaged files, which it may refuse. */
+export const damageFiles = define({
+  fields: { node, how: z.enum(damageKinds), bits: z.int().min(0).max(1024), seed: z.int() },
+  capability: 'fileDamage',
+  stopsNode: true,
+  begin: (files, { node, how, bits, seed }) => files.damage(node, { how, bits, seed }),
+  end: (files, { node }) => files.repair(node),
+  heal: (files, { nodes }) => repairEach(nodes, 'repair the files of', (node) => files.repair(node)),
+  recorders: {
+    'fileDamage.damage'(log, node, damage) {
+      log.endProcess(node);
+      log.begin({ node, ...damage });
+    },
+    'fileDamage.repair': (log, node) => log.end(at(node)),
+  },
+  wording: {
+    state: 'bad disk',
+    several: {
+      started: 'restarted on damaged files',
+      active: 'on damaged files',
+      ended: 'left to recover from damage',
+    },
+    one: {
+      started: (be, [action]) => `${be} restarted with ${damageWords[action!.how]}`,
+      ended: (be) => `${be} left to recover from the damage`,
+    },
+  },
 });

@@ -31,10 +31,12 @@ import {
   type ProxyReport,
   type ProxyRequest,
 } from '../../../network/proxy-control.ts';
+import { DataFiles } from '../../../processes/data-files/data-files.ts';
 import { localDiskDamage } from '../../../processes/disk-damage.ts';
 import { NodeProcess } from '../../../processes/node-process.ts';
 import { processesOfUser } from '../../../support/process-scan.ts';
 import {
+  backupDirectory,
   clientPort,
   dataDirectory,
   echoPort,
@@ -72,6 +74,11 @@ export class ContainerHost implements Host {
   #traced: TracedNode | undefined;
   #tracer: DiskCallControl = new DiskTracer(() => processesOfUser(user.uid, '').map(({ pid }) => pid));
   readonly #firewall = new Firewall();
+  readonly #files = new DataFiles({
+    directory: dataDirectory,
+    backupDirectory,
+    whileDown: (act) => this.#process.killAnd(() => act().finally(() => this.#disk?.sync())),
+  });
   #disk: LoopDisk | undefined;
   #role: NodeAssignment | undefined;
   #node: NodeProcess | undefined;
@@ -286,6 +293,14 @@ export class ContainerHost implements Host {
   flip = (share: number): Promise<void> => this.#withDisk((disk, node) => disk.flip(node, share));
   restore = (): Promise<void> => this.#withDisk((disk, node) => disk.restore(node));
   hasLog = (): Promise<boolean> => this.#withDisk((disk, node) => disk.hasLog(node));
+
+  markBaseline = (): Promise<void> => this.#files.markBaseline();
+  // An open file would keep a power loss from unmounting the disk.
+  markLiveData = (): Promise<boolean> => this.#process.exclusively(() => this.#files.markLiveData());
+  hasWrittenMore = (): Promise<boolean> => this.#process.exclusively(() => this.#files.hasWrittenMore());
+  damageFiles: Host['damageFiles'] = (damage) => this.#files.damageFiles(damage);
+  rollBackFiles = (): Promise<void> => this.#files.rollBackFiles();
+  unflipFiles = (): Promise<void> => this.#files.unflipFiles();
 
   /** Delay and loss are applied in a proxy, because few kernels have netem. */
   async #openLink(link: Link, seed: number): Promise<LinkProxy> {

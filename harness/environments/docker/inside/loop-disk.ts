@@ -74,6 +74,10 @@ export class LoopDisk {
     return { synced: existsSync(this.#mark), unsynced: existsSync(unsynced) };
   }
 
+  async sync(): Promise<void> {
+    await run('sync', ['--file-system', this.#path]);
+  }
+
   /**
    * Writes and syncs a marker that must survive a power loss. Call it after each wipe, while the node is down, and
    * never later: on ext4 every sync commits the journal, including the node's unsynced renames and deletions.

@@ -1,10 +1,11 @@
 // Not execa: this runs in a container without node_modules.
 import { execFile } from 'node:child_process';
+import { backupDirectory } from '../host.ts';
 
 /** The counters of a JVM, and Node's compile cache. */
 const notData = ['/tmp/hsperfdata_*', '/var/cache/node/*'];
 /** Large, and not writable for a node. */
-const skipped = ['/usr', '/faultline'];
+const skipped = ['/usr', '/faultline', backupDirectory];
 
 /** The files that this user has written since `sinceMs`, on the file system of `root`. */
 export function writtenFiles(root: string, uid: number, sinceMs: number): Promise<string[]> {
