@@ -36,10 +36,13 @@ export const shapesLinks = (nemesis: string): boolean => mayUse('linkQualities',
 export const disruptsClients = (nemesis: string, { topology }: System): boolean =>
   mayUse('connections', nemesis, topology !== undefined);
 
+/** Whether the nodes run a user's program, whose file format the harness does not know. */
+export const hasOpaqueFiles = ({ processes }: System): boolean => processes?.fixedPorts !== undefined;
+
 /** Whether the run names a fault that damages the files of a user's program. */
-export function damagesFiles(nemesis: string, { processes }: System): boolean {
+export function damagesFiles(nemesis: string, system: System): boolean {
   const faults = nemesis.split(',').map((fault) => splitDuration(fault.trim()).name);
   const isDamage = (fault: string): boolean =>
     ['disk:flip', 'disk:truncate'].includes(fault) || faultNameIn(fault) === 'data-loss';
-  return processes?.fixedPorts !== undefined && faults.some(isDamage);
+  return hasOpaqueFiles(system) && faults.some(isDamage);
 }

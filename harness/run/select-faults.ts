@@ -36,6 +36,10 @@ export function selectFaults(plan: RunPlan, cluster: Cluster, running: Explainer
   if (nemesis.kind === 'unknown') throw new UsageError(nemesis.why);
   const choice = choose(nemesis, cluster);
   if (choice.kind === 'impossible') throw new UsageError(`--nemesis ${text}: ${choice.why}`);
+  if (cluster.fileDamage !== undefined && choice.faults.some(({ name }) => name === 'membership'))
+    throw new UsageError(
+      `--nemesis ${text}: membership also deletes data, so with damaged files a majority could lose it; use separate runs`,
+    );
   if (nemesis.kind === 'faults') return { faults: choice.faults, skipped: [] };
   const skipped = faultKinds.flatMap(({ name, make, needs }) => {
     const included = nemesis.faults.find((fault) => fault.name === name);

@@ -1,4 +1,5 @@
 /** Decides which nodes of a user's program may get damaged files, observes their reaction, and repairs them. */
+
 import type {
   Damage,
   DamageKind,
@@ -11,6 +12,8 @@ import type {
 import { largestMinority } from '../../../nemesis/faults/targets.ts';
 import { roleOf } from '../../../system-under-test/contract/topology.ts';
 import { type ClusterPlan, defaultReadyTimeoutMs } from '../../cluster/environment.ts';
+import { notInAll, type SkipReason } from '../../cluster/tracing.ts';
+import { hasOpaqueFiles } from '../../config/fault-settings.ts';
 import type { NodeFiles } from '../../processes/data-files/data-files.ts';
 import { nowMs, sleep, type Time } from '../../support/time.ts';
 
@@ -200,6 +203,11 @@ export class DamagedNodes implements FileDamage {
     this.#queues.set(node, done);
     return done;
   }
+}
+
+export function whyDamageSkipped(fault: string, { system }: ClusterPlan): SkipReason | undefined {
+  if (fault !== 'data-loss' || !hasOpaqueFiles(system)) return undefined;
+  return { ...notInAll, remedy: 'name disk:flip in --nemesis, or with 3 or more nodes, data-loss or disk:truncate' };
 }
 
 const assumptions: Readonly<Record<DamageKind, string>> = {

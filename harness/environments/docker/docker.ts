@@ -52,7 +52,7 @@ import { files } from '../../store/names.ts';
 import { UsageError } from '../../support/errors.ts';
 import { realTime } from '../../support/real-time.ts';
 import type { Time } from '../../support/time.ts';
-import { DamagedNodes } from '../control/damaged-nodes.ts';
+import { DamagedNodes, whyDamageSkipped } from '../control/damaged-nodes.ts';
 import { NodeControl } from '../control/node-control.ts';
 import { observeUpgrades, upgradesOf } from '../control/upgrades.ts';
 import { ensureImage, engine as reachEngine } from '../engine/image.ts';
@@ -509,7 +509,7 @@ class DockerCluster implements RunningCluster {
   }
 
   whySkipped(fault: string): SkipReason | undefined {
-    return fault === 'clock' ? this.#tracers.whySkipped : undefined;
+    return fault === 'clock' ? this.#tracers.whySkipped : whyDamageSkipped(fault, this.#options.plan);
   }
 
   stop(): Promise<void> {

@@ -64,7 +64,7 @@ import { environmentMarkerOf, ProcessScanner, type SessionLeader } from '../../s
 import { signal } from '../../support/process-table.ts';
 import { realTime } from '../../support/real-time.ts';
 import type { Time } from '../../support/time.ts';
-import { DamagedNodes } from '../control/damaged-nodes.ts';
+import { DamagedNodes, whyDamageSkipped } from '../control/damaged-nodes.ts';
 import { NodeControl } from '../control/node-control.ts';
 import { observeUpgrades, upgradesOf } from '../control/upgrades.ts';
 import { ServiceContainer } from '../engine/service-container.ts';
@@ -444,7 +444,7 @@ export class LocalCluster implements RunningCluster {
   }
 
   whySkipped(fault: string): SkipReason | undefined {
-    return whySkipped(fault, this.#plan.system, this.#tracer);
+    return whyDamageSkipped(fault, this.#plan) ?? whySkipped(fault, this.#plan.system, this.#tracer);
   }
 
   stop(): Promise<void> {
