@@ -1,27 +1,50 @@
 import { faultNameIn, splitDuration } from '../../nemesis/fault-length.ts';
+import { faultKindNamed } from '../../nemesis/faults/catalogue.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
+import { roleOf, routesOf } from '../../system-under-test/contract/topology.ts';
 
 /** The system calls that must be intercepted. Tracing slows a node down, so only a chosen fault turns it on. */
 export interface TracedCalls {
   readonly clock: boolean;
   readonly storage: boolean;
   readonly reads: boolean;
-  /** The faults come from `all`, which skips those that are impossible. */
+  readonly network: boolean;
+  /** The run can do without: `all` skips the faults that are impossible, and links also have proxies. */
   readonly isOptional: boolean;
   /** Why an earlier attempt at this run failed under the tracer. The nodes then run without it. */
   readonly obstacle?: string | undefined;
 }
 
-export function tracedCallsFor(nemesis: string, { clocks, disks }: System): TracedCalls {
+export function tracedCallsFor(nemesis: string, system: System, nodes: readonly string[]): TracedCalls {
+  const { clocks, disks } = system;
   const faults = nemesis.split(',').map((fault) => splitDuration(fault.trim()).name);
   const has = (...names: string[]): boolean => faults.some((fault) => names.includes(faultNameIn(fault)));
   const reads = faults.includes('disk:error');
   // A reference system has hooks for these.
   const slowsOrFills = has('slow-disk') || faults.includes('disk') || faults.includes('disk:full');
-  return {
-    clock: has('clock', 'all') && clocks?.hooks === undefined,
-    storage: reads || has('power', 'stuck-disk') || (slowsOrFills && disks === undefined),
-    reads,
-    isOptional: has('all'),
-  };
+  const clock = has('clock', 'all') && clocks?.hooks === undefined;
+  const storage = reads || has('power', 'stuck-disk') || (slowsOrFills && disks === undefined);
+  const usesLinks = has('all') ? !linksNeedTracer(system) : faults.map(faultNameIn).some(mayUseLinks);
+  const network = usesLinks && mayAvoidProxies(system, nodes);
+  return { clock, storage, reads, network, isOptional: has('all') || !(clock || storage) };
+}
+
+/** Such a system gets faults on its local links only if they are named. */
+export const linksNeedTracer = ({ processes, linkProbe }: System): boolean =>
+  processes?.fixedPorts !== undefined && (processes.direct === true || linkProbe === undefined);
+
+/** Scenarios and user-defined faults may do anything. */
+export function mayUseLinks(fault: string): boolean {
+  if (faultKindNamed(fault) === undefined) return fault !== 'none' && fault !== '';
+  return ['partition', 'link', 'stale-leader'].includes(fault);
+}
+
+/** Reference systems know only the addresses of the proxies, and no service or mock advertises its own. */
+function mayAvoidProxies({ processes, topology }: System, nodes: readonly string[]): boolean {
+  if (processes?.fixedPorts === undefined) return false;
+  if (topology === undefined) return nodes.length > 1;
+  return routesOf(topology, true).some(({ to }) => {
+    const { service, endpoint, recordedCalls } = roleOf(topology, to)!;
+    return (service ?? endpoint ?? recordedCalls) === undefined;
+  });
 }

@@ -8,10 +8,13 @@ export interface DirectTraffic extends UsedLink, Pick<PacketCount, 'protocol'> {
 
 export function unshapedDatagrams(links: readonly Link[], direct: readonly DirectTraffic[]): Miss | undefined {
   const found = direct.find((link) => link.protocol === 'udp' && joinsSameNodes(links, link));
-  if (found === undefined) return undefined;
+  return found && unshapedUdp(`${found.from} sends UDP to ${found.to}`);
+}
+
+export function unshapedUdp(route: string): Miss {
   return {
     kind: 'inapplicable',
-    what: `${found.from} sends UDP to ${found.to}, which cannot be slowed down`,
+    what: `${route}, which cannot be slowed down`,
     remedy: 'use partition, which also cuts UDP, or make the nodes use TCP',
   };
 }

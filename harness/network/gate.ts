@@ -2,6 +2,8 @@ import net from 'node:net';
 import type { Address } from '../client/http-transport.ts';
 import { LinkProxy, listenOnFreePort } from './link-proxy.ts';
 
+const serverOptions = { allowHalfOpen: true, pauseOnConnect: true, noDelay: true };
+
 interface Links {
   readonly forward: LinkProxy;
   readonly reverse: LinkProxy;
@@ -9,6 +11,13 @@ interface Links {
 
 /** Finds the links between the connecting process and the node: null if there are none, undefined if unknown. */
 export type LinksOf = (caller: net.Socket) => Links | null | undefined | Promise<Links | null | undefined>;
+
+/** Carries the connections of one node to `target`. Resolves to a loopback port of the target's IP version. */
+export async function openRelay({ forward, reverse }: Links, target: Address): Promise<number> {
+  const server = net.createServer(serverOptions, (socket) => forward.admit(socket, reverse, () => target));
+  await listenOnFreePort(server, net.isIPv6(target.host) ? '::1' : '127.0.0.1');
+  return (server.address() as net.AddressInfo).port;
+}
 
 /**
  * The single address that all peers use for one port of a node. Routes each connection through the links between its
@@ -34,7 +43,7 @@ export class Gate {
   }
 
   static async open(host: string, linksOf: LinksOf): Promise<Gate> {
-    const server = net.createServer({ allowHalfOpen: true, pauseOnConnect: true, noDelay: true });
+    const server = net.createServer(serverOptions);
     const openProxy = (): Promise<LinkProxy> => LinkProxy.open(host, () => 0);
     const gate = new Gate(server, await openProxy(), await openProxy(), linksOf);
     await listenOnFreePort(server, host);

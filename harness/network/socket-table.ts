@@ -53,6 +53,11 @@ function parse(tables: readonly string[]): SocketRow[] {
 function hostOf(hex: string): string {
   const bytes = Buffer.from(hex, 'hex');
   if (endianness() === 'LE') bytes.swap32();
+  return hostOfBytes(bytes);
+}
+
+/** An IPv4 address that is mapped to IPv6 becomes a plain one. */
+export function hostOfBytes(bytes: Buffer): string {
   if (bytes.length === 4) return bytes.join('.');
   const { address } = new SocketAddress({ family: 'ipv6', address: bytes.toString('hex').match(/.{4}/g)!.join(':') });
   return address.replace(/^::ffff:(?=\d+\.)/, '');

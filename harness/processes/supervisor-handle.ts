@@ -98,6 +98,15 @@ export class SupervisorHandle implements Links {
     return { host: this.#host, port: this.#privateGates.get(`${from}>${to}`)! };
   }
 
+  hasGateAt(port: number): boolean {
+    return [...this.#gates.values(), ...this.#privateGates.values()].includes(port);
+  }
+
+  /** Resolves to a new loopback port that leads through the link to `target`. */
+  async openRelay(link: Link, target: Address): Promise<number> {
+    return (await this.#request({ do: 'relay', link, target })).ports![0]!;
+  }
+
   readonly control: ProxyControl = async (request) => (await this.#request({ do: 'control', request })).report!;
 
   async foreignPorts(ports: readonly number[]): Promise<readonly number[]> {

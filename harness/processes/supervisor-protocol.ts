@@ -49,6 +49,8 @@ export type SupervisorRequest =
   | { readonly do: 'statements' }
   /** Returns those of the source ports that no proxy has used. */
   | { readonly do: 'foreign-ports'; readonly ports: readonly number[] }
+  /** Returns a new port that leads through the link to `target`. */
+  | { readonly do: 'relay'; readonly link: Link; readonly target: Address }
   /** The run is over: kill the remaining processes and exit. The harness removes the data. */
   | { readonly do: 'dismiss' };
 

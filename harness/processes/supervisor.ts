@@ -6,9 +6,10 @@
 import { rmSync } from 'node:fs';
 import type { Link } from '../../nemesis/cluster.ts';
 import { stream } from '../../nemesis/random.ts';
+import type { Address } from '../client/http-transport.ts';
 import { StatementRecorder } from '../databases/statements/recorder.ts';
 import { startEchoServer } from '../network/echo-server.ts';
-import { Gate, type LinksOf } from '../network/gate.ts';
+import { Gate, type LinksOf, openRelay } from '../network/gate.ts';
 import { linkName } from '../network/link-capabilities.ts';
 import { LinkProxy } from '../network/link-proxy.ts';
 import { controlProxies, type ProxyReport, type ProxyRequest } from '../network/proxy-control.ts';
@@ -83,11 +84,15 @@ class Supervisor {
     };
   }
 
+  relay({ from, to }: Link, target: Address): Promise<number> {
+    return openRelay({ forward: this.#proxyOf({ from, to }), reverse: this.#proxyOf({ from: to, to: from }) }, target);
+  }
+
   control(request: ProxyRequest): ProxyReport {
     return controlProxies([...this.#proxies.values()], request);
   }
 
-  perform(request: Exclude<SupervisorRequest, { do: 'control' | 'statements' | 'foreign-ports' }>): void {
+  perform(request: Exclude<SupervisorRequest, { do: 'control' | 'statements' | 'foreign-ports' | 'relay' }>): void {
     switch (request.do) {
       case 'cut': {
         const cut = new Set(request.links.map(linkName));
@@ -154,11 +159,12 @@ class Supervisor {
   }
 }
 
-function handleCall({ id, request }: SupervisorCall, supervisor: Supervisor): SupervisorResponse {
+async function handleCall({ id, request }: SupervisorCall, supervisor: Supervisor): Promise<SupervisorResponse> {
   try {
     if (request.do === 'control') return { id, ok: true, report: supervisor.control(request.request) };
     if (request.do === 'statements') return { id, ok: true, statements: supervisor.recorder.statements };
     if (request.do === 'foreign-ports') return { id, ok: true, ports: supervisor.sourcePorts.foreign(request.ports) };
+    if (request.do === 'relay') return { id, ok: true, ports: [await supervisor.relay(request.link, request.target)] };
     supervisor.perform(request);
     return { id, ok: true };
   } catch (error) {
@@ -176,8 +182,8 @@ process.on('disconnect', () => {
   if (!isShutDown) supervisor.abandon();
   process.exit(0);
 });
-process.on('message', (call: SupervisorCall) => {
-  const response = handleCall(call, supervisor);
+process.on('message', async (call: SupervisorCall) => {
+  const response = await handleCall(call, supervisor);
   isShutDown ||= call.request.do === 'dismiss' && response.ok;
   process.send?.(response, undefined, {}, () => isShutDown && process.exit(0));
 });

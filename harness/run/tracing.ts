@@ -12,7 +12,7 @@ export function tracedCallsOf({
   schedule,
   tracerObstacle,
 }: Pick<RunOptions, 'plan' | 'schedule' | 'tracerObstacle'>): TracedCalls {
-  const calls = { ...tracedCallsFor(plan.nemesis, plan.system), obstacle: tracerObstacle };
+  const calls = { ...tracedCallsFor(plan.nemesis, plan.system, plan.nodes), obstacle: tracerObstacle };
   if (schedule === undefined) return { ...calls, clock: calls.clock && clockAssumptionOf(plan) === undefined };
   const clock = calls.clock && schedule.actions.some(({ kind }) => clockKind.actions.includes(kind));
   return { ...calls, clock, isOptional: calls.isOptional && !clock };

@@ -26,7 +26,7 @@ export async function tryFaults(environment: Environment): Promise<readonly Doct
   const signal = new AbortController().signal;
   const nodes = ['n1', 'n2', 'n3'];
   const where = { runDirectory: join(directory, 'run'), storeDirectory: directory };
-  const traced = { ...tracedCallsFor('power,stuck-disk', system), isOptional: true };
+  const traced = { ...tracedCallsFor('power,stuck-disk', system, nodes), isOptional: true };
   let running: RunningCluster | undefined;
   try {
     running = await environment.start(

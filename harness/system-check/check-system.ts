@@ -14,6 +14,7 @@ import { knownWorkloads, operationNames, requiredOperations, workloads } from '.
 import type { Workload } from '../workloads/workload.ts';
 import { checkInvariants, hasOnlyRequests } from './application.ts';
 import { deadAndPausedNodes, experiments, lostMajorityIsUnknown, timeoutsAreUnknown } from './experiments.ts';
+import { tracedCallsFor } from '../config/traced-calls.ts';
 import { linkProbeCheck } from './link-probe.ts';
 import { observeLinkTraffic } from './link-traffic.ts';
 import { checkLostResponses } from './lost-responses.ts';
@@ -77,7 +78,8 @@ export async function checkSystem({
   let running: RunningCluster | undefined;
   try {
     await check(starts, async () => {
-      const plan = { system, nodes, options: {}, bugs: [], seed: 1, clientProcesses: 0, compose, ...where };
+      const traced = tracedCallsFor('partition', system, nodes);
+      const plan = { system, nodes, options: {}, bugs: [], seed: 1, clientProcesses: 0, compose, traced, ...where };
       running = await environment.start(plan, signal).catch((error: unknown) => {
         if (!(error instanceof EnvironmentError)) throw error;
         const message = system.redact?.(error.message) ?? error.message;

@@ -1,8 +1,8 @@
 /** The messages of `native/tracer.h`: arrays of 64-bit integers. */
 
-export const actions = ['pass', 'write', 'sync', 'change', 'deadline', 'read-clock'] as const;
+export const actions = ['pass', 'write', 'sync', 'change', 'deadline', 'read-clock', 'socket', 'datagram'] as const;
 const eventTypes = ['gate', 'enter', 'exit', 'outside', 'paused', 'resumed', 'clock', 'problem'] as const;
-const commandTypes = ['set-rule', 'proceed', 'ignore', 'return', 'replace', 'set-clock', 'get-clock'] as const;
+const commandTypes = ['set-rule', 'proceed', 'ignore', 'return', 'replace', 'set-clock', 'get-clock', 'set-argument'] as const;
 
 /** Holds if the low 32 bits of the argument, masked, are one of `values`, or without those if they are not zero. */
 export interface Condition {
@@ -19,7 +19,8 @@ export interface Rule {
    * - `pass`: nothing is reported, unless the call is gated;
    * - `write`, `sync`: its entry and exit are reported, and the thread continues;
    * - `change`: the thread waits for a reply at both. After `ignore` at the entry, there is no exit;
-   * - `deadline`, `read-clock`: the tracer applies the shift of the clocks.
+   * - `deadline`, `read-clock`: the tracer applies the shift of the clocks;
+   * - `socket`, `datagram`: like `pass`, for TCP and UDP sockets, or only for UDP. The event's path is the protocol.
    */
   readonly action: (typeof actions)[number];
   /** The kernel stops the thread only if all hold. */

@@ -1,7 +1,7 @@
 /** The tracer of one process tree. It ends with the tree, and the tree with it. */
 // Not execa: this also runs in a container without node_modules.
 import { spawn } from 'node:child_process';
-import { closeSync, openSync, readSync } from 'node:fs';
+import { closeSync, openSync, readSync, writeSync } from 'node:fs';
 import type { Writable } from 'node:stream';
 import type { UserIds } from '../processes/os-user.ts';
 import { tracedStops } from '../support/process-table.ts';
@@ -71,7 +71,7 @@ export class Tracer {
     return [this.#program, 'launch', this.#pid, user?.uid ?? -1, user?.gid ?? -1, filter.toString('hex')].map(String);
   }
 
-  /** A gated call waits for `proceed`, `return` or `replace` before anything else happens to it. */
+  /** A gated call waits for `proceed`, `return`, `replace` or `set-argument` before anything else happens to it. */
   setGated(rules: readonly Rule[], isGated: boolean): void {
     for (const { call, action, file = -1, operand = -1, isArray = false } of rules)
       this.send('set-rule', call, [actions.indexOf(action), Number(isGated), file, operand, Number(isArray)]);
@@ -94,12 +94,17 @@ export class Tracer {
     return this.#ended;
   }
 
+  /** Ends the node and the run. */
+  fail({ message }: Error): void {
+    this.problem ??= message;
+    this.#input.end();
+  }
+
   #guard(act: () => void): void {
     try {
       act();
     } catch (error) {
-      this.problem ??= (error as Error).message;
-      this.#input.end();
+      this.fail(error as Error);
     }
   }
 
@@ -132,13 +137,23 @@ export class Tracer {
 
 /** Reads the memory of a waiting thread. Shorter than `length` at the end of a mapping, or if the thread was killed. */
 export function readMemory(thread: number, address: number, length: number): Buffer {
+  const bytes = Buffer.allocUnsafe(length);
+  const count = accessMemory(thread, 'r', (file) => readSync(file, bytes, 0, length, address));
+  return bytes.subarray(0, count);
+}
+
+/** Only for the outputs of a call that gets its result from `return`. */
+export function writeMemory(thread: number, address: number, data: NodeJS.ArrayBufferView): void {
+  accessMemory(thread, 'r+', (file) => writeSync(file, data, 0, data.byteLength, address));
+}
+
+function accessMemory(thread: number, flags: string, transfer: (file: number) => number): number {
   let file: number | undefined;
   try {
-    file = openSync(`/proc/${thread}/mem`, 'r');
-    const bytes = Buffer.allocUnsafe(length);
-    return bytes.subarray(0, readSync(file, bytes, 0, length, address));
+    file = openSync(`/proc/${thread}/mem`, flags);
+    return transfer(file);
   } catch {
-    return Buffer.alloc(0);
+    return 0;
   } finally {
     if (file !== undefined) closeSync(file);
   }

@@ -1,6 +1,6 @@
 /** Finds the routes between local nodes that avoid the link proxies. */
 import { setTimeout as wait } from 'node:timers/promises';
-import type { NodeName } from '../../../nemesis/cluster.ts';
+import type { Link, NodeName } from '../../../nemesis/cluster.ts';
 import { isWildcard } from '../../network/socket-table.ts';
 import { textOf } from '../../support/process-scan.ts';
 import { type NodeSockets, type OwnedSocket, readNamedUnixSockets, readNodeSockets } from './node-sockets.ts';
@@ -52,8 +52,8 @@ export class DirectRoutes {
   }
 
   /** Describes sockets that other nodes may use unnoticed. */
-  get doubts(): readonly string[] {
-    return [...this.#doubts.values()];
+  get doubts(): ReadonlyMap<DirectRoute['protocol'], string> {
+    return this.#doubts;
   }
 
   async scan(): Promise<void> {
@@ -113,13 +113,13 @@ export class DirectRoutes {
     const firstEphemeralPort = Number.parseInt(textOf('/proc/sys/net/ipv4/ip_local_port_range'), 10);
     for (const { node: to, local, remote } of udp) {
       if (to === undefined) continue;
-      const from = udp.find((one) => one.node !== to && one.remote.port === local.port && staysOnHost(one))?.node;
-      if (from === undefined && remote.port !== 0) continue;
+      for (const { node: from } of udp.filter((one) => one.remote.port === local.port && staysOnHost(one)))
+        if (from !== undefined && from !== to) this.#add(connectedUdpRoute({ from, to }, local.port));
+      if (remote.port !== 0) continue;
       // A socket that only sends, such as that of a metrics client, gets any address and an ephemeral port.
       const isServer =
         !isWildcard(local) || local.port < firstEphemeralPort || this.#options.assignedPorts(to).includes(local.port);
-      if (isServer || from !== undefined)
-        this.#add({ from, to, protocol: 'udp', what: `${to} listens on UDP port ${local.port}` });
+      if (isServer) this.#add({ from: undefined, to, protocol: 'udp', what: `${to} listens on UDP port ${local.port}` });
       else this.#doubts.set('udp', `${to} has a UDP socket`);
     }
   }
@@ -156,6 +156,13 @@ export class DirectRoutes {
     }
   }
 }
+
+export const connectedUdpRoute = ({ from, to }: Link, port: number): DirectRoute => ({
+  from,
+  to,
+  protocol: 'udp',
+  what: `${from} connects a UDP socket to port ${port} of ${to}`,
+});
 
 export const staysOnHost = ({ local, remote }: Pick<OwnedSocket, 'local' | 'remote'>): boolean =>
   local.host === remote.host || remote.host.startsWith('127.');

@@ -4,6 +4,7 @@ import { roleOf } from '../../../system-under-test/contract/topology.ts';
 import type { ClusterPlan } from '../../cluster/environment.ts';
 import { joinsSameNodes, noTraffic } from '../../cluster/misses.ts';
 import { allPortsOf, type Ports } from '../../cluster/ports.ts';
+import { unshapedUdp } from '../../network/direct-traffic.ts';
 import { usedLinksOf, usedSince } from '../../network/proxy-control.ts';
 import { canIdentifySocketOwners, socketsOf } from '../../network/socket-owners.ts';
 import { isLoopback, readSocketTable } from '../../network/socket-table.ts';
@@ -13,12 +14,14 @@ import type { SupervisorHandle } from '../../processes/supervisor-handle.ts';
 import type { SessionLeader } from '../../support/process-scan.ts';
 import { type DirectRoute, DirectRoutes } from './direct-routes.ts';
 import type { OutsideServers } from './outside-servers.ts';
+import type { TracedNetwork } from './traced-network.ts';
 
 export interface LocalHitsOptions {
   readonly plan: ClusterPlan;
   readonly host: string;
   readonly supervisor: SupervisorHandle;
   readonly outside: OutsideServers;
+  readonly network: TracedNetwork | undefined;
   readonly ports: ReadonlyMap<NodeName, Ports>;
   /** False for a service in a container. */
   isProcess(node: NodeName): boolean;
@@ -31,7 +34,7 @@ const minScanIntervalMs = 250;
 
 const remedies: Readonly<Record<DirectRoute['protocol'], string>> = {
   tcp: 'make the nodes use and advertise only the peer addresses that they are given, or use --environment docker',
-  udp: 'use --environment docker, where partitions also cut UDP',
+  udp: 'use --environment docker, where partitions cut all UDP traffic',
   unix: 'make the nodes use TCP, with the peer addresses that they are given',
 };
 
@@ -41,6 +44,7 @@ export class LocalHits {
   #sourcePorts: SourcePorts | undefined;
   #scan: { readonly atMs: number; readonly done: Promise<void> } | undefined;
   #hasReportedBypass = false;
+  #hasShaped = false;
   #outsideServer: string | undefined;
 
   constructor(options: LocalHitsOptions) {
@@ -59,23 +63,27 @@ export class LocalHits {
 
   /** What the injected faults may have missed, where that is not certain. */
   get notes(): string[] {
-    const { routes, doubts } = this.#direct;
+    const hasHitUdp = !this.#hasShaped && Boolean(this.#options.network?.dropped.length);
+    const doubts = [...this.#direct.doubts].filter(([protocol]) => protocol !== 'udp' || !hasHitUdp);
     const routeNotes = [
-      ...routes.slice(0, 1).map(({ what }) => `${what}, which no network fault affects`),
-      ...doubts.map((doubt) => `${doubt}; if other nodes send to it, network faults missed that traffic`),
+      ...this.#bypasses.slice(0, 1).map(({ what }) => `${what}, which no network fault affects`),
+      ...doubts.map(([, doubt]) => `${doubt}; if other nodes send to it, network faults missed that traffic`),
     ];
     return [...(this.#hasReportedBypass ? [] : routeNotes), ...(this.#outsideServer ? [this.#outsideServer] : [])];
   }
 
   readonly links = async (links: readonly Link[], effect: LinkEffect): Promise<HitCheck> => {
+    const { network } = this.#options;
     const controls = [this.#options.supervisor.control];
+    this.#hasShaped ||= effect === 'shape';
     this.#sourcePorts ??= new SourcePorts();
     this.#findOutsideServer(links.map(({ from }) => from));
     await this.#scanRoutes();
     const before = await usedLinksOf(controls);
+    const droppedBefore = network?.dropped ?? [];
     return async () => {
       await this.#scanRoutes();
-      const route = this.#direct.routes.find((one) => avoids(one, links, effect));
+      const route = this.#bypasses.find((one) => avoids(one, links, effect));
       if (route !== undefined) {
         this.#hasReportedBypass = true;
         return {
@@ -86,7 +94,10 @@ export class LocalHits {
       }
       // The evidence of a disruption already consists of the nodes' own connections.
       if (effect === 'disrupt') return undefined;
+      const udpMiss = this.#udpMiss(links, effect);
+      if (udpMiss !== undefined) return udpMiss;
       const used = usedSince(before, await usedLinksOf(controls));
+      if (effect === 'cut') used.push(...usedSince(droppedBefore, network?.dropped ?? []));
       return used.some((link) => joinsSameNodes(links, link)) ? undefined : noTraffic(links, remedies.tcp);
     };
   };
@@ -101,6 +112,26 @@ export class LocalHits {
   close(): void {
     this.#sourcePorts?.close();
     this.#direct.close();
+  }
+
+  /** The tracer drops the datagrams to a UDP server, unless their sender has connected its socket. */
+  get #bypasses(): readonly DirectRoute[] {
+    const { network } = this.#options;
+    const { routes } = this.#direct;
+    return network === undefined ? routes : [...routes.filter((route) => !isUdpServer(route)), ...network.escapes];
+  }
+
+  #udpMiss(links: readonly Link[], effect: LinkEffect): Miss | undefined {
+    const servers = this.#direct.routes.filter((route) => isUdpServer(route) && avoids(route, links, effect));
+    if (effect === 'shape') return servers[0] && unshapedUdp(servers[0].what);
+    // Its peers may send in a way that the tracer cannot see, such as io_uring.
+    const unseen = servers.find(({ to }) => !this.#options.network?.observesUdpOf(to));
+    if (unseen === undefined) return undefined;
+    return {
+      kind: 'unconfirmed',
+      what: `${unseen.what}, but no datagram between it and another node was intercepted`,
+      remedy: `turn that port off if the nodes do not need it, or ${remedies.udp}`,
+    };
   }
 
   async #scanRoutes(): Promise<void> {
@@ -149,6 +180,8 @@ export class LocalHits {
         this.#outsideServer = `${node} uses a server on port ${endpoint.port} that belongs to no node, so no fault reached that server`;
   }
 }
+
+const isUdpServer = ({ from, protocol }: DirectRoute): boolean => protocol === 'udp' && from === undefined;
 
 function avoids({ from, to, protocol }: DirectRoute, links: readonly Link[], effect: LinkEffect): boolean {
   if (effect === 'disrupt' && protocol === 'udp') return false;

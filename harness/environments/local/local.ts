@@ -184,6 +184,11 @@ export class LocalCluster implements RunningCluster {
         plan,
         time,
         dataDirectory: this.dataDirectory,
+        network: {
+          ports: this.#ports,
+          supervisor: () => this.#requireSupervisor(),
+          processesOf: (node) => this.#processesOf(node),
+        },
         processOf: (node) => this.#processOf(node),
       });
     this.#nodes = new Map(
@@ -279,7 +284,7 @@ export class LocalCluster implements RunningCluster {
         ],
         privateGates: routes.map((route) => ({ ...route, port: portOn(route) })),
         recorded: system.application === undefined ? [] : decodableRoutes(system.topology),
-        probesEcho: system.probesEcho === true,
+        probesEcho: (this.#traced?.network?.probe ?? system).probesEcho === true,
         gates: [...this.#ports].flatMap(([node, ports]) => peerPortsOf(ports).map((port) => ({ node, port }))),
         livePath: this.#livePath,
         dataDirectory: this.#keepData ? null : this.dataDirectory,
@@ -634,6 +639,7 @@ export class LocalCluster implements RunningCluster {
       host,
       supervisor: this.#requireSupervisor(),
       outside: this.#outside,
+      network: this.#traced?.network,
       ports: this.#ports,
       isProcess,
       state: (node) => this.#nodeOf(node).state,
@@ -693,19 +699,20 @@ export class LocalCluster implements RunningCluster {
 
   #buildCluster(): Cluster {
     const { system, nodes } = this.#plan;
-    const { linkProbe } = system;
+    const network = this.#traced?.network;
+    const { linkProbe } = network?.probe ?? system;
     const { clocks, disks, space, membership, dataLoss } = this.#control;
     const { fixedPorts, direct } = system.processes ?? {};
     const { topology } = system;
     const supervisor = this.#requireSupervisor();
     const { proxies } = this.#clients!;
-    const proxiesPeers = !direct && (fixedPorts === undefined || canIdentifySocketOwners);
+    const proxiesPeers = network !== undefined || (!direct && (fixedPorts === undefined || canIdentifySocketOwners));
     const routes = routesBetween(system, nodes, proxiesPeers);
     const canCut = linkProbe !== undefined && (topology === undefined ? proxiesPeers : routes.length > 0);
     const links = !canCut
       ? {}
       : linkCapabilities({
-          links: supervisor,
+          links: network ?? supervisor,
           linkProbe,
           state: (node) => (unmanagedNodes(topology).includes(node) ? 'running' : this.#nodeOf(node).state),
         });

@@ -106,7 +106,7 @@ export class OutsideConnections {
   }
 }
 
-const isThisHost = (host: string): boolean =>
+export const isThisHost = (host: string): boolean =>
   isLoopback(host) || Object.values(networkInterfaces()).some((all) => all?.some(({ address }) => address === host));
 
 /** Undefined if the process belongs to another user. */

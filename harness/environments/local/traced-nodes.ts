@@ -11,6 +11,7 @@ import type { Time } from '../../support/time.ts';
 import { TracedClock, tracedClockNote } from '../../tracer/traced-clock.ts';
 import { Tracer } from '../../tracer/tracer.ts';
 import { TracedDisks } from './traced-disks.ts';
+import { TracedNetwork, type TracedNetworkOptions } from './traced-network.ts';
 import { nodesWithClocks } from './tracer-choice.ts';
 
 export interface TracedNodesOptions {
@@ -19,11 +20,13 @@ export interface TracedNodesOptions {
   readonly time: Time;
   /** Has a directory for each node. */
   readonly dataDirectory: string;
+  readonly network: TracedNetworkOptions;
   processOf(node: NodeName): NodeProcess;
 }
 
 export class TracedNodes {
   readonly disks: TracedDisks | undefined;
+  readonly network: TracedNetwork | undefined;
   readonly #program: string;
   readonly #nodes: readonly NodeName[];
   readonly #directoryOf: (node: NodeName) => string;
@@ -31,7 +34,7 @@ export class TracedNodes {
   /** Of the latest incarnations. */
   readonly #tracers = new Map<NodeName, Tracer>();
 
-  constructor({ program, plan, time, dataDirectory, processOf }: TracedNodesOptions) {
+  constructor({ program, plan, time, dataDirectory, network, processOf }: TracedNodesOptions) {
     const root = realpathSync(dataDirectory);
     this.#program = program;
     this.#nodes = plan.nodes;
@@ -39,6 +42,7 @@ export class TracedNodes {
     this.#clocks = new Map(
       plan.traced!.clock ? nodesWithClocks(plan).map((node) => [node, new TracedClock(time)]) : [],
     );
+    this.network = plan.traced!.network ? new TracedNetwork(plan, network) : undefined;
     this.disks = plan.traced!.storage ? new TracedDisks(plan, this.#directoryOf, processOf) : undefined;
   }
 
@@ -46,7 +50,9 @@ export class TracedNodes {
   async start(node: NodeName, user: UserIds | undefined): Promise<string[]> {
     await this.end(node);
     if (this.failure !== undefined) throw new EnvironmentError(this.failure);
-    const interceptors = [this.#clocks.get(node), this.disks?.of(node)].filter((one) => one !== undefined);
+    const interceptors = [this.#clocks.get(node), this.disks?.of(node), this.network?.of(node)].filter(
+      (one) => one !== undefined,
+    );
     if (interceptors.length === 0) return [];
     const tracer = new Tracer(this.#program, this.#directoryOf(node), interceptors);
     this.#tracers.set(node, tracer);

@@ -5,6 +5,7 @@ import { mockRoles, type Role, serviceRoles } from '../../../system-under-test/c
 import type { DoctorCheck } from '../../cluster/descriptor.ts';
 import type { ClusterPlan } from '../../cluster/environment.ts';
 import { notInAll, type SkipReason } from '../../cluster/tracing.ts';
+import { linksNeedTracer, mayUseLinks } from '../../config/traced-calls.ts';
 import { imageOf } from '../../databases/services/server-command.ts';
 import { EnvironmentError, UsageError } from '../../support/errors.ts';
 import { buildTracer, platformObstacle } from '../../tracer/build.ts';
@@ -45,7 +46,7 @@ const tryBuild = (): Promise<TracerChoice> =>
 /** @throws UsageError if the run needs the tracer and cannot have it */
 export async function tracerFor(plan: ClusterPlan): Promise<TracerChoice> {
   const { traced, system } = plan;
-  if (!traced?.clock && !traced?.storage) return { obstacle: platformObstacle() };
+  if (!traced?.clock && !traced?.storage && !traced?.network) return { obstacle: platformObstacle() };
   const needsAllNodes = traced.storage || nodesWithClocks(plan).length === 0;
   const obstacle = traced.obstacle ?? (needsAllNodes ? containerObstacle(system) : undefined);
   const choice = obstacle === undefined ? await tryBuild() : { obstacle };
@@ -56,8 +57,9 @@ export async function tracerFor(plan: ClusterPlan): Promise<TracerChoice> {
 }
 
 export function whySkipped(fault: string, system: System, choice: TracerChoice): SkipReason | undefined {
-  if (!tracedFaults.includes(fault)) return undefined;
-  const obstacle = choice.obstacle ?? (fault === 'clock' ? undefined : containerObstacle(system));
+  const isOnLinks = mayUseLinks(fault) && linksNeedTracer(system);
+  if (!isOnLinks && !tracedFaults.includes(fault)) return undefined;
+  const obstacle = choice.obstacle ?? (fault === 'clock' || isOnLinks ? undefined : containerObstacle(system));
   if (obstacle === undefined) return notInAll;
   const remedy =
     obstacle === containerObstacle(system) ? 'use a server that is installed on this machine' : alternative;

@@ -21,13 +21,28 @@ void return_from_call(struct thread *thread, long result) {
   resume(thread, RUNNING, 0);
 }
 
-void replace_argument(struct thread *thread, long index, const void *slot) {
-  char *own = memcpy(shared->slots[thread - threads], slot, SLOT_BYTES);
+static void set_argument(struct thread *thread, long index, long value) {
   struct user_regs_struct changed = thread->saved;
-  *argument(&changed, index) = SHARED_ADDRESS + (own - (char *)shared);
+  *argument(&changed, index) = value;
   ptrace(PTRACE_SETREGS, thread->id, 0, &changed);
   thread->has_changed_registers = true;
   resume(thread, IN_CALL, 0);
+}
+
+void replace_argument(struct thread *thread, long index, const void *slot) {
+  char *own = memcpy(shared->slots[thread - threads], slot, SLOT_BYTES);
+  set_argument(thread, index, SHARED_ADDRESS + (own - (char *)shared));
+}
+
+// The kernel names a socket's protocol in an extended attribute, as in "TCP" or "UDPv6".
+static void gate_socket(struct thread *thread, const struct rule *rule, bool needs_gate) {
+  char path[64], protocol[64] = "";
+  snprintf(path, sizeof path, "/proc/%d/fd/%d", thread->id, (int)thread->saved.rdi);
+  if (needs_gate) getxattr(path, "system.sockprotoname", protocol, sizeof protocol - 1);
+  if (strstr(protocol, "UDP") || (rule->action == SOCKET && strstr(protocol, "TCP"))) {
+    thread->state = AT_GATE;
+    emit(event_of(thread, GATE), protocol, NULL);
+  } else resume(thread, RUNNING, 0);
 }
 
 static void advance(struct thread *thread, bool is_past_gate) {
@@ -36,6 +51,7 @@ static void advance(struct thread *thread, bool is_past_gate) {
   bool needs_gate = rule->is_gated && !is_past_gate;
   if (rule->action == DEADLINE) translate_deadline(thread, rule);
   else if (rule->action == READ_CLOCK) answer_clock_call(thread);
+  else if (rule->action == SOCKET || rule->action == DATAGRAM) gate_socket(thread, rule, needs_gate);
   else if ((rule->action == PASS && !needs_gate) || !is_in_directory(thread, rule, path)) resume(thread, RUNNING, 0);
   else if (needs_gate) {
     thread->state = AT_GATE;
@@ -93,5 +109,6 @@ void on_reply(struct thread *thread, const struct command *reply) {
   else if (thread->state != AT_GATE) return;
   else if (reply->type == RETURN) return_from_call(thread, reply->values[0]);
   else if (reply->type == REPLACE) replace_argument(thread, reply->values[0], &reply->values[1]);
+  else if (reply->type == SET_ARGUMENT) set_argument(thread, reply->values[0], reply->values[1]);
   else advance(thread, true);
 }

@@ -13,6 +13,7 @@
 #include <sys/syscall.h>
 #include <sys/uio.h>
 #include <sys/user.h>
+#include <sys/xattr.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -32,7 +33,7 @@ struct shared {
   char slots[MAX_THREADS][SLOT_BYTES]; // replaced arguments, since the program's own memory must not change
 };
 
-enum action { PASS, WRITE, SYNC, CHANGE, DEADLINE, READ_CLOCK };
+enum action { PASS, WRITE, SYNC, CHANGE, DEADLINE, READ_CLOCK, SOCKET, DATAGRAM };
 
 // Arguments are numbered from 0, and -1 means none.
 struct rule {
@@ -51,7 +52,7 @@ struct event {
   long path_bytes, data_bytes;
 };
 
-enum command_type { SET_RULE, PROCEED, IGNORE, RETURN, REPLACE, SET_CLOCK, GET_CLOCK };
+enum command_type { SET_RULE, PROCEED, IGNORE, RETURN, REPLACE, SET_CLOCK, GET_CLOCK, SET_ARGUMENT };
 
 struct command {
   long type, target, values[5];

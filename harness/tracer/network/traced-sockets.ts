@@ -1,0 +1,76 @@
+/** Redirects the TCP connections of one node, and drops its datagrams. */
+import { constants } from 'node:os';
+import type { Endpoint } from '../../../system-under-test/contract/topology.ts';
+import type { Rule, TraceEvent } from '../protocol.ts';
+import type { Interceptor, Tracer } from '../tracer.ts';
+import { datagramsOf, reportAsSent } from './datagrams.ts';
+import { loopbackLike, readAddress } from './socket-address.ts';
+
+/** A number is a port on the loopback address of the destination's IP version. */
+export type Redirection = number | 'unchanged' | 'refused';
+
+export interface Router {
+  redirect(to: Endpoint): Promise<Redirection>;
+  drops(to: Endpoint): Promise<boolean>;
+  /** Such a socket can send with `write`, so its datagrams are not intercepted. */
+  onUdpConnect(to: Endpoint): Promise<void>;
+}
+
+const connectRule: Rule = { name: 'connect', call: 42, action: 'socket' };
+const hasAddress = { argument: 5 };
+const sendRules: readonly Rule[] = [
+  { name: 'sendto', call: 44, action: 'datagram', when: [hasAddress] },
+  { name: 'sendmsg', call: 46, action: 'datagram' },
+  { name: 'sendmmsg', call: 307, action: 'datagram' },
+];
+
+export class TracedSockets implements Interceptor {
+  readonly rules = [connectRule, ...sendRules];
+  readonly #router: Router;
+  #tracer: Tracer | undefined;
+  #isFiltering = false;
+
+  constructor(router: Router) {
+    this.#router = router;
+  }
+
+  onStart(tracer: Tracer): void {
+    this.#tracer = tracer;
+    tracer.setGated([connectRule], true);
+    tracer.setGated(sendRules, this.#isFiltering);
+  }
+
+  /** While it is set, each datagram waits for the router. Resolves when the change is in effect. */
+  async setFiltering(isFiltering: boolean): Promise<void> {
+    if (this.#isFiltering === isFiltering) return;
+    this.#isFiltering = isFiltering;
+    this.#tracer?.setGated(sendRules, isFiltering);
+    await this.#tracer?.readClocks();
+  }
+
+  onEvent(event: TraceEvent, rule: Rule): void {
+    const tracer = this.#tracer!;
+    const reply = rule === connectRule ? this.#connect(tracer, event) : this.#send(tracer, event, rule.name);
+    reply.catch((error: Error) => tracer.fail(error));
+  }
+
+  async #connect(tracer: Tracer, { thread, args, path: protocol }: TraceEvent): Promise<void> {
+    const to = readAddress(thread, args[1]!, args[2]! >>> 0);
+    if (to !== undefined && protocol.includes('UDP')) await this.#router.onUdpConnect(to);
+    if (to === undefined || !protocol.includes('TCP')) return tracer.send('proceed', thread);
+    const port = await this.#router.redirect({ host: to.host, port: to.port });
+    if (port === 'unchanged') tracer.send('proceed', thread);
+    else if (port === 'refused') tracer.send('return', thread, [-constants.errno.ECONNREFUSED]);
+    else tracer.send('replace', thread, [1], loopbackLike(to, port));
+  }
+
+  /** A batch ends before the first datagram that is treated differently. The caller then sends the rest again. */
+  async #send(tracer: Tracer, event: TraceEvent, call: string): Promise<void> {
+    const datagrams = datagramsOf(event, call);
+    const drops = await Promise.all(datagrams.map(({ to }) => to !== undefined && this.#router.drops(to)));
+    const count = drops.includes(!drops[0]) ? drops.indexOf(!drops[0]) : drops.length;
+    if (drops[0]) tracer.send('return', event.thread, [reportAsSent(event, call, datagrams.slice(0, count))]);
+    else if (count < drops.length) tracer.send('set-argument', event.thread, [2, count]);
+    else tracer.send('proceed', event.thread);
+  }
+}
