@@ -4,6 +4,7 @@ import { clientNodes, managedNodes, type Role, roleOf } from '../../system-under
 import { sendOnce } from '../client/send-once.ts';
 import { TimeLimit } from '../client/time-limit.ts';
 import type { ClusterPlan, Environment, RunningCluster } from '../cluster/environment.ts';
+import { tracedCallsFor } from '../config/traced-calls.ts';
 import { environmentNamed, outlivesRun } from '../environments/catalogue.ts';
 import { setUp } from '../run/set-up.ts';
 import { StartedSystem } from '../run/started-system.ts';
@@ -14,7 +15,6 @@ import { knownWorkloads, operationNames, requiredOperations, workloads } from '.
 import type { Workload } from '../workloads/workload.ts';
 import { checkInvariants, hasOnlyRequests } from './application.ts';
 import { deadAndPausedNodes, experiments, lostMajorityIsUnknown, timeoutsAreUnknown } from './experiments.ts';
-import { tracedCallsFor } from '../config/traced-calls.ts';
 import { linkProbeCheck } from './link-probe.ts';
 import { observeLinkTraffic } from './link-traffic.ts';
 import { checkLostResponses } from './lost-responses.ts';

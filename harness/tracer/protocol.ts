@@ -2,7 +2,16 @@
 
 export const actions = ['pass', 'write', 'sync', 'change', 'deadline', 'read-clock', 'socket', 'datagram'] as const;
 const eventTypes = ['gate', 'enter', 'exit', 'outside', 'paused', 'resumed', 'clock', 'problem'] as const;
-const commandTypes = ['set-rule', 'proceed', 'ignore', 'return', 'replace', 'set-clock', 'get-clock', 'set-argument'] as const;
+const commandTypes = [
+  'set-rule',
+  'proceed',
+  'ignore',
+  'return',
+  'replace',
+  'set-clock',
+  'get-clock',
+  'set-argument',
+] as const;
 
 /** Holds if the low 32 bits of the argument, masked, are one of `values`, or without those if they are not zero. */
 export interface Condition {

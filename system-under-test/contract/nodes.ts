@@ -73,8 +73,8 @@ export interface NodeProcesses {
   /** With `fixedPorts`: names of additional TCP ports for traffic between nodes. Link faults affect all of them. */
   readonly furtherPorts?: readonly string[];
   /**
-   * With `fixedPorts`: nodes advertise their own addresses, so local processes cannot be proxied. Link faults then
-   * require containers.
+   * With `fixedPorts`: nodes advertise their own addresses, so they are not given those of proxies. Link faults then
+   * require the tracer or containers.
    */
   readonly direct?: true;
   /** Absolute path of the working directory. Containers mount it read-only. */

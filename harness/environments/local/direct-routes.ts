@@ -119,7 +119,8 @@ export class DirectRoutes {
       // A socket that only sends, such as that of a metrics client, gets any address and an ephemeral port.
       const isServer =
         !isWildcard(local) || local.port < firstEphemeralPort || this.#options.assignedPorts(to).includes(local.port);
-      if (isServer) this.#add({ from: undefined, to, protocol: 'udp', what: `${to} listens on UDP port ${local.port}` });
+      if (isServer)
+        this.#add({ from: undefined, to, protocol: 'udp', what: `${to} listens on UDP port ${local.port}` });
       else this.#doubts.set('udp', `${to} has a UDP socket`);
     }
   }

@@ -181,7 +181,9 @@ export const bindingSchema = fields({
     direct: z
       .boolean()
       .default(false)
-      .describe('nodes advertise their listen addresses to each other, so network faults work only in containers'),
+      .describe(
+        'nodes advertise their listen addresses to each other, so network faults need the tracer or containers',
+      ),
     readyWithin,
     npm: template
       .optional()

@@ -1,10 +1,11 @@
 /** Negative controls on real programs: a fault that misses the system is never proven, and one that hits it is. */
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeEach, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { RunSummary } from '../../../../harness/store/run-summary.ts';
 import { faultline, temporaryStore } from '../../../support/command-line.ts';
 import { retryInconclusive } from '../../../support/retry.ts';
+import { canTrace } from '../../tracer/traced.ts';
 import { engineFor } from '../engine/need-engine.ts';
 
 const system = join(import.meta.dirname, 'system.yaml');
@@ -49,8 +50,52 @@ async function expectPass(...settings: Parameters<typeof run>) {
 
 const failedWrites = ({ operations }: RunSummary) => operations.load!.write!.unknown;
 
-describe.runIf(process.platform === 'linux').concurrent('local processes', () => {
-  test('a partition of nodes that advertise their addresses is undecided, also when checked or replayed', async () => {
+/** A copy of the system whose nodes advertise their addresses by default. */
+function advertisingSystem(name: string, startField = ''): string {
+  const copy = join(store.path, `${name}.yaml`);
+  const text = readFileSync(system, 'utf8').replace('default: given', 'default: advertised');
+  writeFileSync(copy, text.replace(/^start:$/m, `start:\n  ${startField}`));
+  copyFileSync(join(import.meta.dirname, 'server.mjs'), join(store.path, 'server.mjs'));
+  return copy;
+}
+
+describe.runIf(canTrace)('local processes under the tracer', () => {
+  test.concurrent.each([
+    ['partition', 'client-port-short'],
+    ['partition', 'second-port'],
+    ['partition:one-way', 'udp'],
+  ])('%s cuts the route %s', async (nemesis, route) => {
+    expect(failedWrites(await expectPass('local', nemesis, `route=${route}`))).toBeGreaterThan(0);
+  });
+
+  test.concurrent.each([
+    ['partition', 'udp-connected', /n2 connects a UDP socket to port \d+ of n1/],
+    ['partition', 'udp-idle', /no datagram between it and another node was intercepted/],
+    ['partition', 'unix', /n2 connects to the Unix socket/],
+    ['link:delay', 'udp', /UDP port \d+, which cannot be slowed down/],
+  ])('%s misses the route %s', async (nemesis, route, reason) => {
+    expectMissed(await run('local', nemesis, `route=${route}`), reason);
+  });
+
+  test.concurrent('with start.direct, links get faults only by name', async () => {
+    const direct = `route=advertised --system ${advertisingSystem('direct', 'direct: true')}`;
+    await expectPass('local', 'link:delay', direct);
+    const { skippedFaults } = await run('local', 'all', direct);
+    for (const name of ['partition', 'link'])
+      expect(skippedFaults).toContainEqual(expect.objectContaining({ name, remedy: 'name it in --nemesis' }));
+  });
+
+  test('system check accepts advertised addresses', async () => {
+    const { stdout } = await faultline('system', 'check', advertisingSystem('traced'));
+    expect(stdout).toMatch(/ok +the nodes do not bypass the link proxies/);
+  });
+});
+
+describe.runIf(process.platform === 'linux')('local processes without the tracer', () => {
+  beforeAll(() => void vi.stubEnv('FAULTLINE_TRACER', 'off'));
+  afterAll(() => void vi.unstubAllEnvs());
+
+  test.concurrent('a partition of nodes that advertise their addresses is undecided, also when checked or replayed', async () => {
     const summary = await run('local', 'partition', 'route=advertised');
     expectMissed(summary, /n2 connects directly to port \d+ of n1/);
     expect(summary.why).toMatch(/fault 'partition' is unproven: .* --environment docker/);
@@ -60,11 +105,10 @@ describe.runIf(process.platform === 'linux').concurrent('local processes', () =>
     expect(replay.code).toBe(2);
   });
 
-  test.each([
+  test.concurrent.each([
     ['partition', 'client-port-short', /bypass(es)? the link proxies/],
     ['partition', 'fallback', /connects directly/],
     ['partition', 'udp', /n1 listens on UDP port/],
-    ['partition', 'unix', /n2 connects to the Unix socket/],
     ['partition', 'unix-short', /Unix socket/],
     ['partition', 'none', /n1 and n2 sent nothing/],
     ['link,connection-reset:n1-n2,lost-reply:n1-n2', 'second-port', /connects directly/],
@@ -72,24 +116,23 @@ describe.runIf(process.platform === 'linux').concurrent('local processes', () =>
     expectMissed(await run('local', nemesis, `route=${route}`), reason);
   });
 
-  test('a partition hits nodes that open a proxied connection for each request', async () => {
+  test.concurrent('a partition hits nodes that open a proxied connection for each request', async () => {
     expect(failedWrites(await expectPass('local', 'partition', 'route=given-short'))).toBeGreaterThan(0);
   });
 
+  test.concurrent('system check reports a bypass', async () => {
+    const { stdout } = await faultline('system', 'check', advertisingSystem('untraced'));
+    expect(stdout).toMatch(/no {2}the nodes do not bypass the link proxies\n.*connects directly.*--environment docker/);
+  });
+});
+
+describe.runIf(process.platform === 'linux').concurrent('local processes', () => {
   test('kill and pause miss a server that has left its wrapper', async () => {
     expectMissed(await run('local', 'kill,pause', 'start=daemon', 1), /outside the process tree of n1/);
   });
 
   test('an upgrade misses nodes that do not get the option', async () => {
     expectMissed(await run('local', 'upgrade', 'unused=1..2', 1), /did not change the start command/);
-  });
-
-  test('system check reports a bypass', async () => {
-    const copy = join(store.path, 'system.yaml');
-    writeFileSync(copy, readFileSync(system, 'utf8').replace('default: given', 'default: advertised'));
-    copyFileSync(join(import.meta.dirname, 'server.mjs'), join(store.path, 'server.mjs'));
-    const { stdout } = await faultline('system', 'check', copy);
-    expect(stdout).toMatch(/no {2}the nodes do not bypass the link proxies\n.*connects directly.*--environment docker/);
   });
 
   test('all lists the faults that it skips', async () => {

@@ -23,7 +23,8 @@ async function call(address, path) {
 
 async function callOverUdp(port, path) {
   const socket = createSocket('udp4');
-  socket.send(path, port, ownerHost);
+  if (route === 'udp-connected') socket.connect(port, ownerHost, () => socket.send(path));
+  else socket.send(path, port, ownerHost);
   const [reply] = await once(socket, 'message', { signal: AbortSignal.timeout(400) }).finally(() => socket.close());
   return String(reply);
 }
@@ -36,6 +37,8 @@ const routes = {
   'second-port': (path) => call({ ...given, port: advertised.secondPort }, path),
   fallback: (path) => routes.given(path).catch(() => routes.advertised(path)),
   udp: (path) => callOverUdp(advertised.peerPort, path),
+  'udp-connected': (path) => routes.udp(path),
+  'udp-idle': (path) => routes.given(path),
   unix: (path) => call({ socketPath: advertised.socketPath }, path),
   'unix-short': (path) => call({ socketPath: advertised.socketPath, agent: false }, path),
   none: (path) => apply(path),
@@ -75,7 +78,7 @@ async function serve() {
     advertised = { clientPort, peerPort };
     if (route === 'second-port') advertised.secondPort = (await listen(0, host)).port;
     if (route.startsWith('unix')) advertised.socketPath = await listen(`${directory}/socket`);
-    if (route === 'udp') {
+    if (route.startsWith('udp')) {
       const socket = createSocket('udp4', (path, { port, address }) => socket.send(apply(String(path)), port, address));
       socket.bind(peerPort, host);
     }

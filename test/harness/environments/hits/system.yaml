@@ -4,7 +4,8 @@ options:
   route:
     summary: how the other nodes reach n1
     default: given
-    values: [given, given-short, advertised, client-port-short, second-port, fallback, udp, unix, unix-short, none]
+    values:
+      [given, given-short, advertised, client-port-short, second-port, fallback, udp, udp-connected, udp-idle, unix, unix-short, none]
   storage: { summary: where the log is, default: directory, values: [directory, elsewhere, memory] }
   start: { summary: whether the server leaves its process tree, default: foreground, values: [foreground, daemon] }
   unused: { summary: an option that no node gets, default: '1' }
