@@ -4,6 +4,7 @@ import { clientNodes, managedNodes, type Role, roleOf } from '../../system-under
 import { sendOnce } from '../client/send-once.ts';
 import { TimeLimit } from '../client/time-limit.ts';
 import type { ClusterPlan, Environment, RunningCluster } from '../cluster/environment.ts';
+import { TracedStartError } from '../cluster/tracing.ts';
 import { tracedCallsFor } from '../config/traced-calls.ts';
 import { environmentNamed, outlivesRun } from '../environments/catalogue.ts';
 import { setUp } from '../run/set-up.ts';
@@ -78,9 +79,8 @@ export async function checkSystem({
   let running: RunningCluster | undefined;
   try {
     await check(starts, async () => {
-      const traced = tracedCallsFor('partition', system, nodes);
-      const plan = { system, nodes, options: {}, bugs: [], seed: 1, clientProcesses: 0, compose, traced, ...where };
-      running = await environment.start(plan, signal).catch((error: unknown) => {
+      const plan = { system, nodes, options: {}, bugs: [], seed: 1, clientProcesses: 0, compose, ...where };
+      running = await startMaybeTraced(environment, plan, signal).catch((error: unknown) => {
         if (!(error instanceof EnvironmentError)) throw error;
         const message = system.redact?.(error.message) ?? error.message;
         const place = isExisting ? placeIn(system, environment.name) : placeOfStartError(system, error);
@@ -115,6 +115,15 @@ export async function checkSystem({
   } finally {
     await running?.stop();
   }
+}
+
+/** Starts the nodes as a run with partitions does, since the check of the links predicts such a run. */
+function startMaybeTraced(environment: Environment, plan: ClusterPlan, signal: AbortSignal): Promise<RunningCluster> {
+  const traced = tracedCallsFor('partition', plan.system, plan.nodes);
+  return environment.start({ ...plan, traced }, signal).catch((error: unknown) => {
+    if (error instanceof TracedStartError) return environment.start(plan, signal);
+    throw error;
+  });
 }
 
 /** With roles, the location of the first role that the error names, by itself or by one of its nodes. */

@@ -43,7 +43,7 @@ export class TracedNetwork implements Links {
   readonly #udpUsers = new Set<NodeName>();
   #cut: readonly Link[] = [];
 
-  constructor({ system, nodes }: Pick<ClusterPlan, 'system' | 'nodes'>, options: TracedNetworkOptions) {
+  constructor({ system, nodes }: ClusterPlan, traced: readonly NodeName[], options: TracedNetworkOptions) {
     const processes = (): SessionLeader[] => nodes.flatMap(options.processesOf);
     const socketsOf = (from: NodeName): TracedSockets =>
       new TracedSockets({
@@ -55,7 +55,7 @@ export class TracedNetwork implements Links {
     this.probe = request === undefined || request === httpProbe('') ? echoProbe : system;
     this.#options = options;
     this.#routes = routesBetween(system, nodes, true);
-    this.#sockets = new Map(nodes.map((node) => [node, socketsOf(node)]));
+    this.#sockets = new Map(traced.map((node) => [node, socketsOf(node)]));
     this.#tcp = new PortOwners('tcp', processes);
     this.#udp = new PortOwners('udp', processes);
   }

@@ -12,7 +12,7 @@ import { TracedClock, tracedClockNote } from '../../tracer/traced-clock.ts';
 import { Tracer } from '../../tracer/tracer.ts';
 import { TracedDisks } from './traced-disks.ts';
 import { TracedNetwork, type TracedNetworkOptions } from './traced-network.ts';
-import { nodesWithClocks } from './tracer-choice.ts';
+import { traceableNodes } from './tracer-choice.ts';
 
 export interface TracedNodesOptions {
   readonly program: string;
@@ -39,10 +39,8 @@ export class TracedNodes {
     this.#program = program;
     this.#nodes = plan.nodes;
     this.#directoryOf = (node) => join(root, node);
-    this.#clocks = new Map(
-      plan.traced!.clock ? nodesWithClocks(plan).map((node) => [node, new TracedClock(time)]) : [],
-    );
-    this.network = plan.traced!.network ? new TracedNetwork(plan, network) : undefined;
+    this.#clocks = new Map(plan.traced!.clock ? traceableNodes(plan).map((node) => [node, new TracedClock(time)]) : []);
+    this.network = plan.traced!.network ? new TracedNetwork(plan, traceableNodes(plan), network) : undefined;
     this.disks = plan.traced!.storage ? new TracedDisks(plan, this.#directoryOf, processOf) : undefined;
   }
 

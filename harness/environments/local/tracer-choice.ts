@@ -29,7 +29,7 @@ function containerObstacle(system: System): string | undefined {
 }
 
 /** A mock is part of the harness, and a container is out of the tracer's reach. */
-export function nodesWithClocks({ system, nodes }: ClusterPlan): NodeName[] {
+export function traceableNodes({ system, nodes }: ClusterPlan): NodeName[] {
   const others = [...containedRoles(system), ...mockRoles(system.topology)].flatMap((role) => role.nodes);
   return nodes.filter((node) => !others.includes(node));
 }
@@ -47,7 +47,7 @@ const tryBuild = (): Promise<TracerChoice> =>
 export async function tracerFor(plan: ClusterPlan): Promise<TracerChoice> {
   const { traced, system } = plan;
   if (!traced?.clock && !traced?.storage && !traced?.network) return { obstacle: platformObstacle() };
-  const needsAllNodes = traced.storage || nodesWithClocks(plan).length === 0;
+  const needsAllNodes = traced.storage || traceableNodes(plan).length === 0;
   const obstacle = traced.obstacle ?? (needsAllNodes ? containerObstacle(system) : undefined);
   const choice = obstacle === undefined ? await tryBuild() : { obstacle };
   if (choice.obstacle === undefined || traced.isOptional) return choice;

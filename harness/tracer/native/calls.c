@@ -31,7 +31,9 @@ static void set_argument(struct thread *thread, long index, long value) {
 
 void replace_argument(struct thread *thread, long index, const void *slot) {
   char *own = memcpy(shared->slots[thread - threads], slot, SLOT_BYTES);
-  set_argument(thread, index, SHARED_ADDRESS + (own - (char *)shared));
+  long address = SHARED_ADDRESS + (own - (char *)shared);
+  if (!shares_memory()) write_memory(thread->id, address, slot, SLOT_BYTES);
+  set_argument(thread, index, address);
 }
 
 // The kernel names a socket's protocol in an extended attribute, as in "TCP" or "UDPv6".

@@ -15,6 +15,9 @@ void create_shared(void) {
   shmctl(shared_id, IPC_RMID, NULL);
 }
 
+// Only clocks need the segment, which is out of reach in another IPC namespace. Otherwise a program gets private pages.
+bool shares_memory(void) { return rules[SYS_clock_gettime].action == READ_CLOCK; }
+
 bool read_memory(pid_t id, long from, void *to, size_t size) {
   return process_vm_readv(id, &(struct iovec){to, size}, 1, &(struct iovec){(void *)from, size}, 1, 0) == (long)size;
 }
@@ -96,13 +99,16 @@ void continue_mapping(struct thread *thread) {
     thread->has_changed_registers = false;
     next = is_code ? MAPPING_SHARED : RUNNING;
   } else if ((long)r.rax == -ENOSYS) { // an entry, and not the exit of execve
-    long code[6] = {CODE_ADDRESS, PAGE_SIZE, PROT_READ | PROT_EXEC, MAP_PRIVATE | MAP_ANON | MAP_FIXED_NOREPLACE, -1};
+    bool attaches = !is_code && shares_memory();
+    long flags = MAP_PRIVATE | MAP_ANON | MAP_FIXED_NOREPLACE;
+    long code[6] = {CODE_ADDRESS, PAGE_SIZE, PROT_READ | PROT_EXEC, flags, -1};
+    long unshared[6] = {SHARED_ADDRESS, sizeof *shared, PROT_READ | PROT_WRITE, flags, -1};
     long memory[6] = {shared_id, SHARED_ADDRESS};
-    if (!is_code) share_with_user_of(thread->id);
+    if (attaches) share_with_user_of(thread->id);
     thread->saved = r;
     thread->has_changed_registers = true;
-    r.orig_rax = is_code ? SYS_mmap : SYS_shmat;
-    for (int at = 0; at < 6; at++) *argument(&r, at) = is_code ? code[at] : memory[at];
+    r.orig_rax = attaches ? SYS_shmat : SYS_mmap;
+    for (int at = 0; at < 6; at++) *argument(&r, at) = is_code ? code[at] : attaches ? memory[at] : unshared[at];
   }
   ptrace(PTRACE_SETREGS, thread->id, 0, &r);
   resume(thread, next, 0);

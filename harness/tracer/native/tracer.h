@@ -98,6 +98,7 @@ void emit_call(struct thread *thread, const struct rule *rule, enum event_type t
 
 // memory.c
 void create_shared(void);
+bool shares_memory(void);
 bool read_memory(pid_t id, long from, void *to, size_t size);
 bool write_memory(pid_t id, long to, const void *from, size_t size);
 void on_exec(struct thread *thread);

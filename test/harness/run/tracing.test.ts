@@ -4,6 +4,7 @@ import { defaults, plan } from '../../../harness/run/plan.ts';
 import { repeatUntraced, tracedCallsOf } from '../../../harness/run/tracing.ts';
 import type { Schedule } from '../../../harness/schedule/schedule.ts';
 import { workloadNamed } from '../../../harness/workloads/catalogue.ts';
+import { systems } from '../../../system-under-test/catalogue.ts';
 
 const etcd = plan({
   ...defaults,
@@ -47,4 +48,18 @@ test.each([
     return { verdict: { verdict }, tracerObstacle: 'it died' };
   }, new AbortController().signal);
   expect(attempts).toEqual(expected);
+});
+
+test.each([
+  ['partition:bridge=2s', { network: true, isOptional: true }],
+  ['kill,deaf-leader', { network: true, isOptional: true }],
+  ['link,power', { network: true, isOptional: false }],
+  ['all', { network: true, isOptional: true }],
+  ['kill,clock', { network: false }],
+  ['none', { network: false }],
+])('the network under %s: %o, but never for one node or a reference system', (nemesis, expected) => {
+  const plan = { ...etcd, nemesis };
+  expect(tracedCallsOf({ plan })).toMatchObject(expected);
+  expect(tracedCallsOf({ plan: { ...plan, nodes: ['n1'] } }).network).toBe(false);
+  expect(tracedCallsOf({ plan: { ...plan, system: systems['raft-kv']! } }).network).toBe(false);
 });
