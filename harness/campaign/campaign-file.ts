@@ -54,7 +54,7 @@ const matrix = fields({
   options: z.record(z.string(), scalar).optional(),
 });
 
-export type Matrix = z.output<typeof matrix>;
+export type Matrix = z.output<typeof matrix> & Pick<RunRequest, 'hasDrawnFaults'>;
 
 const campaignWorkloads = ['register', 'set', 'counter', 'lock', 'fenced-lock'];
 const short: Matrix = { nodes: 5, concurrency: '2n', rate: 120, jobs: 3 };
@@ -64,7 +64,7 @@ const short: Matrix = { nodes: 5, concurrency: '2n', rate: 120, jobs: 3 };
  * longer time limit because it first injects each fault alone. Its runs are also the heaviest, so they are spread out.
  */
 export function defaultCampaign({ system = defaults.system, environment }: CampaignOverrides = {}): readonly Matrix[] {
-  return defaultWorkloads(system).flatMap((workload) => {
+  const matrices = defaultWorkloads(system).flatMap((workload) => {
     const common = { ...short, systems: [system], workloads: [workload] };
     const usual = defaultNemeses(system, { workload, environment, options: {} });
     const single = usual.filter((name) => name !== 'all');
@@ -75,6 +75,47 @@ export function defaultCampaign({ system = defaults.system, environment }: Campa
       ...(testsStaleLeader ? [{ ...common, ...staleLeaderMatrix }] : []),
     ];
   });
+  // Seeds count up, so new runs go at the end.
+  return [...matrices, ...clockMatrices(system, environment)];
+}
+
+/** Many clients, because most of them soon wait for a write that the isolated leader cannot commit. */
+const skewedLeaderMatrix: Matrix = { concurrency: '10n', 'time-limit': '30s' };
+
+/**
+ * Only a run can tell whether its host can set a program's clocks, and whether the program reads them. All shards must
+ * plan the same runs, so these skip their fault if it does not apply.
+ */
+function clockMatrices(name: string, environment: string | undefined): Matrix[] {
+  if (outlivesRun(environment)) return [];
+  const system = systemNamed(name);
+  const workloads = defaultWorkloads(name);
+  const has = (workload: string, fault: string): boolean =>
+    defaultNemeses(name, { workload, environment, options: {} }).includes(fault);
+  const matricesOf = (fault: string, chosen: readonly string[], settings: Matrix): Matrix[] =>
+    chosen
+      .filter((workload) => exceededLimit(system, { workload, options: {}, faults: [fault] }) === undefined)
+      .map((workload) => ({
+        ...short,
+        ...settings,
+        systems: [name],
+        workloads: [workload],
+        nemeses: [fault],
+        hasDrawnFaults: true,
+      }));
+  const withoutClock = workloads.filter((workload) => !has(workload, 'clock'));
+  const partitioned = hasLeaderAndFollowers(system) ? workloads.filter((workload) => has(workload, 'partition')) : [];
+  const withLeases = partitioned.filter((workload) => staleLeaderWorkloads.includes(workload));
+  return [
+    ...matricesOf('skewed-leader', withLeases.length > 0 ? withLeases : partitioned.slice(0, 1), skewedLeaderMatrix),
+    ...matricesOf('clock', withoutClock, { 'time-limit': '7s' }),
+  ];
+}
+
+function hasLeaderAndFollowers({ health, simulation, processes }: System): boolean {
+  // Every plugged-in system has the role, even if no node ever takes it.
+  const hasLeader = simulation === undefined ? health.hasLeader === true : health.roles?.leader !== undefined;
+  return hasLeader && processes !== undefined && (processes.maxNodes ?? 3) >= 3;
 }
 
 /** Workloads in which a leader may respond from local state without going through its log. */
@@ -83,10 +124,10 @@ const staleLeaderWorkloads = ['register', 'lock'];
 const staleLeaderMatrix: Matrix = { nemeses: ['stale-leader'], concurrency: '4n', 'time-limit': '2m' };
 
 /** True if `stale-leader` can be injected and the system has no simulation that would cover it instead. */
-function electsLeaders({ health, simulation, processes }: System, environment: string | undefined): boolean {
+function electsLeaders(system: System, environment: string | undefined): boolean {
+  const { simulation, processes } = system;
   const canPartition = isInContainers(environment) || (processes?.direct === undefined && process.platform === 'linux');
-  const hasFollowers = processes !== undefined && (processes.maxNodes ?? 3) >= 3 && !outlivesRun(environment);
-  return simulation === undefined && health.hasLeader === true && hasFollowers && canPartition;
+  return simulation === undefined && hasLeaderAndFollowers(system) && !outlivesRun(environment) && canPartition;
 }
 
 export interface CampaignOverrides {
@@ -164,6 +205,7 @@ function cellsOf(
     bugs: given.bugs ?? [],
     options: given.options ?? {},
     ...(requestTimeout !== undefined && { requestTimeout }),
+    ...(given.hasDrawnFaults && { hasDrawnFaults: given.hasDrawnFaults }),
   };
   return (only === undefined ? (given.systems ?? [defaults.system]) : [only]).flatMap((system) =>
     (given.workloads ?? defaultWorkloads(system)).flatMap((workload) =>
@@ -208,7 +250,7 @@ function defaultNemeses(name: string, { workload, options, environment }: Settin
     partitioning: hasLinksToCut(system, { options, environment }),
     // Maelstrom nodes usually keep their data in memory.
     durability: maelstrom === undefined,
-    // The clocks of third-party systems can only be set in containers.
+    // For other systems, see `clockMatrices`.
     clocks: clocks !== undefined && (simulation !== undefined || isInContainers(environment)),
   };
   const single = faultKinds.filter(({ inDefaultCampaign, needs }) => inDefaultCampaign && features[needs]);

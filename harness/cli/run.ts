@@ -30,13 +30,15 @@ export const run: Command = {
       })
       .option('json', { type: 'boolean', describe: 'print one JSON object' })
       .option('campaign', { type: 'string', hidden: true, describe: 'the campaign that the run belongs to' })
+      .option('drawn-faults', { type: 'boolean', hidden: true, describe: 'skip the faults that do not apply' })
       .option('end-with-stdin', { type: 'boolean', hidden: true, describe: 'stop when standard input closes' }),
   async run(args) {
     // A campaign writes the job summary and annotations of its runs itself.
     const ci = new CiReporter(args, flag(args, 'end-with-stdin') ? {} : process.env);
     const startedAt = now();
     try {
-      const plan = planOf(runRequest(withSystem(args), freshSeed()));
+      const request = runRequest(withSystem(args), freshSeed());
+      const plan = planOf(flag(args, 'drawn-faults') ? { ...request, hasDrawnFaults: true } : request);
       const summary = await runAndPrint(plan, args);
       return exitCodes[mostSevere([endOf(summary), await ci.report(resultsOfRun(plan, summary, startedAt), 'run')])];
     } catch (error) {

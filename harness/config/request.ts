@@ -9,7 +9,7 @@ export interface RunRequest {
   readonly system: string;
   readonly workload: string;
   readonly nemesis: string;
-  /** A swarm chose `nemesis`. As with `all`, a fault that finds nothing to act on is then skipped. */
+  /** A swarm or the default campaign chose `nemesis`. As with `all`, a fault that does not apply is then skipped. */
   readonly hasDrawnFaults?: true;
   readonly environment: string;
   readonly nodes: number;

@@ -34,6 +34,10 @@ export function selectFaults(plan: RunPlan, cluster: Cluster, running: Explainer
   const settings = faultSettingsFor(system, nodes);
   const nemesis = parseNemesis(text, { ...settings, leaseMs: workload.leaseMs ?? settings.leaseMs });
   if (nemesis.kind === 'unknown') throw new UsageError(nemesis.why);
+  if (nemesis.kind === 'faults' && plan.request.hasDrawnFaults) {
+    const skipped = nemesis.faults.flatMap((fault) => impossible(fault, plan, cluster) ?? []);
+    return without({ faults: nemesis.faults, skipped: [] }, skipped);
+  }
   const choice = choose(nemesis, cluster);
   if (choice.kind === 'impossible') throw new UsageError(`--nemesis ${text}: ${choice.why}`);
   if (cluster.fileDamage !== undefined && choice.faults.some(({ name }) => name === 'membership'))

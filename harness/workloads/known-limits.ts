@@ -1,4 +1,5 @@
 import { faultNameIn } from '../../nemesis/fault-length.ts';
+import { withParts } from '../../nemesis/faults/catalogue.ts';
 import type { KnownLimit } from '../../system-under-test/contract/known-limit.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
 
@@ -20,7 +21,7 @@ export function exceededLimit(
   const settingOf = (name: string): string | undefined => options[name] ?? system.options[name]?.default;
   return system.knownLimits?.find(
     (limit) =>
-      (limit.faults.length === 0 || limit.faults.some((fault) => faults.includes(fault))) &&
+      (limit.faults.length === 0 || limit.faults.some((fault) => faults.flatMap(withParts).includes(fault))) &&
       (limit.workloads === undefined || limit.workloads.includes(workload)) &&
       Object.entries(limit.options ?? {}).every(([name, value]) => settingOf(name) === value),
   );

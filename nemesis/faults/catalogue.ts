@@ -12,6 +12,7 @@ import { membershipKind } from './membership.ts';
 import { partitionKind } from './partition.ts';
 import { pauseKind } from './pause.ts';
 import { powerKind } from './power.ts';
+import { skewedLeaderKind } from './skewed-leader.ts';
 import { slowCpuKind } from './slow-cpu.ts';
 import { slowDiskKind } from './slow-disk.ts';
 import { staleLeaderKind } from './stale-leader.ts';
@@ -38,10 +39,14 @@ export const faultKinds: readonly FaultKind[] = [
   upgradeKind,
   lostReplyKind,
   connectionResetKind,
+  skewedLeaderKind,
 ];
 
 /** Undefined for scenarios and user-defined faults. */
 export const faultKindNamed = (name: string): FaultKind | undefined => faultKinds.find((kind) => kind.name === name);
+
+/** The fault's name, and those of the faults that it combines. */
+export const withParts = (name: string): string[] => [name, ...(faultKindNamed(name)?.combines ?? [])];
 
 /** The kinds of action that a fault consists of. Empty for scenarios and user-defined faults, which may do anything. */
 export const kindsOf = (fault: string): readonly ActionKind[] => faultKindNamed(fault)?.actions ?? [];

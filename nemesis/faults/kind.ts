@@ -49,6 +49,8 @@ export interface FaultKind<Target extends Json = Json, Variant extends string = 
   readonly inAll?: 'always' | 'plugged-in' | 'topology';
   /** The default campaign also runs the fault alone. */
   readonly inDefaultCampaign?: true;
+  /** The faults that this one injects together. Their requirements and documented limits apply to it. */
+  readonly combines?: readonly string[];
   /** Swarms and the default campaign choose their faults by this, because they have no cluster for `possible` yet. */
   readonly needs: Feature;
   /** What makes the fault possible, for a cluster that lacks what it needs. */

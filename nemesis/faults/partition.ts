@@ -63,17 +63,9 @@ export const partition = (only?: ShapeName): Fault<PartitionTarget> => ({
 
   observe: ({ hits }, target) => hits?.links?.(linksOf(target), 'cut'),
 
-  async inject({ cluster, time, signal }: Stage, target) {
-    const capability = partitioning(cluster);
-    const before = await capability.probe(linksOf(target));
-    await capability.cut(linksOf(target));
-    const deadlineMs = time.nowMs() + timeoutMs;
-    for (;;) {
-      const evidence = evaluateCut(target, before, await capability.probe(linksIn(cluster)));
-      // Nodes that other faults have taken down return soon, and then the cut can be measured.
-      if (evidence.unmeasurable === undefined || signal.aborted || time.nowMs() >= deadlineMs) return evidence;
-      await time.sleep(pollIntervalMs, signal);
-    }
+  async inject(stage: Stage, target) {
+    const verify = await cutLinks(stage, target);
+    return verify();
   },
 
   async heal({ cluster }: Stage, target) {
@@ -82,6 +74,25 @@ export const partition = (only?: ShapeName): Fault<PartitionTarget> => ({
     return evaluateHeal(await capability.probe(linksOf(target)));
   },
 });
+
+/** Resolves to the verification of the cut, which is slow because its probes must time out. */
+export async function cutLinks(
+  { cluster, time, signal }: Stage,
+  target: PartitionTarget,
+): Promise<() => Promise<Evidence>> {
+  const capability = partitioning(cluster);
+  const before = await capability.probe(linksOf(target));
+  await capability.cut(linksOf(target));
+  return async () => {
+    const deadlineMs = time.nowMs() + timeoutMs;
+    for (;;) {
+      const evidence = evaluateCut(target, before, await capability.probe(linksIn(cluster)));
+      // Nodes that other faults have taken down return soon, and then the cut can be measured.
+      if (evidence.unmeasurable === undefined || signal.aborted || time.nowMs() >= deadlineMs) return evidence;
+      await time.sleep(pollIntervalMs, signal);
+    }
+  };
+}
 
 /** Partitions all nodes that have this role from the others. */
 const partitionRole = (role: string): Fault<PartitionTarget> => ({

@@ -26,6 +26,7 @@ export async function runInChildProcess(
   const startedAt = now().toISOString();
   if (signal.aborted) return { startedAt, wallMs: 0, result: { kind: 'interrupted' } };
   const campaign = id === undefined ? [] : ['--campaign', id];
+  if (request.hasDrawnFaults) campaign.push('--drawn-faults');
   const child = execa(
     process.execPath,
     [bundled ?? launcher, ...argumentsOf(request), '--store', store, ...campaign, '--json', '--end-with-stdin'],

@@ -9,11 +9,13 @@ const proportionalMs = 10;
 const magnitudes = Array.from({ length: 7 }, (_, at) => 10 ** (at + 2));
 const offsetTicks = [...magnitudes.map((ms) => -ms).reverse(), 0, ...magnitudes];
 
+const clockFaults = ['clock', 'skewed-leader'];
+
 /** The measured wall clock offsets of the nodes; shown only if the run had a clock fault. */
 export function ClockChart({ report, ...frame }: Frame & { readonly report: Report }) {
   const { clocks = [] } = report.run ?? {};
   const offsets = useMemo(() => clockOffsetsOf(clocks), [clocks, frame.view]);
-  if (!report.bands.some(({ fault }) => fault === 'clock') || offsets.atNs.length === 0) return null;
+  if (!report.bands.some(({ fault }) => clockFaults.includes(fault)) || offsets.atNs.length === 0) return null;
   return (
     <>
       <h3>Measured wall clock offsets from the harness</h3>

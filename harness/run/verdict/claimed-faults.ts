@@ -36,10 +36,11 @@ export function claimsOf(
   endNs: number,
 ): FaultClaims {
   const windows = faultWindows(notes, nodes, endNs);
-  const claimed = faults.filter((fault) => !skippedFaults.some(({ name }) => name === fault.name));
+  const isClaimed = (fault: string): boolean => !skippedFaults.some(({ name }) => name === fault);
+  const claimed = faults.filter(({ name }) => isClaimed(name));
   if (faults.length > 0) return { faults: claimed, windows, skippedFaults };
-  const names = nemesis === 'all' ? noted(notes) : namesIn(nemesis);
-  if (!notes.some(isPlayed)) return { faults: names.map((name) => countedOf(name, notes)), windows };
+  const names = nemesis === 'all' ? noted(notes) : namesIn(nemesis).filter(isClaimed);
+  if (!notes.some(isPlayed)) return { faults: names.map((name) => countedOf(name, notes)), windows, skippedFaults };
   const played = names.map((name) => ({ name, ...replayedFault(name, notes, nodes) }));
   return {
     faults: played.map(({ name, injections }) => ({ name, injections, proven: 0, played: true })),
