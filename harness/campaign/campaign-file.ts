@@ -64,11 +64,13 @@ const short: Matrix = { nodes: 5, concurrency: '2n', rate: 120, jobs: 3 };
  * longer time limit because it first injects each fault alone. Its runs are also the heaviest, so they are spread out.
  */
 export function defaultCampaign({ system = defaults.system, environment }: CampaignOverrides = {}): readonly Matrix[] {
-  const matrices = defaultWorkloads(system).flatMap((workload) => {
+  const workloads = defaultWorkloads(system);
+  const defined = systemNamed(system);
+  const matrices = workloads.flatMap((workload) => {
     const common = { ...short, systems: [system], workloads: [workload] };
-    const usual = defaultNemeses(system, { workload, environment, options: {} });
+    const usual = defaultNemeses(defined, { workload, environment, options: {} });
     const single = usual.filter((name) => name !== 'all');
-    const testsStaleLeader = staleLeaderWorkloads.includes(workload) && electsLeaders(systemNamed(system), environment);
+    const testsStaleLeader = staleLeaderWorkloads.includes(workload) && electsLeaders(defined, environment);
     return [
       { ...common, nemeses: ['all'], 'time-limit': '36s' },
       { ...common, nemeses: single, 'time-limit': '7s' },
@@ -80,7 +82,7 @@ export function defaultCampaign({ system = defaults.system, environment }: Campa
 }
 
 /** Many clients, because most of them soon wait for a write that the isolated leader cannot commit. */
-const skewedLeaderMatrix: Matrix = { concurrency: '10n', 'time-limit': '30s' };
+const skewedLeaderMatrix: Matrix = { concurrency: '4n', 'time-limit': '30s' };
 
 /**
  * Only a run can tell whether its host can set a program's clocks, and whether the program reads them. All shards must
@@ -91,7 +93,7 @@ function clockMatrices(name: string, environment: string | undefined): Matrix[] 
   const system = systemNamed(name);
   const workloads = defaultWorkloads(name);
   const has = (workload: string, fault: string): boolean =>
-    defaultNemeses(name, { workload, environment, options: {} }).includes(fault);
+    defaultNemeses(system, { workload, environment, options: {} }).includes(fault);
   const matricesOf = (fault: string, chosen: readonly string[], settings: Matrix): Matrix[] =>
     chosen
       .filter((workload) => exceededLimit(system, { workload, options: {}, faults: [fault] }) === undefined)
@@ -209,7 +211,7 @@ function cellsOf(
   };
   return (only === undefined ? (given.systems ?? [defaults.system]) : [only]).flatMap((system) =>
     (given.workloads ?? defaultWorkloads(system)).flatMap((workload) =>
-      (given.nemeses ?? defaultNemeses(system, { ...common, workload })).map((nemesis) => ({
+      (given.nemeses ?? defaultNemeses(systemNamed(system), { ...common, workload })).map((nemesis) => ({
         system,
         workload,
         nemesis,
@@ -242,8 +244,7 @@ function defaultWorkloads(system: string): readonly string[] {
 interface Setting extends Pick<RunRequest, 'workload' | 'options'>, Pick<CampaignOverrides, 'environment'> {}
 
 /** The default nemeses, except faults that cannot be injected into the system or that it does not claim to tolerate. */
-function defaultNemeses(name: string, { workload, options, environment }: Setting): readonly string[] {
-  const system = systemNamed(name);
+function defaultNemeses(system: System, { workload, options, environment }: Setting): readonly string[] {
   const { clocks, simulation, maelstrom } = system;
   const features: Features = {
     processes: true,

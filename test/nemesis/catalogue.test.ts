@@ -19,7 +19,8 @@ async function observe(kind: FaultKind, variant: string | undefined) {
     restore: async () => undefined,
     events: async () => [{ from: 'n1', to: 'n2', agoMs: 0 }],
   };
-  const fake = Object.assign(new FakeCluster(time), { connections });
+  const roles = { names: ['leader'], nodesIn: async () => ['n1'] };
+  const fake = Object.assign(new FakeCluster(time), { connections, roles });
   const { cluster, actions } = record(fake, () => time.nowMs());
   const faults = [kind.make(variant, defaultFaultSettings)];
   if (faults[0]!.possible(cluster) !== true) return undefined;

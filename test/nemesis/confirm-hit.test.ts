@@ -48,6 +48,7 @@ test.each([
   'slow-disk',
   'upgrade',
   'stale-leader',
+  'skewed-leader',
   'partitioned-participant',
 ])('%s is proven only if it hits the system', async (name) => {
   expect((await reportOf(name, () => undefined)).faultProven).toBe(true);

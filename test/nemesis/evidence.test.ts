@@ -13,6 +13,7 @@ import { partition } from '../../nemesis/faults/partition.ts';
 import { shapeNames } from '../../nemesis/faults/partition-shapes.ts';
 import { pause } from '../../nemesis/faults/pause.ts';
 import { power } from '../../nemesis/faults/power.ts';
+import { skewedLeader } from '../../nemesis/faults/skewed-leader.ts';
 import { slowCpu } from '../../nemesis/faults/slow-cpu.ts';
 import { slowDisk } from '../../nemesis/faults/slow-disk.ts';
 import { staleLeader } from '../../nemesis/faults/stale-leader.ts';
@@ -59,6 +60,7 @@ const honest: readonly (readonly [string, Fault])[] = [
   ['slow-cpu', slowCpu()],
   ['stuck-disk', stuckDisk()],
   ['stale-leader', staleLeader()],
+  ['skewed-leader', skewedLeader()],
   ['power', power()],
   ['membership:remove', membership('remove')],
   ['membership:replace', membership('replace')],
@@ -80,6 +82,14 @@ describe('a fault that takes effect', () => {
   test.each(honest)('%s reports only JSON values', async (_, fault) => {
     const { target, inject, heal } = await injectAndHeal(fault);
     for (const value of [target, inject, heal]) expect(JSON.parse(JSON.stringify(value))).toEqual(value);
+  });
+});
+
+describe('a skewed leader', () => {
+  test.each([{ cutsNothing: true }, { skewsNothing: true }])('is refuted with %j', async (lies) => {
+    const { inject } = await injectAndHeal(skewedLeader(), lies);
+    expect(inject.proven).toBe(false);
+    expect(inject.unmeasurable).toBeUndefined();
   });
 });
 

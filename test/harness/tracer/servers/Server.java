@@ -83,9 +83,8 @@ public class Server {
     var now = System.currentTimeMillis();
     if (bug.equals("wall-clock") && now < writtenAt.getOrDefault(entry.key, 0L)) return;
     writtenAt.put(entry.key, now);
-    // With this bug, a record is synced only when the next one arrives.
-    if (bug.equals("ack-before-sync")) sync();
     log.write(entry.encode().getBytes(ISO_8859_1));
+    // With this bug, the record waits for the kernel's write-back.
     if (!bug.equals("ack-before-sync")) sync();
   }
 

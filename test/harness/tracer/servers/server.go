@@ -95,11 +95,8 @@ func appendRecord(r record) {
 		return
 	}
 	writtenAt[r.key] = now
-	// With this bug, a record is synced only when the next one arrives.
-	if bug == "ack-before-sync" {
-		syncLog()
-	}
 	must(logFile.WriteString(r.encode()))
+	// With this bug, the record waits for the kernel's write-back.
 	if bug != "ack-before-sync" {
 		syncLog()
 	}

@@ -66,11 +66,9 @@ def append(key, value):
     if bug == "wall-clock" and now < written_at.get(key, 0):
         return
     written_at[key] = now
-    # With this bug, a record is synced only when the next one arrives.
-    if bug == "ack-before-sync":
-        sync()
     log.write(encode(key, value))
     log.flush()
+    # With this bug, the record waits for the kernel's write-back.
     if bug != "ack-before-sync":
         sync()
 

@@ -1,0 +1,71 @@
+import { spawnSync } from 'node:child_process';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { defaultCampaign, expandCampaign } from '../../../harness/campaign/campaign-file.ts';
+import { runInChildProcess } from '../../../harness/campaign/work/child-run.ts';
+import type { RunSummary } from '../../../harness/store/run-summary.ts';
+import { faultline } from '../../support/command-line.ts';
+import { retryInconclusive } from '../../support/retry.ts';
+import { canTrace, scratchDirectory } from './traced.ts';
+
+const system = join(import.meta.dirname, 'servers/system.yaml');
+const missing = ['go', 'javac', 'python3'].filter((tool) => spawnSync('sh', ['-c', `command -v ${tool}`]).status !== 0);
+if (missing.length > 0) console.warn(`the tests of traced servers need ${missing.join(', ')}`);
+
+async function run(nemesis: string, timeLimit: string, ...options: string[]): Promise<RunSummary> {
+  const { stdout, stderr } = await faultline(
+    ...`run --json --workload set --rate 50 --seed 1 --nemesis ${nemesis} --time-limit ${timeLimit}`.split(' '),
+    `--system=${system}`,
+    `--store=${scratchDirectory()}`,
+    ...options.flatMap((option) => ['--option', option]),
+  );
+  if (stdout === '') throw new Error(stderr);
+  return JSON.parse(stdout) as RunSummary;
+}
+
+describe.skipIf(!canTrace || (missing.length > 0 && !process.env.CI))(
+  'an unchanged server',
+  { timeout: 180_000 },
+  () => {
+    beforeAll(async () => {
+      for (const language of ['go', 'java'])
+        await execa('sh', [join(import.meta.dirname, 'servers/start.sh'), language]);
+    }, 180_000);
+
+    test.each([
+      ['python', 'wall-clock', 'clock:rewind'],
+      ['go', 'ack-before-sync', 'power=200ms+500ms'],
+      ['java', 'ignored-sync-error', 'disk:error'],
+    ])('in %s with the bug %s loses writes under %s', async (language, bug, nemesis) => {
+      const summary = await retryInconclusive(
+        (isRetry) => run(nemesis, isRetry ? '15s' : '3s', `language=${language}`, `bug=${bug}`),
+        { expected: 'violation' },
+      );
+      expect(summary.verdict, summary.why).toBe('violation');
+      expect(summary.why).toMatch(/was acknowledged.* misses/);
+    });
+
+    test('without a bug passes under all of these faults', async () => {
+      const nemesis = 'clock,power,disk:error,pause';
+      const summary = await retryInconclusive((isRetry) => run(nemesis, isRetry ? '30s' : '10s', 'language=go'));
+      expect(summary.verdict, summary.why).toBe('pass');
+    });
+
+    test('does not pass if its data is outside its directory', async () => {
+      const summary = await run('power,disk:error', '4s', 'language=go', 'bug=ack-before-sync', 'data=outside');
+      expect(summary.verdict, summary.why).toBe('undecided');
+      for (const fault of ['power', 'disk'])
+        expect(summary.why).toMatch(new RegExp(`'${fault}' is unproven: [^(]*outside`));
+    });
+
+    test('passes the default campaign without the tracer, which lists clock as skipped', async () => {
+      vi.stubEnv('FAULTLINE_TRACER', 'off');
+      onTestFinished(() => void vi.unstubAllEnvs());
+      const planned = expandCampaign(defaultCampaign({ system }), 1).find(({ nemesis }) => nemesis === 'clock')!;
+      const unit = { kind: 'run', request: { ...planned.request, timeLimit: '2s' }, place: 0 } as const;
+      const { result } = await runInChildProcess(unit, scratchDirectory(), new AbortController().signal);
+      expect(result).toMatchObject({ summary: { verdict: 'pass', skippedFaults: [{ name: 'clock' }] } });
+    });
+  },
+);
