@@ -4,7 +4,7 @@ import type { Fault } from '../../nemesis/fault.ts';
 import { faultNameIn } from '../../nemesis/fault-length.ts';
 import { faultKindNamed, faultKinds } from '../../nemesis/faults/catalogue.ts';
 import { linkEndsIn } from '../../nemesis/faults/link-scope.ts';
-import { choose, parseNemesis } from '../../nemesis/nemeses.ts';
+import { choose, defaultFaultSettings, parseNemesis } from '../../nemesis/nemeses.ts';
 import type { NemesisReport } from '../../nemesis/nemesis.ts';
 import type { RunningCluster } from '../cluster/environment.ts';
 import { byName, notInAll, type SkipReason } from '../cluster/tracing.ts';
@@ -35,7 +35,7 @@ export function selectFaults(plan: RunPlan, cluster: Cluster, running: Explainer
   const nemesis = parseNemesis(text, { ...settings, leaseMs: workload.leaseMs ?? settings.leaseMs });
   if (nemesis.kind === 'unknown') throw new UsageError(nemesis.why);
   if (nemesis.kind === 'faults' && plan.request.hasDrawnFaults) {
-    const skipped = nemesis.faults.flatMap((fault) => impossible(fault, plan, cluster) ?? []);
+    const skipped = nemesis.faults.flatMap((fault) => impossible(fault, plan, cluster, running) ?? []);
     return without({ faults: nemesis.faults, skipped: [] }, skipped);
   }
   const choice = choose(nemesis, cluster);
@@ -60,7 +60,10 @@ function impossible(fault: Fault, plan: RunPlan, cluster: Cluster, running: Expl
   const { name } = fault;
   const reason = fault.possible(cluster);
   if (reason === true) return undefined;
-  const { needs, remedy } = faultKindNamed(name)!;
+  const { needs, remedy, combines = [] } = faultKindNamed(name)!;
+  const parts = combines.map((part) => faultKindNamed(part)!.make(undefined, defaultFaultSettings));
+  const missingPart = parts.find((part) => part.possible(cluster) === reason);
+  if (missingPart !== undefined) return { ...impossible(missingPart, plan, cluster, running)!, name };
   if (['partitioning', 'linkQualities'].includes(needs) && linkEndsIn(cluster).length < 2)
     return { name, reason: 'one node has no links', remedy: 'use two or more nodes' };
   const known = plan.system.maelstrom === undefined ? running.whySkipped?.(name) : skippedForMaelstrom(name);

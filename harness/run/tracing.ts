@@ -19,9 +19,9 @@ export function tracedCallsOf({
   return { ...calls, clock, isOptional: calls.isOptional && !clock };
 }
 
-/** The reason that `all` does not trace clocks. Correct systems fail these checks, and cannot declare known limits. */
-export function clockAssumptionOf({ nemesis, workload, system }: RunPlan): string | undefined {
-  if (faultNameIn(nemesis) !== 'all') return undefined;
+/** The reason that `all` and the default campaign do not trace clocks. Correct systems fail these checks, and cannot declare known limits. */
+export function clockAssumptionOf({ nemesis, workload, system, request }: RunPlan): string | undefined {
+  if (faultNameIn(nemesis) !== 'all' && !request.hasDrawnFaults) return undefined;
   if (workload.object === 'lease') return 'locks without fencing tokens assume correct clocks';
   const waitsForJobs =
     workload.object === 'request'
