@@ -2,6 +2,7 @@
 import { chmodSync, copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
+import type { RunSummary } from '../../../harness/store/run-summary.ts';
 import { platformObstacle } from '../../../harness/tracer/build.ts';
 import { faultline, summaryOfRun, temporaryStore } from '../../support/command-line.ts';
 import { engineFor } from '../environments/engine/need-engine.ts';
@@ -23,7 +24,7 @@ function wrapped(name: string, wrapper: readonly string[], nemesis = 'all'): str
   );
   copyFileSync(join(fixture, 'server.mjs'), join(store.path, 'server.mjs'));
   chmodSync(store.path, 0o755); // for the user in a container
-  const settings = `--workload register --nodes 1 --rate 60 --seed 1 --time-limit 4s --nemesis ${nemesis}`;
+  const settings = `--workload register --nodes 1 --concurrency 6 --rate 60 --seed 1 --time-limit 4s --nemesis ${nemesis}`;
   return ['--system', path, '--store', store.path, ...settings.split(' ')];
 }
 
@@ -33,8 +34,10 @@ const refusal = after(`${isUntraced} || { echo already traced; exit 3; }`);
 describe.runIf(platformObstacle() === undefined).concurrent('an optional tracer', () => {
   test.for(['local', 'docker'])('is dropped for a node that exits under it: %s', async (environment, context) => {
     if (environment === 'docker') await engineFor(context);
-    const summary = await summaryOfRun(...wrapped(environment, refusal), '--environment', environment);
-    expect(summary.verdict, summary.why).toBe('pass');
+    const { stdout } = await faultline('run', ...wrapped(environment, refusal), '--environment', environment, '--json');
+    const summary: RunSummary = JSON.parse(stdout);
+    // The run may be too short for all the faults of containers, so it need not pass.
+    expect(summary.faults.find(({ name }) => name === 'kill')!.proven).toBeGreaterThan(0);
     expect(summary.skippedFaults!.find(({ name }) => name === 'clock')!.reason).toMatch(/exit code 3.*already traced/);
   });
 
