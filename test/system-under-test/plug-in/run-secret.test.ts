@@ -37,7 +37,7 @@ test('an environment variable named run keeps its meaning', async () => {
   expect(await passwordOf(bound(`secrets: [run]\n${source}`, { run: 'mine' }))).toBe('mine');
 });
 
-const withoutPassword = ['etcd', 'antietcd'];
+const withoutPassword = ['etcd', 'antietcd', 'consul'];
 
 test.each([...pluggedIn.keys()].filter((name) => !withoutPassword.includes(name)))(
   '%s gets the secret in its environment, not in its command line',
