@@ -73,6 +73,7 @@ export {
   writesFollowReads,
 } from './properties/sessions/session-guarantees.ts';
 export type { SessionOptions } from './properties/sessions/session-property.ts';
+export { deletedKeys } from './properties/sets/deleted-keys.ts';
 export { broadcast, gSet, type SetOptions, setFull } from './properties/sets/set-full.ts';
 export { watch } from './properties/watches/watch.ts';
 export { checkSequential, type SequentialOptions, type SequentialResult } from './sequential/sequential.ts';

@@ -282,6 +282,8 @@ export type MemberOrder = 'add' | 'remove' | 'hand-over';
  * not support are absent.
  */
 export interface Membership {
+  /** A user wrote the commands, so a run must prove each change that it tries. @internal */
+  isUserDefined?(): boolean;
   /** The voting members according to the leader; `undefined` if no leader responds. */
   voters(): Promise<readonly NodeName[] | undefined>;
   /**
@@ -307,6 +309,8 @@ export interface Membership {
 
 /** System-specific admin commands that an operator may run while clients are active. */
 export interface Administration {
+  /** A user wrote the commands, so a run must prove each of them. @internal */
+  isUserDefined?(): boolean;
   /** The names of the commands, such as `add-group`. */
   orders(): readonly string[];
   /**

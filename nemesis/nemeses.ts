@@ -235,7 +235,10 @@ const invalidDuration = (name: string, length = ''): string =>
 
 function every(settings: FaultSettings): Fault[] {
   const applies = { always: true, 'plugged-in': settings.pluggedIn, topology: settings.hasTopology };
-  return faultKinds.filter(({ inAll }) => inAll && applies[inAll]).map(({ make }) => make(undefined, settings));
+  return faultKinds
+    .filter(({ inAll }) => inAll && applies[inAll])
+    .filter(({ byNameIfPluggedIn }) => !(byNameIfPluggedIn && settings.pluggedIn))
+    .map(({ make }) => make(undefined, settings));
 }
 
 const expectedNames = (): string =>

@@ -27,6 +27,7 @@ import { totalQueue } from './queues/total-queue.ts';
 import { causal } from './sessions/causal.ts';
 import { causalReverse } from './sessions/causal-reverse.ts';
 import { monotonicReads, monotonicWrites, readYourWrites, writesFollowReads } from './sessions/session-guarantees.ts';
+import { deletedKeys } from './sets/deleted-keys.ts';
 import { broadcast, gSet, setFull } from './sets/set-full.ts';
 import { watch } from './watches/watch.ts';
 
@@ -54,6 +55,7 @@ const entries: readonly Entry[] = [
   { create: broadcast },
   { create: gSet, takes: ['linearizable'] },
   { create: ({ initial = [] }) => totalQueue({ initial: elementsOf(initial) }), takes: ['initial'] },
+  { create: deletedKeys },
   { create: queue },
   { create: queueOrder },
   { create: log },

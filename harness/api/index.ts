@@ -14,6 +14,12 @@ export type {
   WatchRequest,
 } from '../../system-under-test/contract/watch.ts';
 export type {
+  ActionDefinition,
+  ActionTarget,
+  AdminDefinition,
+  MembersDefinition,
+} from '../../system-under-test/define/actions/definition.ts';
+export type {
   AppRequest,
   AppResponse,
   InvariantDefinition,

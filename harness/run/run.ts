@@ -294,11 +294,8 @@ async function finalOperations(state: RunState, clients: Clients, lost: readonly
   // A deadline counts from the end of the faults, so the history must show if they have not ended.
   if (finalDeadlineMs !== undefined && state.notRecovered?.startsWith('healing failed'))
     state.recorder.note('heal-failed', state.notRecovered);
-  if (
-    settleMs !== undefined &&
-    plan.system.simulation === undefined &&
-    (clients.nodes.length > 1 || plan.system.maelstrom)
-  )
+  const mayLag = plan.system.simulation === undefined && (clients.nodes.length > 1 || plan.system.maelstrom);
+  if (settleMs !== undefined && (mayLag || plan.workload.alwaysSettles))
     await sleep(time, settleMs, state.options.signal);
   state.phase('final');
   const startNs = state.nowNs;

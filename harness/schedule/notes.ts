@@ -5,7 +5,13 @@ import type { Json } from '../../nemesis/fault.ts';
 /** The payload of a nemesis note. */
 export interface NoteValue {
   readonly target?: Json;
-  readonly evidence?: { readonly proven?: boolean; readonly unmeasurable?: boolean; readonly what?: string };
+  readonly evidence?: {
+    readonly proven?: boolean;
+    readonly unmeasurable?: boolean;
+    readonly what?: string;
+    /** `required` names the user's actions that the run must prove. */
+    readonly measured?: { readonly required?: readonly string[] };
+  };
 }
 
 export type Note = Pick<HistoryEvent, 'f' | 'time' | 'value'> & Partial<Pick<HistoryEvent, 'process'>>;

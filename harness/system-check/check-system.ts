@@ -19,8 +19,8 @@ import { deadAndPausedNodes, experiments, lostMajorityIsUnknown, timeoutsAreUnkn
 import { linkProbeCheck } from './link-probe.ts';
 import { observeLinkTraffic } from './link-traffic.ts';
 import { checkLostResponses } from './lost-responses.ts';
-import { checkClock, checkMembership } from './members-and-clock.ts';
-import { isOwnOperation, tryWorkload } from './own-operations.ts';
+import { checkAdmin, checkClock, checkMembership } from './members-and-clock.ts';
+import { isOwnOperation, offersOperation, tryWorkload } from './own-operations.ts';
 import { placeIn, SystemFileError, Trial, type TrialOptions } from './trial.ts';
 
 /** The result of one check. `mistake` is undefined if the check passed. */
@@ -110,6 +110,9 @@ export async function checkSystem({
       await check('a node reports its clock', () => checkClock(system, started, environment.time));
     if (isSetUp && started.cluster.membership !== undefined)
       await check('a member can be removed and added', () => checkMembership(system, started));
+    for (const [name, { userDefined }] of Object.entries(system.admin ?? {}))
+      if (isSetUp && userDefined && started.cluster.administration !== undefined)
+        await check(`the admin action ${name} succeeds`, () => checkAdmin(system, started, name));
     if (isSetUp)
       await checkRunningCluster({ system, workload, running: started, series, time: environment.time, onFinding });
   } finally {
@@ -142,7 +145,7 @@ function placeOfStartError(system: System, { message }: Error): string {
 export async function checkRunningCluster({ onFinding, workload, ...options }: ClusterCheckOptions): Promise<void> {
   const { system, running } = options;
   const check = reportingCheck(onFinding);
-  const offers = (names: readonly string[]): boolean => names.every((name) => Object.hasOwn(system.operations, name));
+  const offers = (names: readonly string[]): boolean => names.every((name) => offersOperation(system, name));
   const trial = new Trial(options);
   await trial.untilServed();
   const checkLinks = await observeLinkTraffic(trial, running);
@@ -203,7 +206,8 @@ function serveWorkloads(system: System, chosen: Workload | undefined): string | 
     const users = needs.filter(({ operations }) => operations.includes(offered));
     const lacks = users.map(({ name, needed }) => ({ name, missing: needed.filter((one) => !offers.includes(one)) }));
     if (lacks.some(({ missing }) => missing.length === 0)) continue;
-    if (isOwnOperation(offered) && (users.length === 0 || chosen !== undefined)) continue;
+    if (isOwnOperation(system, offered) && (users.length === 0 || offered === 'delete' || chosen !== undefined))
+      continue;
     const why = lacks.map(({ name, missing }) => `workload ${name} also needs ${missing.join(', ')}`).join('; ');
     throw new SystemFileError(
       placeIn(system, 'operations'),
@@ -211,7 +215,7 @@ function serveWorkloads(system: System, chosen: Workload | undefined): string | 
     );
   }
   const builtIn = new Set(workloads.flatMap(({ operations, occasional = [] }) => [...operations, ...occasional]));
-  const unchecked = offers.filter((name) => isOwnOperation(name) && !builtIn.has(name));
+  const unchecked = offers.filter((name) => isOwnOperation(system, name) && (name === 'delete' || !builtIn.has(name)));
   if (chosen !== undefined || unchecked.length === 0) return undefined;
   return `not checked without --workload: ${unchecked.join(', ')}`;
 }

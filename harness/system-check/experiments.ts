@@ -6,6 +6,7 @@ import { untilReady } from '../run/readiness.ts';
 import type { Time } from '../support/time.ts';
 import { applicationExperiments } from './applications.ts';
 import { feedExperiments } from './feeds.ts';
+import { offersOperation } from './own-operations.ts';
 import { queueAndLogExperiments } from './queues-and-logs.ts';
 import { transactionExperiments } from './transactions.ts';
 import {
@@ -90,6 +91,22 @@ export const experiments: readonly Experiment[] = [
       }
       if (done === 0)
         throw new SystemFileError(trial.placeOf('cas'), 'none of ten concurrent swaps succeeded in any round');
+    },
+  },
+  {
+    needs: ['read', 'write', 'delete'],
+    shows: 'a deleted key reads as null, and other keys remain',
+    async perform(trial) {
+      // One name is a prefix of the other, to catch the delete of a range.
+      const deleted = trial.key('deleted');
+      const kept = `${deleted}0`;
+      for (const key of [deleted, kept]) {
+        await trial.expect(['write', key, 1], {}, 'a write returns nothing');
+        await trial.expectElsewhere(['read', key], { value: 1 }, 'another client has just written 1');
+      }
+      await trial.expect(['delete', deleted], { result: true }, 'the key exists, so the delete must return true');
+      await trial.expectElsewhere(['read', deleted], { value: null }, 'another client has just deleted this key');
+      await trial.expectElsewhere(['read', kept], { value: 1 }, 'only another key was deleted');
     },
   },
   {
@@ -227,6 +244,7 @@ export const experiments: readonly Experiment[] = [
 const changes: readonly (readonly [name: string, value: Json])[] = [
   ['write', 1],
   ['cas', [null, 1]],
+  ['delete', null],
   ['set-add', 1],
   ['counter-add', 1],
   ['txn', [['w', 'x', 1]]],
@@ -241,7 +259,7 @@ const changes: readonly (readonly [name: string, value: Json])[] = [
 
 /** Replaces the last response of each operation with HTTP 504. A gateway timeout leaves the outcome indeterminate. */
 export async function timeoutsAreUnknown(trial: Trial, system: System): Promise<void> {
-  for (const [name, value] of changes.filter(([name]) => Object.hasOwn(system.operations, name))) {
+  for (const [name, value] of changes.filter(([name]) => offersOperation(system, name))) {
     const operation = { ...operationNamed(name), value };
     const requests = await trial.performWithResponses(
       { ...operation, key: trial.key(`counted-${name}`) },

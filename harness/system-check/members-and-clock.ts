@@ -31,6 +31,12 @@ export async function checkMembership(system: System, { cluster }: RunningCluste
   await add(node).catch(blame('add'));
 }
 
+export async function checkAdmin(system: System, { cluster }: RunningCluster, name: string): Promise<void> {
+  await cluster.administration!.carryOut(name, 0).catch((error: Error) => {
+    throw new SystemFileError(placeIn(system, 'admin', name), error.message, { cause: error });
+  });
+}
+
 /** A misread clock would leave every clock fault unproven. */
 export async function checkClock(system: System, running: RunningCluster, time: Time): Promise<void> {
   const transport = new InterceptingTransport(running.transport());

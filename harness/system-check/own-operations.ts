@@ -1,6 +1,7 @@
 import type { Value } from '../../checkers/history/operation.ts';
 import type { Operation } from '../../system-under-test/contract/operation.ts';
 import { operationName } from '../../system-under-test/contract/operation.ts';
+import type { System } from '../../system-under-test/contract/system.ts';
 import { operationForms } from '../../system-under-test/define/operation-forms.ts';
 import { Client } from '../client/client.ts';
 import { explainTimeout } from '../client/request-timeout.ts';
@@ -20,7 +21,14 @@ const phaseMs = 5000;
 const workers = 2;
 
 /** Whether a system defines the operation under `ownOperations`. */
-export const isOwnOperation = (name: string): boolean => !Object.hasOwn(operationForms, name);
+export const isOwnOperation = (system: System, name: string): boolean =>
+  !Object.hasOwn(operationForms, name) || isOwnDelete(system, name);
+
+const isOwnDelete = ({ hasOwnDelete }: System, name: string): boolean => name === 'delete' && hasOwnDelete === true;
+
+/** Whether the system has this operation, with the meaning that the experiments assume. */
+export const offersOperation = (system: System, name: string): boolean =>
+  Object.hasOwn(system.operations, name) && !isOwnDelete(system, name);
 
 /**
  * Performs the first operations of a workload's load, and its final operations. Only the workload's checkers know the right
@@ -63,7 +71,7 @@ export async function tryWorkload(trial: Trial, workload: Workload, time: Time):
     const place =
       object === 'request'
         ? placeIn(system, 'requests', f)
-        : placeIn(system, isOwnOperation(name) ? 'ownOperations' : 'operations', name);
+        : placeIn(system, isOwnOperation(system, name) ? 'ownOperations' : 'operations', name);
     throw new SystemFileError(
       place,
       `no ${f} operation succeeded; the last error: ${explainTimeout(error, timeoutMs)}`,

@@ -8,6 +8,7 @@ import { archive } from './archive.ts';
 import { bank } from './bank.ts';
 import { callsWorkload } from './calls.ts';
 import { counter } from './counter.ts';
+import { deletes } from './deletes.ts';
 import { fencedLock } from './fenced-lock.ts';
 import { idempotencyWorkload } from './idempotency.ts';
 import { jobQueueWorkload } from './job-queue.ts';
@@ -45,6 +46,7 @@ export const workloads: readonly Workload[] = [
   ...[archive, placement, snapshotWorkload, sagaWorkload, tccWorkload, ledgerWorkload, jobsWorkload, callsWorkload],
   ...[queueWorkload, fifoQueueWorkload, logWorkload, idempotencyWorkload, jobQueueWorkload, watchWorkload],
   requestsWorkload,
+  deletes,
 ];
 
 let userWorkloads: readonly Workload[] = [];

@@ -5,6 +5,7 @@ import type { Workload } from './workload.ts';
 
 /** Beyond this many keys, each node reads its share of them instead of all. */
 const keysOnEveryNode = 20;
+const retries = { attempts: 20, restMs: 100 };
 
 /**
  * Reads every key until that succeeds: the newest keys on every node, older ones on one. For the `final` operations of
@@ -36,8 +37,14 @@ export function finalReads(
     ...older.map((key, i) => ({ ...read(key), node: nodes[i % nodes.length]! })),
     ...newest.flatMap((key) => nodes.map((node) => ({ ...read(key), node }))),
   ];
-  return insist(reads, { attempts: 20, restMs: 100 });
+  return insist(reads, retries);
 }
+
+export const finalReadsOnEveryNode = (nodes: readonly string[], keys: readonly Value[]): Generator =>
+  insist(
+    keys.flatMap((key) => nodes.map((node) => ({ f: 'read', key, node }))),
+    retries,
+  );
 
 /**
  * Which final operations with the name `f` must succeed, at least on a retry: `each` of them, one `per key` with any value

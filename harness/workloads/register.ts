@@ -1,6 +1,7 @@
 import type { Value } from '../../checkers/history/operation.ts';
 import { linearizable } from '../../checkers/index.ts';
-import { insist, perKey } from './generator/combinators.ts';
+import { finalReadsOnEveryNode } from './final-reads.ts';
+import { perKey } from './generator/combinators.ts';
 import type { ClientOperation, Completed, Generator } from './generator/generator.ts';
 import type { Workload } from './workload.ts';
 
@@ -20,11 +21,7 @@ export const register: Workload = {
   load: (series = '') =>
     perKey({ active: activeKeys, operationsPerKey, start: (number) => registerKey(`r${series}${number}`, 1, null) }),
   // Keys are so few that every node can read all of them.
-  final: (nodes, keys) =>
-    insist(
-      keys.flatMap((key) => nodes.map((node) => ({ f: 'read', key, node }))),
-      { attempts: 20, restMs: 100 },
-    ),
+  final: finalReadsOnEveryNode,
   finalSample: true,
   checkers: () => [linearizable('kv', { vacuous: 'pass' })],
 };

@@ -78,6 +78,7 @@ const rules: Readonly<Record<Field, Rule>> = {
   ...{ concurrencyMax: positive, attempts: positive, timeoutMs: positive, leaseMs: positive, settleMs: delay },
   ...{ options: record, maelstrom: record },
   finalSample: flag,
+  alwaysSettles: flag,
   clients: ["'in-process' or 'processes'", (value) => value === 'in-process' || value === 'processes'],
 };
 

@@ -30,7 +30,7 @@ export interface Workload {
   configured?(
     options: Readonly<Record<string, string>>,
     system: { readonly watch?: WatchGuarantees; readonly jobs?: JobGuarantees },
-  ): Generators;
+  ): Generators & { readonly settleMs?: number };
   /** Not every system with these operations guarantees the property, so campaigns and swarms run it only on request. */
   readonly onRequest?: true;
   /** The kind of object that the operations act on, if their names are ambiguous. */
@@ -68,6 +68,8 @@ export interface Workload {
    * apply to the reference systems, which report when they have converged.
    */
   readonly settleMs?: number;
+  /** `settleMs` also applies to reference systems and to a single node, which may front lagging replicas. @internal */
+  readonly alwaysSettles?: true;
   /** The final operations wait for a deadline of this many milliseconds, so their time limit is longer. @internal */
   readonly finalDeadlineMs?: number;
   /** The final operations only add load, so that a shorter replay can leave them out. */

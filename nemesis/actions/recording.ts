@@ -34,6 +34,8 @@ const readOnlyMethods: { readonly [Name in Exclude<CapabilityMethod, Recorded>]:
   'fileDamage.findLiveData': true,
   'processors.withheldMs': true,
   'administration.orders': true,
+  'administration.isUserDefined': true,
+  'membership.isUserDefined': true,
 };
 
 export interface Recording {

@@ -15,18 +15,20 @@ export type AdminTarget = {
 
 export const admin = (): Fault<AdminTarget> => ({
   name: 'admin',
-  summary: 'runs the admin commands that the system declares, such as moving data',
+  summary: 'runs the admin commands that the system declares, such as a compaction',
   rhythm: defaultRhythm,
 
-  possible: ({ administration }) => administration !== undefined || 'the system declares no admin commands',
+  possible: ({ administration }) => administration !== undefined || 'this cluster has no admin commands',
 
   aim: ({ cluster, draw, random }) => ({ order: draw(requireAdministration(cluster).orders()), choice: random() }),
 
   async inject({ cluster }, { order, choice }) {
+    const administration = requireAdministration(cluster);
+    const measured = { order, ...(administration.isUserDefined?.() && { required: administration.orders() }) };
     try {
-      return proven(await requireAdministration(cluster).carryOut(order, choice), { order });
+      return proven(await administration.carryOut(order, choice), measured);
     } catch (error) {
-      return unmeasurable(`${order} did not complete: ${(error as Error).message}`, { order });
+      return unmeasurable(`${order} did not complete: ${(error as Error).message}`, measured);
     }
   },
 
@@ -43,8 +45,9 @@ export const adminKind: FaultKind<AdminTarget> = {
   variants: [],
   make: admin,
   inAll: 'always',
+  byNameIfPluggedIn: true,
   needs: 'administration',
-  remedy: 'define such a command as a fault, with defineFault',
+  remedy: "set the field 'admin', and use local processes, containers or Compose",
   actions: ['administer'],
   actionsOf: ({ order, choice }) => [{ kind: 'administer', order, choice }],
 };

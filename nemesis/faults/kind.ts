@@ -47,6 +47,8 @@ export interface FaultKind<Target extends Json = Json, Variant extends string = 
    * with roles. Absent if it runs only by name. Setting it changes what existing seeds select.
    */
   readonly inAll?: 'always' | 'plugged-in' | 'topology';
+  /** Restricts `inAll` to the reference systems. */
+  readonly byNameIfPluggedIn?: true;
   /** The default campaign also runs the fault alone. */
   readonly inDefaultCampaign?: true;
   /** The faults that this one injects together. Their requirements and documented limits apply to it. */

@@ -62,7 +62,8 @@ export const membership = (only?: MemberChange): Fault<MembershipTarget> => ({
     try {
       await members[methods[change]]!(node);
     } catch (error) {
-      return unmeasurable(`the change did not complete: ${(error as Error).message}`, {});
+      const measured = members.isUserDefined?.() ? { required: [change] } : {};
+      return unmeasurable(`the change did not complete: ${(error as Error).message}`, measured);
     }
     return change === 'transfer' ? verifyLeader(stage, node) : verifyVoter(stage, node, false);
   },

@@ -1,6 +1,6 @@
 import type { NodeStatus } from './health.ts';
 import type { Json } from './json.ts';
-import type { NodeContext } from './operation.ts';
+import type { OperatorContext } from './operator.ts';
 
 /** A cluster member, as reported by the leader. */
 export interface Member {
@@ -22,11 +22,17 @@ export interface Candidate {
 
 /** Membership queries and commands, sent to the leader. Commands throw if they are rejected. */
 export interface Members {
+  /** The time limit of one query or command. */
+  readonly timeoutMs?: number;
   /** `peers` maps peer addresses to nodes. @throws Error if the response is not a member list */
-  list(leader: NodeContext, status: NodeStatus, peers: Readonly<Record<string, string>>): Promise<readonly Member[]>;
-  add(leader: NodeContext, candidate: Candidate): Promise<void>;
-  remove(leader: NodeContext, candidate: Candidate): Promise<void>;
-  transfer?(leader: NodeContext, candidate: Candidate): Promise<void>;
+  list(
+    leader: OperatorContext,
+    status: NodeStatus,
+    peers: Readonly<Record<string, string>>,
+  ): Promise<readonly Member[]>;
+  add(leader: OperatorContext, candidate: Candidate): Promise<void>;
+  remove(leader: OperatorContext, candidate: Candidate): Promise<void>;
+  transfer?(leader: OperatorContext, candidate: Candidate): Promise<void>;
   /**
    * If present, removed nodes keep running, an accepted command always completes, and a node that lost its data rejoins
    * under the returned name. If absent, only `list` shows which commands took effect, and a removed node rejoins as a

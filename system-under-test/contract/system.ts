@@ -27,6 +27,8 @@ export interface System<Connection = unknown> {
   readonly summary: string;
   /** Keyed by `operationName`. */
   readonly operations: Readonly<Record<string, Perform<Connection>>>;
+  /** Its `delete` is one of its `ownOperations`, and may mean something other than the built-in operation. */
+  readonly hasOwnDelete?: true;
   readonly options: Readonly<Record<string, OptionDeclaration>>;
   readonly bugs: readonly PlantedBug[];
   /** Limits of its guarantees. `all` excludes faults beyond these limits, and violations under them are expected. */

@@ -3,6 +3,8 @@
 import { parseDurationMs } from '../contract/duration.ts';
 import type { NodeProcesses } from '../contract/nodes.ts';
 import type { System } from '../contract/system.ts';
+import { compileAdmin } from './actions/admin.ts';
+import { compileMembers } from './actions/members.ts';
 import { compileApplication } from './application/application.ts';
 import { Compiler } from './compiler.ts';
 import type { Setting } from './defined-operation.ts';
@@ -33,6 +35,8 @@ export function assemble(
   const processesFor = compileProcesses(definition, declared, compiler);
   const clientsFor = compileClients(compiler);
   const applicationFor = compileApplication(definition, compiler);
+  const membersFor = compileMembers(definition, compiler);
+  const adminFor = compileAdmin(definition, declared, compiler);
   const requestTimeoutMs = parseDurationMs(definition.requestTimeout);
   const inFolder = directory === undefined ? {} : { folder: directory };
 
@@ -40,11 +44,8 @@ export function assemble(
     const globals = { options: setting.options, secrets };
     const { processes, topology } = processesFor(globals);
     const { processes: more, ...clients } = hidingPasswords(clientsFor(setting, globals), definition.roles, secrets);
-    const { operations, setUp, ...application } = applicationFor(
-      globals,
-      setting.scope,
-      (text) => system.redact?.(text) ?? text,
-    );
+    const redact = (text: string): string => system.redact?.(text) ?? text;
+    const { operations, setUp, ...application } = applicationFor(globals, setting.scope, redact);
     const system: System = {
       ...{ name, summary, options, bugs: [] },
       ...clients,
@@ -61,6 +62,9 @@ export function assemble(
       ...(bootstrap && { bootstrap: withOptions(bootstrap, globals) }),
       ...(isolation && { isolation: typeof isolation === 'function' ? isolation(setting.options) : isolation }),
       ...(requestTimeoutMs !== undefined && { requestTimeoutMs }),
+      ...(membersFor && { members: membersFor({ globals, redact }) }),
+      ...(adminFor && { admin: adminFor({ globals, redact }) }),
+      ...(definition.ownOperations?.delete !== undefined && { hasOwnDelete: true }),
       ...(jobs && { jobs }),
       ...(watch && { watch }),
       ...(compose && { compose: { ...compose, ...inFolder } }),

@@ -34,7 +34,7 @@ import { hasOwnClient, validDefinition } from './validate-definition.ts';
  * export default defineConfig({ systems: [store] });
  */
 export function defineSystem<Client, Role extends string = string>(
-  given: SystemDefinition<Client, Role> | ApplicationDefinition<Role>,
+  given: SystemDefinition<Client, Role> | ApplicationDefinition<Role, Client>,
 ): DefinedSystem {
   const definition = given as SystemDefinition<Client>;
   const source = sourceOf(definition?.name);
@@ -78,7 +78,7 @@ function clientsOf<Client>(definition: SystemDefinition<Client>, setting: Settin
 const definitionFieldOf = (field: Field): Field => {
   const [part, operation] = field;
   if (
-    ['roles', 'requests', 'invariants', 'races'].includes(String(part)) ||
+    ['roles', 'requests', 'invariants', 'races', 'members', 'admin'].includes(String(part)) ||
     (part === 'setup' && operation !== undefined)
   )
     return field;

@@ -62,12 +62,16 @@ async function invoke<Client>(
   const given = await slot
     .call(() => call(client, args as never, { ...callContext(context), options }))
     .catch(rethrowAsOperationError);
-  // Neither shows a success, and an operation without a result would be recorded as one.
+  rejectReturnedFailure(given);
+  return given;
+}
+
+/** Neither an error nor an error response shows a success, but a call without a result would be recorded as one. */
+export function rejectReturnedFailure(given: unknown): void {
   if (given instanceof Error)
     throw new OperationError(`the operation returned an error instead of throwing it: ${messageOf(given)}`);
   if (isFailedResponse(given))
     throw new OperationError(`the operation returned a response with status ${given.status}`);
-  return given;
 }
 
 /** Recognizes a response of `fetch` by its tag, because the global `Response` is slow to load. */

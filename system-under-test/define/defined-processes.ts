@@ -161,6 +161,7 @@ function launchOf(launch: FullLaunch, options: Globals['options']): RoleLaunch {
   return {
     ...{ node: id, host, port: clientPort, peerPort, directory: dataDirectory, cluster, options, nodes },
     address: peers[id]!,
+    joins: launch.generation > 1,
     peers: nodes.filter(({ name }) => name !== id).map(({ address }) => address),
     addresses: dependencies as RoleLaunch['addresses'],
     ...{ urls: launch.urls ?? {}, services: launch.services ?? {} },

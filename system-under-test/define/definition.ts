@@ -3,6 +3,7 @@ import type { JobGuarantees } from '../contract/jobs.ts';
 import type { OptionDeclaration } from '../contract/options.ts';
 import type { StartedNode } from '../contract/topology.ts';
 import type { WatchGuarantees } from '../contract/watch.ts';
+import type { AdminDefinition, MembersDefinition } from './actions/definition.ts';
 import type { InvariantDefinition, RaceDefinition, RequestDefinition, SetupRequest } from './application/definition.ts';
 import type { MockRouteDefinition } from './mock/definition.ts';
 import type { DefinedOperations, OwnOperation } from './operations.ts';
@@ -27,6 +28,8 @@ export interface Launch {
   readonly peers: readonly string[];
   /** All nodes, this one included, in the same order on every node. */
   readonly nodes: readonly [NodeAddress, ...NodeAddress[]];
+  /** True if the node was removed and added again through `members`. It must then join the existing cluster. */
+  readonly joins?: boolean;
   /** A name that is unique to the run and the same on all nodes. */
   readonly cluster: string;
   /** The values of the system's options. */
@@ -210,7 +213,10 @@ export interface ExternalNodes {
 export type SystemDefinition<Client, Role extends string = string> = SystemParts<Client, Role> & Nodes<Client, Role>;
 
 /** A `SystemDefinition` with `requests` or `races`, which needs no `connect` and `operations`. */
-export type ApplicationDefinition<Role extends string = string> = Omit<SystemParts<never, Role>, ClientField> &
+export type ApplicationDefinition<Role extends string = string, Client = never> = Omit<
+  SystemParts<Client, Role>,
+  ClientField
+> &
   Nodes<never, Role> &
   ({ readonly requests: object } | { readonly races: object });
 
@@ -282,6 +288,10 @@ interface SystemParts<Client, Role extends string> {
   readonly setUp?: (client: Client) => unknown;
   /** The supported operations. `faultline workloads` lists the ones that each workload needs. */
   readonly operations: DefinedOperations<Client>;
+  /** For `--nemesis membership`, in a system without `roles`. `status` must report `leads`. */
+  readonly members?: MembersDefinition<Client>;
+  /** For `--nemesis admin`: actions such as a snapshot or a compaction, by name. */
+  readonly admin?: Readonly<Record<string, AdminDefinition<Client, NoInfer<Role>>>>;
   /** The load of an application, by name. With them, `defineSystem` needs no `connect` and `operations`. */
   readonly requests?: Readonly<Record<string, RequestDefinition>>;
   /** Concurrent requests for `faultline race`, by name. */

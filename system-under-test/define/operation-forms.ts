@@ -33,6 +33,11 @@ export const operationForms = {
     arguments: ['key', 'from', 'to'],
     gives: 'true if the key was set, false if it had another value',
   },
+  delete: {
+    summary: 'deletes a key',
+    arguments: ['key'],
+    gives: 'false if the system reports that the key did not exist, and otherwise true',
+  },
   'set-add': { summary: 'adds an element to a set', arguments: ['key', 'value'] },
   'set-read': {
     summary: 'reads all elements of a set',

@@ -85,6 +85,8 @@ export interface DefinedOperations<Client> {
    * was set.
    */
   readonly cas?: Call<Client, Key & { readonly from: Json; readonly to: Json }, boolean>;
+  /** Deletes the key. Returns false if the system reports that it did not exist, and otherwise true. */
+  readonly delete?: Call<Client, Key, boolean>;
   /** Adds an element to a set. */
   readonly 'set-add'?: Call<Client, Key & { readonly value: Json }, unknown>;
   /** Returns the elements of a set; an empty list if there is no set. */

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import type { Topology } from '../contract/topology.ts';
+import { actionFieldsWithFunctions, type ValidActions } from './actions/fields.ts';
 import { applicationFieldsWithFunctions, type ValidApplication } from './application/fields.ts';
 import { commonFields, roleFields } from './common-fields.ts';
 import type { ClientField, ExternalNodes, RoleDefinition, SystemDefinition } from './definition.ts';
@@ -26,6 +27,7 @@ const role = mapping({
 const definitionSchema = z.object({
   ...commonFields,
   ...applicationFieldsWithFunctions,
+  ...actionFieldsWithFunctions,
   roles: z.record(z.string(), role).optional(),
 });
 
@@ -34,9 +36,11 @@ export type ValidRole = z.output<typeof role>;
 /** A valid definition without its clients. A system file compiles to this too. */
 export type Definition = Omit<
   SystemDefinition<unknown>,
-  ClientField | keyof ValidApplication | 'summary' | 'start' | 'roles' | 'external'
+  ClientField | keyof ValidApplication | keyof ValidActions | 'summary' | 'start' | 'roles' | 'external'
 > &
+  ValidActions &
   ValidApplication & {
+    readonly ownOperations?: Readonly<Record<string, unknown>>;
     readonly summary: string;
     readonly start?:
       | SystemDefinition<unknown>['start']
@@ -60,6 +64,8 @@ const optionalFields = {
   ...{ ownOperations: true, options: true, probe: true },
   ...{ headers: true, setup: true, requests: true, invariants: true, races: true },
   requestTimeout: true,
+  members: true,
+  admin: true,
 } satisfies Record<Exclude<keyof SystemDefinition<unknown>, keyof typeof fields>, boolean>;
 
 export const hasOwnClient = <Client>({
@@ -116,7 +122,7 @@ export function validDefinition<Client>(definition: SystemDefinition<Client>, so
   return { ...definition, summary, ...parse(source, definitionSchema, definition) } as Definition;
 }
 
-const notWithRoles = ['start', 'nodes', 'ports', 'bootstrap', 'external', 'ssh', 'probe'];
+const notWithRoles = ['start', 'nodes', 'ports', 'bootstrap', 'external', 'ssh', 'probe', 'members'];
 
 /** The roles, without the parts that depend on the options of a run. @throws the source's error */
 export function declaredTopology(definition: Definition, source: Source): Topology | undefined {

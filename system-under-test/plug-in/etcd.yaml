@@ -51,6 +51,15 @@ members:
   add: { method: POST, path: /v3/cluster/member/add, body: { peerURLs: ['http://{{peer}}'] } }
   transfer: { method: POST, path: /v3/maintenance/transfer-leadership, body: { targetID: '{{member}}' } }
 
+admin:
+  # Any read returns the current revision. With `physical`, the response waits until the old revisions are removed.
+  compact:
+    run:
+      - { method: POST, path: /v3/kv/range, body: { key: AA== } }
+      - { method: POST, path: /v3/kv/compaction, body: { revision: '{{body.header.revision}}', physical: true } }
+  defragment:
+    run: { method: POST, path: /v3/maintenance/defragment, body: {} }
+
 operations:
   read:
     request:
@@ -85,6 +94,12 @@ operations:
     answers:
       - when: status = 200
         ok: body.succeeded = true
+
+  delete:
+    request: { method: POST, path: /v3/kv/deleterange, body: { key: '{{$base64encode(key)}}' } }
+    answers:
+      - when: status = 200
+        ok: $exists(body.deleted)
 
   # One key for each element.
   set-add:

@@ -1,30 +1,41 @@
-import type { Administration } from '../../../nemesis/cluster.ts';
+import type { Administration, NodeName } from '../../../nemesis/cluster.ts';
 import type { AdminCommand } from '../../../system-under-test/contract/admin.ts';
 import { type CommandContext, withConnections } from './leader-commands.ts';
 
 /** Admin commands may move data, so they take longer than ordinary requests. */
 const commandTimeoutMs = 10_000;
 
-/** Tries an admin command on each node in turn until one succeeds. Rejects with the last node's error. */
 export const administrationOf = (
-  world: CommandContext,
+  context: CommandContext,
   orders: Readonly<Record<string, AdminCommand>>,
 ): Administration => ({
   orders: () => Object.keys(orders),
-  carryOut: (order, choice) =>
-    withConnections(
-      world,
-      async (to) => {
-        let lastError: unknown;
-        for (const node of world.nodes) {
-          try {
-            return await orders[order]!.perform(to(node), choice);
-          } catch (error) {
-            lastError = error;
-          }
-        }
-        throw lastError;
-      },
-      commandTimeoutMs,
-    ),
+  carryOut: (order, choice) => carryOut(context, orders[order]!, choice),
+  isUserDefined: () => Object.values(orders).some(({ userDefined }) => userDefined !== undefined),
 });
+
+/** Tries the command on each node in turn until one succeeds. Rejects with the last node's error. */
+const carryOut = (context: CommandContext, command: AdminCommand, choice: number): Promise<string> =>
+  withConnections(
+    context,
+    async (to) => {
+      let lastError: unknown;
+      for (const node of candidates(context.nodes, command, choice)) {
+        try {
+          return await command.perform(to(node), choice);
+        } catch (error) {
+          lastError = error;
+        }
+      }
+      throw lastError;
+    },
+    command.userDefined?.timeoutMs ?? commandTimeoutMs,
+  );
+
+/** A user's action may affect only the node that it runs on, so every node must be able to come first. */
+function candidates(all: readonly NodeName[], { userDefined }: AdminCommand, choice: number): readonly NodeName[] {
+  if (userDefined === undefined) return all;
+  const { nodes = all } = userDefined;
+  const first = Math.floor(choice * nodes.length);
+  return [...nodes.slice(first), ...nodes.slice(0, first)];
+}

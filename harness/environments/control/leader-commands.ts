@@ -1,36 +1,39 @@
 /** Sends commands to the current leader, retrying until one succeeds. */
 import type { NodeName } from '../../../nemesis/cluster.ts';
 import type { NodeStatus } from '../../../system-under-test/contract/health.ts';
-import { type NodeContext, NoResponse } from '../../../system-under-test/contract/operation.ts';
+import { NoResponse } from '../../../system-under-test/contract/operation.ts';
+import type { Operator, OperatorContext } from '../../../system-under-test/contract/operator.ts';
 import { RequestContext } from '../../client/request-context.ts';
 import type { Transport } from '../../client/transport.ts';
 import { nsPerMs, sleep, type Time } from '../../support/time.ts';
 
 /** Longer than a node takes to report an indeterminate outcome. */
-const replyTimeoutMs = 3000;
+const defaultReplyTimeoutMs = 3000;
 const retryDelayMs = 50;
-/** Allows for elections, and for new servers on slow disks. */
-const commandTimeoutMs = 6000;
 
 export interface CommandContext {
   readonly time: Time;
   readonly nodes: readonly NodeName[];
+  readonly operator?: Operator;
+  readonly replyTimeoutMs?: number | undefined;
   transport(): Transport;
   leaderStatus(): Promise<NodeStatus | undefined>;
 }
 
 /** Creates the context for one command to a node, with a fresh timeout. */
-export type ConnectTo = (node: NodeName) => NodeContext;
+export type ConnectTo = (node: NodeName) => OperatorContext;
 
 /** Runs `act` with its own connections, and closes them before settling. */
 export async function withConnections<T>(
-  { time, nodes, transport: open }: CommandContext,
+  { time, nodes, transport: open, operator, replyTimeoutMs = defaultReplyTimeoutMs }: CommandContext,
   act: (to: ConnectTo) => Promise<T>,
   timeoutMs = replyTimeoutMs,
 ): Promise<T> {
   const transport = open();
   try {
-    return await act((node) => new RequestContext({ node, nodes, transport, time, timeoutMs }));
+    return await act((node) =>
+      Object.assign(new RequestContext({ node, nodes, transport, time, timeoutMs }), { operator }),
+    );
   } finally {
     await transport.close();
   }
@@ -48,10 +51,13 @@ export const retryOnLeader = (
   attempt: (leader: NodeStatus, to: ConnectTo) => Promise<string | undefined>,
 ): Promise<void> =>
   withConnections(context, async (to) => {
-    const { time, leaderStatus } = context;
+    const { time, leaderStatus, replyTimeoutMs = 0 } = context;
+    // Allows for elections, and for new servers on slow disks.
+    const commandTimeoutMs = 2 * Math.max(replyTimeoutMs, defaultReplyTimeoutMs);
     const deadlineNs = time.nowNs() + commandTimeoutMs * nsPerMs;
     let last: string | undefined = 'no leader';
     for (;;) {
+      context.operator?.stopped.throwIfAborted();
       const leader = await leaderStatus();
       if (leader !== undefined) last = await attempt(leader, to).catch(describeError);
       if (last === undefined) return;

@@ -35,7 +35,7 @@ export class MemberListManager {
   readonly #removed = new Map<NodeName, 'leaving' | 'gone'>();
 
   constructor(context: MemberListContext) {
-    this.#context = context;
+    this.#context = { ...context, replyTimeoutMs: context.members.timeoutMs };
   }
 
   /** A removed node may exit on its own, and only this class may start it. */
@@ -46,6 +46,7 @@ export class MemberListManager {
   get membership(): Membership {
     const { members } = this.#context;
     return {
+      isUserDefined: () => true,
       voters: () => this.#voters(),
       replace: (node) => this.#removeExclusively(node),
       add: (node) => this.#add(node),

@@ -18,6 +18,7 @@ import { RequestContext } from '../../client/request-context.ts';
 import { sendOnce } from '../../client/send-once.ts';
 import { TimeLimit } from '../../client/time-limit.ts';
 import type { Transport } from '../../client/transport.ts';
+import { runHostCommand } from '../../processes/host-command.ts';
 import { acceptsConnections } from '../../processes/node-process.ts';
 import { nsPerMs, type Time } from '../../support/time.ts';
 import { administrationOf } from './administration.ts';
@@ -40,7 +41,7 @@ export interface NodeControlContext {
   readonly samples: number;
   /** Called once per purpose, because a request that times out also fails those queued behind it on the connection. */
   transport(): Transport;
-  /** Where the harness reaches a node. Needed only for systems with a topology. */
+  /** Where the harness reaches a node. Needed only for systems with a topology or with actions. */
   addressOf?(node: NodeName): Endpoint | undefined;
   /** For test hooks when the harness is on another host: a node accepts them only over loopback. */
   hookTransport?(): Transport;
@@ -59,6 +60,7 @@ export class NodeControl {
   readonly #leaderTransport: Transport;
   readonly #clockTransport: Transport;
   readonly #hookTransport: Transport;
+  readonly #closed = new AbortController();
   readonly #memberList: MemberListManager | undefined;
   readonly dataLoss: DataLossTracker | undefined;
 
@@ -88,10 +90,16 @@ export class NodeControl {
       ...{ time, nodes, transport },
       status: (node: NodeName) => this.status(node, readTimeoutMs),
       leaderStatus: () => this.#leaderStatus(),
+      operator: {
+        addressOf: (node: NodeName) => this.#env.addressOf?.(node),
+        run: runHostCommand,
+        stopped: this.#closed.signal,
+      },
     };
   }
 
   async close(): Promise<void> {
+    this.#closed.abort(new Error('the cluster was stopped'));
     await Promise.all(
       [this.#statusTransport, this.#leaderTransport, this.#clockTransport, this.#hookTransport].map((one) =>
         one.close(),

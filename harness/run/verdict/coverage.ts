@@ -8,6 +8,7 @@ import type { CoverageCheck, FrequentError, MinCounts } from '../../store/run-re
 import { responseSizeCheck } from '../../store/run-record.ts';
 import { counted } from '../../support/format.ts';
 import type { Workload } from '../../workloads/workload.ts';
+import { actionCoverage } from './action-coverage.ts';
 import type { ClaimedFault, FaultClaims } from './claimed-faults.ts';
 import { frequentErrors } from './frequent-errors.ts';
 
@@ -64,6 +65,7 @@ export function coverageChecks(input: CoverageInput): CoverageCheck[] {
     // A replay may repeat a fault so briefly that no operation fits in.
     if (fault.played === undefined || windows.length > 0) checks.push(exercised(input, fault.name, windows));
   }
+  checks.push(...actionCoverage(input.history.named));
   if (input.missedReplay !== undefined)
     checks.push({ name: replayCheck, ok: false, what: input.missedReplay, cause: 'missed' });
   const skipped = input.skippedFaults?.length ?? 0;

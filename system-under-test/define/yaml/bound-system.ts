@@ -2,18 +2,17 @@ import type { NodeClocks } from '../../contract/clocks-and-disks.ts';
 import { parseDurationMs } from '../../contract/duration.ts';
 import type { External, HookName } from '../../contract/external.ts';
 import type { Health } from '../../contract/health.ts';
-import type { HttpRequest, Tls } from '../../contract/http.ts';
+import type { Tls } from '../../contract/http.ts';
 import { fieldsIn, type Json } from '../../contract/json.ts';
-import type { Candidate, Members } from '../../contract/members.ts';
 import type { NodeProcesses } from '../../contract/nodes.ts';
-import type { NodeContext, OperationContext, Perform } from '../../contract/operation.ts';
+import type { OperationContext, Perform } from '../../contract/operation.ts';
 import type { System } from '../../contract/system.ts';
 import { perform as performOverApi } from '../../kit/client/api-client.ts';
 import { leaderRole, withoutLeader } from '../../kit/client/consensus-health.ts';
 import { httpProbe } from '../../kit/client/http-probe.ts';
 import { assemble, type ClientParts } from '../assemble.ts';
 import { type ClientDefinition, clientSide } from '../client-side.ts';
-import { type Context, type Program, responseVariables } from '../compiler.ts';
+import { type Context, responseVariables } from '../compiler.ts';
 import type { Setting } from '../defined-operation.ts';
 import { describeResponse, excerpt } from '../excerpt.ts';
 import { type OperationName, parseResult } from '../operation-forms.ts';
@@ -84,9 +83,8 @@ function definitionOf(yaml: LocatedYaml, binding: Binding, directory: string): D
   const misplaced = (['install', 'readyWithin'] as const).find((name) => binding[name] !== undefined);
   if (roles === undefined && misplaced !== undefined)
     throw yaml.error([misplaced], `this field needs 'roles'; without roles, use 'start.${misplaced}'`);
-  const unsupported = (['members', 'clock'] as const).find((name) => roles && binding[name]);
-  if (unsupported !== undefined)
-    throw yaml.error([unsupported], "this field cannot be combined with 'roles'; remove one of the two");
+  if (roles && binding.clock)
+    throw yaml.error(['clock'], "this field cannot be combined with 'roles'; remove one of the two");
   const { install = '', readyWithin } = start ?? binding;
   return {
     ...binding,
@@ -134,13 +132,12 @@ type Redact = (text: string) => string;
 
 function partsOf(file: BoundFile, setting: Setting, globals: Context): ClientParts {
   const { binding, compiled, tls } = file;
-  const { members, clock } = compiled;
+  const { clock } = compiled;
   const redact = redactorOf(file.secrets);
   return {
     ...clientsIn(file, setting, globals),
     processes: processesOf(file, globals),
     ...(binding.external === undefined ? {} : { external: externalOf(file, binding.external.urls, globals) }),
-    ...(members === undefined ? {} : { members: membersOf(members, globals, redact) }),
     ...(clock === undefined ? {} : { clocks: clocksOf(clock, globals, redact) }),
     linkProbe(nonce) {
       const { probe } = binding;
@@ -247,38 +244,6 @@ const externalOf = ({ compiled, folder }: BoundFile, urls: readonly string[], gl
   hooks: Object.keys(compiled.hooks) as HookName[],
   hook: async (name, about) => String(await compiled.hooks[name]!({ ...about, ...globals })),
 });
-
-function membersOf(compiled: NonNullable<CompiledBinding['members']>, globals: Context, redact: Redact): Members {
-  const { request, voters, remove, add, transfer } = compiled;
-  const sendMemberChange =
-    (buildRequest: Program<HttpRequest>) => async (leader: NodeContext, candidate: Candidate) => {
-      const { node, peer, name } = candidate;
-      const built = await buildRequest({ node, peer, member: name, ...globals });
-      const response = await leader.http(built);
-      if (response.status !== 200)
-        throw new Error(
-          `${built.method} ${built.path} on ${leader.node}: expected HTTP 200, got ${describeResponse(response, redact)}`,
-        );
-    };
-  return {
-    async list(leader, _, peers) {
-      const response = await leader.http(await request(globals));
-      const given = await voters({ ...responseVariables(response), ...globals });
-      if (typeof given !== 'object' || given === null || Array.isArray(given))
-        throw new Error(
-          `expected the members as an object, got ${excerpt(given)} from ${describeResponse(response, redact)}`,
-        );
-      const names = given as Readonly<Record<string, Json>>;
-      return Object.entries(peers).flatMap(([node, peer]) => {
-        const name = names[node] ?? names[peer];
-        return name === undefined ? [] : [{ node, name, votes: true }];
-      });
-    },
-    remove: sendMemberChange(remove),
-    add: sendMemberChange(add),
-    ...(transfer === undefined ? {} : { transfer: sendMemberChange(transfer) }),
-  };
-}
 
 const clocksOf = (
   { request, milliseconds }: NonNullable<CompiledBinding['clock']>,

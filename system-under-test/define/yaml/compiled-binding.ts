@@ -10,8 +10,6 @@ import { type CompiledWatch, compileWatch } from './compiled-watch.ts';
 import type { Binding, Rule, Step } from './format.ts';
 import type { LocatedYaml } from './located-yaml.ts';
 
-const memberChangeNames = ['node', 'peer', 'member'];
-
 export interface CompiledStep {
   readonly request: Program<HttpRequest>;
   readonly rules: Rules;
@@ -55,12 +53,6 @@ export interface CompiledBinding {
   readonly clients: Program<Json> | undefined;
   readonly headers: Program<Readonly<Record<string, string>>>;
   readonly status: { readonly request: Program<HttpRequest>; readonly read: Program<unknown> };
-  readonly members:
-    | (Readonly<Record<'request' | 'remove' | 'add', Program<HttpRequest>>> & {
-        readonly voters: Program<unknown>;
-        readonly transfer?: Program<HttpRequest>;
-      })
-    | undefined;
   readonly clock: { readonly request: Program<HttpRequest>; readonly milliseconds: Program<unknown> } | undefined;
   readonly operations: ReadonlyMap<OperationName, readonly CompiledStep[]>;
   readonly watch: CompiledWatch | undefined;
@@ -71,10 +63,8 @@ export interface CompiledBinding {
 export function compileBinding(yaml: LocatedYaml, binding: Binding, compiler: Compiler): CompiledBinding {
   const requestAt = (field: Field, given: RequestTemplate, known: readonly string[]): Program<HttpRequest> =>
     compiler.request(field, given, known, binding.headers);
-  const { status, start, members, clock } = binding;
+  const { status, start, clock } = binding;
   const { 'feed-watch': watch, ...operations } = binding.operations;
-  const memberChangeAt = (name: 'remove' | 'add' | 'transfer', given: RequestTemplate): Program<HttpRequest> =>
-    requestAt(['members', name], given, memberChangeNames);
   const { request = { method: 'GET' as const, path: '/' }, ready = true, leads, term } = status ?? {};
   const statusFields = { ready, ...(leads === undefined ? {} : { leads }), ...(term === undefined ? {} : { term }) };
   const statusSources = Object.entries(statusFields).map(
@@ -94,13 +84,6 @@ export function compileBinding(yaml: LocatedYaml, binding: Binding, compiler: Co
     clients: binding.clients && compiler.template(['clients', 'command'], binding.clients.command, []),
     headers: compiler.template(['headers'], binding.headers, []) as Program<unknown> as CompiledBinding['headers'],
     status: { request: requestAt(['status', 'request'], request, []), read: program(`{${statusSources.join(', ')}}`) },
-    members: members && {
-      request: requestAt(['members', 'request'], members.request, []),
-      voters: compiler.onResponse(['members', 'voters'], members.voters),
-      remove: memberChangeAt('remove', members.remove),
-      add: memberChangeAt('add', members.add),
-      ...(members.transfer === undefined ? {} : { transfer: memberChangeAt('transfer', members.transfer) }),
-    },
     clock: clock && {
       request: requestAt(['clock', 'request'], clock.request, []),
       milliseconds: compiler.onResponse(['clock', 'milliseconds'], clock.milliseconds),

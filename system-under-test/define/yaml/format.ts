@@ -7,6 +7,7 @@ import { z } from 'zod';
 import type { HookName } from '../../contract/external.ts';
 import { streamFormats } from '../../contract/http.ts';
 import type { Json } from '../../contract/json.ts';
+import { actionFields } from '../actions/fields.ts';
 import { applicationFields } from '../application/fields.ts';
 import {
   commonFields,
@@ -21,8 +22,6 @@ import {
 } from '../common-fields.ts';
 import { type OperationName, operationForms } from '../operation-forms.ts';
 import { fields } from '../source.ts';
-
-const memberChange = (summary: string) => request.describe(`${summary}; it can use node, peer and member`);
 
 const outcomes = ['ok', 'failed', 'unknown', 'next', 'again'] as const;
 
@@ -248,17 +247,7 @@ export const bindingSchema = fields({
   })
     .refine((given) => !given.onlyLeaderServes || given.leads !== undefined, 'onlyLeaderServes needs leads')
     .optional(),
-  members: fields({
-    request: request.describe('requests the member list from the leader'),
-    voters: expression.describe(
-      'all voting members, as an object: the key is the node or its peer address, the value is used as `member` in remove, add and transfer',
-    ),
-    remove: memberChange('removes {{member}}'),
-    add: memberChange('adds {{node}}, which other nodes reach at {{peer}}; it starts afterwards, without data'),
-    transfer: memberChange('makes {{member}} the leader').optional(),
-  })
-    .optional()
-    .describe('requests to the leader that change the membership; changes are verified against the member list'),
+  ...actionFields,
   clock: fields({ request, milliseconds: expression.describe('milliseconds since 1970') })
     .optional()
     .describe(

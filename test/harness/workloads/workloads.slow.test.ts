@@ -59,6 +59,8 @@ class SingleCopy {
       case 'write':
         if (!(strikes && this.fault === 'lost update')) this.values.set(name, value!);
         return {};
+      case 'delete':
+        return { result: this.values.delete(name) };
       case 'cas': {
         const [from, to] = value as [Value, Value];
         if (held !== from) return { result: false };
@@ -369,6 +371,7 @@ const faultsOf: Record<string, readonly Fault[]> = {
   'fenced-lock': ['no fencing'],
   'unfenced-lock': ['two holders'],
   'write-once': ['lost update'],
+  deletes: ['lost update'],
   archive: ['lost update', 'stale read'],
   'pn-counter': ['lost update', 'done twice'],
   'unique-ids': ['done twice'],

@@ -1,4 +1,5 @@
 import { counterSimulators } from './counters.ts';
+import { deletesSimulator } from './deletes.ts';
 import { kafkaSimulator, maelstromKafkaSimulator } from './kafka.ts';
 import { logSimulator } from './logs.ts';
 import { queueSimulators } from './queues.ts';
@@ -10,6 +11,7 @@ export const collectionSimulators: Simulator[] = [
   ...setSimulators,
   ...counterSimulators,
   ...queueSimulators,
+  deletesSimulator,
   logSimulator,
   kafkaSimulator,
   maelstromKafkaSimulator,

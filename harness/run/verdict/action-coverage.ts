@@ -1,0 +1,32 @@
+/** One working action proves `admin` or `membership`, and must not hide another of the user's that never works. */
+import { fieldsIn } from '../../../system-under-test/contract/json.ts';
+import { type Injection, injectionsOf, type Note, noteOf } from '../../schedule/notes.ts';
+import type { CoverageCheck } from '../../store/run-record.ts';
+
+/** The field of each fault's target that names the action. */
+const actionFields = { admin: 'order', membership: 'change' };
+
+export function actionCoverage(notes: readonly Note[]): CoverageCheck[] {
+  const all = injectionsOf(notes);
+  return Object.entries(actionFields).flatMap(([fault, field]) => {
+    const own = all.filter((injection) => injection.fault === fault);
+    const required = new Set(own.flatMap((injection) => evidenceOf(injection)?.measured?.required ?? []));
+    return [...required].flatMap((action) => {
+      const attempts = own.filter(({ target }) => fieldsIn(target)[field] === action);
+      if (attempts.some(({ provenNs }) => provenNs !== undefined)) return [];
+      const name = `${fault} action ${action}`;
+      const failure = attempts.map(evidenceOf).findLast((evidence) => evidence !== undefined);
+      const what = `${fault} action '${action}' is unproven: ${failure?.what ?? 'it never ran; raise --time-limit'}`;
+      // Unlike `admin`, `membership` is part of `all`, where the only attempt at a change may find no majority.
+      const isExcused = fault === 'membership' && attempts.every((attempt) => overlapsOther(attempt, all));
+      return isExcused
+        ? { name, ok: true, weak: true, what: `${what} (tried only during other faults)` }
+        : { name, ok: false, what };
+    });
+  });
+}
+
+const evidenceOf = ({ startNotes }: Injection) => noteOf(startNotes.at(-1)!)?.noted.evidence;
+
+const overlapsOther = ({ fault, fromNs, healingNs = Infinity }: Injection, all: readonly Injection[]): boolean =>
+  all.some((other) => other.fault !== fault && other.fromNs < healingNs && (other.toNs ?? Infinity) > fromNs);

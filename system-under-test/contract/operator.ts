@@ -1,0 +1,30 @@
+import type { NodeContext } from './operation.ts';
+import type { Endpoint } from './topology.ts';
+
+export interface HostCommand {
+  /** The program and its arguments. */
+  readonly words: readonly string[];
+  readonly environment: Readonly<Record<string, string>>;
+  readonly directory: string | undefined;
+}
+
+export interface CommandResult {
+  /** -1 if the command was killed or did not start. */
+  readonly exitCode: number;
+  readonly stdout: string;
+  readonly stderr: string;
+}
+
+/** What an operator can do on the harness's machine, besides sending requests. */
+export interface Operator {
+  addressOf(node: string): Endpoint | undefined;
+  /** `signal` kills the command. */
+  run(command: HostCommand, signal: AbortSignal): Promise<CommandResult>;
+  /** Aborted when the cluster is stopped. */
+  readonly stopped: AbortSignal;
+}
+
+/** The context of membership changes and admin commands. */
+export interface OperatorContext extends NodeContext {
+  readonly operator?: Operator | undefined;
+}

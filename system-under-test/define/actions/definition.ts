@@ -1,0 +1,105 @@
+import type { HttpRequest } from '../../contract/http.ts';
+import type { Json } from '../../contract/json.ts';
+
+/**
+ * The node on which a membership change or an admin action runs.
+ *
+ * @example
+ * import type { ActionTarget } from 'faultline';
+ *
+ * export const compact = async ({ client }: ActionTarget<{ compact(): Promise<void> }>) => (await client()).compact();
+ */
+export interface ActionTarget<Client = unknown> {
+  /** The node's name. */
+  readonly node: string;
+  /** The node's host. */
+  readonly host: string;
+  /** The node's client port. */
+  readonly port: number;
+  /** The values of the system's options. */
+  readonly options: Readonly<Record<string, string>>;
+  /** Aborted when the action has ended or timed out. */
+  readonly signal: AbortSignal;
+  /** Connects to the node with the system's `connect`. faultline closes the client. */
+  readonly client: () => Promise<Client>;
+}
+
+interface RequestStep {
+  readonly method?: HttpRequest['method'];
+  readonly path: string;
+  readonly headers?: Readonly<Record<string, string>>;
+  readonly body?: Json;
+  readonly text?: string;
+  readonly succeeds?: string;
+}
+
+interface CommandStep {
+  readonly command: readonly string[];
+  readonly environment?: Readonly<Record<string, string>>;
+  readonly succeeds?: string;
+}
+
+/**
+ * An HTTP request or a command as in a system file, a list of them, or a function. A function fails by throwing or by
+ * returning false.
+ *
+ * @example
+ * import type { ActionDefinition } from 'faultline';
+ *
+ * export const save: ActionDefinition = { command: ['redis-cli', '-e', '-h', '{{host}}', '-p', '{{port}}', 'save'] };
+ */
+export type ActionDefinition<Client = unknown, Subject = unknown> =
+  | RequestStep
+  | CommandStep
+  | readonly (RequestStep | CommandStep)[]
+  | ((target: ActionTarget<Client>, subject: Subject) => unknown);
+
+/**
+ * An action for `--nemesis admin`, such as a snapshot or a compaction.
+ *
+ * @example
+ * import type { AdminDefinition } from 'faultline';
+ *
+ * export const compact: AdminDefinition = { run: { method: 'POST', path: '/compact' }, timeout: '30s' };
+ */
+export interface AdminDefinition<Client = unknown, Role extends string = string> {
+  /** Runs on a random node, and on the next one if it fails. */
+  readonly run: ActionDefinition<Client>;
+  /** With `roles`: the role whose nodes it runs on. Default: `clientsUse`. */
+  readonly role?: Role;
+  /** The time limit on one node. Default: `'10s'`. */
+  readonly timeout?: string;
+}
+
+interface MemberChange {
+  readonly node: string;
+  readonly peer: string;
+  readonly member: Json;
+}
+
+/**
+ * The actions of `--nemesis membership`. They run on the leader, and are repeated until the member list shows the change.
+ *
+ * @example
+ * import type { MembersDefinition } from 'faultline';
+ *
+ * export const members: MembersDefinition = {
+ *   list: async ({ host, port }) => (await fetch(`http://${host}:${port}/members`)).json(),
+ *   remove: { method: 'DELETE', path: '/members/{{member}}' },
+ *   add: { command: ['./ctl', '--server={{host}}:{{port}}', 'add', '{{node}}', '{{peer}}'] },
+ * };
+ */
+export interface MembersDefinition<Client = unknown> {
+  /** Returns the voters as an object that maps a node's name or peer address to its member id. */
+  readonly list: ActionDefinition<Client>;
+  /** A JSONata expression that extracts that object from the result of `list`. Default: `body`. */
+  readonly voters?: string;
+  /** Removes a member. A function's second argument has the `node`, its `peer` address and its id as `member`. */
+  readonly remove: ActionDefinition<Client, MemberChange>;
+  /** Adds a node, which starts afterwards, without data. */
+  readonly add: ActionDefinition<Client, MemberChange>;
+  /** Makes a member the leader. */
+  readonly transfer?: ActionDefinition<Client, MemberChange>;
+  /** The time limit of each action. Default: `'3s'`. */
+  readonly timeout?: string;
+}
