@@ -19,7 +19,7 @@ import { chooseTargets, minorityTargetSets, type TargetSet } from './targets.ts'
 export type DamageTarget = { readonly crowd: TargetSet; readonly nodes: readonly NodeName[]; readonly damage: Damage };
 
 /** Many flips likely hit a current record. A single one is less likely to also hit something that the program checks. */
-const bitCounts = [32, 8, 1] as const;
+const bitCounts = [64, 64, 64, 1] as const;
 const maxListed = 3;
 const maxMeasuredFiles = 20;
 

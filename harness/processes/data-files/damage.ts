@@ -15,7 +15,7 @@ export interface Flip {
 /** The rest of an extent from a random position. Favors the end, where a log has the records that are still current. */
 function drawPosition(extents: readonly Extent[], random: RandomSource): Extent {
   const total = extents.reduce((sum, { start, end }) => sum + end - start, 0);
-  let index = Math.floor(total * Math.sqrt(random()));
+  let index = Math.floor(total * Math.cbrt(random()));
   for (const { start, end } of extents) {
     if (start + index < end) return { start: start + index, end };
     index -= end - start;

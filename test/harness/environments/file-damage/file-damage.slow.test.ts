@@ -5,7 +5,7 @@ import { faultline, summaryOfRun, temporaryStore } from '../../../support/comman
 
 const store = temporaryStore();
 afterAll(store.remove);
-const common = ['--store', store.path, '--workload', 'archive', '--rate', '100', '--time-limit', '6s', '--seed', '1'];
+const common = ['--store', store.path, '--workload', 'archive', '--rate', '200', '--time-limit', '10s', '--seed', '1'];
 const systemAt = (path: string): string[] => [...common, '--system', join(import.meta.dirname, path)];
 
 describe.skipIf(spawnSync('python3', ['--version']).status !== 0)('disk:flip on one node (needs Python)', () => {
