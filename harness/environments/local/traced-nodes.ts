@@ -93,7 +93,8 @@ export class TracedNodes {
       canSet: (node) => this.#clocks.has(node),
       jump: (node, byMs) => clockOf(node).jump(byMs),
       setRate: (node, rate) => clockOf(node).setRate(rate),
-      reset: (node) => clockOf(node).reset(),
+      // The final heal resets every node.
+      reset: async (node) => this.#clocks.get(node)?.reset(),
       read: async (node) => clockOf(node).read(),
     };
     return { ...(this.#clocks.size > 0 && { clocks }), ...this.disks?.capabilities };
