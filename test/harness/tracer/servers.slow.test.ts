@@ -46,9 +46,12 @@ describe.skipIf(!canTrace || (missing.length > 0 && !process.env.CI))(
       expect(summary.why).toMatch(/was acknowledged.* misses/);
     });
 
-    test('without a bug passes under all of these faults', async () => {
-      const nemesis = 'clock,power,disk:error,pause';
-      const summary = await retryInconclusive((isRetry) => run(nemesis, isRetry ? '30s' : '10s', 'language=go'));
+    // A run takes one variant of `disk`. file-damage.slow.test.ts has `disk:flip` and the bug no-checksum.
+    test.each([
+      ['clock,power,disk:error,pause', '10s'],
+      ['disk:full', '4s'],
+    ])('without a bug passes under %s', async (nemesis, timeLimit) => {
+      const summary = await retryInconclusive((isRetry) => run(nemesis, isRetry ? '30s' : timeLimit, 'language=go'));
       expect(summary.verdict, summary.why).toBe('pass');
     });
 
