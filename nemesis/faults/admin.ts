@@ -22,11 +22,13 @@ export const admin = (): Fault<AdminTarget> => ({
 
   aim: ({ cluster, draw, random }) => ({ order: draw(requireAdministration(cluster).orders()), choice: random() }),
 
-  async inject({ cluster }, { order, choice }) {
+  async inject({ cluster, signal }, { order, choice }) {
     const administration = requireAdministration(cluster);
-    const measured = { order, ...(administration.isUserDefined?.() && { required: administration.orders() }) };
+    const isUserDefined = administration.isUserDefined?.();
+    const measured = { order, ...(isUserDefined && { required: administration.orders() }) };
     try {
-      return proven(await administration.carryOut(order, choice), measured);
+      const command = administration.carryOut(order, choice);
+      return proven(await (isUserDefined ? untilAborted(command, signal) : command), measured);
     } catch (error) {
       return unmeasurable(`${order} did not complete: ${(error as Error).message}`, measured);
     }
@@ -34,6 +36,15 @@ export const admin = (): Fault<AdminTarget> => ({
 
   heal: async (_, { order }) => proven('nothing to undo', { order }),
 });
+
+/** A user's timeout may be minutes, and must not delay Ctrl-C. Stopping the cluster then ends the command. */
+const untilAborted = (command: Promise<string>, signal: AbortSignal): Promise<string> =>
+  new Promise((resolve, reject) => {
+    const abort = (): void => reject(new Error('the run ended first'));
+    if (signal.aborted) abort();
+    signal.addEventListener('abort', abort);
+    void command.then(resolve, reject).finally(() => signal.removeEventListener('abort', abort));
+  });
 
 function requireAdministration({ administration }: Cluster): Administration {
   if (administration === undefined) throw new Error('admin: the system declares no admin commands');
