@@ -10,7 +10,6 @@ import { join } from 'node:path';
 import type { Cluster, Link, NodeName, Processes, ProcessState } from '../../../nemesis/cluster.ts';
 import { allLinks } from '../../../nemesis/faults/partition-shapes.ts';
 import type { NodeStatus } from '../../../system-under-test/contract/health.ts';
-import type { NodeLaunch } from '../../../system-under-test/contract/nodes.ts';
 import type { GuardedDatabase } from '../../../system-under-test/contract/service.ts';
 import {
   dependenciesOf,
@@ -31,7 +30,7 @@ import type { AssertionReport } from '../../cluster/assertions/tally.ts';
 import type { ClusterPlan, Crash, Environment, RunningCluster } from '../../cluster/environment.ts';
 import { logTail } from '../../cluster/node-log.ts';
 import { nodeSeed } from '../../cluster/node-seed.ts';
-import { allPortsOf, assignPorts, type Ports, peerPortsOf, portsPerNode } from '../../cluster/ports.ts';
+import { allPortsOf, peerPortsOf } from '../../cluster/ports.ts';
 import { redactLogs } from '../../cluster/redact-logs.ts';
 import { startOrStop } from '../../cluster/start-or-stop.ts';
 import { startInOrder } from '../../cluster/start-order.ts';
@@ -40,7 +39,7 @@ import type { SkipReason } from '../../cluster/tracing.ts';
 import { imageOf } from '../../databases/services/server-command.ts';
 import { decodableRoutes } from '../../databases/statements/protocols.ts';
 import type { RecordedStatement } from '../../diagnosis/statements.ts';
-import { assertPortsAvailable, freePorts } from '../../network/free-ports.ts';
+import { assertPortsAvailable } from '../../network/free-ports.ts';
 import { linkCapabilities, linkName } from '../../network/link-capabilities.ts';
 import { connectionCapability } from '../../network/proxy-control.ts';
 import { canIdentifySocketOwners, listenersOf } from '../../network/socket-owners.ts';
@@ -72,6 +71,7 @@ import { LocalAssertions } from './assertions/local-assertions.ts';
 import { CpuActivity } from './cpu-activity.ts';
 import { assertFaultsCanReach } from './fault-reachability.ts';
 import { InterceptedRoutes } from './intercepted-routes.ts';
+import { host, LocalAddresses } from './local-addresses.ts';
 import { localFiles } from './local-files.ts';
 import { LocalHits } from './local-hits.ts';
 import { OutsideServers } from './outside-servers.ts';
@@ -79,7 +79,6 @@ import { PortCheck } from './port-check.ts';
 import { TracedNodes } from './traced-nodes.ts';
 import { type TracerChoice, tracerFor, whySkipped } from './tracer-choice.ts';
 
-const host = '127.0.0.1';
 const readyCheckTimeoutMs = 2000;
 
 export interface LocalOptions {
@@ -137,8 +136,7 @@ export class LocalCluster implements RunningCluster {
   readonly #flipped = new Map<NodeName, Buffer>();
   /** The member list at the time a node rejoined the cluster. */
   readonly #members = new Map<NodeName, readonly NodeName[]>();
-  /** Only for systems that need fixed ports. */
-  readonly #ports = new Map<NodeName, Ports>();
+  readonly #addresses: LocalAddresses;
   /** The pid of each node's latest process, which leads its process group. */
   readonly #groupLeaders = new Map<NodeName, number>();
   readonly #upgraded = new Set<NodeName>();
@@ -146,8 +144,6 @@ export class LocalCluster implements RunningCluster {
   /** The run's databases on existing servers. */
   readonly #guarded = new Map<NodeName, GuardedDatabase>();
   readonly #outside: OutsideServers;
-  /** The ports of the proxies that nodes have been given. */
-  readonly #proxyPorts = new Set<number>();
   readonly #livePath: string;
   readonly dataDirectory: string;
   #onceNotes: readonly string[] = [];
@@ -169,6 +165,7 @@ export class LocalCluster implements RunningCluster {
   ) {
     this.#plan = plan;
     this.#time = time;
+    this.#addresses = new LocalAddresses(plan, this.#intercepted, () => this.#requireSupervisor());
     this.#keepData = keepData;
     this.#notify = notify;
     this.#headers = { 'x-faultline-cluster': this.#clusterId };
@@ -185,7 +182,7 @@ export class LocalCluster implements RunningCluster {
         time,
         dataDirectory: this.dataDirectory,
         network: {
-          ports: this.#ports,
+          ports: this.#addresses.ports,
           supervisor: () => this.#requireSupervisor(),
           processesOf: (node) => this.#processesOf(node),
         },
@@ -207,7 +204,7 @@ export class LocalCluster implements RunningCluster {
       topology: plan.system.topology,
       processes: () => [...this.#nodes.keys()].flatMap((node) => this.#processesOf(node)),
       harnessPids: () => [process.pid, this.#supervisor?.pid],
-      hasPort: (port) => this.#proxyPorts.has(port) || [...this.#ports.values()].flatMap(allPortsOf).includes(port),
+      hasPort: (port) => this.#addresses.hasPort(port),
       onError: (node) => {
         // After the start, the caller reads the error and stops its requests.
         if (!this.#outside.isStarting) return;
@@ -228,7 +225,7 @@ export class LocalCluster implements RunningCluster {
       restartWithoutData: (node) => this.#processOf(node).restartWithoutData(),
       wipe: (node) => this.#processOf(node).wipe(),
       hosts: {
-        peers: () => this.#peersOf(plan.nodes[0]!),
+        peers: () => this.#addresses.peersOf(plan.nodes[0]!),
         join: (node, members) => {
           this.#members.set(node, members);
           return this.#nodeOf(node).start();
@@ -259,8 +256,8 @@ export class LocalCluster implements RunningCluster {
   async #startProcesses(): Promise<void> {
     const { system, nodes, seed, runDirectory } = this.#plan;
     const services = await this.#reachServices();
-    await this.#choosePorts();
-    const portOf = (node: NodeName): number => services.get(node)?.port ?? this.#ports.get(node)!.clientPort;
+    await this.#addresses.choosePorts();
+    const portOf = (node: NodeName): number => services.get(node)?.port ?? this.#addresses.ports.get(node)!.clientPort;
     const dependencies = system.topology === undefined ? [] : routesOf(system.topology, false);
     const ofOnceRoles = onceNodes(system.topology).flatMap((from) =>
       dependenciesOf(system.topology!, from).map((to) => ({ from, to })),
@@ -285,7 +282,9 @@ export class LocalCluster implements RunningCluster {
         privateGates: routes.map((route) => ({ ...route, port: portOn(route) })),
         recorded: system.application === undefined ? [] : decodableRoutes(system.topology),
         probesEcho: (this.#traced?.network?.probe ?? system).probesEcho === true,
-        gates: [...this.#ports].flatMap(([node, ports]) => peerPortsOf(ports).map((port) => ({ node, port }))),
+        gates: [...this.#addresses.ports].flatMap(([node, ports]) =>
+          peerPortsOf(ports).map((port) => ({ node, port })),
+        ),
         livePath: this.#livePath,
         dataDirectory: this.#keepData ? null : this.dataDirectory,
         harnessPid: process.pid,
@@ -327,7 +326,10 @@ export class LocalCluster implements RunningCluster {
       isReady: async (node) => (await this.status(node, readyCheckTimeoutMs)) !== undefined,
       describe: (name) => ({
         ...{ name, host, port: portOf(name) },
-        address: peerAddressOf(system, name, { peers: this.#peersOf(name), addresses: this.#addresses() }),
+        address: peerAddressOf(system, name, {
+          peers: this.#addresses.peersOf(name),
+          addresses: this.#addresses.furtherAddresses(),
+        }),
       }),
       signal: this.#stopping.signal,
     });
@@ -336,7 +338,7 @@ export class LocalCluster implements RunningCluster {
   }
 
   #portCheck(): PortCheck {
-    const endpointOf = (node: NodeName): Endpoint => ({ host, port: this.#ports.get(node)!.clientPort });
+    const endpointOf = (node: NodeName): Endpoint => ({ host, port: this.#addresses.ports.get(node)!.clientPort });
     return new PortCheck({
       ...{ plan: this.#plan, time: this.#time, notify: this.#notify, signal: this.#stopping.signal, endpointOf },
       commandOf: (node) => this.#processOf(node).command,
@@ -444,7 +446,7 @@ export class LocalCluster implements RunningCluster {
   }
 
   optionalTracer(): TracedNodes | undefined {
-    // A node that has reached somebody's database must not get a second chance to.
+    // A node that has reached a database outside the run must not be started again.
     return this.#plan.traced?.isOptional && this.#trespass === undefined ? this.#traced : undefined;
   }
 
@@ -507,18 +509,6 @@ export class LocalCluster implements RunningCluster {
     return node;
   }
 
-  async #choosePorts(): Promise<void> {
-    const { system, nodes, basePort } = this.#plan;
-    const { processes } = system;
-    if (processes?.fixedPorts === undefined) return;
-    const each = portsPerNode(processes);
-    const free = await freePorts(each * nodes.length);
-    for (const [index, node] of nodes.entries()) {
-      const [first, ...others] = free.slice(each * index, each * (index + 1));
-      this.#ports.set(node, assignPorts(processes, [basePort === undefined ? first! : basePort + index, ...others]));
-    }
-  }
-
   #node(name: NodeName, index: number): LocalNode {
     const { system, nodes, seed, bugs, runDirectory, basePort, upgraded } = this.#plan;
     const logPath = join(runDirectory, files.nodeLog(name));
@@ -544,7 +534,7 @@ export class LocalCluster implements RunningCluster {
       ...(system.processes?.fixedPorts === undefined
         ? {}
         : {
-            ports: () => this.#ports.get(name)!,
+            ports: () => this.#addresses.ports.get(name)!,
             descendants: (pid) => this.#processScanner.processesOf({ name, pid }),
           }),
       wipe: () => {
@@ -555,19 +545,19 @@ export class LocalCluster implements RunningCluster {
       command: async (incarnation, generation) => {
         const { options, npmPackage, ...side } = this.#upgraded.has(name) ? upgraded! : this.#plan;
         const dependencies = dependencyAddresses(system.topology, name, (to) =>
-          this.#privateAddress({ from: name, to }),
+          this.#addresses.privateAddress({ from: name, to }),
         );
         const command = await side.system.processes!.command({
           id: name,
           generation,
           members: this.#members.get(name) ?? nodes,
           // A role with `once` has no port.
-          peers: { ...this.#peersOf(name), ...(!nodes.includes(name) && { [name]: `${host}:0` }) },
+          peers: { ...this.#addresses.peersOf(name), ...(!nodes.includes(name) && { [name]: `${host}:0` }) },
           host,
           clientPort: basePort === undefined ? 0 : basePort + index,
           ...{ peerPort: 0, ports: {} },
-          ...this.#ports.get(name),
-          addresses: this.#addresses(),
+          ...this.#addresses.ports.get(name),
+          addresses: this.#addresses.furtherAddresses(),
           dependencies,
           dataDirectory,
           ...(npmPackage === undefined ? {} : { packageFolder: join(npmPackage.home, npmPackage.path) }),
@@ -585,17 +575,17 @@ export class LocalCluster implements RunningCluster {
         launcher = await this.#traced?.start(name, userIdsOf(role?.user));
         await this.#requireSupervisor().setStarting(name, true);
         // A node may connect to its own address as soon as it listens. MongoDB leaves its replica set if that fails.
-        const port = this.#ports.get(name)?.peerPort;
+        const port = this.#addresses.ports.get(name)?.peerPort;
         if (port !== undefined) await this.#requireSupervisor().setTarget(name, { host, port });
       },
       onSpawn: async (pid) => {
         if (pid === undefined) return this.#requireSupervisor().setStarting(name, false);
         this.#groupLeaders.set(name, pid);
-        if (this.#ports.size > 0) this.#outside.watch({ name, pid });
+        if (this.#addresses.ports.size > 0) this.#outside.watch({ name, pid });
         await this.#requireSupervisor().register(name, pid);
       },
       onAddressChange: async (peerAddress) => {
-        const ports = this.#ports.get(name);
+        const ports = this.#addresses.ports.get(name);
         if (peerAddress !== undefined && ports !== undefined && this.#groupLeaders.has(name))
           await assertFaultsCanReach(
             this.#processScanner,
@@ -631,7 +621,7 @@ export class LocalCluster implements RunningCluster {
 
   /** Reference systems are single processes that know only the addresses of the proxies. */
   #observeHits(): Pick<Cluster, 'hits'> {
-    if (this.#ports.size === 0) return this.#traced === undefined ? {} : { hits: this.#traced.hits };
+    if (this.#addresses.ports.size === 0) return this.#traced === undefined ? {} : { hits: this.#traced.hits };
     const isProcess = (node: NodeName): boolean => this.#nodeOf(node) instanceof NodeProcess;
     const commandOf = (node: NodeName) => (isProcess(node) ? this.#processOf(node).command : undefined);
     this.#hits = new LocalHits({
@@ -640,7 +630,7 @@ export class LocalCluster implements RunningCluster {
       supervisor: this.#requireSupervisor(),
       outside: this.#outside,
       network: this.#traced?.network,
-      ports: this.#ports,
+      ports: this.#addresses.ports,
       isProcess,
       state: (node) => this.#nodeOf(node).state,
       processesOf: (node) => this.#processesOf(node),
@@ -668,33 +658,6 @@ export class LocalCluster implements RunningCluster {
       restart: (node) => this.#nodeOf(node).restart(),
     });
     return { upgrades };
-  }
-
-  #peersOf(from: NodeName): Record<NodeName, string> {
-    const supervisor = this.#requireSupervisor();
-    if (this.#ports.size > 0)
-      return Object.fromEntries([...this.#ports].map(([to, { peerPort }]) => [to, this.#gateTo(peerPort)]));
-    const others = this.#plan.nodes.filter((node) => node !== from);
-    return Object.fromEntries(others.map((to) => [to, `${host}:${supervisor.addressOf({ from, to }).port}`]));
-  }
-
-  #addresses(): NodeLaunch['addresses'] {
-    const gates = (ports: Ports['ports']): Record<string, string> =>
-      Object.fromEntries(Object.entries(ports).map(([name, port]) => [name, this.#gateTo(port)]));
-    return Object.fromEntries([...this.#ports].map(([node, { ports }]) => [node, gates(ports)]));
-  }
-
-  #privateAddress(link: Link): string {
-    return this.#proxyAddress(this.#intercepted.portOf(link) ?? this.#requireSupervisor().privateGate(link).port);
-  }
-
-  #gateTo(port: number): string {
-    return this.#proxyAddress(this.#plan.system.processes?.direct ? port : this.#requireSupervisor().gateTo(port).port);
-  }
-
-  #proxyAddress(port: number): string {
-    this.#proxyPorts.add(port);
-    return `${host}:${port}`;
   }
 
   #buildCluster(): Cluster {
