@@ -1,7 +1,10 @@
 /** The tracer of one process tree. It ends with the tree, and the tree with it. */
 // Not execa: this also runs in a container without node_modules.
 import { spawn } from 'node:child_process';
-import { closeSync, openSync, readSync, writeSync } from 'node:fs';
+import { randomUUID } from 'node:crypto';
+import { closeSync, openSync, readSync, rmSync, writeSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import type { Writable } from 'node:stream';
 import type { UserIds } from '../processes/os-user.ts';
 import { tracedStops } from '../support/process-table.ts';
@@ -41,8 +44,9 @@ export class Tracer {
 
   /** `directory` is a real path. */
   constructor(program: string, directory: string, interceptors: readonly Interceptor[]) {
+    const sharedMemory = join(tmpdir(), `faultline-clocks-${randomUUID()}`);
     // In its own session, so that no signal for the node or the harness reaches it. It ends when its input closes.
-    const child = spawn(program, ['serve', directory], { detached: true });
+    const child = spawn(program, ['serve', directory, sharedMemory], { detached: true });
     const errors: (Buffer | string)[] = [];
     child.stderr.on('data', (chunk: Buffer) => errors.push(chunk));
     child.on('error', ({ message }) => errors.push(message));
@@ -51,6 +55,7 @@ export class Tracer {
     this.#input = child.stdin.on('error', () => undefined);
     child.stdout.on('data', (chunk: Buffer) => this.#guard(() => this.#receive(chunk)));
     this.#ended = new Promise((resolve) => child.once('close', resolve)).then((exitCode) => {
+      rmSync(sharedMemory, { force: true }); // in case it was killed
       if (exitCode !== 0)
         this.problem ??= `it ended with ${child.signalCode ?? `exit code ${exitCode}`} ${errors.join('')}`.trim();
       for (const resolve of this.#clockReaders.splice(0)) resolve();

@@ -1,4 +1,4 @@
-// `tracer serve DIRECTORY` reads commands from standard input and writes events to standard output.
+// `tracer serve DIRECTORY NEW_FILE` reads commands from standard input and writes events to standard output.
 #include "tracer.h"
 #include <poll.h>
 #include <sys/signalfd.h>
@@ -30,6 +30,7 @@ void fail(const char *what) {
   char message[256];
   snprintf(message, sizeof message, "%s: %s", what, strerror(errno));
   emit((struct event){.type = PROBLEM}, message, NULL);
+  remove_shared();
   _exit(1);
 }
 
@@ -71,7 +72,7 @@ static void on_stop(pid_t id, int status) {
   set_paused(thread, event == PTRACE_EVENT_STOP && signal != SIGTRAP);
   if (is_ending) kill(id, SIGKILL);
   else if (thread->is_paused) ptrace(PTRACE_LISTEN, id, 0, 0);
-  else if (event == PTRACE_EVENT_SECCOMP) on_entry(thread);
+  else if (event == PTRACE_EVENT_SECCOMP && thread->state < MAPPING_CODE) on_entry(thread);
   else if (event == PTRACE_EVENT_EXEC) {
     // The thread that called execve has taken over the id of the main thread.
     unsigned long former = id;
@@ -129,7 +130,7 @@ static pid_t handle_stops(void) {
   return id;
 }
 
-static int serve(void) {
+static void serve(void) {
   static char output[1 << 16];
   setvbuf(stdout, output, _IOFBF, sizeof output);
   sigset_t signals;
@@ -138,10 +139,9 @@ static int serve(void) {
   sigaddset(&signals, SIGUSR1);
   sigprocmask(SIG_BLOCK, &signals, NULL);
   struct pollfd inputs[] = {{signalfd(-1, &signals, 0), POLLIN, 0}, {STDIN_FILENO, POLLIN, 0}};
-  create_shared();
   for (;;) {
     pid_t last = handle_stops();
-    if (last < 0 && (is_attached || is_ending)) return 0;
+    if (last < 0 && (is_attached || is_ending)) return;
     if (unflushed_since_ns && real_ns(CLOCK_MONOTONIC) - unflushed_since_ns > FLUSH_MS * 1000000L) {
       fflush(stdout);
       unflushed_since_ns = 0;
@@ -156,7 +156,11 @@ static int serve(void) {
 
 int main(int count, char **arguments) {
   if (count > 6 && !strcmp(arguments[1], "launch")) return launch(arguments + 2);
-  if (count != 3 || strcmp(arguments[1], "serve")) return 64;
+  if (count != 4 || strcmp(arguments[1], "serve")) return 64;
   directory = arguments[2];
-  return serve();
+  // If the harness is killed, the end of the input leads to the clean-up.
+  signal(SIGPIPE, SIG_IGN);
+  create_shared(arguments[3]);
+  serve();
+  remove_shared();
 }

@@ -3,19 +3,26 @@
 #include <elf.h>
 #include <sys/auxv.h>
 #include <sys/mman.h>
-#include <sys/shm.h>
 
 struct shared *shared;
-static int shared_id;
+static const char *shared_path;
+static int shared_file;
 
-// Linux lets processes attach a segment that is already marked for removal, so nothing is left after a kill.
-void create_shared(void) {
-  shared_id = shmget(IPC_PRIVATE, sizeof *shared, 0600);
-  if (shared_id < 0 || (shared = shmat(shared_id, NULL, 0)) == (void *)-1) fail("cannot create shared memory");
-  shmctl(shared_id, IPC_RMID, NULL);
+// The page of code has room for the path after the stubs.
+enum { PATH_OFFSET = 3072 };
+
+void remove_shared(void) { unlink(shared_path); }
+
+// A file, unlike a System V segment, is also in reach from another IPC namespace.
+void create_shared(const char *path) {
+  shared_path = path;
+  shared_file = open(path, O_RDWR | O_CREAT | O_EXCL, 0600);
+  if (shared_file < 0 || posix_fallocate(shared_file, 0, sizeof *shared)) fail(path);
+  shared = mmap(NULL, sizeof *shared, PROT_READ | PROT_WRITE, MAP_SHARED, shared_file, 0);
+  if (shared == MAP_FAILED) fail(path);
 }
 
-// Only clocks need the segment, which is out of reach in another IPC namespace. Otherwise a program gets private pages.
+// Only clocks need the file, which is out of reach after a chroot. Otherwise a program gets private pages.
 bool shares_memory(void) { return rules[SYS_clock_gettime].action == READ_CLOCK; }
 
 bool read_memory(pid_t id, long from, void *to, size_t size) {
@@ -66,7 +73,7 @@ void on_exec(struct thread *thread) {
   if (ptrace(PTRACE_GETREGS, thread->id, 0, &thread->saved)) return;
   errno = ENOEXEC;
   if (thread->saved.cs != 0x33) fail("a 32-bit program cannot be traced");
-  long vdso = rules[SYS_clock_gettime].action == READ_CLOCK ? vdso_of(thread->id) : 0;
+  long vdso = shares_memory() ? vdso_of(thread->id) : 0;
   if (vdso) redirect_clocks(thread, vdso);
   resume(thread, MAPPING_CODE, 0);
 }
@@ -77,39 +84,53 @@ static void share_with_user_of(pid_t id) {
   struct stat process;
   snprintf(path, sizeof path, "/proc/%d", id);
   if (stat(path, &process) || process.st_uid == geteuid()) return;
-  shmctl(shared_id, IPC_SET, &(struct shmid_ds){.shm_perm = {.uid = process.st_uid, .gid = getegid(), .mode = 0600}});
+  if (fchown(shared_file, process.st_uid, -1)) fail("cannot share the clocks with another user");
+}
+
+static void set_call(struct user_regs_struct *r, long number, const long arguments[6]) {
+  r->orig_rax = number;
+  for (int at = 0; at < 6; at++) *argument(r, at) = arguments[at];
+}
+
+static void begin_step(struct thread *thread, struct user_regs_struct *r) {
+  long private = MAP_PRIVATE | MAP_ANON | MAP_FIXED_NOREPLACE;
+  long flags = shares_memory() ? MAP_SHARED | MAP_FIXED_NOREPLACE : private;
+  if (thread->state == MAPPING_CODE)
+    set_call(r, SYS_mmap, (long[6]){CODE_ADDRESS, PAGE_SIZE, PROT_READ | PROT_EXEC, private});
+  else if (thread->state == OPENING_SHARED) {
+    patch(thread->id, CODE_ADDRESS, &thread->real_clock, sizeof(long));
+    patch(thread->id, CODE_ADDRESS + sizeof(long), __start_stubs, __stop_stubs - __start_stubs);
+    patch(thread->id, CODE_ADDRESS + PATH_OFFSET, shared_path, strlen(shared_path));
+    share_with_user_of(thread->id);
+    set_call(r, SYS_openat, (long[6]){AT_FDCWD, CODE_ADDRESS + PATH_OFFSET, O_RDWR});
+  } else if (thread->state == MAPPING_SHARED)
+    set_call(r, SYS_mmap, (long[6]){SHARED_ADDRESS, sizeof *shared, PROT_READ | PROT_WRITE, flags, thread->file});
+  else set_call(r, SYS_close, (long[6]){thread->file});
+}
+
+static enum state next_step(enum state done) {
+  if (!shares_memory()) return done == MAPPING_CODE ? MAPPING_SHARED : RUNNING;
+  return done == CLOSING_SHARED ? RUNNING : done + 1;
 }
 
 // The program's first call, which precedes any reading of a clock, is replaced by each of ours and then repeated.
 void continue_mapping(struct thread *thread) {
   struct user_regs_struct r;
   if (ptrace(PTRACE_GETREGS, thread->id, 0, &r)) return;
-  enum state next = thread->state;
-  bool is_code = next == MAPPING_CODE;
   if (thread->has_changed_registers) {
     errno = -r.rax;
-    if (r.rax != (is_code ? CODE_ADDRESS : SHARED_ADDRESS)) fail("cannot map memory into a program");
-    if (is_code && thread->real_clock) {
-      patch(thread->id, CODE_ADDRESS, &thread->real_clock, sizeof(long));
-      patch(thread->id, CODE_ADDRESS + sizeof(long), __start_stubs, __stop_stubs - __start_stubs);
-    }
+    if ((long)r.rax < 0) fail("cannot map memory into a program");
+    if (thread->state == OPENING_SHARED) thread->file = r.rax;
     r = thread->saved;
     r.rax = r.orig_rax;
     r.rip -= 2; // the length of the syscall instruction
     thread->has_changed_registers = false;
-    next = is_code ? MAPPING_SHARED : RUNNING;
+    thread->state = next_step(thread->state);
   } else if ((long)r.rax == -ENOSYS) { // an entry, and not the exit of execve
-    bool attaches = !is_code && shares_memory();
-    long flags = MAP_PRIVATE | MAP_ANON | MAP_FIXED_NOREPLACE;
-    long code[6] = {CODE_ADDRESS, PAGE_SIZE, PROT_READ | PROT_EXEC, flags, -1};
-    long unshared[6] = {SHARED_ADDRESS, sizeof *shared, PROT_READ | PROT_WRITE, flags, -1};
-    long memory[6] = {shared_id, SHARED_ADDRESS};
-    if (attaches) share_with_user_of(thread->id);
     thread->saved = r;
     thread->has_changed_registers = true;
-    r.orig_rax = attaches ? SYS_shmat : SYS_mmap;
-    for (int at = 0; at < 6; at++) *argument(&r, at) = is_code ? code[at] : attaches ? memory[at] : unshared[at];
+    begin_step(thread, &r);
   }
   ptrace(PTRACE_SETREGS, thread->id, 0, &r);
-  resume(thread, next, 0);
+  resume(thread, thread->state, 0);
 }

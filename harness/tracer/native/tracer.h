@@ -58,13 +58,18 @@ struct command {
   long type, target, values[5];
 };
 
-enum state { RUNNING, AT_GATE, QUEUED, AT_ENTRY, IN_CALL, AT_EXIT, MAPPING_CODE, MAPPING_SHARED };
+enum state {
+  RUNNING, AT_GATE, QUEUED, AT_ENTRY, IN_CALL, AT_EXIT,
+  // The calls that a new program makes for us, in order.
+  MAPPING_CODE, OPENING_SHARED, MAPPING_SHARED, CLOSING_SHARED
+};
 
 struct thread {
   pid_t id;
   enum state state;
   bool is_paused, has_changed_registers;
-  long entered_ns, real_clock;
+  long entered_ns;
+  long real_clock, file; // only until its new program has the shared memory
   struct user_regs_struct saved; // at the entry of its current call
 };
 
@@ -97,7 +102,8 @@ struct event event_of(struct thread *thread, enum event_type type);
 void emit_call(struct thread *thread, const struct rule *rule, enum event_type type, const char *path);
 
 // memory.c
-void create_shared(void);
+void create_shared(const char *path);
+void remove_shared(void);
 bool shares_memory(void);
 bool read_memory(pid_t id, long from, void *to, size_t size);
 bool write_memory(pid_t id, long to, const void *from, size_t size);

@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { processState } from '../../../harness/support/process-table.ts';
 import { realTime } from '../../../harness/support/real-time.ts';
@@ -44,6 +44,17 @@ describe.runIf(canTrace)('a traced clock', () => {
     }
     await kill();
   });
+
+  test.runIf(process.getuid?.() === 0).each(['unshare --ipc', 'setpriv --reuid 65534'])(
+    'a jump reaches a program behind %s',
+    async (wrapper) => {
+      const { ask, clock } = await start();
+      await clock.jump(2 * daySeconds * 1000);
+      expect(Number(await ask(`result = int(os.popen('${wrapper} date +%s').read())`))).toBeGreaterThan(
+        Date.now() / 1000 + daySeconds,
+      );
+    },
+  );
 
   test('only a reading of a skewed clock is evidence', async () => {
     const { ask, clock } = await start();
@@ -92,15 +103,12 @@ describe.runIf(canTrace)('a traced clock', () => {
     const { ask, pid, tracer } = await start();
     const daemon = Number(await ask("result = os.posix_spawnp('sleep', ['sleep', '999'], {}, setsid=True)"));
     const tracerPid = /TracerPid:\s+([1-9]\d*)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))![1];
-    const creators = () =>
-      readFileSync('/proc/sysvipc/shm', 'utf8')
-        .split('\n')
-        .map((line) => line.trim().split(/\s+/)[4]);
-    expect(creators()).toContain(tracerPid);
+    const sharedMemory = readFileSync(`/proc/${tracerPid}/cmdline`, 'utf8').split('\0')[3]!;
+    expect(existsSync(sharedMemory)).toBe(true);
     process.kill(Number(tracerPid), 'SIGKILL');
     await expect.poll(() => [pid, daemon].map((one) => processState(one)), patiently).toEqual(['gone', 'gone']);
-    await expect.poll(creators, patiently).not.toContain(tracerPid);
     await tracer.end();
+    expect(existsSync(sharedMemory)).toBe(false);
     expect(tracer.problem).toContain('SIGKILL');
   });
 });

@@ -35,7 +35,7 @@ export async function startTraced(command: readonly string[], directory: string,
     pid: child.pid!,
     async ask(line: string): Promise<string> {
       child.stdin.write(`${line}\n`);
-      return (await lines.next()).value;
+      return String((await lines.next()).value);
     },
     async kill() {
       await tracer.end();

@@ -2,8 +2,8 @@
 import { execFile } from 'node:child_process';
 import { backupDirectory } from '../host.ts';
 
-/** The counters of a JVM, and Node's compile cache. */
-const notData = ['/tmp/hsperfdata_*', '/var/cache/node/*'];
+/** The counters of a JVM, the tracer's shared memory, and Node's compile cache. */
+const notData = ['/tmp/hsperfdata_*', '/tmp/faultline-clocks-*', '/var/cache/node/*'];
 /** Large, and not writable for a node. */
 const skipped = ['/usr', '/faultline', backupDirectory];
 
