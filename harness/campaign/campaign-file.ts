@@ -85,7 +85,7 @@ export function defaultCampaign({ system = defaults.system, environment }: Campa
 const skewedLeaderMatrix: Matrix = { concurrency: '4n', 'time-limit': '30s' };
 
 /**
- * Only a run can tell whether its host can set a program's clocks, and whether the program reads them. All shards must
+ * Only a run can determine whether its host can set a program's clocks, and whether the program reads them. All shards must
  * plan the same runs, so these skip their fault if it does not apply.
  */
 function clockMatrices(name: string, environment: string | undefined): Matrix[] {
