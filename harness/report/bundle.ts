@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile, rm } from 'node:fs/promises';
-import { join, relative } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import { writeFileAtomic } from '../store/atomic-file.ts';
 
 /** A page's JavaScript and CSS, each self-contained. */
@@ -44,13 +44,19 @@ export async function loadBundle(page: PageName, cache = join(caches, page)): Pr
   const file = join(cache, `${await sourceDigest(page)}.json`);
   if (existsSync(file)) return JSON.parse(await readFile(file, 'utf8')) as BuiltBundle;
   const bundle = await build(page);
+  // The clone may belong to another user. The next run then builds the page again.
+  await save(bundle, file).catch(() => undefined);
+  return bundle;
+}
+
+async function save(bundle: BuiltBundle, file: string): Promise<void> {
+  const cache = dirname(file);
   await mkdir(cache, { recursive: true });
   await writeFileAtomic(file, JSON.stringify(bundle));
   for (const name of await readdir(cache)) {
     // Remove outdated bundles only. Temporary files belong to other processes.
     if (name.endsWith('.json') && join(cache, name) !== file) await rm(join(cache, name), { force: true });
   }
-  return bundle;
 }
 
 /**
