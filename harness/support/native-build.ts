@@ -37,7 +37,8 @@ export interface NativeSources {
 export class NoCompiler extends EnvironmentError {}
 
 /** Fortified headers define some of the functions that a preloaded library replaces. */
-export const commonFlags = '-std=gnu11 -O2 -Wall -Wextra -Wno-unused-parameter -U_FORTIFY_SOURCE -fno-strict-aliasing'.split(' ');
+export const commonFlags =
+  '-std=gnu11 -O2 -Wall -Wextra -Wno-unused-parameter -U_FORTIFY_SOURCE -fno-strict-aliasing'.split(' ');
 const strict = ['-Werror', '-g', '-fno-sanitize-recover=all'];
 
 const flagsOf = ({ flags, sanitizers }: Output): string[] => [

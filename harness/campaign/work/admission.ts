@@ -1,6 +1,5 @@
 /** Decides which units may go through a queue. A job selects among code that the worker has, and supplies none. */
 
-import { whyOneCopy } from '../races/jobs.ts';
 import { z } from 'zod';
 import { maelstromPrefix } from '../../../system-under-test/contract/maelstrom.ts';
 import { builtInSystems } from '../../config/built-in-systems.ts';
@@ -13,6 +12,7 @@ import { UsageError, unknownName } from '../../support/errors.ts';
 import { isModulePath } from '../../support/module-file.ts';
 import { oneLine } from '../../support/terminal.ts';
 import { workloadNamed } from '../../workloads/catalogue.ts';
+import { whyOneCopy } from '../races/jobs.ts';
 import { builtInCode } from './code-version.ts';
 import { codeOf, configCodes, outdated, usesConfig } from './fleet-code.ts';
 import type { UnitRequest, WorkUnit } from './unit.ts';

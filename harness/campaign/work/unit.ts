@@ -1,6 +1,5 @@
 /** The unit of work of `simulate`, `campaign`, `race` and `scorecard`, and the interface of whatever executes it. */
 
-import type { Setup } from './planned-programs.ts';
 import { createHash } from 'node:crypto';
 import type { RecordingRequest } from '../../race/derive/source.ts';
 import type { RaceRequest } from '../../race/plan.ts';
@@ -10,6 +9,7 @@ import type { RaceRecord } from '../../store/race-record.ts';
 import type { RunSummary } from '../../store/run-summary.ts';
 import { EnvironmentError } from '../../support/errors.ts';
 import type { SeedJob, SeedResult } from '../simulate/one-run.ts';
+import type { Setup } from './planned-programs.ts';
 
 /** One simulated seed. Nothing of it is stored. */
 export interface SeedUnit extends SeedJob {

@@ -1,6 +1,4 @@
 import { createHash } from 'node:crypto';
-import { commonFlags } from '../../support/native-build.ts';
-import { tracerFlags } from '../../tracer/build.ts';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -8,13 +6,17 @@ import type Docker from 'dockerode';
 import { systems } from '../../../system-under-test/catalogue.ts';
 import { EnvironmentError } from '../../support/errors.ts';
 import { packaged, root } from '../../support/installation.ts';
+import { commonFlags } from '../../support/native-build.ts';
+import { tracerFlags } from '../../tracer/build.ts';
 import { baseImage, imageExists } from './base-image.ts';
 import { followProgress, withProgress } from './progress.ts';
 
 export { engine } from './engine.ts';
 
 /** In a clone, these are the directories that .dockerignore leaves for a plain `docker build`. */
-const sourceDirectories = packaged ? ['dist', 'harness/tracer/native'] : ['checkers', 'harness', 'nemesis', 'system-under-test'];
+const sourceDirectories = packaged
+  ? ['dist', 'harness/tracer/native']
+  : ['checkers', 'harness', 'nemesis', 'system-under-test'];
 
 /** Each container's first process, relative to the package root. */
 export const hostProgram = relative(root, fileURLToPath(new URL('../docker/inside/main.ts', import.meta.url)));

@@ -51,7 +51,9 @@ async function startFleet() {
   let attempts = 0;
   const perform: Perform = async ({ kind, request: { seed } }) => {
     const verdict = attempts++ === 0 ? await found.promise.then(() => 'violation' as const) : 'pass';
-    return kind === 'run' ? runs[verdict] : { kind: 'seed', result: { report: { seed, verdict, hash: 'h' } as SeedReport } };
+    return kind === 'run'
+      ? runs[verdict]
+      : { kind: 'seed', result: { report: { seed, verdict, hash: 'h' } as SeedReport } };
   };
   const kept = (): string | undefined => /the evidence is in (.*)/.exec(lines.join('\n'))?.[1];
   const said = (text: string) => until(() => lines.some((line) => line.includes(text)));
