@@ -85,6 +85,11 @@ describe('a fault that takes effect', () => {
   });
 });
 
+test('a disk error that no call meets counts neither way', async () => {
+  const { inject } = await injectAndHeal(disk('error'), { failsNoCalls: true });
+  expect(inject).toMatchObject({ proven: false, unmeasurable: true });
+});
+
 describe('a skewed leader', () => {
   test.each([{ cutsNothing: true }, { skewsNothing: true }])('is refuted with %j', async (lies) => {
     const { inject } = await injectAndHeal(skewedLeader(), lies);

@@ -29,6 +29,7 @@ export interface Lies {
   readonly destroysNothing?: boolean;
   readonly recoversNothing?: boolean;
   readonly stallsNothing?: boolean;
+  readonly failsNoCalls?: boolean;
   readonly upgradesFail?: boolean;
 }
 
@@ -62,6 +63,7 @@ export class FakeCluster implements Cluster {
   readonly #cut = new Set<string>();
   readonly #shaped = new Map<string, LinkQuality>();
   readonly #outside = new Set<NodeName>();
+  readonly #failingDisks = new Set<NodeName>();
   readonly #stalledAtMs = new Map<NodeName, number>();
   readonly #upgraded = new Set<NodeName>();
   /** Called before each capability acts, with its name and target. May throw. */
@@ -87,6 +89,7 @@ export class FakeCluster implements Cluster {
       ...[...this.#cut].map((link) => `${link} cut`),
       ...[...this.#shaped.keys()].map((link) => `${link} shaped`),
       ...[...this.#outside].map((node) => `${node} outside`),
+      ...[...this.#failingDisks].map((node) => `${node} has a failing disk`),
       ...[...this.#stalledAtMs.keys()].map((node) => `${node} stalled`),
       ...[...this.#upgraded].map((node) => `${node} upgraded`),
     ];
@@ -205,6 +208,15 @@ export class FakeCluster implements Cluster {
       // Sync durations vary slightly.
       return this.#of(node).syncMs + (this.#time.nowMs() % 7) / 1000;
     },
+  };
+
+  readonly diskErrors = {
+    fail: async (node: NodeName) => {
+      this.#act(`fail-disk ${node}`);
+      if (!this.#lies.failsNoCalls) this.#failingDisks.add(node);
+    },
+    repair: async (node: NodeName) => void this.#failingDisks.delete(node),
+    failedCalls: async (node: NodeName) => (this.#failingDisks.has(node) ? ['fsync of log'] : []),
   };
 
   readonly stalls = {

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { HistoryEvent } from '../../../checkers/history/operation.ts';
 import { historyOf } from '../../../checkers/history/pairing.ts';
+import { loadBundle } from '../../../harness/report/bundle.ts';
 import { collectHistoryData } from '../../../harness/report/collect.ts';
 import { rowOf } from '../../../harness/report/data/operations.ts';
 import { readRunFiles, reportOfHistory } from '../../../harness/report/run-files.ts';
@@ -143,4 +144,10 @@ test('two processes can build a missing bundle concurrently', async () => {
   const codes = await Promise.all(builders.map(async (builder) => (await once(builder, 'exit'))[0]));
   expect(codes).toEqual([0, 0]);
   expect((await readdir(cache)).map((name) => name.replace(/^[0-9a-f]{16}/, 'digest'))).toEqual(['digest.json']);
+});
+
+test('a bundle is returned even if the cache cannot be written', async () => {
+  await writeFile(join(store, 'file'), '');
+  const { css } = await loadBundle('overview', join(store, 'file', 'cache'));
+  expect(css.length).toBeGreaterThan(1000);
 });
