@@ -180,7 +180,7 @@ export function parseNemesis(text: string, settings: FaultSettings = defaultFaul
     if (faults.some((fault) => fault.name === kind))
       return {
         kind: 'unknown',
-        why: `the fault ${kind} is listed twice: list it once, with one variant, or without a variant to get all of them`,
+        why: `the fault ${kind} is listed twice: list it once, with one variant, or without a variant to get its default ones`,
       };
     const lasting = length === undefined ? fault : withDuration(fault, length);
     if (lasting === undefined) return { kind: 'unknown', why: invalidDuration(name, length) };

@@ -49,6 +49,7 @@ export type DiskTarget = {
 /** Time for a node to write something and find its disk full. */
 const fullDiskTimeoutMs = 2000;
 const pollIntervalMs = 50;
+const exitGraceMs = 500;
 
 export const disk = (only?: DiskFaultKind): Fault<DiskTarget> => ({
   name: 'disk',
@@ -80,12 +81,13 @@ export const disk = (only?: DiskFaultKind): Fault<DiskTarget> => ({
 
   inject: (stage: Stage, target) => injectors[target.trouble](stage, target),
 
-  async heal({ cluster }: Stage, { trouble, nodes }) {
+  async heal(stage: Stage, { trouble, nodes }) {
+    const { cluster } = stage;
     const processes = required(cluster.processes);
     await Promise.all(
       nodes.map(async (node) => {
         if (trouble === 'flip') await required(cluster.diskDamage).restore(node);
-        if (trouble === 'full') await freeSpace(cluster, node);
+        if (trouble === 'full') await freeSpace(stage, node);
         if (trouble === 'error') await required(cluster.diskErrors).repair(node);
         await processes.start(node);
       }),
@@ -181,12 +183,14 @@ async function corruptData(
     : unmeasurable(`no data to corrupt: ${nodes.join(', ')}`, { refusals });
 }
 
-/**
- * A disk that is only emulated as full is freed by a restart. Kill the node, since it may not have written and stopped
- * yet.
- */
-const freeSpace = ({ processes, space }: Cluster, node: NodeName): Promise<void> =>
-  space?.leftBytes === undefined ? required(processes).kill(node) : space.free(node);
+async function freeSpace({ cluster, time }: Stage, node: NodeName): Promise<void> {
+  const space = required(cluster.space);
+  // A reference node's emulated disk is freed by a restart. Kill the node, since it may not have written and stopped yet.
+  if (space.leftBytes === undefined && space.failedCalls === undefined) return required(cluster.processes).kill(node);
+  await space.free(node);
+  // A node that has just got an error may be about to exit, and must then be restarted.
+  if ((await space.failedCalls?.(node))?.length) await time.sleep(exitGraceMs);
+}
 
 /** Not every system stops: some reject writes and keep running, or have nothing to write. */
 async function stillFull(
