@@ -4,6 +4,7 @@ import type { Cluster, HitCheck, HitObserver, NodeName, TracedRemains } from '..
 import { mockRoles } from '../../../system-under-test/contract/topology.ts';
 import type { ClusterPlan } from '../../cluster/environment.ts';
 import { dataOutside, isDiagnosticFile, noDataWritten, outsideFileNote } from '../../cluster/misses.ts';
+import { isDataFile } from '../../processes/data-files/live-data.ts';
 import type { NodeProcess } from '../../processes/node-process.ts';
 import { compileCache } from '../../support/installation.ts';
 import { type Random, randomFrom } from '../../support/random.ts';
@@ -11,6 +12,15 @@ import { TracedDisk } from '../../tracer/disk/traced-disk.ts';
 
 /** What runtimes and package managers write when a node restarts. */
 const toolCache = /\/(__pycache__|node-compile-cache|\.cache|\.npm|go-build\d*)\/|\.so$/;
+
+/** Draws the first fate of the model for every change. */
+const loseEverything: Random = () => 0;
+
+async function mayHoldData(path: string): Promise<boolean> {
+  if (toolCache.test(path)) return false;
+  // A log that cannot be read any more gets only a note.
+  return !isDiagnosticFile(path) || isDataFile(path).catch(() => false);
+}
 
 export class TracedDisks {
   /** A power loss that was applied only in part leaves a state that no machine would. */
@@ -22,6 +32,9 @@ export class TracedDisks {
   /** The starts of the paths that the harness has made the nodes write. */
   readonly #ownPaths: readonly string[];
   #hasLostPower = false;
+  #hasKilledAfterError = false;
+  /** The largest change that each node lost, the last time that it lost any. */
+  readonly #losses = new Map<NodeName, string>();
 
   constructor(plan: ClusterPlan, directoryOf: (node: NodeName) => string, processOf: (node: NodeName) => NodeProcess) {
     // The journal of a mock is the record of what an outside service has done.
@@ -51,7 +64,9 @@ export class TracedDisks {
     const diskErrors: Cluster['diskErrors'] = {
       fail: (node, calls) => this.#fail(node, { calls, code: 'EIO' }),
       repair: async (node) => {
-        if (this.of(node)?.errorCode === 'EIO') await this.#processOf(node).kill();
+        if (this.of(node)?.errorCode !== 'EIO') return;
+        this.#hasKilledAfterError ||= this.#processOf(node).state !== 'gone';
+        await this.#processOf(node).kill();
       },
       failedCalls,
     };
@@ -82,7 +97,7 @@ export class TracedDisks {
       async () => {
         for (const node of nodes)
           for (const [path, isSynced] of this.#outsideFilesOf(node))
-            if (isSynced || !(isDiagnosticFile(path) || toolCache.test(path))) return dataOutside(node, path);
+            if (isSynced || (await mayHoldData(path))) return dataOutside(node, path);
         return nodes.some((node) => this.of(node)?.isUsed) ? undefined : noDataWritten(nodes);
       };
     return { power: observe, fullDisk: observe, slowDisk: observe, stuckDisk: observe };
@@ -95,8 +110,13 @@ export class TracedDisks {
     const limits = new Set(disks.flatMap(([, disk]) => [...disk.cache.limits]));
     const mapping = disks.find(([, disk]) => disk.hasMappedFile && disk.failedCalls.size > 0);
     const model = 'power loss was modeled on XFS, and kept everything that was written before the load began';
+    const [loss = 'no node had unsynced changes when it lost power'] = Array.from(
+      this.#losses,
+      ([node, what]) => `${node} lost unsynced changes, such as: ${what}`,
+    );
     return [
-      ...(this.#hasLostPower ? [model] : []),
+      ...(this.#hasLostPower ? [`${model}; ${loss}`] : []),
+      ...(this.#hasKilledAfterError ? ['nodes were killed and restarted at the end of each disk error'] : []),
       ...Array.from(
         refused,
         (name) => `the nodes were denied ${name}, which cannot be traced, so their use of it was not tested`,
@@ -120,7 +140,11 @@ export class TracedDisks {
     const { cache, changes = 0, syncs = 0 } = this.of(node) ?? {};
     this.#hasLostPower = true;
     try {
-      return { changes, syncs, discarded: cache?.losePower(this.#random.get(node)!) ?? [] };
+      // Otherwise a short run could pass because all its power losses happened to keep the unsynced data.
+      const random = this.#losses.has(node) ? this.#random.get(node)! : loseEverything;
+      const discarded = cache?.losePower(random) ?? [];
+      if (discarded[0] !== undefined) this.#losses.set(node, discarded[0].what);
+      return { changes, syncs, discarded };
     } catch (error) {
       this.failure ??= `the power loss of ${node} could not be applied: ${(error as Error).message}`;
       throw error;

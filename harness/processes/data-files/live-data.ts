@@ -74,6 +74,12 @@ async function scanFile(file: FileHandle, size: number, earlier: FileScan | unde
   return { blocks, changed };
 }
 
+export const isDataFile = (path: string): Promise<boolean> =>
+  withFile(path, constants.O_RDONLY, async (file) => {
+    const head = await readRange(file, 0, blockBytes);
+    return head.length > 0 && holdsData(path, head);
+  });
+
 const diagnosticName = /(^|\.)(pid|lock|out|err|stdout|stderr)$|^(access|debug|error|server|stdout|stderr)\.log/i;
 const logMessage = /\b(trace|debug|info|notice|warn|warning|error)\b|^[^{]{0,40}\d\d:\d\d:\d\d/i;
 
