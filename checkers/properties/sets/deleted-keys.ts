@@ -65,6 +65,9 @@ export function deletedKeys(...none: []): Checker {
       const state = skipped.key(() => checkKey(history, parsed, evidence));
       if (state !== undefined) counts[state]++;
       if (state === 'unread') notes.add('unread', () => ['a key without a final read was not checked', operations[0]!]);
+      else
+        for (const op of unansweredFinalReads(history, Array.from(operations)))
+          notes.add('unanswered', () => ['a key was not checked on a node that did not answer its final read', op]);
     }
     const details = { ...counts, ...notes.details(), ...violations.details(history) };
     if (violations.any) return { verdict: violations.verdict(history), details };
@@ -85,6 +88,19 @@ function parse(history: History, op: number): Operation | undefined {
     f === 'write' ? (input ?? null) === null : f === 'read' && outcome === 'ok' && output === undefined;
   if (lacksValue) throw new CannotCheck(`${f} at index ${index}: expected a value, found none`);
   return operation;
+}
+
+/** One read for each node on which no final read of the key succeeded. */
+function unansweredFinalReads(history: History, operations: readonly number[]): number[] {
+  const unanswered = new Map<unknown, number>();
+  const answered = new Set<unknown>();
+  for (const op of operations.filter((one) => isFinal(history, one))) {
+    const { f, outcome, node, process } = history.operation(op);
+    if (f !== 'read') continue;
+    if (outcome === 'ok') answered.add(node ?? process);
+    else unanswered.set(node ?? process, op);
+  }
+  return [...unanswered].filter(([reader]) => !answered.has(reader)).map(([, op]) => op);
 }
 
 type KeyState = 'deleted' | 'kept' | 'indeterminate' | 'unread';
