@@ -1,9 +1,12 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, expect, test, vi } from 'vitest';
 import { canTrace } from '../../harness/tracer/traced.ts';
 import { summaryOfRun, temporaryStore } from '../../support/command-line.ts';
+import { retryInconclusive } from '../../support/retry.ts';
+
+vi.setConfig({ testTimeout: 400_000 });
 
 const store = temporaryStore();
 afterAll(store.remove);
@@ -12,7 +15,10 @@ const canRun = canTrace && spawnSync('sh', ['-c', 'command -v consul']).status =
 if (!canRun) console.warn('skipped: Consul needs Linux on x86-64, and consul on the PATH (conda-forge package consul)');
 
 async function expectPass(settings: string) {
-  const summary = await summaryOfRun('--system', 'consul', '--store', store.path, ...settings.split(' '));
+  // On a busy machine, Consul sometimes serves no final read in time, so it gets more attempts than other systems.
+  const summary = await retryInconclusive(() =>
+    summaryOfRun('--system', 'consul', '--store', store.path, ...settings.split(' ')),
+  );
   expect(summary.verdict, summary.why).toBe('pass');
   return summary;
 }
