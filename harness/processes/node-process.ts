@@ -16,6 +16,7 @@ import type { OwnedProcess } from '../support/process-scan.ts';
 import { killOrphans, processState, send, signal } from '../support/process-table.ts';
 import { oneLine } from '../support/terminal.ts';
 import { describeExit, hasExited, stopGracefully, waitForExit } from './child.ts';
+import { ExitExcuse } from './exit-excuse.ts';
 
 /** On an idle host, a node needs about 100 ms. */
 const announcementTimeoutMs = 15_000;
@@ -62,14 +63,17 @@ export interface NodeProcessOptions {
   onAddressChange(peerAddress: Address | undefined): Promise<void>;
   /** The node has no ports: it exchanges messages over its standard streams. */
   readonly usesStdio?: true;
-  /** Called when a process exits. `expected` is true if the harness killed it or called `allowExit`. */
-  onExit(pid: number, how: string, expected: boolean): void;
+  /**
+   * Called when a process exits. `expected` is true if the harness killed it or called `allowExit`, and `excused` if its
+   * `exitExcuse` applies.
+   */
+  onExit(pid: number, how: string, expected: boolean, excused?: boolean): void;
 }
 
 /** What a cluster needs of a node, which for a `service` may also be a container. */
 export type LocalNode = Pick<
   NodeProcess,
-  'name' | 'state' | 'clientAddress' | 'start' | 'kill' | 'pause' | 'resume' | 'restart' | 'allowExit' | 'halt'
+  'name' | 'state' | 'clientAddress' | 'start' | 'kill' | 'pause' | 'resume' | 'restart' | 'halt'
 >;
 
 export class NodeProcess {
@@ -82,6 +86,7 @@ export class NodeProcess {
   #clientAddress: Address | undefined;
   /** The child whose exit is expected, because it is being killed or is allowed to exit. */
   #expectedToExit: ChildProcess | undefined;
+  #exitExcuse = new ExitExcuse();
   /** The spawn error, which Node reports asynchronously. */
   #spawnError: string | undefined;
   /**
@@ -104,6 +109,11 @@ export class NodeProcess {
   /** The command of the latest process. */
   get command(): Command | undefined {
     return this.#command;
+  }
+
+  /** For disk faults. Belongs to the latest process, and does not apply to the next one. */
+  get exitExcuse(): ExitExcuse {
+    return this.#exitExcuse;
   }
 
   get state(): ProcessState {
@@ -177,10 +187,7 @@ export class NodeProcess {
     await this.start();
   }
 
-  /**
-   * Allows the current process to exit, for example on a full disk, without counting as a crash. Does not apply to the
-   * next one.
-   */
+  /** Allows the current process to exit without counting as a crash. Does not apply to the next one. */
   allowExit(): void {
     if (this.state !== 'gone') this.#expectedToExit = this.#child;
   }
@@ -229,10 +236,12 @@ export class NodeProcess {
   }
 
   async pause(): Promise<void> {
+    this.#exitExcuse.pause();
     await this.#signal('SIGSTOP');
   }
 
   async resume(): Promise<void> {
+    this.#exitExcuse.resume();
     await this.#signal('SIGCONT');
   }
 
@@ -241,6 +250,7 @@ export class NodeProcess {
     const child = spawn(command, logPath);
     this.#child = child;
     this.#command = command;
+    this.#exitExcuse = new ExitExcuse();
     if (child.pid !== undefined) child.once('exit', watchLogSize(logPath));
     child.stdin?.on('error', () => undefined); // the node may exit first
     this.#spawnError = undefined;
@@ -251,7 +261,7 @@ export class NodeProcess {
       if (child.pid !== undefined) killOrphans(child.pid);
       this.#descendantsKilled = this.#waitForSignal(child, 'SIGKILL').then(this.#options.afterExit);
       this.#descendantsKilled.catch(() => undefined); // reported where it is awaited
-      onExit(child.pid ?? 0, describeExit(child), this.#expectedToExit === child);
+      onExit(child.pid ?? 0, describeExit(child), this.#expectedToExit === child, this.#exitExcuse.applies);
       if (this.#child !== child) return;
       this.#clientAddress = undefined;
       // This fails only if the supervisor has exited, and then there are no links to update.

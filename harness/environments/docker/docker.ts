@@ -45,6 +45,7 @@ import { unwatchedNotes } from '../../databases/services/unwatched.ts';
 import { assertPortsAvailable } from '../../network/free-ports.ts';
 import { type LinkCapabilities, type Links, linkCapabilities } from '../../network/link-capabilities.ts';
 import { connectionCapability, type ProxyControl } from '../../network/proxy-control.ts';
+import { excusedExitNote } from '../../processes/exit-excuse.ts';
 import { acceptsConnections } from '../../processes/node-process.ts';
 import { withPackage } from '../../processes/npm-package.ts';
 import { SupervisedClients } from '../../processes/supervised-clients.ts';
@@ -129,6 +130,7 @@ class DockerCluster implements RunningCluster {
   /** Each node's peer address, for systems whose command line includes it. */
   #peers: Readonly<Record<NodeName, string>> = {};
   #extraAddresses: NodeLaunch['addresses'] = {};
+  readonly #excusedExits = new Set<string>();
   readonly #crashes: Omit<Crash, 'logTail'>[] = [];
   readonly #tracers: ContainerTracers;
   readonly #control: NodeControl;
@@ -478,6 +480,7 @@ class DockerCluster implements RunningCluster {
       ...this.#hits.notes,
       ...this.#tracers.notes,
       ...(this.#damaged?.notes ?? []),
+      ...this.#excusedExits,
       ...unwatchedNotes(this.#options.plan.system.topology, 'in containers'),
     ];
   }
@@ -554,9 +557,13 @@ class DockerCluster implements RunningCluster {
     return this.#hostOf(node).rpc;
   }
 
-  #onNodeExit(node: NodeName, { how, expected, oomKilled, tracerProblem }: NodeExit): void {
+  #onNodeExit(node: NodeName, { how, expected, excused, oomKilled, tracerProblem }: NodeExit): void {
     if (tracerProblem !== undefined) this.#tracers.failure ??= `tracing ${node} failed: ${tracerProblem}`;
     if (expected || this.#control.isRemoved(node) || this.#stopped !== undefined) return;
+    if (excused) {
+      this.#excusedExits.add(excusedExitNote(node, how));
+      return;
+    }
     if (this.#damaged?.excusesExit(node, how)) return;
     if (!oomKilled) this.#crashes.push({ node, atNs: this.#options.time.nowNs(), how });
     const limit = Math.round(memoryOf(this.#options.plan.system) / 2 ** 20);

@@ -140,6 +140,8 @@ export interface NodeExit {
   readonly how: string;
   /** The host killed the node, or an injected fault allows it to exit. */
   readonly expected: boolean;
+  /** The node's disk is full, or was until recently. */
+  readonly excused?: boolean | undefined;
   /** The OOM killer killed the node or one of its processes. */
   readonly oomKilled: boolean;
   readonly tracerProblem?: string | undefined;

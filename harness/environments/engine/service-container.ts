@@ -96,7 +96,7 @@ export class ServiceContainer implements LocalNode {
   kill(): Promise<void> {
     return this.#exclusively(async () => {
       if (this.#state === 'gone') return;
-      this.allowExit();
+      this.#isExitExpected = true;
       await this.#signal('KILL');
       await this.#exited;
     });
@@ -116,13 +116,9 @@ export class ServiceContainer implements LocalNode {
     await this.start();
   }
 
-  allowExit(): void {
-    this.#isExitExpected = true;
-  }
-
   halt(): Promise<void> {
     return this.#exclusively(async () => {
-      this.allowExit();
+      this.#isExitExpected = true;
       // If this fails, the container removes itself.
       await this.#container?.remove({ force: true, v: true }).catch(() => undefined);
       this.#stdin?.destroy();

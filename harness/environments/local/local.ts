@@ -45,6 +45,7 @@ import { connectionCapability } from '../../network/proxy-control.ts';
 import { canIdentifySocketOwners, listenersOf } from '../../network/socket-owners.ts';
 import { LocalClients } from '../../processes/clients.ts';
 import { localDiskDamage } from '../../processes/disk-damage.ts';
+import { excusedExitNote } from '../../processes/exit-excuse.ts';
 import { liveDirectoryOf, livePath, markData, removeData } from '../../processes/live-registry.ts';
 import {
   acceptsConnections,
@@ -131,6 +132,7 @@ export class LocalCluster implements RunningCluster {
   readonly #tracer: TracerChoice;
   readonly #traced: TracedNodes | undefined;
   readonly #damaged: DamagedNodes | undefined;
+  readonly #excusedExits = new Set<string>();
   readonly #crashes: Crash[] = [];
   /** The originals of logs in which a bit was flipped. These nodes are expected to exit. */
   readonly #flipped = new Map<NodeName, Buffer>();
@@ -417,6 +419,7 @@ export class LocalCluster implements RunningCluster {
       ...ofGuards,
       ...this.#onceNotes,
       ...(this.#damaged?.notes ?? []),
+      ...this.#excusedExits,
       ...(this.#traced?.notes ?? []),
     ];
   }
@@ -594,12 +597,14 @@ export class LocalCluster implements RunningCluster {
           );
         await this.#requireSupervisor().setTarget(name, peerAddress);
       },
-      onExit: (pid, how, expected) => {
+      onExit: (pid, how, expected, excused) => {
         this.#requireSupervisor()
           .unregister(pid)
           .catch(() => undefined); // irrelevant once the supervisor has exited
         const isExpected = expected || this.#flipped.has(name) || this.#control.isRemoved(name);
-        if (!isExpected && this.#stopped === undefined && !this.#damaged?.excusesExit(name, how))
+        if (isExpected || this.#stopped !== undefined) return;
+        if (excused) this.#excusedExits.add(excusedExitNote(name, how));
+        else if (!this.#damaged?.excusesExit(name, how))
           this.#crashes.push({ node: name, atNs: this.#time.nowNs(), how, logTail: redact(logTail(logPath)) });
       },
     };
@@ -688,10 +693,10 @@ export class LocalCluster implements RunningCluster {
     };
     const filling = space && {
       fill: (node: NodeName): Promise<void> => {
-        this.#nodeOf(node).allowExit();
+        this.#processOf(node).exitExcuse.begin();
         return space.fill(node);
       },
-      free: space.free,
+      free: (node: NodeName): Promise<void> => space.free(node).then(() => this.#processOf(node).exitExcuse.end()),
     };
     return {
       nodes,

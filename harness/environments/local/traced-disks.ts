@@ -84,7 +84,7 @@ export class TracedDisks {
       space: {
         // Overwrites fail too, as on btrfs and ZFS.
         fill: (node) => this.#fail(node, { calls: 'writes', code: 'ENOSPC' }),
-        free: async (node) => this.of(node)?.fail(undefined),
+        free: (node) => this.#free(node),
         failedCalls,
       },
       ...(this.#plan.traced!.reads && { diskErrors }),
@@ -131,9 +131,14 @@ export class TracedDisks {
     const process = this.#processOf(node);
     // A node that is starting would fail its start, which is another fault's heal.
     await process.exclusively(async () => {
-      process.allowExit();
+      process.exitExcuse.begin();
       await this.of(node)?.fail(failure);
     });
+  }
+
+  async #free(node: NodeName): Promise<void> {
+    await this.of(node)?.fail(undefined);
+    this.#processOf(node).exitExcuse.end();
   }
 
   #losePower(node: NodeName): TracedRemains {

@@ -158,7 +158,7 @@ export class ContainerHost implements Host {
 
   async fillDisk(): Promise<void> {
     await this.#process.exclusively(async () => {
-      this.#process.allowExit();
+      this.#process.exitExcuse.begin();
       await this.#watchWrites(true);
       await this.#ownDisk.fill();
     });
@@ -170,6 +170,7 @@ export class ContainerHost implements Host {
 
   async freeDisk(): Promise<void> {
     await this.#process.exclusively(async () => this.#disk?.free());
+    this.#process.exitExcuse.end();
     await this.#watchWrites(false);
   }
 
@@ -375,11 +376,11 @@ export class ContainerHost implements Host {
       onAddressChange: async (address) => {
         if (address !== undefined) this.#startedAtMs = Date.now();
       },
-      onExit: (_, how, expected) => {
+      onExit: (_, how, expected, excused) => {
         this.#log.relay();
         if (how !== 'SIGKILL' && this.#disk?.leftBytes === 0) this.#exitsOnFullDisk++;
         const oomKilled = oomKillCount() > this.#oomKillsAtStart;
-        const exit = { how, expected: expected || this.#flipped.size > 0, oomKilled };
+        const exit = { how, expected: expected || this.#flipped.size > 0, excused, oomKilled };
         if (this.#traced === undefined) this.#ended(exit);
         else void this.#traced.end().then((tracerProblem) => this.#ended({ ...exit, tracerProblem }));
       },
