@@ -19,6 +19,12 @@ options:
   election-ms:
     summary: election timeout, in milliseconds; leases last at least 1.5 times as long, in whole seconds
     default: '1000'
+  compaction-batch:
+    summary: revisions per commit of a compaction, or unset for etcd's default
+    default: unset
+  snapshot-count:
+    summary: log entries between snapshots, or unset for etcd's default
+    default: unset
 
 start:
   command:
@@ -35,6 +41,8 @@ start:
     - --strict-reconfig-check=false # otherwise adding a member requires all members to be healthy for five seconds
     - --heartbeat-interval={{$round($number(options.`election-ms`) / 10)}}
     - --election-timeout={{options.`election-ms`}}
+    - '{{options.`compaction-batch` != "unset" ? "--experimental-compaction-batch-limit=" & options.`compaction-batch`}}'
+    - '{{options.`snapshot-count` != "unset" ? "--snapshot-count=" & options.`snapshot-count`}}'
   install: apt-get install -y --no-install-recommends etcd-server
 
 status:
