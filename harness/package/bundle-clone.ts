@@ -1,6 +1,8 @@
 /** `node bundle-clone.ts DIRECTORY`: bundles the CLI of a clone for `harness/campaign/work/clone-bundle.ts`. */
-import { dirname } from 'node:path';
+import { writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 import { type Plugin, rolldown } from 'rolldown';
+import { compileCache } from '../support/installation.ts';
 import { bundlerOptions, isExternal } from './options.ts';
 import { programs } from './programs.ts';
 
@@ -13,6 +15,12 @@ const sourcePaths: Plugin = {
       .replaceAll('import.meta.filename', () => JSON.stringify(file)),
 };
 
+/** Not NODE_COMPILE_CACHE, which the user's programs would inherit. */
+const launcher = `import { enableCompileCache } from 'node:module';
+enableCompileCache(${JSON.stringify(compileCache)});
+await import('./main.js');
+`;
+
 const bundle = await rolldown({
   ...bundlerOptions,
   // A clone has these installed, and bundling them takes time.
@@ -21,3 +29,4 @@ const bundle = await rolldown({
   input: { main: 'harness/cli/main.ts', ...programs() },
 });
 await bundle.write({ dir: process.argv[2]!, format: 'esm', entryFileNames: '[name].js', comments: false });
+await writeFile(join(process.argv[2]!, 'launcher.js'), launcher);

@@ -230,7 +230,8 @@ export class NodeProcess {
     if (child !== undefined) {
       this.#expectedToExit = child;
       if (terminate) await stopGracefully(child, () => child.kill('SIGTERM'), haltGraceMs);
-      else await stopGracefully(child, () => child.stdin?.end());
+      // Without a pipe to close, nothing asks the node to exit, so there is nothing to wait for.
+      else await stopGracefully(child, () => child.stdin?.end(), child.stdin === null ? 0 : undefined);
     }
     await this.kill();
   }

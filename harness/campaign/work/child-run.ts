@@ -4,7 +4,7 @@ import { argumentsOf } from '../../run/plan.ts';
 import { errorFields, type RunSummary } from '../../store/run-summary.ts';
 import { exitCodes } from '../../support/exit-codes.ts';
 import { now } from '../../support/host.ts';
-import { compileCache, root } from '../../support/installation.ts';
+import { root } from '../../support/installation.ts';
 import { bundledCliFor } from './clone-bundle.ts';
 import type { RunResult, RunUnit } from './unit.ts';
 
@@ -31,8 +31,6 @@ export async function runInChildProcess(
     process.execPath,
     [bundled ?? launcher, ...argumentsOf(request), '--store', store, ...campaign, '--json', '--end-with-stdin'],
     {
-      // The launcher would enable the cache.
-      env: bundled === undefined ? {} : { NODE_COMPILE_CACHE: compileCache },
       stdin: 'pipe',
       stdout: 'pipe',
       stderr: 'pipe',

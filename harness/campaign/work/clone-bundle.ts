@@ -8,7 +8,6 @@ import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, readdir, rename, rm, stat, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { systems as referenceSystems } from '../../../system-under-test/catalogue.ts';
 import { configPath } from '../../config/in-use.ts';
 import { findEnvironment } from '../../environments/catalogue.ts';
 import type { RunRequest } from '../../run/plan.ts';
@@ -33,16 +32,14 @@ export async function bundledCliFor(request: RunRequest): Promise<string | undef
   if (found === undefined) return undefined;
   const markUsed = utimes(found, now(), now());
   return markUsed.then(
-    () => join(found, 'main.js'),
+    () => join(found, 'launcher.js'),
     () => undefined,
   );
 }
 
 /** Users' modules may import the sources, and containers get a copy of them. */
 export const usesOnlyOwnCode = ({ system, workload, environment }: RunRequest): boolean =>
-  findEnvironment(environment)?.nodes === 'processes' &&
-  Object.hasOwn(referenceSystems, system) &&
-  !isModulePath(workload);
+  findEnvironment(environment)?.nodes === 'processes' && !isModulePath(system) && !isModulePath(workload);
 
 /** The bundle has the path of the clone in it. */
 const stateOfSources = (): string =>

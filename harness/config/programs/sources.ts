@@ -33,11 +33,13 @@ export function filesUnder(
     const real = attempt(() => realpathSync(directory));
     if (real === undefined || visited.has(real)) return;
     visited.add(real);
-    for (const name of attempt(() => readdirSync(directory))?.sort() ?? []) {
+    const found = attempt(() => readdirSync(directory, { withFileTypes: true })) ?? [];
+    for (const entry of found.sort((a, b) => (a.name < b.name ? -1 : 1))) {
+      const { name } = entry;
       if (name.startsWith('.') || generated.includes(name) || startsWithTime.test(name)) continue;
       if (++entries > maxEntries) return;
       const path = join(directory, name);
-      if (isDirectory(path)) visit(path);
+      if (!entry.isFile() && isDirectory(path)) visit(path);
       else if (accepts(name)) paths.push(path);
     }
   }

@@ -7,8 +7,10 @@ const request = { ...defaults, system: 'raft-kv', workload: 'register', seed: 1,
 test.for([
   [{}, true],
   [{ environment: 'docker' }, false],
-  [{ system: 'etcd' }, false],
-  [{ system: 'toString' }, false],
+  [{ environment: 'simulated' }, false],
+  [{ system: 'etcd' }, true],
+  [{ system: './mine.yaml' }, true],
+  [{ system: './mine.ts' }, false],
   [{ workload: './mine.ts' }, false],
 ] as const)('a run with %j can start from the bundle: %s', ([change, expected]) => {
   expect(usesOnlyOwnCode({ ...request, ...change })).toBe(expected);
