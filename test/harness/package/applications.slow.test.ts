@@ -18,8 +18,10 @@ const dependenciesOf = (example: string): Record<string, string> =>
 const commandsOf = (page: string) => blocksOf(page).flatMap(({ text }) => text.trim().split('\n'));
 
 const npmExamples = globSync('*/package.json', { cwd: join(root, 'examples') }).map(dirname);
+/** No test runs `storage`, whose native packages are large. */
+const installed = npmExamples.filter((example) => example !== 'storage');
 /** One installation serves all examples. */
-const dependencies: Record<string, string> = Object.assign({}, ...npmExamples.map(dependenciesOf));
+const dependencies: Record<string, string> = Object.assign({}, ...installed.map(dependenciesOf));
 
 test.each(npmExamples)('%s declares the packages that it imports, in the versions that are tested', (example) => {
   const imported = globSync('**/*.{js,ts}', { cwd: join(root, 'examples', example), exclude: ['node_modules'] })
@@ -27,7 +29,7 @@ test.each(npmExamples)('%s declares the packages that it imports, in the version
     .map(([, name]) => name!)
     .filter((name) => !isBuiltin(name) && name !== 'faultline');
   expect(Object.keys(dependenciesOf(example))).toEqual(expect.arrayContaining(imported));
-  expect(dependencies).toMatchObject(dependenciesOf(example));
+  if (installed.includes(example)) expect(dependencies).toMatchObject(dependenciesOf(example));
 });
 
 test('the tutorial, which has its own test, runs the commands of tickets', () => {
