@@ -137,7 +137,9 @@ export async function runFaults(options: NemesisOptions): Promise<NemesisReport>
   const healing: HealResult =
     faults.length > 0 ? await healAll(cluster, [...tracks.keys()]) : { healed: true, troubles: [] };
   if (errors.length > 0) throw errors[0];
-  const reports = [...tracks.values()].map(reportOf);
+  const reports = [...tracks.values()].map(({ fault, evidence, skipped }) =>
+    reportOfFault(fault.name, evidence, skipped),
+  );
   return { faults: reports, faultProven: reports.every((report) => report.faultProven), endedAtMs, healing };
 }
 
@@ -246,7 +248,7 @@ async function injectAndHold(
   const holdMs = Math.max(untilMs - time.nowMs(), minHoldMs);
   const passed = time.sleep(holdMs, signal);
   if (check !== undefined) inject = await confirmHit(inject, check, stage, time.nowMs() + holdMs);
-  note(`${fault.name}-start`, { target, evidence: jsonOf(inject) });
+  note(`${fault.name}-start`, { target, evidence: evidenceAsJson(inject) });
   const isExercised =
     gentle && inject.proven ? waitForOverlap(context, lossOf(fault.name, target)) : Promise.resolve(false);
   await hold(fault, target, Promise.all([passed, isExercised]), stage);
@@ -256,7 +258,7 @@ async function injectAndHold(
   const endedAtMs = time.nowMs();
   note(`${fault.name}-stop`, { target });
   const heal = await healUntilProven(fault, target, stage);
-  note(`${fault.name}-stop`, { target, evidence: jsonOf(heal) });
+  note(`${fault.name}-stop`, { target, evidence: evidenceAsJson(heal) });
   return { startedAtMs, endedAtMs, healedAtMs: time.nowMs(), target, inject, heal };
 }
 
@@ -304,7 +306,7 @@ async function evidenceOf(act: () => Promise<Evidence>): Promise<Evidence> {
   }
 }
 
-const jsonOf = ({ proven, unmeasurable, what, measured }: Evidence): Json => ({
+export const evidenceAsJson = ({ proven, unmeasurable, what, measured }: Evidence): Json => ({
   proven,
   ...(unmeasurable === undefined ? {} : { unmeasurable }),
   what,
@@ -316,7 +318,7 @@ async function sleepUntil({ time, signal }: TrackContext, atMs: number): Promise
   if (leftMs > 0) await time.sleep(leftMs, signal);
 }
 
-function reportOf({ fault: { name }, evidence: observed, skipped }: FaultTrack): FaultReport {
+export function reportOfFault(name: string, observed: readonly Injection[], skipped = 0): FaultReport {
   const bypass = observed.find(({ inject }) => inject.miss?.kind === 'bypassed')?.inject;
   const evidence = observed.map((injection) => ({ ...injection, inject: refutedBy(bypass, injection.inject) }));
   const proven = evidence.filter(({ inject }) => inject.proven).length;

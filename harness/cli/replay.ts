@@ -102,7 +102,9 @@ async function replaySchedule(
   { environment, times, store, signal, quiet }: ReplayOptions,
 ): Promise<Replay> {
   const request = { ...schedule.request, environment: environment ?? schedule.request.environment };
-  const one = (): Promise<StoredRun> => runAndStore({ plan: plan(request), schedule, store, signal, quiet });
+  // The recorded time of a crash would miss its point.
+  const recorded = request.at === undefined && { schedule };
+  const one = (): Promise<StoredRun> => runAndStore({ plan: plan(request), ...recorded, store, signal, quiet });
   const first = await one();
   const verdicts: ExitOutcome[] = [endOf(summarise(first))];
   if (!isSimulated(request.environment)) {

@@ -20,6 +20,10 @@ import { resultsOfRun } from './run-results.ts';
 export const run: Command = {
   options: (argv: Argv) =>
     ciOptions(runOptions(argv))
+      .option('at', {
+        type: 'string',
+        describe: 'inject kill, power or disk:error at this crash point; see faultline crash --list',
+      })
       .option('base-port', {
         type: 'number',
         describe: 'client port of n1; the other nodes use the next ones; default: any free ports',
@@ -37,7 +41,8 @@ export const run: Command = {
     const ci = new CiReporter(args, flag(args, 'end-with-stdin') ? {} : process.env);
     const startedAt = now();
     try {
-      const request = runRequest(withSystem(args), freshSeed());
+      const at = text(args, 'at');
+      const request = { ...runRequest(withSystem(args), freshSeed()), ...(at !== undefined && { at }) };
       const plan = planOf(flag(args, 'drawn-faults') ? { ...request, hasDrawnFaults: true } : request);
       const summary = await runAndPrint(plan, args);
       return exitCodes[mostSevere([endOf(summary), await ci.report(resultsOfRun(plan, summary, startedAt), 'run')])];

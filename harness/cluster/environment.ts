@@ -13,6 +13,7 @@ import type { Endpoint, Role } from '../../system-under-test/contract/topology.t
 import type { Performer } from '../client/performer.ts';
 import type { Transport } from '../client/transport.ts';
 import type { ResolvedCompose } from '../config/compose-project.ts';
+import type { CrashPlan } from '../config/crash-point.ts';
 import type { Definitions } from '../config/definition-file.ts';
 import type { SystemReference } from '../config/systems.ts';
 import type { TracedCalls } from '../config/traced-calls.ts';
@@ -21,6 +22,7 @@ import type { MessageCounts } from '../store/run-record.ts';
 import type { Time } from '../support/time.ts';
 import type { MaelstromProtocol } from '../workloads/maelstrom/rpc.ts';
 import type { AssertionReport } from './assertions/tally.ts';
+import type { CrashControl } from './crash-control.ts';
 import type { SkipReason } from './tracing.ts';
 
 export interface ClusterPlan {
@@ -35,6 +37,8 @@ export interface ClusterPlan {
   readonly proxiesNodes?: boolean;
   /** What the run's faults need from a tracer, in an environment that has no other means. */
   readonly traced?: TracedCalls;
+  /** The run needs `RunningCluster.crashPoints`. */
+  readonly crash?: CrashPlan | undefined;
   /** The run needs `Cluster.fileDamage`. */
   readonly damagesFiles?: boolean;
   /** Takes over each connection of a node to a `service` or a mock, instead of the link's proxy. */
@@ -91,6 +95,7 @@ export interface RunningCluster {
   /** In a simulation: the reason that the clients share their modules with earlier runs, if they do. */
   readonly whyShared?: string | undefined;
   readonly cluster: Cluster;
+  readonly crashPoints?: CrashControl | undefined;
   /**
    * Creates the executor of one client's operations. The client closes it when it retires. If clients run in separate
    * processes, `worker` selects the process. `process` is the client's number in the history.

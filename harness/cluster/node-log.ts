@@ -23,11 +23,11 @@ export function tailOf(log: string): string {
   return isFlood ? text.slice(-maxTailLength) : text.slice(start, start + maxTailLength);
 }
 
-function endOfFile(path: string): string {
+function endOfFile(path: string, offset = 0): string {
   let file: number | undefined;
   try {
     file = openSync(path, 'r');
-    const start = Math.max(0, fstatSync(file).size - searchedBytes);
+    const start = Math.max(offset, fstatSync(file).size - searchedBytes);
     return Buffer.concat([...chunksOf(file, start, searchedBytes)]).toString();
   } catch {
     return '';
@@ -89,6 +89,12 @@ export function exitMessage(log: string): string {
   return (
     pythonError(last) ?? redisSetting(last) ?? invalidVariables(last) ?? firstOfLastErrors(last) ?? last.at(-1) ?? ''
   );
+}
+
+/** Like `exitMessage`, for the output of one process, which starts at `offset`. A Go panic may have a long stack. */
+export function exitMessageSince(path: string, offset: number): string {
+  const log = withoutPasswords(endOfFile(path, offset));
+  return (/^(panic|fatal error): .*/m.exec(log)?.[0] ?? exitMessage(log)).slice(0, maxMessageLength);
 }
 
 /** Node prints the location, the source line, a caret, the message and the stack. */

@@ -2,6 +2,7 @@ import type { Isolation } from '../../checkers/transactions/isolation.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
 import type { Workload } from '../workloads/workload.ts';
 import type { ResolvedCompose } from './compose-project.ts';
+import type { CrashPlan } from './crash-point.ts';
 import type { SystemReference } from './systems.ts';
 
 /** A run as the user requested it: the options of `faultline run`, or the fields of a campaign file. */
@@ -9,6 +10,8 @@ export interface RunRequest {
   readonly system: string;
   readonly workload: string;
   readonly nemesis: string;
+  /** The crash point at which `nemesis` is injected, instead of at random times. */
+  readonly at?: string;
   /** A swarm or the default campaign chose `nemesis`. As with `all`, a fault that does not apply is then skipped. */
   readonly hasDrawnFaults?: true;
   readonly environment: string;
@@ -36,6 +39,8 @@ export interface RunPlan {
   readonly workload: Workload;
   /** As written; `all` means every fault that is possible on the running cluster. */
   readonly nemesis: string;
+  /** Present if the request has `at`. */
+  readonly crash?: CrashPlan;
   readonly environment: string;
   /** The nodes that the run starts, or finds running. */
   readonly nodes: readonly string[];

@@ -3,6 +3,7 @@ import { invariantsChecker } from '../../checkers/properties/applications/invari
 import { type Diagnosis, diagnosisRevision } from '../store/diagnosis.ts';
 import type { Finding } from '../store/run-record.ts';
 import { anchorOf, type Correlation, correlateWithFaults } from './correlate.ts';
+import { afterCrashPoint } from './crash-point.ts';
 import type { Failure } from './failure.ts';
 import { failureOf } from './failures/failure-of.ts';
 import { faultEpisodesOf } from './fault-episodes.ts';
@@ -27,7 +28,11 @@ export function diagnose({ history, findings, facts }: FailedRun): Diagnosis | u
   if (mostSevere === undefined) return undefined;
   const { failure, finding } = mostSevere;
   const ofInvariant = finding.checker === invariantsChecker && !finding.own && diagnoseInvariant(history, facts);
-  if (ofInvariant) return ofInvariant;
+  const diagnosis = ofInvariant || diagnoseFailure(mostSevere, history, facts);
+  return facts.crashed === undefined ? diagnosis : afterCrashPoint(diagnosis, failure, facts.crashed, history);
+}
+
+function diagnoseFailure({ failure, finding }: RankedFailure, history: History, facts: RunFacts): Diagnosis {
   const { kind, headline, what, affected } = failure;
   const episodes = faultEpisodesOf(facts);
   const context: FaultContext & Partial<Correlation> =

@@ -4,6 +4,7 @@ import { injectionsOf, type Note } from '../schedule/notes.ts';
 import type { FaultSchedule } from '../schedule/schedule.ts';
 import type { RunRecord } from '../store/run-record.ts';
 import { actionsOfNotes } from './actions-of-notes.ts';
+import type { CrashedRun } from './crash-point.ts';
 import type { RecordedStatements } from './statements.ts';
 
 /** The facts about a run other than its client operations. */
@@ -20,13 +21,15 @@ export interface RunFacts {
   readonly concurrency: number | undefined;
   /** The actions that were performed and the observed leaders. Without it, faults are derived from the notes. */
   readonly schedule: FaultSchedule | undefined;
+  /** Only for a run with `--at`. */
+  readonly crashed?: CrashedRun;
   /** Known only to the process that performed the run. */
   readonly statements?: RecordedStatements | undefined;
 }
 
 /** The stored parts of a run. An imported history has neither a record nor a schedule. */
 export interface StoredRunInfo {
-  readonly run: Pick<RunRecord, 'nodes' | 'phases' | 'concurrency'> | undefined;
+  readonly run: (Pick<RunRecord, 'nodes' | 'phases' | 'concurrency'> & Partial<CrashedRun>) | undefined;
   readonly schedule: FaultSchedule | undefined;
 }
 
@@ -45,6 +48,7 @@ export function factsOf(history: History, { run, schedule }: StoredRunInfo): Run
     ...span,
     concurrency: run?.concurrency,
     schedule,
+    ...(run?.crash && { crashed: { nemesis: run.nemesis!, crash: run.crash } }),
   };
 }
 

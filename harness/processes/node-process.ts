@@ -175,6 +175,12 @@ export class NodeProcess {
     return this.killAnd(async () => undefined);
   }
 
+  /** Unlike `kill`, it does not wait for a start in progress, which then fails. */
+  async killNow(): Promise<void> {
+    if (this.#child !== undefined) await this.#killChild(this.#child);
+    await this.kill();
+  }
+
   /** Sends SIGTERM, then SIGKILL after a grace period, and starts the node again. A node that is down stays down. */
   async restart(): Promise<void> {
     const child = this.#child;

@@ -1,3 +1,4 @@
+import { formatPoint, listPoints } from '../config/crash-point.ts';
 import { describeExpected } from '../diagnosis/expected-violation.ts';
 import { invariantsIn } from '../store/invariants.ts';
 import type {
@@ -13,7 +14,7 @@ import { responseSizeCheck } from '../store/run-record.ts';
 import { verdictLine } from '../store/run-summary.ts';
 import { totalOf } from '../store/stored-runs.ts';
 import { count, counted, seconds, shellCommand } from '../support/format.ts';
-import { oneLine, type Paint, painter, type TextOptions, verdictStyle } from '../support/terminal.ts';
+import { oneLine, type Paint, painter, printable, type TextOptions, verdictStyle } from '../support/terminal.ts';
 import { paragraphsOf } from './data/explanation.ts';
 import { checkersOf, describeSuccesses, formatOptions } from './data/header.ts';
 import { undecidedReasonsOf } from './data/undecided.ts';
@@ -40,6 +41,8 @@ export function runSummary({ run, verdict, reportPath }: SummaryParts, { colour 
   const paint = painter(colour);
   const parts = [
     outcomeLines(run, verdict, paint),
+    (verdict?.diagnosis?.crashTrace ?? []).map(printable),
+    run.crash?.at === listPoints ? run.crash.points.map(formatPoint) : [],
     invariantLines(invariantsIn(verdict?.findings ?? []), paint),
     otherFindingLines(verdict),
     verdict?.verdict === 'undecided'

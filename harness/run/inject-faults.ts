@@ -1,12 +1,12 @@
 import type { Value } from '../../checkers/history/operation.ts';
-import type { Fault, Json } from '../../nemesis/fault.ts';
+import type { Fault, Json, Stage } from '../../nemesis/fault.ts';
 import { type NemesisOptions, type NemesisReport, runFaults } from '../../nemesis/nemesis.ts';
 import { schedule as scheduleOf, type Turn } from '../../nemesis/schedule.ts';
 import { servingRole } from '../../system-under-test/contract/topology.ts';
 import { playActions } from '../schedule/playback.ts';
 import { withLeader } from '../schedule/swap-leader.ts';
 import { randomFrom } from '../support/random.ts';
-import { nsPerMs, sleep } from '../support/time.ts';
+import { nsPerMs, sleep, type Time } from '../support/time.ts';
 import type { PlannedFaults, RunState } from './run-state.ts';
 import { minOkDuringFault } from './verdict/coverage.ts';
 import { minCountsOf } from './verdict/min-counts.ts';
@@ -15,6 +15,11 @@ import { minCountsOf } from './verdict/min-counts.ts';
  * How long the nemesis may overrun the time limit to inject each fault alone, and the callback for when it has done so.
  */
 export type Overtime = Required<Pick<NemesisOptions, 'maxExtensionMs' | 'onSoloPhaseEnd'>>;
+
+export const faultTime = (time: Time): Stage['time'] => ({
+  nowMs: () => time.nowNs() / nsPerMs,
+  sleep: (ms, stop) => sleep(time, ms, stop),
+});
 
 /** Injects these faults, or those of the schedule being replayed. All are healed when the promise resolves. */
 export function injectFaults(
@@ -27,7 +32,7 @@ export function injectFaults(
   const { time } = environment;
   const stage = {
     cluster: recording!.cluster,
-    time: { nowMs: () => time.nowNs() / nsPerMs, sleep: (ms: number, stop?: AbortSignal) => sleep(time, ms, stop) },
+    time: faultTime(time),
     note: (f: string, value: Json) => recorder.note(f, value as Value),
     signal: stop,
   };

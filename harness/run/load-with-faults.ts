@@ -10,6 +10,7 @@ import { followed, stagger, until, withChance } from '../workloads/generator/com
 import type { Generator } from '../workloads/generator/generator.ts';
 import { withNewClients } from '../workloads/generator/new-clients.ts';
 import type { Workload } from '../workloads/workload.ts';
+import type { CrashScript } from './crash/crash-stage.ts';
 import { HostLoadMonitor } from './host-load.ts';
 import { injectFaults, type Overtime } from './inject-faults.ts';
 import { testLiveness } from './liveness.ts';
@@ -28,18 +29,21 @@ import { sampleClocks } from './sample-clocks.ts';
  * In real time, faults and clients continue for up to twice the time limit if the host is too slow to inject each fault
  * alone. On virtual time, a system that guarantees progress must then demonstrate it under load: once with all nodes
  * healthy, once without a minority. The load ends with that check.
+ *
+ * A `script` replaces the faults, and the load lasts as long as it does.
  */
 export async function loadWithFaults(
   state: RunState,
   running: RunningCluster,
   faults: readonly Fault[],
+  script?: CrashScript,
 ): Promise<void> {
   const { plan, schedule, environment, signal, hostUsage, stopEarly: onViolation } = state.options;
   const { time } = environment;
   const clients = state.clients!;
   const recording = state.recording!;
   const limits = (schedule?.majority ?? true) ? progressLimits(state) : undefined;
-  const endNs = time.nowNs() + plan.timeLimitMs * nsPerMs;
+  const endNs = time.nowNs() + (script === undefined ? plan.timeLimitMs : maxScriptMs) * nsPerMs;
 
   const loadOver = new AbortController();
   const clientsFailed = new AbortController();
@@ -80,8 +84,13 @@ export async function loadWithFaults(
     recording.faultsEnded(state.nemesis.endedAtMs);
     if (limits !== undefined) await checkProgress(state, running, { endNs, limits, stop: stopFaults });
   };
-  const faultsAndProgress = injectAndCheck().finally(() => {
-    if (limits !== undefined) loadOver.abort();
+  const follow = async (given: CrashScript): Promise<void> => {
+    given.stage.stop = stopFaults;
+    await given.duringLoad();
+    state.nemesis = given.stage.report;
+  };
+  const faultsAndProgress = (script === undefined ? injectAndCheck() : follow(script)).finally(() => {
+    if ((limits ?? script) !== undefined) loadOver.abort();
   });
   const sampling = sampleClocks(running.cluster, time, state.clocks, Promise.allSettled([load, faultsAndProgress]));
 
@@ -102,6 +111,8 @@ export async function loadWithFaults(
   if (stopEarly?.aborted) state.stopEarly(String(stopEarly.reason));
 }
 
+/** Each wait of a script has its own limit. */
+const maxScriptMs = 24 * 3_600_000;
 const crashPollMs = 250;
 const failurePollMs = 25;
 

@@ -23,6 +23,7 @@ import { fitToSystem } from '../workloads/fit-to-system.ts';
 import { atIsolation, isolationOf, levelNamed } from '../workloads/isolation.ts';
 import { maelstromWorkload } from '../workloads/maelstrom/catalogue.ts';
 import type { Workload } from '../workloads/workload.ts';
+import { crashPlanOf } from './crash/crash-plan.ts';
 
 export type { RunPlan, RunRequest };
 
@@ -96,6 +97,7 @@ export function plan(request: RunRequest): RunPlan {
     workload: withTimeoutOf(timed, atIsolation(workload, isolation)),
     ...(isolation === undefined ? {} : { isolation }),
     nemesis: request.nemesis,
+    ...(request.at !== undefined && { crash: crashPlanOf(request, configured, nodes) }),
     environment: request.environment,
     nodes,
     concurrency: Math.min(requested, workload.concurrencyMax ?? requested),
@@ -305,6 +307,7 @@ export function argumentsOf(request: RunRequest): string[] {
   return [
     'run',
     ...['--system', request.system, '--workload', request.workload, '--nemesis', request.nemesis],
+    ...(request.at === undefined ? [] : ['--at', request.at]),
     ...['--environment', request.environment, '--nodes', String(request.nodes), '--concurrency', request.concurrency],
     ...['--rate', String(request.rate), '--time-limit', request.timeLimit, '--seed', String(request.seed)],
     ...request.bugs.flatMap((bug) => ['--bug', bug]),

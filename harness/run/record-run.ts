@@ -51,6 +51,7 @@ export function recordOf(state: RunState): RunRecord {
     opsPerSecond: opsPerSecond(state),
     faults: faultsIn(state),
     ...(skippedFaults.length > 0 && { skippedFaults }),
+    ...(state.crash && { crash: state.crash }),
     schedule: state.nemesis === undefined ? [...state.plannedFaults.steps] : stepsOf(state.nemesis),
     ...(lag === undefined ? {} : { loopLag: lag }),
     clocks: state.clocks,

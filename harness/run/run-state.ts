@@ -7,6 +7,7 @@ import type { Crash, Environment } from '../cluster/environment.ts';
 import type { RecordedStatement } from '../diagnosis/statements.ts';
 import type { ScheduleRecording } from '../schedule/recording.ts';
 import type { Schedule } from '../schedule/schedule.ts';
+import type { CrashRecord } from '../store/crash-record.ts';
 import type { ClockSample, MessageCounts, RunRecord, ScheduleStep, SkippedFault, Tested } from '../store/run-record.ts';
 import type { Clients } from './clients.ts';
 import type { HostLoad, HostUsage } from './host-load.ts';
@@ -89,6 +90,9 @@ export class RunState {
   recording: ScheduleRecording | undefined;
   plannedFaults: PlannedFaults = { names: [], steps: [] };
   nemesis: NemesisReport | undefined;
+  /** Only for a run with `--at`. */
+  crash: CrashRecord | undefined;
+  readonly crashNotes: string[] = [];
   readonly clocks: ClockSample[] = [];
   /** The reason that not all nodes were serving long after every fault was healed. Undefined if they were. */
   notConverged: string | undefined;

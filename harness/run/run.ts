@@ -14,6 +14,9 @@ import { EnvironmentError } from '../support/errors.ts';
 import { randomFrom } from '../support/random.ts';
 import { nsPerMs, sleep } from '../support/time.ts';
 import { Clients } from './clients.ts';
+import { type CrashScript, CrashStage } from './crash/crash-stage.ts';
+import { Observation } from './crash/observation.ts';
+import { PointTest } from './crash/point-test.ts';
 import { healJournal } from './heal-journal.ts';
 import { InvariantChecks } from './invariant-checks.ts';
 import { forLaterPhase, loadWithFaults } from './load-with-faults.ts';
@@ -86,11 +89,15 @@ async function runPhases(options: RunOptions): Promise<RunState> {
     state.whyShared = running.whyShared;
     state.tested = running.tested?.() ?? [];
     state.environmentNotes = running.notes?.() ?? [];
+    const script = crashScriptOf(state, started);
     const selection =
-      schedule === undefined ? withConfig(definitions?.config, () => selectFaults(plan, cluster, running)) : noFaults;
+      (schedule ?? script) === undefined
+        ? withConfig(definitions?.config, () => selectFaults(plan, cluster, running))
+        : noFaults;
 
     state.phase('ready');
-    const statuses = await waitUntilReady(state, started);
+    const continues = script === undefined || (await script.afterStart());
+    const statuses = continues ? await waitUntilReady(state, started) : undefined;
     if (statuses !== undefined) {
       const served = clientNodes(plan.system.topology, plan.nodes);
       const server = serverIn(plan.system.health, new Map(served.map((node) => [node, statuses.get(node)])));
@@ -106,7 +113,7 @@ async function runPhases(options: RunOptions): Promise<RunState> {
       if (running.beginLoad !== undefined) await running.beginLoad(options.signal);
       const clients = startClients(state, running, leader);
       try {
-        await loadWithFaults(state, running, faults);
+        await loadWithFaults(state, running, faults, script);
       } finally {
         unhealed = await healRemaining(state, running);
       }
@@ -156,11 +163,19 @@ async function runPhases(options: RunOptions): Promise<RunState> {
       ...tracingNotes(state, running),
       ...state.securityNotes,
       ...changedServers(state),
+      ...state.crashNotes,
       ...state.finalNotes,
     ];
     state.end();
   }
   return state;
+}
+
+function crashScriptOf(state: RunState, started: StartedSystem): CrashScript | undefined {
+  const { crash } = state.options.plan;
+  if (crash === undefined) return undefined;
+  const stage = new CrashStage(state, started);
+  return crash.targets.length === 0 ? new Observation(stage) : new PointTest(stage);
 }
 
 async function secure(state: RunState, started: StartedSystem): Promise<void> {
@@ -227,6 +242,7 @@ function clusterPlan({ plan, runDirectory, storeDirectory, basePort, journal }: 
     clientProcesses,
     journal,
     protocol: workload.maelstrom,
+    crash: plan.crash,
     damagesFiles: damagesFiles(plan.nemesis, system),
     ...where,
     ...upgraded,
@@ -336,10 +352,12 @@ function diskFullError([crash]: readonly Crash[]): string | undefined {
 }
 
 /** A server that exits before it ever served is more likely misconfigured than buggy. */
-function neverStarted({ notReady, options }: RunState, [crash]: readonly Crash[]): string | undefined {
+function neverStarted(state: RunState, [crash]: readonly Crash[]): string | undefined {
+  const { notReady, options } = state;
   const { plan, runDirectory } = options;
   const isReference = isSimulated(plan.environment) && plan.system.simulation !== undefined;
-  if (notReady === undefined || crash === undefined || isReference) return undefined;
+  if (notReady === undefined || crash === undefined || isReference || state.crash?.failure !== undefined)
+    return undefined;
   const { node, how, logTail } = crash;
   const log = `its log ${runDirectory && `${runDirectory}/${node}.log `}ends with: ${exitMessage(logTail)}`;
   return `node ${node} did not start: it terminated with ${how} before the cluster was ready; ${log}`;

@@ -13,6 +13,7 @@ export function tracedCallsOf({
   tracerObstacle,
 }: Pick<RunOptions, 'plan' | 'schedule' | 'tracerObstacle'>): TracedCalls {
   const calls = { ...tracedCallsFor(plan.nemesis, plan.system, plan.nodes), obstacle: tracerObstacle };
+  if (plan.crash !== undefined) return { ...calls, storage: true, reads: false, isOptional: false };
   if (plan.request.hasDrawnFaults) calls.isOptional = true;
   if (schedule === undefined) return { ...calls, clock: calls.clock && clockAssumptionOf(plan) === undefined };
   const clock = calls.clock && schedule.actions.some(({ kind }) => clockKind.actions.includes(kind));

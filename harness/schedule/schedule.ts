@@ -73,6 +73,7 @@ const request = z.strictObject({
   system: z.string(),
   workload: z.string(),
   nemesis: z.string(),
+  at: z.string().exactOptional(),
   hasDrawnFaults: z.literal(true).exactOptional(),
   environment: z.string(),
   nodes: z.number(),

@@ -74,6 +74,8 @@ export const diagnosisSchema = z.object({
   expected: expected.exactOptional(),
   association: association.exactOptional(),
   invariant: violatedInvariant.exactOptional(),
+  /** After a crash point, line by line: the last file operations, what was discarded, and the consequences. */
+  crashTrace: z.array(z.string()).exactOptional(),
   /** In time order. Four to ten lines, or more for an invariant. */
   story: z.array(storyLine),
   /** The operations of the counterexample in time order. */

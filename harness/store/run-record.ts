@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import type { Finding as CheckerFinding } from '../../checkers/checker.ts';
+import { crashRecordSchema } from './crash-record.ts';
 import { diagnosisSchema } from './diagnosis.ts';
 
 /**
@@ -119,8 +120,9 @@ export const runRecordSchema = z.object({
   command: z.array(z.string()),
   /** For a run on a worker: the files that were not sent, or were sent without their beginning. */
   leftOut: z.array(z.string()).exactOptional(),
-  /** Both only for Maelstrom nodes. */
+  /** Only for Maelstrom nodes. */
   messages: messageCounts.exactOptional(),
+  /** Absent if the default counts apply. */
   minCounts: minCounts.exactOptional(),
   phases: z.array(phase),
   /** Counts by phase, then by `f`. */
@@ -129,6 +131,7 @@ export const runRecordSchema = z.object({
   opsPerSecond: z.number(),
   faults: z.array(faultRecord),
   skippedFaults: z.array(skippedFaultSchema).exactOptional(),
+  crash: crashRecordSchema.exactOptional(),
   schedule: z.array(scheduleStep),
   /** The harness's event loop lag. High lag weakens the real-time order of the history. */
   loopLag: z.object({ p50Ms: z.number(), p99Ms: z.number(), maxMs: z.number() }).exactOptional(),

@@ -26,6 +26,8 @@ export interface RunSummary {
   readonly faults: readonly FaultRecord[];
   /** The faults that the verdict does not cover, each with the reason and the remedy. */
   readonly skippedFaults?: RunRecord['skippedFaults'];
+  /** With `--at`: the crashes, and the crash points that were observed. */
+  readonly crash?: RunRecord['crash'];
   readonly opsPerSecond: number;
   /** By operation name, for the load phase. */
   readonly latencies?: VerdictRecord['latencies'];
@@ -77,6 +79,7 @@ export const summarise = ({
   operations: run.operations,
   faults: run.faults,
   ...(run.skippedFaults && { skippedFaults: run.skippedFaults }),
+  ...(run.crash && { crash: run.crash }),
   opsPerSecond: run.opsPerSecond,
   ...(verdict.latencies && { latencies: verdict.latencies }),
   ...errorFields(infrastructureError),

@@ -38,6 +38,7 @@ const request = z.strictObject({
   system: name,
   workload: name,
   nemesis: words(2000),
+  at: words(4000).optional(),
   environment: name,
   nodes: z.int().positive(),
   concurrency: name,
@@ -56,7 +57,7 @@ const request = z.strictObject({
 const patterns = z.array(z.string().max(1000)).max(1000);
 
 const raceRequest = request
-  .omit({ concurrency: true, rate: true, bugs: true, isolation: true, hasDrawnFaults: true })
+  .omit({ at: true, concurrency: true, rate: true, bugs: true, isolation: true, hasDrawnFaults: true })
   .extend({
     workload: z.literal('races'),
     preemptions: z.int(),

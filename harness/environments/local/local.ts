@@ -70,6 +70,7 @@ import { observeUpgrades, upgradesOf } from '../control/upgrades.ts';
 import { ServiceContainer } from '../engine/service-container.ts';
 import { LocalAssertions } from './assertions/local-assertions.ts';
 import { CpuActivity } from './cpu-activity.ts';
+import type { CrashPoints } from './crash-points.ts';
 import { assertFaultsCanReach } from './fault-reachability.ts';
 import { InterceptedRoutes } from './intercepted-routes.ts';
 import { host, LocalAddresses } from './local-addresses.ts';
@@ -314,17 +315,19 @@ export class LocalCluster implements RunningCluster {
           error.message = portCheck.explainExit(node, error.message);
           throw error;
         });
-    await startInOrder({
+    const { crashPoints } = this;
+    const tolerate: CrashPoints['tolerate'] = (work, part) => crashPoints?.tolerate(work, part) ?? work;
+    const starting = startInOrder({
       plan: this.#plan,
       time: this.#time,
-      start: (group) => Promise.all(group.map(startExplained)),
+      start: (group) => Promise.all(group.map((node) => tolerate(startExplained(node), 'node'))),
       untilListening: (group) => portCheck.untilListening(group),
       runOnce: (role) =>
         runOnceRole(role, this.#processOf(role.nodes[0]!), {
           ...{ plan: this.#plan, time: this.#time },
           ...{ notify: this.#notify, signal: this.#stopping.signal },
         }).then(() => this.#assertContained()),
-      state: (node) => this.#nodeOf(node).state,
+      state: (node) => (crashPoints?.isRestarting ? 'running' : this.#nodeOf(node).state),
       isReady: async (node) => (await this.status(node, readyCheckTimeoutMs)) !== undefined,
       describe: (name) => ({
         ...{ name, host, port: portOf(name) },
@@ -335,6 +338,7 @@ export class LocalCluster implements RunningCluster {
       }),
       signal: this.#stopping.signal,
     });
+    await tolerate(starting, 'cluster');
     if (ofOnceRoles.length > 0) this.#onceNotes = unusedServiceNotes(system.topology!, await this.usedLinks());
     this.#cluster = this.#buildCluster();
   }
@@ -373,6 +377,10 @@ export class LocalCluster implements RunningCluster {
   get cluster(): Cluster {
     if (this.#cluster === undefined) throw new Error('the cluster has not started');
     return this.#cluster;
+  }
+
+  get crashPoints(): CrashPoints | undefined {
+    return this.#traced?.crashPoints;
   }
 
   address(node: NodeName): Address | undefined {

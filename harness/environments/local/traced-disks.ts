@@ -1,13 +1,16 @@
 /** The disk faults of traced nodes, and the checks that they hit the nodes' data. */
+
 import { realpathSync } from 'node:fs';
 import type { Cluster, HitCheck, HitObserver, NodeName, TracedRemains } from '../../../nemesis/cluster.ts';
 import { mockRoles } from '../../../system-under-test/contract/topology.ts';
 import type { ClusterPlan } from '../../cluster/environment.ts';
 import { dataOutside, isDiagnosticFile, noDataWritten, outsideFileNote } from '../../cluster/misses.ts';
+import type { Loss } from '../../config/crash-point.ts';
 import { isDataFile } from '../../processes/data-files/live-data.ts';
 import type { NodeProcess } from '../../processes/node-process.ts';
 import { compileCache } from '../../support/installation.ts';
 import { type Random, randomFrom } from '../../support/random.ts';
+import type { PageCache } from '../../tracer/disk/page-cache.ts';
 import { TracedDisk } from '../../tracer/disk/traced-disk.ts';
 
 /** What runtimes and package managers write when a node restarts. */
@@ -42,7 +45,9 @@ export class TracedDisks {
     const nodes = plan.nodes.filter((node) => !mocks.includes(node));
     this.#plan = plan;
     this.#processOf = processOf;
-    this.#disks = new Map(nodes.map((node) => [node, new TracedDisk(directoryOf(node), plan.traced!.reads)]));
+    this.#disks = new Map(
+      nodes.map((node) => [node, new TracedDisk(directoryOf(node), plan.traced!.reads, plan.crash !== undefined)]),
+    );
     this.#random = new Map(nodes.map((node) => [node, randomFrom(plan.seed, `power ${node}`)]));
     this.#ownPaths = [realpathSync(plan.runDirectory), compileCache, directoryOf('.assertions')];
   }
@@ -141,15 +146,24 @@ export class TracedDisks {
     this.#processOf(node).exitExcuse.end();
   }
 
+  /** The node must be dead. */
+  losePowerAsPlanned(node: NodeName, loss: Loss): ReturnType<PageCache['losePowerAsPlanned']> {
+    return this.#applying(node, () => this.of(node)!.cache.losePowerAsPlanned(loss));
+  }
+
   #losePower(node: NodeName): TracedRemains {
     const { cache, changes = 0, syncs = 0 } = this.of(node) ?? {};
     this.#hasLostPower = true;
+    // Otherwise a short run could pass because all its power losses happened to keep the unsynced data.
+    const random = this.#losses.has(node) ? this.#random.get(node)! : loseEverything;
+    const discarded = this.#applying(node, () => cache?.losePower(random) ?? []);
+    if (discarded[0] !== undefined) this.#losses.set(node, discarded[0].what);
+    return { changes, syncs, discarded };
+  }
+
+  #applying<Result>(node: NodeName, losePower: () => Result): Result {
     try {
-      // Otherwise a short run could pass because all its power losses happened to keep the unsynced data.
-      const random = this.#losses.has(node) ? this.#random.get(node)! : loseEverything;
-      const discarded = cache?.losePower(random) ?? [];
-      if (discarded[0] !== undefined) this.#losses.set(node, discarded[0].what);
-      return { changes, syncs, discarded };
+      return losePower();
     } catch (error) {
       this.failure ??= `the power loss of ${node} could not be applied: ${(error as Error).message}`;
       throw error;

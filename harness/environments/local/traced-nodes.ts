@@ -1,4 +1,5 @@
 /** Starts the tracers of a run's nodes, and offers the faults that they make possible. */
+
 import { realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Clocks, Cluster, HitObserver, NodeName } from '../../../nemesis/cluster.ts';
@@ -10,6 +11,7 @@ import { EnvironmentError } from '../../support/errors.ts';
 import type { Time } from '../../support/time.ts';
 import { TracedClock, tracedClockNote } from '../../tracer/traced-clock.ts';
 import { Tracer } from '../../tracer/tracer.ts';
+import { CrashPoints } from './crash-points.ts';
 import { TracedDisks } from './traced-disks.ts';
 import { TracedNetwork, type TracedNetworkOptions } from './traced-network.ts';
 import { traceableNodes } from './tracer-choice.ts';
@@ -27,6 +29,7 @@ export interface TracedNodesOptions {
 export class TracedNodes {
   readonly disks: TracedDisks | undefined;
   readonly network: TracedNetwork | undefined;
+  readonly crashPoints: CrashPoints | undefined;
   readonly #program: string;
   readonly #nodes: readonly NodeName[];
   readonly #directoryOf: (node: NodeName) => string;
@@ -42,6 +45,7 @@ export class TracedNodes {
     this.#clocks = new Map(plan.traced!.clock ? traceableNodes(plan).map((node) => [node, new TracedClock(time)]) : []);
     this.network = plan.traced!.network ? new TracedNetwork(plan, traceableNodes(plan), network) : undefined;
     this.disks = plan.traced!.storage ? new TracedDisks(plan, this.#directoryOf, processOf) : undefined;
+    this.crashPoints = plan.crash && new CrashPoints({ plan, time, disks: this.disks!, processOf });
   }
 
   /** Resolves to the launcher of the node's next process. */
@@ -80,7 +84,7 @@ export class TracedNodes {
     const spared = this.#nodes.filter((node) => !this.#clocks.has(node));
     const ofSpared = spared.length > 0 ? [`clock faults left out mocks and containers: ${spared.join(', ')}`] : [];
     const ofClocks = this.#clocks.size > 0 ? [tracedClockNote, ...ofSpared] : [];
-    return [...ofClocks, ...(this.disks?.notes ?? [])];
+    return [...ofClocks, ...(this.disks?.notes ?? []), ...(this.crashPoints?.notes ?? [])];
   }
 
   get capabilities(): Partial<Cluster> {

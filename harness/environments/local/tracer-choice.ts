@@ -51,6 +51,7 @@ export async function tracerFor(plan: ClusterPlan): Promise<TracerChoice> {
   const obstacle = traced.obstacle ?? (needsAllNodes ? containerObstacle(system) : undefined);
   const choice = obstacle === undefined ? await tryBuild() : { obstacle };
   if (choice.obstacle === undefined || traced.isOptional) return choice;
+  if (plan.crash !== undefined) throw new UsageError(`crash points need the tracer, but ${choice.obstacle}`);
   throw new UsageError(
     `--nemesis: on local processes, this fault needs the tracer, but ${choice.obstacle}; ${alternative}`,
   );

@@ -114,6 +114,9 @@ export function checkRun(state: RunState): VerdictRecord {
       ? [replicasAgree(state.divergence, state.statuses)]
       : []),
     ...(state.progressWithinMs === undefined ? [] : [makesProgress(notLive)]),
+    ...(state.crash?.failure === undefined || state.crashes.length > 0
+      ? []
+      : [makesProgress({ problem: 'no recovery', why: state.crash.failure.why })]),
     stayedUp(state.crashes),
     wellFormed(protocolErrors, { quotesNode: plan.system.maelstrom !== undefined }),
   ];

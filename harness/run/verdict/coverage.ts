@@ -61,7 +61,7 @@ export function coverageChecks(input: CoverageInput): CoverageCheck[] {
     const windows = input.windows.filter((window) => window.fault === fault.name);
     const effect = missedSystem(fault) ?? tookEffect(fault, input.history);
     checks.push(effect);
-    if (effect.cause === 'missed') continue;
+    if (effect.cause === 'missed' || input.minCounts?.duringFault === 0) continue;
     // A replay may repeat a fault so briefly that no operation fits in.
     if (fault.played === undefined || windows.length > 0) checks.push(exercised(input, fault.name, windows));
   }

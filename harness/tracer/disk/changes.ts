@@ -114,7 +114,7 @@ function beginNaming(
   };
 }
 
-function openFlagsOf(event: TraceEvent, { name, detail }: StorageRule): number {
+export function openFlagsOf(event: TraceEvent, { name, detail }: StorageRule): number {
   if (detail === undefined) return fs.constants.O_TRUNC;
   return (name === 'openat2' ? integerAt(event, detail) : event.args[detail]) ?? 0;
 }
@@ -126,7 +126,7 @@ function integerAt({ thread, args }: TraceEvent, argument = -1): number | undefi
 }
 
 /** A real path, apart from a last component that is missing or not followed. Empty if the call will fail. */
-function pathOf({ thread, args }: TraceEvent, [path, directory]: PathArgument, followsLink: boolean): string {
+export function pathOf({ thread, args }: TraceEvent, [path, directory]: PathArgument, followsLink: boolean): string {
   const text = readMemory(thread, args[path]!, PATH_MAX).toString('latin1').split('\0', 1)[0]!;
   const descriptor = directory === undefined ? AT_FDCWD : args[directory]! | 0;
   const base = text.startsWith('/') ? 'root' : descriptor === AT_FDCWD ? 'cwd' : `fd/${descriptor}`;

@@ -2,11 +2,14 @@
  * The unsynced changes in a node's directory, each with what is needed to undo it. So a sync only forgets records, and
  * whatever was not recorded survives, as it may on a real machine.
  */
+
 import type { Discarded } from '../../../nemesis/cluster.ts';
 import { type Content, type DataChange, PendingChanges, sectorBytes } from '../../cluster/durability.ts';
+import type { Loss } from '../../config/crash-point.ts';
 import type { Random } from '../../support/random.ts';
 import { currentPathOf, type Inode, Inodes, statsOf } from './inodes.ts';
 import { MappedFile, maxCopyBytes } from './mapped-file.ts';
+import { PlannedLosses } from './planned-loss.ts';
 import { OpenFile, type UndoableData, type UndoableEntries, undoEntries } from './undo.ts';
 
 /** Beyond these, everything is written back, as Linux does when it has too many dirty pages. */
@@ -23,6 +26,7 @@ export class PageCache {
     nowMs: () => performance.now(),
     sectorsOf,
   });
+  readonly #planned = new PlannedLosses(this.#pending);
   readonly #mapped = new Map<Inode, MappedFile>();
   /** The state of the directory when the last process ended. */
   #fingerprint: string | undefined;
@@ -38,6 +42,7 @@ export class PageCache {
 
   addEntries(change: UndoableEntries): void {
     this.#pending.addEntries(change);
+    this.#planned.onEntries(change);
   }
 
   /** Without a change, one has happened that cannot be undone. */
@@ -45,8 +50,10 @@ export class PageCache {
     const mapped = this.#mapped.get(file);
     if (mapped !== undefined) {
       if (change?.bytes === undefined) this.#keep(file);
-    } else if (change !== undefined) this.#pending.addData(file, change);
-    else {
+    } else if (change !== undefined) {
+      this.#pending.addData(file, change);
+      this.#planned.onData(file);
+    } else {
       this.#keep(file);
       this.limits.add(`a change to ${this.#nameOf(file)} that was too large or could not be read`);
     }
@@ -123,11 +130,34 @@ export class PageCache {
   losePower(random: Random): Discarded[] {
     this.revalidate();
     this.#pending.writeBack();
-    const files = new Map(Array.from(this.#pending.data.keys(), (file) => [file, new OpenFile(file)]));
+    return this.#discard(this.#pending.data, (contentOf) => {
+      this.#pending.losePower(random, contentOf);
+      return this.#pending.entries;
+    });
+  }
+
+  /** The writes to a mapped file are known only after the crash. */
+  possibleLosses(): Loss[] {
+    const possible = this.#planned.possible();
+    return possible.length === 0 && this.#mapped.size > 0 ? ['lose-all'] : possible;
+  }
+
+  losePowerAsPlanned(loss: Loss): { readonly discarded: Discarded[]; readonly weakerThanExt4: string | undefined } {
+    this.revalidate();
+    this.#pending.writeBack();
+    const { data, entries, weakerThanExt4 } = this.#planned.select(loss);
+    return { discarded: this.#discard(data, () => entries), weakerThanExt4 };
+  }
+
+  /** Undoes the changes. `redo` then writes those that survive, and returns the entries that do not. */
+  #discard(
+    data: ReadonlyMap<Inode, readonly UndoableData[]>,
+    redo: (contentOf: (file: Inode) => Content) => readonly UndoableEntries[],
+  ): Discarded[] {
+    const files = new Map(Array.from(data.keys(), (file) => [file, new OpenFile(file)]));
     try {
-      const losses = Array.from(this.#pending.data, ([file, changes]) => this.#undo(file, files.get(file)!, changes));
-      this.#pending.losePower(random, (file) => files.get(file)!);
-      const { entries } = this.#pending;
+      const losses = Array.from(data, ([file, changes]) => this.#undo(file, files.get(file)!, changes));
+      const entries = redo((file) => files.get(file)!);
       const discarded = [...losses.flatMap((loss) => loss() ?? []), ...entries.map(({ what }) => ({ what, bytes: 0 }))];
       undoEntries(this.inodes, entries);
       return discarded.sort((a, b) => b.bytes - a.bytes);

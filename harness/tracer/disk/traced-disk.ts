@@ -1,4 +1,5 @@
 /** The disk of a traced node: decides whether each call runs, waits or fails. Its faults end with the incarnation. */
+
 import fs from 'node:fs';
 import { constants } from 'node:os';
 import type { DiskCalls } from '../../../nemesis/cluster.ts';
@@ -7,8 +8,10 @@ import type { TraceEvent } from '../protocol.ts';
 import type { Interceptor, Tracer } from '../tracer.ts';
 import { readRules, type StorageRule, storageRules } from './calls.ts';
 import { beginChange, type Completion, isSynchronous } from './changes.ts';
+import { operationOf } from './file-operation.ts';
 import { ifExists } from './inodes.ts';
 import { PageCache } from './page-cache.ts';
+import { PointGate } from './point-gate.ts';
 import { SyncGate } from './sync-gate.ts';
 
 type Failure = { readonly calls: DiskCalls; readonly code: 'EIO' | 'ENOSPC' };
@@ -26,6 +29,8 @@ export class TracedDisk implements Interceptor {
   readonly outside = new Map<string, boolean>();
   /** Since the last `fail`. */
   readonly failedCalls = new Set<string>();
+  /** Only in a run with crash points, because every call must then wait for the harness. */
+  readonly points: PointGate | undefined;
   changes = 0;
   syncs = 0;
   hasMappedFile = false;
@@ -39,9 +44,10 @@ export class TracedDisk implements Interceptor {
   /** The tracer lets only one thread at a time change files. */
   #changingThread: number | undefined;
 
-  constructor(directory: string, tracesReads: boolean) {
+  constructor(directory: string, tracesReads: boolean, hasPoints = false) {
     this.rules = [...storageRules, ...(tracesReads ? readRules : [])];
     this.cache = new PageCache(directory);
+    this.points = hasPoints ? new PointGate(() => this.cache.possibleLosses()) : undefined;
   }
 
   /** Whether the program has used its directory since the load began. */
@@ -58,6 +64,7 @@ export class TracedDisk implements Interceptor {
     this.#failure = undefined;
     this.gate = new SyncGate((thread) => tracer.send('proceed', thread));
     this.cache.revalidate();
+    this.points?.reset();
     void this.#updateGates();
   }
 
@@ -111,8 +118,9 @@ export class TracedDisk implements Interceptor {
         rule.effect === 'read'
           ? failing === 'reads'
           : (isWrite(rule) || rule.action === 'sync') && (failing !== undefined || this.gate.isActive);
+      const isPoint = this.points !== undefined && rule.effect !== 'read';
       // The mappings of a process can only be read while it waits.
-      this.#tracer.setGated([rule], isAtRisk || rule.effect === 'refused' || rule.effect === 'sync-map');
+      this.#tracer.setGated([rule], isAtRisk || isPoint || rule.effect === 'refused' || rule.effect === 'sync-map');
     }
     await this.#tracer.readClocks();
   }
@@ -123,15 +131,18 @@ export class TracedDisk implements Interceptor {
     const isSync = files.length > 0 && (rule.action === 'sync' || (isWrite(rule) && isSynchronous(event)));
     // sync(2) cannot fail.
     const isAmong = { syncs: isSync && rule.name !== 'sync', writes: isWrite(rule), reads: rule.effect === 'read' };
+    const operation = this.points && operationOf(this.cache.inodes, { ...event, ...files[0] }, rule);
+    const atPoint = operation && this.points!.onCall(thread, operation);
+    if (atPoint === 'hold') return;
     if (rule.effect === 'refused') {
       this.refused.add(rule.name);
       this.#tracer.send('return', thread, [-constants.errno.ENOSYS]);
-    } else if (this.#failure !== undefined && isAmong[this.#failure.calls]) {
+    } else if (atPoint === 'fail' ? rule.name !== 'sync' : this.#failure && isAmong[this.#failure.calls]) {
       const name = this.cache.inodes.nameOf(files[0]!.path) || 'the file system';
       const what = rule.effect === 'write' ? `${event.length} bytes to ${name}` : name;
       if (this.failedCalls.size < maxListed) this.failedCalls.add(`${rule.name} of ${what}`);
       if (rule.action === 'sync') for (const { inode } of files) this.#failedToSync.add(inode);
-      this.#tracer.send('return', thread, [-constants.errno[this.#failure.code]]);
+      this.#tracer.send('return', thread, [-constants.errno[this.#failure?.code ?? 'EIO']]);
     } else if (isSync && this.gate.isActive) this.gate.hold(thread);
     else this.#tracer.send('proceed', thread);
   }
@@ -174,6 +185,7 @@ export class TracedDisk implements Interceptor {
       this.#changingThread = event.thread;
       this.#calls.set(event.thread, { complete, isSync: isWrite(rule) && isSynchronous(event) });
     }
+    if (rule.action === 'change' && complete === undefined) this.points?.onReturn(event.thread);
     if (rule.action === 'change') this.#tracer.send(complete === undefined ? 'ignore' : 'proceed', event.thread);
   }
 
@@ -183,6 +195,7 @@ export class TracedDisk implements Interceptor {
       this.gate.onSynced(elapsedNs / nsPerMs);
     }
     this.#complete(thread, result);
+    this.points?.onReturn(thread);
     if (action === 'change') this.#tracer.send('proceed', thread);
   }
 

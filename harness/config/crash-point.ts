@@ -1,0 +1,108 @@
+/** The syntax of `--at`, which names the file operation at which a node crashes. */
+import { UsageError, unknownName } from '../support/errors.ts';
+
+/** What a power loss does to the unsynced changes. See docs/reference/crash-points.md. */
+export const losses = ['lose-all', 'reorder', 'tear', 'empty-rename'] as const;
+export type Loss = (typeof losses)[number];
+
+const effects = ['kill', 'error', ...losses] as const;
+export type Effect = (typeof effects)[number];
+
+export const crashFaults = ['kill', 'power', 'disk:error'] as const;
+export type CrashFault = (typeof crashFaults)[number];
+
+const defaultEffects: Readonly<Record<CrashFault, Effect>> = { kill: 'kill', power: 'lose-all', 'disk:error': 'error' };
+
+export const isLoss = (effect: string): effect is Loss => losses.includes(effect as Loss);
+
+export const faultOfEffect = (effect: Effect): CrashFault =>
+  crashFaults.find((fault) => defaultEffects[fault] === effect) ?? 'power';
+
+export interface CrashPoint {
+  /** `start`, `load`, `admin NAME`, `catch-up` or `recovery`. */
+  readonly phase: string;
+  /** `leader`, `follower` or a node. By default any node, and in `recovery` the one that has crashed. */
+  readonly on?: string;
+  readonly moment: 'before' | 'after';
+  /** A file operation without the parts that differ between runs: `rename of *.tmp to *.snap (after its sync)`. */
+  readonly step: string;
+}
+
+export interface CrashTarget extends CrashPoint {
+  /** Counts from 1 within the phase. */
+  readonly occurrence: number;
+  readonly effect: Effect;
+}
+
+export interface CrashPlan {
+  /** Each later one is in the recovery from the one before. Empty for a run that lists the points. */
+  readonly targets: readonly CrashTarget[];
+  /** All nodes crash together. */
+  readonly hitsAll: boolean;
+}
+
+/** The value of `--at` for a run that lists the points. */
+export const listPoints = 'list';
+
+const adminPrefix = 'admin ';
+export const adminPhase = (action: string): string => adminPrefix + action;
+export const adminActionOf = (phase: string): string | undefined =>
+  phase.startsWith(adminPrefix) ? phase.slice(adminPrefix.length) : undefined;
+
+export const formatPoint = ({ phase, on, moment, step }: CrashPoint): string =>
+  `${phase}${on === undefined ? '' : ` on ${on}`}: ${moment} the ${step}`;
+
+const separator = ' then ';
+
+/** The values of `--nemesis`, which names the fault of the last crash, and of `--at`. */
+export function formatCrashPlan({ targets, hitsAll }: CrashPlan): { nemesis: string; at: string } {
+  const fault = faultOfEffect(targets.at(-1)!.effect);
+  const parts = targets.map((target) => {
+    const occurrence = target.occurrence > 1 ? ` #${target.occurrence}` : '';
+    const effect = target.effect === defaultEffects[fault] ? '' : ` [${target.effect}]`;
+    return formatPoint(target) + occurrence + effect;
+  });
+  return { nemesis: hitsAll ? `${fault}:all` : fault, at: parts.join(separator) };
+}
+
+/** @throws UsageError */
+export function parseCrashPlan(nemesis: string, at: string): CrashPlan {
+  const allowed = at === listPoints ? ['none', 'kill'] : [...crashFaults, 'kill:all', 'power:all'];
+  if (!allowed.includes(nemesis))
+    throw new UsageError(`--nemesis: with this --at, expected one of ${allowed.join(', ')}; found '${nemesis}'`);
+  if (at === listPoints) return { targets: [], hitsAll: false };
+  const fault = nemesis.replace(/:all$/, '') as CrashFault;
+  // A point that was copied from a terminal may have been wrapped.
+  const parts = at.trim().replaceAll(/\s+/g, ' ').split(separator);
+  const targets = parts.map((part) => parseTarget(part, defaultEffects[fault]));
+  if (targets.some(({ phase }, index) => (phase === 'recovery') !== index > 0))
+    throw new UsageError(`--at: expected one crash before those in recovery, as in 'load: ... then recovery: ...'`);
+  if (targets.length > 1 && targets[0]!.phase === 'start')
+    throw new UsageError('--at: expected no further crash after one in the first start');
+  const { effect } = targets.at(-1)!;
+  if (faultOfEffect(effect) !== fault)
+    throw new UsageError(`--at: [${effect}] needs --nemesis ${faultOfEffect(effect)}, found '${nemesis}'`);
+  return { targets, hitsAll: fault !== nemesis };
+}
+
+const targetSyntax =
+  /^(start|load|catch-up|recovery|admin .+?)(?: on (\S+))?: (before|after) the ([^#[]+?)(?: #([1-9]\d*))?(?: \[(.*)\])?$/;
+
+function parseTarget(text: string, defaultEffect: Effect): CrashTarget {
+  const [, phase, on, moment, step, occurrence = '1', effect = defaultEffect] = targetSyntax.exec(text) ?? [];
+  if (phase === undefined)
+    throw new UsageError(
+      `--at: expected a point from faultline crash --list, such as 'load: before the sync of log (after its append)'; found '${text}'`,
+    );
+  if (!effects.includes(effect as Effect)) throw unknownName('effect in --at', effect, effects);
+  if (effect === 'error' && moment === 'after')
+    throw new UsageError(`--at: a disk error needs a point before an operation, found '${text}'`);
+  return {
+    phase,
+    ...(on !== undefined && { on }),
+    moment: moment as CrashPoint['moment'],
+    step: step!,
+    occurrence: Number(occurrence),
+    effect: effect as Effect,
+  };
+}

@@ -1,0 +1,77 @@
+/** Explains a violation after a crash point. Its cause is known, so it need not be correlated with faults. */
+import type { History } from '../../checkers/history/history.ts';
+import { type CrashTarget, faultOfEffect, formatPoint, isLoss, parseCrashPlan } from '../config/crash-point.ts';
+import type { CrashEvent, CrashRecord } from '../store/crash-record.ts';
+import type { Diagnosis } from '../store/diagnosis.ts';
+import { counted } from '../support/format.ts';
+import { describeOperation } from './describe-operation.ts';
+import type { Failure } from './failure.ts';
+import { formatList } from './grammar.ts';
+import { opAt } from './operation-index.ts';
+
+export const failedRestart = 'failed restart';
+export const failedFirstStart = 'failed first start';
+
+export interface CrashedRun {
+  readonly nemesis: string;
+  readonly crash: CrashRecord;
+}
+
+const faultNames = { kill: 'kill', power: 'power loss', 'disk:error': 'disk error' } as const;
+const faultNameOf = ({ effect }: CrashTarget): string => faultNames[faultOfEffect(effect)];
+const maxListed = 3;
+
+export function afterCrashPoint(diagnosis: Diagnosis, failure: Failure, run: CrashedRun, history: History): Diagnosis {
+  const { crash } = run;
+  const { targets } = parseCrashPlan(run.nemesis, crash.at);
+  const [first] = crash.crashes;
+  const culprit = diagnosis.story.find(({ role }) => role === 'culprit')?.operation;
+  if (first === undefined) return diagnosis;
+  if (culprit !== undefined && history.completedNs[opAt(history, culprit)]! < first.atNs) return diagnosis;
+  const causes = crash.crashes.map(
+    ({ nodes }, at) => `a ${faultNameOf(targets[at]!)} of ${formatList(nodes)} in ${formatPoint(targets[at]!)}`,
+  );
+  const isDown = crash.failure !== undefined && ['node crashed', 'no recovery'].includes(diagnosis.kind);
+  const isFirstStart = targets[0]!.phase === 'start';
+  const { association: _, ...rest } = diagnosis;
+  return {
+    ...rest,
+    ...(isDown && {
+      kind: isFirstStart ? failedFirstStart : failedRestart,
+      headline: `${crash.failure!.node} did not recover from a crash${isFirstStart ? ' in its first start' : ''}`,
+    }),
+    sentence: `It followed ${causes.join(', and then ')}.`,
+    crashTrace: [
+      ...crash.crashes.flatMap((event, at) => traceOf(event, targets[at]!)),
+      ...(crash.failure === undefined ? [] : [[crash.failure.why, crash.failure.error].filter(Boolean).join(': ')]),
+      ...affectedLines(failure, history),
+    ],
+  };
+}
+
+function traceOf(event: CrashEvent, target: CrashTarget): string[] {
+  const { node, operations, interrupted, meanwhile, discarded, weakerThanExt4 } = event;
+  const fault = faultNameOf(target).toUpperCase();
+  const mark =
+    interrupted === undefined ? fault : `${fault} ${target.effect === 'error' ? 'in' : 'before'}: ${interrupted}`;
+  return [
+    `last file operations of ${node}:`,
+    ...operations.map((text) => `    ${text}`),
+    `  > ${mark}`,
+    ...meanwhile.map((text) => `    ${target.effect === 'error' ? 'then' : 'while it was held'}: ${text}`),
+    ...(isLoss(target.effect) ? listed('discarded', discarded, discarded.length) : []),
+    ...(weakerThanExt4 ? [`This needs a file system that is weaker than ext4's defaults: ${weakerThanExt4}.`] : []),
+  ];
+}
+
+function affectedLines({ what, affected }: Failure, history: History): string[] {
+  const indexes = affected.flatMap(({ operation }) => operation ?? []);
+  const shown = indexes.slice(0, maxListed).map((index) => describeOperation(history.operation(opAt(history, index))));
+  return shown.length === 0 ? [] : listed(what, shown, indexes.length);
+}
+
+function listed(title: string, items: readonly string[], total: number): string[] {
+  if (total === 0) return [`${title}: nothing`];
+  const more = total > maxListed ? [`and ${counted(total - maxListed, 'other')}`] : [];
+  return [`${title}:`, ...[...items.slice(0, maxListed), ...more].map((item) => `    ${item}`)];
+}

@@ -1,0 +1,137 @@
+/** Crashes traced nodes when one of them reaches a file operation. */
+import { statSync } from 'node:fs';
+import { join } from 'node:path';
+import type { NodeName } from '../../../nemesis/cluster.ts';
+import type { ArmedCrash, CrashControl, StepLogs } from '../../cluster/crash-control.ts';
+import type { ClusterPlan } from '../../cluster/environment.ts';
+import { exitMessageSince } from '../../cluster/node-log.ts';
+import { type CrashTarget, isLoss } from '../../config/crash-point.ts';
+import type { NodeProcess } from '../../processes/node-process.ts';
+import type { CrashEvent } from '../../store/crash-record.ts';
+import { files } from '../../store/names.ts';
+import { count } from '../../support/format.ts';
+import { sleep, type Time } from '../../support/time.ts';
+import { maxLoggedSteps, type PointGate } from '../../tracer/disk/point-gate.ts';
+import type { TracedDisks } from './traced-disks.ts';
+
+/** Long enough for an early acknowledgement to reach its client, and shorter than usual election timeouts. */
+const holdMs = 100;
+/** A node that ignores an error needs time to act on its wrong assumption. */
+const afterErrorMs = 200;
+const maxDiscarded = 20;
+
+export interface CrashPointsOptions {
+  readonly plan: ClusterPlan;
+  readonly time: Time;
+  readonly disks: TracedDisks;
+  processOf(node: NodeName): NodeProcess;
+}
+
+export class CrashPoints implements CrashControl {
+  readonly atStart: ArmedCrash | undefined;
+  startError: string | undefined;
+  /** The nodes that have crashed in their first start are not yet running again. */
+  isRestarting = false;
+  readonly #options: CrashPointsOptions;
+  readonly #gates = new Map<NodeName, PointGate>();
+  /** The size of each node's log at its last crash. */
+  readonly #logOffsets = new Map<NodeName, number>();
+
+  constructor(options: CrashPointsOptions) {
+    const { plan, disks } = options;
+    this.#options = options;
+    for (const node of plan.nodes) {
+      const gate = disks.of(node)?.points;
+      if (gate !== undefined) this.#gates.set(node, gate);
+    }
+    const [first] = plan.crash!.targets;
+    if (first?.phase === 'start') this.atStart = this.arm(first, first.on === undefined ? plan.nodes : [first.on]);
+  }
+
+  takeSteps(): StepLogs {
+    return new Map(Array.from(this.#gates, ([node, gate]) => [node, gate.takeSteps()]));
+  }
+
+  arm(target: CrashTarget, nodes: readonly NodeName[]): ArmedCrash {
+    const reached = new AbortController();
+    let crashed: Promise<CrashEvent> | undefined;
+    for (const node of nodes)
+      this.#gates.get(node)?.arm(target, () => {
+        this.#disarmAll();
+        crashed = this.#crash(node, target);
+        crashed.catch(() => undefined); // reported by `disarm`
+        reached.abort('reached');
+      });
+    const disarm = async (): Promise<CrashEvent | undefined> => {
+      if (crashed === undefined) this.#disarmAll();
+      return crashed;
+    };
+    return { reached: reached.signal, disarm };
+  }
+
+  /** A crash in the first start interrupts `work`. Whether the node recovers is a result of the run, not an error. */
+  async tolerate(work: Promise<void>, part: 'node' | 'cluster'): Promise<void> {
+    try {
+      await work;
+    } catch (error) {
+      if (!this.atStart?.reached.aborted) throw error;
+      await this.atStart.disarm();
+      if (part === 'cluster') this.startError = this.#redact((error as Error).message);
+    }
+  }
+
+  errorOf(node: NodeName): string {
+    return this.#redact(exitMessageSince(this.#logOf(node), this.#logOffsets.get(node) ?? 0));
+  }
+
+  get notes(): string[] {
+    const notes: string[] = [];
+    if ([...this.#gates.values()].some((gate) => gate.hasDroppedSteps))
+      notes.push(`only the first ${count(maxLoggedSteps)} file operations of each phase were observed`);
+    if ([...this.#gates.keys()].some((node) => this.#options.disks.of(node)!.hasMappedFile))
+      notes.push('writes to memory-mapped files are not crash points; their syncs are');
+    return notes;
+  }
+
+  #disarmAll(): void {
+    for (const gate of this.#gates.values()) gate.disarm();
+  }
+
+  async #crash(node: NodeName, target: CrashTarget): Promise<CrashEvent> {
+    const { plan, time, processOf } = this.#options;
+    const others = plan.crash!.hitsAll ? [...this.#gates.keys()].filter((other) => other !== node) : [];
+    this.isRestarting = target.phase === 'start';
+    if (target.effect === 'error') processOf(node).allowExit();
+    // Replicas do the same work at about the same time. If they stop at the same point, none can repair the others.
+    else for (const other of others) this.#gates.get(other)!.arm({ ...target, occurrence: 1 }, () => undefined);
+    await sleep(time, target.effect === 'error' ? afterErrorMs : holdMs);
+    const nodes = [node, ...others.filter((other) => processOf(other).state !== 'gone')];
+    const atNs = Math.round(time.nowNs());
+    await Promise.all(nodes.map((one) => processOf(one).killNow()));
+    this.#disarmAll();
+    for (const one of nodes)
+      this.#logOffsets.set(one, statSync(this.#logOf(one), { throwIfNoEntry: false })?.size ?? 0);
+    const event = { node, nodes, atNs, ...this.#gates.get(node)!.trace, ...this.#discard(nodes, target) };
+    if (this.isRestarting) await Promise.allSettled(nodes.map((one) => processOf(one).start()));
+    this.isRestarting = false;
+    return event;
+  }
+
+  #discard(nodes: readonly NodeName[], { effect }: CrashTarget): Pick<CrashEvent, 'discarded' | 'weakerThanExt4'> {
+    if (!isLoss(effect)) return { discarded: [] };
+    const losses = nodes.map((node) => ({ node, ...this.#options.disks.losePowerAsPlanned(node, effect) }));
+    const discarded = losses.flatMap(({ node, discarded }) =>
+      discarded.slice(0, maxDiscarded).map(({ what }) => (nodes.length > 1 ? `${what} on ${node}` : what)),
+    );
+    const weakerThanExt4 = losses.find((loss) => loss.weakerThanExt4 !== undefined)?.weakerThanExt4;
+    return { discarded, ...(weakerThanExt4 !== undefined && { weakerThanExt4 }) };
+  }
+
+  #logOf(node: NodeName): string {
+    return join(this.#options.plan.runDirectory, files.nodeLog(node));
+  }
+
+  #redact(text: string): string {
+    return this.#options.plan.system.redact?.(text) ?? text;
+  }
+}

@@ -1,0 +1,195 @@
+/** The steps that the runs with crash points share: those that observe the points, and those that test one. */
+
+import type { Value } from '../../../checkers/history/operation.ts';
+import { type Evidence, type Json, proven, unproven } from '../../../nemesis/fault.ts';
+import { faultNameIn } from '../../../nemesis/fault-length.ts';
+import { admin } from '../../../nemesis/faults/admin.ts';
+import { evidenceAsJson, type Injection, type NemesisReport, reportOfFault } from '../../../nemesis/nemesis.ts';
+import type { CrashControl } from '../../cluster/crash-control.ts';
+import type { RunningCluster } from '../../cluster/environment.ts';
+import { readyTimeoutMs } from '../../environments/catalogue.ts';
+import type { CrashRecord } from '../../store/crash-record.ts';
+import { nowMs, nsPerMs, sleep, type Time } from '../../support/time.ts';
+import { faultTime } from '../inject-faults.ts';
+import type { RunPlan } from '../plan.ts';
+import type { RunState } from '../run-state.ts';
+import type { StartedSystem } from '../started-system.ts';
+import { minCountsOf } from '../verdict/min-counts.ts';
+import { replicasOf, replicatedNodes } from './crash-plan.ts';
+
+const pollMs = 20;
+const busySamples = 20;
+/** A recovery may take this many times as long as the first start, if that exceeds the system's limit. */
+const slowRecoveryFactor = 5;
+
+export class CrashStage {
+  readonly state: RunState;
+  readonly plan: RunPlan;
+  readonly time: Time;
+  readonly started: StartedSystem;
+  readonly running: RunningCluster;
+  readonly control: CrashControl;
+  readonly record: CrashRecord;
+  /** Ends all waits. */
+  stop: AbortSignal;
+  readonly #fault: string;
+  readonly #injections: Injection[] = [];
+
+  constructor(state: RunState, started: StartedSystem) {
+    const { plan, environment, signal } = state.options;
+    this.state = state;
+    this.plan = plan;
+    this.time = environment.time;
+    this.started = started;
+    this.running = started.running;
+    this.control = started.running.crashPoints!;
+    this.stop = signal;
+    this.record = { at: plan.request.at!, crashes: [], points: [] };
+    this.#fault = faultNameIn(plan.nemesis);
+    state.crash = this.record;
+    state.plannedFaults = { names: this.#fault === 'none' ? [] : [this.#fault], steps: [] };
+  }
+
+  get report(): NemesisReport {
+    const faults = this.state.plannedFaults.names.map((name) => reportOfFault(name, this.#injections));
+    return {
+      faults,
+      faultProven: faults.every((fault) => fault.faultProven),
+      endedAtMs: nowMs(this.time),
+      healing: { healed: true, troubles: [] },
+    };
+  }
+
+  /** Returns whether the condition holds. Also gives up if a node exits. */
+  async waitFor(limitMs: number, holds = (): boolean => false): Promise<boolean> {
+    const endMs = nowMs(this.time) + limitMs;
+    while (!holds() && !this.stop.aborted && this.running.crashes().length === 0 && nowMs(this.time) < endMs)
+      await sleep(this.time, pollMs, this.stop);
+    return holds();
+  }
+
+  /** The nodes that the `on` of a point refers to. */
+  async nodesOf(on: string | undefined): Promise<readonly string[]> {
+    const { system, nodes } = this.plan;
+    if (on !== 'leader' && on !== 'follower') return on === undefined ? nodes : [on];
+    const leader = await this.running.cluster.leader();
+    if (leader === undefined) return [];
+    return on === 'leader' ? [leader] : replicasOf(system, nodes, leader).filter((node) => node !== leader);
+  }
+
+  /** Runs an admin action, preferably on this node. */
+  administer(order: string, node: string, interrupt = this.stop): Promise<Evidence> {
+    const nodes = this.plan.system.admin![order]!.userDefined?.nodes ?? this.plan.nodes;
+    const choice = (Math.max(0, nodes.indexOf(node)) + 0.5) / nodes.length;
+    const stage = {
+      cluster: this.state.recording!.cluster,
+      time: faultTime(this.time),
+      signal: AbortSignal.any([this.stop, interrupt]),
+    };
+    return admin().inject(stage, { order, choice });
+  }
+
+  /** Kills a follower, and lets it fall behind. It is still down afterwards. */
+  async leaveBehind(on?: string): Promise<string> {
+    const { system, nodes, timeLimitMs } = this.plan;
+    const node = (await this.nodesOf(on ?? 'follower')).at(-1) ?? replicatedNodes(system, nodes).at(-1)!;
+    await this.state.recording!.cluster.processes!.kill(node);
+    await this.waitFor(timeLimitMs / 2);
+    return node;
+  }
+
+  /** A start that fails shows as a crash, or as a node that is not ready. */
+  async restart(nodes: readonly string[]): Promise<void> {
+    await Promise.allSettled(nodes.map((node) => this.state.recording!.cluster.processes!.start(node)));
+  }
+
+  /** Records a crash as an injection of the run's fault, which `heal` ends. */
+  async inject(nodes: readonly string[], inject: Evidence, heal?: () => Promise<void>): Promise<void> {
+    const target = { nodes };
+    const note = (suffix: string, value: Json): void =>
+      void this.state.recorder.note(`${this.#fault}-${suffix}`, value as Value);
+    const startedAtMs = nowMs(this.time);
+    note('start', { target });
+    note('start', { target, evidence: evidenceAsJson(inject) });
+    note('stop', { target });
+    await heal?.();
+    const states = await Promise.all(nodes.map((node) => this.running.cluster.processes!.state(node)));
+    const healed = states.includes('gone') ? unproven('a node is down', { states }) : proven('restarted', { states });
+    note('stop', { target, evidence: evidenceAsJson(healed) });
+    const healedAtMs = nowMs(this.time);
+    this.#injections.push({ startedAtMs, endedAtMs: startedAtMs, healedAtMs, target, inject, heal: healed });
+  }
+
+  /** Returns false, and ends the run, if the nodes do not become ready. `interrupt` ends only the wait. */
+  async untilReady(node: string, interrupt?: AbortSignal): Promise<boolean> {
+    const signal = AbortSignal.any([this.stop, interrupt ?? this.stop]);
+    const { missing, statuses } = await this.started.untilReady({ signal, stopsAtCrash: true, limitMs: this.#limitMs });
+    if (missing === undefined || interrupt?.aborted) return true;
+    const silent = [node, ...statuses.keys()].find((one) => statuses.get(one) === undefined);
+    await this.#fail(silent ?? node, missing);
+    return false;
+  }
+
+  /** Waits until each kind of operation has succeeded often enough, and returns the kinds that have not. */
+  async untilServed(): Promise<string[]> {
+    const unserved = this.state.clients!.watch(minCountsOf(this.plan)!.ok);
+    await this.waitFor(this.#limitMs, () => unserved().size === 0);
+    return [...unserved().keys()];
+  }
+
+  /** Ends the run if a kind of operation that worked before the crash no longer does. */
+  async untilServedAgain(node: string): Promise<void> {
+    const { counts } = this.state.clients!;
+    const before = structuredClone(counts.load ?? {});
+    const unserved = await this.untilServed();
+    const isBroken = (f: string): boolean => {
+      const [was, is] = [before[f], counts.load?.[f]];
+      return (
+        was !== undefined && was.ok > 0 && is!.ok === was.ok && is!.failed + is!.unknown > was.failed + was.unknown
+      );
+    };
+    // An application may refuse a request for good reasons.
+    const broken = this.plan.workload.object === 'request' ? [] : unserved.filter(isBroken);
+    if (broken.length > 0 || this.running.crashes().length > 0)
+      await this.#fail(node, `no ${broken.join(' or ')} succeeded for ${Math.round(this.#limitMs / 1000)} s`);
+  }
+
+  get #limitMs(): number {
+    const firstStartNs = this.state.phases.find(({ name }) => name === 'load')?.startNs ?? 0;
+    return Math.max(readyTimeoutMs(this.plan.system, 'local'), (slowRecoveryFactor * firstStartNs) / nsPerMs);
+  }
+
+  async #fail(suspect: string, symptom: string): Promise<void> {
+    const [exit] = this.running.crashes();
+    const node = exit?.node ?? suspect;
+    const why = exit === undefined ? symptom : `${node} terminated with ${exit.how}`;
+    const doubt = exit === undefined ? await this.#doubtAboutTimeout(node) : undefined;
+    if (doubt === undefined && this.record.crashes.length > 0 && this.running.infrastructureError() === undefined)
+      this.record.failure = { node, why, ...(exit && { error: this.control.errorOf(node) }) };
+    this.state.stopEarly(doubt === undefined ? why : `${why}, but ${doubt}`);
+  }
+
+  /** A timeout counts against a node only if the node has nothing left to do. */
+  async #doubtAboutTimeout(node: string): Promise<string | undefined> {
+    let busy = 0;
+    for (let sample = 0; sample < busySamples; sample++) {
+      if (this.running.isBusy?.(node) !== false) busy++;
+      await sleep(this.time, pollMs, this.stop);
+    }
+    if (this.stop.aborted) return 'the wait was cut short';
+    if (this.control.startError !== undefined) return `the start was not completed: ${this.control.startError}`;
+    return 2 * busy > busySamples ? `${node} was still busy; raise readyWithin, or lower --jobs` : undefined;
+  }
+}
+
+/** Replaces the random faults of a run. */
+export interface CrashScript {
+  readonly stage: CrashStage;
+  /** Called when the nodes have been started. Returns false if the run ends here. */
+  afterStart(): Promise<boolean>;
+  /** The load ends when this returns. */
+  duringLoad(): Promise<void>;
+}
+
+/** How long an admin action, or a node that has become ready, may continue to work in the background. */
+export const backgroundMs = 500;

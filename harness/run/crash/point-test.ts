@@ -1,0 +1,111 @@
+/** Leads a node to a crash point, restarts it after the crash, and lets the load continue. */
+import type { HitCheck } from '../../../nemesis/cluster.ts';
+import { unlessBypassed } from '../../../nemesis/confirm-hit.ts';
+import { type Evidence, observeAll, proven, unmeasurable } from '../../../nemesis/fault.ts';
+import type { ArmedCrash } from '../../cluster/crash-control.ts';
+import { adminActionOf, type CrashTarget, formatPoint } from '../../config/crash-point.ts';
+import type { CrashEvent } from '../../store/crash-record.ts';
+import { backgroundMs, type CrashScript, type CrashStage } from './crash-stage.ts';
+import { pointsIn } from './points.ts';
+
+/** One more than in the observation, because the number of operations in a round varies. */
+const maxAdminRounds = 3;
+
+export class PointTest implements CrashScript {
+  readonly stage: CrashStage;
+  readonly #targets: readonly CrashTarget[];
+
+  constructor(stage: CrashStage) {
+    this.stage = stage;
+    this.#targets = stage.plan.crash!.targets;
+  }
+
+  async afterStart(): Promise<boolean> {
+    const { stage } = this;
+    const { state, control, plan } = stage;
+    const armed = control.atStart;
+    if (armed === undefined) return true;
+    const target = this.#targets[0]!;
+    await this.#untilReachedInStart(armed, plan.nodes[0]!);
+    const event = await this.#crashAt(armed, target);
+    if (event !== undefined) {
+      await stage.inject(event.nodes, evidenceOf(event, target));
+      if (await stage.untilReady(event.node)) return true;
+    }
+    state.nemesis = stage.report;
+    state.notReady = state.interrupted ?? 'the load was not started';
+    return false;
+  }
+
+  async duringLoad(): Promise<void> {
+    const { stage } = this;
+    const { control, record } = stage;
+    if (control.atStart !== undefined) return stage.untilServedAgain(record.crashes[0]!.node);
+    let armed: ArmedCrash | undefined = await this.#leadTo(this.#targets[0]!);
+    for (const [index, target] of this.#targets.entries()) {
+      const event = await this.#crashAt(armed!, target);
+      if (event === undefined) return;
+      const { node, nodes } = event;
+      // They are dead already. This enters the crash in the schedule.
+      await Promise.all(nodes.map((one) => stage.state.recording!.cluster.processes!.kill(one)));
+      const evidence = await unlessBypassed(evidenceOf(event, target), await this.#hitCheck(nodes));
+      const next = this.#targets[index + 1];
+      control.takeSteps();
+      armed = next && control.arm(next, [next.on ?? node]);
+      await stage.inject(nodes, evidence, () => stage.restart(nodes));
+      if (armed !== undefined) await this.#untilReachedInStart(armed, node);
+    }
+    const { node } = record.crashes.at(-1)!;
+    if (!(await stage.untilReady(node))) return;
+    record.points = pointsIn(control.takeSteps().get(node)!).map((point) => ({ phase: 'recovery', ...point }));
+    await stage.untilServedAgain(node);
+  }
+
+  /** Returns when a node has reached the point, or is no longer expected to. */
+  async #leadTo(target: CrashTarget): Promise<ArmedCrash> {
+    const { stage } = this;
+    const action = adminActionOf(target.phase);
+    if (target.phase !== 'load') await stage.untilServed();
+    // An action needs data to work on.
+    if (action !== undefined) await stage.waitFor(backgroundMs);
+    const nodes = target.phase === 'catch-up' ? [await stage.leaveBehind(target.on)] : await stage.nodesOf(target.on);
+    const armed = stage.control.arm(target, nodes);
+    const isReached = (): boolean => armed.reached.aborted;
+    if (target.phase === 'catch-up') await stage.restart(nodes);
+    if (action === undefined) await stage.waitFor(2 * stage.plan.timeLimitMs, isReached);
+    else
+      for (let round = 0; round < maxAdminRounds && !isReached() && nodes.length > 0; round++) {
+        await stage.administer(action, nodes[0]!, armed.reached);
+        await stage.waitFor(backgroundMs, isReached);
+      }
+    return armed;
+  }
+
+  async #untilReachedInStart({ reached }: ArmedCrash, node: string): Promise<void> {
+    if (reached.aborted || !(await this.stage.untilReady(node, reached))) return;
+    await this.stage.waitFor(backgroundMs, () => reached.aborted);
+  }
+
+  /** Ends the run if no node has reached the point. */
+  async #crashAt(armed: ArmedCrash, target: CrashTarget): Promise<CrashEvent | undefined> {
+    const { stage } = this;
+    const event = await armed.disarm();
+    if (event !== undefined) stage.record.crashes.push(event);
+    else {
+      const what = `no node reached the point '${formatPoint(target)}'`;
+      const remedy = 'faultline crash --list shows the points, and a rare one needs a longer --time-limit';
+      await stage.inject([], { ...unmeasurable(what, {}), miss: { kind: 'unconfirmed', remedy } });
+      if (stage.state.stoppedEarly === undefined && !stage.stop.aborted) stage.record.isMissed = true;
+      stage.state.stopEarly(what);
+    }
+    return event;
+  }
+
+  #hitCheck(nodes: readonly string[]): Promise<HitCheck> {
+    const { hits } = this.stage.running.cluster;
+    return observeAll([hits?.power?.(nodes), hits?.stop?.(nodes)])!;
+  }
+}
+
+const evidenceOf = ({ nodes, discarded }: CrashEvent, { moment, step }: CrashTarget): Evidence =>
+  proven(`${nodes.join(', ')} crashed ${moment} the ${step}`, { discarded });

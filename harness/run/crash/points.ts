@@ -1,0 +1,77 @@
+/** Derives crash points from the file operations of one node in one phase. */
+import type { LoggedStep } from '../../cluster/crash-control.ts';
+import { losses } from '../../config/crash-point.ts';
+import type { ObservedPoint } from '../../store/crash-record.ts';
+
+/** Operations that are further apart belong to different sequences. */
+const sequenceGapMs = 100;
+/** An operation that is this much more frequent belongs to other work. */
+const frequencyRatio = 4;
+const maxOccurrence = 40;
+
+export type PhasePoint = Omit<ObservedPoint, 'phase' | 'on'>;
+
+/**
+ * There is a point before each distinct operation. The state at the end of a sequence, such as a log rotation, precedes
+ * only a common operation or none, so it gets a point after the last operation.
+ */
+export function pointsIn(log: readonly LoggedStep[]): PhasePoint[] {
+  const places = Map.groupBy(log.keys(), (index) => log[index]!.step);
+  const countOf = (index: number): number => places.get(log[index]!.step)!.length;
+  const endsSequence = (index: number): boolean => {
+    for (let next = index + 1; log[next] !== undefined && log[next]!.atMs - log[index]!.atMs < sequenceGapMs; next++)
+      if (countOf(next) < frequencyRatio * countOf(index)) return false;
+    return true;
+  };
+  // Steady work never ends. After its sync all calls are held, so nothing else can store an early acknowledgement.
+  const byCount = [...places.keys()].sort((a, b) => places.get(b)!.length - places.get(a)!.length);
+  const steady = byCount.find((step) => step.startsWith('sync') && isSteady({ count: places.get(step)!.length }));
+  return [...places]
+    .sort(([, a], [, b]) => a.at(-1)! - b.at(-1)!)
+    .flatMap(([step, indexes]) => {
+      const count = indexes.length;
+      const point = (moment: PhasePoint['moment']): PhasePoint => ({
+        moment,
+        step,
+        count,
+        occurrence: 1,
+        losses: losses.filter((loss) => indexes.some((index) => log[index]![moment].includes(loss))),
+      });
+      const isEnd = step === (steady ?? byCount[0]) && isSteady({ count });
+      return isEnd || 2 * indexes.filter(endsSequence).length >= count
+        ? [point('before'), point('after')]
+        : [point('before')];
+    });
+}
+
+/** Part of the work for each request. */
+export const isSteady = ({ count }: Pick<PhasePoint, 'count'>): boolean => count >= maxOccurrence;
+
+/** A crash can only lose what was acknowledged before, and a first rotation has no older files to destroy. */
+export const pointsOfLoad = (log: readonly LoggedStep[]): PhasePoint[] =>
+  pointsIn(log).map((point) => ({
+    ...point,
+    occurrence: Math.min(point.count, maxOccurrence, Math.max(2, Math.ceil(point.count / 10))),
+  }));
+
+export interface AdminLog {
+  readonly during: readonly LoggedStep[];
+  /** An action may continue in the background after its response. */
+  readonly afterwards: readonly LoggedStep[];
+}
+
+/**
+ * The load continues during the two rounds of an action. One of its operations counts for the action only if it is not
+ * steady, and occurred before the response in both rounds.
+ */
+export function pointsOfAdmin(rounds: readonly AdminLog[], ofLoad: readonly PhasePoint[]): PhasePoint[] {
+  const logs = rounds.map(({ during, afterwards }) => [...during, ...afterwards]);
+  return pointsIn(logs.flat()).flatMap((point) => {
+    const isSame = ({ step }: { readonly step: string }): boolean => step === point.step;
+    const inLoad = ofLoad.find(isSame);
+    if (inLoad !== undefined)
+      return !isSteady(inLoad) && rounds.every(({ during }) => during.some(isSame)) ? point : [];
+    const inFirstRound = logs[0]!.filter(isSame).length;
+    return { ...point, occurrence: inFirstRound < point.count ? inFirstRound + 1 : 1 };
+  });
+}
