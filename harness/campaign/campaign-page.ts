@@ -6,6 +6,7 @@ import type { CampaignData, CampaignHead } from '../report/overview/updates.ts';
 import { shippedBundle } from '../report/shipped-bundle.ts';
 import { writeFileAtomic } from '../store/atomic-file.ts';
 import { files } from '../store/names.ts';
+import { resultOfSearch } from './crash/result.ts';
 import { gapsOf } from './gaps.ts';
 import { type CampaignRecord, campaignDirectory } from './record.ts';
 import { skippedInCampaign } from './skipped-faults.ts';
@@ -19,7 +20,7 @@ export async function writeCampaignPage(
   const path = join(campaignDirectory(store, campaign.id), files.report);
   const parts = {
     title: `Campaign ${campaign.startedAt.slice(0, 16).replace('T', ' ')}`,
-    headline: summarizeRuns(campaign.runs),
+    headline: campaign.crash === undefined ? summarizeRuns(campaign.runs) : resultOfSearch(campaign).why,
     noscript: 'The rest of this page needs JavaScript. The same data is in campaign.json in this directory.',
     data: new TextEncoder().encode(JSON.stringify(dataOf(campaign))),
   };
@@ -39,6 +40,12 @@ export function headOf(campaign: CampaignRecord): CampaignHead {
     planned,
     command,
     ...(skippedFaults.length > 0 && { skippedFaults }),
-    ...(endedAt === undefined ? {} : { endedAt, gaps: gapsOf(campaign) }),
+    ...(endedAt === undefined ? {} : { endedAt, ...outcomeOf(campaign) }),
   };
+}
+
+function outcomeOf(campaign: CampaignRecord): Pick<CampaignHead, 'gaps' | 'crash'> {
+  if (campaign.crash === undefined) return { gaps: gapsOf(campaign) };
+  const crash = resultOfSearch(campaign);
+  return { gaps: crash.gaps, crash };
 }

@@ -32,7 +32,9 @@ export async function campaignRun(store: string, campaign: string, run: Finished
     ? dotOf(id, record.record, summary)
     : { ...withoutDirectory(run), ...outcomeOf(summary), id };
   const broken = endOf(summary) === 'error' ? error(summary.infrastructureError!) : {};
-  const explanation = invariantDetails(summary.invariants ?? [], summary.diagnosis);
+  const { diagnosis, invariants = [] } = summary;
+  const ofCrash = diagnosis?.crashTrace === undefined ? [] : [diagnosis.sentence, ...diagnosis.crashTrace];
+  const explanation = [...ofCrash, ...invariantDetails(invariants, diagnosis)];
   return {
     ...checked,
     ...broken,

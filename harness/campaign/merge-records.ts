@@ -1,3 +1,4 @@
+import { mergeSearches } from './crash/record.ts';
 import { type CampaignRecord, type CampaignRun, inPlanOrder } from './record.ts';
 
 /**
@@ -16,14 +17,16 @@ function mergeShards(records: readonly CampaignRecord[]): CampaignRecord {
   const id = first.id.replace(/-shard\d+$/, '');
   const here = new Set(records.flatMap((record) => record.sharding?.here ?? []));
   const ends = records.map(({ endedAt }) => endedAt).filter((end) => end !== undefined);
+  const runs = inPlanOrder(distinct(records.flatMap((record) => record.runs))).map((run) => ({ ...run, campaign: id }));
   return {
     ...beginning,
     id,
     ...(ends.length < records.length ? {} : { endedAt: ends.sort().at(-1)! }),
-    runs: inPlanOrder(distinct(records.flatMap(({ runs }) => runs))).map((run) => ({ ...run, campaign: id })),
+    runs,
     ...(sharding === undefined
       ? {}
       : { planned: sharding.planned, sharding: { ...sharding, here: [...here].sort((a, b) => a - b) } }),
+    ...(first.crash && { planned: runs.length, crash: mergeSearches(records.map(({ crash }) => crash!)) }),
   };
 }
 

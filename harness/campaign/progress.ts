@@ -1,3 +1,4 @@
+import { listPoints } from '../config/crash-point.ts';
 import { endOf } from '../store/run-summary.ts';
 import type { ExitOutcome } from '../support/exit-codes.ts';
 import { oneLine } from '../support/terminal.ts';
@@ -11,13 +12,17 @@ export interface Progress {
 
 export const silentProgress: Progress = { start: () => undefined, end: () => undefined };
 
-const nameOf = (plan: JobPlan): string =>
-  oneLine(`${plan.system.name} ${'races' in plan ? plan.request.race : plan.workload.name} ${plan.nemesis}`);
+function nameOf(plan: JobPlan): string {
+  if ('races' in plan) return oneLine(`${plan.system.name} ${plan.request.race} ${plan.nemesis}`);
+  const { at } = plan.request;
+  if (at === undefined) return oneLine(`${plan.system.name} ${plan.workload.name} ${plan.nemesis}`);
+  return at === listPoints ? 'observation of the crash points' : oneLine(`${plan.nemesis} at ${at}`);
+}
 
 /** Prints one line per finished run. On a terminal, also keeps a status line with the runs in progress. */
-export function progressOf(total: number): Progress {
+export function progressOf(total: number, endedBefore = 0): Progress {
   const running = new Set<JobPlan>();
-  let ended = 0;
+  let ended = endedBefore;
   const terminal = process.stderr.isTTY;
   const clear = terminal ? '\r\u001b[2K' : '';
   const redraw = (): void => {
@@ -57,5 +62,6 @@ export function reasonOf({ result }: FinishedRun): string {
   if (result.kind === 'races') return result.record.results.find(({ verdict }) => verdict !== 'pass')?.why ?? '';
   const { verdict, why, diagnosis, infrastructureError } = result.summary;
   if (infrastructureError !== undefined && verdict !== 'violation') return infrastructureError;
+  if (verdict === 'undecided' && result.summary.crash?.isMissed) return 'the point did not recur';
   return verdict === 'pass' ? '' : (diagnosis?.headline ?? why);
 }

@@ -11,7 +11,9 @@ import {
 } from './record.ts';
 
 /** The fields of a campaign record that are known before the first run. */
-export type CampaignStart = Pick<CampaignRecord, 'command' | 'planned' | 'sharding'> & { readonly startedAt: Date };
+export type CampaignStart = Pick<CampaignRecord, 'command' | 'planned' | 'sharding' | 'crash'> & {
+  readonly startedAt: Date;
+};
 
 /**
  * Rewrites the campaign record as runs finish, so that it can be viewed during the campaign and survives if the
@@ -19,7 +21,7 @@ export type CampaignStart = Pick<CampaignRecord, 'command' | 'planned' | 'shardi
  */
 export class CampaignRecordWriter {
   readonly #store: string;
-  readonly #head: Omit<CampaignRecord, 'runs'>;
+  #head: Omit<CampaignRecord, 'runs'>;
   readonly #runs = new Map<number, CampaignRun>();
   #writing: Promise<void> = Promise.resolve();
   #isStale = false;
@@ -54,6 +56,11 @@ export class CampaignRecordWriter {
 
   get record(): CampaignRecord {
     return { ...this.#head, runs: inPlanOrder([...this.#runs.values()]) };
+  }
+
+  /** For a campaign that plans further runs from its results. The next write includes the change. */
+  update(fields: Pick<CampaignRecord, 'planned' | 'crash'>): void {
+    this.#head = { ...this.#head, ...fields };
   }
 
   /** Replaces any run in the same place. Runs that finish during a write are included in the next write. */

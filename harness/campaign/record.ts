@@ -2,6 +2,7 @@ import { readdir } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { z } from 'zod';
 import { skippedFaultSchema } from '../store/run-record.ts';
+import { crashRunSchema, searchRecordSchema } from './crash/record.ts';
 import { readRecord, writeRecord } from './record-file.ts';
 
 /**
@@ -22,7 +23,7 @@ const campaignRun = z.object({
   startedAt: z.string(),
   verdict: z.enum(['pass', 'violation', 'undecided', 'interrupted', 'error']),
   headline: z.string(),
-  /** For a run with invariants: the offending rows, the related requests and each invariant's result, line by line. */
+  /** Line by line: the file operations before a crash point, or the offending rows and the result of each invariant. */
   explanation: z.array(z.string()).exactOptional(),
   skippedFaults: z.array(skippedFaultSchema).exactOptional(),
   kind: z.string(),
@@ -40,6 +41,7 @@ const campaignRun = z.object({
     )
     .readonly()
     .exactOptional(),
+  crash: crashRunSchema.exactOptional(),
   commit: z.string().exactOptional(),
   campaign: z.string().exactOptional(),
   command: z.array(z.string()),
@@ -76,6 +78,8 @@ const campaignRecordSchema = z.object({
   /** The finished runs, in plan order. */
   runs: z.array(campaignRun),
   sharding: sharding.exactOptional(),
+  /** Only for `faultline crash`. */
+  crash: searchRecordSchema.exactOptional(),
 });
 
 /** A `RunDot` with its position in the campaign. */

@@ -3,6 +3,8 @@ import { seedOrRaces, summarizeCell } from '../report/overview/summaries.ts';
 import type { ExitOutcome } from '../support/exit-codes.ts';
 import { shellCommand } from '../support/format.ts';
 import type { CiCase, CiProblem, CiResults } from './ci/results.ts';
+import { ciResultsOfSearch } from './crash/output.ts';
+import { resultOfSearch } from './crash/result.ts';
 import { formatFailureGroup } from './format.ts';
 import { gapsOf, missingRuns } from './gaps.ts';
 import type { PlannedRun } from './planning.ts';
@@ -14,6 +16,7 @@ import type { CampaignRecord, CampaignRun } from './record.ts';
  * are undecided cases; `planned` supplies their names, which a stored record does not have.
  */
 export function resultsOf(record: CampaignRecord, overview: Overview, planned?: readonly PlannedRun[]): CiResults {
+  if (record.crash !== undefined) return ciResultsOfSearch(record, resultOfSearch(record));
   const { runs, command, startedAt } = record;
   const gaps = gapsOf(record);
   const undecided = runs.filter(({ verdict }) => endedAs(verdict) === 'undecided');
@@ -82,6 +85,13 @@ function caseOf(run: CampaignRun): CiCase {
 
 export const endedAs = (verdict: CampaignRun['verdict']): ExitOutcome =>
   verdict === 'interrupted' ? 'undecided' : verdict;
+
+/** The outcomes that decide the exit code of a finished or merged campaign. */
+export function outcomesOf(record: CampaignRecord): ExitOutcome[] {
+  if (record.crash !== undefined) return [resultOfSearch(record).verdict];
+  const ended = record.runs.map(({ verdict }) => endedAs(verdict));
+  return missingRuns(record) > 0 ? [...ended, 'undecided'] : ended;
+}
 
 /** One row per system and workload, one column per nemesis. */
 function tableOf({ cells }: Overview): string[][] {

@@ -3,8 +3,10 @@ import { join } from 'node:path';
 import type { Overview } from '../report/overview/overview.ts';
 import { skippedFaultLines } from '../report/skipped-text.ts';
 import { files } from '../store/names.ts';
-import { oneLine, painter, type TextOptions } from '../support/terminal.ts';
+import { oneLine, type Paint, painter, type TextOptions } from '../support/terminal.ts';
 import { tally } from './ci/results.ts';
+import { searchSections } from './crash/output.ts';
+import { resultOfSearch } from './crash/result.ts';
 import { failureLines, matrixLines, undecidedLines } from './format.ts';
 import { gapsOf } from './gaps.ts';
 import type { CampaignRecord } from './record.ts';
@@ -28,25 +30,27 @@ export interface FinishedCampaign {
 /**
  * Formats the terminal summary of a campaign: the result matrix, each kind of failure once, and the path of the page.
  */
-export function formatCampaign(
-  { store, record, overview, page }: FinishedCampaign,
-  { colour = false }: TextOptions = {},
-): string {
-  const failures = failureLines(overview, ({ id }) => reportOf(store, id));
+export function formatCampaign(campaign: FinishedCampaign, { colour = false }: TextOptions = {}): string {
+  const { store, record, page } = campaign;
+  const paint = painter(colour);
   const parts = [
-    matrixLines(overview, painter(colour)),
-    skippedFaultLines(skippedInCampaign(record.runs)),
-    failures,
-    undecidedLines(record.runs),
-    gapsOf(record),
-    [
-      tally(
-        record.runs.map(({ verdict }) => endedAs(verdict)),
-        'run',
-      ),
-    ],
+    ...(record.crash === undefined
+      ? matrixSections(campaign, paint)
+      : searchSections(resultOfSearch(record), paint, (id) => reportOf(store, id))),
     page === undefined ? [] : [`campaign  ${oneLine(page)}`],
   ];
   const sections = parts.filter((lines) => lines.length > 0).map((lines) => lines.join('\n'));
   return `\n${sections.join('\n\n')}\n`;
+}
+
+function matrixSections({ store, record, overview }: FinishedCampaign, paint: Paint): string[][] {
+  const ended = record.runs.map(({ verdict }) => endedAs(verdict));
+  return [
+    matrixLines(overview, paint),
+    skippedFaultLines(skippedInCampaign(record.runs)),
+    failureLines(overview, ({ id }) => reportOf(store, id)),
+    undecidedLines(record.runs),
+    gapsOf(record),
+    [tally(ended, 'run')],
+  ];
 }

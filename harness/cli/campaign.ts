@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import type { Argv } from 'yargs';
 import { systems } from '../../system-under-test/catalogue.ts';
-import { type FinishedRun, isExclusive, runCampaign } from '../campaign/campaign.ts';
+import { type FinishedRun, runCampaign } from '../campaign/campaign.ts';
 import { mergeResults, resultsOfError } from '../campaign/ci/results.ts';
 import { finishCampaign } from '../campaign/finish.ts';
 import { campaignRun } from '../campaign/finished-run.ts';
@@ -14,13 +14,14 @@ import { formatCampaign } from '../campaign/summary.ts';
 import { configInUse } from '../config/in-use.ts';
 import { environmentNamed } from '../environments/catalogue.ts';
 import { type ExitOutcome, exitCodes, mostSevere } from '../support/exit-codes.ts';
-import { clustersThatFit, freshSeed, now, requireWritable } from '../support/host.ts';
+import { freshSeed, now, requireWritable } from '../support/host.ts';
 import { onInterrupt } from '../support/interrupt.ts';
 import { printable, wantsColour } from '../support/terminal.ts';
 import { commandCatching } from './bugs.ts';
 import { CiReporter, ciOptions } from './ci-reporter.ts';
 import { type Command, flag, logToStderr, number, text, warn } from './command.ts';
 import { endExecution, executionOptions, openCheckpoint, openResumable, queueUrl } from './execution.ts';
+import { parallelRuns } from './parallel-runs.ts';
 import { requestTimeoutOption } from './run-options.ts';
 import { storeOption } from './store-option.ts';
 
@@ -80,8 +81,7 @@ export const campaign: Command = {
     const progress = json ? silentProgress : progressOf(plans.length);
     const writer = await CampaignRecordWriter.begin(store, { startedAt, ...beginning }, choices.id?.toString());
     choices.id = writer.id;
-    const local = { jobs: jobsThatFit(number(args, 'jobs') ?? jobs, plans) };
-    if (queueUrl(args) === undefined) warnAboutJobs(number(args, 'jobs'), local.jobs, plans);
+    const local = { jobs: parallelRuns(args, jobs, plans) };
     await using executor = await openResumable(args, checkpoint, local, interrupt.signal);
     // In order, because a run may replace an earlier one.
     let writing = Promise.resolve();
@@ -134,17 +134,6 @@ export const campaign: Command = {
 async function prepareEnvironments(plans: readonly JobPlan[]): Promise<void> {
   const distinct = new Map(plans.map((plan) => [`${plan.environment} ${plan.system.name}`, plan]));
   for (const plan of distinct.values()) await environmentNamed(plan.environment).prepare?.(plan, logToStderr);
-}
-
-const jobsThatFit = (jobs: number, plans: readonly JobPlan[]): number =>
-  Math.min(Math.max(1, Math.floor(jobs)), clustersThatFit(Math.max(...plans.map(({ nodes }) => nodes.length))));
-
-function warnAboutJobs(given: number | undefined, used: number, plans: readonly JobPlan[]): void {
-  if (given === undefined) return;
-  if (given > 1 && plans.every(isExclusive))
-    warn('--jobs is ignored: runs on an existing cluster execute one at a time');
-  else if (!Number.isInteger(given) || given < 1) warn(`--jobs: expected a whole number of at least 1; using ${used}`);
-  else if (used < Math.min(given, plans.length)) warn(`--jobs is reduced to ${used}: no more clusters fit into memory`);
 }
 
 const jsonOf = (run: FinishedRun): object => {

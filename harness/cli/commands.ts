@@ -45,6 +45,17 @@ export const commandGroups: readonly CommandGroup[] = [
         load: async () => (await import('./race.ts')).race,
       },
       {
+        usage: 'crash',
+        summary: 'crash a server at every step at which it changes its files, and check what survives',
+        examples: [
+          'crash --system my-db.yaml --nodes 1',
+          'crash --system my-db.yaml --list',
+          "crash --system etcd --nemesis disk:error --at 'admin defragment'",
+        ],
+        hasVerdict: true,
+        load: async () => (await import('./crash.ts')).crash,
+      },
+      {
         usage: 'simulate',
         summary: 'run a Node server or a reference system on virtual time, for many seeds, and shrink a failure',
         examples: [

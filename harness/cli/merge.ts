@@ -5,11 +5,10 @@ import { mergeResults, resultsOfError } from '../campaign/ci/results.ts';
 import { resultsOfSeeds } from '../campaign/ci/seeds.ts';
 import { damagedRecords, findStores } from '../campaign/find-stores.ts';
 import { finishCampaign } from '../campaign/finish.ts';
-import { missingRuns } from '../campaign/gaps.ts';
 import { mergeStores } from '../campaign/merge.ts';
 import { mergeSeeds } from '../campaign/merge-seeds.ts';
 import { mergeRaces } from '../campaign/races/merge-races.ts';
-import { endedAs, resultsOf } from '../campaign/results.ts';
+import { outcomesOf, resultsOf } from '../campaign/results.ts';
 import { formatSeedsSummary } from '../campaign/simulate/summary.ts';
 import { formatCampaign } from '../campaign/summary.ts';
 import { UsageError } from '../support/errors.ts';
@@ -82,8 +81,8 @@ export const merge: Command = {
     const ciOutcome = await ci.report(results, campaigns.length > 0 ? 'run' : races.length > 0 ? 'race' : 'simulation');
     interrupt.done();
     const unread: ExitOutcome[] = damaged.length > 0 ? ['error'] : [];
-    const missing: ExitOutcome[] = isEmpty || campaigns.some((one) => missingRuns(one) > 0) ? ['undecided'] : [];
-    const ended = campaigns.flatMap(({ runs }) => runs.map(({ verdict }) => endedAs(verdict)));
+    const missing: ExitOutcome[] = isEmpty ? ['undecided'] : [];
+    const ended = campaigns.flatMap(outcomesOf);
     ended.push(...races.flatMap(({ record }) => record.results.map(({ verdict }) => verdict)));
     return exitCodes[
       mostSevere([...ended, ...seeds.map(({ summary }) => summary.verdict), ...missing, ...unread, ciOutcome])

@@ -3,9 +3,9 @@ import { UsageError } from '../support/errors.ts';
 import { type Args, texts } from './command.ts';
 
 /** Positionals and options that accumulate when repeated. For all others, the last value wins. */
-const accumulating: readonly string[] = ['_', 'file', 'what', 'name', 'stores', 'bug', 'option'];
+const accumulating: readonly string[] = ['_', 'file', 'what', 'name', 'stores', 'bug', 'option', 'accept'];
 /** In `check`, `--ignore` takes a list instead. */
-const accumulatingInRace: readonly string[] = [...accumulating, 'ignore', 'accept'];
+const accumulatingInRace: readonly string[] = [...accumulating, 'ignore'];
 
 /** Its value is optional, and may contain a password. */
 const queue = 'queue';

@@ -38,7 +38,11 @@ const request = z.strictObject({
   system: name,
   workload: name,
   nemesis: words(2000),
-  at: words(4000).optional(),
+  at: z
+    .string()
+    .max(4000)
+    .regex(/^[a-z][^\p{C}]*$/u, 'expected a crash point')
+    .optional(),
   environment: name,
   nodes: z.int().positive(),
   concurrency: name,

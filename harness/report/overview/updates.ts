@@ -1,5 +1,6 @@
 import type { StoredHead } from '../../store/head.ts';
 import type { RunRecord, SkippedFault, VerdictRecord } from '../../store/run-record.ts';
+import type { CrashSearchResult } from './crash-search.ts';
 import type { RunDot } from './overview.ts';
 import type { SoakView } from './soak.ts';
 
@@ -30,6 +31,8 @@ export interface CampaignHead {
   readonly command: readonly string[];
   /** For a finished campaign: the runs or shards that are missing. */
   readonly gaps?: readonly string[];
+  /** For a finished `faultline crash`. */
+  readonly crash?: CrashSearchResult;
   readonly skippedFaults?: readonly SkippedFault[];
 }
 

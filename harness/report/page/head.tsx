@@ -48,6 +48,12 @@ export function Head({ report }: { readonly report: Report }) {
       {verdict?.unusualAnswers?.map((unusual) => (
         <UnusualResponseNotice key={unusual.answer} unusual={unusual} />
       ))}
+      {diagnosis?.crashTrace !== undefined && (
+        <section class="card" aria-labelledby="crash">
+          <h2 id="crash">The crash</h2>
+          <pre class="crash-trace">{diagnosis.crashTrace.join('\n')}</pre>
+        </section>
+      )}
       {diagnosis !== undefined && <Violation report={report} diagnosis={diagnosis} />}
     </>
   );

@@ -10,8 +10,7 @@ import { type PhasePoint, pointsIn, pointsOfAdmin, pointsOfLoad } from './points
 export class Observation implements CrashScript {
   readonly stage: CrashStage;
   readonly #seen = new Set<string>();
-  /** By node. */
-  readonly #ofLoad = new Map<string, readonly PhasePoint[]>();
+  #ofLoad: StepLogs = new Map();
   #leader: string | undefined;
 
   constructor(stage: CrashStage) {
@@ -36,10 +35,8 @@ export class Observation implements CrashScript {
       state.crashNotes.push("the file operations of the system's setup were not tested");
     await Promise.all([stage.waitFor(plan.timeLimitMs), stage.untilServed()]);
     this.#leader = await running.cluster.leader();
-    for (const [node, log] of control.takeSteps()) {
-      this.#ofLoad.set(node, pointsOfLoad(log));
-      this.#add('load', node, this.#ofLoad.get(node)!);
-    }
+    this.#ofLoad = control.takeSteps();
+    for (const [node, log] of this.#ofLoad) this.#add('load', node, pointsOfLoad(log));
     const miss = await (await running.cluster.hits!.power!(plan.nodes))();
     if (miss !== undefined) return state.stopEarly(`${miss.what} (remedy: ${miss.remedy})`);
     for (const action of Object.keys(plan.system.admin ?? {})) await this.#observeAdmin(action);

@@ -25,22 +25,22 @@ export function pointsIn(log: readonly LoggedStep[]): PhasePoint[] {
   };
   // Steady work never ends. After its sync all calls are held, so nothing else can store an early acknowledgement.
   const byCount = [...places.keys()].sort((a, b) => places.get(b)!.length - places.get(a)!.length);
-  const steady = byCount.find((step) => step.startsWith('sync') && isSteady({ count: places.get(step)!.length }));
+  const steady =
+    byCount.find((step) => step.startsWith('sync') && isSteady({ count: places.get(step)!.length })) ?? byCount[0];
   return [...places]
     .sort(([, a], [, b]) => a.at(-1)! - b.at(-1)!)
     .flatMap(([step, indexes]) => {
       const count = indexes.length;
+      const ends = indexes.filter(endsSequence);
       const point = (moment: PhasePoint['moment']): PhasePoint => ({
         moment,
         step,
         count,
-        occurrence: 1,
+        occurrence: moment === 'before' ? 1 : Math.min(maxOccurrence, indexes.indexOf(ends[0] ?? indexes[0]!) + 1),
         losses: losses.filter((loss) => indexes.some((index) => log[index]![moment].includes(loss))),
       });
-      const isEnd = step === (steady ?? byCount[0]) && isSteady({ count });
-      return isEnd || 2 * indexes.filter(endsSequence).length >= count
-        ? [point('before'), point('after')]
-        : [point('before')];
+      const isEnd = isSteady({ count }) ? step === steady : 2 * ends.length >= count || step === log.at(-1)!.step;
+      return isEnd ? [point('before'), point('after')] : [point('before')];
     });
 }
 
@@ -60,18 +60,23 @@ export interface AdminLog {
   readonly afterwards: readonly LoggedStep[];
 }
 
+const shareOf = (step: string, log: readonly LoggedStep[]): number =>
+  log.filter((one) => one.step === step).length / Math.max(1, log.length);
+
 /**
- * The load continues during the two rounds of an action. One of its operations counts for the action only if it is not
- * steady, and occurred before the response in both rounds.
+ * The load continues during the two rounds of an action. One of its operations counts for the action only if it was
+ * more common than usual before the response, in both rounds.
  */
-export function pointsOfAdmin(rounds: readonly AdminLog[], ofLoad: readonly PhasePoint[]): PhasePoint[] {
+export function pointsOfAdmin(rounds: readonly AdminLog[], load: readonly LoggedStep[]): PhasePoint[] {
   const logs = rounds.map(({ during, afterwards }) => [...during, ...afterwards]);
   return pointsIn(logs.flat()).flatMap((point) => {
-    const isSame = ({ step }: { readonly step: string }): boolean => step === point.step;
-    const inLoad = ofLoad.find(isSame);
-    if (inLoad !== undefined)
-      return !isSteady(inLoad) && rounds.every(({ during }) => during.some(isSame)) ? point : [];
-    const inFirstRound = logs[0]!.filter(isSame).length;
-    return { ...point, occurrence: inFirstRound < point.count ? inFirstRound + 1 : 1 };
+    const usual = shareOf(point.step, load);
+    if (usual > 0)
+      return rounds.every(({ during }) => shareOf(point.step, during) > 1.25 * usual)
+        ? { ...point, occurrence: 1 }
+        : [];
+    const inFirstRound = logs[0]!.filter(({ step }) => step === point.step).length;
+    const occurrence = inFirstRound + point.occurrence;
+    return occurrence <= point.count ? { ...point, occurrence } : point;
   });
 }

@@ -5,6 +5,7 @@ import type { RunDot } from '../overview.ts';
 import { isFailure, seedOrRaces, summarizeFailureKinds, summarizeRuns } from '../summaries.ts';
 import type { CampaignHead } from '../updates.ts';
 import { Cells } from './cells.tsx';
+import { CrashSearch } from './crash-search.tsx';
 import { Failures } from './failures.tsx';
 import { Live } from './live.tsx';
 import { linkTo, navigate } from './route.ts';
@@ -19,6 +20,19 @@ export function Campaign({ state, id }: { readonly state: OverviewState; readonl
     (run) => campaign === undefined || campaigns.length === 1 || run.campaign === campaign.id,
   );
   const ended = runs.filter(({ id }) => !live.some((now) => now.id === id));
+  if (campaign?.crash !== undefined)
+    return (
+      <>
+        <h1 class={campaign.crash.verdict === 'violation' ? 'violation' : ''}>
+          {campaign.crash.verdict}: {campaign.crash.why}
+        </h1>
+        <CampaignFacts campaign={campaign} runs={ended} />
+        {campaigns.length > 1 && <CampaignSelect campaigns={campaigns} id={campaign.id} />}
+        <CrashSearch result={campaign.crash} runs={ended} />
+        <Legend />
+        <Command what="Repeat the search:" command={campaign.command} />
+      </>
+    );
   return (
     <>
       <h1 class={runs.some(isFailure) ? 'violation' : ''}>

@@ -1,0 +1,129 @@
+/** Groups the failed tests of a search by their likely cause. */
+import { type CrashTarget, formatPoint, listPoints, parseCrashPlan } from '../../config/crash-point.ts';
+import { failedFirstStart, failedRestart } from '../../diagnosis/crash-point.ts';
+import { rankOf } from '../../diagnosis/failures/rank.ts';
+import type { CampaignRun } from '../record.ts';
+import type { SearchRecord } from './record.ts';
+
+/** One crash at one point, with all attempts at it. */
+export interface CrashTest {
+  /** The last crash. */
+  readonly target: CrashTarget;
+  readonly point: string;
+  readonly runs: readonly CampaignRun[];
+  /** The first violation, or else the last attempt that reached the point, or else the last. */
+  readonly outcome: CampaignRun;
+}
+
+export interface Cause {
+  /** Stable across searches, for `--accept`. */
+  readonly title: string;
+  /** The best example first. */
+  readonly tests: readonly CrashTest[];
+  readonly isRepeated: boolean;
+  /** The history proves it, so it counts even if it was seen only once. */
+  readonly isProven: boolean;
+}
+
+export const isViolation = ({ verdict }: CampaignRun): boolean => verdict === 'violation';
+
+export function testsIn(all: readonly CampaignRun[]): CrashTest[] {
+  const ofPoints = all.filter(({ crash }) => crash!.at !== listPoints);
+  return Array.from(Map.groupBy(ofPoints, ({ crash }) => crash!.test).values(), (runs) => {
+    const outcome = runs.find(isViolation) ?? runs.findLast(({ crash }) => !crash!.isMissed) ?? runs.at(-1)!;
+    const target = parseCrashPlan(outcome.nemesis, outcome.crash!.at).targets.at(-1)!;
+    return { target, point: formatPoint(target), runs, outcome };
+  });
+}
+
+export const repeatsOf = ({ runs, outcome }: CrashTest): number =>
+  runs.filter((run) => isViolation(run) && severityOf(run) === severityOf(outcome)).length;
+
+/** Wrong data, then a node that does not restart, then a failed first start. */
+const severityOf = ({ kind }: CampaignRun): number =>
+  kind === failedFirstStart ? 2 : Number(kind === failedRestart || kind === 'node crashed');
+
+/** The most severe first. */
+export function causesOf(tests: readonly CrashTest[], points: SearchRecord['points']): Cause[] {
+  const failed = tests.filter(({ outcome }) => isViolation(outcome));
+  const ofData = titlesOfWrongData(tests, points);
+  const groups = Map.groupBy(failed, (test) => ofData.get(test) ?? symptomOf(test.outcome));
+  return Array.from(groups, ([key, own]) => {
+    const sorted = own.toSorted(byValueAsExample);
+    const { outcome } = sorted[0]!;
+    return {
+      title: outcome.crash!.error === undefined || ofData.has(sorted[0]!) ? key : `${outcome.kind}: ${key}`,
+      tests: sorted,
+      isRepeated: own.some((test) => repeatsOf(test) > 1),
+      isProven: severityOf(outcome) === 0,
+    };
+  }).sort(({ tests: [a] }, { tests: [b] }) => bySeverity(a!.outcome, b!.outcome));
+}
+
+const bySeverity = (a: CampaignRun, b: CampaignRun): number =>
+  severityOf(a) - severityOf(b) || rankOf(a.kind) - rankOf(b.kind);
+
+/** A crash that needs less is more likely in practice. */
+const demandsOf = ({ outcome, target }: CrashTest): number =>
+  8 * Number(outcome.crash!.weakerThanExt4 ?? false) +
+  4 * Number(target.phase === 'recovery') +
+  2 * Number(target.effect !== 'kill') +
+  Number(outcome.nemesis.endsWith(':all'));
+
+const byValueAsExample = (a: CrashTest, b: CrashTest): number =>
+  Number(repeatsOf(b) > 1) - Number(repeatsOf(a) > 1) ||
+  bySeverity(a.outcome, b.outcome) ||
+  demandsOf(a) - demandsOf(b);
+
+const maxTitleLength = 100;
+
+/** Without times, directories, ids and counts. */
+function symptomOf({ crash, kind }: CampaignRun): string {
+  if (crash!.error === undefined) return crash!.followsCrash ? kind : `${kind} before any crash`;
+  return crash!.error
+    .replaceAll(/(?<![\w.])\/[^\s'"]*\//g, '')
+    .replaceAll(/\w*\d\w*|\b(Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)\b/g, '*')
+    .replaceAll(/\*([\s.,:/+-]*\*)+/g, '*')
+    .replace(/^([^\p{L}]|\p{Lu}\b)+/u, '')
+    .slice(0, maxTitleLength)
+    .trim();
+}
+
+/**
+ * Wrong data has no error message to compare. Failures share a cause if they are at adjacent points, which form one
+ * vulnerable window, or at the same operation in another phase. One during steady load explains all that need no less.
+ */
+function titlesOfWrongData(tests: readonly CrashTest[], points: SearchRecord['points']): Map<CrashTest, string> {
+  const titles = new Map<CrashTest, string>();
+  const byPoint = Map.groupBy(tests, ({ point }) => point);
+  const isWrong = ({ outcome }: CrashTest): boolean => !!outcome.crash!.followsCrash && severityOf(outcome) === 0;
+  const steady = points.filter(({ isSteady }) => isSteady).flatMap(({ name }) => byPoint.get(name) ?? []);
+  const general = steady.filter(isWrong).sort((a, b) => demandsOf(a) - demandsOf(b));
+  const explains = ({ target: a }: CrashTest, { target: b }: CrashTest): boolean =>
+    a.effect === 'kill' ||
+    b.phase === 'recovery' ||
+    (b.effect !== 'kill' && (a.effect === 'error') === (b.effect === 'error'));
+  const byStep = new Map<string, string>();
+  let window: CrashTest | undefined;
+  for (const { name, isSteady } of points) {
+    const own = byPoint.get(name) ?? [];
+    const wrong = own.filter(isWrong);
+    const passes = own.some(
+      ({ target, outcome }) => target.effect === window?.target.effect && outcome.verdict === 'pass',
+    );
+    if (wrong.length === 0 && passes && !isSteady) window = undefined;
+    for (const test of wrong) {
+      const { phase, step } = test.target;
+      if (general.some((one) => explains(one, test))) {
+        titles.set(test, `${general[0]!.outcome.kind} under steady load`);
+        continue;
+      }
+      if (window?.target.phase !== phase) window = test;
+      const title =
+        titles.get(window) ?? byStep.get(step) ?? `${test.outcome.kind} in ${phase}, at ${step.split(' ')[2]}`;
+      titles.set(test, title);
+      byStep.set(step, title);
+    }
+  }
+  return titles;
+}

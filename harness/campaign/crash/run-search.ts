@@ -1,0 +1,68 @@
+/** Executes a crash search as a campaign that grows while it runs. */
+import { plan } from '../../run/plan.ts';
+import type { RunSummary } from '../../store/run-summary.ts';
+import { type CampaignOptions, type FinishedRun, runCampaign } from '../campaign.ts';
+import { campaignRun } from '../finished-run.ts';
+import type { Progress } from '../progress.ts';
+import type { CampaignRecordWriter } from '../record-writer.ts';
+import type { CrashRun } from './record.ts';
+import type { CrashSearch, SearchJob, SearchRun } from './search.ts';
+
+export interface SearchOptions extends Pick<CampaignOptions, 'executor' | 'signal'> {
+  readonly store: string;
+  readonly writer: CampaignRecordWriter;
+  /** Called for each batch of runs, with the number of runs before it. */
+  progressOf(total: number, ended: number): Progress;
+}
+
+export async function runSearch(search: CrashSearch, options: SearchOptions): Promise<void> {
+  const { store, writer, executor, signal } = options;
+  const done: SearchRun[] = [];
+  let doubt: string | undefined;
+  while (!signal.aborted) {
+    const jobs = search.next(done);
+    const first = done.length;
+    writer.update({ planned: first + jobs.length, crash: { ...search.record, ...(doubt && { obstacle: doubt }) } });
+    if (jobs.length === 0) return;
+    const plans = jobs.map(({ request }) => plan(request));
+    const progress = options.progressOf(first + jobs.length, first);
+    const add = async (finished: FinishedRun): Promise<void> => {
+      const index = (plans as readonly unknown[]).indexOf(finished.plan);
+      const job = jobs[index]!;
+      const summary = finished.result.kind === 'summary' ? finished.result.summary : undefined;
+      const entry = await campaignRun(store, writer.id, finished);
+      const run = { ...entry, place: first + index, repetition: job.attempt, crash: crashRunOf(job, summary) };
+      done[run.place] = { run, summary };
+      writer.add(run);
+    };
+    // In order, because a run may replace an earlier one.
+    let writing = Promise.resolve();
+    await runCampaign(plans, {
+      executor,
+      signal,
+      id: writer.id,
+      onStart: progress.start,
+      onDoubt: (why) => {
+        doubt = why;
+      },
+      onEnd: (finished, replaces) => {
+        progress.end(finished, replaces);
+        writing = writing.then(() => add(finished));
+      },
+    });
+    await writing;
+  }
+}
+
+function crashRunOf({ request, test }: SearchJob, summary: RunSummary | undefined): CrashRun {
+  const { isMissed, failure, crashes = [] } = summary?.crash ?? {};
+  return {
+    at: request.at!,
+    test,
+    ...(isMissed && { isMissed }),
+    ...(summary?.diagnosis?.crashTrace && { followsCrash: true }),
+    // The details of a timeout vary.
+    ...(failure && { error: failure.error || failure.why.split(':')[0]! }),
+    ...(crashes.some(({ weakerThanExt4 }) => weakerThanExt4) && { weakerThanExt4: true }),
+  };
+}

@@ -1,0 +1,204 @@
+/**
+ * Decides which runs a crash search needs next: the observation, a test of each point, tests of the points that their
+ * recoveries show, and repetitions. The choice depends only on earlier results, so a resumed search makes it again.
+ */
+import {
+  type CrashPlan,
+  type CrashTarget,
+  formatCrashPlan,
+  formatPoint,
+  listPoints,
+  parseCrashPlan,
+} from '../../config/crash-point.ts';
+import type { RunRequest } from '../../config/request.ts';
+import { isSteady } from '../../run/crash/points.ts';
+import type { ObservedPoint } from '../../store/crash-record.ts';
+import type { RunSummary } from '../../store/run-summary.ts';
+import { count } from '../../support/format.ts';
+import type { CampaignRun } from '../record.ts';
+import type { Shard } from '../shard.ts';
+import { type CrashTest, causesOf, isViolation, testsIn } from './findings.ts';
+import type { SearchRecord } from './record.ts';
+import { shardOf, type TestSettings, testsOf } from './tests.ts';
+
+/** More points than this have names that `patternOf` did not generalize. */
+const maxPoints = 1000;
+/** For a run that is undecided, or misses its point. */
+const maxAttempts = 2;
+/** For each cause, and each of its tests. */
+const maxRepetitions = 4;
+const maxRepetitionsOfTest = 2;
+
+export interface SearchSettings extends TestSettings {
+  /** The run with `--at list`. The tests differ from it only in their faults, points and seeds. */
+  readonly observation: RunRequest;
+  /** Restricts the search to the points whose names contain it. */
+  readonly filter: string | undefined;
+  readonly accept: readonly string[];
+  readonly shard: Shard;
+}
+
+export interface SearchJob {
+  readonly request: RunRequest;
+  /** See `CrashRun`. */
+  readonly test: string;
+  /** From 1. */
+  readonly attempt: number;
+}
+
+export interface SearchRun {
+  readonly run: CampaignRun;
+  /** Absent after an error. */
+  readonly summary: Pick<RunSummary, 'crash' | 'notes'> | undefined;
+}
+
+export class CrashSearch {
+  readonly #settings: SearchSettings;
+  /** By name. */
+  readonly #selected = new Map<string, ObservedPoint>();
+  readonly #notes = new Set<string>();
+  #observed: readonly ObservedPoint[] | undefined;
+  #obstacle: string | undefined;
+  #isFinished = false;
+
+  constructor(settings: SearchSettings) {
+    this.#settings = settings;
+  }
+
+  get record(): SearchRecord {
+    const { accept, shard } = this.#settings;
+    return {
+      points: Array.from(this.#selected, ([name, point]) => ({ name, isSteady: isSteadyLoad(point) })),
+      accept: [...accept],
+      finished: this.#isFinished ? [shard.index] : [],
+      notes: [...this.#notes],
+      ...(this.#obstacle !== undefined && { obstacle: this.#obstacle }),
+    };
+  }
+
+  /** `done` has all earlier jobs, in their order. Empty when the search has finished. */
+  next(done: readonly SearchRun[]): SearchJob[] {
+    const jobs = this.#observed === undefined ? this.#afterObservation(done) : this.#afterTests(done);
+    this.#isFinished = jobs.length === 0;
+    return jobs;
+  }
+
+  #afterObservation(done: readonly SearchRun[]): SearchJob[] {
+    const { observation, filter, shard, faults } = this.#settings;
+    const { run, summary } = done.at(-1) ?? {};
+    if (run === undefined || (run.verdict === 'undecided' && done.length < maxAttempts))
+      return [this.#job({ nemesis: observation.nemesis, at: listPoints }, listPoints, done.length + 1)];
+    if (run.verdict !== 'pass') return this.#giveUp(`no crash point was tested: ${run.headline}`);
+    const observed = summary!.crash!.points;
+    this.#observed = observed;
+    for (const note of [...(summary!.notes ?? []), ...scopeNotes(observed, this.#settings)]) this.#notes.add(note);
+    const ofLoad = observed.filter(({ phase }) => phase === 'load');
+    if (ofLoad.length === 0) return this.#giveUp('no crash point was tested: the load caused no file operation');
+    // A recovery needs an earlier crash.
+    const points = observed.filter((point) =>
+      filter?.startsWith('recovery') ? ofLoad.includes(point) : this.#matches(point),
+    );
+    if (points.length > maxPoints)
+      return this.#giveUp(
+        `expected at most ${count(maxPoints)} crash points, found ${count(points.length)}; select some with --at`,
+      );
+    const tests = points.flatMap((point) => this.#select(point).map((job) => ({ point, job })));
+    if (tests.length === 0)
+      return this.#giveUp(
+        `--at '${filter}' matches no crash point for ${faults.join(', ')}; see faultline crash --list`,
+      );
+    return tests
+      .filter(({ point }) => shardOf(formatPoint(point), shard.of) === shard.index)
+      .sort((a, b) => a.point.count - b.point.count)
+      .map(({ job }) => job);
+  }
+
+  #afterTests(done: readonly SearchRun[]): SearchJob[] {
+    const tests = testsIn(done.map(({ run }) => run));
+    const jobs = [...this.#repetitions(tests), ...this.#retries(tests), ...this.#inRecovery(done)];
+    const { filter, shard } = this.#settings;
+    if (jobs.length === 0 && shard.of === 1 && ![...this.#selected.values()].some((point) => this.#matches(point)))
+      return this.#giveUp(`--at '${filter}' matches no crash point`);
+    return jobs;
+  }
+
+  #repetitions(tests: readonly CrashTest[]): SearchJob[] {
+    const repetitionsOf = ({ runs }: CrashTest): number => runs.length - 1 - runs.findIndex(isViolation);
+    return causesOf(tests, this.record.points).flatMap((cause) => {
+      const spent = cause.tests.reduce((sum, test) => sum + repetitionsOf(test), 0);
+      const test = cause.tests.find((one) => repetitionsOf(one) < maxRepetitionsOfTest);
+      if (cause.isRepeated || spent >= maxRepetitions || test === undefined) return [];
+      const { nemesis, crash } = test.outcome;
+      return this.#job({ nemesis, at: crash!.at }, crash!.test, test.runs.length + 1);
+    });
+  }
+
+  #retries(tests: readonly CrashTest[]): SearchJob[] {
+    return tests.flatMap(({ outcome, runs }) => {
+      if (['pass', 'violation'].includes(outcome.verdict) || runs.length >= maxAttempts) return [];
+      const { at, test, isMissed } = outcome.crash!;
+      const { targets, hitsAll } = parseCrashPlan(outcome.nemesis, at);
+      // On a slower machine, a rare operation may not get to its later occurrence.
+      const easier = isMissed ? targets.with(-1, { ...targets.at(-1)!, occurrence: 1 }) : targets;
+      return this.#job(formatCrashPlan({ targets: easier, hitsAll }), test, runs.length + 1);
+    });
+  }
+
+  /** What a recovery does depends on the crash before it. Each of its points follows the most common crash that led to it. */
+  #inRecovery(done: readonly SearchRun[]): SearchJob[] {
+    const steady = new Set(this.#observed!.filter(isSteadyLoad).map(({ step }) => step));
+    const recoveries = done
+      .filter(({ run }) => run.verdict === 'pass')
+      .map(({ run, summary }) => ({ ...parseCrashPlan(run.nemesis, run.crash!.at), points: summary!.crash!.points }))
+      .filter(({ targets, hitsAll }) => targets.length === 1 && !hitsAll);
+    const frequencyOf = ({ targets: [first] }: CrashPlan): number =>
+      first!.phase === 'load' ? this.#selected.get(formatPoint(first!))!.count : 0;
+    return recoveries
+      .sort((a, b) => frequencyOf(b) - frequencyOf(a))
+      .flatMap(({ targets, points }) =>
+        points
+          .filter((point) => !steady.has(point.step) && this.#matches(point) && !this.#selected.has(formatPoint(point)))
+          .flatMap((point) =>
+            this.#selected.size < 2 * maxPoints
+              ? this.#select(point, targets)
+              : this.#giveUp('the recoveries have too many crash points; select some with --at'),
+          ),
+      );
+  }
+
+  #matches(point: ObservedPoint): boolean {
+    return formatPoint(point).includes(this.#settings.filter ?? '');
+  }
+
+  #select(point: ObservedPoint, earlier?: readonly CrashTarget[]): SearchJob[] {
+    const tests = testsOf(point, this.#settings, earlier).map(formatCrashPlan);
+    if (tests.length > 0) this.#selected.set(formatPoint(point), point);
+    return tests.map((test) => this.#job(test, `${test.nemesis} at ${test.at}`, 1));
+  }
+
+  /** With the same seed, a checkpoint or a queue would answer a repetition with the first result. */
+  #job(crash: { nemesis: string; at: string }, test: string, attempt: number): SearchJob {
+    const { observation } = this.#settings;
+    return { request: { ...observation, ...crash, seed: observation.seed + attempt - 1 }, test, attempt };
+  }
+
+  #giveUp(obstacle: string): [] {
+    this.#obstacle = obstacle;
+    return [];
+  }
+}
+
+const isSteadyLoad = (point: ObservedPoint): boolean => point.phase === 'load' && isSteady(point);
+
+function scopeNotes(points: readonly ObservedPoint[], { filter, faults }: SearchSettings): string[] {
+  const notes = filter === undefined ? [] : [`only the points that contain '${filter}' were searched`];
+  if (!points.some(({ phase, step }) => phase === 'load' && /^(creation|rename|removal|truncation)/.test(step)))
+    notes.push(
+      "no log rotation or snapshot was seen during the load; to test them, lower the system's thresholds or raise --time-limit",
+    );
+  if (faults.includes('power'))
+    notes.push(
+      'power was cut where a sync was due or work had ended; once the load began, earlier writes counted as stored',
+    );
+  return notes;
+}

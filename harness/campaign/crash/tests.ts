@@ -1,0 +1,41 @@
+/** Chooses the crashes that test a point. */
+import { createHash } from 'node:crypto';
+import type { CrashFault, CrashPlan, CrashTarget, Effect } from '../../config/crash-point.ts';
+import type { ObservedPoint } from '../../store/crash-record.ts';
+
+export interface TestSettings {
+  readonly faults: readonly CrashFault[];
+  readonly isCluster: boolean;
+  /** Also tests this many of the first occurrences of each point. */
+  readonly occurrences: number;
+}
+
+function effectsAt({ moment, losses }: ObservedPoint, faults: readonly CrashFault[]): Effect[] {
+  return faults.flatMap((fault): readonly Effect[] => {
+    if (fault === 'kill') return ['kill'];
+    if (fault === 'disk:error') return moment === 'before' ? ['error'] : [];
+    // A power loss that discards nothing is a kill.
+    return losses.length > 0 || faults.includes('kill') ? losses : ['lose-all'];
+  });
+}
+
+/** `earlier` has the crash that leads to a point of recovery. */
+export function testsOf(
+  point: ObservedPoint,
+  settings: TestSettings,
+  earlier: readonly CrashTarget[] = [],
+): CrashPlan[] {
+  const { count, losses: _, ...target } = point;
+  const first = Array.from({ length: Math.min(count, settings.occurrences) }, (_, index) => index + 1);
+  return [...new Set([point.occurrence, ...first])].flatMap((occurrence) =>
+    effectsAt(point, settings.faults).flatMap((effect) => {
+      const targets = [...earlier, { ...target, occurrence, effect }];
+      const scopes = settings.isCluster && effect !== 'error' ? [false, true] : [false];
+      return scopes.map((hitsAll) => ({ targets, hitsAll }));
+    }),
+  );
+}
+
+/** Depends only on the name, because the shards may observe different points. Counts from 1. */
+export const shardOf = (point: string, shards: number): number =>
+  (createHash('sha256').update(point).digest().readUInt32BE() % shards) + 1;

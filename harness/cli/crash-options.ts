@@ -1,0 +1,90 @@
+import type { Argv } from 'yargs';
+import type { SearchSettings } from '../campaign/crash/search.ts';
+import { parseShard } from '../campaign/shard.ts';
+import { atLeastOne } from '../campaign/simulate/seeds.ts';
+import { type CrashFault, crashFaults, listPoints } from '../config/crash-point.ts';
+import { systemNamed } from '../config/systems.ts';
+import { replicatedNodes } from '../run/crash/crash-plan.ts';
+import { argumentsOf, defaultsFor, plan } from '../run/plan.ts';
+import { UsageError, unknownName } from '../support/errors.ts';
+import { workloadsFor } from '../workloads/catalogue.ts';
+import { type Args, number, text, texts } from './command.ts';
+import { runOptions, runRequest, withSystem } from './run-options.ts';
+
+const crashDefaults = { nodes: 3, rate: 200, timeLimit: '3s' };
+const defaultFaults = 'kill,power';
+/** In these, no later write can hide a lost one. */
+const preferredWorkloads = ['set', 'list-append', 'counter', 'queue'];
+
+export const crashOptions = (argv: Argv): Argv =>
+  runOptions(argv)
+    .option('workload', { type: 'string', defaultDescription: 'requests or set, or another that the system supports' })
+    .option('nemesis', {
+      type: 'string',
+      defaultDescription: defaultFaults,
+      describe: `what happens at each point: a list of ${crashFaults.join(', ')}`,
+    })
+    .option('environment', { type: 'string', describe: 'crash points need local processes' })
+    .option('nodes', { type: 'number', defaultDescription: String(crashDefaults.nodes) })
+    .option('rate', { type: 'number', defaultDescription: `${crashDefaults.rate}, or 100 for requests` })
+    .option('time-limit', {
+      type: 'string',
+      defaultDescription: crashDefaults.timeLimit,
+      describe: 'how long the load is observed; a test waits up to twice as long for its point',
+    })
+    .option('bug', { type: 'string', describe: 'plant a bug in the system; see faultline bugs' })
+    .option('list', { type: 'boolean', describe: 'only list the points' })
+    .option('at', { type: 'string', describe: 'test only the points whose names contain this text' })
+    .option('occurrences', { type: 'number', describe: 'also test this many of the first occurrences of each point' })
+    .option('accept', {
+      type: 'string',
+      describe: 'accept a known finding, by the start of its title or of its points; may be repeated',
+    })
+    .option('jobs', { type: 'number', defaultDescription: 'three nodes per core', describe: 'number of parallel runs' })
+    .option('shard', { type: 'string', describe: 'test one shard of the points: 2/5 is the second of five' })
+    .option('json', { type: 'boolean', describe: 'print one JSON object' });
+
+/** `seed` applies without `--seed`. @throws UsageError */
+export function searchSettingsOf(given: Args, seed: number): SearchSettings {
+  const args = withSystem(given);
+  const workload = text(args, 'workload') ?? defaultWorkload(text(args, 'system')!);
+  const request = { ...runRequest({ ...args, workload }, seed, crashDefaults), nemesis: 'none', at: listPoints };
+  const { system, nodes } = plan(request);
+  const [shard, occurrences] = [text(args, 'shard'), number(args, 'occurrences')];
+  if (shard !== undefined && args.seed === undefined)
+    throw new UsageError('--shard: all shards need the same --seed, by which merge recognizes them');
+  return {
+    observation: {
+      ...request,
+      nodes: nodes.length,
+      nemesis: replicatedNodes(system, nodes).length > 0 ? 'kill' : 'none',
+    },
+    faults: faultsIn(text(args, 'nemesis') ?? defaultFaults),
+    isCluster: nodes.length > 1,
+    occurrences: occurrences === undefined ? 0 : atLeastOne(occurrences, '--occurrences'),
+    filter: text(args, 'at'),
+    accept: texts(args, 'accept'),
+    shard: parseShard(shard ?? '1/1'),
+  };
+}
+
+function defaultWorkload(system: string): string | undefined {
+  const supported = workloadsFor(systemNamed(system)).map(({ name }) => name);
+  return defaultsFor(system).workload ?? preferredWorkloads.find((name) => supported.includes(name)) ?? supported[0];
+}
+
+function faultsIn(nemesis: string): CrashFault[] {
+  if (nemesis === 'all') return [...crashFaults];
+  const names = nemesis.split(',').map((name) => name.trim());
+  const unknown = names.find((name) => !crashFaults.includes(name as CrashFault));
+  if (unknown !== undefined) throw unknownName('fault for a crash point', unknown, crashFaults);
+  return crashFaults.filter((fault) => names.includes(fault));
+}
+
+/** The command that repeats the whole search, even if this is one shard of it. */
+export function commandOfSearch({ observation, faults, filter, occurrences, accept }: SearchSettings): string[] {
+  const { at: _, ...request } = observation;
+  const [, ...flags] = argumentsOf({ ...request, nemesis: faults.join(','), ...(filter && { at: filter }) });
+  if (occurrences > 0) flags.push('--occurrences', String(occurrences));
+  return ['npx', 'faultline', 'crash', ...flags, ...accept.flatMap((title) => ['--accept', title])];
+}
