@@ -36,6 +36,7 @@ export default defineConfig({
           exclude: ['**/node_modules/**'],
           ...(process.env.FAULTLINE_CI_SET && { runner: 'test/support/ci-runner.ts' }),
           globalSetup: 'test/support/slow-setup.ts',
+          setupFiles: 'test/support/direct-imports.ts',
           ...nodeLoader,
         },
       },

@@ -29,6 +29,18 @@ const compressors = {
   br: brotliCompressSync,
 };
 
+const decodedBodies = new Map<string, RaceResponse['body']>();
+
+/** Cached, because thousands of responses have the same few bodies, and a compressor is slow to start. */
+function afterRoundTrip(json: string, encoding: keyof typeof compressors): RaceResponse['body'] {
+  const key = `${encoding} ${json}`;
+  if (!decodedBodies.has(key)) {
+    const bytes = compressors[encoding](Buffer.from(json));
+    decodedBodies.set(key, decodeResponse(bytes, { 'content-encoding': encoding }).body ?? null);
+  }
+  return decodedBodies.get(key)!;
+}
+
 const shuffled = (names: string[]) => fc.shuffledSubarray(names, { minLength: names.length });
 const disguises = fc.record({
   tables: shuffled(tableNames),
@@ -70,11 +82,10 @@ function disguised(race: Recorded, { tables, columns, status, encoding }: Disgui
     };
   }
   function responseOf(response: RaceResponse): RaceResponse {
-    const bytes = compressors[encoding](Buffer.from(JSON.stringify(response.body)));
     return {
       ...response,
       ...(response.kind === 'failed' && { status }),
-      body: decodeResponse(bytes, { 'content-encoding': encoding }).body ?? null,
+      body: afterRoundTrip(JSON.stringify(response.body), encoding),
       reads: namesOf(response.reads),
       writes: namesOf(response.writes),
     };
