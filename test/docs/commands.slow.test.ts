@@ -25,7 +25,7 @@ function shortening({ line, exitCode }: Command): string {
 /** Options that end a command soon after it has validated its other arguments, and what it has printed by then. */
 const validation: Readonly<Record<string, readonly [more: string, message: string]>> = {
   run: ['--store /dev/null', '--store: cannot write'],
-  simulate: ['--seeds 1 --time-limit 1s --jobs 1 --no-shrink', '  1 seed: '],
+  simulate: ['--jobs 0 --no-shrink', 'faultline: --jobs'],
   system: ['', 'ok  every operation'],
   scorecard: ['--seeds 0', '--seeds and --catches:'],
 };

@@ -13,6 +13,7 @@ export const leftOut: Readonly<Record<string, readonly RegExp[]>> = {
   'package/applications': [/exit as they promise > \w+ > npx (?!.*outbox.*no-idempotency-key)/],
   'package/package': [
     /under the current Node > (runs a cluster|simulates)/,
+    /simulate spreads seeds/,
     /its page > (redis|redlock|stock|settings|clients) /,
   ],
 
@@ -60,4 +61,38 @@ export const leftOut: Readonly<Record<string, readonly RegExp[]>> = {
   'schedule/command-line': all,
   'system-check/system-check': [/planted in copies of etcd\.yaml(?!.*unmodified)/],
   'work/other-code': all,
+
+  // race/invariance judges the recorded outcomes of these cases.
+  'race/suite': [
+    /django > /,
+    /evidence > (refused-with-404|newer-total|popped-twice|log-with-two-winners|encrypted-and-replaced)$/,
+    /evidence > (counted-by-a-read|conflict|same-expiry|padded-number)$/,
+  ],
+
+  // Each environment keeps faults that hit and faults that miss.
+  'hits/hits': [
+    /under the tracer > partition (cuts the route second-port|misses the route udp-idle)/,
+    /without the tracer > partition misses the route (client-port-short|fallback|unix-short)/,
+    /containers > power,disk:full misses a system with storage=memory/,
+  ],
+
+  // Another seed, server, language or workload of a test that runs.
+  'config/client-program': [/the example in Go/],
+  'lockstep/contract': [/valkey behaves/],
+  'plug-in/consul': [/locks pass/],
+  'plug-in/members': [/a mistake in remove/],
+  'run/final-reads': [/archive finds that old keys/],
+  'safety/existing-server': [/MySQL keeps a run/],
+  'tracking/sql': [/^mariadb > /],
+  'workloads/workloads': [/single-copy object \(seed [23]\)/],
+
+  // Variants and combinations of capabilities that keep their own tests.
+  'actions/runs': [/keeps deleted keys deleted/],
+  'campaign/commit': [/without git/],
+  'cli/settings': [/the timeout of a campaign/],
+  'config/own-workload': [/a campaign runs user-defined/],
+  'derive/command': [/a table that another recorded request reads/],
+  'races/commands': [/two jobs divide a recording/],
+  'run/applications': [/bug breaks/, /a wrong path is named$/],
+  'simulate/own-systems': [/same digest on one thread and on two/, /gives an inline system/],
 };

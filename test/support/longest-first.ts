@@ -17,12 +17,15 @@ const longest = [
   'plug-in/databases',
   'plug-in/ready-to-run',
   'docs/first-example',
+  'race/invariance',
 ];
 
 /** A clean clone has no recorded durations, and Vitest then starts the largest files first, which are not the longest. */
 export class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const first = longest.flatMap((name) => files.filter(({ moduleId }) => moduleId.endsWith(`/${name}.slow.test.ts`)));
+    const isNamed = (name: string, { moduleId }: TestSpecification): boolean =>
+      ['slow', 'long'].some((tier) => moduleId.endsWith(`/${name}.${tier}.test.ts`));
+    const first = longest.flatMap((name) => files.filter((file) => isNamed(name, file)));
     return [...new Set([...first, ...(await super.sort(files))])];
   }
 }

@@ -9,6 +9,7 @@ import { exitCodes } from '../../../harness/support/exit-codes.ts';
 import { blocksOf, pages, promisedExitCode, root } from '../../docs/commands.ts';
 import { temporaryStore } from '../../support/command-line.ts';
 import { retryInconclusive } from '../../support/retry.ts';
+import { selectedTests } from '../../support/share.ts';
 import { needs } from '../../system-under-test/plug-in/need-program.ts';
 import { pack, userPath } from './tarball.ts';
 
@@ -41,13 +42,18 @@ test('the tutorial, which has its own test, runs the commands of tickets', () =>
 });
 
 describe('the commands of a README exit as they promise', { timeout: 600_000 }, () => {
+  const verdictsTest = 'has a pass and a violation';
   const project = temporaryStore();
   const env = { PATH: [dirname(process.execPath), userPath].join(delimiter) };
 
-  beforeAll(async () => {
+  // biome-ignore lint/correctness/noEmptyPattern: Vitest requires a pattern for the fixtures
+  beforeAll(async ({}, suite) => {
+    const commands = selectedTests(suite).filter(({ name }) => name !== verdictsTest);
+    const used = npmExamples.filter((example) => commands.some((command) => command.suite?.name === example));
+    const needed = Object.assign({}, ...used.map(dependenciesOf));
     pack(project.path);
     const [tarball] = globSync(join(project.path, '*.tgz'));
-    writeFileSync(join(project.path, 'package.json'), JSON.stringify({ dependencies }));
+    writeFileSync(join(project.path, 'package.json'), JSON.stringify({ dependencies: needed }));
     const install = ['install', '--ignore-scripts', '--no-audit', '--prefer-offline', tarball!];
     await execa('npm', install, { cwd: project.path, env });
   }, 600_000);
@@ -58,7 +64,7 @@ describe('the commands of a README exit as they promise', { timeout: 600_000 }, 
     const lines = commandsOf(read(example, 'README.md'));
     const run = (command: string) => execa('sh', ['-c', command], { cwd, env, all: true, reject: false });
 
-    test('has a pass and a violation', () => {
+    test(verdictsTest, () => {
       expect(new Set(lines.map(promisedExitCode))).toEqual(new Set([exitCodes.pass, exitCodes.violation]));
     });
 

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { race } from '../../../harness/api/index.ts';
 import { temporaryStore } from '../../support/command-line.ts';
-import { isInShare } from '../../support/share.ts';
+import { isInShare, selectedTests } from '../../support/share.ts';
 import { canRun } from './suite/installed.ts';
 import { answerOf, evidence, groups, systemOf } from './suite/suite.ts';
 
@@ -16,8 +16,10 @@ describe.each(Object.entries({ ...groups, evidence }))(
       : [];
     let result: Awaited<ReturnType<typeof race>>;
 
-    beforeAll(async () => {
-      result = await race({ system: systemOf(group), races: names, nemesis: group.nemesis ?? [], store: store.path });
+    // biome-ignore lint/correctness/noEmptyPattern: Vitest requires a pattern for the fixtures
+    beforeAll(async ({}, suite) => {
+      const races = selectedTests(suite).map(({ name }) => name);
+      result = await race({ system: systemOf(group), races, nemesis: group.nemesis ?? [], store: store.path });
     }, 600_000);
 
     for (const [name, [expected]] of Object.entries(group.cases))

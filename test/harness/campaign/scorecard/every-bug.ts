@@ -4,6 +4,7 @@ import type { Trial } from '../../../../harness/campaign/scorecard/score.ts';
 import { reportOf } from '../../../../harness/campaign/simulate/one-run.ts';
 import { durationMs } from '../../../../harness/support/units.ts';
 import { systems } from '../../../../system-under-test/catalogue.ts';
+import { isInShare } from '../../../support/share.ts';
 
 /** A bug that needs more seeds than this needs a scenario. */
 const maxSeeds = 20;
@@ -75,10 +76,11 @@ export function everyBugIsCaught(group: keyof typeof groups | 'other systems'): 
     const rare = 'learn-by-value';
     const planted = Object.values(systems)
       .filter(({ name }) => isOurs(name))
-      .flatMap(({ name: system, bugs }) => bugs.map((bug) => ({ system, bug })))
+      .flatMap(({ name: system, bugs }) => bugs.map((bug, at) => ({ system, bug, at })))
       .filter(({ bug }) => bug.name !== rare);
     const runTrials = inThisThread();
-    test.each(planted)('$system: $bug.name', async ({ system, bug }) => {
+    test.for(planted)('$system: $bug.name', async ({ system, bug, at }, { skip }) => {
+      skip(group !== 'Raft' && !isInShare(at, 2));
       const score = await measureBug(bug, { system, environment: 'simulated', maxSeeds, enough: 1, runTrials });
       expect(score.caught, `in ${score.seeds} seeds; ${score.whiteBoxOnly} showed it white-box only`).toBe(1);
       expect(score.falseAlarms, 'alarms on the correct build').toBe(0);
