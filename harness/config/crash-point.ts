@@ -92,7 +92,7 @@ function parseTarget(text: string, defaultEffect: Effect): CrashTarget {
   const [, phase, on, moment, step, occurrence = '1', effect = defaultEffect] = targetSyntax.exec(text) ?? [];
   if (phase === undefined)
     throw new UsageError(
-      `--at: expected a point from faultline crash --list, such as 'load: before the sync of log (after its append)'; found '${text}'`,
+      `--at: expected a point from faultline crash --list, such as 'load: before the sync of log (after its write)'; found '${text}'`,
     );
   if (!effects.includes(effect as Effect)) throw unknownName('effect in --at', effect, effects);
   if (effect === 'error' && moment === 'after')

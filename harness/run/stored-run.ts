@@ -145,6 +145,7 @@ async function execute(
   const commit = await projectCommit();
   const programs = await TestedPrograms.of(plan, (line) => process.stderr.write(`${oneLine(line)}\n`));
   const environment = await createEnvironment(plan.environment);
+  const ended = new AbortController();
   const work = runUnchecked({
     plan: programs.plan,
     programs: () => programs.list,
@@ -164,7 +165,7 @@ async function execute(
     earlierLoop,
     tracerObstacle,
     nowMs: monotonicMs,
-    loopLag: watchLoopLag(),
+    loopLag: watchLoopLag(ended.signal),
     ...(environment.drive === undefined && { hostUsage }),
     onPhase: (name) => progress?.phase(name, environment.time),
     ...(progress === undefined ? {} : { onEvent: (event) => progress.event(event) }),
@@ -177,6 +178,7 @@ async function execute(
   });
   const state = await (environment.drive?.(work) ?? work).finally(() => {
     progress?.end();
+    ended.abort('ended');
     return Promise.allSettled([pendingWrite]);
   });
   programs.checkAtEnd();

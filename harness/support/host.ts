@@ -52,10 +52,11 @@ const nearestExisting = (path: string): string =>
   existsSync(path) || dirname(path) === path ? path : nearestExisting(dirname(path));
 
 /** Starts measuring event loop lag, which matters because this event loop orders the history. */
-export function watchLoopLag(): () => { p50Ms: number; p99Ms: number; maxMs: number } {
+export function watchLoopLag(until?: AbortSignal): () => { p50Ms: number; p99Ms: number; maxMs: number } {
   const resolutionMs = 10;
   const histogram = monitorEventLoopDelay({ resolution: resolutionMs });
   histogram.enable();
+  until?.addEventListener('abort', () => histogram.disable());
   // The histogram holds intervals between ticks: what exceeds the resolution is lag.
   const lagMs = (ns: number): number => Math.max(0, Math.round(ns / 1e4 - resolutionMs * 100) / 100);
   return () => ({

@@ -62,7 +62,7 @@ function crashRunOf({ request, test }: SearchJob, summary: RunSummary | undefine
     ...(isMissed && { isMissed }),
     ...(summary?.diagnosis?.crashTrace && { followsCrash: true }),
     // The details of a timeout vary.
-    ...(failure && { error: failure.error || failure.why.split(':')[0]! }),
+    ...(failure && { error: failure.error || failure.why.split(/:| (?:within|for) \d/)[0]! }),
     ...(crashes.some(({ weakerThanExt4 }) => weakerThanExt4) && { weakerThanExt4: true }),
   };
 }

@@ -153,11 +153,14 @@ export class CrashSearch {
       .filter(({ targets, hitsAll }) => targets.length === 1 && !hitsAll);
     const frequencyOf = ({ targets: [first] }: CrashPlan): number =>
       first!.phase === 'load' ? this.#selected.get(formatPoint(first!))!.count : 0;
+    // Where a recovery seems to end varies with the timing, so only the first that has an operation decides about it.
+    const isNew = (point: ObservedPoint): boolean =>
+      [point, { ...point, moment: 'before' as const }].every((one) => !this.#selected.has(formatPoint(one)));
     return recoveries
       .sort((a, b) => frequencyOf(b) - frequencyOf(a))
       .flatMap(({ targets, points }) =>
         points
-          .filter((point) => !steady.has(point.step) && this.#matches(point) && !this.#selected.has(formatPoint(point)))
+          .filter((point) => !steady.has(point.step) && this.#matches(point) && isNew(point))
           .flatMap((point) =>
             this.#selected.size < 2 * maxPoints
               ? this.#select(point, targets)

@@ -4,6 +4,7 @@ import { raceInChildProcess, type Sessions } from '../races/sessions.ts';
 import type { SeedResult } from '../simulate/one-run.ts';
 import { Simulators } from '../simulate/simulators.ts';
 import { runInChildProcess } from './child-run.ts';
+import { canShareProcess, RunPool } from './run-pool.ts';
 import type { Executor, Leftovers, RaceUnit, RunResult, RunUnit, SeedUnit } from './unit.ts';
 
 export interface LocalExecutorOptions {
@@ -30,6 +31,7 @@ export class LocalExecutor implements Executor {
   readonly workers = [];
   readonly #options: LocalExecutorOptions;
   readonly #simulators: Simulators;
+  readonly #pool = new RunPool();
   #inThisThread: Promise<unknown> = Promise.resolve();
 
   constructor(options: LocalExecutorOptions) {
@@ -50,6 +52,7 @@ export class LocalExecutor implements Executor {
   run(unit: RunUnit | RaceUnit, signal: AbortSignal): Promise<RunResult> {
     const { sessions, store } = this.#options;
     if (unit.kind === 'race') return sessions?.run(unit) ?? raceInChildProcess(unit, store, signal);
+    if (canShareProcess(unit)) return this.#pool.run(unit, store, signal);
     return runInChildProcess(unit, store, signal);
   }
 
@@ -59,6 +62,7 @@ export class LocalExecutor implements Executor {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
+    await this.#pool.stop();
     await this.#simulators[Symbol.asyncDispose]();
   }
 }

@@ -2,6 +2,7 @@ import type { System } from '../../../system-under-test/contract/system.ts';
 import { roleOf } from '../../../system-under-test/contract/topology.ts';
 import { adminActionOf, type CrashPlan, parseCrashPlan } from '../../config/crash-point.ts';
 import type { RunRequest } from '../../config/request.ts';
+import { environmentNamed } from '../../environments/catalogue.ts';
 import { UsageError, unknownName } from '../../support/errors.ts';
 
 /** The nodes that run the same program as this one, including itself. */
@@ -14,7 +15,7 @@ export const replicatedNodes = (system: System, nodes: readonly string[]): strin
 
 /** @throws UsageError */
 export function crashPlanOf(request: RunRequest, system: System, nodes: readonly string[]): CrashPlan {
-  if (request.environment !== 'local')
+  if (environmentNamed(request.environment).nodes !== 'processes')
     throw new UsageError(`--environment: crash points need local processes, found '${request.environment}'`);
   if (system.maelstrom !== undefined)
     throw new UsageError('Maelstrom nodes have no crash points: test the program as a server, with a system file');

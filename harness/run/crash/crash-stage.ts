@@ -156,7 +156,10 @@ export class CrashStage {
 
   get #limitMs(): number {
     const firstStartNs = this.state.phases.find(({ name }) => name === 'load')?.startNs ?? 0;
-    return Math.max(readyTimeoutMs(this.plan.system, 'local'), (slowRecoveryFactor * firstStartNs) / nsPerMs);
+    return Math.max(
+      readyTimeoutMs(this.plan.system, this.plan.environment),
+      (slowRecoveryFactor * firstStartNs) / nsPerMs,
+    );
   }
 
   async #fail(suspect: string, symptom: string): Promise<void> {

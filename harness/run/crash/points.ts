@@ -13,9 +13,10 @@ export type PhasePoint = Omit<ObservedPoint, 'phase' | 'on'>;
 
 /**
  * There is a point before each distinct operation. The state at the end of a sequence, such as a log rotation, precedes
- * only a common operation or none, so it gets a point after the last operation.
+ * only a common operation or none, so it gets a point after the last operation. `isComplete` is false if the log
+ * was cut off at an arbitrary time.
  */
-export function pointsIn(log: readonly LoggedStep[]): PhasePoint[] {
+export function pointsIn(log: readonly LoggedStep[], isComplete = true): PhasePoint[] {
   const places = Map.groupBy(log.keys(), (index) => log[index]!.step);
   const countOf = (index: number): number => places.get(log[index]!.step)!.length;
   const endsSequence = (index: number): boolean => {
@@ -39,7 +40,9 @@ export function pointsIn(log: readonly LoggedStep[]): PhasePoint[] {
         occurrence: moment === 'before' ? 1 : Math.min(maxOccurrence, indexes.indexOf(ends[0] ?? indexes[0]!) + 1),
         losses: losses.filter((loss) => indexes.some((index) => log[index]![moment].includes(loss))),
       });
-      const isEnd = isSteady({ count }) ? step === steady : 2 * ends.length >= count || step === log.at(-1)!.step;
+      const isEnd = isSteady({ count })
+        ? step === steady
+        : 2 * ends.length > count || (isComplete && step === log.at(-1)!.step);
       return isEnd ? [point('before'), point('after')] : [point('before')];
     });
 }
@@ -49,7 +52,7 @@ export const isSteady = ({ count }: Pick<PhasePoint, 'count'>): boolean => count
 
 /** A crash can only lose what was acknowledged before, and a first rotation has no older files to destroy. */
 export const pointsOfLoad = (log: readonly LoggedStep[]): PhasePoint[] =>
-  pointsIn(log).map((point) => ({
+  pointsIn(log, false).map((point) => ({
     ...point,
     occurrence: Math.min(point.count, maxOccurrence, Math.max(2, Math.ceil(point.count / 10))),
   }));
@@ -69,7 +72,7 @@ const shareOf = (step: string, log: readonly LoggedStep[]): number =>
  */
 export function pointsOfAdmin(rounds: readonly AdminLog[], load: readonly LoggedStep[]): PhasePoint[] {
   const logs = rounds.map(({ during, afterwards }) => [...during, ...afterwards]);
-  return pointsIn(logs.flat()).flatMap((point) => {
+  return pointsIn(logs.flat(), false).flatMap((point) => {
     const usual = shareOf(point.step, load);
     if (usual > 0)
       return rounds.every(({ during }) => shareOf(point.step, during) > 1.25 * usual)

@@ -8,7 +8,8 @@ import { isSynchronous, openFlagsOf, pathOf } from './changes.ts';
 import { type Inodes, ifExists, raw } from './inodes.ts';
 
 export interface FileOperation {
-  readonly kind: 'creation' | 'truncation' | 'allocation' | 'append' | 'write' | 'sync' | 'rename' | 'removal';
+  /** `overwrite` replaces the start of a file, where headers are. */
+  readonly kind: 'creation' | 'truncation' | 'allocation' | 'write' | 'overwrite' | 'sync' | 'rename' | 'removal';
   /** Relative to the node's directory. */
   readonly name: string;
   /** Of a rename. */
@@ -31,10 +32,13 @@ export function operationOf(inodes: Inodes, event: TraceEvent, rule: StorageRule
   if (rule.effect === 'copy') return { kind: 'write', name, text: `copy data to ${name}` };
   if (rule.effect !== 'write' || event.length === 0) return undefined;
   const what = `${counted(event.length, 'byte')} to ${name}`;
-  const isSync = isSynchronous(event);
-  return event.position >= event.size
-    ? { kind: 'append', name, text: `append ${what}`, isSync }
-    : { kind: 'write', name, text: `write ${what} at offset ${event.position}`, isSync };
+  const { position, size } = event;
+  return {
+    kind: position === 0 && size > 0 ? 'overwrite' : 'write',
+    name,
+    text: position === size ? `append ${what}` : `write ${what} at offset ${position}`,
+    isSync: isSynchronous(event),
+  };
 }
 
 const truncation = (name: string, from: number, to: number): FileOperation | undefined =>

@@ -30,7 +30,7 @@ export class StepNames {
   readonly #previous = new Map<string, string>();
 
   next({ kind, name, to }: FileOperation): string {
-    const own = `${kind} ${kind === 'append' || kind === 'write' ? 'to' : 'of'} ${patternOf(name)}`;
+    const own = `${kind} ${kind === 'write' ? 'to' : 'of'} ${patternOf(name)}`;
     const previous = kind === 'creation' || kind === 'removal' ? undefined : this.#previous.get(name);
     this.#previous.delete(name);
     if (kind !== 'removal') this.#previous.set(to ?? name, `its ${kind}`);
