@@ -93,6 +93,15 @@ class RepairInPlace(Store):
         sync(".")
 
 
+class AppendAfterTornRecord(Store):
+    """Recovery skips a torn record but leaves it in the file. The next start then misses all later records."""
+
+    def repair(self, content):
+        if not self.tail:
+            super().repair(content)
+        sync(self.log_name)
+
+
 class CompactInPlace(Store):
     """A crash between the admin action's truncation and its write loses the last segment."""
 
@@ -120,6 +129,7 @@ BUGS = {
     "reject-empty-segment": RejectEmptySegment,
     "non-atomic-first-start": NonAtomicFirstStart,
     "repair-in-place": RepairInPlace,
+    "append-after-torn-record": AppendAfterTornRecord,
     "compact-in-place": CompactInPlace,
     "ignore-snapshot-error": IgnoreSnapshotError,
 }

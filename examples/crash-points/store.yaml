@@ -15,6 +15,7 @@ options:
       - reject-empty-segment
       - non-atomic-first-start
       - repair-in-place
+      - append-after-torn-record
       - compact-in-place
       - ignore-snapshot-error
 start:

@@ -40,7 +40,7 @@ export const crashOptions = (argv: Argv): Argv =>
       type: 'string',
       describe: 'accept a known finding, by the start of its title or of its points; may be repeated',
     })
-    .option('jobs', { type: 'number', defaultDescription: 'three nodes per core', describe: 'number of parallel runs' })
+    .option('jobs', { type: 'number', defaultDescription: 'four nodes per core', describe: 'number of parallel runs' })
     .option('shard', { type: 'string', describe: 'test one shard of the points: 2/5 is the second of five' })
     .option('pool-member', { type: 'boolean', hidden: true, describe: 'execute the runs on standard input' })
     .option('json', { type: 'boolean', describe: 'print one JSON object' });

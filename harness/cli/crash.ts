@@ -27,7 +27,7 @@ import { warnIgnoredSettings } from './ignored-settings.ts';
 import { parallelRuns } from './parallel-runs.ts';
 
 /** The nodes of these short runs spend much of their time waiting for elections and for their point. */
-const nodesPerCore = 3;
+const nodesPerCore = 4;
 
 /** `faultline crash`: lists the points at which the nodes change their files, and crashes them at each. */
 export const crash: Command = {

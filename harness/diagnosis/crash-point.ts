@@ -27,12 +27,14 @@ export function afterCrashPoint(diagnosis: Diagnosis, failure: Failure, run: Cra
   const [first] = crash.crashes;
   const culprit = diagnosis.story.find(({ role }) => role === 'culprit')?.operation;
   if (first === undefined) return diagnosis;
-  if (culprit !== undefined && history.completedNs[opAt(history, culprit)]! < first.atNs) return diagnosis;
+  const seenNs = culprit === undefined ? Infinity : history.completedNs[opAt(history, culprit)]!;
+  if (seenNs < first.atNs) return diagnosis;
+  const wasRestartedAgain = seenNs > (crash.restartedAgainNs ?? Infinity);
   const causes = crash.crashes.map(
     ({ nodes }, at) => `a ${faultNameOf(targets[at]!)} of ${formatList(nodes)} in ${formatPoint(targets[at]!)}`,
   );
   const isDown = crash.failure !== undefined && ['node crashed', 'no recovery'].includes(diagnosis.kind);
-  const isFirstStart = targets[0]!.phase === 'start';
+  const isFirstStart = targets[0]!.phase === 'start' && !wasRestartedAgain;
   const { association: _, ...rest } = diagnosis;
   return {
     ...rest,
@@ -43,6 +45,7 @@ export function afterCrashPoint(diagnosis: Diagnosis, failure: Failure, run: Cra
     sentence: `It followed ${causes.join(', and then ')}.`,
     crashTrace: [
       ...crash.crashes.flatMap((event, at) => traceOf(event, targets[at]!)),
+      ...(wasRestartedAgain ? ['The node restarted and served, and was then killed and restarted once more.'] : []),
       ...(crash.failure === undefined ? [] : [[crash.failure.why, crash.failure.error].filter(Boolean).join(': ')]),
       ...affectedLines(failure, history),
     ],

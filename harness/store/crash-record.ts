@@ -37,6 +37,8 @@ export const crashRecordSchema = z.object({
   at: z.string(),
   /** One for each point of `at` that was reached. */
   crashes: z.array(crashEvent),
+  /** When the nodes were killed once more, after they had recovered and served. */
+  restartedAgainNs: z.number().exactOptional(),
   /** The nodes worked, but none reached a point of `at`. */
   isMissed: z.literal(true).exactOptional(),
   /** With `--at list`, those of the whole run. Otherwise those of the last recovery. In their order within each phase. */

@@ -24,6 +24,7 @@ function shortening({ line, exitCode }: Command): string {
 
 /** Options that end a command soon after it has validated its other arguments, and what it has printed by then. */
 const validation: Readonly<Record<string, readonly [more: string, message: string]>> = {
+  crash: ['--store /dev/null', '--store: cannot write'],
   run: ['--store /dev/null', '--store: cannot write'],
   simulate: ['--jobs 0 --no-shrink', 'faultline: --jobs'],
   system: ['', 'ok  every operation'],
@@ -42,10 +43,13 @@ const ofFaultline = all
   .filter((command) => !isMention(command));
 const ofOthers = all.filter(({ line }) => !/\bfaultline\b|^npx --no$/.test(line));
 const commandIn = (line: string): string => /\bfaultline (\S+)/.exec(line)![1]!;
-/** Third-party systems may not be installed and fail only by chance, and scorecards are slow. Both have their own tests. */
+/** Third-party systems may not be installed and fail only by chance, and scorecards and crash searches are slow. All have their own tests. */
 function isOnlyValidated({ line }: Command): boolean {
   const [, system] = /\brun .*--system (\S+)/.exec(line) ?? [];
-  return /scorecard|system check/.test(line) || (system !== undefined && systems[system]?.simulation === undefined);
+  return (
+    /scorecard|system check|faultline crash| --at /.test(line) ||
+    (system !== undefined && systems[system]?.simulation === undefined)
+  );
 }
 
 /** These run the same code on different built-in systems, which have their own tests. */

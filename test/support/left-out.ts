@@ -91,6 +91,7 @@ export const leftOut: Readonly<Record<string, readonly RegExp[]>> = {
   'campaign/commit': [/without git/],
   'cli/settings': [/the timeout of a campaign/],
   'config/own-workload': [/a campaign runs user-defined/],
+  'crash/command': [/expose (unlink|early|rename|reject)/],
   'derive/command': [/a table that another recorded request reads/],
   'races/commands': [/two jobs divide a recording/],
   'run/applications': [/bug breaks/, /a wrong path is named$/],

@@ -28,7 +28,7 @@ export interface Cause {
 export const isViolation = ({ verdict }: CampaignRun): boolean => verdict === 'violation';
 
 export function testsIn(all: readonly CampaignRun[]): CrashTest[] {
-  const ofPoints = all.filter(({ crash }) => crash!.at !== listPoints);
+  const ofPoints = all.filter(({ crash, verdict }) => crash!.at !== listPoints && verdict !== 'interrupted');
   return Array.from(Map.groupBy(ofPoints, ({ crash }) => crash!.test).values(), (runs) => {
     const outcome = runs.find(isViolation) ?? runs.findLast(({ crash }) => !crash!.isMissed) ?? runs.at(-1)!;
     const target = parseCrashPlan(outcome.nemesis, outcome.crash!.at).targets.at(-1)!;

@@ -127,5 +127,9 @@ function incompleteness({ crash, sharding }: CampaignRecord, points: readonly Po
     gaps.push(
       `${count(missed)} of ${counted(points.length, 'point')} did not recur; raise --time-limit, or lower --jobs`,
     );
+  const ofLoad = points.filter(({ name }) => name.startsWith('load'));
+  const isWhole = sharding === undefined || isMerged;
+  if (isWhole && ofLoad.length > 0 && ofLoad.every(({ status }) => status === 'did not recur'))
+    gaps.push('no point of the load recurred');
   return gaps;
 }

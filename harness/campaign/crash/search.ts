@@ -150,7 +150,7 @@ export class CrashSearch {
     const recoveries = done
       .filter(({ run }) => run.verdict === 'pass')
       .map(({ run, summary }) => ({ ...parseCrashPlan(run.nemesis, run.crash!.at), points: summary!.crash!.points }))
-      .filter(({ targets, hitsAll }) => targets.length === 1 && !hitsAll);
+      .filter(({ targets, hitsAll }) => targets.length === 1 && targets[0]!.phase !== 'start' && !hitsAll);
     const frequencyOf = ({ targets: [first] }: CrashPlan): number =>
       first!.phase === 'load' ? this.#selected.get(formatPoint(first!))!.count : 0;
     // Where a recovery seems to end varies with the timing, so only the first that has an operation decides about it.
@@ -193,12 +193,14 @@ export class CrashSearch {
 
 const isSteadyLoad = (point: ObservedPoint): boolean => point.phase === 'load' && isSteady(point);
 
-function scopeNotes(points: readonly ObservedPoint[], { filter, faults }: SearchSettings): string[] {
+function scopeNotes(points: readonly ObservedPoint[], { filter, faults, observation }: SearchSettings): string[] {
   const notes = filter === undefined ? [] : [`only the points that contain '${filter}' were searched`];
   if (!points.some(({ phase, step }) => phase === 'load' && /^(creation|rename|removal|truncation)/.test(step)))
     notes.push(
       "no log rotation or snapshot was seen during the load; to test them, lower the system's thresholds or raise --time-limit",
     );
+  if (observation.workload === 'register')
+    notes.push('in the workload register, a later write can hide a lost one; set finds more');
   if (faults.includes('power'))
     notes.push(
       'power was cut where a sync was due or work had ended; once the load began, earlier writes counted as stored',

@@ -93,9 +93,13 @@ export class CrashStage {
   async leaveBehind(on?: string): Promise<string> {
     const { system, nodes, timeLimitMs } = this.plan;
     const node = (await this.nodesOf(on ?? 'follower')).at(-1) ?? replicatedNodes(system, nodes).at(-1)!;
-    await this.state.recording!.cluster.processes!.kill(node);
+    await this.kill([node]);
     await this.waitFor(timeLimitMs / 2);
     return node;
+  }
+
+  async kill(nodes: readonly string[]): Promise<void> {
+    await Promise.all(nodes.map((node) => this.state.recording!.cluster.processes!.kill(node)));
   }
 
   /** A start that fails shows as a crash, or as a node that is not ready. */

@@ -40,14 +40,14 @@ export class PointTest implements CrashScript {
   async duringLoad(): Promise<void> {
     const { stage } = this;
     const { control, record } = stage;
-    if (control.atStart !== undefined) return stage.untilServedAgain(record.crashes[0]!.node);
+    if (control.atStart !== undefined) return this.#continueAndRestart();
     let armed: ArmedCrash | undefined = await this.#leadTo(this.#targets[0]!);
     for (const [index, target] of this.#targets.entries()) {
       const event = await this.#crashAt(armed!, target);
       if (event === undefined) return;
       const { node, nodes } = event;
       // They are dead already. This enters the crash in the schedule.
-      await Promise.all(nodes.map((one) => stage.state.recording!.cluster.processes!.kill(one)));
+      await stage.kill(nodes);
       const evidence = await unlessBypassed(evidenceOf(event, target), await this.#hitCheck(nodes));
       const next = this.#targets[index + 1];
       control.takeSteps();
@@ -58,7 +58,19 @@ export class PointTest implements CrashScript {
     const { node } = record.crashes.at(-1)!;
     if (!(await stage.untilReady(node))) return;
     record.points = pointsIn(control.takeSteps().get(node)!).map((point) => ({ phase: 'recovery', ...point }));
+    await this.#continueAndRestart();
+  }
+
+  /** A recovery can leave files that only the next start fails to read, as when it appends after a torn record. */
+  async #continueAndRestart(): Promise<void> {
+    const { stage } = this;
+    const { node, nodes } = stage.record.crashes.at(-1)!;
     await stage.untilServedAgain(node);
+    if (stage.state.stoppedEarly !== undefined || stage.stop.aborted) return;
+    stage.record.restartedAgainNs = stage.state.nowNs;
+    await stage.kill(nodes);
+    await stage.restart(nodes);
+    await stage.untilReady(node);
   }
 
   /** Returns when a node has reached the point, or is no longer expected to. */

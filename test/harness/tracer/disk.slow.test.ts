@@ -207,3 +207,51 @@ describe.runIf(canTrace)('a traced disk', () => {
     expect([...disk.refused]).toEqual(['io_uring']);
   });
 });
+
+describe.runIf(canTrace)('the power loss of a crash point', () => {
+  const replacement = "os.write(file('new'), b'new'); os.rename('new', 'a'); sync('.')";
+
+  test.each([
+    ['lose-all', replacement, { a: 'new' }, false],
+    ['empty-rename', replacement, { a: '' }, true],
+    ['lose-all', "os.write(file('new'), b'new'); os.rename('new', 'a')", { a: 'old' }, false],
+    ['reorder', "os.write(file('b'), b'new'); os.unlink('a')", { b: '' }, false],
+    ['reorder', "os.write(file('a'), b'new'); os.write(file('b'), b'commit')", { a: 'old', b: 'commit' }, false],
+    ['tear', "os.write(file('a', os.O_TRUNC), b'x' * 5000)", { a: 'x'.repeat(4096) }, false],
+    ['tear', "os.write(file('a', os.O_TRUNC), b'x' * 600)", { a: 'x'.repeat(512) }, true],
+  ] as const)('%s after %s', async (loss, line, expected, isWeaker) => {
+    const { ask, kill, disk, directory } = await start({ a: 'old' });
+    expect(await ask(line)).toBe('ok');
+    await kill();
+    expect(disk.cache.possibleLosses()).toContain(loss);
+    expect(disk.cache.losePowerAsPlanned(loss).weakerThanExt4 !== undefined).toBe(isWeaker);
+    expect(treeOf(directory)).toEqual(expected);
+  });
+
+  test('leaves each sector as it was at some time since its last sync', async () => {
+    const write = fc.record({ size: fc.integer({ min: 1, max: 3000 }), at: fc.nat(30_000), syncs: fc.nat(5) });
+    const loss = fc.constantFrom('lose-all', 'reorder', 'tear');
+    let changed = 0;
+    await fc.assert(
+      fc.asyncProperty(fc.array(write, { minLength: 6 }), loss, async (writes, kind) => {
+        const { ask, kill, disk, directory } = await start({ a: '.'.repeat(24_000) });
+        let versions = [treeOf(directory).a!];
+        for (const [index, { size, at, syncs }] of writes.entries()) {
+          await ask(`os.pwrite(file('a'), bytes([${65 + index}]) * ${size}, ${at})${syncs === 3 ? "; sync('a')" : ''}`);
+          versions = [...(syncs === 3 ? [] : versions), treeOf(directory).a!];
+        }
+        await kill();
+        disk.cache.losePowerAsPlanned(kind);
+        const left = treeOf(directory).a!;
+        if (kind !== 'lose-all' && left !== versions.at(-1)) changed++;
+        expect(left.length).toBeGreaterThanOrEqual(versions[0]!.length);
+        for (let at = 0; at < left.length; at += 512) {
+          const sectorOf = (text: string) => text.slice(at, at + 512).padEnd(512, '\0');
+          expect(versions.map(sectorOf)).toContain(sectorOf(left));
+        }
+      }),
+      runs,
+    );
+    expect(changed).toBeGreaterThan(3);
+  });
+});

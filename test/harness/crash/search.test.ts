@@ -1,0 +1,168 @@
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { resultOfSearch } from '../../../harness/campaign/crash/result.ts';
+import { CrashSearch, type SearchRun, type SearchSettings } from '../../../harness/campaign/crash/search.ts';
+import { mergeCampaignRecords } from '../../../harness/campaign/merge-records.ts';
+import type { CampaignRecord } from '../../../harness/campaign/record.ts';
+import { resultsOf } from '../../../harness/campaign/results.ts';
+import { defaults } from '../../../harness/run/plan.ts';
+import type { ObservedPoint } from '../../../harness/store/crash-record.ts';
+
+const point = (phase: string, step: string, count = 1): ObservedPoint => ({
+  phase,
+  step,
+  count,
+  moment: 'before',
+  occurrence: Math.min(2, count),
+  losses: step.startsWith('sync') ? ['lose-all'] : [],
+});
+
+const observed = [
+  point('start', 'write to meta'),
+  point('load', 'sync of log', 500),
+  ...['creation of a', 'write to a', 'rename of a', 'creation of b', 'write to b'].map((step) =>
+    point('load', step, 3),
+  ),
+];
+
+const outcomes = {
+  pass: { verdict: 'pass', kind: '', crash: {} },
+  undecided: { verdict: 'undecided', kind: '', crash: {} },
+  error: { verdict: 'error', kind: 'error', crash: {} },
+  missed: { verdict: 'undecided', kind: '', crash: { isMissed: true } },
+  lost: { verdict: 'violation', kind: 'lost write', crash: { followsCrash: true } },
+  down: { verdict: 'violation', kind: 'failed restart', crash: { followsCrash: true } },
+  neverUp: { verdict: 'violation', kind: 'failed first start', crash: { followsCrash: true, error: 'meta is empty' } },
+} as const;
+type Behavior = (test: string, attempt: number) => keyof typeof outcomes | false;
+
+/** Drives a search with invented results. */
+function search(behave: Behavior, settings: Partial<SearchSettings> = {}, { points = observed, batches = 99 } = {}) {
+  const observation = { ...defaults, workload: 'set', at: 'list', seed: 1, bugs: [], options: {} };
+  const { shard = { index: 1, of: 1 } } = settings;
+  const common = { observation, shard, isCluster: false, occurrences: 0, filter: undefined, accept: [] };
+  const running = new CrashSearch({ ...common, faults: ['kill', 'power'], ...settings });
+  const done: SearchRun[] = [];
+  for (let batch = 0; batch < batches && running.record.finished.length === 0; batch++)
+    for (const { request, test: name, attempt } of running.next(done)) {
+      const outcome = outcomes[behave(name, attempt) || 'pass'];
+      const id = `${shard.index}-${done.length}`;
+      const error = outcome === outcomes.down && { error: `12:00:${id} cannot read /tmp/x${id}/log-${done.length}` };
+      const crash = { at: request.at!, test: name, ...outcome.crash, ...error };
+      const run = {
+        ...request,
+        ...outcome,
+        id,
+        crash,
+        bugs: [],
+        startedAt: '',
+        headline: 'why',
+        operations: 1,
+        command: [],
+      };
+      const seen = name === 'list' ? points : [point('recovery', 'truncation of log')];
+      done.push({ run, summary: { crash: { at: crash.at, crashes: [], points: seen } } });
+    }
+  const record: CampaignRecord = {
+    version: 1,
+    id: 'search',
+    startedAt: '2026-01-01',
+    command: [],
+    planned: done.length,
+    runs: done.map(({ run }) => run),
+    crash: running.record,
+    ...(shard.of > 1 && { sharding: { of: shard.of, here: [shard.index], plan: 'plan', planned: 0 } }),
+  };
+  return { record, tests: done.map(({ run }) => run.crash!.test), ...resultOfSearch(record) };
+}
+
+test('tests rare points first, and then those of recovery', () => {
+  const { tests, why } = search(() => false);
+  expect(tests[1]).toBe('kill at start: before the write to meta');
+  expect(tests.slice(-2)).toEqual([
+    'power at load: before the sync of log #2',
+    'kill at load: before the sync of log #2 then recovery: before the truncation of log',
+  ]);
+  expect(why).toBe('no violation; 8 of 8 crash points tested');
+});
+
+test('in a cluster, crashes each point alone and with all nodes', () => {
+  const { tests } = search(() => false, { isCluster: true, filter: 'sync' });
+  expect(tests.map((one) => one.split(' ')[0])).toEqual(['list', 'kill', 'kill:all', 'power', 'power:all']);
+});
+
+test('reports and repeats each cause once, the most severe first', () => {
+  const { findings, tests } = search(
+    (name) =>
+      (/(write to|rename of) a|write to b/.test(name) && 'lost') ||
+      (/creation of a|recovery/.test(name) && 'down') ||
+      (/meta/.test(name) && 'neverUp'),
+  );
+  expect(findings.map(({ title, points }) => [title, points.length])).toEqual([
+    ['lost write in load, at a', 2],
+    ['lost write in load, at b', 1],
+    ['failed restart: cannot read log-*', 2],
+    ['failed first start: meta is empty', 1],
+  ]);
+  expect(tests.length - new Set(tests).size).toBe(4);
+});
+
+test.each([
+  ['down', 'undecided'],
+  ['lost', 'violation'],
+] as const)('an outcome %s that does not repeat is %s', (outcome, verdict) => {
+  const result = search((name, attempt) => /rename/.test(name) && attempt === 1 && outcome);
+  expect(result.verdict).toBe(verdict);
+  expect(result.findings[0]!.explanation.at(-1)).toMatch(/1 of 3 runs/);
+});
+
+test('an accepted finding does not hide another one', () => {
+  const behave: Behavior = (name) => (/rename/.test(name) && 'down') || (/meta/.test(name) && 'neverUp');
+  expect(search(behave, { accept: ['failed first start'] }).why).toMatch(/^1 finding;/);
+  const all = search(behave, { accept: ['failed first start', 'load: before the rename', 'typo'] });
+  expect(all.verdict).toBe('pass');
+  expect(all.notes).toContain("--accept 'typo' matches no finding");
+});
+
+test.each([
+  ['was cut short', () => search(() => false, {}, { batches: 2 })],
+  ['no file operation', () => search(() => false, {}, { points: observed.slice(0, 1) })],
+  ['matches no crash point', () => search(() => false, { filter: 'snyc' })],
+  ['matches no crash point', () => search(() => false, { filter: 'recovery: x' })],
+  ['did not recur', () => search((name) => /load/.test(name) && 'missed')],
+  ['no crash point was tested', () => search(() => 'undecided')],
+])('is undecided: %s', (why, act) => {
+  expect(act()).toMatchObject({ verdict: 'undecided', why: expect.stringContaining(why) });
+});
+
+test('passes only if every test has passed or missed its point, and its CI results agree', () => {
+  const outcome = fc.oneof(
+    { weight: 8, arbitrary: fc.constant('pass' as const) },
+    fc.constantFrom(...(Object.keys(outcomes) as (keyof typeof outcomes)[])),
+  );
+  fc.assert(
+    fc.property(fc.func(outcome), (behave) => {
+      const { record, verdict } = search(behave);
+      const unsettled = record.runs.filter(
+        (run) =>
+          run.verdict === 'violation' ||
+          (!run.crash!.isMissed &&
+            !record.runs.some((one) => one.crash!.test === run.crash!.test && one.verdict === 'pass')),
+      );
+      if (verdict === 'pass') expect(unsettled).toEqual([]);
+      if (record.runs.some(({ kind }) => kind === 'lost write')) expect(verdict).toBe('violation');
+      const { cases } = resultsOf(record, { cells: [], groups: [] });
+      expect(cases.every((one) => one.verdict === 'pass')).toBe(verdict === 'pass');
+    }),
+    { seed: 1, numRuns: 100 },
+  );
+});
+
+test('merged shards equal one search, and do not pass without one of them', () => {
+  const shardsOf = (behave: Behavior) => [1, 2, 3].map((index) => search(behave, { shard: { index, of: 3 } }).record);
+  const merged = (records: CampaignRecord[]) => resultOfSearch(mergeCampaignRecords(records)[0]!);
+  const behave: Behavior = (name) => /write to [ab]/.test(name) && 'down';
+  expect(merged(shardsOf(behave)).why).toBe(search(behave).why);
+  expect(merged(shardsOf(() => false)).verdict).toBe('pass');
+  expect(merged(shardsOf(() => false).slice(1))).toMatchObject({ verdict: 'undecided', why: 'missing: shard 1 of 3' });
+});
