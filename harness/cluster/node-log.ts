@@ -45,7 +45,8 @@ const isScriptTrailer = (line: string): boolean =>
     line,
   );
 
-const withoutErrorProperties = (log: string): string => log.replaceAll(/^( +at .*) \{\n(?: .*\n)*\}$/gm, '$1');
+const withoutErrorProperties = (log: string): string =>
+  log.replaceAll(/^( +at .*|\[\w*Error\b.*\]) \{\n(?: .*\n)*\}$/gm, '$1');
 
 /** A spinner erases its line and draws it again. */
 const asDisplayed = (log: string): string =>
@@ -91,10 +92,19 @@ export function exitMessage(log: string): string {
   );
 }
 
-/** Like `exitMessage`, for the output of one process, which starts at `offset`. A Go panic may have a long stack. */
+/**
+ * Like `exitMessage`, for the output of one process, which starts at `offset`. It finds a Go panic above its long stack,
+ * and adds the cause of a Node error.
+ */
 export function exitMessageSince(path: string, offset: number): string {
   const log = withoutPasswords(endOfFile(path, offset));
-  return (/^(panic|fatal error): .*/m.exec(log)?.[0] ?? exitMessage(log)).slice(0, maxMessageLength);
+  const message = /^(panic|fatal error): .*/m.exec(log)?.[0] ?? exitMessage(log);
+  const cause = /^ {2}\[?cause\]?: (.*?)(?: \{)?$/m.exec(log)?.[1];
+  const parts = cause === undefined ? [message] : [message, cause];
+  return parts
+    .map((part) => part.replace(/^\[(\w*Error\b.*)\]$/, '$1'))
+    .join(': ')
+    .slice(0, maxMessageLength);
 }
 
 /** Node prints the location, the source line, a caret, the message and the stack. */

@@ -25,9 +25,10 @@ export function afterCrashPoint(diagnosis: Diagnosis, failure: Failure, run: Cra
   const { crash } = run;
   const { targets } = parseCrashPlan(run.nemesis, crash.at);
   const [first] = crash.crashes;
-  const culprit = diagnosis.story.find(({ role }) => role === 'culprit')?.operation;
   if (first === undefined) return diagnosis;
-  const seenNs = culprit === undefined ? Infinity : history.completedNs[opAt(history, culprit)]!;
+  // A counterexample of one operation may be a write whose loss showed only later.
+  const ends = diagnosis.operations.map(({ operation }) => history.completedNs[opAt(history, operation)]!);
+  const seenNs = ends.length > 1 ? Math.max(...ends) : Infinity;
   if (seenNs < first.atNs) return diagnosis;
   const wasRestartedAgain = seenNs > (crash.restartedAgainNs ?? Infinity);
   const causes = crash.crashes.map(

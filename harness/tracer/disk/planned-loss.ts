@@ -63,9 +63,11 @@ export class PlannedLosses {
       const tail = last && tornTail(last.write);
       if (tail === undefined) return { data, entries: [] };
       data.set(last!.file, [tail]);
-      // In a longer file, another record would cross the end of a page.
-      const isWithinPage = tail.position < pageBytes && tail.position >= last!.write.previousSize;
-      const weakerThanExt4 = 'ext4 extends a file by whole pages of 4 KiB, and this one was smaller';
+      // Among the unaligned records of a longer file, another one would cross the end of a page in the same way.
+      const hasEquivalent = tail.position > pageBytes && last!.write.position % pageBytes !== 0;
+      const isWithinPage =
+        tail.position % pageBytes !== 0 && tail.position >= last!.write.previousSize && !hasEquivalent;
+      const weakerThanExt4 = 'ext4 does not leave a part of an appended 4 KiB page';
       return { data, entries: [], ...(isWithinPage && { weakerThanExt4 }) };
     }
     for (const [file, changes] of pending) {

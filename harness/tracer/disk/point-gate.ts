@@ -109,9 +109,10 @@ export class PointGate {
   /** While one call is held, other threads continue, which exposes those that should have waited for it. */
   #afterPoint(next: FileOperation, { target, operation, meanwhile }: Reached): 'proceed' | 'hold' | 'fail' {
     if (target.moment === 'after') return 'hold';
-    // Linux does not retry the writes of a failed sync, so a later sync must not store them.
-    const fails = target.effect === 'error' && operation.kind === 'sync' && next.isSync && next.name === operation.name;
-    meanwhile.push(fails ? `${next.text}, which also fails` : next.text);
-    return fails ? 'fail' : 'proceed';
+    // Another sync of the file must not store what a slow or failed one has not.
+    const isSameSync = operation.kind === 'sync' && next.isSync && next.name === operation.name;
+    if (isSameSync && target.effect !== 'error') return 'hold';
+    meanwhile.push(isSameSync ? `${next.text}, which also fails` : next.text);
+    return isSameSync ? 'fail' : 'proceed';
   }
 }

@@ -9,7 +9,7 @@ const store = `--system=${join(import.meta.dirname, '../../../examples/crash-poi
 const logServer = `--system=${join(import.meta.dirname, '../tracer/servers/system.yaml')}`;
 
 async function json(...args: string[]) {
-  const { stdout, stderr, exitCode } = await faultline(...args, '--json', `--store=${scratchDirectory()}`);
+  const { stdout, stderr, code: exitCode } = await faultline(...args, '--json', `--store=${scratchDirectory()}`);
   if (stdout === '') throw new Error(stderr);
   return { ...JSON.parse(stdout), exitCode };
 }
@@ -78,7 +78,7 @@ describe.runIf(canTrace)('crash points', { timeout: 300_000 }, () => {
       why,
     ).toEqual(['lost write in admin compact, at log-*']);
     expect(findings[0]!.explanation.join('\n')).toMatch(
-      /truncate log-\d+ .*\n {2}> KILL before: append .*\nlost writes:\n +client/,
+      /truncate log-\d+ .*\n {2}> KILL before: append .*\n(.*\n)?lost writes:\n +client/,
     );
     expect(findings[0]!.example.command.join(' ')).toMatch(/run .* --nemesis kill --at admin compact: before/);
     expect(readFileSync(junit, 'utf8')).toMatch(/<failure.*KILL before/s);
