@@ -46,7 +46,7 @@ export function afterCrashPoint(diagnosis: Diagnosis, failure: Failure, run: Cra
     sentence: `It followed ${causes.join(', and then ')}.`,
     crashTrace: [
       ...crash.crashes.flatMap((event, at) => traceOf(event, targets[at]!)),
-      ...(wasRestartedAgain ? ['The node restarted and served, and was then killed and restarted once more.'] : []),
+      ...(wasRestartedAgain ? ['After the load, the node was killed and restarted once more.'] : []),
       ...(crash.failure === undefined ? [] : [[crash.failure.why, crash.failure.error].filter(Boolean).join(': ')]),
       ...affectedLines(failure, history),
     ],

@@ -117,6 +117,7 @@ async function runPhases(options: RunOptions): Promise<RunState> {
       } finally {
         unhealed = await healRemaining(state, running);
       }
+      if (script !== undefined && !endsEarly(state)) await script.afterLoad?.();
       if (!endsEarly(state)) await recover(state, started);
       // Run these even if the cluster did not recover: the nodes that respond may reveal lost data.
       if (!endsEarly(state) && (schedule?.final ?? true))

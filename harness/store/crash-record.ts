@@ -39,6 +39,8 @@ export const crashRecordSchema = z.object({
   crashes: z.array(crashEvent),
   /** When the nodes were killed once more, after they had recovered and served. */
   restartedAgainNs: z.number().exactOptional(),
+  /** An admin action of the user's that never succeeded, so that its points are unknown. */
+  failedAction: z.string().exactOptional(),
   /** The nodes worked, but none reached a point of `at`. */
   isMissed: z.literal(true).exactOptional(),
   /** With `--at list`, those of the whole run. Otherwise those of the last recovery. In their order within each phase. */

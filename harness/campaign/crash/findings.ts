@@ -75,7 +75,7 @@ const byValueAsExample = (a: CrashTest, b: CrashTest): number =>
   bySeverity(a.outcome, b.outcome) ||
   demandsOf(a) - demandsOf(b);
 
-const maxTitleLength = 100;
+const maxTitleWords = 16;
 
 /** Without times, directories, ids and counts. */
 function symptomOf({ crash, kind }: CampaignRun): string {
@@ -85,7 +85,8 @@ function symptomOf({ crash, kind }: CampaignRun): string {
     .replaceAll(/\w*\d\w*|\b(Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)\b/g, '*')
     .replaceAll(/\*([\s.,:/+-]*\*)+/g, '*')
     .replace(/^([^\p{L}]|\p{Lu}\b)+/u, '')
-    .slice(0, maxTitleLength)
+    .split(' ', maxTitleWords)
+    .join(' ')
     .trim();
 }
 

@@ -11,7 +11,7 @@ export const searchRecordSchema = z.object({
   /** All shards are expected. */
   isMerged: z.literal(true).exactOptional(),
   notes: z.array(z.string()),
-  /** Why the points could not be tested. */
+  /** Why some or all points could not be tested. */
   obstacle: z.string().exactOptional(),
 });
 

@@ -89,7 +89,9 @@ export class CrashSearch {
     if (run === undefined || (run.verdict === 'undecided' && done.length < maxAttempts))
       return [this.#job({ nemesis: observation.nemesis, at: listPoints }, listPoints, done.length + 1)];
     if (run.verdict !== 'pass') return this.#giveUp(`no crash point was tested: ${run.headline}`);
-    const observed = summary!.crash!.points;
+    const { points: observed, failedAction } = summary!.crash!;
+    if (failedAction !== undefined && !/^(start|load|catch-up|recovery)\b/.test(filter ?? ''))
+      this.#obstacle = `admin action '${failedAction}' failed, so its points are unknown`;
     this.#observed = observed;
     for (const note of [...(summary!.notes ?? []), ...scopeNotes(observed, this.#settings)]) this.#notes.add(note);
     const ofLoad = observed.filter(({ phase }) => phase === 'load');

@@ -196,6 +196,7 @@ export interface CrashScript {
   afterStart(): Promise<boolean>;
   /** The load ends when this returns. */
   duringLoad(): Promise<void>;
+  afterLoad?(): Promise<void>;
 }
 
 /** How long an admin action, or a node that has become ready, may continue to work in the background. */

@@ -1,5 +1,5 @@
 /** Takes the nodes through every phase that has crash points, except recovery, and lists the points. */
-import { proven } from '../../../nemesis/fault.ts';
+import { type Evidence, proven } from '../../../nemesis/fault.ts';
 import { roleOf } from '../../../system-under-test/contract/topology.ts';
 import type { StepLogs } from '../../cluster/crash-control.ts';
 import { adminPhase, formatPoint } from '../../config/crash-point.ts';
@@ -47,14 +47,14 @@ export class Observation implements CrashScript {
     const { stage } = this;
     const { plan, control, state } = stage;
     const { userDefined } = plan.system.admin![action]!;
+    const attempts: Evidence[] = [];
     const [follower] = await stage.nodesOf('follower');
     for (const node of [this.#leader ?? plan.nodes[0]!, ...(follower === undefined ? [] : [follower])]) {
       const rounds: { during: StepLogs; afterwards: StepLogs }[] = [];
       while (rounds.length < 2) {
         control.takeSteps();
         const evidence = await stage.administer(action, node);
-        if (!evidence.proven && userDefined !== undefined) return state.stopEarly(`admin action ${evidence.what}`);
-        if (!evidence.proven) state.crashNotes.push(`admin action ${evidence.what}`);
+        attempts.push(evidence);
         const during = control.takeSteps();
         await stage.waitFor(backgroundMs);
         rounds.push({ during, afterwards: control.takeSteps() });
@@ -67,7 +67,11 @@ export class Observation implements CrashScript {
         this.#add(adminPhase(action), other, pointsOfAdmin(own, ofLoad));
       }
     }
-    if (!stage.record.points.some(({ phase }) => phase === adminPhase(action)))
+    if (!attempts.some((attempt) => attempt.proven)) {
+      state.crashNotes.push(`admin action ${attempts[0]!.what}`);
+      // The actions of a reference system do not apply to every cluster.
+      if (userDefined !== undefined) stage.record.failedAction ??= action;
+    } else if (!stage.record.points.some(({ phase }) => phase === adminPhase(action)))
       state.crashNotes.push(`admin action '${action}' had no file operations other than those of the load`);
   }
 

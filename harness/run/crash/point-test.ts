@@ -10,6 +10,8 @@ import { pointsIn } from './points.ts';
 
 /** One more than in the observation, because the number of operations in a round varies. */
 const maxAdminRounds = 3;
+const quietMs = 120;
+const maxSettleMs = 1000;
 
 export class PointTest implements CrashScript {
   readonly stage: CrashStage;
@@ -40,7 +42,7 @@ export class PointTest implements CrashScript {
   async duringLoad(): Promise<void> {
     const { stage } = this;
     const { control, record } = stage;
-    if (control.atStart !== undefined) return this.#continueAndRestart();
+    if (control.atStart !== undefined) return stage.untilServedAgain(record.crashes[0]!.node);
     let armed: ArmedCrash | undefined = await this.#leadTo(this.#targets[0]!);
     for (const [index, target] of this.#targets.entries()) {
       const event = await this.#crashAt(armed!, target);
@@ -58,15 +60,20 @@ export class PointTest implements CrashScript {
     const { node } = record.crashes.at(-1)!;
     if (!(await stage.untilReady(node))) return;
     record.points = pointsIn(control.takeSteps().get(node)!).map((point) => ({ phase: 'recovery', ...point }));
-    await this.#continueAndRestart();
+    await stage.untilServedAgain(node);
   }
 
   /** A recovery can leave files that only the next start fails to read, as when it appends after a torn record. */
-  async #continueAndRestart(): Promise<void> {
+  async afterLoad(): Promise<void> {
     const { stage } = this;
     const { node, nodes } = stage.record.crashes.at(-1)!;
-    await stage.untilServedAgain(node);
-    if (stage.state.stoppedEarly !== undefined || stage.stop.aborted) return;
+    // A kill among file operations would test another point than the one that is reported.
+    stage.control.takeSteps();
+    for (let waitedMs = 0; waitedMs < maxSettleMs; waitedMs += quietMs) {
+      await stage.waitFor(quietMs);
+      const steps = stage.control.takeSteps();
+      if (nodes.every((one) => steps.get(one)!.length === 0)) break;
+    }
     stage.record.restartedAgainNs = stage.state.nowNs;
     await stage.kill(nodes);
     await stage.restart(nodes);

@@ -12,6 +12,7 @@ const thrown = [
 
 test.each([
   ['', ''],
+  ["[Error: short read] {\n  code: 'E'\n}\n\nNode.js v24.21.0", '[Error: short read]'],
   ['listening\nout of memory\n', 'out of memory'],
   [thrown.join('\n'), 'Error: no quorum'],
   [[...thrown, '', 'Node.js v24.21.0', ''].join('\n'), 'Error: no quorum'],
