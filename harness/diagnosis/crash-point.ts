@@ -18,7 +18,7 @@ export interface CrashedRun {
 }
 
 const faultNames = { kill: 'kill', power: 'power loss', 'disk:error': 'disk error' } as const;
-const faultNameOf = ({ effect }: CrashTarget): string => faultNames[faultOfEffect(effect)];
+export const faultNameOf = ({ effect }: CrashTarget): string => faultNames[faultOfEffect(effect)];
 const maxListed = 3;
 
 export function afterCrashPoint(diagnosis: Diagnosis, failure: Failure, run: CrashedRun, history: History): Diagnosis {

@@ -1,6 +1,6 @@
 /** Groups the failed tests of a search by their likely cause. */
 import { type CrashTarget, formatPoint, listPoints, parseCrashPlan } from '../../config/crash-point.ts';
-import { failedFirstStart, failedRestart } from '../../diagnosis/crash-point.ts';
+import { failedFirstStart, failedRestart, faultNameOf } from '../../diagnosis/crash-point.ts';
 import { rankOf } from '../../diagnosis/failures/rank.ts';
 import type { CampaignRun } from '../record.ts';
 import type { SearchRecord } from './record.ts';
@@ -66,7 +66,7 @@ const bySeverity = (a: CampaignRun, b: CampaignRun): number =>
 /** A crash that needs less is more likely in practice. */
 const demandsOf = ({ outcome, target }: CrashTest): number =>
   8 * Number(outcome.crash!.weakerThanExt4 ?? false) +
-  4 * Number(target.phase === 'recovery') +
+  4 * Number(target.phase !== 'load') +
   2 * Number(target.effect !== 'kill') +
   Number(outcome.nemesis.endsWith(':all'));
 
@@ -115,8 +115,9 @@ function titlesOfWrongData(tests: readonly CrashTest[], points: SearchRecord['po
     if (wrong.length === 0 && passes && !isSteady) window = undefined;
     for (const test of wrong) {
       const { phase, step } = test.target;
-      if (general.some((one) => explains(one, test))) {
-        titles.set(test, `${general[0]!.outcome.kind} under steady load`);
+      const cause = general.find((one) => explains(one, test));
+      if (cause !== undefined) {
+        titles.set(test, `${cause.outcome.kind} after a ${faultNameOf(cause.target)} under steady load`);
         continue;
       }
       if (window?.target.phase !== phase) window = test;

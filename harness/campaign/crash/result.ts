@@ -11,6 +11,10 @@ const isMissed = ({ outcome }: CrashTest): boolean => outcome.crash!.isMissed ==
 const isOpen = (test: CrashTest): boolean => !isMissed(test) && !['pass', 'violation'].includes(test.outcome.verdict);
 const isTested = ({ status }: PointResult): boolean => status === 'pass' || status === 'violation';
 
+/** A parallel run may have had the port. */
+const isPortConflict = ({ crash, headline }: CampaignRun): boolean =>
+  /address (already )?in use/i.test(crash!.error ?? headline);
+
 export function resultOfSearch(record: CampaignRecord): CrashSearchResult {
   const { accept, notes, points: observed } = record.crash!;
   const tests = testsIn(record.runs);
@@ -24,7 +28,7 @@ export function resultOfSearch(record: CampaignRecord): CrashSearchResult {
   const gaps = [
     ...incompleteness(record, points),
     ...tests.filter(isOpen).map(({ outcome }) => `${outcome.crash!.test}: ${outcome.headline || outcome.verdict}`),
-    ...findings.filter(({ status }) => status === 'unconfirmed').map(({ title }) => `seen only once: ${title}`),
+    ...findings.filter(({ status }) => status === 'unconfirmed').map(({ title }) => `unconfirmed: ${title}`),
   ];
   const unused = accept.filter(
     (text) => !causes.some((cause) => cause.tests.some((test) => accepts(text, cause, test))),
@@ -40,6 +44,9 @@ export function resultOfSearch(record: CampaignRecord): CrashSearchResult {
     gaps,
     notes: [
       ...notes,
+      ...(record.runs.some(isPortConflict)
+        ? ['an address was in use; if the nodes have a fixed port, use --jobs 1']
+        : []),
       ...(missed.length > 0
         ? [`at the tested points, ${count(missed.length)} of the planned crashes did not recur`]
         : []),
@@ -71,7 +78,7 @@ function findingOf(cause: Cause, accept: readonly string[]): CrashFinding {
   const points = [...new Set([test, ...cause.tests].map(({ point }) => point))];
   const attempts = test.runs.filter(({ crash }) => !crash!.isMissed).length;
   const elsewhere = points.length > 1 ? `, and at ${counted(points.length - 1, 'other point')}` : '';
-  const status = cause.isRepeated || cause.isProven ? 'violation' : 'unconfirmed';
+  const status = (cause.isRepeated && !isPortConflict(test.outcome)) || cause.isProven ? 'violation' : 'unconfirmed';
   return {
     title: cause.title,
     status: open.length === 0 ? 'accepted' : status,
@@ -101,7 +108,9 @@ function pointResults({ crash, sharding }: CampaignRecord, tests: readonly Crash
     if (own.length === 0 && sharding?.here.includes(shard) === false) return [];
     const reached = own.filter((test) => !isMissed(test));
     // Without a test in a finished search, only another shard has observed the point.
-    const hasHadItsTurn = own.length > 0 || (crash!.finished.includes(shard) && crash!.obstacle === undefined);
+    const hasHadItsTurn =
+      own.length > 0 ||
+      ((sharding?.here ?? [1]).every((one) => crash!.finished.includes(one)) && crash!.obstacle === undefined);
     return {
       name,
       status: hasHadItsTurn ? statusOf(reached) : 'not tested',

@@ -2,6 +2,7 @@
  * Decides which runs a crash search needs next: the observation, a test of each point, tests of the points that their
  * recoveries show, and repetitions. The choice depends only on earlier results, so a resumed search makes it again.
  */
+
 import {
   type CrashPlan,
   type CrashTarget,
@@ -11,14 +12,16 @@ import {
   parseCrashPlan,
 } from '../../config/crash-point.ts';
 import type { RunRequest } from '../../config/request.ts';
-import { isSteady } from '../../run/crash/points.ts';
+import { steadyOf } from '../../run/crash/points.ts';
 import type { ObservedPoint } from '../../store/crash-record.ts';
 import type { RunSummary } from '../../store/run-summary.ts';
 import { count } from '../../support/format.ts';
+import { durationMs } from '../../support/units.ts';
 import type { CampaignRun } from '../record.ts';
 import type { Shard } from '../shard.ts';
 import { type CrashTest, causesOf, isViolation, testsIn } from './findings.ts';
 import type { SearchRecord } from './record.ts';
+import { scopeNotes } from './scope.ts';
 import { shardOf, type TestSettings, testsOf } from './tests.ts';
 
 /** More points than this have names that `patternOf` did not generalize. */
@@ -57,7 +60,8 @@ export class CrashSearch {
   /** By name. */
   readonly #selected = new Map<string, ObservedPoint>();
   readonly #notes = new Set<string>();
-  #observed: readonly ObservedPoint[] | undefined;
+  #hasObserved = false;
+  #steady: readonly ObservedPoint[] = [];
   #obstacle: string | undefined;
   #isFinished = false;
 
@@ -68,7 +72,7 @@ export class CrashSearch {
   get record(): SearchRecord {
     const { accept, shard } = this.#settings;
     return {
-      points: Array.from(this.#selected, ([name, point]) => ({ name, isSteady: isSteadyLoad(point) })),
+      points: Array.from(this.#selected, ([name, point]) => ({ name, isSteady: this.#steady.includes(point) })),
       accept: [...accept],
       finished: this.#isFinished ? [shard.index] : [],
       notes: [...this.#notes],
@@ -78,7 +82,7 @@ export class CrashSearch {
 
   /** `done` has all earlier jobs, in their order. Empty when the search has finished. */
   next(done: readonly SearchRun[]): SearchJob[] {
-    const jobs = this.#observed === undefined ? this.#afterObservation(done) : this.#afterTests(done);
+    const jobs = this.#hasObserved ? this.#afterTests(done) : this.#afterObservation(done);
     this.#isFinished = jobs.length === 0;
     return jobs;
   }
@@ -92,10 +96,15 @@ export class CrashSearch {
     const { points: observed, failedAction } = summary!.crash!;
     if (failedAction !== undefined && !/^(start|load|catch-up|recovery)\b/.test(filter ?? ''))
       this.#obstacle = `admin action '${failedAction}' failed, so its points are unknown`;
-    this.#observed = observed;
-    for (const note of [...(summary!.notes ?? []), ...scopeNotes(observed, this.#settings)]) this.#notes.add(note);
+    this.#hasObserved = true;
+    for (const note of [
+      ...(summary!.notes ?? []),
+      ...scopeNotes(observed, { filter, faults, workload: observation.workload }),
+    ])
+      this.#notes.add(note);
     const ofLoad = observed.filter(({ phase }) => phase === 'load');
     if (ofLoad.length === 0) return this.#giveUp('no crash point was tested: the load caused no file operation');
+    this.#steady = steadyOf(ofLoad);
     // A recovery needs an earlier crash.
     const points = observed.filter((point) =>
       filter?.startsWith('recovery') ? ofLoad.includes(point) : this.#matches(point),
@@ -140,15 +149,17 @@ export class CrashSearch {
       if (['pass', 'violation'].includes(outcome.verdict) || runs.length >= maxAttempts) return [];
       const { at, test, isMissed } = outcome.crash!;
       const { targets, hitsAll } = parseCrashPlan(outcome.nemesis, at);
-      // On a slower machine, a rare operation may not get to its later occurrence.
-      const easier = isMissed ? targets.with(-1, { ...targets.at(-1)!, occurrence: 1 }) : targets;
-      return this.#job(formatCrashPlan({ targets: easier, hitsAll }), test, runs.length + 1);
+      const last = targets.at(-1)!;
+      // A slower machine may not get to a late occurrence. The first would be a weaker test.
+      const occurrence = isMissed && last.phase === 'load' ? Math.min(2, last.occurrence) : last.occurrence;
+      const crash = formatCrashPlan({ targets: targets.with(-1, { ...last, occurrence }), hitsAll });
+      return this.#job(crash, test, runs.length + 1);
     });
   }
 
   /** What a recovery does depends on the crash before it. Each of its points follows the most common crash that led to it. */
   #inRecovery(done: readonly SearchRun[]): SearchJob[] {
-    const steady = new Set(this.#observed!.filter(isSteadyLoad).map(({ step }) => step));
+    const steady = new Set(this.#steady.map(({ step }) => step));
     const recoveries = done
       .filter(({ run }) => run.verdict === 'pass')
       .map(({ run, summary }) => ({ ...parseCrashPlan(run.nemesis, run.crash!.at), points: summary!.crash!.points }))
@@ -184,28 +195,15 @@ export class CrashSearch {
   /** With the same seed, a checkpoint or a queue would answer a repetition with the first result. */
   #job(crash: { nemesis: string; at: string }, test: string, attempt: number): SearchJob {
     const { observation } = this.#settings;
-    return { request: { ...observation, ...crash, seed: observation.seed + attempt - 1 }, test, attempt };
+    const waitsLonger = attempt > 1 && crash.at.startsWith('load');
+    const timeLimit = waitsLonger
+      ? `${2 * durationMs(observation.timeLimit, '--time-limit')}ms`
+      : observation.timeLimit;
+    return { request: { ...observation, ...crash, timeLimit, seed: observation.seed + attempt - 1 }, test, attempt };
   }
 
   #giveUp(obstacle: string): [] {
     this.#obstacle = obstacle;
     return [];
   }
-}
-
-const isSteadyLoad = (point: ObservedPoint): boolean => point.phase === 'load' && isSteady(point);
-
-function scopeNotes(points: readonly ObservedPoint[], { filter, faults, observation }: SearchSettings): string[] {
-  const notes = filter === undefined ? [] : [`only the points that contain '${filter}' were searched`];
-  if (!points.some(({ phase, step }) => phase === 'load' && /^(creation|rename|removal|truncation)/.test(step)))
-    notes.push(
-      "no log rotation or snapshot was seen during the load; to test them, lower the system's thresholds or raise --time-limit",
-    );
-  if (observation.workload === 'register')
-    notes.push('in the workload register, a later write can hide a lost one; set finds more');
-  if (faults.includes('power'))
-    notes.push(
-      'power was cut where a sync was due or work had ended; once the load began, earlier writes counted as stored',
-    );
-  return notes;
 }

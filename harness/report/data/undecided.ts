@@ -13,7 +13,9 @@ export interface UndecidedReasons {
 export function undecidedReasonsOf({ verdict }: Pick<Report, 'verdict'>): UndecidedReasons {
   const unmet = (verdict?.vacuity ?? []).filter(({ ok }) => !ok);
   const undecided = (verdict?.findings ?? []).filter((finding) => finding.verdict === 'undecided');
-  const withoutRemedy = unmet.filter(({ cause }) => cause !== 'missed');
+  // A run stops when it misses its crash point, and the miss has its own remedy.
+  const hasMissedPoint = unmet.some(({ what }) => what.startsWith('stopped early: no node reached the point'));
+  const withoutRemedy = unmet.filter(({ cause }) => cause !== 'missed' && !hasMissedPoint);
   const advice = new Set([...withoutRemedy.map(adviceFor), ...undecided.flatMap(adviceForChecker)]);
   // More load helps neither a run that did not get that far, nor operations that keep failing.
   if (unmet.some(({ name, cause }) => cause === 'errors' || blocking.includes(name))) advice.delete(longer);

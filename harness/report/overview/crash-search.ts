@@ -14,7 +14,7 @@ export interface CrashSearchResult {
 
 export interface CrashFinding {
   readonly title: string;
-  /** `unconfirmed`: a node failed once, but not when the crash was repeated. */
+  /** `unconfirmed`: a node failed only once, or for an address that a parallel run may have had. */
   readonly status: 'violation' | 'accepted' | 'unconfirmed';
   /** The crash of the example, its last file operations and its consequences, line by line. */
   readonly explanation: readonly string[];

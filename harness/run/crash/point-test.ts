@@ -111,7 +111,7 @@ export class PointTest implements CrashScript {
     const event = await armed.disarm();
     if (event !== undefined) stage.record.crashes.push(event);
     else {
-      const what = `no node reached the point '${formatPoint(target)}'`;
+      const what = `no node reached the point '${formatPoint(target)}'${target.occurrence > 1 ? ` ${target.occurrence} times` : ''}`;
       const remedy = 'faultline crash --list shows the points, and a rare one needs a longer --time-limit';
       await stage.inject([], { ...unmeasurable(what, {}), miss: { kind: 'unconfirmed', remedy } });
       if (stage.state.stoppedEarly === undefined && !stage.stop.aborted) stage.record.isMissed = true;

@@ -25,9 +25,9 @@ export function pointsIn(log: readonly LoggedStep[], isComplete = true): PhasePo
     return true;
   };
   // Steady work never ends. After its sync all calls are held, so nothing else can store an early acknowledgement.
+  const isFrequent = (step: string): boolean => places.get(step)!.length >= maxOccurrence;
   const byCount = [...places.keys()].sort((a, b) => places.get(b)!.length - places.get(a)!.length);
-  const steady =
-    byCount.find((step) => step.startsWith('sync') && isSteady({ count: places.get(step)!.length })) ?? byCount[0];
+  const steady = byCount.find((step) => step.startsWith('sync') && isFrequent(step)) ?? byCount[0];
   return [...places]
     .sort(([, a], [, b]) => a.at(-1)! - b.at(-1)!)
     .flatMap(([step, indexes]) => {
@@ -40,15 +40,17 @@ export function pointsIn(log: readonly LoggedStep[], isComplete = true): PhasePo
         occurrence: moment === 'before' ? 1 : Math.min(maxOccurrence, indexes.indexOf(ends[0] ?? indexes[0]!) + 1),
         losses: losses.filter((loss) => indexes.some((index) => log[index]![moment].includes(loss))),
       });
-      const isEnd = isSteady({ count })
-        ? step === steady
-        : 2 * ends.length > count || (isComplete && step === log.at(-1)!.step);
+      const endsRareWork = !isFrequent(step) && (2 * ends.length > count || (isComplete && step === log.at(-1)!.step));
+      const isEnd = endsRareWork || (step === steady && (isFrequent(step) || !isComplete));
       return isEnd ? [point('before'), point('after')] : [point('before')];
     });
 }
 
-/** Part of the work for each request. */
-export const isSteady = ({ count }: Pick<PhasePoint, 'count'>): boolean => count >= maxOccurrence;
+/** The most frequent points of the load, which are usually part of each request. */
+export function steadyOf<Point extends PhasePoint>(points: readonly Point[]): Point[] {
+  const highest = Math.max(...points.map(({ count }) => count));
+  return points.filter(({ count }) => frequencyRatio * count > highest);
+}
 
 /** A crash can only lose what was acknowledged before, and a first rotation has no older files to destroy. */
 export const pointsOfLoad = (log: readonly LoggedStep[]): PhasePoint[] =>

@@ -116,6 +116,24 @@ test.each([
   expect(result.findings[0]!.explanation.at(-1)).toMatch(/1 of 3 runs/);
 });
 
+test('does not retry a missed point at its first occurrence, which may be harmless', () => {
+  const { record, points } = search((name) => /rename/.test(name) && 'missed');
+  const attempts = record.runs.map(({ crash }) => crash!.at).filter((at) => /rename/.test(at));
+  expect(attempts).toEqual(Array(2).fill('load: before the rename of a #2'));
+  expect(points.filter(({ status }) => status === 'did not recur')).toHaveLength(1);
+});
+
+test('notes a rotation that it saw only once', () => {
+  const { notes } = search(() => false, {}, { points: [...observed, point('load', 'rename of c')] });
+  expect(notes.join()).toMatch(/rename of c occurred only once/);
+});
+
+test('a loss under steady load accounts for those elsewhere', () => {
+  const { findings } = search((name) => name !== 'list' && 'lost');
+  expect(findings.map(({ title }) => title)).toEqual(['lost write after a kill under steady load']);
+  expect(findings[0]!.points[0]).toMatch(/^load/);
+});
+
 test('an accepted finding does not hide another one', () => {
   const behave: Behavior = (name) => (/rename/.test(name) && 'down') || (/meta/.test(name) && 'neverUp');
   expect(search(behave, { accept: ['failed first start'] }).why).toMatch(/^1 finding;/);
