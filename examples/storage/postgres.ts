@@ -43,6 +43,7 @@ export default defineSystem({
     return client;
   },
   close: (client) => client.end(),
+  status: async (client) => (await client.query('SELECT 1')).rowCount === 1,
   operations: {
     'set-add': (client, { key, value }) => client.query('INSERT INTO elements VALUES ($1, $2)', [key, value]),
     async 'set-read'(client, { key }) {

@@ -6,6 +6,8 @@ export interface LoggedStep {
   /** See `CrashPoint`. */
   readonly step: string;
   readonly atMs: number;
+  /** See `FileOperation`. */
+  readonly isIdle?: boolean | undefined;
   /** The kinds of power loss that would have discarded something before and after the operation. */
   readonly before: readonly Loss[];
   after: readonly Loss[];

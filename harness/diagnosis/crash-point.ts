@@ -47,7 +47,7 @@ export function afterCrashPoint(diagnosis: Diagnosis, failure: Failure, run: Cra
     crashTrace: [
       ...crash.crashes.flatMap((event, at) => traceOf(event, targets[at]!)),
       ...(wasRestartedAgain ? ['After the load, the node was killed and restarted once more.'] : []),
-      ...(crash.failure === undefined ? [] : [[crash.failure.why, crash.failure.error].filter(Boolean).join(': ')]),
+      ...(crash.failure === undefined ? [] : failureLines(crash.failure, history)),
       ...affectedLines(failure, history),
     ],
   };
@@ -66,6 +66,16 @@ function traceOf(event: CrashEvent, target: CrashTarget): string[] {
     ...(isLoss(target.effect) ? listed('discarded', discarded, discarded.length) : []),
     ...(weakerThanExt4 ? [`This needs a file system that is weaker than ext4's defaults: ${weakerThanExt4}.`] : []),
   ];
+}
+
+/** A node that runs but does not serve reports its error to the clients. */
+function failureLines({ why, error }: NonNullable<CrashRecord['failure']>, history: History): string[] {
+  if (error !== undefined) return [error === '' ? why : `${why}: ${error}`];
+  for (let op = history.length - 1; op >= 0; op--) {
+    const last = history.error(op);
+    if (typeof last === 'string') return [why, `the last error of a client: ${last}`];
+  }
+  return [why];
 }
 
 function affectedLines({ what, affected }: Failure, history: History): string[] {

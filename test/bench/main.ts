@@ -27,10 +27,20 @@ const benches: ReadonlyMap<string, string> = new Map([
   ['queue', 'queue.ts'],
   ['report', 'report/main.ts'],
   ['restore', 'restore.ts'],
+  ['crash-points', 'crash-points.ts'],
   ['tracer', 'tracer.ts'],
 ]);
 /** Skipped by default, because each takes five minutes or more, or needs arguments. */
-const onlyWhenNamed = ['baseline', 'compare', 'derived-races', 'follow', 'lockstep', 'long-recording', 'queue'];
+const onlyWhenNamed = [
+  'baseline',
+  'compare',
+  'crash-points',
+  'derived-races',
+  'follow',
+  'lockstep',
+  'long-recording',
+  'queue',
+];
 const words = process.argv.slice(2);
 const hasOwnArguments = words[0] === 'compare' || words[0] === 'baseline';
 const wanted = hasOwnArguments ? words.slice(0, 1) : words.filter((word) => word !== 'small');

@@ -17,6 +17,7 @@ export type PhasePoint = Omit<ObservedPoint, 'phase' | 'on'>;
  * was cut off at an arbitrary time.
  */
 export function pointsIn(log: readonly LoggedStep[], isComplete = true): PhasePoint[] {
+  const isIdleSync = (index: number): boolean => log[index]?.isIdle === true;
   const places = Map.groupBy(log.keys(), (index) => log[index]!.step);
   const countOf = (index: number): number => places.get(log[index]!.step)!.length;
   const endsSequence = (index: number): boolean => {
@@ -42,7 +43,9 @@ export function pointsIn(log: readonly LoggedStep[], isComplete = true): PhasePo
       });
       const endsRareWork = !isFrequent(step) && (2 * ends.length > count || (isComplete && step === log.at(-1)!.step));
       const isEnd = endsRareWork || (step === steady && (isFrequent(step) || !isComplete));
-      return isEnd ? [point('before'), point('after')] : [point('before')];
+      // Some programs sync hundreds of files that they have not changed. Those points all have the same state.
+      const isRedundant = indexes.every((index) => isIdleSync(index) && isIdleSync(index - 1));
+      return [...(isRedundant ? [] : [point('before')]), ...(isEnd ? [point('after')] : [])];
     });
 }
 

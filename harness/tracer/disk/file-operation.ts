@@ -1,4 +1,5 @@
 /** Describes a waiting call by what it is about to do to the node's files. */
+
 import fs from 'node:fs';
 import { dirname } from 'node:path';
 import { counted } from '../../support/format.ts';
@@ -6,6 +7,7 @@ import type { TraceEvent } from '../protocol.ts';
 import type { StorageRule } from './calls.ts';
 import { isSynchronous, openFlagsOf, pathOf } from './changes.ts';
 import { type Inodes, ifExists, raw } from './inodes.ts';
+import type { PageCache } from './page-cache.ts';
 
 export interface FileOperation {
   /** `overwrite` replaces the start of a file, where headers are. */
@@ -18,15 +20,19 @@ export interface FileOperation {
   readonly text: string;
   /** Also true for a synchronous write. */
   readonly isSync?: boolean;
+  /** A sync that has nothing to store. */
+  readonly isIdle?: boolean;
 }
 
 /** Undefined if the call will change nothing in the directory. */
-export function operationOf(inodes: Inodes, event: TraceEvent, rule: StorageRule): FileOperation | undefined {
+export function operationOf(cache: PageCache, event: TraceEvent, rule: StorageRule): FileOperation | undefined {
+  const { inodes } = cache;
   if (rule.paths !== undefined) return onPaths(inodes, event, rule);
   if (rule.effect === 'sync-all') return { kind: 'sync', name: '.', text: 'sync the file system', isSync: true };
   if (event.path === '' || event.path.endsWith(' (deleted)')) return undefined;
   const name = inodes.nameOf(event.path);
-  if (rule.action === 'sync') return { kind: 'sync', name, text: `sync ${name}`, isSync: true };
+  if (rule.action === 'sync')
+    return { kind: 'sync', name, text: `sync ${name}`, isSync: true, isIdle: !cache.isDirty(event.inode) };
   if (rule.effect === 'truncate') return truncation(name, event.size, event.args[1]!);
   if (rule.effect === 'allocate') return { kind: 'allocation', name, text: `allocate space for ${name}` };
   if (rule.effect === 'copy') return { kind: 'write', name, text: `copy data to ${name}` };

@@ -136,6 +136,13 @@ export class PageCache {
     });
   }
 
+  /** Whether a sync of the inode could store anything. */
+  isDirty(number: bigint): boolean {
+    const inode = this.inodes.known(number);
+    const { data, entries } = this.#pending;
+    return inode !== undefined && (data.has(inode) || this.#mapped.has(inode) || entries.length > 0);
+  }
+
   /** The writes to a mapped file are known only after the crash. */
   possibleLosses(): Loss[] {
     const possible = this.#planned.possible();

@@ -65,7 +65,13 @@ export class PointGate {
     const target = this.#reach('before', step, operation, before);
     if (target !== undefined) return target.effect === 'error' ? 'fail' : 'hold';
     // Unsynced changes accumulate until a sync, so that is where a power loss can discard the most.
-    const logged = { step, atMs: performance.now(), before: operation.isSync ? before : [], after: [] };
+    const logged = {
+      step,
+      isIdle: operation.isIdle,
+      atMs: performance.now(),
+      before: operation.isSync ? before : [],
+      after: [],
+    };
     if (this.#log.length < maxLoggedSteps) this.#log.push(logged);
     else this.hasDroppedSteps = true;
     this.#running.set(thread, { operation, logged });

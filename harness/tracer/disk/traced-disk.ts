@@ -131,7 +131,7 @@ export class TracedDisk implements Interceptor {
     const isSync = files.length > 0 && (rule.action === 'sync' || (isWrite(rule) && isSynchronous(event)));
     // sync(2) cannot fail.
     const isAmong = { syncs: isSync && rule.name !== 'sync', writes: isWrite(rule), reads: rule.effect === 'read' };
-    const operation = this.points && operationOf(this.cache.inodes, { ...event, ...files[0] }, rule);
+    const operation = this.points && operationOf(this.cache, { ...event, ...files[0] }, rule);
     const atPoint = operation && this.points!.onCall(thread, operation);
     if (atPoint === 'hold') return;
     if (rule.effect === 'refused') {

@@ -103,6 +103,19 @@ describe('the points of a phase', () => {
     ]);
   });
 
+  test('include only the first of the syncs that have nothing to store', () => {
+    const log = logOf(['write a', 'sync b', 'sync c', 'sync a']).map((one) => ({
+      ...one,
+      isIdle: / [bc]/.test(one.step),
+    }));
+    expect(namesOf(pointsIn(log))).toEqual([
+      'before write a #1',
+      'before sync b #1',
+      'before sync a #1',
+      'after sync a #1',
+    ]);
+  });
+
   test('of an admin action leave out the load that runs beside it', () => {
     const round = { during: logOf(['create new', ...requests(3), 'rename new']), afterwards: logOf(requests(30)) };
     const steps = pointsOfAdmin([round, round], load).map(({ step }) => step);
