@@ -2,7 +2,7 @@
 import { UsageError, unknownName } from '../support/errors.ts';
 
 /** What a power loss does to the unsynced changes. See docs/reference/crash-points.md. */
-export const losses = ['lose-all', 'reorder', 'tear', 'empty-rename'] as const;
+export const losses = ['lose-all', 'reorder', 'tear', 'zero-tail', 'empty-rename'] as const;
 export type Loss = (typeof losses)[number];
 
 const effects = ['kill', 'error', ...losses] as const;

@@ -10,7 +10,10 @@ export interface TestSettings {
   readonly occurrences: number;
 }
 
-function effectsAt({ moment, losses }: ObservedPoint, faults: readonly CrashFault[]): Effect[] {
+function effectsAt(point: ObservedPoint, faults: readonly CrashFault[]): Effect[] {
+  const { phase, moment } = point;
+  // It tests the checksums of a log, which are the same in every phase.
+  const losses = point.losses.filter((loss) => loss !== 'zero-tail' || phase === 'load');
   return faults.flatMap((fault): readonly Effect[] => {
     if (fault === 'kill') return ['kill'];
     if (fault === 'disk:error') return moment === 'before' ? ['error'] : [];

@@ -43,33 +43,25 @@ export class PlannedLosses {
     const last = this.#unsyncedLastWrite();
     const files = [...data.keys()].filter((file) => statsOf(file).nlink > 0);
     const others = files.filter((file) => file !== last?.file && this.#lastWriteTo(file) !== undefined);
+    const tail = last && tornTail(last.write);
     const isPossible: Record<Loss, boolean> = {
       'lose-all': files.length + entries.length > 0,
       reorder:
         last === undefined
           ? others.length > 0 && (entries.length > 0 || others.length < files.length)
           : others.length > 0 || overtakenWrites(data.get(last.file)!).length > 0,
-      tear: last !== undefined && tornTail(last.write) !== undefined,
+      tear: tail !== undefined,
+      'zero-tail': tail?.previous.length === 0,
       'empty-rename': files.some((file) => this.#flushedCount(file) > 0),
     };
     return losses.filter((loss) => isPossible[loss]);
   }
 
   select(loss: Loss): LostChanges {
+    if (loss === 'tear' || loss === 'zero-tail') return this.#tear(loss === 'zero-tail');
     const last = this.#unsyncedLastWrite();
     const { data: pending, entries } = this.#pending;
     const data = new Map<Inode, readonly UndoableData[]>();
-    if (loss === 'tear') {
-      const tail = last && tornTail(last.write);
-      if (tail === undefined) return { data, entries: [] };
-      data.set(last!.file, [tail]);
-      // Among the unaligned records of a longer file, another one would cross the end of a page in the same way.
-      const hasEquivalent = tail.position > pageBytes && last!.write.position % pageBytes !== 0;
-      const isWithinPage =
-        tail.position % pageBytes !== 0 && tail.position >= last!.write.previousSize && !hasEquivalent;
-      const weakerThanExt4 = 'ext4 does not leave a part of an appended 4 KiB page';
-      return { data, entries: [], ...(isWithinPage && { weakerThanExt4 }) };
-    }
     for (const [file, changes] of pending) {
       const flushed = this.#flushedCount(file);
       const truncated = changes.findLastIndex(({ bytes }) => bytes === undefined) + 1;
@@ -82,6 +74,23 @@ export class PlannedLosses {
     }
     if (loss !== 'empty-rename') return { data, entries: loss === 'lose-all' ? entries : [] };
     return { data, entries: [], weakerThanExt4: 'ext4 stores the data of a file before it replaces another one' };
+  }
+
+  #tear(leavesZeros: boolean): LostChanges {
+    const last = this.#unsyncedLastWrite();
+    const tail = last && tornTail(last.write);
+    if (last === undefined || tail === undefined) return { data: new Map(), entries: [] };
+    const losing = (change: UndoableData): LostChanges => ({ data: new Map([[last.file, [change]]]), entries: [] });
+    // An overwrite leaves the old bytes.
+    if (tail.previous.length > 0) return losing(tail);
+    if (leavesZeros) {
+      const zeros = { ...tail, previous: new Uint8Array(tail.length), previousSize: tail.position + tail.length };
+      return { ...losing(zeros), weakerThanExt4: 'the file grew without its data, as with data=writeback' };
+    }
+    // Among the unaligned records of a longer file, another one would cross the end of a page in the same way.
+    const hasEquivalent = tail.position > pageBytes && last.write.position % pageBytes !== 0;
+    if (tail.position % pageBytes === 0 || hasEquivalent) return losing(tail);
+    return { ...losing(tail), weakerThanExt4: 'ext4 does not leave a part of an appended 4 KiB page' };
   }
 
   #lastWriteTo(file: Inode): UndoableData | undefined {

@@ -219,6 +219,7 @@ describe.runIf(canTrace)('the power loss of a crash point', () => {
     ['reorder', "os.write(file('a'), b'new'); os.write(file('b'), b'commit')", { a: 'old', b: 'commit' }, false],
     ['tear', "os.write(file('a', os.O_TRUNC), b'x' * 5000)", { a: 'x'.repeat(4096) }, false],
     ['tear', "os.write(file('a', os.O_TRUNC), b'x' * 600)", { a: 'x'.repeat(512) }, true],
+    ['zero-tail', "os.write(file('a', os.O_TRUNC), b'x' * 600)", { a: 'x'.repeat(512).padEnd(600, '\0') }, true],
   ] as const)('%s after %s', async (loss, line, expected, isWeaker) => {
     const { ask, kill, disk, directory } = await start({ a: 'old' });
     expect(await ask(line)).toBe('ok');
