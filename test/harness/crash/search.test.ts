@@ -148,7 +148,8 @@ test.each([
   ['matches no crash point', () => search(() => false, { filter: 'snyc' })],
   ['matches no crash point', () => search(() => false, { filter: 'recovery: x' })],
   ['did not recur', () => search((name) => /load/.test(name) && 'missed')],
-  ['no crash point was tested', () => search(() => 'undecided')],
+  ['no crash point was tested', () => search(() => 'undecided', {}, { points: [] })],
+  ['the observation was undecided', () => search((name) => name === 'list' && 'undecided')],
 ])('is undecided: %s', (why, act) => {
   expect(act()).toMatchObject({ verdict: 'undecided', why: expect.stringContaining(why) });
 });
