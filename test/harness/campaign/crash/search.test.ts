@@ -1,12 +1,12 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { resultOfSearch } from '../../../harness/campaign/crash/result.ts';
-import { CrashSearch, type SearchRun, type SearchSettings } from '../../../harness/campaign/crash/search.ts';
-import { mergeCampaignRecords } from '../../../harness/campaign/merge-records.ts';
-import type { CampaignRecord } from '../../../harness/campaign/record.ts';
-import { resultsOf } from '../../../harness/campaign/results.ts';
-import { defaults } from '../../../harness/run/plan.ts';
-import type { ObservedPoint } from '../../../harness/store/crash-record.ts';
+import { resultOfSearch } from '../../../../harness/campaign/crash/result.ts';
+import { CrashSearch, type SearchRun, type SearchSettings } from '../../../../harness/campaign/crash/search.ts';
+import { mergeCampaignRecords } from '../../../../harness/campaign/merge-records.ts';
+import type { CampaignRecord } from '../../../../harness/campaign/record.ts';
+import { resultsOf } from '../../../../harness/campaign/results.ts';
+import { defaults } from '../../../../harness/run/plan.ts';
+import type { ObservedPoint } from '../../../../harness/store/crash-record.ts';
 
 const point = (phase: string, step: string, count = 1): ObservedPoint => ({
   phase,

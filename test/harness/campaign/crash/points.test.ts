@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { formatCrashPlan, losses, parseCrashPlan } from '../../../harness/config/crash-point.ts';
-import { pointsIn, pointsOfAdmin, pointsOfLoad } from '../../../harness/run/crash/points.ts';
-import { defaults, plan } from '../../../harness/run/plan.ts';
-import { patternOf, StepNames } from '../../../harness/tracer/disk/step-names.ts';
+import { formatCrashPlan, losses, parseCrashPlan } from '../../../../harness/config/crash-point.ts';
+import { pointsIn, pointsOfAdmin, pointsOfLoad } from '../../../../harness/run/crash/points.ts';
+import { defaults, plan } from '../../../../harness/run/plan.ts';
+import { patternOf, StepNames } from '../../../../harness/tracer/disk/step-names.ts';
 
 describe('the name of a step', () => {
   test.each([

@@ -1,12 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import type { CrashSearchResult } from '../../../harness/report/overview/crash-search.ts';
-import { faultline } from '../../support/command-line.ts';
-import { canTrace, scratchDirectory } from '../tracer/traced.ts';
+import type { CrashSearchResult } from '../../../../harness/report/overview/crash-search.ts';
+import { faultline } from '../../../support/command-line.ts';
+import { canTrace, scratchDirectory } from '../../tracer/traced.ts';
 
-const store = `--system=${join(import.meta.dirname, '../../../examples/crash-points/store.yaml')}`;
-const logServer = `--system=${join(import.meta.dirname, '../tracer/servers/system.yaml')}`;
+const store = `--system=${join(import.meta.dirname, '../../../../examples/crash-points/store.yaml')}`;
+const logServer = `--system=${join(import.meta.dirname, '../../tracer/servers/system.yaml')}`;
 
 async function json(...args: string[]) {
   const { stdout, stderr, code: exitCode } = await faultline(...args, '--json', `--store=${scratchDirectory()}`);
