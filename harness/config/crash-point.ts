@@ -106,3 +106,6 @@ function parseTarget(text: string, defaultEffect: Effect): CrashTarget {
     effect: effect as Effect,
   };
 }
+
+/** The hold of a call: long enough for an early acknowledgement to reach its client, and shorter than usual election timeouts. */
+export const holdMs = 100;

@@ -46,7 +46,7 @@ export function runSummary({ run, verdict, reportPath }: SummaryParts, { colour 
     invariantLines(invariantsIn(verdict?.findings ?? []), paint),
     otherFindingLines(verdict),
     verdict?.verdict === 'undecided'
-      ? undecidedReasonsOf({ verdict }).advice.flatMap((line) => wrapText(line, width))
+      ? undecidedReasonsOf({ verdict }, run.crash).advice.flatMap((line) => wrapText(line, width))
       : [],
     (verdict?.unusualAnswers ?? []).flatMap(unusualResponseLines),
     wrapText(oneLine(describeSetup(run)), width),

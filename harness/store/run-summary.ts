@@ -18,6 +18,8 @@ export interface RunSummary {
   readonly invariants?: readonly InvariantSummary[];
   /** Doubts about what the run tested, such as keys that were not read back. */
   readonly notes?: readonly string[];
+  /** The checks that the run met only weakly. */
+  readonly weakEvidence?: readonly string[];
   readonly system: string;
   readonly workload: string;
   readonly nemesis: string;
@@ -57,6 +59,11 @@ interface SummaryInput {
 export const errorFields = (error: string | undefined): Pick<RunSummary, 'infrastructureError' | 'trouble'> =>
   error === undefined ? {} : { infrastructureError: error, trouble: error };
 
+function weakEvidenceIn({ vacuity }: VerdictRecord): Pick<RunSummary, 'weakEvidence'> {
+  const weakEvidence = vacuity.filter(({ weak }) => weak).map(({ what }) => what);
+  return weakEvidence.length === 0 ? {} : { weakEvidence };
+}
+
 export const summarise = ({
   directory,
   reportPath,
@@ -72,6 +79,7 @@ export const summarise = ({
   ...isolationIn(verdict),
   ...(invariantsIn(verdict.findings).length > 0 && { invariants: invariantsIn(verdict.findings) }),
   ...(verdict.notes && { notes: verdict.notes }),
+  ...weakEvidenceIn(verdict),
   system: run.system,
   workload: run.workload,
   nemesis: run.nemesis,

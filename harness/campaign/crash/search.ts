@@ -21,7 +21,7 @@ import type { CampaignRun } from '../record.ts';
 import type { Shard } from '../shard.ts';
 import { type CrashTest, causesOf, isViolation, testsIn } from './findings.ts';
 import type { SearchRecord } from './record.ts';
-import { scopeNotes } from './scope.ts';
+import { notesOfTests, scopeNotes } from './scope.ts';
 import { shardOf, type TestSettings, testsOf } from './tests.ts';
 
 /** More points than this have names that `patternOf` did not generalize. */
@@ -52,14 +52,15 @@ export interface SearchJob {
 export interface SearchRun {
   readonly run: CampaignRun;
   /** Absent after an error. */
-  readonly summary: Pick<RunSummary, 'crash' | 'notes'> | undefined;
+  readonly summary: Pick<RunSummary, 'crash' | 'notes' | 'weakEvidence'> | undefined;
 }
 
 export class CrashSearch {
   readonly #settings: SearchSettings;
   /** By name. */
   readonly #selected = new Map<string, ObservedPoint>();
-  readonly #notes = new Set<string>();
+  #notes: readonly string[] = [];
+  #notesOfTests: readonly string[] = [];
   #hasObserved = false;
   #steady: readonly ObservedPoint[] = [];
   #obstacle: string | undefined;
@@ -75,7 +76,7 @@ export class CrashSearch {
       points: Array.from(this.#selected, ([name, point]) => ({ name, isSteady: this.#steady.includes(point) })),
       accept: [...accept],
       finished: this.#isFinished ? [shard.index] : [],
-      notes: [...this.#notes],
+      notes: [...this.#notes, ...this.#notesOfTests],
       ...(this.#obstacle !== undefined && { obstacle: this.#obstacle }),
     };
   }
@@ -100,11 +101,8 @@ export class CrashSearch {
     if (failedAction !== undefined && !/^(start|load|catch-up|recovery)\b/.test(filter ?? ''))
       this.#obstacle = `admin action '${failedAction}' failed, so its points are unknown`;
     this.#hasObserved = true;
-    for (const note of [
-      ...(summary!.notes ?? []),
-      ...scopeNotes(observed, { filter, faults, workload: observation.workload }),
-    ])
-      this.#notes.add(note);
+    const scope = scopeNotes(observed, { ...this.#settings, workload: observation.workload });
+    this.#notes = [...(summary!.notes ?? []), ...scope];
     const ofLoad = observed.filter(({ phase }) => phase === 'load');
     if (ofLoad.length === 0) return this.#giveUp('no crash point was tested: the load caused no file operation');
     this.#steady = steadyOf(ofLoad);
@@ -129,6 +127,8 @@ export class CrashSearch {
 
   #afterTests(done: readonly SearchRun[]): SearchJob[] {
     const tests = testsIn(done.map(({ run }) => run));
+    const passed = done.filter(({ run }) => run.verdict === 'pass').map(({ summary }) => summary!);
+    this.#notesOfTests = notesOfTests(passed, this.#notes);
     const jobs = [...this.#repetitions(tests), ...this.#retries(tests), ...this.#inRecovery(done)];
     const { filter, shard } = this.#settings;
     if (jobs.length === 0 && shard.of === 1 && ![...this.#selected.values()].some((point) => this.#matches(point)))

@@ -65,13 +65,18 @@ function resultOf(stdout: string, stderr: string, exitCode: number | undefined):
       summary: { ...summary, ...errorFields(causeIn(stderr) ?? `the run exited with code ${exitCode}`) },
     };
   } catch {
-    const why = causeIn(stderr);
-    return { kind: 'error', why: why ?? `the run exited with code ${exitCode} and no message` };
+    return failureOf(stderr, exitCode);
   }
 }
 
+/** The result of a process that ended without a summary. */
+export const failureOf = (stderr: string, exitCode: number | undefined): RunResult['result'] => ({
+  kind: 'error',
+  why: causeIn(stderr) ?? `the run exited with code ${exitCode} and no message`,
+});
+
 /** Extracts the cause of a failure from a run's stderr: the last error message, or else the last line. */
-export function causeIn(stderr: string): string | undefined {
+function causeIn(stderr: string): string | undefined {
   const lines = stderr.split('\n').filter((line) => line.trim() !== '');
   const errorLine = lines.findLast((line) => /^(faultline: |\w*Error\b)/.test(line));
   return (errorLine ?? lines.at(-1))?.replace(/^faultline: /, '');

@@ -7,7 +7,7 @@ import { runAndStore } from '../../run/stored-run.ts';
 import { summarise } from '../../store/run-summary.ts';
 import { now } from '../../support/host.ts';
 import { onInterrupt } from '../../support/interrupt.ts';
-import { causeIn, launcher } from './child-run.ts';
+import { failureOf, launcher } from './child-run.ts';
 import { bundledCliFor, usesOnlyOwnCode } from './clone-bundle.ts';
 import type { RunResult, RunUnit } from './unit.ts';
 
@@ -37,9 +37,8 @@ class Member {
     const reply = await this.#replies.next();
     signal.removeEventListener('abort', stop);
     if (!reply.done) return { kind: 'summary', summary: JSON.parse(reply.value) };
-    const { stderr, exitCode, signal: fatal } = await this.#child;
-    if (signal.aborted) return { kind: 'interrupted' };
-    return { kind: 'error', why: causeIn(stderr) ?? `the run ended with ${fatal ?? `exit code ${exitCode}`}` };
+    const { stderr, exitCode } = await this.#child;
+    return signal.aborted ? { kind: 'interrupted' } : failureOf(stderr, exitCode);
   }
 
   async stop(): Promise<void> {

@@ -5,7 +5,7 @@ import type { NodeName } from '../../../nemesis/cluster.ts';
 import type { ArmedCrash, CrashControl, StepLogs } from '../../cluster/crash-control.ts';
 import type { ClusterPlan } from '../../cluster/environment.ts';
 import { exitMessageSince } from '../../cluster/node-log.ts';
-import { type CrashTarget, isLoss } from '../../config/crash-point.ts';
+import { type CrashTarget, holdMs, isLoss } from '../../config/crash-point.ts';
 import type { NodeProcess } from '../../processes/node-process.ts';
 import type { CrashEvent } from '../../store/crash-record.ts';
 import { files } from '../../store/names.ts';
@@ -14,8 +14,7 @@ import { sleep, type Time } from '../../support/time.ts';
 import { maxLoggedSteps, type PointGate } from '../../tracer/disk/point-gate.ts';
 import type { TracedDisks } from './traced-disks.ts';
 
-/** Long enough for an early acknowledgement to reach its client, and shorter than usual election timeouts. */
-const holdMs = 100;
+const tickMs = 20;
 /** A node that ignores an error needs time to act on its wrong assumption. */
 const afterErrorMs = 200;
 const maxDiscarded = 20;
@@ -104,7 +103,9 @@ export class CrashPoints implements CrashControl {
     if (target.effect === 'error') processOf(node).allowExit();
     // Replicas do the same work at about the same time. If they stop at the same point, none can repair the others.
     else for (const other of others) this.#gates.get(other)!.arm({ ...target, occurrence: 1 }, () => undefined);
-    await sleep(time, target.effect === 'error' ? afterErrorMs : holdMs);
+    const waitMs = target.effect === 'error' ? afterErrorMs : holdMs;
+    // In ticks, so that one stall of the machine cannot use up the wait.
+    for (let waitedMs = 0; waitedMs < waitMs; waitedMs += tickMs) await sleep(time, tickMs);
     const nodes = [node, ...others.filter((other) => processOf(other).state !== 'gone')];
     const atNs = Math.round(time.nowNs());
     await Promise.all(nodes.map((one) => processOf(one).killNow()));

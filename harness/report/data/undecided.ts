@@ -1,4 +1,5 @@
 import { fieldsOf } from '../../diagnosis/failures/fields.ts';
+import type { CrashRecord } from '../../store/crash-record.ts';
 import type { CoverageCheck, Finding } from '../../store/run-record.ts';
 import { keysNotPassed } from './explanation.ts';
 import type { Report } from './report.ts';
@@ -10,12 +11,11 @@ export interface UndecidedReasons {
 }
 
 /** Explains an undecided run: first the unmet vacuity checks, then the undecided checkers. */
-export function undecidedReasonsOf({ verdict }: Pick<Report, 'verdict'>): UndecidedReasons {
+export function undecidedReasonsOf({ verdict }: Pick<Report, 'verdict'>, crash?: CrashRecord): UndecidedReasons {
   const unmet = (verdict?.vacuity ?? []).filter(({ ok }) => !ok);
   const undecided = (verdict?.findings ?? []).filter((finding) => finding.verdict === 'undecided');
   // A run stops when it misses its crash point, and the miss has its own remedy.
-  const hasMissedPoint = unmet.some(({ what }) => what.startsWith('stopped early: no node reached the point'));
-  const withoutRemedy = unmet.filter(({ cause }) => cause !== 'missed' && !hasMissedPoint);
+  const withoutRemedy = unmet.filter(({ cause }) => cause !== 'missed' && !crash?.isMissed);
   const advice = new Set([...withoutRemedy.map(adviceFor), ...undecided.flatMap(adviceForChecker)]);
   // More load helps neither a run that did not get that far, nor operations that keep failing.
   if (unmet.some(({ name, cause }) => cause === 'errors' || blocking.includes(name))) advice.delete(longer);

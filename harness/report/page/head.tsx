@@ -109,7 +109,7 @@ function describeFeed({ findings }: VerdictRecord): string {
 }
 
 function UndecidedDetails({ report }: { readonly report: Report }) {
-  const { missing, advice } = undecidedReasonsOf(report);
+  const { missing, advice } = undecidedReasonsOf(report, report.run?.crash);
   return (
     <div class="open-questions">
       <p>Missing evidence:</p>

@@ -12,6 +12,7 @@ import { pointsIn } from './points.ts';
 const maxAdminRounds = 3;
 const quietMs = 120;
 const maxSettleMs = 1000;
+const noBaseline = 'this run assumes that the system starts without a crash; faultline crash checks that first';
 
 export class PointTest implements CrashScript {
   readonly stage: CrashStage;
@@ -33,6 +34,8 @@ export class PointTest implements CrashScript {
     if (event !== undefined) {
       await stage.inject(event.nodes, evidenceOf(event, target));
       if (await stage.untilReady(event.node)) return true;
+      // A search has seen the system start in its observation.
+      if (state.options.campaign === undefined) state.finalNotes = [noBaseline];
     }
     state.nemesis = stage.report;
     state.notReady = state.interrupted ?? 'the load was not started';

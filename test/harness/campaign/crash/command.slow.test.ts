@@ -53,8 +53,9 @@ describe.runIf(canTrace)('crash points', { timeout: 300_000 }, () => {
     json('run', store, '--workload=set', '--rate=200', `--nemesis=${nemesis}`, `--at=${at}`, ...more);
 
   test.for(planted)('expose %s', async ([bug, nemesis, at, kind]) => {
-    const { diagnosis, why } = await runAt(nemesis!, at!, `--option=bug=${bug}`);
+    const { diagnosis, why, notes } = await runAt(nemesis!, at!, `--option=bug=${bug}`);
     expect(kind!.split('|'), why).toContain(diagnosis?.kind);
+    expect(String(notes).includes('assumes that the system starts')).toBe(kind === 'failed first start');
   });
 
   test('a run that does not reach its point is undecided', async () => {

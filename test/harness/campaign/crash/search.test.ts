@@ -61,7 +61,8 @@ function search(behave: Behavior, settings: Partial<SearchSettings> = {}, { poin
         command: [],
       };
       const seen = name === 'list' ? points : [point('recovery', 'truncation of log')];
-      done.push({ run, summary: { crash: { at: crash.at, crashes: [], points: seen } } });
+      const weakEvidence = name.includes(' of b') ? [`only ${done.length} reads`] : [];
+      done.push({ run, summary: { weakEvidence, crash: { at: crash.at, crashes: [], points: seen } } });
     }
   const record: CampaignRecord = {
     version: 1,
@@ -121,6 +122,12 @@ test('does not retry a missed point at its first occurrence, which may be harmle
   const attempts = record.runs.map(({ crash }) => crash!.at).filter((at) => /rename/.test(at));
   expect(attempts).toEqual(Array(2).fill('load: before the rename of a #2'));
   expect(points.filter(({ status }) => status === 'did not recur')).toHaveLength(1);
+});
+
+test('states its assumptions, and the weak evidence of its tests', () => {
+  const { notes } = search(() => false);
+  expect(notes.join()).toMatch(/tested at one occurrence.*within 100 ms/);
+  expect(notes).toContainEqual(expect.stringMatching(/^in 1 run: only \d+ reads$/));
 });
 
 test('notes a rotation that it saw only once', () => {
