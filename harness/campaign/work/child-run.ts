@@ -76,7 +76,7 @@ export const failureOf = (stderr: string, exitCode: number | undefined): RunResu
 });
 
 /** Extracts the cause of a failure from a run's stderr: the last error message, or else the last line. */
-function causeIn(stderr: string): string | undefined {
+export function causeIn(stderr: string): string | undefined {
   const lines = stderr.split('\n').filter((line) => line.trim() !== '');
   const errorLine = lines.findLast((line) => /^(faultline: |\w*Error\b)/.test(line));
   return (errorLine ?? lines.at(-1))?.replace(/^faultline: /, '');
