@@ -73,6 +73,28 @@ export const anomalies = {
       'pass the same idempotency key to outside APIs in every attempt',
     ],
   },
+  'early job': {
+    meaning: 'A job ran before the request that enqueued it had finished its writes.',
+    remedies: ['enqueue the job after the commit', 'store the job in the same transaction, as in an outbox table'],
+  },
+  'early webhook': {
+    meaning: 'A webhook arrived before the request that caused it had finished its writes.',
+    remedies: [
+      'store your own reference before the outside call, and look the webhook up by it',
+      'reject a webhook whose reference is unknown, so that it is sent again',
+    ],
+  },
+  'lost job': {
+    meaning: 'A request took effect, but its job was never enqueued, or was not run again after it had failed.',
+    remedies: [
+      'store the job in the same transaction, as in an outbox table',
+      'let the queue retry the job, and acknowledge it only after it has run',
+    ],
+  },
+  'stale write': {
+    meaning: 'A late job wrote an old value back, after a newer request had replaced it and was acknowledged.',
+    remedies: ['pass only an id to the job, and let it read the current value', 'write only if a version is unchanged'],
+  },
   'wrong later read': {
     meaning: 'After these requests, a read gets an answer that it gets after no serial order with their responses.',
     remedies: ['read the value with SELECT … FOR UPDATE, or under another lock, until it is written'],
@@ -92,10 +114,13 @@ export interface Conduct {
   readonly hasRepeatedWrite: boolean;
   /** A wrong response alone is then a finding only if it has a second winner. */
   readonly isLenient: boolean;
+  /** What the lanes of jobs and webhooks show, if anything. */
+  readonly ofWork?: Anomaly | undefined;
 }
 
 export function anomalyOf(outcome: Outcome, { serial, difference, inLaterReads }: Mismatch, conduct: Conduct): Anomaly {
   if (inLaterReads !== undefined && difference.places.length === 0) return 'wrong later read';
+  if (conduct.ofWork !== undefined) return conduct.ofWork;
   const { responses, changes, faulted } = outcome;
   if (faulted !== undefined)
     return conduct.hasRepeatedWrite && responses[faulted]?.kind === 'ok' && changes.length >= serial.changes.length

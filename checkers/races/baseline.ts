@@ -23,7 +23,7 @@ export class Baseline {
     this.ignored = ignored;
     this.trim = outcomeTrimmer(serial);
     const sorted = serial.map((one) => ({ ...one, ...this.trim(one) })).sort((a, b) => b.order.length - a.order.length);
-    this.groups = [...Map.groupBy(sorted, ({ order, settledBy }) => `${order} ${settledBy}`).values()];
+    this.groups = [...Map.groupBy(sorted, ({ order, lanes, settledBy }) => `${order} ${lanes} ${settledBy}`).values()];
     this.generated = new GeneratedValues(this.groups, ignored);
     for (const [first, other] of this.repetitions) {
       this.#learnExpiries(first, other);

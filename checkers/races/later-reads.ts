@@ -20,7 +20,7 @@ export class LaterReads {
   readonly #unstable = new Set<number>();
 
   constructor(serial: readonly SerialOutcome[], ignored: Ignored) {
-    const samples = serial.flatMap(({ later, order }) => (later ? [{ ...later, order }] : []));
+    const samples = serial.flatMap(({ later, order, lanes }) => (later ? [{ ...later, order, lanes }] : []));
     this.baseline = new Baseline(samples, ignored, true);
     for (const [first, other] of this.baseline.repetitions)
       for (const [at, answer] of other.responses.entries())

@@ -19,6 +19,8 @@ export interface RowChange {
   readonly generated?: readonly string[];
   /** When the Redis key in `after` expires, on the wall clock. */
   readonly expiresAtMs?: number;
+  /** Present for a call to a mock. */
+  readonly call?: { readonly idempotencyKey: string | undefined };
 }
 
 export interface RaceResponse {
@@ -47,7 +49,7 @@ export interface Outcome {
   /** On the wall clock, to recognize generated times. */
   readonly startMs: number;
   readonly endMs: number;
-  /** The request that a fault hit. */
+  /** The lane that a fault hit. That of a job or webhook has no response. */
   readonly faulted?: number;
   /** The sequences had no ranges of their own, so two equal numbers need not be a reference. */
   readonly idsMayCoincide?: boolean;
@@ -58,6 +60,8 @@ export interface Outcome {
 /** The outcome of some or all requests, one after another. */
 export interface SerialOutcome extends Outcome {
   readonly order: readonly number[];
+  /** The order of all lanes, if a job or other work does not run right after its cause. */
+  readonly lanes?: readonly number[] | undefined;
   /** Background work has run since, with or without a restart of the application. */
   readonly settledBy?: 'restart' | 'wait';
 }

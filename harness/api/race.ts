@@ -62,6 +62,8 @@ export interface RaceResult {
     readonly notes: readonly string[];
     /** The jobs, webhooks, files and stores that the verdict does not cover. */
     readonly notRaced?: readonly string[] | undefined;
+    /** The jobs and webhooks that ran in lanes of their own. */
+    readonly racedWork?: readonly string[] | undefined;
     readonly executions: number;
   }[];
   /** The directory with the logs and the results, for `faultline replay`. */

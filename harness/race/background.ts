@@ -82,7 +82,7 @@ export class Background {
   /** A request may use the statement of a heartbeat for another row. */
   recognizes(step: Step): boolean {
     const pattern = this.#patterns.get(step.shape);
-    if (pattern === undefined) return false;
+    if (pattern === undefined || step.queue?.use === 'enqueue') return false;
     const found = valuesOf(step);
     const mayVary = (value: string | undefined): boolean => value === undefined || mayBeGenerated.test(value);
     return pattern.sightings < 3 || pattern.values.every((value, at) => mayVary(value) || value === found[at]);

@@ -38,7 +38,7 @@ export function isOverwrittenUnseen({ change, column }: OpaqueValue, { steps }: 
     (step) =>
       step.kind === 'write' &&
       !isQuery(step) &&
-      outcome.responses[step.request]!.kind === 'ok' &&
+      (outcome.responses[step.request]?.kind ?? 'ok') === 'ok' &&
       (change.table === undefined || (/\b(update|replace)\b/i.test(step.shape) && mentions(step, column))),
   );
   // Otherwise each write had a row of its own.

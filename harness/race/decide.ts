@@ -4,7 +4,7 @@ import type { RaceOrder, RaceSettings, RaceVerdict } from '../store/race-record.
 import { EnvironmentError } from '../support/errors.ts';
 import { count, counted } from '../support/format.ts';
 import { nowMs } from '../support/time.ts';
-import { CutShort, Undecided, Unrepeatable } from './errors.ts';
+import { CutShort, Undecided, Undrained, Unrepeatable } from './errors.ts';
 import { Exploration, type ExplorationOptions } from './exploration.ts';
 import { Isolation } from './isolation.ts';
 import type { Testbed } from './testbed.ts';
@@ -68,13 +68,16 @@ export async function decide(task: RaceTask, options: DecideOptions): Promise<De
     );
   } while (doubt !== undefined && (await isolation.adapt(doubt).catch((error) => !asUndecided(error, signal))));
 
-  const { oracle, counts, faults, limits } = exploration;
+  const { oracle, counts, faults, limits, work } = exploration;
   const { requests } = isolation;
   const { findings } = oracle;
-  const notes = [...oracle.notes.values()];
+  const redact = (text: string): string => race.redactor.text(text);
+  const retries = Array.from(work.retried, (name) => redact(`${name} fails in some orders, and relies on its retry`));
+  const notes = [...oracle.notes.values(), ...retries];
+  const lanes = requests.map(({ name, node }) => ({ name, node }));
+  const noted = Array.from(oracle.noted, ([note, evidence]) => ({ ...evidence, note, requests: lanes }));
   const violation =
     findings.find(({ isAccepted }) => !isAccepted)?.title ?? (settings.strict && !doubt ? notes[0] : undefined);
-  const advice = doubt instanceof Unrepeatable && doubt.evidence ? "; list what is meant to vary in 'ignore'" : '';
   const unseen =
     (violation ?? doubt ?? orders) ? [] : race.accept.filter((title) => !findings.some((one) => one.title === title));
   const bounds = orders
@@ -83,8 +86,11 @@ export async function decide(task: RaceTask, options: DecideOptions): Promise<De
   const result: RaceVerdict = {
     race: race.name,
     verdict: violation !== undefined ? 'violation' : doubt === undefined ? 'pass' : 'undecided',
-    why: violation ?? (doubt === undefined ? bounds : race.redactor.text(doubt.message) + advice),
-    requests: requests.map(({ name, node }) => ({ name, node })),
+    why: violation ?? (doubt === undefined ? bounds : race.redactor.text(doubt.message) + adviceFor(doubt)),
+    requests: lanes,
+    ...(noted.length > 0 && { noted }),
+    ...(work.raced.length > 0 && { racedWork: work.raced.map(redact) }),
+    ...(violation === undefined && { notRaced: work.notRaced.map(redact) }),
     ...{ findings, evidence: doubt?.evidence, notes },
     limits: [...isolation.notes, ...limits, ...unseen.map((title) => `in 'accept', but not found: ${title}`)],
     ...{ restarts: isolation.restarts, executions, faults },
@@ -92,6 +98,12 @@ export async function decide(task: RaceTask, options: DecideOptions): Promise<De
     seconds: Math.round(nowMs(testbed.time) - startMs) / 1000,
   };
   return { result, doubt, ignored: exploration.ignored };
+}
+
+function adviceFor(doubt: Undecided): string {
+  if (doubt instanceof Undrained && doubt.queue)
+    return `; to leave jobs unraced, set 'queues: false' in the role ${doubt.queue.role}`;
+  return doubt instanceof Unrepeatable && doubt.evidence ? "; list what is meant to vary in 'ignore'" : '';
 }
 
 /** A database that cannot be restored spoils only this race, because the next one starts with new processes. */

@@ -1,12 +1,23 @@
 import type { RaceEvidence } from '../store/race-record.ts';
+import type { Queue } from './queues/queue.ts';
 
 /** Ends a race without a verdict. */
 export class Undecided extends Error {
-  readonly evidence: RaceEvidence | undefined;
+  evidence: RaceEvidence | undefined;
 
   constructor(why: string, evidence?: RaceEvidence) {
     super(why);
     this.evidence = evidence;
+  }
+}
+
+/** A job has not finished. */
+export class Undrained extends Undecided {
+  readonly queue: Queue | undefined;
+
+  constructor(why: string, queue: Queue | undefined) {
+    super(`the queue did not drain: ${why}`);
+    this.queue = queue;
   }
 }
 

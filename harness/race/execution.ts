@@ -1,80 +1,107 @@
 /**
- * Runs the requests of a race once, one step at a time. Only one request moves at any time, which is how a statement is
+ * Runs the lanes of a race once, one step at a time. Only one lane moves at any time, which is how a statement is
  * attributed to it. A wrong guess can hide an order but cannot invent one: the application only ever sees delays.
  */
 
-import type { RaceAnswer, RaceRequest } from '../../system-under-test/contract/race.ts';
 import type { Exchange, ProxiedConnection } from '../databases/statements/exchange.ts';
 import type { RaceFault, RaceOrder } from '../store/race-record.ts';
 import { nowMs, sleep } from '../support/time.ts';
+import type { ExecutionOptions } from './execution-options.ts';
 import { Footprint } from './footprint.ts';
+import { CausedWork } from './jobs/caused-work.ts';
+import { JobLane } from './jobs/job-lane.ts';
+import { isLateOrder, Turns } from './jobs/turns.ts';
+import { WebhookLane } from './jobs/webhook-lane.ts';
+import { Workers } from './jobs/workers.ts';
 import { Lane } from './lane.ts';
-import type { Profile } from './profile.ts';
-import { type RaceTime, whileBusy } from './race-time.ts';
+import { Progress } from './progress.ts';
+import { mayBlock } from './queues/queue.ts';
 import { nextRequest, type RaceEvent, type Trace } from './search.ts';
 import { type Step, widenFootprints } from './step.ts';
-import type { Testbed } from './testbed.ts';
 import type { Scheduler } from './traffic.ts';
 import { Transcript } from './transcript.ts';
 
-export interface ExecutionOptions {
-  readonly time: RaceTime;
-  readonly testbed: Pick<Testbed, 'traffic' | 'hangMs' | 'seesCpu' | 'isBusy' | 'areBlocked' | 'kill' | 'startKilled'>;
-  readonly profile: Profile;
-  readonly requests: readonly (RaceRequest & { readonly node: string })[];
-  /** How long after its response a request is first awaited, to see whether it does more. */
-  readonly lateMs: number;
-  send(request: number): Promise<RaceAnswer>;
-  /** @throws to end the execution */
-  checkLimits(): void;
-}
-
 /** How long the application must be silent before the next decision. Its known gaps and its CPU time are added. */
 const silenceMs = { parallel: 3, afterResponse: 10, waiting: 15 };
-/** The factor for those times where the harness cannot see whether the application computes. */
-const blindFactor = 5;
 /** For a request that is expected to move. */
 const patienceMs = 1000;
 const retryDelayMs = 100;
 
+export interface LaneStep extends Step {
+  readonly request: number;
+  readonly attempt: number;
+  /** It follows the response of its request. */
+  readonly isLate: boolean;
+}
+
 export class Execution implements Scheduler, Trace {
+  /** Those of the requests. */
   readonly lanes: readonly Lane[];
+  readonly work: CausedWork;
   readonly events: RaceEvent[] = [];
   /** In the order in which they reached the servers. */
-  readonly steps: (Step & { readonly request: number })[] = [];
+  readonly steps: LaneStep[] = [];
   readonly transcript = new Transcript();
   sharesConnection = false;
-  /** The request that the fault has hit. */
+  /** The lane that the fault has hit. */
   faulted: number | undefined;
   hasHung = false;
   readonly #options: ExecutionOptions;
   readonly #order: RaceOrder;
   readonly #transactions = new Map<ProxiedConnection, { readonly lane: Lane; readonly steps: Step[] }>();
   #current: Lane | undefined;
-  /** Counts what the requests do by themselves. */
-  #progress = 0;
-  #wake: () => void = () => undefined;
+  readonly #progress: Progress;
+  readonly #workers: Workers;
+  readonly #turns: Turns;
 
   constructor(options: ExecutionOptions, order: RaceOrder) {
+    const { time, testbed, profile, requests } = options;
     this.#options = options;
     this.#order = order;
-    this.lanes = options.requests.map(({ node }, request) => new Lane(request, node));
+    this.lanes = requests.map(({ node }, request) => new Lane(request, node));
+    for (const [at, { after = -1 }] of requests.entries()) this.lanes[at]!.after = this.lanes[after];
+    this.#progress = new Progress(time, testbed, () => [
+      ...this.allLanes.flatMap((lane) => (lane instanceof JobLane ? [...lane.queue.workers] : lane.node)),
+      ...profile.helpers,
+    ]);
+    this.work = new CausedWork(options, {
+      transcript: this.transcript,
+      current: () => this.#current,
+      onLane: ({ request }) => this.events.at(-1)?.causes?.push(request),
+      onChange: () => this.#progress.notify(),
+    });
+    this.#workers = new Workers(options, this.work, this.#progress, () => this.allLanes);
+    this.#turns = new Turns(order.requests, profile, requests.length);
   }
 
+  get allLanes(): Lane[] {
+    return [...this.lanes, ...this.work.lanes];
+  }
+
+  laneOf(number: number | undefined): Lane | undefined {
+    return this.allLanes.find(({ request }) => request === number);
+  }
+
+  /** @throws Undrained */
   async run(): Promise<void> {
-    const { traffic } = this.#options.testbed;
+    const { testbed, checkLimits, onTurn } = this.#options;
+    const { traffic } = testbed;
+    traffic.gate.inspect = (step) => this.work.inspect(step);
     traffic.mode = this;
     try {
       while (!this.hasHung) {
-        this.#options.checkLimits();
+        checkLimits();
         await this.#retryIfUnknown();
+        await this.#workers.settle();
         if (this.#unfinished.length === 0) break;
         const lane = await this.#choose();
-        if (lane === undefined) await this.#untilProgress();
+        if (lane === undefined) await this.#unblock();
         else await this.#move(lane);
       }
+      if (this.#current !== undefined) await onTurn?.(this.#current);
     } finally {
       traffic.mode = 'held';
+      traffic.gate.inspect = undefined;
       for (const { steps } of this.#transactions.values()) widenFootprints(steps);
     }
   }
@@ -86,30 +113,31 @@ export class Execution implements Scheduler, Trace {
   }
 
   onReply({ connection }: Exchange): void {
-    if (this.#allSteps.some(({ exchange }) => exchange.connection === connection)) this.#onProgress();
+    if (this.#allSteps.some(({ exchange }) => exchange.connection === connection)) this.#progress.notify();
   }
 
   onClose(connection: ProxiedConnection): void {
-    for (const steps of this.lanes.flatMap(({ held, blocked }) => [held, blocked]))
-      for (const step of steps) if (step.exchange.connection === connection && steps.delete(step)) this.#onProgress();
+    for (const steps of this.allLanes.flatMap(({ held, blocked }) => [held, blocked]))
+      for (const step of steps)
+        if (step.exchange.connection === connection && steps.delete(step)) this.#progress.notify();
   }
 
   get #isAlone(): boolean {
-    return this.#order.isSerial && this.faulted === undefined;
+    const { isSerial, requests } = this.#order;
+    return isSerial && this.faulted === undefined && !isLateOrder(requests, this.lanes.length);
   }
 
   get #allSteps(): Step[] {
-    return this.lanes.flatMap(({ held, blocked }) => [...held, ...blocked]);
+    return this.allLanes.flatMap(({ held, blocked }) => [...held, ...blocked]);
   }
 
   get #unfinished(): Lane[] {
-    const { isSerial, requests } = this.#order;
-    const lanes = isSerial ? requests.map((request) => this.lanes[request]!) : this.lanes;
-    return lanes.filter(({ isDone }) => !isDone).slice(0, isSerial ? 1 : undefined);
+    if (this.#order.isSerial) return this.#turns.waiting(this.allLanes, this.#current).slice(0, 1);
+    return this.allLanes.filter(({ isDone }) => !isDone).sort((a, b) => a.request - b.request);
   }
 
   get #enabled(): number[] {
-    const ready = this.#unfinished.filter(({ attempts, next }) => attempts === 0 || next !== undefined);
+    const ready = this.#unfinished.filter(({ canMove }) => canMove);
     const fair = ready.filter((lane) => !this.#options.profile.isSpinning(lane));
     return (fair.length > 0 ? fair : ready).map(({ request }) => request);
   }
@@ -123,8 +151,8 @@ export class Execution implements Scheduler, Trace {
     const { from } = connection.link;
     const isKnown = testbed.traffic.background.recognizes(step);
     if (isKnown && !profile.adopted.has(step.shape)) return undefined;
-    const possible = this.lanes
-      .filter(({ attempts, node }) => attempts > 0 && (node === from || profile.helpers.has(from)))
+    const possible = this.allLanes
+      .filter((lane) => lane.attempts > 0 && (lane.runsOn(from) || profile.helpers.has(from)))
       .filter((lane) => !isKnown || (lane.isInApplication && profile.expects(lane, step)));
     return profile.likeliest(possible, step, this.#current);
   }
@@ -133,31 +161,43 @@ export class Execution implements Scheduler, Trace {
     const { connection } = step.exchange;
     const others = this.#allSteps.filter((other) => !lane.held.has(other) && !lane.blocked.has(other));
     this.sharesConnection ||= others.some(({ exchange }) => exchange.connection === connection);
+    if (lane instanceof JobLane) this.#workers.onStep(lane, step, this.#isAlone);
     lane.held.add(step);
     if (lane.answer !== undefined) lane.late.add(step.shape);
     if (this.#transactions.get(connection)?.lane !== lane) this.#transactions.set(connection, { lane, steps: [] });
     this.#transactions.get(connection)!.steps.push(step);
     this.#options.testbed.traffic.background.addToForeground(step);
     if (this.#isAlone) this.#options.profile.recordStep(lane, step);
-    this.#onProgress();
+    this.#progress.notify();
   }
 
   async #choose(): Promise<Lane | undefined> {
     const { isSerial, requests } = this.#order;
-    const wanted = isSerial ? undefined : this.lanes[requests[this.events.length] ?? -1];
+    const wanted = isSerial ? undefined : this.laneOf(requests[this.events.length]);
     const isFollowing = (): boolean => this.events.every(({ request }, at) => request === requests[at]);
-    while (wanted?.isInApplication && isFollowing() && (await this.#hasProgressed(patienceMs)));
+    while (wanted?.isInApplication && isFollowing() && (await this.#progress.comesWithin(patienceMs)));
     const enabled = this.#enabled;
     if (wanted !== undefined && enabled.includes(wanted.request)) return wanted;
-    return this.lanes[nextRequest(enabled, this.#current?.request)];
+    return this.laneOf(nextRequest(enabled, this.#current?.request));
   }
 
   async #move(lane: Lane): Promise<void> {
-    const { request, next: step } = lane;
-    this.events.push({ request, enabled: this.#enabled, footprint: step?.footprint ?? new Footprint() });
+    const { request } = lane;
+    const event: RaceEvent = { request, enabled: this.#enabled, footprint: new Footprint(), causes: [] };
+    if (this.#current !== undefined && this.#current !== lane) await this.#options.onTurn?.(this.#current);
+    this.events.push(event);
     this.#current = lane;
+    if (lane instanceof JobLane && !lane.hasMoved) {
+      lane.hasMoved = await this.#workers.start(lane);
+      lane.waitsForWorker = !lane.hasMoved;
+      (lane.next ?? event).footprint.writes.add(lane.queue.name);
+      if (lane.next === undefined) return;
+    }
+    const step = lane.next;
+    if (step !== undefined) event.footprint = step.footprint;
     if (step === undefined) this.#start(lane);
     else if (lane.blocked.has(step)) {
+      await this.#inspect(lane, step);
       this.transcript.resume(request, step);
       this.#deliver(lane, step);
     } else if (!(await this.#send(lane, step))) return;
@@ -167,11 +207,11 @@ export class Execution implements Scheduler, Trace {
   #start(lane: Lane): void {
     lane.answer = undefined;
     const respond = this.transcript.request(lane.request, lane.attempts++ > 0);
-    void this.#options.send(lane.request).then((answer) => {
+    void this.#options.send(lane).then((answer) => {
       if (this.hasHung) return;
       lane.answer = answer;
       respond(answer);
-      this.#onProgress();
+      this.#progress.notify();
     });
   }
 
@@ -180,19 +220,25 @@ export class Execution implements Scheduler, Trace {
     const { fault: planned } = this.#order;
     const fault = this.faulted === undefined && planned?.step === this.steps.length ? planned : undefined;
     if (fault?.kind === 'kill') return this.#inject(fault, lane, step).then(() => true);
-    if (!lane.counts.has(step.shape)) for (const other of this.lanes) if (other !== lane) other.repeats.clear();
+    if (!lane.counts.has(step.shape)) for (const other of this.allLanes) if (other !== lane) other.repeats.clear();
     lane.advance(step);
     lane.held.delete(step);
     lane.blocked.add(step);
-    this.steps.push({ ...step, request: lane.request });
+    this.steps.push({ ...step, request: lane.request, attempt: lane.attempts, isLate: lane.answer !== undefined });
     step.exchange.send();
     await this.#untilRepliedOrBlocked();
     this.transcript.step(lane.request, step);
     if (step.exchange.reply === undefined) return !lane.blocked.has(step);
+    await this.#inspect(lane, step);
     if (this.#delaysReply(lane, step)) return false;
     if (fault === undefined) this.#deliver(lane, step);
     else await this.#inject(fault, lane, step);
     return true;
+  }
+
+  async #inspect(lane: Lane, step: Step): Promise<void> {
+    if (step.kind === 'write' && lane instanceof JobLane) lane.queue.writingJobs.add(lane.job.name);
+    if (step.kind === 'write' || step.kind === 'end') await this.work.inspect(step);
   }
 
   /**
@@ -201,20 +247,22 @@ export class Execution implements Scheduler, Trace {
    */
   #delaysReply(lane: Lane, { exchange }: Step): boolean {
     if (this.#order.isSerial || exchange.connection.protocol === 'redis') return false;
-    return (
-      this.#options.profile.expectsRedis(lane) && this.lanes.some((other) => other !== lane && other.node === lane.node)
-    );
+    const { profile, testbed } = this.#options;
+    const isShared =
+      testbed.traffic.queues.workers.includes(lane.node) ||
+      this.allLanes.some((other) => other !== lane && other.node === lane.node);
+    return isShared && profile.expectsRedis(lane);
   }
 
   /** A step may also end the waits of others, so all of them are examined. */
   async #untilRepliedOrBlocked(): Promise<void> {
     const unanswered = (): Step[] =>
-      this.lanes.flatMap(({ blocked }) => [...blocked]).filter(({ exchange }) => exchange.reply === undefined);
+      this.allLanes.flatMap(({ blocked }) => [...blocked]).filter(({ exchange }) => exchange.reply === undefined);
     for (let delayMs = 2; unanswered().length > 0; delayMs = Math.min(1.5 * delayMs, 50)) {
-      if (await this.#hasProgressed(delayMs)) continue;
+      if (await this.#progress.comesWithin(delayMs)) continue;
       this.#options.checkLimits();
-      const progress = this.#progress;
-      if ((await this.#options.testbed.areBlocked(unanswered())) && progress === this.#progress) return;
+      const { count } = this.#progress;
+      if ((await this.#options.testbed.areBlocked(unanswered())) && count === this.#progress.count) return;
     }
   }
 
@@ -222,6 +270,7 @@ export class Execution implements Scheduler, Trace {
     const { connection } = step.exchange;
     lane.blocked.delete(step);
     step.exchange.deliver();
+    if (lane instanceof JobLane) lane.resume(nowMs(this.#options.time));
     const steps = this.#transactions.get(connection)?.steps;
     if (connection.isInTransaction || steps?.at(-1) !== step) return;
     widenFootprints(steps);
@@ -232,6 +281,7 @@ export class Execution implements Scheduler, Trace {
     const { testbed } = this.#options;
     const { from } = exchange.connection.link;
     this.faulted = lane.request;
+    this.#workers.isFaulted = true;
     const what =
       kind === 'lost-reply' ? 'this reply is lost, and its connection closed' : `${from} is killed and restarted`;
     this.transcript.note(lane.request, 'fault', kind === 'kill-after' ? `before this reply arrives, ${what}` : what);
@@ -247,6 +297,7 @@ export class Execution implements Scheduler, Trace {
 
   async #retryIfUnknown(): Promise<void> {
     const lane = this.#current;
+    if (lane?.origin !== undefined) return;
     while (lane?.isDone && lane.request === this.faulted && lane.answer!.kind === 'unknown') {
       // A broken connection crashes many applications.
       await sleep(this.#options.time, lane.attempts > 1 || lane.answer!.status === undefined ? retryDelayMs : 0);
@@ -262,42 +313,61 @@ export class Execution implements Scheduler, Trace {
   async #settle(lane: Lane): Promise<void> {
     const { profile, lateMs, time } = this.#options;
     while (!this.hasHung) {
+      if (lane instanceof JobLane) await this.#workers.settle();
       const { state, isInApplication, isDone } = lane;
-      const isAnyWaiting = this.lanes.some(({ isInApplication }) => isInApplication);
-      const whole = isAnyWaiting ? this.lanes.map(({ state }) => state).join('\0') : state;
+      const isAnyWaiting = this.allLanes.some(({ isInApplication }) => isInApplication);
+      const whole = isAnyWaiting ? this.allLanes.map(({ state }) => state).join('\0') : state;
       if (!isInApplication && profile.settled.has(whole)) return;
       const beganMs = nowMs(time);
       const expectedMs = Math.max(2 * profile.gapMs(state), isDone && this.#isAlone ? lateMs : 0);
       const awaited = isInApplication ? 'waiting' : isDone ? 'afterResponse' : 'parallel';
       if (isInApplication && this.#enabled.length === 0) await this.#untilProgress();
-      else if (await this.#staysSilent(silenceMs[awaited], expectedMs)) {
+      else if (await this.#progress.staysSilent(silenceMs[awaited], expectedMs)) {
         if (isInApplication) this.transcript.note(lane.request, 'wait', 'waits outside the database');
         else if (profile.gapMs(state) === 0) profile.settled.add(whole);
         return;
       }
-      if (this.#isAlone) profile.recordGap(state, nowMs(time) - beganMs);
+      if (this.#isAlone && !profile.waitsForOthers.has(state)) profile.recordGap(state, nowMs(time) - beganMs);
     }
   }
 
-  async #staysSilent(baseMs: number, gapMs: number): Promise<boolean> {
-    const { testbed, profile } = this.#options;
-    const progress = this.#progress;
-    const nodes = [...new Set([...this.lanes.map(({ node }) => node), ...profile.helpers])];
-    if (await this.#hasProgressed(baseMs * (testbed.seesCpu ? 1 : blindFactor) + gapMs)) return false;
-    await whileBusy(this.#options.time, () => progress === this.#progress && testbed.isBusy(nodes));
-    return progress === this.#progress;
+  /** No lane can be moved. Retries come only now, so that they are not used up while another lane is held. */
+  async #unblock(): Promise<void> {
+    const unfinished = this.#unfinished;
+    const webhook = unfinished.find((lane) => lane instanceof WebhookLane && lane.awaitsRetry);
+    const jobs = unfinished.filter((lane) => lane instanceof JobLane);
+    if (webhook !== undefined) {
+      if (this.faulted !== undefined) await sleep(this.#options.time, retryDelayMs).then(() => this.#recover());
+      this.#current = webhook;
+      this.#start(webhook);
+      await this.#settle(webhook);
+    } else if (jobs.length < unfinished.length || jobs.some(({ hasSteps }) => hasSteps)) await this.#untilProgress();
+    else
+      await this.#workers.untilProgress(jobs, this.#isAlone, async (waitedMs) => {
+        if (this.faulted !== undefined) await this.#recover();
+        if (waitedMs > patienceMs) this.#options.testbed.traffic.release();
+      });
   }
 
   /** No request can be moved. One may be waiting for a statement that is held as background work. */
   async #untilProgress(): Promise<void> {
     const { testbed, profile, checkLimits, time } = this.#options;
     const earlier = testbed.traffic.background.held;
+    const { gate } = testbed.traffic;
+    const lane = this.#current!;
     const endMs = nowMs(time) + testbed.hangMs;
-    for (let ms = patienceMs + profile.gapMs(this.#current!.state); !(await this.#hasProgressed(ms)); ms = 20) {
+    for (let ms = patienceMs + profile.gapMs(lane.state); !(await this.#progress.comesWithin(ms)); ms = 20) {
       checkLimits();
       this.hasHung = nowMs(time) > endMs;
       if (this.hasHung || (this.#isAlone && this.#adopt(earlier))) return;
       testbed.traffic.release();
+      // A held poll may occupy the last connection of a pool.
+      for (const fetch of gate.held)
+        if (!mayBlock(fetch) && fetch.exchange.connection.link.from === lane.node) gate.send(fetch);
+      if (nowMs(time) < endMs - testbed.hangMs / 2 || !lane.isInApplication || profile.waitsForOthers.has(lane.state))
+        continue;
+      if (this.allLanes.some(({ canMove, origin, attempts }) => canMove && (origin !== undefined || attempts > 0)))
+        return void profile.waitsForOthers.add(lane.state);
     }
   }
 
@@ -318,20 +388,5 @@ export class Execution implements Scheduler, Trace {
     if (connection.link.from !== lane.node) profile.helpers.add(connection.link.from);
     for (const step of background.take(connection)) this.#assign(step, lane);
     return true;
-  }
-
-  #onProgress(): void {
-    this.#progress++;
-    this.#wake();
-  }
-
-  #hasProgressed(withinMs: number): Promise<boolean> {
-    return new Promise((resolve) => {
-      const timer = this.#options.time.after(withinMs, () => resolve(false));
-      this.#wake = () => {
-        timer.cancel();
-        resolve(true);
-      };
-    });
   }
 }

@@ -1,15 +1,22 @@
 /** Executes the orders of one race, each from the same state. */
 import { isRead, type Outcome, type RaceResponse } from '../../checkers/races/outcome.ts';
+import type { Turn } from '../../checkers/races/overwrites.ts';
 import type { Invariant } from '../../system-under-test/contract/application.ts';
-import type { PreparedRace, Race } from '../../system-under-test/contract/race.ts';
+import type { PreparedRace, Race, RaceAnswer } from '../../system-under-test/contract/race.ts';
 import { timeoutSetting } from '../client/request-timeout.ts';
 import type { AssertionResult } from '../cluster/assertions/tally.ts';
 import type { Crash } from '../cluster/environment.ts';
 import type { RaceOrder } from '../store/race-record.ts';
 import { dataUseOf } from './data-use.ts';
-import { NeedsNewProcesses, Undecided } from './errors.ts';
-import { Execution, type ExecutionOptions } from './execution.ts';
+import { NeedsNewProcesses, Undecided, Undrained } from './errors.ts';
+import { lanesOf } from './evidence.ts';
+import { Execution } from './execution.ts';
+import type { ExecutionOptions } from './execution-options.ts';
 import { type Counters, drawnIds } from './id-counters.ts';
+import { isLateOrder } from './jobs/turns.ts';
+import { WebhookLane } from './jobs/webhook-lane.ts';
+import { WorkLog } from './jobs/work-log.ts';
+import type { Lane } from './lane.ts';
 import { Profile } from './profile.ts';
 import type { Testbed } from './testbed.ts';
 
@@ -27,14 +34,17 @@ export interface Executed {
   readonly order: RaceOrder;
   readonly execution: Execution;
   readonly outcome: Outcome;
+  /** Of a serial order in which some work is late. */
+  readonly turns: readonly Turn[];
   readonly crash: Crash | undefined;
   readonly failedAssertions: readonly AssertionResult[];
 }
 
 export class Executor {
   counters: Counters = new Map();
+  readonly profile: Profile;
+  readonly work = new WorkLog();
   readonly #options: ExecutorOptions;
-  readonly #profile: Profile;
   #prepared: PreparedRace | undefined;
   #isStuck = false;
   /** The racing requests that are reads. */
@@ -42,7 +52,7 @@ export class Executor {
 
   constructor(options: ExecutorOptions) {
     this.#options = options;
-    this.#profile = new Profile(options.testbed.helpers);
+    this.profile = new Profile(options.testbed.helpers, options.requests.length);
   }
 
   get invariants(): readonly Invariant[] {
@@ -58,8 +68,9 @@ export class Executor {
   }
 
   /** Leaves the state as the execution did, with background work held. @throws Undecided */
-  async execute(order: RaceOrder): Promise<Executed> {
-    const { testbed, race, requests, restarts, checkLimits, onExecution } = this.#options;
+  async execute(given: RaceOrder): Promise<Executed> {
+    const { testbed, race, restarts, checkLimits, onExecution } = this.#options;
+    const order = this.#withOwnLanes(given);
     checkLimits();
     const setUpMs = Date.now();
     // A restore may have tripped the assertions of processes that are about to be replaced.
@@ -67,18 +78,15 @@ export class Executor {
     await this.#prepare();
     const startMs = restarts ? setUpMs : Date.now();
     const crashes = testbed.crashes.length;
-    const send = (request: number) => this.#prepared!.send(request, testbed.http(request, requests[request]!.node));
-    const execution = new Execution({ ...this.#options, time: testbed.time, profile: this.#profile, send }, order);
     onExecution();
-    await execution.run();
+    const { execution, turns } = await this.#run(order);
     testbed.requireIntact();
     const unreadable = execution.lanes.find(({ answer }) => answer?.isUnreadable)?.answer;
     if (unreadable !== undefined) throw new Undecided(`${unreadable.request}: ${unreadable.body}`);
-    this.#isStuck = execution.hasHung;
     if (execution.hasHung && execution.faulted === undefined)
       throw new Undecided(
         `no request moved for ${testbed.hangMs / 1000} s in this order; they may be waiting for each other, as for the last connection of a pool; if they are only slow, raise ${timeoutSetting}`,
-        { lines: execution.transcript.lines(race.redactor), sections: [] },
+        { ...lanesOf(execution, race), sections: [] },
       );
     if (execution.lanes.some(({ answer }) => answer && answer.status === undefined) && execution.faulted === undefined)
       await testbed.untilIdle();
@@ -87,7 +95,62 @@ export class Executor {
     const failedAssertions = testbed.takeFailedAssertions();
     if (failedAssertions.length > 0 && !restarts)
       throw new NeedsNewProcesses(`the assertion "${failedAssertions[0]!.message}" failed`);
-    return { order, execution, outcome, crash: testbed.crashes[crashes], failedAssertions };
+    this.work.add(execution, order);
+    const caused = this.profile.caused.length > 0 && { caused: [...this.profile.caused] };
+    return {
+      order: { ...order, ...caused },
+      execution,
+      outcome,
+      turns,
+      crash: testbed.crashes[crashes],
+      failedAssertions,
+    };
+  }
+
+  /** A stored order may have numbered the jobs differently. */
+  #withOwnLanes({ caused, ...order }: RaceOrder): RaceOrder {
+    const lanes = [...this.#options.requests.keys(), ...(caused ?? []).map((key) => this.profile.laneOf(key))];
+    return { ...order, requests: order.requests.map((lane) => lanes[lane] ?? lane) };
+  }
+
+  async #run(order: RaceOrder): Promise<Pick<Executed, 'execution' | 'turns'>> {
+    const { testbed, race, requests } = this.#options;
+    const crashes = testbed.crashes.length;
+    const turns: Turn[] = [];
+    const addTurn = async ({ request: lane, root, origin, answer }: Lane): Promise<void> => {
+      const isLate = origin !== undefined || turns.some((turn) => turn.lane === lane);
+      const kind = isLate ? 'late' : answer?.kind === 'ok' ? 'acknowledged' : 'refused';
+      const { changes } = await this.outcomeOf(execution, 0);
+      turns.push({ lane, request: root.request, kind, payload: origin?.payload, changes });
+    };
+    const execution = new Execution(
+      {
+        ...this.#options,
+        time: testbed.time,
+        profile: this.profile,
+        withinMs: race.withinMs,
+        send: (lane) => this.#send(lane),
+        onTurn: order.isSerial && isLateOrder(order.requests, requests.length) ? addTurn : undefined,
+      },
+      order,
+    );
+    this.#isStuck = true;
+    try {
+      await execution.run();
+      this.#isStuck = execution.hasHung;
+    } catch (error) {
+      if (!(error instanceof Undrained)) throw error;
+      error.evidence = { ...lanesOf(execution, race), sections: [] };
+      // The crash of a worker is a finding of its own.
+      if (testbed.crashes.length === crashes || order.isSerial) throw error;
+    }
+    return { execution, turns };
+  }
+
+  #send(lane: Lane): Promise<RaceAnswer> {
+    const { testbed, race } = this.#options;
+    const http = testbed.http(lane.request, lane.node);
+    return lane instanceof WebhookLane ? lane.send(http, race.redactor) : this.prepared.send(lane.request, http);
   }
 
   /** Sends the known reads after the latest execution. */
@@ -108,16 +171,17 @@ export class Executor {
   }
 
   /** As of now. */
-  async outcomeOf({ lanes, steps, faulted }: Execution, startMs: number): Promise<Outcome> {
-    const changes = (await this.#options.testbed.changes()).filter(
+  async outcomeOf({ lanes, steps, faulted, work }: Execution, startMs: number): Promise<Outcome> {
+    const all = (await this.#options.testbed.changes()).filter(
       ({ role, after }) => !this.counters.get(role)?.includes(String(after?.key)),
     );
+    const { changes, ids: jobIds } = work.withoutQueues(all);
     const responses = lanes.map(({ request, attempts, answer = { kind: 'unknown' as const, body: 'timeout' } }) =>
       attempts === 0
         ? null
         : { ...answer, isRetry: attempts > 1, ...dataUseOf(steps.filter((step) => step.request === request)) },
     );
-    const ids = drawnIds(steps, this.counters);
+    const ids = [...drawnIds(steps, this.counters), ...jobIds];
     const idsMayCoincide = !this.#options.testbed.hasIdRanges;
     return {
       responses,
@@ -143,6 +207,7 @@ export class Executor {
       if (this.#isStuck) await testbed.kill();
       await testbed.restore();
     }
+    await testbed.endFetches();
     await testbed.spreadCounters(this.counters);
   }
 }

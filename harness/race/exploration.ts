@@ -1,14 +1,19 @@
 /** One attempt to decide a race: the serial orders, the interleavings, and then the faults. */
+
 import { idsOf } from '../../checkers/races/outcome.ts';
 import { formatList } from '../diagnosis/grammar.ts';
 import type { RaceFault, RaceFinding, RaceOrder, RaceSettings } from '../store/race-record.ts';
 import { counted } from '../support/format.ts';
-import { CausedByIdRanges, Undecided, Unrepeatable } from './errors.ts';
+import { CausedByIdRanges, Undecided, Undrained, Unrepeatable } from './errors.ts';
+import { evidenceIn } from './evidence.ts';
 import { type Executed, Executor, type ExecutorOptions } from './executor.ts';
 import { idCountersIn } from './id-counters.ts';
 import { RaceInvariants } from './invariants.ts';
+import { latestOrders } from './jobs/late-orders.ts';
+import { oneAtATimeTitle, silenceTitle, type WorkLog } from './jobs/work-log.ts';
+import { leasesIn } from './leases.ts';
 import { Oracle } from './oracle.ts';
-import { SearchCounts, search } from './search.ts';
+import { maxFreeChoices, SearchCounts, search } from './search.ts';
 import { type SerialOptions, SerialOrders } from './serial-orders.ts';
 import { responseText } from './transcript.ts';
 
@@ -34,7 +39,15 @@ const varyingTitle = 'not compared, because they differ between serial execution
 const unjudgedTitle = 'could not be judged, because they are random or encrypted and no later read shows them';
 const judgedByReadsTitle = 'random or encrypted, and judged only by what later reads show of them';
 /** The limits that can change a verdict. */
-export const seriousLimits = [untrackedTitle, unconfirmedTitle, varyingTitle, unjudgedTitle, judgedByReadsTitle];
+export const seriousLimits = [
+  untrackedTitle,
+  unconfirmedTitle,
+  varyingTitle,
+  unjudgedTitle,
+  judgedByReadsTitle,
+  oneAtATimeTitle,
+  silenceTitle,
+];
 
 export class Exploration {
   readonly counts = new SearchCounts();
@@ -47,6 +60,8 @@ export class Exploration {
   #isCalibrated = false;
   /** The titles of the findings that could not be tried without the ranges of ids. */
   readonly #unconfirmed: string[] = [];
+  /** By lane and kind of fault. The other faults may still show a violation. */
+  readonly #undrained = new Map<string, Undecided>();
 
   constructor(options: ExplorationOptions) {
     this.#options = options;
@@ -65,19 +80,27 @@ export class Exploration {
   async run(): Promise<void> {
     const { orders, requests, settings, testbed } = this.#options;
     const { complete } = this.#serial;
-    if (requests.length === 1 && settings.faults.length === 0)
-      throw new Undecided('a single request cannot race; add another, or test it with --nemesis kill,lost-reply');
     this.#options.checkLimits();
     testbed.requireIntact();
     await testbed.setIdRanges(this.#options.hasIdRanges);
     await this.#serial.calibrate(this.#options.isFirstAttempt);
     this.#isCalibrated = true;
+    const canRace = requests.length > 1 || this.work.raced.length > 0;
+    if (!canRace && settings.faults.length === 0 && this.#options.enter === undefined)
+      throw new Undecided(
+        'a single request cannot race unless it causes a job or a webhook that runs; add another, or test it with --nemesis kill,lost-reply',
+      );
+    this.#noteLeases();
     try {
       if (orders !== undefined) return await this.#replay(orders);
       if (this.#executor.invariants.length > 0) await this.#checkInvariants();
-      if (requests.length > 1) await this.#search();
+      for (const [order, { execution }] of [...this.#serial.latest])
+        await this.#checkSerial(latestOrders(execution, order));
+      if (canRace) await this.#search();
+      await this.#checkSerial([...this.oracle.lateOrders]);
       for (const [order, { execution }] of [...this.#serial.latest]) await this.#injectFaults(order, execution.steps);
       if (this.faults > 0) await testbed.kill();
+      for (const doubt of this.#undrained.values()) throw doubt;
       // A rate limit or an expired session would have refused all later requests, which is legal but tests nothing.
       await this.#serial.repeat(complete.slice(0, 1));
       // A recorded read may well fail in the state of a race.
@@ -88,6 +111,10 @@ export class Exploration {
     } catch (error) {
       if (!(error instanceof Found)) throw error;
     }
+  }
+
+  get work(): WorkLog {
+    return this.#executor.work;
   }
 
   /** The patterns in `ignore` that have matched something. */
@@ -107,7 +134,8 @@ export class Exploration {
     const { generated, ignored, varying, varyingBodies } = baseline;
     const { opaque } = this.oracle;
     const steps = [...this.#serial.latest.values()].flatMap(({ execution }) => execution.steps);
-    const { diverged } = this.counts;
+    const { diverged, wasCrowded } = this.counts;
+    const { impossible } = this.#serial;
     const lists: Readonly<Record<string, readonly string[]>> = {
       'generated, and compared up to renaming': [...generated.renamed, ...[...this.#executor.counters.values()].flat()],
       'generated values that recur, so references to them were not compared': [...generated.recurring],
@@ -131,6 +159,10 @@ export class Exploration {
       'invariants that found no values, and so checked nothing': this.#invariants.vacuous,
       'no request used': [...databases.keys()].filter((name) => !steps.some(({ role }) => role === name)),
       'could not be forced, because the statements differed': diverged === 0 ? [] : [counted(diverged, 'order')],
+      'left out of the reference, because the application could not follow them':
+        impossible.size === 0 ? [] : [counted(impossible.size, 'serial order')],
+      'counted as a preemption': wasCrowded ? [`each choice among more than ${maxFreeChoices} lanes`] : [],
+      ...this.work.limits(this.#executor.profile),
     };
     return Object.entries(lists).flatMap(([title, all]) => {
       const shown = all.length > maxListed + 1 ? [...all.slice(0, maxListed), `${all.length - maxListed} more`] : all;
@@ -158,7 +190,7 @@ export class Exploration {
   /** The ranges of ids are ours, so a finding must also appear without them. */
   async #doubtAboutIds(finding: RaceFinding, executed: Executed): Promise<Undecided | undefined> {
     const { testbed, restarts } = this.#options;
-    const { title, anomaly, lines, sections } = finding;
+    const { title, anomaly } = finding;
     // A wrong reference needs the ranges to be seen, but does not depend on the size of an id.
     if (anomaly === 'wrong reference' || ![executed, ...this.#serial.latest.values()].some(mayDrawIds))
       return undefined;
@@ -166,7 +198,7 @@ export class Exploration {
       // These ids are the same in every execution, so they are not recognized as generated.
       const idsRepeat = restarts || idCountersIn(executed.execution).size > 0;
       return idsRepeat && finding.heldAfter !== undefined
-        ? new Undecided(`a possible ${title} may be only another order of generated ids`, { lines, sections })
+        ? new Undecided(`a possible ${title} may be only another order of generated ids`, evidenceIn(finding))
         : undefined;
     }
     const isShown = await this.#showsWithoutRanges(finding).catch((error: unknown) =>
@@ -184,9 +216,10 @@ export class Exploration {
   }
 
   async #replay(orders: readonly RaceOrder[]): Promise<void> {
-    for (const order of orders) {
+    for (const stored of orders) {
       this.counts.executed++;
-      const { events, faulted } = (await this.#check(order)).execution;
+      const { execution, order } = await this.#check(stored);
+      const { events, faulted } = execution;
       const isFollowed = order.isSerial || `${events.map(({ request }) => request)}` === `${order.requests}`;
       if (!isFollowed || (order.fault !== undefined && faulted === undefined)) this.counts.diverged++;
     }
@@ -199,7 +232,21 @@ export class Exploration {
       throw new Undecided(
         `invariant "${broken.name}" does not hold after the setup; a query must select only the rows that violate it`,
       );
-    for (const requests of this.#serial.complete) await this.#check({ isSerial: true, requests });
+    await this.#checkSerial(this.#serial.complete);
+  }
+
+  async #checkSerial(orders: readonly (readonly number[])[]): Promise<void> {
+    for (const requests of orders) await this.#check({ isSerial: true, requests });
+  }
+
+  #noteLeases(): void {
+    const lanes = [...this.#serial.latest.values()].flatMap(({ execution }) => [
+      ...Map.groupBy(execution.steps, ({ request }) => request).values(),
+    ]);
+    for (const { key, ms, call } of lanes.flatMap(leasesIn)) {
+      const note = `the lock ${key} expires after ${ms / 1000} s, and is held across the outside call ${call}; if that takes longer, a second holder can enter`;
+      this.oracle.notes.set(note, this.#options.race.redactor.text(note));
+    }
   }
 
   async #search(): Promise<void> {
@@ -226,21 +273,33 @@ export class Exploration {
   }
 
   async #injectFaults(requests: readonly number[], steps: Executed['execution']['steps']): Promise<void> {
-    const { settings, testbed } = this.#options;
+    const { settings } = this.#options;
     for (const [step, { request }] of steps.entries()) {
       const isLast = steps[step + 1]?.request !== request;
       const kinds = settings.faults.flatMap((kind): RaceFault['kind'][] =>
         kind === 'kill' && isLast ? [kind, 'kill-after'] : [kind],
       );
       for (const kind of kinds) {
-        const isInjected = async (): Promise<boolean> =>
-          (await this.#check({ isSerial: true, requests, fault: { kind, step } })).execution.faulted !== undefined;
-        this.faults++;
-        // An application without a pool may not reconnect after an earlier fault.
-        if (!(await isInjected()) && !(await testbed.kill().then(isInjected)))
-          throw new Unrepeatable(`after a restart, the requests no longer reach their step ${step + 1}`);
+        const key = `${request} ${kind === 'lost-reply'}`;
+        if (this.#undrained.has(key)) continue;
+        await this.#injectFault(requests, { kind, step }).catch((error: unknown) => {
+          if (!(error instanceof Undrained)) throw error;
+          this.#undrained.set(
+            key,
+            new Undecided(`after a ${kind === 'lost-reply' ? 'lost reply' : 'kill'}, ${error.message}`, error.evidence),
+          );
+        });
       }
     }
+  }
+
+  async #injectFault(requests: readonly number[], fault: RaceFault): Promise<void> {
+    const isInjected = async (): Promise<boolean> =>
+      (await this.#check({ isSerial: true, requests, fault })).execution.faulted !== undefined;
+    this.faults++;
+    // An application without a pool may not reconnect after an earlier fault.
+    if (!(await isInjected()) && !(await this.#options.testbed.kill().then(isInjected)))
+      throw new Unrepeatable(`after a restart, the requests no longer reach their step ${fault.step + 1}`);
   }
 }
 

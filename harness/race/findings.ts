@@ -12,8 +12,10 @@ import { exitMessage } from '../cluster/node-log.ts';
 import { formatList } from '../diagnosis/grammar.ts';
 import type { RaceEvidence, RaceFinding } from '../store/race-record.ts';
 import { counted } from '../support/format.ts';
+import { lanesOf } from './evidence.ts';
 import type { Executed } from './executor.ts';
 import type { BrokenInvariant } from './invariants.ts';
+import { anomalyOfWork } from './jobs/anomaly.ts';
 import { preemptionsIn } from './search.ts';
 import { responseText } from './transcript.ts';
 
@@ -59,7 +61,7 @@ function withDifferencesFirst(row: Data, table: string, places: readonly string[
   };
 }
 
-function findingOf(
+export function findingOf(
   race: Race,
   executed: Executed,
   anomaly: Anomaly,
@@ -77,18 +79,25 @@ function findingOf(
       : counted(preemptionsIn(execution.events), 'preemption');
   return {
     ...{ title, anomaly, remedies, summary: `${meaning} It takes ${cause}.`, isAccepted: race.accept.includes(title) },
-    ...{ lines: execution.transcript.lines(race.redactor), sections: sections() },
-    order: order.isSerial ? order : { isSerial: false, requests: execution.events.map(({ request }) => request) },
+    ...lanesOf(execution, race),
+    sections: sections(),
+    order: order.isSerial ? order : { ...order, requests: execution.events.map(({ request }) => request) },
   };
 }
 
-export function mismatchFinding(race: Race, executed: Executed, mismatch: Mismatch): RaceFinding {
+export function mismatchFinding(
+  race: Race,
+  executed: Executed,
+  mismatch: Mismatch,
+  usual: readonly Executed[],
+): RaceFinding {
   const { serial, difference, inLaterReads } = mismatch;
   const { steps, faulted } = executed.execution;
   const writes = steps.filter(({ kind, request }) => kind === 'write' && request === faulted).map(({ shape }) => shape);
   const anomaly = anomalyOf(executed.outcome, mismatch, {
     readers: steps.filter(({ kind }) => kind === 'read' || kind === 'lock').map(({ request }) => request),
     isLenient: race.lenient,
+    ofWork: anomalyOfWork(executed, usual),
     hasRepeatedWrite: new Set(writes).size < writes.length,
   });
   const found = difference.isInReferences ? 'Here, with other references between generated values' : 'Only here';

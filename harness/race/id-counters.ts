@@ -29,7 +29,7 @@ export function idCountersIn({ steps, lanes }: Pick<Execution, 'steps' | 'lanes'
     const later = steps.slice(at + 1).filter((step) => step.request === request);
     const uses: unknown[] = later.flatMap(({ access }) => [...access.writes]);
     if (generatorName.test(key))
-      uses.push(lanes[request]!.answer?.body, ...later.map(({ exchange }) => exchange.statements));
+      uses.push(lanes[request]?.answer?.body, ...later.map(({ exchange }) => exchange.statements));
     return JSON.stringify(uses)
       .split(/\D+/)
       .some((digits) => digits.replace(/^0+/, '') === id);

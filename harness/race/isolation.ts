@@ -5,9 +5,10 @@ import {
   NeedsNewProcesses,
   NothingToRace,
   type Undecided,
+  Undrained,
   Unrepeatable,
 } from './errors.ts';
-import type { ExecutionOptions } from './execution.ts';
+import type { ExecutionOptions } from './execution-options.ts';
 import type { Testbed } from './testbed.ts';
 
 const defaultLateMs = 100;
@@ -63,6 +64,12 @@ export class Isolation {
 
   async #remedyFor(doubt: Undecided): Promise<string | undefined> {
     if (doubt instanceof NeedsNewProcesses) return this.#restart();
+    if (
+      doubt instanceof Undrained &&
+      doubt.queue?.writingJobs.size === 0 &&
+      this.#testbed.traffic.queues.dismiss(doubt.queue)
+    )
+      return `treated ${doubt.queue.name} as plain data`;
     if (doubt instanceof CausedByIdRanges && this.hasIdRanges) {
       this.hasIdRanges = false;
       return 'left the sequences alone, and did not compare references between numeric ids';

@@ -1,10 +1,27 @@
+import type { Data } from '../../checkers/races/outcome.ts';
 import type { RaceAnswer } from '../../system-under-test/contract/race.ts';
 import type { Step } from './step.ts';
 
-/** One request in one execution. */
+/** Where a job or a webhook comes from. */
+export interface Origin {
+  readonly cause: Lane;
+  /** As in `job notify`. */
+  readonly name: string;
+  /** The name without generated parts. */
+  readonly kind: string;
+  /** The same in every execution. */
+  readonly key: string;
+  readonly payload: Data;
+}
+
+/** One request, job or webhook in one execution. */
 export class Lane {
+  /** Jobs and webhooks are numbered after the requests. */
   readonly request: number;
-  readonly node: string;
+  readonly origin: Origin | undefined;
+  node: string;
+  /** The request whose response it awaits. */
+  after: Lane | undefined;
   /** The steps that the proxy holds. */
   readonly held = new Set<Step>();
   /** The steps that have been sent, but wait for a lock or for the delivery of their reply. */
@@ -20,10 +37,20 @@ export class Lane {
   /** Identifies its place in its code across executions. */
   position: string;
 
-  constructor(request: number, node: string) {
+  constructor(request: number, node: string, origin?: Origin) {
     this.request = request;
     this.node = node;
-    this.position = `${request}`;
+    this.origin = origin;
+    this.position = this.#code;
+  }
+
+  /** The request that it is, or that has caused it. */
+  get root(): Lane {
+    return this.origin?.cause.root ?? this;
+  }
+
+  get canMove(): boolean {
+    return this.attempts === 0 ? this.after === undefined || this.after.answer !== undefined : this.next !== undefined;
   }
 
   get hasSteps(): boolean {
@@ -52,7 +79,27 @@ export class Lane {
 
   advance({ shape }: Step): void {
     for (const counts of [this.counts, this.repeats]) counts.set(shape, (counts.get(shape) ?? 0) + 1);
-    this.position = `${this.request} ${this.counts.get(shape)} ${shape}`;
+    this.position = `${this.#code} ${this.counts.get(shape)} ${shape}`;
+  }
+
+  runsOn(node: string): boolean {
+    return node === this.node;
+  }
+
+  /** Decides between lanes that are otherwise equally likely to have sent the step. */
+  affinityTo(_step: Step): number {
+    return 0;
+  }
+
+  protected restart(): void {
+    this.counts.clear();
+    this.repeats.clear();
+    this.position = this.#code;
+  }
+
+  /** Jobs of one kind share what is learned about them. */
+  get #code(): string {
+    return this.origin?.kind ?? `${this.request}`;
   }
 }
 

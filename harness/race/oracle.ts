@@ -1,14 +1,18 @@
 /** Executes one order and decides on it. A finding counts only if it repeats, between serial executions that do. */
 
 import { nameOf } from '../../checkers/races/outcome.ts';
+import { withoutRepeatedCalls } from '../../checkers/races/repeated-calls.ts';
 import type { Race } from '../../system-under-test/contract/race.ts';
-import type { RaceFinding, RaceOrder } from '../store/race-record.ts';
+import { formatList } from '../diagnosis/grammar.ts';
+import type { RaceEvidence, RaceFinding, RaceOrder } from '../store/race-record.ts';
 import { nowMs, sleep } from '../support/time.ts';
 import { Unrepeatable } from './errors.ts';
+import { evidenceIn, nameOfLane } from './evidence.ts';
 import type { Executed, Executor } from './executor.ts';
 import { assertionFinding, crashFinding, invariantFinding, mismatchFinding, noteOf } from './findings.ts';
 import { Footprint } from './footprint.ts';
 import { type BrokenInvariant, pollMs, type RaceInvariants } from './invariants.ts';
+import { judgeLateWork } from './jobs/late-work.ts';
 import { OpaqueValues } from './opaque-values.ts';
 import type { SerialOrders } from './serial-orders.ts';
 import type { Testbed } from './testbed.ts';
@@ -34,6 +38,10 @@ export class Oracle {
   readonly findings: RaceFinding[] = [];
   /** By cause. */
   readonly notes = new Map<string, string>();
+  /** By note. */
+  readonly noted = new Map<string, RaceEvidence>();
+  /** The serial orders with late work that have explained an outcome. */
+  readonly lateOrders = new Set<readonly number[]>();
   readonly opaque = new OpaqueValues();
   readonly #parts: OracleParts;
   readonly #withinMs: number;
@@ -80,6 +88,7 @@ export class Oracle {
       ? surprising.some(({ writes }) => writes!.length > 0)
       : outcome.responses.some((response) => response?.kind !== 'ok');
     if (mayHaveNoEffect) await serial.addPartial();
+    if ((!judgement.isLegal || judgement.remarks.length > 0) && order.fault === undefined) await serial.addLate(examined);
     if (!this.#lacksReads(examined)) return examined;
     await serial.addReads();
     return this.#examineFully(order);
@@ -93,7 +102,7 @@ export class Oracle {
   async #examine(order: RaceOrder): Promise<Examined> {
     const { executor, testbed, serial, invariants, checkLimits } = this.#parts;
     const { background } = testbed.traffic;
-    let executed = await executor.execute(order);
+    let executed = this.#excusingRepeatedCalls(await executor.execute(order));
     const isRecovering = (): boolean =>
       order.fault !== undefined && !serial.specification.judge(executed.outcome).isLegal;
     for (const endMs = nowMs(testbed.time) + this.#withinMs; isRecovering() && nowMs(testbed.time) < endMs; ) {
@@ -101,7 +110,8 @@ export class Oracle {
       await testbed.runBackground();
       await sleep(testbed.time, pollMs);
       await testbed.traffic.pause();
-      executed = { ...executed, outcome: await executor.outcomeOf(executed.execution, executed.outcome.startMs) };
+      const outcome = await executor.outcomeOf(executed.execution, executed.outcome.startMs);
+      executed = this.#excusingRepeatedCalls({ ...executed, outcome });
     }
     await testbed.startKilled();
     // An interleaving that passes leaves the data of a serial order, so it need not wait for the deadlines again.
@@ -110,6 +120,28 @@ export class Oracle {
     if (isRecovering() && background.hasWrittenShared)
       await serial.addSettled(this.#withinMs, order.fault!.kind !== 'lost-reply');
     return { ...executed, broken };
+  }
+
+  #excusingRepeatedCalls(executed: Executed): Executed {
+    const { race, serial } = this.#parts;
+    const lane = executed.execution.laneOf(executed.outcome.faulted);
+    if (lane?.origin === undefined || serial.specification.judge(executed.outcome).isLegal) return executed;
+    for (const { outcome, routes } of withoutRepeatedCalls(executed.outcome)) {
+      if (!serial.specification.judge(outcome).isLegal) continue;
+      const note = `after a fault, ${nameOfLane(lane, race)} repeats the outside call ${formatList(routes)}; only an idempotency key makes that harmless`;
+      this.notes.set(note, note);
+      return { ...executed, outcome };
+    }
+    return executed;
+  }
+
+  #lateFindings(examined: Examined): RaceFinding[] {
+    const late = judgeLateWork(this.#parts.race, examined, this.#parts.serial.specification);
+    if (late === undefined) return [];
+    if ('finding' in late) return [late.finding];
+    this.notes.set(late.note, late.note);
+    if (!this.noted.has(late.note)) this.noted.set(late.note, late.evidence);
+    return [];
   }
 
   /** An accepted finding must not hide another one of the same execution. */
@@ -121,13 +153,16 @@ export class Oracle {
       const { key, text } = noteOf(race, examined, judgement.serial, remark);
       if (!this.notes.has(key)) this.notes.set(key, text);
     }
+    if (judgement.isLegal && judgement.serial.lanes !== undefined) this.lateOrders.add(judgement.serial.lanes);
     if (judgement.isLegal) this.opaque.add(judgement.opaque, examined, serial.specification);
     if (crash !== undefined && outcome.faulted !== undefined)
       this.notes.set('crash', `${crash.node} terminated with ${crash.how} after a fault, and was restarted`);
     const findings = [
       ...(crash === undefined || outcome.faulted !== undefined ? [] : [crashFinding(race, examined)]),
       ...failedAssertions.map((assertion) => assertionFinding(race, examined, assertion)),
-      ...(judgement.isLegal ? [] : [mismatchFinding(race, examined, judgement)]),
+      ...(judgement.isLegal
+        ? this.#lateFindings(examined)
+        : [mismatchFinding(race, examined, judgement, [...serial.latest.values()])]),
       ...(broken === undefined ? [] : [invariantFinding(race, examined, broken)]),
     ];
     const isNew = ({ title }: RaceFinding): boolean => !this.findings.some((known) => known.title === title);
@@ -148,6 +183,8 @@ export class Oracle {
       if (this.#lacksReads(first)) return this.check(first.order);
       const finding = this.#findingOf(first);
       if (finding === undefined) return first;
+      // A job may only seem to have ended.
+      this.#parts.executor.profile.quiet.clear();
       repeated.push(await this.#examine(order));
       const titles = repeated.flatMap((one) => this.#findingOf(one)?.title ?? []);
       if (titles.filter((title) => title === finding.title).length >= repetitions.needed) {
@@ -164,8 +201,10 @@ export class Oracle {
         );
         return repeated[0]!;
       }
-      const { title, lines, sections } = finding;
-      throw new Unrepeatable(`an order ended in a possible ${title}, which did not repeat`, { lines, sections });
+      throw new Unrepeatable(
+        `an order ended in a possible ${finding.title}, which did not repeat`,
+        evidenceIn(finding),
+      );
     }
   }
 

@@ -73,7 +73,10 @@ export function planReplay(
   const tasks = plan.tasks.map(({ race }): RaceTask => {
     const { findings, restarts, requests } = found.find((result) => result.race === race.name)!;
     const orders = findings.map(({ order }) => order);
-    const size = Math.max(requests.length, ...orders.flatMap((order) => order.requests.map((request) => request + 1)));
+    const size = Math.max(
+      requests.length,
+      ...orders.flatMap((order) => order.requests.map((lane) => lane + 1 - (order.caused?.length ?? 0))),
+    );
     if (size !== race.requests.length)
       throw new UsageError(
         `race '${race.name}': the stored order has ${size} requests, but the race now has ${race.requests.length}`,

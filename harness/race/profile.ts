@@ -1,4 +1,6 @@
+import { JobLane } from './jobs/job-lane.ts';
 import { contentOf, type Lane } from './lane.ts';
+import type { Queue } from './queues/queue.ts';
 import type { Step } from './step.ts';
 
 /** What the executions of a race have shown of its requests. Later ones then wait only for what is known to come. */
@@ -9,6 +11,17 @@ export class Profile {
   readonly helpers: Set<string>;
   /** The shapes in which a request's statements cannot be told from background work. */
   readonly adopted = new Set<string>();
+  /** The keys of the jobs and webhooks, in the order of their lanes. */
+  readonly caused: string[] = [];
+  /** The positions after which a job has stayed silent. */
+  readonly quiet = new Set<string>();
+  /** The sets of running jobs with which a worker has taken no further one. */
+  readonly fullWorkers = new Set<string>();
+  /** The states in which a request waits for another lane, such as its own job. */
+  readonly waitsForOthers = new Set<string>();
+  /** The total time spent waiting for each queue's polls. */
+  readonly pollWaitsMs = new Map<Queue, number>();
+  readonly #requests: number;
   readonly #gapsMs = new Map<string, number>();
   readonly #successors = new Set<string>();
   /** The positions after which a request sends a Redis command. */
@@ -16,8 +29,14 @@ export class Profile {
   readonly #contents = new Set<string>();
   readonly #maxCounts = new Map<string, number>();
 
-  constructor(helpers: readonly string[]) {
+  constructor(helpers: readonly string[], requests: number) {
     this.helpers = new Set(helpers);
+    this.#requests = requests;
+  }
+
+  laneOf(key: string): number {
+    if (!this.caused.includes(key)) this.caused.push(key);
+    return this.#requests + this.caused.indexOf(key);
   }
 
   /** In a serial execution, where the sender is certain. */
@@ -50,15 +69,22 @@ export class Profile {
 
   /** The lane that most likely sent the step. Several are possible if one has released a mutex that another awaited. */
   likeliest(lanes: readonly Lane[], step: Step, current: Lane | undefined): Lane | undefined {
+    // A job that is silent may have ended.
+    const isActive = (lane: Lane): boolean =>
+      lane.isInApplication ||
+      (lane instanceof JobLane &&
+        lane.isQuiet &&
+        !lane.hasSteps &&
+        (lane.isRunning || (lane.counts.size === 0 && this.expects(lane, step))));
     const scoreOf = (lane: Lane): number =>
       [
-        lane === current || lane.isInApplication,
+        lane === current || isActive(lane),
         this.expects(lane, step),
-        this.#contents.has(`${lane.request}\n${contentOf(step)}`),
+        lane.origin === undefined && this.#contents.has(`${lane.request}\n${contentOf(step)}`),
         lane.isInApplication,
-        lane === current,
       ].reduce((score, holds) => 2 * score + Number(holds), 0);
-    return lanes.toSorted((a, b) => scoreOf(b) - scoreOf(a))[0];
+    const preferenceOf = (lane: Lane): number => lane.affinityTo(step) || Number(lane === current) / 2;
+    return lanes.toSorted((a, b) => scoreOf(b) - scoreOf(a) || preferenceOf(b) - preferenceOf(a))[0];
   }
 
   /** The request polls, as for a lock in Redis, and would go on for as long as the others are held. */

@@ -14,7 +14,9 @@ export interface Choice {
 }
 
 export interface RaceEvent extends Choice {
-  readonly footprint: Footprint;
+  footprint: Footprint;
+  /** The lanes that it has added. */
+  readonly causes?: number[];
 }
 
 export interface Trace {
@@ -42,6 +44,8 @@ export class SearchCounts {
   diverged = 0;
   /** All orders with this many preemptions are done. */
   completed = -1;
+  /** A choice among many lanes was counted as a preemption. */
+  wasCrowded = false;
 }
 
 /** Continues with the same request if possible, and otherwise with the next one in turn. */
@@ -53,6 +57,9 @@ const isPreemptive = (choices: readonly Choice[], at: number): boolean =>
 
 export const preemptionsIn = (choices: readonly Choice[]): number =>
   choices.filter(({ request }, at) => isPreemptive(choices, at) && request !== choices[at - 1]!.request).length;
+
+/** With more lanes, the orders without any preemption alone would be too many. */
+export const maxFreeChoices = 3;
 
 /** The first `length` requests of `parent`, and then `last`. Branches share their parent to save memory. */
 interface Branch {
@@ -85,7 +92,9 @@ export async function search(options: SearchOptions, counts: SearchCounts): Prom
       } else counts.skipped++;
       const order = choices.map(({ request }) => request);
       for (let at = Math.max(prefix.length, options.isSymmetric ? 1 : 0); at < choices.length; at++) {
-        const cost = preemptions + Number(isPreemptive(choices, at));
+        const isCrowded = choices[at]!.enabled.length > maxFreeChoices;
+        const cost = preemptions + Number(isCrowded || isPreemptive(choices, at));
+        counts.wasCrowded ||= isCrowded;
         for (const last of cost > maxPreemptions ? [] : choices[at]!.enabled.filter((other) => other !== order[at])) {
           levels[cost] ??= [];
           levels[cost].push({ parent: order, length: at, last });
@@ -116,20 +125,24 @@ class KnownTrace {
   readonly #events: { readonly enabledAfter: Progress; readonly dependsOn: Progress }[][];
 
   constructor(events: readonly RaceEvent[]) {
-    const requests = events[0]!.enabled;
+    const requests = Array.from({ length: 1 + Math.max(...events.map(({ request }) => request)) }, (_, at) => at);
     // An event that starts or ends a wait depends on something that no footprint shows.
-    const isBarrier = events.map(({ enabled }, at) =>
+    const isBarrier = events.map(({ enabled, causes = [] }, at) =>
       events
         .slice(at + 1)
-        .some(({ request }) => enabled.includes(request) !== events[at + 1]!.enabled.includes(request)),
+        .some(
+          ({ request }) =>
+            (enabled.includes(request) || causes.includes(request)) !== events[at + 1]!.enabled.includes(request),
+        ),
     );
     this.#events = requests.map(() => []);
     const numbers: number[] = [];
     for (const [at, { request, footprint }] of events.entries()) {
       const [enabledAfter, dependsOn] = [requests.map(() => 0), requests.map(() => 0)];
+      const causedAt = events.findIndex(({ causes }) => causes?.includes(request));
       for (const [before, other] of events.slice(0, at).entries()) {
         if (other.request === request) continue;
-        if (!other.enabled.includes(request)) enabledAfter[other.request] = numbers[before]!;
+        if (before >= causedAt && !other.enabled.includes(request)) enabledAfter[other.request] = numbers[before]!;
         if (isBarrier[at] || isBarrier[before] || footprint.conflictsWith(other.footprint))
           dependsOn[other.request] = numbers[before]!;
       }

@@ -1,13 +1,17 @@
 /** Executes the serial orders of a race, which are its specification. */
 
-import type { SerialOutcome } from '../../checkers/races/outcome.ts';
+import { nameOf, type Outcome, type SerialOutcome, withoutChanges } from '../../checkers/races/outcome.ts';
 import { Specification } from '../../checkers/races/specification.ts';
 import type { Race } from '../../system-under-test/contract/race.ts';
 import { sleep } from '../support/time.ts';
-import { CausedByIdRanges, LateStatements, NothingToRace, Unrepeatable } from './errors.ts';
+import { CausedByIdRanges, LateStatements, NothingToRace, Undecided, Unrepeatable } from './errors.ts';
+import { lanesOf } from './evidence.ts';
 import type { Executed, Executor } from './executor.ts';
 import { orderText, placesOf, sectionOf } from './findings.ts';
+import { Footprint } from './footprint.ts';
 import { idCountersIn } from './id-counters.ts';
+import { isUninterrupted, lateOrders, unitsOf } from './jobs/late-orders.ts';
+import { isLateOrder } from './jobs/turns.ts';
 import type { Testbed } from './testbed.ts';
 import { responseText } from './transcript.ts';
 
@@ -21,6 +25,9 @@ const arrangements = (requests: Order): Order[] => [
 
 /** A request that always gets one of these is more likely misspelt than meant to fail. */
 const mistakenStatuses = [400, 401, 403, 404, 405, 415];
+
+const maxLateOrders = 100;
+const maxOrdersForNote = 6;
 
 const sessionStatuses = [401, 403, 419, 440];
 
@@ -38,12 +45,16 @@ export class SerialOrders {
   readonly latest = new Map<Order, Executed>();
   /** Every execution is followed by the known reads. */
   sendsReads = false;
+  /** The orders with late work that the application could not follow, as with a worker that has one slot. */
+  readonly impossible = new Set<string>();
   readonly #race: Race;
   readonly #testbed: Testbed;
   readonly #knownReads: SerialOptions['knownReads'];
   readonly #executor: Executor;
   readonly #all: readonly Order[];
   readonly #outcomes: SerialOutcome[] = [];
+  /** The orders with late work that have been tried. */
+  readonly #late = new Set<string>();
   #specification: Specification | undefined;
 
   constructor({ race, testbed, knownReads }: SerialOptions, executor: Executor) {
@@ -51,7 +62,9 @@ export class SerialOrders {
     this.#knownReads = knownReads;
     this.#race = race;
     this.#executor = executor;
-    this.#all = arrangements([...race.requests.keys()]);
+    this.#all = arrangements([...race.requests.keys()]).filter((order) =>
+      order.every((request, at) => [undefined, ...order.slice(0, at)].includes(race.requests[request]!.after)),
+    );
     this.complete = this.#all.filter(({ length }) => length === race.requests.length);
   }
 
@@ -74,6 +87,9 @@ export class SerialOrders {
     }
     for (const order of this.complete.slice(1)) await this.#sample(order);
     await this.repeat();
+    const [missing] = this.#testbed.traffic.queues.missing;
+    if (missing !== undefined)
+      throw new Undecided(`'queues' lists ${missing}, but no worker was seen to poll a table or list of that name`);
     for (const request of this.#race.requests.keys()) this.#requireTested(request);
     if (![...this.latest.values()].some(({ execution }) => execution.steps.some(({ kind }) => kind === 'write')))
       throw new NothingToRace('no request wrote through the proxy, so nothing could race');
@@ -105,10 +121,47 @@ export class SerialOrders {
     if (partial.length > 0) await this.repeat([...partial, ...partial]);
   }
 
+  /** Likewise for the orders in which some work is late, until one explains the outcome. @throws Undecided */
+  async addLate(executed: Executed): Promise<void> {
+    const { execution, outcome } = executed;
+    const units = unitsOf([execution, ...Array.from(this.latest.values(), (one) => one.execution)]);
+    if (!units.some(({ isLate }) => isLate) || this.#isWrongInAnyOrder(outcome, units)) return;
+    const all = this.complete[0]!;
+    const successful = all.filter((at) => outcome.responses[at]?.kind === 'ok');
+    for (const requests of successful.length < all.length ? [all, successful] : [all])
+      for (const order of lateOrders(units, requests)) {
+        if (this.#late.has(`${order}`) || (order && !isLateOrder(order, all.length))) continue;
+        const judgement = this.specification.judge(outcome);
+        if (judgement.isLegal && (judgement.remarks.length === 0 || !order || this.#late.size >= maxOrdersForNote)) return;
+        if (order === undefined || this.#late.size >= maxLateOrders)
+          throw new Undecided(
+            `an outcome is that of none of ${this.#late.size} serial orders, but the jobs have too many others to try`,
+            { ...lanesOf(execution, this.#race), sections: [] },
+          );
+        this.#late.add(`${order}`);
+        await this.repeat([order, order]);
+      }
+  }
+
+  /** Whether the outcome is wrong in data that late work can affect neither itself nor through a request. */
+  #isWrongInAnyOrder(outcome: Outcome, units: ReturnType<typeof unitsOf>): boolean {
+    const [late, ofRequests] = [new Footprint(), new Footprint()];
+    for (const { isLate, footprint } of units) (isLate ? late : ofRequests).add(footprint);
+    late.reads.clear();
+    for (const { name } of this.#testbed.traffic.queues.all) late.writes.delete(name);
+    if (late.conflictsWith(ofRequests)) return false;
+    const { baseline } = this.specification;
+    const reduced = (one: Outcome): Outcome => withoutChanges(one, (change) => !ofRequests.mayWrite(nameOf(change)));
+    const found = reduced(baseline.trim(outcome));
+    return baseline.latest.every((serial) =>
+      baseline.compare(found, reduced(serial), { requests: [], withoutExpiring: 'all' }),
+    );
+  }
+
   /** Likewise for later reads. The order without any request shows which answers the requests affect. */
   async addReads(): Promise<void> {
     this.sendsReads = true;
-    const orders = new Set([this.#all[0]!, ...this.#outcomes.map(({ order }) => order)]);
+    const orders = new Set([this.#all[0]!, ...this.#outcomes.map(({ order, lanes }) => lanes ?? order)]);
     await this.repeat([...orders, ...orders]);
   }
 
@@ -132,7 +185,19 @@ export class SerialOrders {
   async #sample(order: Order): Promise<Executed> {
     let executed = await this.#executor.execute({ isSerial: true, requests: order });
     if (this.sendsReads) executed = await this.#executor.withLaterReads(executed);
-    this.#outcomes.push({ ...executed.outcome, order });
+    const { length } = this.#race.requests;
+    if (!isLateOrder(order, length)) this.#outcomes.push({ ...executed.outcome, order });
+    else {
+      const { execution, outcome } = executed;
+      const requests = [...new Set(order.filter((lane) => lane < length))];
+      const started = [...new Set(execution.steps.map(({ request }) => request))].filter((lane) =>
+        order.includes(lane),
+      );
+      const isSerial = isUninterrupted(execution);
+      if (isSerial) this.#outcomes.push({ ...outcome, order: requests, lanes: order });
+      if (!isSerial || `${started}` !== `${[...new Set(order)].filter((lane) => started.includes(lane))}`)
+        this.impossible.add(`${order}`);
+    }
     if (this.complete.includes(order)) this.latest.set(order, executed);
     return executed;
   }
@@ -175,7 +240,7 @@ export class SerialOrders {
       throw new NothingToRace(
         `${place}: ${name} succeeded in no serial order: ${first!.request}: ${responseText(first!, redactor)}`,
         {
-          lines: executions[0]!.transcript.lines(redactor),
+          ...lanesOf(executions[0]!, this.#race),
           sections: [],
         },
         {

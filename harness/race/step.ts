@@ -2,10 +2,10 @@ import type { Link } from '../../nemesis/cluster.ts';
 import type { Exchange, Protocol, ProxiedConnection, Statement } from '../databases/statements/exchange.ts';
 import type { Access } from '../databases/tracking/tracked-database.ts';
 import { Footprint } from './footprint.ts';
+import type { QueueStep } from './queues/queue.ts';
 
 /** An exchange with a database or a mock, and what it may touch. */
-export interface Step {
-  readonly exchange: Exchange;
+export interface Step extends QueueStep {
   /** The role of the database or mock. */
   readonly role: string;
   readonly kind: Access['kind'];
@@ -18,6 +18,9 @@ export interface Step {
   /** The statements that opened its transaction, if it is the first step in it. */
   readonly opening?: readonly Statement[];
 }
+
+/** `starting` and `idle` mean that no request is in flight. An `unknown` step may be a request's. */
+export type Sender = 'starting' | 'idle' | 'unknown';
 
 const byStrength = ['write', 'lock', 'read', 'end', 'session', 'none'] as const;
 
@@ -51,7 +54,7 @@ const sqlValue =
 const generatedWord = /[\w-]{16,}|[a-z]*\d[\da-z]*/gi;
 const maxShapeLength = 20_000;
 
-function shapeOf({ text, parameters }: Statement, protocol: Protocol): string {
+export function shapeOf({ text, parameters }: Statement, protocol: Protocol): string {
   if (protocol === 'http') return text.replaceAll(generatedWord, '?');
   if (protocol !== 'redis')
     return text

@@ -1,4 +1,5 @@
 /** The running application, with the means to read and restore its state. */
+
 import { setImmediate as afterIo } from 'node:timers/promises';
 import { nameOf, type RowChange } from '../../checkers/races/outcome.ts';
 import type { StateReaders } from '../../system-under-test/contract/application.ts';
@@ -19,6 +20,7 @@ import { realTime } from '../support/real-time.ts';
 import { sleep } from '../support/time.ts';
 import { Undecided } from './errors.ts';
 import { Footprint } from './footprint.ts';
+import { Drain, untilFetching } from './queues/waits.ts';
 import { type RaceTime, whileBusy } from './race-time.ts';
 import type { Step } from './step.ts';
 import { TrackedMock } from './tracked-mock.ts';
@@ -33,10 +35,14 @@ const graceMs = 50;
 export const minHangMs = 10_000;
 /** A request is held while the others run, so it times out long after `Execution` would notice a hang. */
 const hangsPerTimeout = 12;
+/** A fetch stays held from one execution to the next, but not until its worker times out. */
+const maxFetchHoldMs = 2000;
+const maxUnblockAttempts = 100;
 
 export class Testbed {
   readonly time: RaceTime = { ...realTime(), afterIo };
   readonly traffic: Traffic;
+  readonly drain: Drain;
   /** How long the requests of an execution may make no progress. */
   readonly hangMs: number;
   /** The nodes that receive requests. */
@@ -65,6 +71,7 @@ export class Testbed {
     this.hangMs = timeoutOfAtLeast(minHangMs, plan.system);
     this.servers = clientNodes(plan.system.topology, plan.nodes);
     this.traffic = new Traffic(plan.system.topology!, this.time);
+    this.drain = new Drain(this, signal);
     this.#proxy = new StatementProxy(this.traffic);
   }
 
@@ -78,6 +85,8 @@ export class Testbed {
     this.#started = new StartedSystem(running, environment, this.#plan, this.#signal);
     await this.#untilReady(this.running.cluster.nodes);
     this.seesCpu = this.running.isBusy?.(this.servers[0]!) !== undefined;
+    const portless = topology!.roles.filter(({ listens }) => !listens).flatMap(({ nodes }) => nodes);
+    await untilFetching(this, portless, this.#signal);
     await this.untilIdle();
     await this.#started.applyRowSecurity();
     this.#readers = this.#started.openReaders();
@@ -147,6 +156,10 @@ export class Testbed {
     for (const { dependsOn } of reached)
       for (const role of programs) if (dependsOn.includes(role.name)) reached.add(role);
     return [...reached].slice(1).flatMap(({ nodes }) => nodes);
+  }
+
+  nodesOf(role: string): readonly string[] {
+    return this.#plan.system.topology!.roles.find(({ name }) => name === role)!.nodes;
   }
 
   /** Each client has its own connections. */
@@ -220,6 +233,7 @@ export class Testbed {
       await this.startKilled();
     }
     this.#isFresh = false;
+    this.drain.reset();
     return this.#serve(setUp);
   }
 
@@ -233,8 +247,10 @@ export class Testbed {
   async #serve<Result>(setUp: (http: StateReaders['http']) => Promise<Result>): Promise<Result> {
     await this.runBackground();
     this.traffic.mode = 'serving';
-    const result = await setUp(this.http(0, this.servers[0]!));
+    const http = this.http(0, this.servers[0]!);
+    const result = await setUp((request) => http(request).finally(() => this.drain.wait()));
     await this.untilIdle();
+    await this.drain.wait();
     const written = new Footprint();
     for (const change of this.traffic.background.shapes.length === 0 ? [] : await this.changes())
       written.writes.add(nameOf(change));
@@ -300,32 +316,52 @@ export class Testbed {
   async restore(): Promise<void> {
     const { background } = this.traffic;
     await this.startKilled();
-    await this.traffic.pause();
-    await Promise.all(this.#stores.map((store) => store.restore()));
+    await this.#restoreStores();
+    if (this.traffic.gate.release(maxFetchHoldMs)) await this.#restoreStores();
     if (background.held.length === 0) return;
     const nodes = new Set(background.held.map(({ exchange }) => exchange.connection.link.from));
     this.traffic.mode = 'free';
     await whileBusy(this.time, () => this.isBusy([...nodes]));
+    await this.#restoreStores();
+  }
+
+  async #restoreStores(): Promise<void> {
     await this.traffic.pause();
     await Promise.all(this.#stores.map((store) => store.restore()));
+    await this.endFetches();
+  }
+
+  /** A worker that is blocked in the server would take a job before it has a lane. */
+  async endFetches(): Promise<void> {
+    const { gate, databases } = this.traffic;
+    for (let attempt = 0; attempt < maxUnblockAttempts && gate.fetching.length > 0; attempt++) {
+      for (const role of new Set(gate.fetching.map((step) => step.role))) await databases.get(role)!.unblock?.();
+      await sleep(this.time, 1);
+    }
   }
 
   /** By role, the Redis keys that generate ids. */
   async spreadCounters(counters: ReadonlyMap<string, readonly string[]>): Promise<void> {
-    for (const [role, keys] of counters) await this.traffic.databases.get(role)!.spreadIds(++this.#round, keys);
+    const ofQueues = this.traffic.queues.all
+      .map(({ role, counters }) => [role, counters] as const)
+      .filter(([, keys]) => keys.length > 0);
+    for (const [role, keys] of [...ofQueues, ...counters])
+      await this.traffic.databases.get(role)!.spreadIds(++this.#round, keys);
   }
 
   async kill(nodes: readonly string[] = this.#application): Promise<void> {
     await Promise.all(nodes.map((node) => this.running.cluster.processes!.kill(node)));
-    for (const node of nodes) {
-      this.#killed.add(node);
-      this.traffic.closeConnectionsOf(node);
-    }
+    for (const node of nodes) this.#onDown(node);
+  }
+
+  #onDown(node: string): void {
+    this.#killed.add(node);
+    this.traffic.closeConnectionsOf(node);
   }
 
   /** Also starts the nodes that have crashed. */
   async startKilled(): Promise<void> {
-    for (const { node } of this.crashes.slice(this.#restartedCrashes)) this.#killed.add(node);
+    for (const { node } of this.crashes.slice(this.#restartedCrashes)) this.#onDown(node);
     this.#restartedCrashes = this.crashes.length;
     const killed = [...this.#killed];
     this.#killed.clear();
@@ -337,6 +373,11 @@ export class Testbed {
       await Promise.all(own.map((node) => this.running.cluster.processes!.start(node)));
       if (own.length > 0) await this.#untilReady(own);
     }
+    await untilFetching(
+      this,
+      this.traffic.queues.workers.filter((node) => killed.includes(node)),
+      this.#signal,
+    );
     await this.untilIdle();
     await this.traffic.pause();
   }

@@ -1,7 +1,9 @@
+import { isFields } from '../../checkers/races/items.ts';
 import type { RowChange } from '../../checkers/races/outcome.ts';
 import type { MockCall } from '../../system-under-test/contract/role-state.ts';
 import type { Endpoint, Role, Send } from '../../system-under-test/contract/topology.ts';
-import { resumePath, rewindPath } from '../../system-under-test/define/mock/recorded-calls.ts';
+import { resumePath, rewindPath, takePath } from '../../system-under-test/define/mock/recorded-calls.ts';
+import type { Webhook } from '../../system-under-test/define/mock/routes.ts';
 import type { Transport } from '../client/transport.ts';
 import type { RunningCluster } from '../cluster/environment.ts';
 import { EnvironmentError } from '../support/errors.ts';
@@ -13,7 +15,6 @@ export class TrackedMock {
   readonly #role: Role;
   readonly #endpoint: Endpoint;
   readonly #transport: Transport;
-  readonly #calledRoutes = new Set<string>();
   /** Numbers of calls. */
   #initial = 0;
   #checkpoint = 0;
@@ -31,15 +32,24 @@ export class TrackedMock {
     return mock;
   }
 
+  get name(): string {
+    return this.#role.name;
+  }
+
+  get hasWebhooks(): boolean {
+    return this.#role.webhooks !== undefined;
+  }
+
   /** A call that only reads is a step, but no effect. */
   async changes(): Promise<RowChange[]> {
     return (await this.#calls())
       .slice(this.#checkpoint)
       .filter(({ method }) => method !== 'GET' && method !== 'HEAD')
-      .map(({ route, path, body, response }) => ({
+      .map(({ route, path, headers, body, response }) => ({
         role: this.#role.name,
         table: route,
         after: { path, body, response },
+        call: { idempotencyKey: this.#idempotencyKeyIn({ ...(isFields(body) && body), ...headers }) },
       }));
   }
 
@@ -64,22 +74,25 @@ export class TrackedMock {
     return this.#post(resumePath);
   }
 
-  /** Describes the webhooks of the routes that were called since the last time. */
-  takeWebhooks(): string[] {
-    const { name, webhooks = [] } = this.#role;
-    const due = webhooks.filter(({ route }) => this.#calledRoutes.has(route));
-    this.#calledRoutes.clear();
-    return [...new Set(due.map(({ path }) => `${path} of ${name}`))];
+  /** The held webhooks, which the caller sends in place of the mock. */
+  async takeWebhooks(): Promise<Webhook[]> {
+    if (!this.hasWebhooks) return [];
+    return (await this.#send(this.#endpoint, { method: 'POST', path: takePath }))!.body as unknown as Webhook[];
   }
 
   close(): Promise<void> {
     return this.#transport.close();
   }
 
-  async #calls(): Promise<readonly MockCall[]> {
-    const calls = await this.#role.recordedCalls!(this.#endpoint, this.#send);
-    for (const { route } of calls) this.#calledRoutes.add(route);
-    return calls;
+  #calls(): Promise<readonly MockCall[]> {
+    return this.#role.recordedCalls!(this.#endpoint, this.#send);
+  }
+
+  #idempotencyKeyIn(fields: Readonly<Record<string, unknown>>): string | undefined {
+    const name = Object.keys(fields).find(
+      (one) => /idempoten/i.test(one) || this.#role.idempotencyHeaders?.includes(one),
+    );
+    return name && String(fields[name]);
   }
 
   async #post(path: string): Promise<void> {

@@ -4,8 +4,11 @@ import { roleOf, type Topology } from '../../system-under-test/contract/topology
 import type { Exchange, ProxiedConnection, ProxyListener, Statement } from '../databases/statements/exchange.ts';
 import type { Access, TrackedDatabase } from '../databases/tracking/tracked-database.ts';
 import { Background } from './background.ts';
+import { Gate } from './queues/gate.ts';
+import { mayBlock } from './queues/queue.ts';
+import { Queues } from './queues/queues.ts';
 import { type RaceTime, whileBusy } from './race-time.ts';
-import { forward, type Step, stepOf } from './step.ts';
+import { forward, type Sender, type Step, stepOf } from './step.ts';
 
 export interface Scheduler {
   /** Returns false if the step belongs to no request. */
@@ -23,9 +26,6 @@ export interface Scheduler {
  */
 type Mode = 'free' | 'idle' | 'serving' | 'held' | Scheduler;
 
-/** `starting` and `idle` mean that no request is in flight. An `unknown` step may be a request's. */
-export type Sender = 'starting' | 'idle' | 'unknown';
-
 interface Observer {
   onStep(step: Step, sender: Sender): void;
   /** The step has turned out to be part of a raced request. */
@@ -42,6 +42,11 @@ export class Traffic implements ProxyListener {
   readonly databases = new Map<string, TrackedDatabase>();
   /** The nodes that have connected to a database or mock. */
   readonly nodes = new Set<string>();
+  readonly queues: Queues;
+  readonly gate: Gate;
+  /** Counts of the mode `serving`. */
+  servedSteps = 0;
+  servedEnqueues = 0;
   unreadable: string | undefined;
   /** Receives the steps of requests in the mode `serving`. */
   onServed: ((step: Step) => void) | undefined;
@@ -61,6 +66,8 @@ export class Traffic implements ProxyListener {
   constructor(topology: Topology, time: RaceTime) {
     this.#time = time;
     this.#topology = topology;
+    this.queues = new Queues(topology);
+    this.gate = new Gate(time, ({ exchange }) => this.#inBackground.add(exchange.connection));
   }
 
   set mode(mode: Mode) {
@@ -70,6 +77,12 @@ export class Traffic implements ProxyListener {
       this.observer?.onRequests();
     }
     if (typeof mode === 'string' && mode !== 'held') this.release();
+    if (!this.#holdsFetches) this.gate.release();
+  }
+
+  /** Also while a process restarts within an execution. */
+  get #holdsFetches(): boolean {
+    return this.#mode === 'held' || this.gate.inspect !== undefined;
   }
 
   /** Keeps only the background work that the application showed before the first request. */
@@ -87,12 +100,22 @@ export class Traffic implements ProxyListener {
     const { connection } = exchange;
     const { name, service } = roleOf(this.#topology, connection.link.to)!;
     const database = this.databases.get(name);
-    const step = stepOf(exchange, name, (statement) => database?.accessOf(statement) ?? callAccess);
-    this.observer?.onStep(step, this.#mode === 'idle' ? 'idle' : this.#hasServed ? 'unknown' : 'starting');
+    const sender = this.#mode === 'idle' ? 'idle' : this.#hasServed ? 'unknown' : 'starting';
+    const step = this.queues.mark(
+      stepOf(exchange, name, (statement) => database?.accessOf(statement) ?? callAccess),
+      sender,
+    );
+    this.observer?.onStep(step, sender);
+    this.gate.observe(step);
+    if (step.queue?.use !== 'fetch') this.gate.releaseOn(connection);
     const opening = this.#openings.get(connection) ?? [];
     this.#openings.delete(connection);
     if (!connection.isInTransaction) this.#inBackground.delete(connection);
-    if (service !== undefined && database === undefined) forward(step);
+    if (step.queue?.use === 'fetch' && this.#holdsFetches && !this.#inBackground.has(connection)) this.gate.hold(step);
+    else if (step.queue?.use === 'fetch' || step.queue?.use === 'upkeep') {
+      this.release(connection);
+      this.gate.send(step);
+    } else if (service !== undefined && database === undefined) forward(step);
     else if (step.kind !== 'none') this.#route({ ...step, opening });
     else {
       const own = exchange.statements.filter(({ text }) => /^\s*(begin|start|multi|set\s+transaction)/i.test(text));
@@ -109,6 +132,8 @@ export class Traffic implements ProxyListener {
     // A transaction that is left open would block the restore.
     const mayHold = typeof mode === 'object' || (mode === 'held' && !isContinued);
     if (mode === 'serving' && !this.background.recognizes(step)) {
+      this.servedSteps++;
+      if (step.queue?.use === 'enqueue') this.servedEnqueues++;
       this.onServed?.(step);
       forward(step);
     } else if (typeof mode === 'object' && mode.claim(step)) {
@@ -121,6 +146,7 @@ export class Traffic implements ProxyListener {
 
   onReply(exchange: Exchange): void {
     this.#running.delete(exchange);
+    void this.gate.onReply(exchange);
     if (typeof this.#mode === 'object') this.#mode.onReply(exchange);
   }
 
@@ -139,7 +165,11 @@ export class Traffic implements ProxyListener {
 
   /** A client is logging in, or waits for a statement that nothing holds. */
   get isBusy(): boolean {
-    return [...this.#running].some(({ isNext }) => isNext) || [...this.#connections].some(({ isBusy }) => isBusy);
+    return (
+      this.gate.isBusy ||
+      [...this.#running].some(({ isNext }) => isNext) ||
+      [...this.#connections].some(({ isBusy }) => isBusy)
+    );
   }
 
   /** Holds background work, and waits for what it has begun. */
@@ -153,13 +183,14 @@ export class Traffic implements ProxyListener {
   }
 
   closeConnectionsOf(node: string): void {
+    this.gate.fetchers.delete(node);
+    for (const queue of this.queues.all) queue.onKilled();
     for (const connection of [...this.#connections]) if (connection.link.from === node) connection.close();
   }
 
   #run(step: Step): void {
-    const { connection, statements } = step.exchange;
-    const mayBlock = connection.protocol === 'redis' && /^(B[LRZ]|XREAD)/.test(statements[0]!.text);
-    if (!mayBlock) this.#running.add(step.exchange);
+    const { connection } = step.exchange;
+    if (!mayBlock(step)) this.#running.add(step.exchange);
     if (step.kind !== 'none') this.#inBackground.add(connection);
     this.background.run(step);
   }

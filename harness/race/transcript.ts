@@ -22,11 +22,14 @@ export class Transcript {
     };
   }
 
-  step(request: number, { exchange, opening = [], role }: Step): void {
+  step(request: number, { exchange, opening = [], role, queue }: Step): void {
     const { reply } = exchange;
-    const statements = [...opening, ...exchange.statements];
+    // The statements of a library are long, and the job's lane shows what matters.
+    const isOfLibrary = queue?.use === 'enqueue' && queue.isPure && queue.queue.format.custom === undefined;
+    const own = isOfLibrary ? [{ text: `enqueue in ${queue.queue.format.name}`, parameters: [] }] : exchange.statements;
+    const statements = [...opening, ...own];
     for (const [at, statement] of statements.entries()) {
-      const result = at === statements.length - 1 ? reply?.summary : undefined;
+      const result = at === statements.length - 1 && (!isOfLibrary || reply?.isError) ? reply?.summary : undefined;
       this.#entries.push((redactor) => ({
         request,
         kind: 'statement',
@@ -45,7 +48,7 @@ export class Transcript {
     this.#entries.push((redactor) => ({ request, kind: 'wait', ...redactor.statement(shown) }));
   }
 
-  note(request: number, kind: 'wait' | 'fault', text: string): void {
+  note(request: number, kind: RaceLine['kind'], text: string): void {
     this.#entries.push(() => ({ request, kind, text }));
   }
 }

@@ -18,6 +18,8 @@ const order = z.object({
   /** If serial, each of `requests` runs to its end. Otherwise each makes one move. */
   isSerial: z.boolean(),
   requests: z.array(index).readonly(),
+  /** Identifies the lanes that are numbered after the requests: jobs and webhooks, each by its cause and name. */
+  caused: texts.optional(),
   fault: fault.optional(),
 });
 
@@ -33,7 +35,11 @@ const line = z.object({
 /** A row or a response. */
 const item = z.object({ subject: z.string(), text: z.string() });
 
+const lane = z.object({ name: z.string(), node: z.string() });
+
 const evidence = z.object({
+  /** The lanes that `lines` has after those of the requests. */
+  caused: z.array(lane).optional(),
   lines: z.array(line),
   sections: z.array(z.object({ title: z.string(), items: z.array(item) })),
 });
@@ -73,16 +79,20 @@ const result = z.object({
   race: z.string(),
   verdict: z.enum(['pass', 'violation', 'undecided']),
   why: z.string(),
-  requests: z.array(z.object({ name: z.string(), node: z.string() })),
+  requests: z.array(lane),
   findings: z.array(finding),
   /** Of an undecided race. */
   evidence: evidence.optional(),
   /** Harmless differences. They fail the race with `--strict`. */
   notes: texts,
+  /** The executions behind some of the notes. */
+  noted: z.array(evidence.extend({ note: z.string(), requests: z.array(lane) })).optional(),
   /** What was not compared or explored. */
   limits: texts,
   /** The jobs, webhooks, files and stores that the verdict does not cover. Absent from a violation. */
   notRaced: texts.optional(),
+  /** The jobs and webhooks that ran in lanes of their own. */
+  racedWork: texts.optional(),
   restarts: z.boolean(),
   executions: z.number(),
   /** The orders that were executed, and those that were equivalent to one of them. */

@@ -32,6 +32,8 @@ export interface RaceRequest {
   readonly retries: number;
   /** The node that receives it, from 1. */
   readonly instance: number | undefined;
+  /** The earlier request whose response it awaits. */
+  readonly after?: number | undefined;
   readonly place: string;
 }
 
@@ -59,6 +61,7 @@ export interface RaceAnswer {
 /** A request as a system file states it, with templates. */
 export interface RequestEntry extends Pick<HttpRequest, 'method' | 'path' | 'headers' | 'body' | 'text'> {
   readonly name?: string;
+  readonly after?: string;
   readonly client?: string;
   readonly form?: Readonly<Record<string, string>>;
   readonly status?: number;

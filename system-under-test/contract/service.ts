@@ -7,6 +7,8 @@ export interface Service {
   readonly kind: ServiceKind;
   /** Runs the server in a container of this image, even if it is installed. */
   readonly image?: string;
+  /** The tables or lists that races treat as job queues, beside those that they recognize. `false` for none at all. */
+  readonly queues?: readonly string[] | false;
   /** The server's settings. */
   config(): Promise<Readonly<Record<string, string>>>;
   /** Present for an existing server, in which the harness creates a database. */

@@ -52,6 +52,8 @@ export interface Role {
   recordedCalls?(endpoint: Endpoint, send: Send): Promise<readonly MockCall[]>;
   /** For a mock: the routes that send a webhook, each with the template of the webhook's path. */
   readonly webhooks?: readonly { readonly route: string; readonly path: string }[];
+  /** For a mock: the headers that its routes take idempotency keys from, in lowercase. */
+  readonly idempotencyHeaders?: readonly string[];
   /** For a mock: the outside host names that lead to it in a simulation, in lowercase. */
   readonly hosts?: readonly string[];
 }

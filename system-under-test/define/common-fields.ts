@@ -84,6 +84,10 @@ export const roleFields = {
     .optional()
     .describe('with service: an existing server, in which faultline creates and drops a database'),
   image: z.string().min(1).optional().describe('with service: runs the server in a container of this image'),
+  queues: z
+    .union([z.array(z.string().min(1)), z.literal(false)], 'expected a list of tables or Redis lists, or false')
+    .optional()
+    .describe('with service, for races: tables or Redis lists that are job queues; false leaves all jobs unraced'),
   environment: templates.optional().describe('environment variables of the node'),
   count: z.int().min(1).optional().describe('number of nodes, named after the role, as in app1 and app2; default: 1'),
   dependsOn: z

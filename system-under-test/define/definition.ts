@@ -112,6 +112,8 @@ export interface RoleDefinition<Role extends string = string> {
   readonly url?: string;
   /** With `service`: runs the server in a container of this image. */
   readonly image?: string;
+  /** With `service`, for races: the tables or Redis lists that are job queues. `false` leaves all jobs unraced. */
+  readonly queues?: readonly string[] | false;
   /** The number of nodes, which are named after the role: `app1`, `app2`. Default: 1. */
   readonly count?: number;
   /** The roles that these nodes connect to. They are started first, and must be ready. A cycle starts together. */

@@ -4,6 +4,11 @@ import type { NodeLaunch } from '../contract/nodes.ts';
 import type { System } from '../contract/system.ts';
 import { clientNodes, type Endpoint, peerPortName, type Role, type Topology } from '../contract/topology.ts';
 
+interface DeclaredRoute {
+  readonly webhook?: { readonly to: string; readonly path: string } | undefined;
+  readonly idempotencyKey?: string | undefined;
+}
+
 /** A role as declared. */
 interface DeclaredRole {
   readonly address?: unknown;
@@ -13,9 +18,7 @@ interface DeclaredRole {
   readonly ports?: number | undefined;
   readonly peers?: boolean | undefined;
   readonly once?: boolean | undefined;
-  readonly mock?:
-    | Readonly<Record<string, { readonly webhook?: { readonly to: string; readonly path: string } | undefined }>>
-    | undefined;
+  readonly mock?: Readonly<Record<string, DeclaredRoute>> | undefined;
   readonly hosts?: readonly string[] | undefined;
   readonly ready?: unknown;
   readonly bootstrap?: unknown;
@@ -59,6 +62,7 @@ export function topologyOf(given: Readonly<Record<string, DeclaredRole>>, client
     const webhooks = Object.entries(mock).flatMap(([route, { webhook }]) =>
       webhook ? [{ route, path: webhook.path }] : [],
     );
+    const idempotencyHeaders = Object.values(mock).flatMap((route) => route.idempotencyKey?.toLowerCase() ?? []);
     const nodes = Array.from({ length: count }, (_, at) => `${name}${at + 1}`);
     return {
       ...(user === undefined ? {} : { user }),
@@ -70,6 +74,7 @@ export function topologyOf(given: Readonly<Record<string, DeclaredRole>>, client
       hasPeers: peers,
       ...(hosts && { hosts }),
       ...(webhooks.length > 0 && { webhooks }),
+      ...(idempotencyHeaders.length > 0 && { idempotencyHeaders }),
     };
   });
   const onceRoles = all.filter(({ name }) => isOnce(name));

@@ -20,7 +20,7 @@ import type { ValidRole } from './validate-definition.ts';
 
 type Roles = Readonly<Record<string, ValidRole>>;
 
-const serviceFields = ['config', 'url', 'image'] as const;
+const serviceFields = ['config', 'url', 'image', 'queues'] as const;
 const allowedFields: readonly string[] = ['service', 'user', ...serviceFields];
 
 const ofRedis = 'bind port dir daemonize requirepass unixsocket logfile include user aclfile';
@@ -47,7 +47,7 @@ export function requireService(name: string, role: ValidRole, clientsUse: string
     throw invalid([misplaced], "this field cannot be combined with 'service', which is one server that faultline runs");
   if (name === clientsUse)
     throw new RoleError(['clientsUse'], `expected the role of your application; '${name}' is a service`);
-  const ofOwnServer = given.find((field) => field !== 'service' && field !== 'url');
+  const ofOwnServer = given.find((field) => !['service', 'url', 'queues'].includes(field));
   if (url !== undefined && ofOwnServer !== undefined)
     throw invalid([ofOwnServer], "faultline neither starts nor configures the server at 'url'; remove one of the two");
   if (url !== undefined && (service === 'redis' || service === 'valkey'))
@@ -64,7 +64,7 @@ export function requireService(name: string, role: ValidRole, clientsUse: string
 
 export function compileService(
   name: string,
-  { service: kind, config = {}, url, image }: ValidRole,
+  { service: kind, config = {}, url, image, queues }: ValidRole,
   compiler: Compiler,
 ): ((globals: Context) => Pick<Role, 'service' | 'endpoint'>) | undefined {
   if (kind === undefined) return undefined;
@@ -75,6 +75,7 @@ export function compileService(
   const serviceOf = (globals: Context): Service => ({
     kind,
     ...(image === undefined ? {} : { image }),
+    ...(queues === undefined ? {} : { queues }),
     async config() {
       const given = Object.entries((await settings(globals)) as object).filter(([, value]) => value !== undefined);
       return Object.fromEntries(given.map(([key, value]) => [key, asText(value)]));

@@ -30,6 +30,8 @@ export interface ProxiedConnection {
   /** The client is logging in, or waits for the reply to something that is no exchange, such as a prepare. */
   readonly isBusy: boolean;
   readonly isClosed: boolean;
+  /** The client has closed its side. What it has sent may still be held. */
+  readonly isAbandoned?: boolean;
   /** Closes both sides. Whatever is held is dropped. */
   close(): void;
 }

@@ -80,6 +80,10 @@ export class Relay implements ProxiedConnection {
     return this.#decoder.isInTransaction;
   }
 
+  get isAbandoned(): boolean {
+    return this.#sources.client.hasEnded;
+  }
+
   /** The client has left after it was refused TLS. */
   get insistsOnTls(): boolean {
     return this.#decoder.awaitsFallback && this.#sources.client.hasEnded;

@@ -25,16 +25,24 @@ export async function trackDatabase(role: Role, running: RunningCluster): Promis
     await database.close();
     cannot('track its changes')(error);
   });
+  let last: Promise<unknown> = Promise.resolve();
+  /** A worker's reply may ask for the changes at any time, and the calls of a tracker must not overlap. */
+  function inTurn<Result>(what: string, call: () => Promise<Result>): Promise<Result> {
+    const result = last.then(call, call).catch(cannot(what));
+    last = result;
+    return result;
+  }
   return {
     accessOf: (statement) => database.accessOf(statement),
-    blocked: (connections) => database.blocked(connections).catch(cannot('list its blocked statements')),
-    changes: () => database.changes().catch(cannot('list its changes')),
+    blocked: (connections) => inTurn('list its blocked statements', () => database.blocked(connections)),
+    changes: () => inTurn('list its changes', () => database.changes()),
     limits: () => (database.limits?.() ?? []).map((limit) => `role '${role.name}': ${limit}`),
-    checkpoint: () => database.checkpoint().catch(cannot('record its state')),
-    restore: () => database.restore().catch(cannot('restore its data')),
-    reset: () => database.reset().catch(cannot('reset its data')),
-    spreadIds: (round, counters) => database.spreadIds(round, counters).catch(cannot('advance its ids')),
-    rewindIds: async () => database.rewindIds?.().catch(cannot('rewind its ids')),
+    checkpoint: () => inTurn('record its state', () => database.checkpoint()),
+    restore: () => inTurn('restore its data', () => database.restore()),
+    unblock: () => inTurn('end its blocking commands', async () => database.unblock?.()),
+    reset: () => inTurn('reset its data', () => database.reset()),
+    spreadIds: (round, counters) => inTurn('advance its ids', () => database.spreadIds(round, counters)),
+    rewindIds: () => inTurn('rewind its ids', async () => database.rewindIds?.()),
     close: () => database.close(),
   };
 }

@@ -33,6 +33,8 @@ export interface TrackedDatabase {
   checkpoint(): Promise<void>;
   /** Undoes `changes`. Sequences keep their values, so generated ids differ between executions. Ends blocking pops. */
   restore(): Promise<void>;
+  /** Ends blocking pops, as if they had timed out. */
+  unblock?(): Promise<void>;
   /** Undoes everything since the tracking began, also in sequences, and drops the checkpoint. */
   reset(): Promise<void>;
   /**

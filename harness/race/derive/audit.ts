@@ -118,7 +118,10 @@ export class Audit {
   #enqueue(candidate: Candidate, part: Part): void {
     const { races, coverage } = this.#summary;
     const { requests } = candidate;
-    let key = keyOfShapes([...requests.map((at) => this.#script[at]!.shape), `${new Set(requests).size}`]);
+    let key = keyOfShapes([
+      ...requests.map((at) => this.#script[at]!.shape),
+      `${candidate.isChained ? 'chained' : new Set(requests).size}`,
+    ]);
     // A request may race with itself from several states.
     while (races.has(key)) key = keyOfShapes([key]);
     const isOwn = isInPart(key, part);
@@ -216,14 +219,16 @@ export class Audit {
     return decision;
   }
 
-  #entryOf({ requests }: Candidate, reads: readonly number[]): RaceEntry {
+  #entryOf({ requests, isChained }: Candidate, reads: readonly number[]): RaceEntry {
     const { ignore, accept } = this.#plan;
     const unnamed = (at: number): RequestEntry => {
       const { name: _, ...entry } = this.#script[at]!.entry;
       return entry;
     };
+    const first = isChained ? this.#script[requests[0]!]!.entry.name! : 'first';
+    const labels = [{ name: first }, { name: 'second', ...(isChained && { after: first }) }];
     return {
-      concurrent: requests.map((at, lane) => ({ name: lane === 0 ? 'first' : 'second', ...unnamed(at) })),
+      concurrent: requests.map((at, lane) => ({ ...labels[lane], ...unnamed(at) })),
       ...(reads.length > 0 && { reads: reads.map(unnamed) }),
       ...(!this.#options.settings.strict && { lenient: true }),
       ...(ignore.length > 0 && { ignore }),

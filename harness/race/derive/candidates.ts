@@ -9,8 +9,10 @@ export interface Start {
 }
 
 export interface Candidate extends Start {
-  /** One request is checked for atomicity. */
+  /** One request is checked for atomicity, and races with its jobs. */
   readonly requests: readonly number[];
+  /** The second request needs the response of the first, and so races only with its jobs. */
+  readonly isChained?: boolean;
   /** The likeliest candidates have the lowest. */
   readonly rank: number;
   /** Equally likely pairs of the same shapes, for when a refused request of this one cannot succeed in any order. */
@@ -21,7 +23,7 @@ export interface Candidate extends Start {
 export const maxPartners = 16;
 const maxEarly = 6;
 
-const ranks = { likely: 0, mutual: 1, oneWay: 2, unlikely: 3, slow: 5 };
+const ranks = { ownWork: -1, likely: 0, mutual: 1, oneWay: 2, unlikely: 3, slow: 5 };
 
 export interface Candidates {
   readonly all: Candidate[];
@@ -35,7 +37,7 @@ export function candidatesOf(script: readonly SurveyedRequest[], withFaults: boo
   const [writers, users] = [new Latest(), new Latest()];
   const common = commonTables(script);
   function offer(candidate: Candidate, requests = candidate.requests): void {
-    const key = `${new Set(requests).size} ${requests.map((at) => shapes.get(script[at]!.shape)).sort()}`;
+    const key = `${candidate.isChained} ${new Set(requests).size} ${requests.map((at) => shapes.get(script[at]!.shape)).sort()}`;
     if (!offers.has(key)) offers.set(key, []);
     offers.get(key)!.push(candidate);
   }
@@ -44,12 +46,15 @@ export function candidatesOf(script: readonly SurveyedRequest[], withFaults: boo
     if (failure !== undefined || request.status === undefined) continue;
     if (writes && kind === 'ok') {
       offer({ position: at, early: [], requests: [at, at], rank: readsFirst ? ranks.likely : ranks.mutual });
-      if (withFaults) offer({ position: at, early: [], requests: [at], rank: ranks.mutual });
+      if (withFaults || request.causesWork)
+        offer({ position: at, early: [], requests: [at], rank: withFaults ? ranks.mutual : ranks.ownWork });
     }
     const used = [...footprint.reads, ...footprint.writes];
     for (const other of new Set([...writers.of(used), ...(writes ? users.of(footprint.writes) : [])])) {
       const pair = footprint.conflictsWith(script[other]!.footprint) ? pairOf(script, other, at, common) : undefined;
       if (pair !== undefined) offer(pair, [other, at]);
+      if (pair !== undefined && canChain(script, other, at))
+        offer({ position: other, early: [], requests: [other, at], isChained: true, rank: ranks.mutual });
     }
     if (writes) writers.add(footprint.writes, shape, at);
     if (writes || kind === 'ok') users.add(used, shape, at);
@@ -61,7 +66,7 @@ export function candidatesOf(script: readonly SurveyedRequest[], withFaults: boo
       substitutes: rest.filter(({ rank, requests }) => rank === first!.rank && script[requests.at(-1)!]!.kind !== 'ok'),
     };
   });
-  const distinct = Map.groupBy(best.sort(inOrder), ({ requests }) => `${requests}`);
+  const distinct = Map.groupBy(best.sort(inOrder), ({ requests, isChained }) => `${requests} ${isChained}`);
   return {
     all: Array.from(distinct.values(), ([first]) => first!),
     crowded: [
@@ -85,8 +90,9 @@ export const postponing = <One extends Candidate>(request: number, queue: readon
 /** If the later request cannot come first, the earlier one is repeated in its state. A refused one has substitutes. */
 export function fallbackOf(
   script: readonly SurveyedRequest[],
-  { requests, position, rank, substitutes: [next, ...substitutes] = [] }: Candidate,
+  { requests, position, rank, isChained, substitutes: [next, ...substitutes] = [] }: Candidate,
 ): Candidate | undefined {
+  if (isChained) return undefined;
   const later = requests.at(-1)!;
   if (position === later || script[later]!.kind !== 'ok') return next && { ...next, substitutes };
   return { requests, position: later, early: [], rank: rank + 1 };
@@ -131,6 +137,11 @@ function pairOf(
   early.delete(second);
   const pair = { requests: [first, second], position: first, early: [...early].sort((x, y) => x - y), rank };
   return early.has(first) || early.size > maxEarly ? fallbackOf(script, pair) : pair;
+}
+
+function canChain(script: readonly SurveyedRequest[], first: number, second: number): boolean {
+  const { needs, writes, kind } = script[second]!;
+  return script[first]!.causesWork === true && writes && kind === 'ok' && Math.max(...needs) === first;
 }
 
 const sentBy = ({ entry }: SurveyedRequest): string => JSON.stringify({ ...entry, name: undefined });

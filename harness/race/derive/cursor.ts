@@ -99,7 +99,7 @@ export class Cursor {
     this.#signal.throwIfAborted();
     const { entry, status, kind, isLate } = this.#script[at]!;
     const answer = await this.#client.send(entry, http);
-    if (isLate) await this.#testbed.untilIdle(lateMs);
+    if (isLate) await this.#testbed.untilIdle(lateMs).then(() => this.#testbed.drain.wait());
     const isSame = answer.status === status && answer.kind === kind;
     if (isSame) this.sent.push(at);
     return isSame;

@@ -1,6 +1,8 @@
 /** Confirms the findings of a recording's races, and reports each cause once. */
+
 import type { RaceEntry } from '../../../system-under-test/contract/race.ts';
 import type { RaceFinding, RaceVerdict } from '../../store/race-record.ts';
+import { evidenceIn } from '../evidence.ts';
 import { takenForLog } from '../findings.ts';
 import { raceNameOf } from './routes.ts';
 
@@ -58,7 +60,7 @@ export class Findings {
     };
     // Accepted findings recur in every run, and need no proof.
     if (found.findings.every(({ isAccepted }) => isAccepted)) return report(found, entries.at(-1)!);
-    const { title, lines, sections } = found.findings.at(-1)!;
+    const { title } = found.findings.at(-1)!;
     let why = '';
     for (let entry of entries) {
       let result = await run(name, entry);
@@ -81,7 +83,7 @@ export class Findings {
       verdict: 'undecided',
       why: `a possible ${title} was not confirmed on new processes${why}`,
       findings: [],
-      evidence: { lines, sections },
+      evidence: evidenceIn(found.findings.at(-1)!),
     };
   }
 

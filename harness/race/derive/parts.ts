@@ -64,6 +64,8 @@ export function joinParts(results: readonly RaceVerdict[], settings: RaceSetting
     ],
     limits: union(({ limits }) => limits).sort(),
     notRaced: conclusion.verdict === 'violation' ? undefined : union(({ notRaced = [] }) => notRaced),
+    ...(summaries.some(({ noted }) => noted) && { noted: summaries.flatMap(({ noted = [] }) => noted) }),
+    ...(summaries.some(({ racedWork }) => racedWork) && { racedWork: union(({ racedWork = [] }) => racedWork) }),
     restarts: summaries.some(({ restarts }) => restarts),
     executions: sum(({ executions }) => executions),
     orders: { executed: sum(({ orders }) => orders.executed), skipped: sum(({ orders }) => orders.skipped) },

@@ -6,10 +6,11 @@ import type { DerivedRace, RaceFinding, RaceSettings, RaceVerdict, RouteCoverage
 import { count, counted } from '../../support/format.ts';
 import { seriousLimits } from '../exploration.ts';
 import { oneInstanceNote } from '../isolation.ts';
+import { pollTitle } from '../jobs/work-log.ts';
 import { Coverage } from './coverage.ts';
 
 /** The terminal shows these too. */
-const shownLimits = [...seriousLimits, oneInstanceNote];
+const shownLimits = [...seriousLimits, oneInstanceNote, pollTitle];
 
 export class Summary {
   readonly coverage = new Coverage();
@@ -28,6 +29,9 @@ export class Summary {
   /** By route and kind of note. */
   readonly #remarks = new Map<string, string>();
   readonly #limits = new Set<string>();
+  readonly #noted: NonNullable<RaceVerdict['noted']> = [];
+  readonly #raced = new Set<string>();
+  readonly #notRaced = new Set<string>();
   readonly #titles = new Set<string>();
   readonly #effort = { executions: 0, faults: 0, restarts: false, orders: { executed: 0, skipped: 0 } };
 
@@ -45,7 +49,10 @@ export class Summary {
     effort.orders.skipped += orders.skipped;
   }
 
-  addDetails({ race, notes, limits, findings }: RaceVerdict, routes: readonly string[]): void {
+  addDetails(result: RaceVerdict, routes: readonly string[]): void {
+    const { race, notes, noted, limits, findings, racedWork = [], notRaced = [] } = result;
+    for (const name of racedWork) this.#raced.add(name);
+    for (const text of notRaced) this.#notRaced.add(text);
     for (const { title } of findings) this.#titles.add(title);
     for (const limit of limits) if (!limit.startsWith("in '")) this.#limits.add(limit);
     for (const note of notes) {
@@ -56,7 +63,10 @@ export class Summary {
         lane === undefined || other === undefined
           ? `${race}:`
           : `${own}, racing with ${other === own ? 'itself' : other},`;
-      if (!this.#remarks.has(key)) this.#remarks.set(key, `${subject} ${rest}`);
+      if (this.#remarks.has(key)) continue;
+      this.#remarks.set(key, `${subject} ${rest}`);
+      const shown = noted?.find((one) => one.note === note);
+      if (shown !== undefined) this.#noted.push({ ...shown, note: `${subject} ${rest}` });
     }
   }
 
@@ -66,9 +76,21 @@ export class Summary {
     const doubts = [...this.doubts, ...(lost === 0 ? [] : [`${counted(lost, 'request')} could not be replayed`])];
     const remarks = [...this.#remarks.keys()];
     const races = [...this.races.values()];
+    const conclusion = conclusionOf(this.#settings, {
+      explored,
+      unexplored,
+      elsewhere: 0,
+      doubts,
+      findings,
+      remarks,
+      routes,
+    });
     return {
       race: 'recording',
-      ...conclusionOf(this.#settings, { explored, unexplored, elsewhere: 0, doubts, findings, remarks, routes }),
+      ...conclusion,
+      ...(this.#noted.length > 0 && { noted: this.#noted }),
+      ...(this.#raced.size > 0 && { racedWork: [...this.#raced] }),
+      ...(conclusion.verdict !== 'violation' && { notRaced: [...this.#notRaced] }),
       derived: { races, doubts, remarks },
       notes: [
         ...this.notes,

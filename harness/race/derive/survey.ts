@@ -28,6 +28,8 @@ export interface SurveyedRequest extends ScriptedRequest, Pick<RaceAnswer, 'kind
   readonly readsFirst: boolean;
   /** It sends statements after its response. */
   readonly isLate: boolean;
+  /** It causes jobs or webhooks. Their statements count as its own. */
+  readonly causesWork?: boolean;
   /** Equal for requests that probably run the same code. */
   readonly shape: string;
 }
@@ -41,7 +43,7 @@ export function survey(
   client: RaceClient,
   onRequest: (at: number) => void,
 ): Promise<SurveyedRequest[]> {
-  const nodes = [...testbed.servers, ...testbed.helpers];
+  const nodes = [...testbed.servers, ...testbed.helpers, ...testbed.traffic.queues.workers];
   /** By route. Waiting after every request would take most of the time. */
   const lateness = new Map<string, boolean>();
   /** By client and cookie. */
@@ -56,19 +58,28 @@ export function survey(
       const steps: Step[] = [];
       testbed.traffic.onServed = (step) =>
         void (nodes.includes(step.exchange.connection.link.from) && steps.push(step));
+      const { count } = testbed.drain;
       const answer = await client.send(entry, http);
       const { length } = steps;
-      await testbed.untilIdle(lateness.get(route) === false ? 0 : lateMs);
+      const callsBack = testbed.mocks.some(
+        ({ name, hasWebhooks }) => hasWebhooks && steps.some(({ role }) => role === name),
+      );
+      await testbed.untilIdle(lateness.get(route) === false && !callsBack ? 0 : lateMs);
+      if (steps.length > length) await testbed.drain.wait();
       testbed.traffic.onServed = undefined;
       testbed.requireIntact();
       const { kind, status, cookies } = answer;
-      const isLate = steps.length > length;
+      const isLate = callsBack || steps.length > length;
       if (kind === 'ok') lateness.set(route, isLate || lateness.get(route) === true);
       const own = setters.get(entry.client) ?? new Map<string, number>();
-      const access = accessOf(steps);
+      // Jobs do not conflict just because they share a queue.
+      const access = accessOf(
+        steps.filter(({ queue }) => queue?.use !== 'enqueue' || !queue.isPure || queue.queue.format.custom === 'table'),
+      );
       const written = new Set(steps.flatMap((step) => (step.kind === 'write' ? [step.shape] : [])));
       surveyed.push({
         ...{ ...request, kind, status, isLate, ...access, written, writes: written.size > 0 },
+        causesWork: callsBack || testbed.drain.count > count,
         reads: dataUseOf(steps).reads,
         failure:
           isSameResponse(recorded, answer) || recorded.status >= 400

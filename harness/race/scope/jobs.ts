@@ -1,7 +1,7 @@
 /** Finds the work that the application does, or leaves for later, outside its requests. */
 import { roleOf, type Topology } from '../../../system-under-test/contract/topology.ts';
-import type { Step } from '../step.ts';
-import type { Sender } from '../traffic.ts';
+import type { Queues } from '../queues/queues.ts';
+import type { Sender, Step } from '../step.ts';
 import { type Listing, phrase } from './listing.ts';
 import { queueUses } from './queues.ts';
 
@@ -27,11 +27,11 @@ export class Jobs {
     this.#serving = serving;
   }
 
-  observe({ exchange, role: store, footprint, shape }: Step, sender: Sender): void {
+  observe({ exchange, role: store, footprint, shape, queue }: Step, sender: Sender): void {
     const { link, protocol } = exchange.connection;
     const { name: role } = roleOf(this.#topology, link.from)!;
     this.#connected.add(role);
-    if (!this.#serving.includes(link.from)) return;
+    if (queue !== undefined) return;
     const poll = (names: readonly string[]): void => {
       if (!this.#polls.has(shape)) this.#polls.set(shape, { role, names, followsRequests: this.#scheduled.size > 0 });
     };
@@ -52,16 +52,24 @@ export class Jobs {
   }
 
   /** Describes the jobs since the last call. In Compose, the ports of a role are not known. */
-  take(list: Listing, knowsPorts: boolean): string[] {
+  take(list: Listing, knowsPorts: boolean, queues: Queues): string[] {
     const { enqueue, offer, read } = this.#uses;
-    const workers = this.#topology.roles
-      .filter(
-        ({ name, nodes, listens }) =>
-          !this.#serving.includes(nodes[0]!) && ((knowsPorts && !listens) || this.#connected.has(name)),
-      )
-      .map(({ name }) => `jobs of the role ${name}${this.#scheduled.has(name) ? ' that no request waits for' : ''}`);
+    const known = [...this.#serving, ...queues.workers];
+    const unknown = this.#topology.roles
+      .filter(({ nodes }) => !nodes.some((node) => known.includes(node)))
+      .filter(({ name, listens }) => (knowsPorts && !listens) || this.#connected.has(name))
+      .map(({ name }) => name);
+    const workers = unknown.map(
+      (name) => `jobs of the role ${name}${this.#scheduled.has(name) ? ' that no request waits for' : ''}`,
+    );
+    // A library starts with statements that precede its first fetch.
+    const isOfQueue = (name: string): boolean =>
+      queues.all.some(({ role, format }) => format.owns(name.slice(role.length + 1)));
+    const unraced = [...this.#polls.values()].filter(
+      ({ role, names }) => !unknown.includes(role) && !names.some(isOfQueue),
+    );
     const offered = [...offer].filter((name) => !read.has(name) && !enqueue.has(name));
-    const polls = Map.groupBy(this.#polls.values(), ({ role }) => role);
+    const polls = Map.groupBy(unraced, ({ role }) => role);
     const found = [
       ...workers,
       ...Array.from(

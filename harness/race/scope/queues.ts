@@ -1,5 +1,7 @@
-/** Recognizes the statements of job queues. This only words what a pass left out, and never affects a verdict. */
+/** Recognizes the statements of job queues that have no known worker. This only words what a pass left out, and never affects a verdict. */
+
 import type { Protocol, Statement } from '../../databases/statements/exchange.ts';
+import { isNamedLikeQueue } from '../queues/formats/custom-table.ts';
 
 export interface QueueUse {
   /**
@@ -18,7 +20,6 @@ const maxTextLength = 20_000;
 export const queueUses = (statement: Statement, protocol: Protocol): QueueUse[] =>
   protocol === 'http' ? [] : protocol === 'redis' ? redisUses(statement) : sqlUses(statement);
 
-const queueName = /(^|[^a-z])(jobs?|queues?|outbox)([^a-z]|$)/i;
 /** The messages of Sidekiq and of Celery. */
 const jobPayload = /"(jid|delivery_tag)"\s*:/;
 
@@ -33,14 +34,14 @@ function redisUses({ text, parameters }: Statement): QueueUse[] {
   if (/^(LRANGE|LTRIM|LINDEX|[LR]POP|X(REV)?RANGE)$/.test(text)) return [{ kind: 'read', name }];
   if (!/^([LR]PUSH|[XZ]ADD|S?PUBLISH)$/.test(text)) return [];
   if (values.some((value) => jobPayload.test(value))) return [{ kind: 'enqueue', name }];
-  return text !== 'ZADD' || queueName.test(name) ? [{ kind: 'offer', name }] : [];
+  return text !== 'ZADD' || isNamedLikeQueue(name) ? [{ kind: 'offer', name }] : [];
 }
 
 /** Bull and BullMQ pass the counter of a queue's ids only to the scripts that add a job. */
 function scriptUses(keys: readonly string[]): QueueUse[] {
   const queue = keys.find((key) => /:meta(-paused)?$/.test(key))?.replace(/:[^:]+$/, '');
   if (queue !== undefined && keys.includes(`${queue}:id`)) return [{ kind: 'enqueue', name: queue }];
-  const name = keys.find((key) => queueName.test(key));
+  const name = keys.find((key) => isNamedLikeQueue(key));
   return queue === undefined && name !== undefined ? [{ kind: 'offer', name }] : [];
 }
 
@@ -63,10 +64,9 @@ function sqlUses({ text, parameters }: Statement): QueueUse[] {
   if (/^\s*(select|with|update|delete)\b.*\bskip\s+locked\b/is.test(sql))
     add('await', /\bfrom\s+([\w.]+)/i.exec(sql)?.[1]);
   for (const [, table = '', columns = ''] of sql.matchAll(/\binsert\s+(?:ignore\s+)?into\s+([\w.]+)\s*(\([^)]*)?/gi)) {
-    const words = table.replaceAll(/(?<=[a-z])(?=[A-Z])/g, '_');
     const isTask = /task/i.test(table) && /\b(payload|args|attempts)\b/i.test(columns);
     if (libraryTable.test(table)) add('enqueue', table);
-    else if (queueName.test(words) || queueColumn.test(columns) || isTask) add('offer', table);
+    else if (isNamedLikeQueue(table) || queueColumn.test(columns) || isTask) add('offer', table);
   }
   return uses;
 }

@@ -31,14 +31,13 @@ export class Scope {
 
   /** Uses the evidence since the previous result. */
   async addTo(result: RaceVerdict, redactor: Redactor): Promise<RaceVerdict> {
-    const { running, mocks, servers, helpers, traffic } = this.#testbed;
+    const { running, servers, helpers, traffic } = this.#testbed;
     // The start was interrupted.
     if (running === undefined) return result;
     const redact = (text: string): string => redactor.text(text);
     const list = listing(redact);
-    const webhooks = mocks.flatMap((mock) => mock.takeWebhooks());
     const files = this.#files.take([...servers, ...helpers.filter((node) => traffic.nodes.has(node))]);
-    const jobs = this.#jobs.take(list, files !== undefined);
+    const jobs = this.#jobs.take(list, files !== undefined, traffic.queues);
     if (result.verdict === 'violation') return result;
     const outside = canIdentifySocketOwners ? running.outsideServers?.() : undefined;
     const unobserved = [
@@ -47,7 +46,7 @@ export class Scope {
     ];
     const notRaced = [
       ...jobs,
-      ...webhooks.map((webhook) => `the webhook ${redact(webhook)}`),
+      ...(result.notRaced ?? []),
       ...phrase('files that changed during requests:', list(files?.changed ?? [])),
       ...(await this.#untrackedRoles()).map((role) => `any data in the role ${role}, which has no 'service'`),
       ...(outside ?? []).map((server) => `any data in the outside server ${redact(server)}`),

@@ -4,7 +4,7 @@ import type { RaceEvidence, RaceFinding, RaceLine, RaceRecord, RaceVerdict } fro
 import { shellCommand } from '../../support/format.ts';
 import { htmlDocument, selfContained } from '../html.ts';
 import { type Content, h } from '../preact.js';
-import { acceptHint, effortOf, parametersText, routeTable } from './text.ts';
+import { acceptHint, effortOf, laneTitle, parametersText, routeTable } from './text.ts';
 
 const styles = `
 .race table { width: 100%; margin: 8px 0 }
@@ -56,7 +56,7 @@ function overview(summary: RaceVerdict, results: readonly RaceVerdict[]): Conten
     h('h2', null, 'Overview ', muted(`· ${effortOf(summary)}`)),
     list(results.map(({ race, why }) => [h('a', { href: `#race-${race}` }, race), `: ${why}`])),
     table(header, cells),
-    list(summary.notes.map((note) => `Note: ${note}`)),
+    notesOf(summary),
     details('What was renamed, ignored or left out', list(summary.limits, 'hint')),
   ]);
 }
@@ -68,7 +68,7 @@ const section = (result: RaceVerdict): Content =>
     notRaced([result]),
     result.findings.map((one) => finding(one, result)),
     result.evidence && evidence(result.evidence, result),
-    list(result.notes.map((note) => `Note: ${note}`)),
+    notesOf(result),
     list(result.limits, 'hint'),
   ]);
 
@@ -80,8 +80,19 @@ function finding(one: RaceFinding, result: RaceVerdict): Content {
   return [body, h('p', { class: 'hint' }, `To tolerate it, add to the ${place}: `, h('code', null, text))];
 }
 
-function evidence({ lines, sections }: RaceEvidence, { requests }: RaceVerdict): Content {
-  const header = requests.map(({ name, node }) => `${name} on ${node}`);
+const notesOf = ({ notes, noted = [], racedWork }: RaceVerdict): Content => [
+  racedWork && h('p', null, h('strong', null, 'Also raced:'), ` ${racedWork.join('; ')}`),
+  list(
+    notes.map((note) => {
+      const shown = noted.find((one) => one.note === note);
+      return shown ? details(`Note: ${note}`, evidence(shown, shown)) : `Note: ${note}`;
+    }),
+  ),
+];
+
+function evidence({ lines, sections, caused = [] }: RaceEvidence, result: Pick<RaceVerdict, 'requests'>): Content {
+  const requests = [...result.requests, ...caused];
+  const header = requests.map(laneTitle);
   const rows = lines.map((line) => requests.map((_, at) => (at === line.request ? cell(line) : h('td', null))));
   return [lines.length > 0 && table(header, rows, 'race-lanes'), sections.map(outcome)];
 }

@@ -23,6 +23,9 @@ export const acceptHint = ({ title }: RaceFinding): string => `accept: ['${title
 export const parametersText = ({ parameters = [] }: RaceLine): string =>
   parameters.length === 0 ? '' : `[${parameters.map((value) => JSON.stringify(value)).join(', ')}]`;
 
+export const laneTitle = ({ name, node }: RaceVerdict['requests'][number]): string =>
+  node ? `${name} on ${node}` : name;
+
 export function raceLines(result: RaceVerdict, layout = plain): string[] {
   const { race, verdict, why } = result;
   const [first, ...rest] = wrapWithPrefix(
@@ -39,7 +42,9 @@ export function raceLines(result: RaceVerdict, layout = plain): string[] {
 
 export function detailLines(result: RaceVerdict, layout = plain): string[] {
   const notRaced = oneLine(result.notRaced?.join('; ') ?? '');
+  const raced = oneLine(result.findings.length > 0 ? '' : (result.racedWork?.join('; ') ?? ''));
   return [
+    ...(raced === '' ? [] : wrapWithPrefix('  also raced: ', raced, layout.width)),
     ...(notRaced === '' ? [] : wrapWithPrefix('  not raced: ', notRaced, layout.width)),
     ...bodyLines(result, layout),
   ];
@@ -74,7 +79,10 @@ function bodyLines(result: RaceVerdict, layout: Layout): string[] {
   return [
     ...findings.flatMap((finding) => (finding.isAccepted ? wrap('  accepted ', finding.title) : explain(finding))),
     ...(evidence === undefined ? [] : evidenceLines(evidence, result, layout)),
-    ...notes.flatMap((note) => wrap('  note     ', note)),
+    ...notes.flatMap((note) => {
+      const shown = result.noted?.find((one) => one.note === note);
+      return [...wrap('  note     ', note), ...(shown ? evidenceLines(shown, shown, layout) : [])];
+    }),
     ...limits.flatMap((limit) => wrap(' '.repeat(11), limit)).map((line) => layout.paint('dim', line)),
   ];
 }
@@ -90,11 +98,12 @@ export const routeTable = (routes: readonly RouteCoverage[]) => ({
   }),
 });
 
-function outline({ lines, sections }: RaceEvidence, { width }: Layout): string[] {
+function outline({ lines, sections, caused = [] }: RaceEvidence, { width }: Layout): string[] {
   const shown = [
     ...lines.flatMap(({ kind, text }, at) =>
       kind === 'request' || kind === 'fault' || lines[at + 1]?.kind === 'fault' ? [`  ${oneLine(text)}`] : [],
     ),
+    ...caused.map(({ name }) => `  ${oneLine(name)}`),
     ...sections.flatMap(({ title, items }) => [
       `  ${oneLine(title)}:${items.length === 0 ? ' nothing' : ''}`,
       ...items.slice(0, maxOutlined).map(({ subject, text }) => `    ${oneLine(subject)}  ${oneLine(text)}`),
@@ -105,23 +114,28 @@ function outline({ lines, sections }: RaceEvidence, { width }: Layout): string[]
 }
 
 function evidenceLines(
-  { lines, sections }: RaceEvidence,
-  { requests }: RaceVerdict,
+  { lines, sections, caused = [] }: RaceEvidence,
+  result: Pick<RaceVerdict, 'requests'>,
   { width, paint }: Layout,
 ): string[] {
+  const requests = [...result.requests, ...caused];
   const laneWidth = Math.max(20, Math.floor(width / requests.length) - 4);
   const row = (cellOf: (request: number) => string | undefined): string =>
     `  ${requests.map((_, at) => cellOf(at) ?? ' '.repeat(laneWidth)).join(' │ ')}`.trimEnd();
   const pieces = new RegExp(`.{1,${laneWidth - 2}}`, 'gu');
+  const wrap = (text: string): string[] =>
+    wrapText(oneLine(text), laneWidth - 2).flatMap((part) => part.match(pieces) ?? []);
   const lanes = lines.flatMap((line) =>
     cellTexts(line)
-      .flatMap((text) => wrapText(oneLine(text), laneWidth - 2))
-      .flatMap((text) => text.match(pieces) ?? [])
+      .flatMap(wrap)
       .map((text, at) => paint(styles[line.kind], (at === 0 ? text : `  ${text}`).padEnd(laneWidth)))
       .map((cell) => row((at) => (at === line.request ? cell : undefined))),
   );
+  const titles = requests.map((lane) => wrap(laneTitle(lane)));
   const head = [
-    row((at) => oneLine(`${requests[at]!.name} on ${requests[at]!.node}`).padEnd(laneWidth)),
+    ...Array.from({ length: Math.max(...titles.map(({ length }) => length)) }, (_, line) =>
+      row((at) => titles[at]![line]?.padEnd(laneWidth)),
+    ),
     row(() => '─'.repeat(laneWidth)),
   ];
   return [

@@ -95,6 +95,8 @@ export type SetupRequest = TemplatedRequest & {
 interface RaceSettings extends Omit<RequestSettings, 'weight'> {
   /** Its name in reports. Default: its client, or its number. */
   readonly name?: string;
+  /** The name of an earlier request, whose response it awaits and may use. It still races with that request's jobs. */
+  readonly after?: string;
   /** The node that receives it, from 1. Default: the nodes in turn. */
   readonly instance?: number;
 }
@@ -111,7 +113,7 @@ export interface RaceDefinition {
   readonly ignore?: readonly string[];
   /** The titles of known findings, as in `'lost update in accounts.balance'`. They do not fail the race. */
   readonly accept?: readonly string[];
-  /** How long recovery may take after a fault. Default: `'2s'`. */
+  /** How long recovery may take after a fault (default: `'2s'`), and the wait for a job (at least 10 s). */
   readonly within?: string;
   /** Restarts the application before every execution. Default: only if serial executions differ. */
   readonly restart?: boolean;

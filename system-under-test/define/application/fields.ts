@@ -107,6 +107,7 @@ const orFunction = <Plain extends z.ZodType, Code extends z.ZodType>(plain: Plai
 
 const raceSettings = {
   name: name.optional().describe('its name in reports; default: its client, or its number'),
+  after: name.optional().describe('an earlier request of the race, whose response it awaits and may use'),
   instance: z.int().min(1).optional().describe('the node that receives it, from 1; default: the nodes in turn'),
   retries: settings.retries.describe('how often it is repeated if a fault leaves its outcome unknown'),
   answers: settings.answers,
@@ -114,7 +115,7 @@ const raceSettings = {
 
 const racingRequest = fields({ ...httpFields, variables, ...raceSettings }).refine(hasOneBody, oneBody);
 const racingFunction = fields({ send, client, ...raceSettings });
-const raceSize = 'expected two or three requests, or one to test with faults';
+const raceSize = 'expected two or three requests, or one to test with its jobs or with faults';
 
 const raceOf = <Request extends z.ZodType>(request: Request) =>
   fields({
@@ -126,7 +127,9 @@ const raceOf = <Request extends z.ZodType>(request: Request) =>
       .default([])
       .describe('not compared: TABLE, TABLE.COLUMN, response.FIELD or a Redis key; * matches any text'),
     accept: z.array(z.string().min(1)).default([]).describe('the titles of known findings, which then do not fail'),
-    within: duration.optional().describe('how long recovery may take after a fault; default: 2s'),
+    within: duration
+      .optional()
+      .describe('how long recovery may take after a fault (default: 2s), and the wait for a job (at least 10s)'),
     restart: z.boolean().default(false).describe('restart the application before every execution'),
     lenient: z.boolean().default(false).describe('a difference that is only in responses or log tables is a note'),
   });

@@ -1,4 +1,5 @@
 /** Compiles the field `races`. */
+
 import { parseDurationMs } from '../../contract/duration.ts';
 import type { Json } from '../../contract/json.ts';
 import type { Race, RaceAnswer } from '../../contract/race.ts';
@@ -9,6 +10,7 @@ import type { Http } from './http-session.ts';
 import type { CompiledInvariant } from './invariants.ts';
 import type { Names, RunScope } from './request-template.ts';
 import { type Attempt, type CompiledRequest, compileLoadRequest, errorText, isUnreadable } from './requests.ts';
+import { Responses } from './responses.ts';
 import { compileSetup, type SetUp } from './setup.ts';
 import type { SharedBodies } from './shared-bodies.ts';
 
@@ -37,9 +39,24 @@ export function compileRace(
   const requests = concurrent.map((given, at) => {
     const isDistinct = labels[at] !== undefined && labels.filter((label) => label === labels[at]).length === 1;
     const label = isDistinct ? labels[at]! : `${labels[at] ?? 'request'} ${at + 1}`;
-    const compiled = compileLoadRequest(compiler, label, { ...given, weight: 1 }, names, [...field, 'concurrent', at]);
-    return { ...compiled, instance: given.instance };
+    const place = [...field, 'concurrent', at];
+    const after =
+      given.after === undefined ? undefined : concurrent.slice(0, at).findIndex(({ name }) => name === given.after);
+    if (after === -1)
+      throw compiler.error(
+        [...place, 'after'],
+        `expected the name of an earlier request in 'concurrent', found '${given.after}'`,
+      );
+    const known = given.after === undefined ? names : { ...names, setup: [...earlier, given.after] };
+    return {
+      ...compileLoadRequest(compiler, label, { ...given, weight: 1 }, known, place),
+      instance: given.instance,
+      after,
+    };
   });
+  const misplaced = reads.findIndex(({ after }) => after !== undefined);
+  if (misplaced >= 0)
+    throw compiler.error([...field, 'reads', misplaced, 'after'], "this field is only for 'concurrent'");
   const ownReads = reads.map((given, at) =>
     compileLoadRequest(compiler, `read ${at + 1}`, { ...given, weight: 1 }, names, [...field, 'reads', at]),
   );
@@ -67,21 +84,34 @@ export function compileRace(
           );
         // A template without a value is a mistake in the file, and not an outcome.
         for (const [seed, request] of requests.entries())
-          await request
-            .prepare(scope, { seed })
-            .catch(({ message }: Error) => Promise.reject(new Error(message + bodies().join(''))));
-        async function send(request: CompiledRequest, seed: number, http: Http): Promise<RaceAnswer> {
-          const answer = await answerTo(request, seed, { ...scope, session: scope.session.copy() }, http);
+          if (request.after === undefined)
+            await request
+              .prepare(scope, { seed })
+              .catch(({ message }: Error) => Promise.reject(new Error(message + bodies().join(''))));
+        /** What each request has left for those that follow it. */
+        const scopes = new Map<CompiledRequest | undefined, RunScope>();
+        async function send(request: CompiledRequest, seed: number, http: Http, after = -1): Promise<RaceAnswer> {
+          const own = copyOf(scopes.get(requests[after]) ?? scope);
+          scopes.set(request, own);
+          const answer = await answerTo(request, seed, own, http, (response) => {
+            own.responses.setup[request.name] = response;
+          });
           return { ...answer, body: shared.bodies.share(answer.body) };
         }
         return {
           invariants: shared.invariants.map(({ inRun }) => inRun(scope)),
-          send: (at, http) => send(requests[at]!, at, http),
+          send: (at, http) => send(requests[at]!, at, http, requests[at]!.after),
           reads: [...ownReads, ...shared.reads].map((read, at) => (http) => send(read, at, http)),
         };
       },
     };
   };
+}
+
+function copyOf(scope: RunScope): RunScope {
+  const responses = new Responses([], false);
+  Object.assign(responses.setup, scope.responses.setup);
+  return { ...scope, responses, session: scope.session.copy() };
 }
 
 export async function answerTo(

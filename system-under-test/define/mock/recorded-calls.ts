@@ -10,6 +10,8 @@ export const callsPath = '/__faultline/calls';
 export const rewindPath = '/__faultline/rewind';
 /** Sends the webhooks that were held back, and holds no more. */
 export const resumePath = '/__faultline/resume';
+/** Responds with the webhooks that were held back. The caller sends them in place of the mock. */
+export const takePath = '/__faultline/take';
 
 export interface CallsPage {
   readonly run: string;

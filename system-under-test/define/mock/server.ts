@@ -8,7 +8,7 @@ import type { MockCall } from '../../contract/role-state.ts';
 import { Compiler, type Context } from '../compiler.ts';
 import { parseBody, parseForm } from './bodies.ts';
 import { type CallEntry, type Journal, openJournal } from './journal.ts';
-import { type CallsPage, callsPath, resumePath, rewindPath } from './recorded-calls.ts';
+import { type CallsPage, callsPath, resumePath, rewindPath, takePath } from './recorded-calls.ts';
 import { type CompiledRoute, compileRoutes, type MockRoutes, matchRoute } from './routes.ts';
 import { Webhooks } from './webhooks.ts';
 
@@ -85,6 +85,7 @@ class Mock {
   async handle({ method = '', url = '', headers: given }: IncomingMessage, text: string): Promise<Reply> {
     const [, path = '', query = ''] = /^([^?]*)\??(.*)$/s.exec(url)!;
     if (path === callsPath) return { status: 200, body: this.#page(new URLSearchParams(query)) };
+    if (path === takePath) return { status: 200, body: this.webhooks.take() };
     if (path === rewindPath) this.#rewind(Number(new URLSearchParams(query).get('keep')));
     if (path === resumePath) this.webhooks.resume();
     if (path === rewindPath || path === resumePath) return { status: 200, body: {} };
@@ -131,7 +132,8 @@ class Mock {
     const number = this.#remember(entry);
     this.#log(`call ${number}: ${request.method} ${request.path}`);
     const { webhook } = entry;
-    if (webhook !== undefined)
+    if (webhook !== undefined && this.webhooks.isHeld) this.webhooks.deliver(number, webhook);
+    else if (webhook !== undefined)
       setTimeout(() => this.webhooks.deliver(number, webhook), parseDurationMs(route.delay) ?? 0);
     return { status, body: entry.call.response };
   }

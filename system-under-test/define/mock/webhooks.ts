@@ -48,6 +48,16 @@ export class Webhooks {
     this.#due.clear();
   }
 
+  get isHeld(): boolean {
+    return this.#isHeld;
+  }
+
+  take(): Webhook[] {
+    const due = Array.from(this.#due, ({ to, request }) => ({ to, request }));
+    this.#due.clear();
+    return due;
+  }
+
   resume(): void {
     this.#isHeld = false;
     this.#sendDue();

@@ -31,13 +31,14 @@ export class ScriptedApplication {
   /** The true sender of each statement that reached the database. */
   senders: number[] = [];
   readonly #scripts: readonly Script[];
-  readonly #profile = new Profile([]);
+  readonly #profile: Profile;
   readonly #locks = new Map<string, (() => void)[]>();
   readonly #blocked = new Set<Exchange>();
   readonly #link = { from: 'app1', to: 'db1' };
 
   constructor(scripts: readonly Script[]) {
     this.#scripts = scripts;
+    this.#profile = new Profile([], scripts.length);
     this.traffic.databases.set('db', { accessOf } as never);
   }
 
@@ -59,10 +60,12 @@ export class ScriptedApplication {
         profile: this.#profile,
         lateMs: 50,
         requests: this.#scripts.map((_, at) => ({ name: `r${at}`, node: 'app1', retries: 1 }) as never),
-        send: (request) => this.#handle(request) as never,
+        send: ({ request }) => this.#handle(request) as never,
         checkLimits: () => undefined,
         testbed: {
           traffic: this.traffic,
+          mocks: [],
+          nodesOf: () => [],
           hangMs: 3000,
           seesCpu: true,
           isBusy: () => false,

@@ -102,8 +102,8 @@ class TrackedRedis implements TrackedDatabase {
    */
   restore(): Promise<void> {
     return this.#watcher.session.use(async (client) => {
-      const [blocked, , keyspace, [seconds, microseconds]] = await Promise.all([
-        blockedClients(client),
+      const [, , keyspace, [seconds, microseconds]] = await Promise.all([
+        unblock(client),
         this.#dirty(client),
         client.info('keyspace'),
         client.time(),
@@ -113,7 +113,6 @@ class TrackedRedis implements TrackedDatabase {
       const names = [...new Set([...this.#watcher.dirty, ...this.#checkpoint.expiring, ...this.#renewed])];
       this.#watcher.dirty.clear();
       this.#raised.clear();
-      await Promise.all(blocked.map(({ id }) => client.client('UNBLOCK', id)));
       if (names.length === 0) return;
       const batch = client.multi();
       for (const [, database] of keyspace.matchAll(/^db(\d+):/gm)) batch.select(database!).del(names.map(bytesOf));
@@ -126,6 +125,10 @@ class TrackedRedis implements TrackedDatabase {
         }
       await execute(batch);
     });
+  }
+
+  unblock(): Promise<void> {
+    return this.#watcher.session.use(unblock);
   }
 
   reset(): Promise<void> {
@@ -175,6 +178,10 @@ class TrackedRedis implements TrackedDatabase {
 async function blockedClients(client: Redis): Promise<{ id: string; port: number }[]> {
   const lines = String(await client.client('LIST')).matchAll(/^id=(\d+) addr=\S*:(\d+) .* flags=\w*b/gm);
   return Array.from(lines, ([, id, port]) => ({ id: id!, port: Number(port) }));
+}
+
+async function unblock(client: Redis): Promise<void> {
+  await Promise.all((await blockedClients(client)).map(({ id }) => client.client('UNBLOCK', id)));
 }
 
 async function execute(batch: ChainableCommander): Promise<void> {

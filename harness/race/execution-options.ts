@@ -1,0 +1,23 @@
+import type { RaceAnswer, RaceRequest } from '../../system-under-test/contract/race.ts';
+import type { Lane } from './lane.ts';
+import type { Profile } from './profile.ts';
+import type { RaceTime } from './race-time.ts';
+import type { Testbed } from './testbed.ts';
+
+export interface ExecutionOptions {
+  readonly time: RaceTime;
+  readonly testbed: Pick<
+    Testbed,
+    'traffic' | 'hangMs' | 'seesCpu' | 'isBusy' | 'areBlocked' | 'kill' | 'startKilled' | 'mocks' | 'nodesOf'
+  >;
+  readonly profile: Profile;
+  readonly requests: readonly (RaceRequest & { readonly node: string })[];
+  /** How long after its response a request is first awaited, to see whether it does more. */
+  readonly lateMs: number;
+  readonly withinMs?: number | undefined;
+  send(lane: Lane): Promise<RaceAnswer>;
+  /** In a serial order, when another lane is about to move, and at the end. */
+  onTurn?: ((ended: Lane) => Promise<void>) | undefined;
+  /** @throws to end the execution */
+  checkLimits(): void;
+}

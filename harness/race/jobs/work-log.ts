@@ -1,0 +1,73 @@
+/** Sums up what became of the jobs and webhooks in all executions of a race. */
+import type { RaceOrder } from '../../store/race-record.ts';
+import type { Execution } from '../execution.ts';
+import type { Profile } from '../profile.ts';
+import { JobLane } from './job-lane.ts';
+import { firstSilenceMs } from './workers.ts';
+
+const reasons = {
+  delayed: 'which is delayed, and was compared by its payload',
+  'no worker': 'which no worker takes, and was compared by its payload',
+};
+const minShownWaitMs = 2000;
+
+export const oneAtATimeTitle = 'some jobs could not overlap, because the worker took no further job while it was busy';
+export const silenceTitle = `jobs were taken to have ended after ${firstSilenceMs.otherwise / 1000} s without a statement`;
+export const pollTitle = 'waiting for polls';
+
+export class WorkLog {
+  /** The work that needed another attempt without any fault. */
+  readonly retried = new Set<string>();
+  readonly #raced = new Set<string>();
+  /** By name. */
+  readonly #whyNot = new Map<string, string>();
+  readonly #unrun = new Set<string>();
+  readonly #byPayload = new Set<string>();
+  readonly #silent = new Set<string>();
+  readonly #full = new Set<string>();
+  readonly #retriedInSerial = new Set<string>();
+
+  add({ work, steps }: Execution, { isSerial, fault }: RaceOrder): void {
+    if (fault !== undefined) return;
+    for (const lane of work.lanes.filter(({ attempts }) => attempts > 0)) {
+      const { name } = lane.origin;
+      const isJob = lane instanceof JobLane;
+      if (isJob ? lane.stored === 'failed' : lane.answer?.kind !== 'ok')
+        this.#whyNot.set(name, `which always ${isJob ? 'failed' : 'was rejected'}; see the logs`);
+      else if (steps.some(({ request }) => request === lane.request)) this.#raced.add(name);
+      else this.#whyNot.set(name, 'which sent no statement');
+      if (!isJob) continue;
+      if (!lane.queue.format.showsEnd) this.#silent.add(lane.queue.name);
+      if (lane.hasWaitedForWorker) this.#full.add(name);
+      if (lane.attempts > 1 && !this.#retriedInSerial.has(name))
+        (isSerial ? this.#retriedInSerial : this.retried).add(name);
+    }
+    for (const { job, why } of work.unrun) {
+      if (why === 'no write') this.#byPayload.add(`job ${job.name}`);
+      else if (why !== 'cancelled') this.#unrun.add(`job ${job.name}, ${reasons[why]}`);
+    }
+  }
+
+  get raced(): string[] {
+    return [...this.#raced];
+  }
+
+  get notRaced(): string[] {
+    const idle = [...this.#whyNot].filter(([name]) => !this.#raced.has(name));
+    return [...idle.map(([name, why]) => `${name}, ${why}`), ...this.#unrun];
+  }
+
+  limits({ pollWaitsMs, waitsForOthers }: Profile): Record<string, readonly string[]> {
+    const slow = [...pollWaitsMs].filter(([, ms]) => ms >= minShownWaitMs);
+    return {
+      [oneAtATimeTitle]: [...this.#full],
+      [silenceTitle]: [...this.#silent],
+      'compared by their payloads, because they wrote nothing': [...this.#byPayload],
+      'ran within a request in the serial orders too, because it seemed to wait for them':
+        waitsForOthers.size > 0 ? this.raced : [],
+      [pollTitle]: slow.map(
+        ([{ format }]) => `${format.name} slows the search down; to shorten it, lower ${format.settings.poll}`,
+      ),
+    };
+  }
+}

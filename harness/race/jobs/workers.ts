@@ -1,0 +1,205 @@
+/** Lets the real workers take the jobs of an execution, one fetch at a time, and waits for what they do. */
+
+import type { Lane } from '../lane.ts';
+import { nowMs } from '../../support/time.ts';
+import { Undrained } from '../errors.ts';
+import type { ExecutionOptions } from '../execution-options.ts';
+import type { Progress } from '../progress.ts';
+import type { Gate } from '../queues/gate.ts';
+import { mayBlock } from '../queues/queue.ts';
+import { whileBusy } from '../race-time.ts';
+import type { Step } from '../step.ts';
+import type { CausedWork } from './caused-work.ts';
+import type { JobLane } from './job-lane.ts';
+
+/** The first time that a job is silent at some point, it is awaited for this long. */
+export const firstSilenceMs = { ifEndIsShown: 300, otherwise: 1500 };
+const silenceMs = 10;
+const tickMs = 2;
+/** Beyond the interval of its polls, for a busy worker to ask for another job. */
+const freeSlotMs = 300;
+
+export class Workers {
+  /** After a fault, a worker may be silent because it is reconnecting. */
+  isFaulted = false;
+  readonly #options: ExecutionOptions;
+  readonly #work: CausedWork;
+  readonly #progress: Progress;
+  readonly #gate: Gate;
+  readonly #lanes: () => Lane[];
+  readonly #behindStep = new Set<JobLane>();
+  #running = 0;
+
+  constructor(options: ExecutionOptions, work: CausedWork, progress: Progress, lanes: () => Lane[]) {
+    this.#lanes = lanes;
+    this.#options = options;
+    this.#work = work;
+    this.#progress = progress;
+    this.#gate = options.testbed.traffic.gate;
+  }
+
+  get limitMs(): number {
+    return Math.max(this.#options.testbed.hangMs, this.#options.withinMs ?? 0);
+  }
+
+  /** Resolves to false if the worker has no free slot. A fetch may also take older jobs, or a batch. @throws Undrained */
+  async start(lane: JobLane): Promise<boolean> {
+    const { time, profile } = this.#options;
+    const { queue, job } = lane;
+    const startMs = nowMs(time);
+    for (let sinceMs = startMs; !lane.isTaken; ) {
+      const running = this.#work.jobs.filter((other) => other.queue === queue && other.isRunning);
+      const load = [job.channel, ...running.map((other) => other.job.channel).sort()].join('\n');
+      const waitedMs = nowMs(time) - sinceMs;
+      const patienceMs = profile.fullWorkers.has(load) ? 0 : freeSlotMs + queue.pollMs;
+      const { count } = this.#progress;
+      if (this.#isBehindStep(lane)) {
+        this.#behindStep.add(lane);
+        return false;
+      }
+      if (this.#fetchFor(lane)) {
+        if (running.length === 0) this.#recordPollWait(lane, waitedMs);
+        await this.settle();
+        if (running.length === 0 || count !== this.#progress.count) sinceMs = nowMs(time);
+      } else if (running.length > 0 && waitedMs >= patienceMs) {
+        if (!(await this.#progress.staysSilent(silenceMs, 0)) || this.#canFetch(lane, waitedMs - patienceMs)) continue;
+        if (this.#isBehindStep(lane)) continue;
+        profile.fullWorkers.add(load);
+        lane.hasWaitedForWorker = true;
+        return false;
+      } else await this.#tick();
+      if (lane.isTaken || running.length > 0) continue;
+      lane.isLeft = queue.isExhaustedSince(startMs);
+      if (lane.isLeft) break;
+      if (nowMs(time) - startMs > this.limitMs) throw this.#undrained(lane);
+    }
+    await this.settle();
+    return true;
+  }
+
+  /** Before the step is added to its lane. */
+  onStep(lane: JobLane, { exchange }: Step, isAlone: boolean): void {
+    const { profile, time } = this.#options;
+    const { from } = exchange.connection.link;
+    if (!lane.hasSteps && !this.isFaulted && (isAlone || !lane.isQuiet))
+      profile.recordGap(lane.position, nowMs(time) - lane.resumedMs);
+    if (lane.queue.workers.has(from)) lane.node = from;
+    lane.isQuiet = false;
+  }
+
+  /** Waits until each job that has started has sent a statement, has ended, or is silent. */
+  async settle(): Promise<void> {
+    const { time, profile } = this.#options;
+    for (;;) {
+      if (this.#gate.isBusy) await whileBusy(time, () => this.#gate.isBusy);
+      this.#work.requireIntact();
+      const { jobs } = this.#work;
+      const lane = jobs.find(({ isInApplication }) => isInApplication);
+      if (lane === undefined) break;
+      const isCrowded = jobs.some((other) => other !== lane && other.isRunning);
+      // At its start, a job may be silent only because it waits for another.
+      const place = `${lane.position}\n${lane.counts.size === 0 && isCrowded}`;
+      const firstMs = firstSilenceMs[lane.isSettled || lane.stored !== 'active' ? 'otherwise' : 'ifEndIsShown'];
+      const isKnown = profile.quiet.has(place) && !this.isFaulted;
+      if (!(await this.#progress.staysSilent(silenceMs, 2 * profile.gapMs(lane.position) + (isKnown ? 0 : firstMs))))
+        continue;
+      lane.isQuiet = true;
+      if (!this.isFaulted && (lane.stored !== 'active' || isCrowded)) profile.quiet.add(place);
+    }
+    const running = this.#work.jobs.filter(({ isRunning }) => isRunning).length;
+    for (const lane of this.#work.jobs.filter(({ waitsForWorker }) => waitsForWorker)) {
+      if (this.#isBehindStep(lane)) this.#behindStep.add(lane);
+      else if (this.#behindStep.delete(lane) || running < this.#running || running === 0) lane.waitsForWorker = false;
+    }
+    this.#running = running;
+  }
+
+  /**
+   * No lane can move, so this waits for a slow job, a retry or a redelivery.
+   * @throws Undrained
+   */
+  async untilProgress(
+    lanes: readonly JobLane[],
+    isReference: boolean,
+    onWait: (waitedMs: number) => Promise<void>,
+  ): Promise<void> {
+    const { time } = this.#options;
+    const { count } = this.#progress;
+    const startMs = nowMs(time);
+    while (count === this.#progress.count) {
+      const passedOver = lanes.find(
+        ({ queue, stored, isTaken }) => isTaken && stored === 'ready' && queue.isExhaustedSince(startMs),
+      );
+      if (isReference && passedOver !== undefined) {
+        passedOver.queue.keepsFinishedRows = true;
+        return;
+      }
+      if (nowMs(time) - startMs > this.limitMs) throw this.#undrained(lanes[0]!);
+      for (const lane of lanes) if (!lane.isRunning || this.isFaulted) this.#fetchFor(lane);
+      await this.#tick();
+      await onWait(nowMs(time) - startMs);
+    }
+  }
+
+  #recordPollWait({ queue }: JobLane, ms: number): void {
+    const { pollWaitsMs } = this.#options.profile;
+    if (queue.format.settings.poll === undefined) return;
+    pollWaitsMs.set(queue, (pollWaitsMs.get(queue) ?? 0) + ms);
+    queue.pollMs = Math.max(queue.pollMs, ms);
+  }
+
+  #fetchFor({ queue, job, stored }: JobLane): boolean {
+    const gate = this.#gate;
+    const wanted = gate.held.filter((step) => queue.mayTake(step, job));
+    // The workers of several channels may share a connection.
+    const fetch = gate.held.find(
+      ({ exchange }) => exchange.isNext && wanted.some((step) => step.exchange.connection === exchange.connection),
+    );
+    if (fetch === undefined || gate.isBusy) return false;
+    if (mayBlock(fetch)) {
+      // A pop that finds nothing stays in the server, and would take the next job unseen.
+      const isPending = gate.fetching.some((step) => queue.mayTake(step, job));
+      if (isPending || (stored !== 'ready' && !queue.format.showsEnd)) return false;
+    }
+    gate.send(fetch);
+    return true;
+  }
+
+  /** A worker that keeps asking without taking the job has a limit of its own. */
+  #canFetch({ queue, job }: JobLane, overdueMs: number): boolean {
+    return overdueMs < freeSlotMs && this.#gate.held.some((step) => queue.mayTake(step, job) && step.exchange.isNext);
+  }
+
+  /** A statement of the worker waits behind a lane's held step, on the connection that they share. */
+  #isBehindStep({ queue }: JobLane): boolean {
+    const held = this.#lanes().flatMap((lane) => Array.from(lane.held, ({ exchange }) => exchange.connection));
+    return [...this.#gate.held, ...this.#gate.unanswered].some(
+      ({ queue: used, exchange }) => used!.queue === queue && !exchange.isNext && held.includes(exchange.connection),
+    );
+  }
+
+  async #tick(): Promise<void> {
+    await this.#progress.comesWithin(tickMs);
+    this.#options.checkLimits();
+    this.#work.requireIntact();
+  }
+
+  #undrained({ origin, queue, attempts, stored }: JobLane): Undrained {
+    const { poll, retry } = queue.format.settings;
+    const limit = `${this.limitMs / 1000} s`;
+    if (attempts === 0)
+      return new Undrained(
+        `no worker took ${origin.name} within ${limit}; see the worker's log${poll ? `, or lower ${poll}` : ''}`,
+        queue,
+      );
+    if (stored === 'active' && !this.isFaulted)
+      return new Undrained(
+        `${origin.name} was silent for ${limit} without ending; if it is only slow, raise the race's 'within'`,
+        queue,
+      );
+    return new Undrained(
+      `${origin.name} was not delivered again within ${limit}; raise the race's 'within', or lower ${retry}`,
+      queue,
+    );
+  }
+}

@@ -1,0 +1,56 @@
+import type { Statement } from '../../../databases/statements/exchange.ts';
+import {
+  fieldsIn,
+  type Job,
+  keysOf,
+  maxAwaitedDelayMs,
+  membersOf,
+  parsed,
+  type QueueData,
+  type Recognizer,
+} from '../format.ts';
+
+/** An idle worker waits for a marker. The scripts that follow are not held, because it starts no job before they end. */
+const fetchedQueue = ({ text, parameters }: Statement): string | undefined =>
+  text === 'BZPOPMIN' ? /^(.+):marker$/.exec(String(parameters[0]))?.[1] : undefined;
+
+export const bullmq: Recognizer = (fetch) => {
+  const queue = fetchedQueue(fetch);
+  if (queue === undefined) return undefined;
+  // The application may use another prefix for its own keys too.
+  const prefix = queue.startsWith('bull:') ? 'bull' : queue;
+  const owns = (key: string): boolean => key.startsWith(`${prefix}:`);
+  return {
+    name: prefix === 'bull' ? 'BullMQ' : `BullMQ ${queue}`,
+    showsEnd: true,
+    settings: { retry: "the job's backoff, or the worker's lockDuration and stalledInterval" },
+    owns,
+    useOf(statement) {
+      if (statement.text === 'XREAD') return statement.parameters.map(String).some(owns) ? 'upkeep' : undefined;
+      const keys = keysOf(statement);
+      if (!keys.some(owns)) return undefined;
+      if (fetchedQueue(statement) !== undefined) return 'fetch';
+      return keys.some((key) => key.endsWith(':id')) ? 'enqueue' : 'other';
+    },
+    channelsOf: (statement) => [fetchedQueue(statement)!],
+    counterOf: (channel) => `${channel}:id`,
+    jobsIn: (data) => jobsIn(data, prefix),
+  };
+};
+
+function jobsIn(data: QueueData, prefix: string): Job[] {
+  const jobs = data.flatMap(({ name: key, row }): Job | [] => {
+    const { name, data: payload, opts, delay, finishedOn, returnvalue } = fieldsIn(row.value);
+    const channel = prefix === 'bull' ? key.split(':', 2).join(':') : prefix;
+    const id = key.slice(channel.length + 1);
+    // A scheduler's jobs have no cause in a request.
+    if (opts === undefined || id.startsWith('repeat:')) return [];
+    const isIn = (list: string): boolean => membersOf(data, `${channel}:${list}`).includes(id);
+    const job = { id: key, name: String(name), payload: parsed(payload), channel };
+    if (finishedOn !== undefined) return { ...job, state: returnvalue === undefined ? 'failed' : 'done' };
+    if (isIn('active')) return { ...job, state: 'active' };
+    const isDelayed = isIn('waiting-children') || (isIn('delayed') && Number(delay) > maxAwaitedDelayMs);
+    return { ...job, state: isDelayed ? 'delayed' : 'ready' };
+  });
+  return jobs.sort((a, b) => a.id.localeCompare(b.id, 'en', { numeric: true }));
+}

@@ -1,0 +1,110 @@
+// Each queue has `add(name, data, options)` and `work(run)`. Those in tables enqueue within the current transaction.
+import { AsyncLocalStorage } from 'node:async_hooks';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { Redis } from 'ioredis';
+import pg from 'pg';
+
+const { DATABASE_URL, REDIS_URL, SLOTS = '4', POLL_SECONDS = '0.5' } = process.env;
+const slots = Number(SLOTS);
+const pool = new pg.Pool({ connectionString: DATABASE_URL });
+pool.on('error', console.error).on('connect', (client) => client.on('error', console.error));
+const clients = new AsyncLocalStorage();
+
+export const redis = new Redis(REDIS_URL, { maxRetriesPerRequest: null });
+export const query = async (text, ...values) => (await (clients.getStore() ?? pool).query(text, values)).rows;
+
+export async function transaction(work) {
+  if (clients.getStore()) return work();
+  const client = await pool.connect();
+  try {
+    await client.query('begin');
+    const result = await clients.run(client, work);
+    await client.query('commit');
+    client.release();
+    return result;
+  } catch (error) {
+    client.release(error);
+    throw error;
+  }
+}
+
+async function repeat(poll) {
+  for (;;) if (!(await poll().catch(console.error))) await sleep(20);
+}
+
+const inEachSlot = (start) => Array.from({ length: slots }, start);
+
+/** One relay, which marks a row after it has handled it. */
+const relayOf = (table) => () => ({
+  add: (name, data) => query(`insert into ${table} (name, payload) values ($1, $2)`, name, data),
+  work: (run) =>
+    void repeat(async () => {
+      for (const { id, name, payload } of await query(`select * from ${table} where not sent order by id`)) {
+        await run(name, payload);
+        await query(`update ${table} set sent = true where id = $1`, id);
+      }
+    }),
+});
+
+export const queues = {
+  async bullmq() {
+    const { Queue, QueueEvents, Worker } = await import('bullmq');
+    const queue = new Queue('work', { connection: redis });
+    const events = new QueueEvents('work', { connection: redis, lastEventId: '0' });
+    const settings = { connection: redis, concurrency: slots, lockDuration: 2000, stalledInterval: 300 };
+    return {
+      add: (name, data, options) => queue.add(name, data, options),
+      wait: (job) => job.waitUntilFinished(events),
+      work: (run) => new Worker('work', ({ name, data }) => run(name, data), settings),
+    };
+  },
+  async 'pg-boss'() {
+    const { PgBoss } = await import('pg-boss');
+    const boss = await new PgBoss(DATABASE_URL).on('error', console.error).start();
+    await boss.createQueue('work');
+    const settings = { batchSize: slots, pollingIntervalSeconds: Number(POLL_SECONDS) };
+    return {
+      add: (name, data, { attempts = 1 } = {}) => boss.send('work', [name, data], { retryLimit: attempts - 1 }),
+      work: (run) => boss.work('work', settings, (batch) => Promise.all(batch.map(({ data }) => run(...data)))),
+    };
+  },
+  async 'graphile-worker'() {
+    const { makeWorkerUtils, run: start } = await import('graphile-worker');
+    const utils = await makeWorkerUtils({ connectionString: DATABASE_URL });
+    return {
+      add: (name, data, { attempts = 1 } = {}) => utils.addJob(name, data, { maxAttempts: attempts }),
+      work(run, names) {
+        const taskList = Object.fromEntries(names.map((name) => [name, async (data) => void (await run(name, data))]));
+        return start({ connectionString: DATABASE_URL, concurrency: slots, taskList });
+      },
+    };
+  },
+  list: () => ({
+    add: (name, data) => redis.lpush('todo', JSON.stringify({ name, data })),
+    work: (run) =>
+      inEachSlot(() => {
+        const connection = redis.duplicate();
+        void repeat(async () => {
+          const popped = await connection.brpop('todo', 0);
+          if (popped) await run(...Object.values(JSON.parse(popped[1])));
+          return true;
+        });
+      }),
+  }),
+  table: () => ({
+    add: (name, data) => query('insert into jobs (name, payload) values ($1, $2)', name, data),
+    work: (run) =>
+      inEachSlot(() =>
+        repeat(() =>
+          transaction(async () => {
+            const [job] = await query('select * from jobs order by id limit 1 for update skip locked');
+            if (job === undefined) return false;
+            await run(job.name, job.payload);
+            return query('delete from jobs where id = $1', job.id);
+          }),
+        ),
+      ),
+  }),
+  outbox: relayOf('outbox'),
+  declared: relayOf('letters'),
+};

@@ -1,0 +1,131 @@
+/** Applications with jobs and webhooks, each race with the start of its expected answer. */
+import { defineSystem } from '../../../../harness/api/index.ts';
+
+export interface Group {
+  readonly queue: string;
+  /** 0 for none. By default, the server has one worker beside it. */
+  readonly workers?: number | 'embedded';
+  readonly slots?: number;
+  readonly declared?: readonly string[] | false;
+  readonly nemesis?: readonly ('kill' | 'lost-reply')[];
+  readonly environment?: object;
+  readonly cases: Readonly<Record<string, readonly [expected: string, race: object]>>;
+}
+
+const post = (path: string) => ({ method: 'POST', path: `/${path}`, body: {} });
+export const race = (...paths: string[]) => ({ concurrent: paths.map(post) });
+const twice = (path: string) => race(path, path);
+const renamed = (path: string) => ({
+  concurrent: [
+    { name: 'draft', ...post(path) },
+    { after: 'draft', ...post('rename?id={{draft.body.id}}') },
+  ],
+});
+
+const early = {
+  'before-commit': ['early job in invoices.is_mailed', race('invoice')],
+  'after-commit': ['pass: job', race('invoice?fixed=1')],
+} as const;
+const overlapping = {
+  'two-jobs': ['check-then-act in tags', twice('enqueue?job=tag')],
+  'two-jobs-with-lock': ['pass: job', twice('enqueue?job=tag&fixed=1')],
+} as const;
+const withRequest = {
+  'job-and-request': ['check-then-act in tags', race('enqueue?job=tag', 'tag')],
+  'job-and-request-with-lock': ['pass: job tag', race('enqueue?job=tag&fixed=1', 'tag?fixed=1')],
+} as const;
+const redelivered = {
+  repeated: ['duplicate effect in products.stock', race('enqueue?job=restock&attempts=3')],
+  idempotent: ['pass: job', race('enqueue?job=restock&attempts=3&fixed=1')],
+} as const;
+const common = { ...early, ...overlapping };
+
+export const groups: Readonly<Record<string, Group>> = {
+  bullmq: {
+    queue: 'bullmq',
+    cases: {
+      ...common,
+      ...withRequest,
+      'saved-by-retry': ['note: job mail fails in some orders', race('invoice?attempts=2')],
+      'stale-write': ['stale write in products.price', race('price?price=20', 'price?price=30')],
+      'no-stale-write': ['pass: job reprice', race('price?price=20&fixed=1', 'price?price=30&fixed=1')],
+      overwrite: ['note: if it runs late, job entitle overwrites invoices.title', renamed('draft')],
+      'no-overwrite': ['pass: job entitle', renamed('draft?fixed=1')],
+      'delayed-twice': ['check-then-act in job tag', twice('sellOut?job=tag&delay=60000')],
+      'delayed-once': ['pass: ; not raced: job tag, which is delayed', twice('sellOut?job=tag&delay=60000&fixed=1')],
+      'unseen-effect': ['check-then-act in job silent', twice('sellOut?job=silent')],
+      'always-fails': ['undecided: a single request .* job broken, which always failed', race('enqueue?job=broken')],
+      'never-ends': ['undecided: the queue did not drain: job endless', race('enqueue?job=endless')],
+      awaited: ['check-then-act in tags', twice('awaited')],
+      webhook: ['early webhook in invoices.is_paid', race('pay')],
+      'rejected-webhook': ['pass: webhook POST /paid', race('pay?fixed=1')],
+      'after-the-response': ['note: the data in tags.name depends on how late', race('quote?price=1', 'quote?price=2')],
+      lease: ['note: the lock lock:. expires after 30 s', twice('locked')],
+    },
+  },
+  embedded: { queue: 'bullmq', workers: 'embedded', cases: { ...common, ...withRequest } },
+  'one slot': { queue: 'bullmq', slots: 1, cases: { 'two-jobs': ['pass: job tag', twice('enqueue?job=tag')] } },
+  'no worker': { queue: 'bullmq', workers: 0, cases: { 'before-commit': ['undecided: a single request .* jobs enqueued in', race('invoice')] } },
+  'pg-boss': { queue: 'pg-boss', cases: common },
+  'graphile-worker': { queue: 'graphile-worker', cases: common },
+  celery: { queue: 'celery', slots: 2, cases: common },
+  'celery with one slot': { queue: 'celery', slots: 1, cases: { 'two-jobs': ['pass: job tag', twice('enqueue?job=tag')] } },
+  rq: { queue: 'rq', workers: 2, cases: common },
+  sidekiq: { queue: 'sidekiq', cases: common },
+  list: { queue: 'list', cases: { ...common, 'slow-job': ['check-then-act in tags', race('enqueue?job=slowTag', 'tag')] } },
+  table: { queue: 'table', cases: { ...overlapping, 'in-transaction': ['pass: job mail', race('invoice')] } },
+  outbox: { queue: 'outbox', workers: 'embedded', cases: { ...withRequest, 'two-jobs': ['pass: job tag', twice('enqueue?job=tag')] } },
+  declared: { queue: 'declared', declared: ['letters'], cases: withRequest },
+  misspelt: { queue: 'declared', declared: ['leters'], cases: { 'two-jobs': ["undecided: 'queues' lists db/leters", twice('enqueue?job=tag')] } },
+  'turned off': { queue: 'table', declared: false, cases: { 'two-jobs': ['pass: ; not raced: jobs of the role worker', twice('enqueue?job=tag')] } },
+  'lost replies': {
+    queue: 'bullmq',
+    nemesis: ['lost-reply'],
+    cases: {
+      ...redelivered,
+      'repeated-call': ['note: after a fault, job notify repeats', race('enqueue?job=notify&attempts=3')],
+      'same-key': ['pass: job notify', race('enqueue?job=notify&attempts=3&key=same')],
+      'new-key': ['duplicate effect in notice', race('enqueue?job=notify&attempts=3&key=random')],
+    },
+  },
+  kills: { queue: 'bullmq', nemesis: ['kill'], cases: { ...redelivered, 'lost-job': ['lost job', race('invoice?fixed=1')] } },
+  'kills without redelivery': { queue: 'list', nemesis: ['kill'], cases: { 'lost-job': ['lost job', race('enqueue?job=restock')] } },
+  'kills with slow redelivery': {
+    queue: 'graphile-worker',
+    nemesis: ['kill'],
+    cases: { idempotent: ['undecided: after a kill, the queue did not drain', redelivered.idempotent[1]] },
+  },
+  'outbox with faults': { queue: 'outbox', nemesis: ['kill', 'lost-reply'], cases: { ...redelivered, 'in-transaction': ['pass: job mail', race('invoice')] } },
+};
+
+const python = ['/usr/bin/python3', '-B', 'tasks.py'];
+const commands: Readonly<Record<string, readonly string[]>> = { celery: python, rq: python, sidekiq: ['ruby', 'app.rb'] };
+
+export function systemOf({ queue, workers = 1, slots = 4, declared, cases, environment: more }: Group) {
+  const command = commands[queue] ?? [process.execPath, 'app.mjs'];
+  const database = { DATABASE_URL: '{{urls.db}}' };
+  const environment = { ...database, ...more, REDIS_URL: '{{urls.redis}}', API_URL: '{{urls.api}}', QUEUE: queue, SLOTS: `${slots}` };
+  const dependsOn = ['db', 'migrate', 'redis', 'api'];
+  const webhook = { to: 'app', path: '/paid?charge={{response.id}}&fixed={{query.fixed}}' };
+  const mock = {
+    charge: { method: 'POST', path: '/charges', body: { id: 'ch_{{call}}' }, webhook },
+    notice: { method: 'POST', path: '/notices', idempotencyKey: 'Idempotency-Key' },
+  };
+  const worker = {
+    count: workers,
+    ports: 0,
+    dependsOn,
+    command: queue === 'sidekiq' ? ['sidekiq', '-r', './app.rb'] : command,
+    environment: { ...environment, WORKS: 'yes' },
+  };
+  const roles = {
+    db: { service: 'postgres', queues: declared },
+    redis: { service: 'redis' },
+    api: { mock },
+    migrate: { once: true, dependsOn: ['db'], command: [process.execPath, 'migrate.mjs'], environment: database },
+    app: { dependsOn, command, environment: { ...environment, PORT: '{{clientPort}}', WORKS: workers === 'embedded' ? 'yes' : '' } },
+    ...(Number(workers) > 0 && { worker }),
+  };
+  const races = Object.fromEntries(Object.entries(cases).map(([name, [, one]]) => [name, one]));
+  return defineSystem({ name: 'jobs', directory: import.meta.dirname, roles, clientsUse: 'app', races } as never);
+}
