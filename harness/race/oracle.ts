@@ -88,7 +88,8 @@ export class Oracle {
       ? surprising.some(({ writes }) => writes!.length > 0)
       : outcome.responses.some((response) => response?.kind !== 'ok');
     if (mayHaveNoEffect) await serial.addPartial();
-    if ((!judgement.isLegal || judgement.remarks.length > 0) && order.fault === undefined) await serial.addLate(examined);
+    if ((!judgement.isLegal || judgement.remarks.length > 0) && order.fault === undefined)
+      await serial.addLate(examined);
     if (!this.#lacksReads(examined)) return examined;
     await serial.addReads();
     return this.#examineFully(order);
@@ -124,8 +125,16 @@ export class Oracle {
 
   #excusingRepeatedCalls(executed: Executed): Executed {
     const { race, serial } = this.#parts;
-    const lane = executed.execution.laneOf(executed.outcome.faulted);
-    if (lane?.origin === undefined || serial.specification.judge(executed.outcome).isLegal) return executed;
+    const { execution } = executed;
+    const calls = execution.steps.filter(({ exchange }) => exchange.connection.protocol === 'http');
+    // A fault in a request can enqueue its job twice.
+    const lanes = calls
+      .filter((call) => calls.some((other) => other !== call && other.shape === call.shape))
+      .map(({ request }) => execution.laneOf(request)!);
+    const lane = lanes.find(({ origin }) => origin !== undefined);
+    const isRequestsOwn = lanes.some(({ origin, request }) => origin === undefined && request === execution.faulted);
+    if (execution.faulted === undefined || lane === undefined || isRequestsOwn) return executed;
+    if (serial.specification.judge(executed.outcome).isLegal) return executed;
     for (const { outcome, routes } of withoutRepeatedCalls(executed.outcome)) {
       if (!serial.specification.judge(outcome).isLegal) continue;
       const note = `after a fault, ${nameOfLane(lane, race)} repeats the outside call ${formatList(routes)}; only an idempotency key makes that harmless`;

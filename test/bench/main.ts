@@ -22,6 +22,7 @@ const benches: ReadonlyMap<string, string> = new Map([
   ['watch', 'checkers/watch.ts'],
   ['follow', 'checkers/follow.ts'],
   ['races', 'races.ts'],
+  ['job-races', 'job-races.ts'],
   ['derived-races', 'derived-races.ts'],
   ['long-recording', 'long-recording/main.ts'],
   ['queue', 'queue.ts'],

@@ -15,6 +15,7 @@ export function djangoStack(project: Project): Stack | undefined {
   const [requirements] = project.find(/^(requirements.*\.txt|pyproject\.toml|Pipfile)$/);
   const python = pythonOf(project);
   const [celery] = project.find(/^\w+\/celery\.py$/);
+  const rq = context.find((file) => /['"]django_rq['"]/.test(project.code(file)));
   // dj-database-url and django-environ read DATABASE_URL, unless the call names another variable.
   const implied = configurations.flatMap(({ file, code }) =>
     captures(code, /(?:dj_database_url\.config|\.db(?:_url)?)\(\s*((?:(?:env|var)\s*=\s*)?['"]\w+|)/g).map((first) => ({
@@ -33,7 +34,11 @@ export function djangoStack(project: Project): Stack | undefined {
     environment: module === undefined ? {} : { DJANGO_SETTINGS_MODULE: module },
     migrate: { command: [...python, from, 'migrate', '--noinput'], from },
     app: { command: [...python, from, 'runserver', '--noreload', '{{host}}:{{clientPort}}'], from },
-    workers: celery ? [{ command: [...python, '-m', 'celery', '-A', dirname(celery), 'worker'], from: celery }] : [],
+    workers: celery
+      ? [{ command: [...python, '-m', 'celery', '-A', dirname(celery), 'worker'], from: celery }]
+      : rq
+        ? [{ command: [...python, from, 'rqworker'], from: rq }]
+        : [],
     tables: project.find(/\/models(\/\w+)?\.py$/).flatMap((file) => tablesOf(project.code(file), file)),
   };
 }

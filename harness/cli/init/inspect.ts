@@ -1,4 +1,5 @@
 /** Combines what the files of a project reveal. Nothing of the project is executed. */
+
 import { basename, resolve } from 'node:path';
 import { apiRequests } from './api-requests.ts';
 import { composeStacks } from './compose.ts';
@@ -16,6 +17,7 @@ import { railsStack } from './rails.ts';
 import { sequelizeStack } from './sequelize.ts';
 import { sourceVariables } from './source-code.ts';
 import { sqlTables } from './sql-files.ts';
+import { procfileWorkers, workerFiles } from './workers.ts';
 
 export interface Inspection {
   readonly directory: string;
@@ -61,7 +63,9 @@ export async function inspect({ directory, openApi, shell }: Inspection): Promis
   noteOtherVariables(project, variables, [...Object.keys(environment), ...ports]);
 
   const migrate = tool?.migrate ?? scripts?.migrate;
-  const { app, workers = [], build } = framework ?? scripts ?? {};
+  const { app, workers: known = [], build } = framework ?? scripts ?? {};
+  const listed = known.length > 0 ? known : procfileWorkers(project);
+  const workers = listed.length > 0 || node === undefined ? listed : workerFiles(project);
   const declared = tool?.databases?.find(({ engine }) => engine === 'other' || isSql(engine));
   if (migrate !== undefined && (!hasSql || declared?.engine === 'other'))
     hazards.push(`the migrations in ${migrate.from} may use a database other than PostgreSQL or MySQL`);

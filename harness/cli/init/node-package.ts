@@ -81,8 +81,11 @@ export function nodeStack(project: Project, node: NodePackage, needsMigration: b
   const main = [string(node.content.main), 'server.js', 'app.js', 'api.js'].find(
     (file) => file !== undefined && project.has(file),
   );
-  const workers = names.filter((name) =>
-    /^(start:)?(workers?|consumer|jobs)(:(?!dev|watch|build|test)[\w-]+)?$/.test(name),
+  const workers = names.filter(
+    (name) =>
+      /^(start[:-])?(workers?|consumer|jobs|queue(?=:work|$)|relay)(:(?!dev|watch|build|test)[\w-]+)?$/.test(name) ||
+      (name !== start &&
+        /^graphile-worker\b(?!.*--(once|schema-only|watch|cleanup))/.test(String(node.scripts.get(name)))),
   );
   const migrate = needsMigration
     ? first('migrate:deploy', 'db:migrate', 'migrate', 'migrate:up', 'migration:run')

@@ -186,7 +186,7 @@ export class CausedWork {
     const { method = 'POST', path, body = null } = webhook.request;
     const { profile, testbed } = this.#options;
     const origin = this.#originOf(
-      `webhook ${shapeOf({ text: `${method} ${path}`, parameters: [] }, 'http')}`,
+      `webhook ${shapeOf({ text: `${method} ${path.split('?')[0]}`, parameters: [] }, 'http')}`,
       body as Data,
     )!;
     // As through a load balancer, it need not reach the instance that made the call.

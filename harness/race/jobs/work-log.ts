@@ -33,7 +33,7 @@ export class WorkLog {
       const { name } = lane.origin;
       const isJob = lane instanceof JobLane;
       if (isJob ? lane.stored === 'failed' : lane.answer?.kind !== 'ok')
-        this.#whyNot.set(name, `which always ${isJob ? 'failed' : 'was rejected'}; see the logs`);
+        this.#whyNot.set(name, `which ${isJob ? 'always failed' : 'was always rejected'}; see the logs`);
       else if (steps.some(({ request }) => request === lane.request)) this.#raced.add(name);
       else this.#whyNot.set(name, 'which sent no statement');
       if (!isJob) continue;

@@ -5,7 +5,7 @@ import { serve } from './suite/serve.mjs';
 
 const { REDIS_URL, PORT, EXTRAS, DIRECTORY, MAIL_URL, SEARCH } = process.env;
 const redis = REDIS_URL && new Redis(REDIS_URL);
-if (EXTRAS || !PORT) void redis.duplicate().brpop('reminders', 0).catch(console.error);
+if (EXTRAS || !PORT) void redis.duplicate().xread('BLOCK', 0, 'STREAMS', 'reminders', '$').catch(console.error);
 const database = EXTRAS && openSync('../shop.db', 'a');
 if (PORT) writeFileSync('server.pid', `${process.pid}`);
 

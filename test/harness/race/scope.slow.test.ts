@@ -58,7 +58,7 @@ describe.runIf(process.platform === 'linux' && canRun(groups.redis!))('a pass', 
       expect.stringContaining('jobs of the role worker'),
       'background work inside app, on cache/reminders',
       'jobs enqueued in cache/queue:mail',
-      'the webhook /send/done of mail',
+      'webhook POST /send/done, which was always rejected; see the logs',
       expect.stringMatching(/requests: \S+\/shop.db, \{\{directory}}\/upload.txt and export.csv$/),
       "any data in the role search, which has no 'service'",
     ]);

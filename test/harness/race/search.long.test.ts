@@ -3,22 +3,25 @@ import { expect, test } from 'vitest';
 import { Footprint } from '../../../harness/race/footprint.ts';
 import { nextRequest, preemptionsIn, type RaceEvent, SearchCounts, search } from '../../../harness/race/search.ts';
 
-type Instruction = { op: 'read' | 'write' | 'skip-if-set' | 'lock' | 'unlock'; name: string };
+type Instruction = { op: 'read' | 'write' | 'skip-if-set' | 'lock' | 'unlock' | 'enqueue'; name: string };
 
 /** Requests on shared variables. As with a database, a request sees that a lock is taken only when it asks for it. */
 class Machine {
   readonly memory: Record<string, string> = { a: '', b: '', c: '', lock: '' };
   readonly requests;
   readonly queue: number[] = [];
+  /** The programs that another has yet to enqueue. */
+  readonly unborn: Set<number>;
 
   constructor(programs: Instruction[][], order: readonly number[] = []) {
     this.requests = programs.map((program) => ({ program, at: 0, seen: '' }));
+    this.unborn = new Set(programs.flat().flatMap(({ op, name }) => (op === 'enqueue' ? Number(name) : [])));
     for (const request of order) this.move(request);
   }
 
   get enabled() {
     return this.requests.flatMap(({ program, at }, id) =>
-      at < program.length && this.queue.indexOf(id) < 1 ? [id] : [],
+      at < program.length && !this.unborn.has(id) && this.queue.indexOf(id) < 1 ? [id] : [],
     );
   }
 
@@ -33,6 +36,7 @@ class Machine {
     if (op === 'write') this.memory[name] = `${id}.${request.at}${request.seen}`;
     if (op === 'skip-if-set' && this.memory[name] && request.program[request.at + 1]?.name !== 'lock') request.at++;
     if (op === 'lock' && !this.queue.includes(id)) this.queue.push(id);
+    if (op === 'enqueue') this.unborn.delete(Number(name));
     if (op === 'unlock') this.queue.shift();
     if (op !== 'lock' || this.queue[0] === id) request.at++;
     const isRead = op === 'read' || op === 'skip-if-set';
@@ -58,7 +62,9 @@ async function searched(programs: Instruction[][], maxPreemptions: number, reduc
     for (let { enabled } = machine; enabled.length > 0; { enabled } = machine) {
       const request = prefix[events.length] ?? nextRequest(enabled, events.at(-1)?.request);
       expect(enabled).toContain(request);
-      events.push({ request, enabled, footprint: machine.move(request) });
+      const unborn = [...machine.unborn];
+      const footprint = machine.move(request);
+      events.push({ request, enabled, footprint, causes: unborn.filter((id) => !machine.unborn.has(id)) });
     }
     outcomes.add(machine.outcome);
     preemptions.push(preemptionsIn(events));
@@ -96,6 +102,17 @@ test('the reduced search finds the outcomes of all orders within the bound, fewe
   });
   await fc.assert(property, { seed: 1, numRuns: Number(process.env.FAULTLINE_SWEEP ?? 150) });
   expect(skipped).toBeGreaterThan(1000);
+});
+
+test('so it does if a request enqueues a job in some orders', async () => {
+  const property = fc.asyncProperty(program, program, program, fc.nat(4), async (first, second, job, at) => {
+    const programs = [first.toSpliced(at, 0, { op: 'enqueue', name: '2' }), second, job];
+    const expected = bruteForce(programs, 2);
+    const { outcomes, counts } = await searched(programs, 2, 1);
+    expect(outcomes).toEqual(new Set(expected));
+    expect(counts.executed + counts.skipped).toBe(expected.length);
+  });
+  await fc.assert(property, { seed: 1, numRuns: Number(process.env.FAULTLINE_SWEEP ?? 60) });
 });
 
 test('requests on unrelated tables run only serially, unless all orders are asked for', async () => {

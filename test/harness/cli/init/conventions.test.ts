@@ -161,3 +161,14 @@ test.each<[object, string, string | undefined]>([
   const { guesses } = await initialized({ ...packageJson(content), [file]: '' });
   expect(guesses.find(({ what }) => what.startsWith('app:'))?.what).toBe(app);
 });
+
+test.each([
+  [{ Procfile: 'web: npm start\r\nworker: node jobs/main.js --all\r\n' }, ['node', 'jobs/main.js', '--all']],
+  [{ Procfile: 'worker: DATABASE_URL=$OTHER node jobs.js' }, undefined],
+  [{ 'worker.js': '' }, ['node', 'worker.js']],
+  [{ 'worker.js': '', 'server.js': "import './worker.js';" }, undefined],
+  [packageJson({ scripts: { start: 'node server.js', tasks: 'graphile-worker -j 4' } }), ['npm', 'run', 'tasks']],
+])('the worker of %j', async (files, command) => {
+  const { roles } = await initialized({ ...knexProject(), ...files });
+  expect(roles.worker?.command).toEqual(command);
+});

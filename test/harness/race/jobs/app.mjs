@@ -24,15 +24,16 @@ const jobs = {
   async mail({ id }) {
     check((await query('update invoices set is_mailed = true where id = $1 returning id', id)).length === 1);
   },
-  tag: ({ fixed }) =>
-    fixed ? transaction(() => query('select pg_advisory_xact_lock(1)').then(addTag)) : addTag(),
+  tag: ({ fixed }) => (fixed ? transaction(() => query('select pg_advisory_xact_lock(1)').then(addTag)) : addTag()),
   async slowTag() {
     const { length } = await query('select id from tags');
     await sleep(400);
     if (length === 0) await query("insert into tags (name) values ('new')");
   },
-  reprice: ({ price, fixed }) => query('update products set stock = 0, price = coalesce($1, price)', fixed ? null : price),
-  entitle: ({ id, fixed }) => query(`update invoices set title = 'draft' where id = $1 ${fixed ? 'and title is null' : ''}`, id),
+  reprice: ({ price, fixed }) =>
+    query('update products set stock = 0, price = coalesce($1, price)', fixed ? null : price),
+  entitle: ({ id, fixed }) =>
+    query(`update invoices set title = 'draft' where id = $1 ${fixed ? 'and title is null' : ''}`, id),
   restock: ({ fixed }) => query(`update products set stock = stock + 5 ${fixed ? 'where stock = 100' : ''}`),
   notify: ({ key }) => call('/notices', key === 'random' ? randomUUID() : key),
   five: fiveStatements,
@@ -87,6 +88,7 @@ const routes = {
   async awaited(data) {
     await queue.wait(await queue.add('tag', data));
   },
+  fiveAlone: fiveStatements,
   async five() {
     await queue.add('five', {});
     await fiveStatements();
