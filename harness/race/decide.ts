@@ -72,8 +72,7 @@ export async function decide(task: RaceTask, options: DecideOptions): Promise<De
   const { requests } = isolation;
   const { findings } = oracle;
   const redact = (text: string): string => race.redactor.text(text);
-  const retries = Array.from(work.retried, (name) => redact(`${name} fails in some orders, and relies on its retry`));
-  const notes = [...oracle.notes.values(), ...retries];
+  const notes = [...oracle.notes.values(), ...work.notes.map(redact)];
   const lanes = requests.map(({ name, node }) => ({ name, node }));
   const noted = Array.from(oracle.noted, ([note, evidence]) => ({ ...evidence, note, requests: lanes }));
   const violation =

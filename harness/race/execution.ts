@@ -188,10 +188,9 @@ export class Execution implements Scheduler, Trace {
     this.events.push(event);
     this.#current = lane;
     if (lane instanceof JobLane && !lane.hasMoved) {
-      lane.hasMoved = await this.#workers.start(lane);
-      lane.waitsForWorker = !lane.hasMoved;
+      await this.#workers.start(lane);
       (lane.next ?? event).footprint.writes.add(lane.queue.name);
-      if (lane.next === undefined) return;
+      if (!lane.hasMoved || lane.next === undefined) return;
     }
     const step = lane.next;
     if (step !== undefined) event.footprint = step.footprint;
@@ -245,9 +244,14 @@ export class Execution implements Scheduler, Trace {
    * The requests of a process usually share one connection to Redis, on which a held command cannot be overtaken. So the
    * reply before it is delivered in a move of its own.
    */
-  #delaysReply(lane: Lane, { exchange }: Step): boolean {
+  #delaysReply(lane: Lane, { exchange, footprint }: Step): boolean {
     if (this.#order.isSerial || exchange.connection.protocol === 'redis') return false;
     const { profile, testbed } = this.#options;
+    // Until a job is acknowledged, its queue may drop a new one as a duplicate.
+    if (lane instanceof JobLane && lane.job.isUnique && !profile.expectsMore(lane)) {
+      footprint.writes.add(lane.queue.name);
+      return true;
+    }
     const isShared =
       testbed.traffic.queues.workers.includes(lane.node) ||
       this.allLanes.some((other) => other !== lane && other.node === lane.node);
@@ -317,9 +321,10 @@ export class Execution implements Scheduler, Trace {
       const { state, isInApplication, isDone } = lane;
       const isAnyWaiting = this.allLanes.some(({ isInApplication }) => isInApplication);
       const whole = isAnyWaiting ? this.allLanes.map(({ state }) => state).join('\0') : state;
-      if (!isInApplication && profile.settled.has(whole)) return;
+      const owesJob = profile.expectsLateEnqueue(lane);
+      if (!isInApplication && !owesJob && profile.settled.has(whole)) return;
       const beganMs = nowMs(time);
-      const expectedMs = Math.max(2 * profile.gapMs(state), isDone && this.#isAlone ? lateMs : 0);
+      const expectedMs = Math.max(2 * profile.gapMs(state), owesJob || (isDone && this.#isAlone) ? lateMs : 0);
       const awaited = isInApplication ? 'waiting' : isDone ? 'afterResponse' : 'parallel';
       if (isInApplication && this.#enabled.length === 0) await this.#untilProgress();
       else if (await this.#progress.staysSilent(silenceMs[awaited], expectedMs)) {

@@ -9,11 +9,11 @@ import { evidenceIn } from './evidence.ts';
 import { type Executed, Executor, type ExecutorOptions } from './executor.ts';
 import { idCountersIn } from './id-counters.ts';
 import { RaceInvariants } from './invariants.ts';
-import { latestOrders } from './jobs/late-orders.ts';
-import { oneAtATimeTitle, silenceTitle, type WorkLog } from './jobs/work-log.ts';
+import { isSerializable, latestOrders } from './jobs/late-orders.ts';
+import { claimsTitle, oneAtATimeTitle, silenceTitle, type WorkLog } from './jobs/work-log.ts';
 import { leasesIn } from './leases.ts';
 import { Oracle } from './oracle.ts';
-import { maxFreeChoices, SearchCounts, search } from './search.ts';
+import { maxFreeLanes, SearchCounts, search } from './search.ts';
 import { type SerialOptions, SerialOrders } from './serial-orders.ts';
 import { responseText } from './transcript.ts';
 
@@ -47,6 +47,7 @@ export const seriousLimits = [
   judgedByReadsTitle,
   oneAtATimeTitle,
   silenceTitle,
+  claimsTitle,
 ];
 
 export class Exploration {
@@ -88,9 +89,10 @@ export class Exploration {
     const canRace = requests.length > 1 || this.work.raced.length > 0;
     if (!canRace && settings.faults.length === 0 && this.#options.enter === undefined)
       throw new Undecided(
-        'a single request cannot race unless it causes a job or a webhook that runs; add another, or test it with --nemesis kill,lost-reply',
+        'a single request cannot race by itself, and no job or webhook of it ran with success; check its worker, add another request, or test it with --nemesis kill,lost-reply',
       );
     this.#noteLeases();
+    this.#noteOverlap();
     try {
       if (orders !== undefined) return await this.#replay(orders);
       if (this.#executor.invariants.length > 0) await this.#checkInvariants();
@@ -161,7 +163,9 @@ export class Exploration {
       'could not be forced, because the statements differed': diverged === 0 ? [] : [counted(diverged, 'order')],
       'left out of the reference, because the application could not follow them':
         impossible.size === 0 ? [] : [counted(impossible.size, 'serial order')],
-      'counted as a preemption': wasCrowded ? [`each choice among more than ${maxFreeChoices} lanes`] : [],
+      'counted as a preemption': wasCrowded
+        ? [`each switch out of turn after the first, because there are more than ${maxFreeLanes} lanes`]
+        : [],
       ...this.work.limits(this.#executor.profile),
     };
     return Object.entries(lists).flatMap(([title, all]) => {
@@ -237,6 +241,18 @@ export class Exploration {
 
   async #checkSerial(orders: readonly (readonly number[])[]): Promise<void> {
     for (const requests of orders) await this.#check({ isSerial: true, requests });
+  }
+
+  #noteOverlap(): void {
+    const executions = Array.from(this.#serial.latest.values(), ({ execution }) => execution);
+    if (
+      this.#executor.profile.waitsForOthers.size === 0 &&
+      executions.some((one) => one.work.lanes.length > 1 && !isSerializable(one))
+    )
+      this.oracle.notes.set(
+        'overlap',
+        'the jobs of one request start together on a shared connection, so they overlap even in the serial orders, whose outcome may be the wrong one; check it with an invariant',
+      );
   }
 
   #noteLeases(): void {

@@ -6,7 +6,7 @@ import type { Race } from '../../system-under-test/contract/race.ts';
 import { formatList } from '../diagnosis/grammar.ts';
 import type { RaceEvidence, RaceFinding, RaceOrder } from '../store/race-record.ts';
 import { nowMs, sleep } from '../support/time.ts';
-import { Unrepeatable } from './errors.ts';
+import { Undecided, Unrepeatable } from './errors.ts';
 import { evidenceIn, nameOfLane } from './evidence.ts';
 import type { Executed, Executor } from './executor.ts';
 import { assertionFinding, crashFinding, invariantFinding, mismatchFinding, noteOf } from './findings.ts';
@@ -56,7 +56,21 @@ export class Oracle {
     const examined = await this.#examineFully(order);
     const finding = this.#findingOf(examined);
     if (finding === undefined || this.findings.some(({ title }) => title === finding.title)) return examined;
+    if (!finding.isAccepted) this.#requireNoPendingRepair(examined, finding);
     return this.#confirm(examined, finding.order);
+  }
+
+  /** A kind of job that no serial order delays may be the application's way to try again. @throws Undecided */
+  #requireNoPendingRepair(examined: Examined, finding: RaceFinding): void {
+    const delayedIn = ({ execution }: Executed): string[] =>
+      execution.work.unrun.flatMap(({ job, why }) => (why === 'delayed' ? job.name : []));
+    const usual = [...this.#parts.serial.latest.values()].flatMap(delayedIn);
+    const name = delayedIn(examined).find((one) => !usual.includes(one));
+    if (name === undefined || examined.crash || examined.broken || examined.failedAssertions.length > 0) return;
+    throw new Undecided(
+      `an order ended in a possible ${finding.title}, which the delayed job ${name} may still repair; shorten its delay for the test`,
+      evidenceIn(finding),
+    );
   }
 
   /** Whether one execution of its order shows this kind of finding. @throws Undecided */

@@ -27,6 +27,10 @@ export class Profile {
   /** The positions after which a request sends a Redis command. */
   readonly #beforeRedis = new Set<string>();
   readonly #contents = new Set<string>();
+  /** The positions after which a lane has sent anything. */
+  readonly #continued = new Set<string>();
+  /** By request, its last enqueue after its response. */
+  readonly #lateEnqueues = new Map<number, [shape: string, count: number]>();
   readonly #maxCounts = new Map<string, number>();
 
   constructor(helpers: readonly string[], requests: number) {
@@ -46,6 +50,9 @@ export class Profile {
     this.#contents.add(`${lane.request}\n${contentOf(step)}`);
     const count =
       (lane.counts.get(step.shape) ?? 0) + [...lane.held].filter(({ shape }) => shape === step.shape).length;
+    this.#continued.add(lane.position);
+    if (step.queue?.use === 'enqueue' && lane.answer !== undefined)
+      this.#lateEnqueues.set(lane.request, [step.shape, count]);
     this.#maxCounts.set(step.shape, Math.max(count, this.#maxCounts.get(step.shape) ?? 0));
   }
 
@@ -57,6 +64,16 @@ export class Profile {
   /** How long the request stays in this state when it is alone. */
   gapMs(state: string): number {
     return this.#gapsMs.get(state) ?? 0;
+  }
+
+  expectsMore({ position }: Lane): boolean {
+    return this.#continued.has(position);
+  }
+
+  /** A debounced enqueue follows a timer, and not the previous statement, so no gap predicts it. */
+  expectsLateEnqueue({ request, counts, isDone }: Lane): boolean {
+    const [shape = '', count = 0] = this.#lateEnqueues.get(request) ?? [];
+    return isDone && (counts.get(shape) ?? 0) < count;
   }
 
   expectsRedis({ position }: Lane): boolean {

@@ -58,14 +58,23 @@ const isPreemptive = (choices: readonly Choice[], at: number): boolean =>
 export const preemptionsIn = (choices: readonly Choice[]): number =>
   choices.filter(({ request }, at) => isPreemptive(choices, at) && request !== choices[at - 1]!.request).length;
 
-/** With more lanes, the orders without any preemption alone would be too many. */
-export const maxFreeChoices = 3;
+/** With more lanes, the orders without any preemption alone would be too many. So only one switch out of turn is free. */
+export const maxFreeLanes = 4;
+
+const hasUsedFreeSwitch = (choices: readonly Choice[]): boolean =>
+  new Set(choices.map(({ request }) => request)).size > maxFreeLanes &&
+  choices.some(
+    ({ request, enabled }, at) =>
+      at > 0 && !isPreemptive(choices, at) && request !== nextRequest(enabled, choices[at - 1]!.request),
+  );
 
 /** The first `length` requests of `parent`, and then `last`. Branches share their parent to save memory. */
 interface Branch {
   readonly parent: readonly number[];
   readonly length: number;
   readonly last?: number;
+  /** Its parent was not executed. */
+  readonly isPredicted?: boolean;
 }
 
 export async function search(options: SearchOptions, counts: SearchCounts): Promise<void> {
@@ -73,16 +82,17 @@ export async function search(options: SearchOptions, counts: SearchCounts): Prom
   const known: KnownTrace[] = [];
   const levels: Branch[][] = [[{ parent: [], length: 0 }]];
   for (const [preemptions, level] of levels.entries()) {
-    for (const { parent, length, last } of level) {
+    for (const { parent, length, last, isPredicted } of level) {
       await checkpoint();
       const prefix = last === undefined ? [] : [...parent.slice(0, length), last];
       const follows = ({ events }: Trace): boolean => prefix.every((request, at) => events[at]?.request === request);
       let choices = preemptions < reducesFrom ? undefined : predict(known, prefix);
+      const isSkipped = choices !== undefined;
       if (choices === undefined) {
         let trace = await execute(prefix);
         if (!follows(trace)) trace = await execute(prefix);
         // A predicted order that cannot happen shows a dependency outside the database, such as a file lock.
-        const isMispredicted = !follows(trace) && counts.skipped > 0;
+        const isMispredicted = !follows(trace) && isPredicted;
         if ((trace.sharesConnection || isMispredicted) && reducesFrom <= maxPreemptions)
           return search({ ...options, reducesFrom: Infinity }, Object.assign(counts, new SearchCounts()));
         counts.executed++;
@@ -91,13 +101,13 @@ export async function search(options: SearchOptions, counts: SearchCounts): Prom
         choices = follows(trace) ? trace.events : [];
       } else counts.skipped++;
       const order = choices.map(({ request }) => request);
+      const isCrowded = hasUsedFreeSwitch(choices);
+      counts.wasCrowded ||= isCrowded;
       for (let at = Math.max(prefix.length, options.isSymmetric ? 1 : 0); at < choices.length; at++) {
-        const isCrowded = choices[at]!.enabled.length > maxFreeChoices;
         const cost = preemptions + Number(isCrowded || isPreemptive(choices, at));
-        counts.wasCrowded ||= isCrowded;
         for (const last of cost > maxPreemptions ? [] : choices[at]!.enabled.filter((other) => other !== order[at])) {
           levels[cost] ??= [];
-          levels[cost].push({ parent: order, length: at, last });
+          levels[cost].push({ parent: order, length: at, last, isPredicted: isSkipped });
         }
       }
     }

@@ -10,7 +10,7 @@ import type { Executed, Executor } from './executor.ts';
 import { orderText, placesOf, sectionOf } from './findings.ts';
 import { Footprint } from './footprint.ts';
 import { idCountersIn } from './id-counters.ts';
-import { isUninterrupted, lateOrders, unitsOf } from './jobs/late-orders.ts';
+import { isSerializable, lateOrders, unitsOf } from './jobs/late-orders.ts';
 import { isLateOrder } from './jobs/turns.ts';
 import type { Testbed } from './testbed.ts';
 import { responseText } from './transcript.ts';
@@ -132,7 +132,8 @@ export class SerialOrders {
       for (const order of lateOrders(units, requests)) {
         if (this.#late.has(`${order}`) || (order && !isLateOrder(order, all.length))) continue;
         const judgement = this.specification.judge(outcome);
-        if (judgement.isLegal && (judgement.remarks.length === 0 || !order || this.#late.size >= maxOrdersForNote)) return;
+        if (judgement.isLegal && (judgement.remarks.length === 0 || !order || this.#late.size >= maxOrdersForNote))
+          return;
         if (order === undefined || this.#late.size >= maxLateOrders)
           throw new Undecided(
             `an outcome is that of none of ${this.#late.size} serial orders, but the jobs have too many others to try`,
@@ -193,7 +194,7 @@ export class SerialOrders {
       const started = [...new Set(execution.steps.map(({ request }) => request))].filter((lane) =>
         order.includes(lane),
       );
-      const isSerial = isUninterrupted(execution);
+      const isSerial = isSerializable(execution);
       if (isSerial) this.#outcomes.push({ ...outcome, order: requests, lanes: order });
       if (!isSerial || `${started}` !== `${[...new Set(order)].filter((lane) => started.includes(lane))}`)
         this.impossible.add(`${order}`);

@@ -32,6 +32,11 @@ export interface ProxiedConnection {
   readonly isClosed: boolean;
   /** The client has closed its side. What it has sent may still be held. */
   readonly isAbandoned?: boolean;
+  /**
+   * Drops the held reply of its only exchange, and continues as if the client had sent `request` instead. Returns false,
+   * and does nothing, if the client has sent more.
+   */
+  reissue?(request: Buffer): boolean;
   /** Closes both sides. Whatever is held is dropped. */
   close(): void;
 }

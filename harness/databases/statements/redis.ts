@@ -21,6 +21,9 @@ const endsTransaction = /^(EXEC|DISCARD|RESET)$/;
 const maxShownItems = 100;
 const isError = ({ type }: Value): boolean => type === '-' || type === '!';
 
+export const encodeCommand = (words: readonly string[]): string =>
+  `*${words.length}\r\n${words.map((word) => `$${Buffer.byteLength(word)}\r\n${word}\r\n`).join('')}`;
+
 export class RedisDecoder extends Decoder<Commands> {
   /** By the prefix of the command: channels, patterns and shard channels. */
   readonly #subscribed: Readonly<Record<string, Set<string>>> = { '': new Set(), p: new Set(), s: new Set() };

@@ -89,6 +89,27 @@ export class Relay implements ProxiedConnection {
     return this.#decoder.awaitsFallback && this.#sources.client.hasEnded;
   }
 
+  reissue(request: Buffer): boolean {
+    const { client, server } = this.#sources;
+    if (
+      this.#holds.size !== 1 ||
+      client.bytes.length > 0 ||
+      this.#decoder.pending.length > 0 ||
+      server.segments.length !== 1
+    )
+      return false;
+    server.bytes.take(server.segments.pop()!.end - server.bytes.offset);
+    this.#holds.clear();
+    this.#receive('client', request);
+    return true;
+  }
+
+  #receive(side: Side, chunk: Buffer): void {
+    this.#sources[side].bytes.push(chunk);
+    this.#decode(() => this.#decoder.push(side, chunk));
+    this.#pump();
+  }
+
   close(): void {
     this.#sources.client.socket.destroy();
     this.#onClosed();
@@ -109,11 +130,7 @@ export class Relay implements ProxiedConnection {
       if (side === 'client' && (!socket.readableEnded || socket.errored)) this.close();
       this.#pump();
     };
-    socket.on('data', (chunk: Buffer) => {
-      source.bytes.push(chunk);
-      this.#decode(() => this.#decoder.push(side, chunk));
-      this.#pump();
-    });
+    socket.on('data', (chunk: Buffer) => this.#receive(side, chunk));
     for (const event of ['end', 'error', 'close']) socket.on(event, onEnd);
     for (const event of ['drain', 'close']) other.on(event, () => socket.resume());
     socket.resume();

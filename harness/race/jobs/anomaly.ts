@@ -1,15 +1,14 @@
 import type { Anomaly } from '../../../checkers/races/anomaly.ts';
-import type { Execution, LaneStep } from '../execution.ts';
+import type { Execution } from '../execution.ts';
 import type { Executed } from '../executor.ts';
 import { JobLane } from './job-lane.ts';
+import { earlySteps } from './work-log.ts';
 
 /** Names a wrong outcome by what its jobs and webhooks did. `usual` has the serial executions without a fault. */
 export function anomalyOfWork({ execution, order }: Executed, usual: readonly Executed[]): Anomaly | undefined {
-  const { work, faulted, steps } = execution;
+  const { work, faulted } = execution;
   if (faulted === undefined) {
-    const early = work.lanes.find(({ request, origin }) =>
-      steps.some((step, at) => step.request === request && overtakes(step, steps.slice(at), origin.cause.request)),
-    );
+    const early = work.lanes.find((lane) => earlySteps(execution, lane).length > 0);
     return early && (early instanceof JobLane ? 'early job' : 'early webhook');
   }
   const lane = execution.laneOf(faulted)!;
@@ -29,9 +28,6 @@ export function anomalyOfWork({ execution, order }: Executed, usual: readonly Ex
     ? 'lost job'
     : undefined;
 }
-
-const overtakes = ({ access }: LaneStep, later: readonly LaneStep[], cause: number): boolean =>
-  later.some(({ request, kind, footprint }) => request === cause && kind !== 'read' && footprint.conflictsWith(access));
 
 function hasRepeatedWrite({ steps, faulted }: Execution): boolean {
   const writes = steps.filter(({ kind, request }) => kind === 'write' && request === faulted);

@@ -66,7 +66,13 @@ export class CausedWork {
         ),
         ...lanes
           .filter(({ job, attempts }) => attempts === 0 || !queue.writingJobs.has(job.name))
-          .map(({ job, attempts }): UnrunJob => ({ queue, job, why: attempts === 0 ? 'no worker' : 'no write' })),
+          .map(
+            ({ job, attempts, stored = 'done' }): UnrunJob => ({
+              queue,
+              job: { ...job, state: stored },
+              why: attempts === 0 ? 'no worker' : 'no write',
+            }),
+          ),
       ];
     });
   }
@@ -80,10 +86,10 @@ export class CausedWork {
     const rows = this.unrun
       // The rows of a table that is more than a queue are compared anyway.
       .filter(({ queue: { format } }) => format.custom !== 'table' || format.owns(format.name))
-      .map(({ queue, job: { name, payload }, why }) => ({
+      .map(({ queue, job: { name, payload, state }, why }) => ({
         role: queue.role,
         table: `job ${name}`,
-        [why === 'cancelled' ? 'before' : 'after']: { payload },
+        [why === 'cancelled' ? 'before' : 'after']: { payload, failed: state === 'failed' },
       }));
     const numbers = this.jobs.flatMap(({ job }) => /(?<=^|:)\d{5,}$/.exec(job.id) ?? []);
     return { changes: [...others, ...rows], ids: [...idsOf({ changes: own }), ...numbers] };
@@ -123,12 +129,17 @@ export class CausedWork {
     const lanes = this.jobs.filter(
       (lane) => lane.queue === queue && !(lane.stored === undefined && (showsEnd || lane.job.isAnonymous)),
     );
+    const fetched = lanes.filter(({ isTaken, stored }) => isTaken && stored === 'ready');
     const attemptsBefore = this.#attempts;
     // Of equal elements, the oldest is gone first.
     for (const lane of lanes.toReversed()) {
       const at = unmatched.findIndex(({ id }) => id === lane.job.id);
       this.#setState(lane, at < 0 ? undefined : unmatched.splice(at, 1)[0]!.state);
     }
+    // A poll may return several rows, of which the worker claims one.
+    if (custom === 'table' && fetched.some(({ stored }) => stored === 'active'))
+      for (const lane of fetched)
+        if (lane.stored === 'ready' && lane.counts.size === 0 && !lane.hasSteps) lane.putBack();
     if (custom === 'table' && step.queue?.use === 'fetch')
       this.#takeFetched(lanes, step, rowCountOf(step) - (this.#attempts - attemptsBefore));
     for (const job of unmatched) {

@@ -68,6 +68,11 @@ export class JobLane extends Lane {
     this.resume(nowMs);
   }
 
+  putBack(): void {
+    this.attempts--;
+    this.isTaken = false;
+  }
+
   resume(nowMs: number): void {
     this.isQuiet = false;
     this.resumedMs = nowMs;

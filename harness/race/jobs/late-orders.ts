@@ -83,9 +83,24 @@ export function latestOrders(execution: Execution, requests: Order): Order[] {
   return (lanes.length > 1 ? [lanes, lanes.toReversed()] : [lanes]).map((rest) => [...requests, ...rest]);
 }
 
-/** A unit is interrupted if it has to wait for another's lock. */
-export function isUninterrupted({ steps }: Execution): boolean {
-  const unitOf = (step: LaneStep | undefined): string => `${step?.request} ${step?.isLate} ${step?.attempt}`;
-  const starts = steps.filter((step, at) => unitOf(step) !== unitOf(steps[at - 1]));
-  return new Set(starts.map(unitOf)).size === starts.length;
+/**
+ * Jobs that share a connection or a lock cannot always be kept apart. Their execution still counts as serial if it is
+ * conflict-serializable, apart from failed attempts to get a lock.
+ */
+export function isSerializable({ steps: all }: Execution): boolean {
+  const isRetried = (step: LaneStep, at: number): boolean =>
+    step.exchange.connection.protocol === 'redis' &&
+    /^(null|0)$/.test(step.exchange.reply?.summary ?? '') &&
+    all.slice(at + 1).find(({ request }) => request === step.request)?.shape === step.shape;
+  const unitOf = ({ request, isLate, attempt }: LaneStep): string => `${request} ${isLate} ${attempt}`;
+  const steps = all.filter((step, at) => !isRetried(step, at));
+  const predecessors = new Map(steps.map((step) => [unitOf(step), new Set<string>()]));
+  for (const [at, step] of steps.entries())
+    for (const earlier of steps.slice(0, at))
+      if (unitOf(earlier) !== unitOf(step) && earlier.footprint.conflictsWith(step.footprint))
+        predecessors.get(unitOf(step))!.add(unitOf(earlier));
+  for (let { size } = predecessors; size > 0; size--)
+    for (const [unit, earlier] of predecessors)
+      if (![...earlier].some((one) => predecessors.has(one))) predecessors.delete(unit);
+  return predecessors.size === 0;
 }

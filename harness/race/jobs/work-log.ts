@@ -1,6 +1,8 @@
 /** Sums up what became of the jobs and webhooks in all executions of a race. */
+
 import type { RaceOrder } from '../../store/race-record.ts';
-import type { Execution } from '../execution.ts';
+import type { Execution, LaneStep } from '../execution.ts';
+import type { Lane } from '../lane.ts';
 import type { Profile } from '../profile.ts';
 import { JobLane } from './job-lane.ts';
 import { firstSilenceMs } from './workers.ts';
@@ -15,9 +17,26 @@ export const oneAtATimeTitle = 'some jobs could not overlap, because the worker 
 export const silenceTitle = `jobs were taken to have ended after ${firstSilenceMs.otherwise / 1000} s without a statement`;
 export const pollTitle = 'waiting for polls';
 
+export const claimsTitle = 'the statements that claim and finish a job were not raced';
+
+/** The steps of a job or webhook that precede a conflicting write or commit of its cause. */
+export const earlySteps = ({ steps }: Execution, { request, origin }: Lane): LaneStep[] =>
+  steps.filter(
+    (step, at) =>
+      step.request === request &&
+      steps
+        .slice(at)
+        .some(
+          (later) =>
+            later.request === origin!.cause.request &&
+            later.kind !== 'read' &&
+            later.footprint.conflictsWith(step.access),
+        ),
+  );
+
 export class WorkLog {
-  /** The work that needed another attempt without any fault. */
-  readonly retried = new Set<string>();
+  /** Each with whether a serial order has it too, in which case no race causes it. */
+  readonly #symptoms = new Map<string, boolean>();
   readonly #raced = new Set<string>();
   /** By name. */
   readonly #whyNot = new Map<string, string>();
@@ -25,9 +44,10 @@ export class WorkLog {
   readonly #byPayload = new Set<string>();
   readonly #silent = new Set<string>();
   readonly #full = new Set<string>();
-  readonly #retriedInSerial = new Set<string>();
+  readonly #tables = new Set<string>();
 
-  add({ work, steps }: Execution, { isSerial, fault }: RaceOrder): void {
+  add(execution: Execution, { isSerial, fault }: RaceOrder): void {
+    const { work, steps } = execution;
     if (fault !== undefined) return;
     for (const lane of work.lanes.filter(({ attempts }) => attempts > 0)) {
       const { name } = lane.origin;
@@ -39,13 +59,18 @@ export class WorkLog {
       if (!isJob) continue;
       if (!lane.queue.format.showsEnd) this.#silent.add(lane.queue.name);
       if (lane.hasWaitedForWorker) this.#full.add(name);
-      if (lane.attempts > 1 && !this.#retriedInSerial.has(name))
-        (isSerial ? this.#retriedInSerial : this.retried).add(name);
+      if (lane.queue.format.custom === 'table') this.#tables.add(lane.queue.name);
+      const symptom = symptomOf(lane, execution);
+      if (symptom !== undefined && !this.#symptoms.get(symptom)) this.#symptoms.set(symptom, isSerial);
     }
     for (const { job, why } of work.unrun) {
       if (why === 'no write') this.#byPayload.add(`job ${job.name}`);
       else if (why !== 'cancelled') this.#unrun.add(`job ${job.name}, ${reasons[why]}`);
     }
+  }
+
+  get notes(): string[] {
+    return [...this.#symptoms].flatMap(([symptom, isUsual]) => (isUsual ? [] : [symptom]));
   }
 
   get raced(): string[] {
@@ -61,6 +86,7 @@ export class WorkLog {
     const slow = [...pollWaitsMs].filter(([, ms]) => ms >= minShownWaitMs);
     return {
       [oneAtATimeTitle]: [...this.#full],
+      [claimsTitle]: [...this.#tables],
       [silenceTitle]: [...this.#silent],
       'compared by their payloads, because they wrote nothing': [...this.#byPayload],
       'ran within a request in the serial orders too, because it seemed to wait for them':
@@ -70,4 +96,13 @@ export class WorkLog {
       ),
     };
   }
+}
+
+function symptomOf(lane: JobLane, execution: Execution): string | undefined {
+  const { origin, stored, attempts, queue, job } = lane;
+  if (stored === 'failed') return `${origin.name} fails in some orders, and is not retried`;
+  if (attempts > 1) return `${origin.name} fails in some orders, and relies on its retry`;
+  if (!queue.writingJobs.has(job.name) && earlySteps(execution, lane).length > 0)
+    return `${origin.name} can read before its request has finished writing; it writes nothing, so its effect was not compared`;
+  return undefined;
 }

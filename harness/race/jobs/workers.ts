@@ -1,9 +1,9 @@
 /** Lets the real workers take the jobs of an execution, one fetch at a time, and waits for what they do. */
 
-import type { Lane } from '../lane.ts';
 import { nowMs } from '../../support/time.ts';
 import { Undrained } from '../errors.ts';
 import type { ExecutionOptions } from '../execution-options.ts';
+import type { Lane } from '../lane.ts';
 import type { Progress } from '../progress.ts';
 import type { Gate } from '../queues/gate.ts';
 import { mayBlock } from '../queues/queue.ts';
@@ -27,8 +27,8 @@ export class Workers {
   readonly #progress: Progress;
   readonly #gate: Gate;
   readonly #lanes: () => Lane[];
-  readonly #behindStep = new Set<JobLane>();
-  #running = 0;
+  /** The jobs that could not start, each with the condition for another try. */
+  readonly #waiting = new Map<JobLane, () => boolean>();
 
   constructor(options: ExecutionOptions, work: CausedWork, progress: Progress, lanes: () => Lane[]) {
     this.#lanes = lanes;
@@ -42,39 +42,67 @@ export class Workers {
     return Math.max(this.#options.testbed.hangMs, this.#options.withinMs ?? 0);
   }
 
-  /** Resolves to false if the worker has no free slot. A fetch may also take older jobs, or a batch. @throws Undrained */
-  async start(lane: JobLane): Promise<boolean> {
-    const { time, profile } = this.#options;
-    const { queue, job } = lane;
+  /** Lets the worker fetch until it has the job, or has to wait. It may also take older jobs, or a batch. @throws Undrained */
+  async start(lane: JobLane): Promise<void> {
+    const { time, testbed } = this.#options;
     const startMs = nowMs(time);
-    for (let sinceMs = startMs; !lane.isTaken; ) {
-      const running = this.#work.jobs.filter((other) => other.queue === queue && other.isRunning);
-      const load = [job.channel, ...running.map((other) => other.job.channel).sort()].join('\n');
-      const waitedMs = nowMs(time) - sinceMs;
-      const patienceMs = profile.fullWorkers.has(load) ? 0 : freeSlotMs + queue.pollMs;
+    let changedMs = startMs;
+    let fetchedMs = startMs;
+    while (!lane.isTaken && !lane.isLeft) {
       const { count } = this.#progress;
-      if (this.#isBehindStep(lane)) {
-        this.#behindStep.add(lane);
-        return false;
-      }
-      if (this.#fetchFor(lane)) {
-        if (running.length === 0) this.#recordPollWait(lane, waitedMs);
+      const isWorkerFree = this.#runningBeside(lane).length === 0;
+      if (!this.#isBehindStep(lane) && this.#fetchFor(lane)) {
+        if (isWorkerFree) this.#recordPollWait(lane, nowMs(time) - fetchedMs);
         await this.settle();
-        if (running.length === 0 || count !== this.#progress.count) sinceMs = nowMs(time);
-      } else if (running.length > 0 && waitedMs >= patienceMs) {
-        if (!(await this.#progress.staysSilent(silenceMs, 0)) || this.#canFetch(lane, waitedMs - patienceMs)) continue;
-        if (this.#isBehindStep(lane)) continue;
-        profile.fullWorkers.add(load);
-        lane.hasWaitedForWorker = true;
-        return false;
-      } else await this.#tick();
-      if (lane.isTaken || running.length > 0) continue;
-      lane.isLeft = queue.isExhaustedSince(startMs);
-      if (lane.isLeft) break;
+        fetchedMs = nowMs(time);
+      } else if (await this.#mustWait(lane, nowMs(time) - changedMs)) return;
+      else await this.#tick();
+      if (count !== this.#progress.count) changedMs = nowMs(time);
+      if (lane.isTaken || !isWorkerFree) continue;
+      // A scheduled job may occupy the worker.
+      if (nowMs(time) - fetchedMs > freeSlotMs + lane.queue.pollMs) testbed.traffic.release();
+      lane.isLeft = lane.stored === 'ready' && lane.queue.isExhaustedSince(changedMs) && lane.origin.cause.isDone;
       if (nowMs(time) - startMs > this.limitMs) throw this.#undrained(lane);
     }
+    lane.hasMoved = true;
     await this.settle();
-    return true;
+  }
+
+  /** Whether another lane has to move before the job can start. */
+  async #mustWait(lane: JobLane, waitedMs: number): Promise<boolean> {
+    const { queue, job, origin } = lane;
+    const { fullWorkers } = this.#options.profile;
+    const waitUntil = (isOver: () => boolean): true => {
+      this.#waiting.set(lane, isOver);
+      lane.waitsForWorker = true;
+      return true;
+    };
+    if (this.#isBehindStep(lane)) return waitUntil(() => !this.#isBehindStep(lane));
+    const running = this.#runningBeside(lane);
+    // Its cause may have yet to notify the worker.
+    if (running.length === 0 && !(queue.format.custom === 'table' && origin.cause.hasSteps)) return false;
+    const { position } = origin.cause;
+    const load = [
+      job.channel,
+      job.name,
+      running.length === 0 ? position : running.map((other) => other.job.channel).sort(),
+    ].join('\n');
+    const overdueMs = waitedMs - (fullWorkers.has(load) ? 0 : freeSlotMs + queue.pollMs);
+    if (overdueMs < 0 || (job.dueMs ?? 0) + freeSlotMs > Date.now()) return false;
+    if (
+      !(await this.#progress.staysSilent(silenceMs, 0)) ||
+      this.#canFetch(lane, overdueMs) ||
+      this.#isBehindStep(lane)
+    )
+      return false;
+    fullWorkers.add(load);
+    if (running.length === 0) return waitUntil(() => origin.cause.position !== position || origin.cause.isDone);
+    lane.hasWaitedForWorker = true;
+    return waitUntil(() => running.some(({ isRunning }) => !isRunning));
+  }
+
+  #runningBeside(lane: JobLane): JobLane[] {
+    return this.#work.jobs.filter((other) => other.queue === lane.queue && other.isRunning);
   }
 
   /** Before the step is added to its lane. */
@@ -106,12 +134,7 @@ export class Workers {
       lane.isQuiet = true;
       if (!this.isFaulted && (lane.stored !== 'active' || isCrowded)) profile.quiet.add(place);
     }
-    const running = this.#work.jobs.filter(({ isRunning }) => isRunning).length;
-    for (const lane of this.#work.jobs.filter(({ waitsForWorker }) => waitsForWorker)) {
-      if (this.#isBehindStep(lane)) this.#behindStep.add(lane);
-      else if (this.#behindStep.delete(lane) || running < this.#running || running === 0) lane.waitsForWorker = false;
-    }
-    this.#running = running;
+    for (const [lane, isOver] of this.#waiting) if (isOver() && this.#waiting.delete(lane)) lane.waitsForWorker = false;
   }
 
   /**

@@ -8,10 +8,14 @@ export interface Job {
   readonly id: string;
   /** Another job may have the same id, as do two equal elements of a list. */
   readonly isAnonymous?: boolean;
+  /** The queue drops or merges other jobs with its key. */
+  readonly isUnique?: boolean;
   readonly name: string;
   readonly payload: Data;
   /** A fetch can take the job only if it has this channel. Absent if any fetch can. */
   readonly channel?: string | undefined;
+  /** On the wall clock, for a job with a short delay. */
+  readonly dueMs?: number;
   /** `delayed` is also the state of a job that waits for its retry. */
   readonly state: 'ready' | 'delayed' | 'active' | 'done' | 'failed';
 }

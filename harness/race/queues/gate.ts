@@ -1,5 +1,7 @@
 /** Runs the statements of queues that are no steps. While it is closed, it holds the fetches, so that no job starts unseen. */
+
 import type { Exchange, ProxiedConnection } from '../../databases/statements/exchange.ts';
+import { encodeCommand } from '../../databases/statements/redis.ts';
 import { nowMs, type Time } from '../../support/time.ts';
 import type { Step } from '../step.ts';
 import { mayBlock } from './queue.ts';
@@ -76,6 +78,7 @@ export class Gate {
     if (step === undefined) return;
     const { queue, use } = step.queue!;
     this.#sent.delete(exchange);
+    if (mayBlock(step) && reissueIfEndless(exchange)) return;
     if (use === 'fetch') queue.onFetched(step, nowMs(this.#time));
     this.#inspections++;
     if (use === 'fetch' || (step.kind !== 'read' && !exchange.connection.isInTransaction)) await this.inspect?.(step);
@@ -87,4 +90,12 @@ export class Gate {
     for (const exchange of this.#sent.keys()) if (exchange.connection.isClosed) this.#sent.delete(exchange);
     return [...this.#sent.values()];
   }
+}
+
+/** A restore ends blocking pops. Without a timeout, the worker expects no empty reply, so it only sees a longer wait. */
+function reissueIfEndless({ connection, statements, reply }: Exchange): boolean {
+  const { text, parameters } = statements[0]!;
+  if (!text.startsWith('B') || reply!.summary !== 'null' || Number(parameters.at(text === 'BLMPOP' ? 0 : -1)) !== 0)
+    return false;
+  return connection.reissue?.(Buffer.from(encodeCommand([text, ...parameters.map(String)]))) ?? false;
 }

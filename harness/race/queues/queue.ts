@@ -56,7 +56,9 @@ export class Queue {
   }
 
   jobsIn(changes: readonly RowChange[], side: 'before' | 'after'): Job[] {
-    const own = changes.filter((change) => change[side] && (this.owns(change) || change.table === this.format.name));
+    const own = changes.filter(
+      (change) => change[side] && !isMessage(change) && (this.owns(change) || change.table === this.format.name),
+    );
     return this.format.jobsIn(own.map((change) => ({ name: subjectOf(change), row: change[side]! })));
   }
 
@@ -106,7 +108,10 @@ export class Queue {
   }
 }
 
-function subjectOf({ table, before, after }: RowChange): string {
+const isMessage = ({ table = '' }: RowChange): boolean => /^(PUBLISH|NOTIFY) /.test(table);
+
+function subjectOf(change: RowChange): string {
+  const { table, before, after } = change;
   const { key, channel } = (after ?? before)!;
-  return String(table === undefined ? key : /^(PUBLISH|NOTIFY) /.test(table) ? channel : table);
+  return String(table === undefined ? key : isMessage(change) ? channel : table);
 }

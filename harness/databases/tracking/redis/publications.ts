@@ -2,10 +2,12 @@
  * Collects published messages with MONITOR, which also reports transactions and scripts. A subscription would change the
  * number of receivers that PUBLISH returns. The monitor of ioredis does not undo escapes, so this reads a socket.
  */
+
 import { randomUUID } from 'node:crypto';
 import { connect, type Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 import type { Redis } from 'ioredis';
+import { encodeCommand } from '../../statements/redis.ts';
 import type { Message } from '../messages.ts';
 import { dataOfBytes } from '../values.ts';
 import { bytesOf } from './keys.ts';
@@ -19,9 +21,6 @@ function unescaped(text: string): string {
   );
   return dataOfBytes(bytesOf(bytes));
 }
-
-const encoded = (words: readonly string[]): string =>
-  `*${words.length}\r\n${words.map((word) => `$${Buffer.byteLength(word)}\r\n${word}\r\n`).join('')}`;
 
 export class Publications {
   /** The server's error, if it has disabled MONITOR. */
@@ -61,9 +60,9 @@ export class Publications {
       if (match === null) this.#onLine(line);
       else this.#messages.push({ channel: unescaped(match[1]!), message: unescaped(match[2]!) });
     });
-    socket.write(encoded(['AUTH', username || 'default', password ?? '']));
+    socket.write(encodeCommand(['AUTH', username || 'default', password ?? '']));
     await this.#nextLine();
-    socket.write(encoded(['MONITOR']));
+    socket.write(encodeCommand(['MONITOR']));
     const reply = await this.#nextLine();
     this.refusal = reply === '+OK' ? undefined : reply.slice(1);
   }

@@ -30,7 +30,8 @@ export const bullmq: Recognizer = (fetch) => {
       const keys = keysOf(statement);
       if (!keys.some(owns)) return undefined;
       if (fetchedQueue(statement) !== undefined) return 'fetch';
-      return keys.some((key) => key.endsWith(':id')) ? 'enqueue' : 'other';
+      const has = (kind: string): boolean => keys.some((key) => key.endsWith(`:${kind}`));
+      return has('id') && !has('repeat') ? 'enqueue' : 'other';
     },
     channelsOf: (statement) => [fetchedQueue(statement)!],
     counterOf: (channel) => `${channel}:id`,
@@ -40,17 +41,27 @@ export const bullmq: Recognizer = (fetch) => {
 
 function jobsIn(data: QueueData, prefix: string): Job[] {
   const jobs = data.flatMap(({ name: key, row }): Job | [] => {
-    const { name, data: payload, opts, delay, finishedOn, returnvalue } = fieldsIn(row.value);
+    const { name, data: payload, opts, deid, delay, timestamp, finishedOn, returnvalue } = fieldsIn(row.value);
     const channel = prefix === 'bull' ? key.split(':', 2).join(':') : prefix;
     const id = key.slice(channel.length + 1);
     // A scheduler's jobs have no cause in a request.
     if (opts === undefined || id.startsWith('repeat:')) return [];
     const isIn = (list: string): boolean => membersOf(data, `${channel}:${list}`).includes(id);
-    const job = { id: key, name: String(name), payload: parsed(payload), channel };
+    const job = {
+      id: key,
+      name: String(name),
+      payload: parsed(payload),
+      channel,
+      isUnique: deid !== undefined || /\D/.test(id),
+    };
     if (finishedOn !== undefined) return { ...job, state: returnvalue === undefined ? 'failed' : 'done' };
     if (isIn('active')) return { ...job, state: 'active' };
     const isDelayed = isIn('waiting-children') || (isIn('delayed') && Number(delay) > maxAwaitedDelayMs);
-    return { ...job, state: isDelayed ? 'delayed' : 'ready' };
+    return {
+      ...job,
+      ...(isIn('delayed') && { dueMs: Number(timestamp) + Number(delay) }),
+      state: isDelayed ? 'delayed' : 'ready',
+    };
   });
   return jobs.sort((a, b) => a.id.localeCompare(b.id, 'en', { numeric: true }));
 }

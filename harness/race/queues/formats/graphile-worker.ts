@@ -38,6 +38,7 @@ export const graphileWorker: Recognizer = ({ text: fetch }) => {
           id: String(row.id),
           name: `task ${row.task_id}`,
           channel: String(row.task_id),
+          isUnique: row.key !== null,
           payload: parsed(row.payload),
           state: stateOf(row),
         })),

@@ -32,6 +32,7 @@ export const pgBoss: Recognizer = ({ text: fetch }) => {
           id: String(row.id),
           name: String(row.name),
           channel: String(row.name),
+          isUnique: row.singleton_key !== null || (row.policy ?? 'standard') !== 'standard',
           payload: parsed(row.data),
           state: states[String(row.state)] ?? (isDueSoon(row.start_after) ? 'ready' : 'delayed'),
         })),

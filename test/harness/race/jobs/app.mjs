@@ -36,6 +36,10 @@ const jobs = {
     query(`update invoices set title = 'draft' where id = $1 ${fixed ? 'and title is null' : ''}`, id),
   restock: ({ fixed }) => query(`update products set stock = stock + 5 ${fixed ? 'where stock = 100' : ''}`),
   notify: ({ key }) => call('/notices', key === 'random' ? randomUUID() : key),
+  async lookUp({ id }) {
+    check((await query('select id from invoices where id = $1', id)).length === 1);
+  },
+  copy: () => query('update products set price = stock'),
   five: fiveStatements,
   silent: async () => undefined,
   broken: () => query('select missing from tags'),
@@ -46,11 +50,15 @@ const routes = {
   async enqueue({ job, attempts = 1, ...data }) {
     await queue.add(job, data, { attempts: Number(attempts) });
   },
-  async invoice({ fixed, attempts = 1 }) {
-    const enqueue = (invoice) => queue.add('mail', invoice, { attempts: Number(attempts) });
+  async invoice({ fixed, job = 'mail', attempts = 1 }) {
+    const enqueue = (invoice) => queue.add(job, invoice, { attempts: Number(attempts) });
     await (fixed ? transaction(newInvoice).then(enqueue) : transaction(() => newInvoice().then(enqueue)));
   },
   tag: jobs.tag,
+  async sell() {
+    await query('update products set stock = stock - 1');
+    await queue.add('copy', {}, { jobId: 'only', removeOnComplete: true });
+  },
   async price(data) {
     await query('update products set price = $1', data.price);
     return { job: (await queue.add('reprice', data)).id };

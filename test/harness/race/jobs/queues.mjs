@@ -85,8 +85,9 @@ export const queues = {
       inEachSlot(() => {
         const connection = redis.duplicate();
         void repeat(async () => {
-          const popped = await connection.brpop('todo', 0);
-          if (popped) await run(...Object.values(JSON.parse(popped[1])));
+          // Without a timeout, the reply is never empty.
+          const [, job] = (await connection.brpop('todo', 0)) ?? process.exit(1);
+          await run(...Object.values(JSON.parse(job)));
           return true;
         });
       }),

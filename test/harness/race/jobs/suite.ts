@@ -46,6 +46,8 @@ export const groups: Readonly<Record<string, Group>> = {
     cases: {
       ...common,
       ...withRequest,
+      'fails-without-a-write': ['early job in job lookUp.failed', race('invoice?job=lookUp')],
+      'dropped-as-duplicate': ['mixed writes in products.price', twice('sell')],
       'saved-by-retry': ['note: job mail fails in some orders', race('invoice?attempts=2')],
       'stale-write': ['stale write in products.price', race('price?price=20', 'price?price=30')],
       'no-stale-write': ['pass: job reprice', race('price?price=20&fixed=1', 'price?price=30&fixed=1')],
@@ -65,19 +67,42 @@ export const groups: Readonly<Record<string, Group>> = {
   },
   embedded: { queue: 'bullmq', workers: 'embedded', cases: { ...common, ...withRequest } },
   'one slot': { queue: 'bullmq', slots: 1, cases: { 'two-jobs': ['pass: job tag', twice('enqueue?job=tag')] } },
-  'no worker': { queue: 'bullmq', workers: 0, cases: { 'before-commit': ['undecided: a single request .* jobs enqueued in', race('invoice')] } },
+  'no worker': {
+    queue: 'bullmq',
+    workers: 0,
+    cases: { 'before-commit': ['undecided: a single request .* jobs enqueued in', race('invoice')] },
+  },
   'pg-boss': { queue: 'pg-boss', cases: common },
   'graphile-worker': { queue: 'graphile-worker', cases: common },
   celery: { queue: 'celery', slots: 2, cases: common },
-  'celery with one slot': { queue: 'celery', slots: 1, cases: { 'two-jobs': ['pass: job tag', twice('enqueue?job=tag')] } },
+  'celery with one slot': {
+    queue: 'celery',
+    slots: 1,
+    cases: { 'two-jobs': ['pass: job tag', twice('enqueue?job=tag')] },
+  },
   rq: { queue: 'rq', workers: 2, cases: common },
   sidekiq: { queue: 'sidekiq', cases: common },
-  list: { queue: 'list', cases: { ...common, 'slow-job': ['check-then-act in tags', race('enqueue?job=slowTag', 'tag')] } },
+  list: {
+    queue: 'list',
+    cases: { ...common, 'slow-job': ['check-then-act in tags', race('enqueue?job=slowTag', 'tag')] },
+  },
   table: { queue: 'table', cases: { ...overlapping, 'in-transaction': ['pass: job mail', race('invoice')] } },
-  outbox: { queue: 'outbox', workers: 'embedded', cases: { ...withRequest, 'two-jobs': ['pass: job tag', twice('enqueue?job=tag')] } },
+  outbox: {
+    queue: 'outbox',
+    workers: 'embedded',
+    cases: { ...withRequest, 'two-jobs': ['pass: job tag', twice('enqueue?job=tag')] },
+  },
   declared: { queue: 'declared', declared: ['letters'], cases: withRequest },
-  misspelt: { queue: 'declared', declared: ['leters'], cases: { 'two-jobs': ["undecided: 'queues' lists db/leters", twice('enqueue?job=tag')] } },
-  'turned off': { queue: 'table', declared: false, cases: { 'two-jobs': ['pass: ; not raced: jobs of the role worker', twice('enqueue?job=tag')] } },
+  misspelt: {
+    queue: 'declared',
+    declared: ['leters'],
+    cases: { 'two-jobs': ["undecided: 'queues' lists db/leters", twice('enqueue?job=tag')] },
+  },
+  'turned off': {
+    queue: 'table',
+    declared: false,
+    cases: { 'two-jobs': ['pass: ; not raced: jobs of the role worker', twice('enqueue?job=tag')] },
+  },
   'lost replies': {
     queue: 'bullmq',
     nemesis: ['lost-reply'],
@@ -88,23 +113,46 @@ export const groups: Readonly<Record<string, Group>> = {
       'new-key': ['duplicate effect in notice', race('enqueue?job=notify&attempts=3&key=random')],
     },
   },
-  kills: { queue: 'bullmq', nemesis: ['kill'], cases: { ...redelivered, 'lost-job': ['lost job', race('invoice?fixed=1')] } },
-  'kills without redelivery': { queue: 'list', nemesis: ['kill'], cases: { 'lost-job': ['lost job', race('enqueue?job=restock')] } },
+  kills: {
+    queue: 'bullmq',
+    nemesis: ['kill'],
+    cases: { ...redelivered, 'lost-job': ['lost job', race('invoice?fixed=1')] },
+  },
+  'kills without redelivery': {
+    queue: 'list',
+    nemesis: ['kill'],
+    cases: { 'lost-job': ['lost job', race('enqueue?job=restock')] },
+  },
   'kills with slow redelivery': {
     queue: 'graphile-worker',
     nemesis: ['kill'],
     cases: { idempotent: ['undecided: after a kill, the queue did not drain', redelivered.idempotent[1]] },
   },
-  'outbox with faults': { queue: 'outbox', nemesis: ['kill', 'lost-reply'], cases: { ...redelivered, 'in-transaction': ['pass: job mail', race('invoice')] } },
+  'outbox with faults': {
+    queue: 'outbox',
+    nemesis: ['kill', 'lost-reply'],
+    cases: { ...redelivered, 'in-transaction': ['pass: job mail', race('invoice')] },
+  },
 };
 
 const python = ['/usr/bin/python3', '-B', 'tasks.py'];
-const commands: Readonly<Record<string, readonly string[]>> = { celery: python, rq: python, sidekiq: ['ruby', 'app.rb'] };
+const commands: Readonly<Record<string, readonly string[]>> = {
+  celery: python,
+  rq: python,
+  sidekiq: ['ruby', 'app.rb'],
+};
 
 export function systemOf({ queue, workers = 1, slots = 4, declared, cases, environment: more }: Group) {
   const command = commands[queue] ?? [process.execPath, 'app.mjs'];
   const database = { DATABASE_URL: '{{urls.db}}' };
-  const environment = { ...database, ...more, REDIS_URL: '{{urls.redis}}', API_URL: '{{urls.api}}', QUEUE: queue, SLOTS: `${slots}` };
+  const environment = {
+    ...database,
+    ...more,
+    REDIS_URL: '{{urls.redis}}',
+    API_URL: '{{urls.api}}',
+    QUEUE: queue,
+    SLOTS: `${slots}`,
+  };
   const dependsOn = ['db', 'migrate', 'redis', 'api'];
   const webhook = { to: 'app', path: '/paid?charge={{response.id}}&fixed={{query.fixed}}' };
   const mock = {
@@ -123,7 +171,11 @@ export function systemOf({ queue, workers = 1, slots = 4, declared, cases, envir
     redis: { service: 'redis' },
     api: { mock },
     migrate: { once: true, dependsOn: ['db'], command: [process.execPath, 'migrate.mjs'], environment: database },
-    app: { dependsOn, command, environment: { ...environment, PORT: '{{clientPort}}', WORKS: workers === 'embedded' ? 'yes' : '' } },
+    app: {
+      dependsOn,
+      command,
+      environment: { ...environment, PORT: '{{clientPort}}', WORKS: workers === 'embedded' ? 'yes' : '' },
+    },
     ...(Number(workers) > 0 && { worker }),
   };
   const races = Object.fromEntries(Object.entries(cases).map(([name, [, one]]) => [name, one]));
