@@ -19,6 +19,8 @@ export interface RowChange {
   readonly generated?: readonly string[];
   /** When the Redis key in `after` expires, on the wall clock. */
   readonly expiresAtMs?: number;
+  /** It stands for a job that is compared by its payload. */
+  readonly isJob?: boolean;
   /** Present for a call to a mock. */
   readonly call?: { readonly idempotencyKey: string | undefined };
 }

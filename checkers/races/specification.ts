@@ -6,7 +6,7 @@ import { LaterReads } from './later-reads.ts';
 import { type OpaqueValue, opaqueValuesIn } from './opaque.ts';
 import type { Outcome, SerialOutcome } from './outcome.ts';
 import { type ErrorRemark, errorRemarks, mayStandFor } from './refusals.ts';
-import { bookkeepingTolerances, cacheTolerances, type Tolerance } from './tolerances.ts';
+import { bookkeepingTolerances, cacheTolerances, jobTolerances, type Tolerance } from './tolerances.ts';
 import { gainedCookies, hasRemovedRow, isPlainRemoval, isSecondWinner } from './winners.ts';
 
 /** A harmless difference from the serial order. */
@@ -159,7 +159,9 @@ export class Specification {
       inRows &&
       [
         ...(this.#isLenient ? bookkeepingTolerances(outcome, serial, this.#knownReads) : []),
-        ...(outcome.faulted === undefined ? cacheTolerances(outcome, serial) : []),
+        ...(outcome.faulted === undefined
+          ? [...cacheTolerances(outcome, serial), ...jobTolerances(outcome, serial)]
+          : []),
       ].find(({ reduce }) => !baseline.compare(reduce(outcome), reduce(serial), scope));
     if (inRows !== undefined && tolerance === undefined) return undefined;
 

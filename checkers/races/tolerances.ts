@@ -4,7 +4,7 @@ import type { LaterReads } from './later-reads.ts';
 import { isAmong, isRead, type Outcome, type RowChange, type SerialOutcome, withoutChanges } from './outcome.ts';
 
 export interface Tolerance {
-  readonly kind: 'time-of-change' | 'log' | 'session' | 'cache';
+  readonly kind: 'time-of-change' | 'log' | 'session' | 'cache' | 'merged-jobs';
   /** Removes what may differ. */
   reduce(outcome: Outcome): Outcome;
   /** What later reads must show, beside equal answers. Absent if the tolerance applies without any read. */
@@ -49,4 +49,16 @@ export function cacheTolerances(outcome: Outcome, serial: SerialOutcome): Tolera
     );
   }
   return [{ kind: 'cache', reduce: (one) => withoutChanges(one, isCached), isShownBy }];
+}
+
+/** An application may debounce equal jobs. More of them than in the serial order are still a violation. */
+export function jobTolerances(outcome: Outcome, serial: Outcome): Tolerance[] {
+  const jobsIn = ({ changes }: Outcome): RowChange[] => changes.filter(({ isJob }) => isJob);
+  function reduce(one: Outcome): Outcome {
+    const copies = [...Map.groupBy(jobsIn(one), (job) => JSON.stringify(job)).values()].flatMap((equal) =>
+      equal.slice(1),
+    );
+    return withoutChanges(one, (change) => copies.includes(change));
+  }
+  return jobsIn(outcome).length < jobsIn(serial).length ? [{ kind: 'merged-jobs', reduce }] : [];
 }

@@ -189,7 +189,7 @@ export class Execution implements Scheduler, Trace {
     this.#current = lane;
     if (lane instanceof JobLane && !lane.hasMoved) {
       await this.#workers.start(lane);
-      (lane.next ?? event).footprint.writes.add(lane.queue.name);
+      (lane.next ?? event).footprint.reads.add(lane.queue.name);
       if (!lane.hasMoved || lane.next === undefined) return;
     }
     const step = lane.next;

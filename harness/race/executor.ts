@@ -141,8 +141,10 @@ export class Executor {
     } catch (error) {
       if (!(error instanceof Undrained)) throw error;
       error.evidence = { ...lanesOf(execution, race), sections: [] };
-      // The crash of a worker is a finding of its own.
-      if (testbed.crashes.length === crashes || order.isSerial) throw error;
+      const crash = testbed.crashes[crashes];
+      if (crash !== undefined) error.message = `${crash.node} terminated with ${crash.how}, and ${error.message}`;
+      // If only concurrency causes it, the crash is a finding of its own.
+      if (crash === undefined || order.isSerial) throw error;
     }
     return { execution, turns };
   }

@@ -5,7 +5,7 @@ import { formatList } from '../diagnosis/grammar.ts';
 import type { RaceFault, RaceFinding, RaceOrder, RaceSettings } from '../store/race-record.ts';
 import { counted } from '../support/format.ts';
 import { CausedByIdRanges, Undecided, Undrained, Unrepeatable } from './errors.ts';
-import { evidenceIn } from './evidence.ts';
+import { evidenceIn, lanesOf } from './evidence.ts';
 import { type Executed, Executor, type ExecutorOptions } from './executor.ts';
 import { idCountersIn } from './id-counters.ts';
 import { RaceInvariants } from './invariants.ts';
@@ -92,7 +92,7 @@ export class Exploration {
         'a single request cannot race by itself, and no job or webhook of it ran with success; check its worker, add another request, or test it with --nemesis kill,lost-reply',
       );
     this.#noteLeases();
-    this.#noteOverlap();
+    const overlap = this.#noteOverlap();
     try {
       if (orders !== undefined) return await this.#replay(orders);
       if (this.#executor.invariants.length > 0) await this.#checkInvariants();
@@ -102,7 +102,8 @@ export class Exploration {
       await this.#checkSerial([...this.oracle.lateOrders]);
       for (const [order, { execution }] of [...this.#serial.latest]) await this.#injectFaults(order, execution.steps);
       if (this.faults > 0) await testbed.kill();
-      for (const doubt of this.#undrained.values()) throw doubt;
+      const [doubt = overlap] = this.#undrained.values();
+      if (doubt !== undefined) throw doubt;
       // A rate limit or an expired session would have refused all later requests, which is legal but tests nothing.
       await this.#serial.repeat(complete.slice(0, 1));
       // A recorded read may well fail in the state of a race.
@@ -243,16 +244,20 @@ export class Exploration {
     for (const requests of orders) await this.#check({ isSerial: true, requests });
   }
 
-  #noteOverlap(): void {
-    const executions = Array.from(this.#serial.latest.values(), ({ execution }) => execution);
-    if (
-      this.#executor.profile.waitsForOthers.size === 0 &&
-      executions.some((one) => one.work.lanes.length > 1 && !isSerializable(one))
-    )
-      this.oracle.notes.set(
-        'overlap',
-        'the jobs of one request start together on a shared connection, so they overlap even in the serial orders, whose outcome may be the wrong one; check it with an invariant',
-      );
+  /** Returns the doubt, unless invariants make up for it. */
+  #noteOverlap(): Undecided | undefined {
+    const { profile, invariants } = this.#executor;
+    const overlapping = [...this.#serial.latest.values()].find(
+      ({ execution }) => execution.work.lanes.length > 1 && !isSerializable(execution),
+    );
+    if (overlapping === undefined || profile.waitsForOthers.size > 0) return undefined;
+    const note =
+      'jobs that start together on one connection overlap even in the serial orders, whose outcome may be the wrong one';
+    this.oracle.notes.set('overlap', note);
+    const evidence = { ...lanesOf(overlapping.execution, this.#options.race), sections: [] };
+    return invariants.length > 0
+      ? undefined
+      : new Undecided('no order separates the jobs; add an invariant that judges their data', evidence);
   }
 
   #noteLeases(): void {

@@ -188,6 +188,7 @@ export function noteOf(
       'expiring-keys': 'keys that expire',
       'time-of-change': 'the time of a change',
       log: takenForLog,
+      'merged-jobs': 'having fewer copies of a job',
       session: 'the content of a session, and the known reads then get the same answers',
       cache: 'cached values, and the known reads then get the same answers',
     }[remark.kind];

@@ -74,7 +74,7 @@ export function survey(
       const own = setters.get(entry.client) ?? new Map<string, number>();
       // Jobs do not conflict just because they share a queue.
       const access = accessOf(
-        steps.filter(({ queue }) => queue?.use !== 'enqueue' || !queue.isPure || queue.queue.format.custom === 'table'),
+        steps.filter(({ queue }) => queue?.use !== 'enqueue' || !queue.isPure || !queue.queue.isDedicated),
       );
       const written = new Set(steps.flatMap((step) => (step.kind === 'write' ? [step.shape] : [])));
       surveyed.push({

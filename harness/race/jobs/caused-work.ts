@@ -37,6 +37,7 @@ export class CausedWork {
   readonly #changes = new Map<string, readonly RowChange[]>();
   /** By connection, the names of the jobs in its transaction, for a queue that does not store them. */
   readonly #names = new Map<unknown, string[]>();
+  readonly #delayed = new Set<string>();
   #error: unknown;
 
   constructor(options: ExecutionOptions, host: Host) {
@@ -52,9 +53,7 @@ export class CausedWork {
     return this.#options.testbed.traffic.queues.all.flatMap((queue): UnrunJob[] => {
       const lanes = this.jobs.filter((lane) => lane.queue === queue);
       const on = (side: 'before' | 'after'): Job[] =>
-        queue
-          .jobsIn(this.#changes.get(queue.role) ?? [], side)
-          .filter(({ id }) => !lanes.some(({ job }) => job.id === id));
+        this.#jobsOf(queue, side).filter(({ id }) => !lanes.some(({ job }) => job.id === id));
       const isPending = ({ state }: Job): boolean => state === 'ready' || state === 'delayed';
       const without = (jobs: Job[], others: Job[]): Job[] =>
         jobs.filter((job) => isPending(job) && !others.some((other) => JSON.stringify(other) === JSON.stringify(job)));
@@ -84,11 +83,11 @@ export class CausedWork {
       queues.some((queue) => queue.owns(change)) ? 'own' : 'others',
     );
     const rows = this.unrun
-      // The rows of a table that is more than a queue are compared anyway.
-      .filter(({ queue: { format } }) => format.custom !== 'table' || format.owns(format.name))
+      .filter(({ queue }) => queue.isDedicated)
       .map(({ queue, job: { name, payload, state }, why }) => ({
         role: queue.role,
         table: `job ${name}`,
+        isJob: true,
         [why === 'cancelled' ? 'before' : 'after']: { payload, failed: state === 'failed' },
       }));
     const numbers = this.jobs.flatMap(({ job }) => /(?<=^|:)\d{5,}$/.exec(job.id) ?? []);
@@ -114,12 +113,22 @@ export class CausedWork {
         return;
       const changes = await traffic.databases.get(step.role)!.changes();
       this.#changes.set(step.role, changes);
-      for (const queue of queues) this.#update(queue, queue.jobsIn(changes, 'after'), step);
+      for (const queue of queues) this.#update(queue, this.#jobsOf(queue, 'after'), step);
       this.#names.delete(connection);
     } catch (error) {
       this.#error ??= error;
       this.#host.onChange();
     }
+  }
+
+  /** A delayed job stays delayed, however long the execution takes. Only a retry is awaited. */
+  #jobsOf(queue: Queue, side: 'before' | 'after'): Job[] {
+    return queue.jobsIn(this.#changes.get(queue.role) ?? [], side).map((job) => {
+      if (job.dueMs === undefined || this.jobs.some((lane) => lane.job.id === job.id)) return job;
+      const key = `${job.id} ${job.dueMs}`;
+      if (job.state === 'delayed') this.#delayed.add(key);
+      return this.#delayed.has(key) && job.state === 'ready' ? { ...job, state: 'delayed' } : job;
+    });
   }
 
   #update(queue: Queue, jobs: readonly Job[], step: Step): void {

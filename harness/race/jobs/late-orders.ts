@@ -33,6 +33,9 @@ export function unitsOf(executions: readonly Execution[]): Unit[] {
         const rank = execution.steps.indexOf(steps.findLast(({ kind }) => kind === 'write') ?? steps.at(-1)!);
         const unit = units.get(`${lane} ${isLate}`) ?? { lane, isLate, cause, rank, footprint: new Footprint() };
         for (const { footprint } of steps) unit.footprint.add(footprint);
+        // Which batch a job is in does not matter to a serial order.
+        for (const { queue, job } of execution.work.jobs)
+          if (!job.isUnique && queue.isDedicated) unit.footprint.reads.delete(queue.name);
         units.set(`${lane} ${isLate}`, unit);
       };
       const detached = origin === undefined ? detachedSteps(execution, lane) : [];

@@ -6,7 +6,7 @@ import type { ExecutionOptions } from '../execution-options.ts';
 import type { Lane } from '../lane.ts';
 import type { Progress } from '../progress.ts';
 import type { Gate } from '../queues/gate.ts';
-import { mayBlock } from '../queues/queue.ts';
+import { mayBlock, type Queue } from '../queues/queue.ts';
 import { whileBusy } from '../race-time.ts';
 import type { Step } from '../step.ts';
 import type { CausedWork } from './caused-work.ts';
@@ -15,6 +15,10 @@ import type { JobLane } from './job-lane.ts';
 /** The first time that a job is silent at some point, it is awaited for this long. */
 export const firstSilenceMs = { ifEndIsShown: 300, otherwise: 1500 };
 const silenceMs = 10;
+/** Where a job has ended in one execution, and continued in another. */
+const branchMs = 150;
+/** Polls that overlap, as with setInterval, would pile up until they use all connections of a pool. */
+const maxHeldPolls = 5;
 const tickMs = 2;
 /** Beyond the interval of its polls, for a busy worker to ask for another job. */
 const freeSlotMs = 300;
@@ -27,6 +31,8 @@ export class Workers {
   readonly #progress: Progress;
   readonly #gate: Gate;
   readonly #lanes: () => Lane[];
+  /** The number of blocking pops that waited before any job started. */
+  readonly #idlePops = new Map<Queue, number>();
   /** The jobs that could not start, each with the condition for another try. */
   readonly #waiting = new Map<JobLane, () => boolean>();
 
@@ -88,7 +94,7 @@ export class Workers {
       running.length === 0 ? position : running.map((other) => other.job.channel).sort(),
     ].join('\n');
     const overdueMs = waitedMs - (fullWorkers.has(load) ? 0 : freeSlotMs + queue.pollMs);
-    if (overdueMs < 0 || (job.dueMs ?? 0) + freeSlotMs > Date.now()) return false;
+    if (overdueMs < 0 || (job.dueMs ?? 0) > Date.now()) return false;
     if (
       !(await this.#progress.staysSilent(silenceMs, 0)) ||
       this.#canFetch(lane, overdueMs) ||
@@ -112,6 +118,9 @@ export class Workers {
     if (!lane.hasSteps && !this.isFaulted && (isAlone || !lane.isQuiet))
       profile.recordGap(lane.position, nowMs(time) - lane.resumedMs);
     if (lane.queue.workers.has(from)) lane.node = from;
+    // Celery fetches more jobs than it can start.
+    if (lane.isQuiet && lane.counts.size === 0 && !isAlone && this.#work.jobs.length > 1)
+      lane.hasWaitedForWorker = true;
     lane.isQuiet = false;
   }
 
@@ -119,6 +128,7 @@ export class Workers {
   async settle(): Promise<void> {
     const { time, profile } = this.#options;
     for (;;) {
+      this.#passIdlePolls(maxHeldPolls);
       if (this.#gate.isBusy) await whileBusy(time, () => this.#gate.isBusy);
       this.#work.requireIntact();
       const { jobs } = this.#work;
@@ -128,9 +138,13 @@ export class Workers {
       // At its start, a job may be silent only because it waits for another.
       const place = `${lane.position}\n${lane.counts.size === 0 && isCrowded}`;
       const firstMs = firstSilenceMs[lane.isSettled || lane.stored !== 'active' ? 'otherwise' : 'ifEndIsShown'];
+      const knownMs = lane.isSettled && profile.expectsMore(lane) ? branchMs : 0;
       const isKnown = profile.quiet.has(place) && !this.isFaulted;
-      if (!(await this.#progress.staysSilent(silenceMs, 2 * profile.gapMs(lane.position) + (isKnown ? 0 : firstMs))))
+      if (
+        !(await this.#progress.staysSilent(silenceMs, 2 * profile.gapMs(lane.position) + (isKnown ? knownMs : firstMs)))
+      )
         continue;
+      if (!isKnown && !isCrowded && this.#occupiesFetcher(lane)) continue;
       lane.isQuiet = true;
       if (!this.isFaulted && (lane.stored !== 'active' || isCrowded)) profile.quiet.add(place);
     }
@@ -159,9 +173,31 @@ export class Workers {
       }
       if (nowMs(time) - startMs > this.limitMs) throw this.#undrained(lanes[0]!);
       for (const lane of lanes) if (!lane.isRunning || this.isFaulted) this.#fetchFor(lane);
+      this.#passIdlePolls(0);
       await this.#tick();
       await onWait(nowMs(time) - startMs);
     }
+  }
+
+  /** Sends the polls of a team's own table that can find no job, if there are more than `max`. */
+  #passIdlePolls(max: number): void {
+    const polls = this.#gate.held.filter(({ queue }) => queue!.queue.format.custom === 'table');
+    const waiting = this.#work.jobs.filter(({ stored }) => stored === 'ready');
+    for (const poll of polls.length > max ? polls : [])
+      if (!waiting.some(({ queue, job }) => queue.mayTake(poll, job))) this.#gate.send(poll);
+  }
+
+  /** Most workers ask for the next job only when they have finished one. */
+  #occupiesFetcher({ queue, stored, resumedMs }: JobLane): boolean {
+    const isOverdue = nowMs(this.#options.time) - resumedMs > this.limitMs;
+    return (
+      stored === undefined && !isOverdue && !this.isFaulted && this.#heldPops(queue) < (this.#idlePops.get(queue) ?? 0)
+    );
+  }
+
+  #heldPops(queue: Queue): number {
+    return [...this.#gate.held, ...this.#gate.fetching].filter((step) => step.queue!.queue === queue && mayBlock(step))
+      .length;
   }
 
   #recordPollWait({ queue }: JobLane, ms: number): void {
@@ -184,6 +220,7 @@ export class Workers {
       const isPending = gate.fetching.some((step) => queue.mayTake(step, job));
       if (isPending || (stored !== 'ready' && !queue.format.showsEnd)) return false;
     }
+    if (!this.#idlePops.has(queue)) this.#idlePops.set(queue, this.#heldPops(queue));
     gate.send(fetch);
     return true;
   }

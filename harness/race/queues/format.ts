@@ -14,8 +14,8 @@ export interface Job {
   readonly payload: Data;
   /** A fetch can take the job only if it has this channel. Absent if any fetch can. */
   readonly channel?: string | undefined;
-  /** On the wall clock, for a job with a short delay. */
-  readonly dueMs?: number;
+  /** On the wall clock, if it has such a time. */
+  readonly dueMs?: number | undefined;
   /** `delayed` is also the state of a job that waits for its retry. */
   readonly state: 'ready' | 'delayed' | 'active' | 'done' | 'failed';
 }
@@ -59,8 +59,9 @@ export type Recognizer = (statement: Statement) => QueueFormat | undefined;
 /** A job with a delay up to this is awaited, since it could otherwise start in some executions only. */
 export const maxAwaitedDelayMs = 2000;
 
-export const isDueSoon = (time: Data | undefined): boolean =>
-  !(Date.parse(String(time)) > Date.now() + maxAwaitedDelayMs);
+export const timeIn = (value: Data | undefined): number | undefined => Date.parse(String(value)) || undefined;
+
+export const isDueSoon = (time: Data | undefined): boolean => (timeIn(time) ?? 0) <= Date.now() + maxAwaitedDelayMs;
 
 export const parsed = (value: Data | undefined): Data =>
   typeof value === 'string' ? exactJson(value) : (value ?? null);

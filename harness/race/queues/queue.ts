@@ -47,6 +47,11 @@ export class Queue {
     return `${this.role}/${this.format.name}`;
   }
 
+  /** False for a table that has more than jobs, and whose rows are compared. */
+  get isDedicated(): boolean {
+    return this.format.custom !== 'table' || this.format.owns(this.format.name);
+  }
+
   get counters(): string[] {
     return [...this.#channels].flatMap((channel) => this.format.counterOf?.(channel) ?? []);
   }

@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { overwritesIn, type Turn } from '../../../checkers/races/overwrites.ts';
 import { withoutRepeatedCalls } from '../../../checkers/races/repeated-calls.ts';
+import { Specification } from '../../../checkers/races/specification.ts';
 
 /** Two requests and then the job of one, each followed by a price. The row starts with 0. */
 function turnsOf(
@@ -48,4 +49,20 @@ test('a repeated call is excused exactly if its route and key remain', () => {
       expect(new Set(outcome.changes.map((one) => `${[one.table, one.call!.idempotencyKey]}`))).toEqual(distinct);
   });
   fc.assert(property, { seed: 1 });
+});
+
+test.each([
+  ['aa', 'a', true],
+  ['a', 'aa', false],
+  ['ab', 'a', false],
+  ['a', '', false],
+])('where a serial order enqueues the jobs "%s", the jobs "%s" are legal: %s', (expected, found, isLegal) => {
+  const outcomeOf = (jobs: string) => ({
+    changes: Array.from(jobs, (payload) => ({ role: 'db', table: 'job index', isJob: true, after: { payload } })),
+    responses: [],
+    order: [],
+    startMs: 0,
+    endMs: 0,
+  });
+  expect(new Specification([expected, expected].map(outcomeOf), []).judge(outcomeOf(found)).isLegal).toBe(isLegal);
 });

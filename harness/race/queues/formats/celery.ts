@@ -1,6 +1,6 @@
 /** Celery with Redis as its broker. */
 import type { Data, Fields } from '../../../../checkers/races/outcome.ts';
-import { fieldsIn, isDueSoon, type Job, keysOf, membersOf, parsed, type Recognizer } from '../format.ts';
+import { fieldsIn, isDueSoon, type Job, keysOf, membersOf, parsed, type Recognizer, timeIn } from '../format.ts';
 
 /** Between the name of a queue and a priority. */
 const separator = '\x06\x16';
@@ -18,6 +18,7 @@ function jobOf(message: Fields, channel: string, isFetched: boolean): Job {
     name: String(task),
     payload: Object.keys(named).length === 0 ? args : [args, named],
     channel,
+    dueMs: timeIn(eta),
     state: isDelayed ? 'delayed' : isFetched ? 'active' : 'ready',
   };
 }

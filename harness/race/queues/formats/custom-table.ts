@@ -2,7 +2,7 @@
 import type { Data, Fields } from '../../../../checkers/races/outcome.ts';
 import type { Statement } from '../../../databases/statements/exchange.ts';
 import { shapeOf } from '../../step.ts';
-import { isDueSoon, type Job, literalsIn, parsed, type QueueFormat } from '../format.ts';
+import { isDueSoon, type Job, literalsIn, parsed, type QueueFormat, timeIn } from '../format.ts';
 
 const columns = {
   name: /^((job|task|event)_?)?(name|type|kind|class)$|^(job|task|event|topic|queue_?name)$/i,
@@ -89,6 +89,7 @@ export const customTable = ({ table, polls, isDedicated }: TableOptions): QueueF
       channel: [...polls].every((poll) => /\bwhere\b.*\bqueue(_?name)?\W? ?(=|in\b)/i.test(poll))
         ? valueIn(row, columns.channel)?.toString()
         : undefined,
+      dueMs: timeIn(valueIn(row, columns.due)),
       state: stateOf(row),
     })),
 });

@@ -1,5 +1,5 @@
 import type { Fields } from '../../../../checkers/races/outcome.ts';
-import { isDueSoon, type Job, parsed, type Recognizer } from '../format.ts';
+import { isDueSoon, type Job, parsed, type Recognizer, timeIn } from '../format.ts';
 
 const fetchedSchema = (text: string): string | undefined =>
   /update "?(\w+)"?\._private_jobs as jobs\s+set\s+attempts = jobs\.attempts \+ 1/.exec(text)?.[1];
@@ -40,6 +40,7 @@ export const graphileWorker: Recognizer = ({ text: fetch }) => {
           channel: String(row.task_id),
           isUnique: row.key !== null,
           payload: parsed(row.payload),
+          dueMs: timeIn(row.run_at),
           state: stateOf(row),
         })),
   };

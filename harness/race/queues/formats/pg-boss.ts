@@ -1,4 +1,4 @@
-import { isDueSoon, type Job, literalsIn, parsed, type Recognizer } from '../format.ts';
+import { isDueSoon, type Job, literalsIn, parsed, type Recognizer, timeIn } from '../format.ts';
 
 const states: Readonly<Record<string, Job['state']>> = {
   active: 'active',
@@ -34,6 +34,7 @@ export const pgBoss: Recognizer = ({ text: fetch }) => {
           channel: String(row.name),
           isUnique: row.singleton_key !== null || (row.policy ?? 'standard') !== 'standard',
           payload: parsed(row.data),
+          dueMs: timeIn(row.start_after),
           state: states[String(row.state)] ?? (isDueSoon(row.start_after) ? 'ready' : 'delayed'),
         })),
   };
