@@ -165,7 +165,7 @@ export class Exploration {
       'left out of the reference, because the application could not follow them':
         impossible.size === 0 ? [] : [counted(impossible.size, 'serial order')],
       'counted as a preemption': wasCrowded
-        ? [`each switch out of turn after the first, because there are more than ${maxFreeLanes} lanes`]
+        ? [`a second switch out of turn, because there are more than ${maxFreeLanes} lanes`]
         : [],
       ...this.work.limits(this.#executor.profile),
     };
@@ -279,6 +279,7 @@ export class Exploration {
     await search(
       {
         isSymmetric,
+        firstJob: requests.length,
         maxPreemptions: settings.preemptions,
         reducesFrom: !settings.reduces ? Infinity : sharesMemory ? 2 : 1,
         execute: async (prefix) => (await this.#check({ isSerial: false, requests: prefix })).execution,

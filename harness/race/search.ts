@@ -29,6 +29,8 @@ export interface SearchOptions {
   readonly maxPreemptions: number;
   /** Orders with fewer preemptions are always executed. */
   readonly reducesFrom: number;
+  /** The lanes from this one on are jobs. An order that chooses one is reduced too, unless `reducesFrom` is infinite. */
+  readonly firstJob?: number;
   /** The requests are identical, so it does not matter which one starts. */
   readonly isSymmetric?: boolean | undefined;
   /** Follows `prefix`, and then `nextRequest`. */
@@ -58,15 +60,16 @@ const isPreemptive = (choices: readonly Choice[], at: number): boolean =>
 export const preemptionsIn = (choices: readonly Choice[]): number =>
   choices.filter(({ request }, at) => isPreemptive(choices, at) && request !== choices[at - 1]!.request).length;
 
-/** With more lanes, the orders without any preemption alone would be too many. So only one switch out of turn is free. */
+/** With more lanes, the orders without any preemption alone would be too many. */
 export const maxFreeLanes = 4;
 
-const hasUsedFreeSwitch = (choices: readonly Choice[]): boolean =>
-  new Set(choices.map(({ request }) => request)).size > maxFreeLanes &&
-  choices.some(
-    ({ request, enabled }, at) =>
-      at > 0 && !isPreemptive(choices, at) && request !== nextRequest(enabled, choices[at - 1]!.request),
+/** So only one switch out of turn is free at the start, and one after each preemption. */
+function hasUsedFreeSwitch(choices: readonly Choice[]): boolean {
+  const last = choices.findLastIndex(
+    ({ request, enabled }, at) => at > 0 && request !== nextRequest(enabled, choices[at - 1]!.request),
   );
+  return last > 0 && !isPreemptive(choices, last) && new Set(choices.map(({ request }) => request)).size > maxFreeLanes;
+}
 
 /** The first `length` requests of `parent`, and then `last`. Branches share their parent to save memory. */
 interface Branch {
@@ -78,7 +81,7 @@ interface Branch {
 }
 
 export async function search(options: SearchOptions, counts: SearchCounts): Promise<void> {
-  const { maxPreemptions, reducesFrom, execute, checkpoint } = options;
+  const { maxPreemptions, reducesFrom, firstJob = Infinity, execute, checkpoint } = options;
   const known: KnownTrace[] = [];
   const levels: Branch[][] = [[{ parent: [], length: 0 }]];
   for (const [preemptions, level] of levels.entries()) {
@@ -86,18 +89,23 @@ export async function search(options: SearchOptions, counts: SearchCounts): Prom
       await checkpoint();
       const prefix = last === undefined ? [] : [...parent.slice(0, length), last];
       const follows = ({ events }: Trace): boolean => prefix.every((request, at) => events[at]?.request === request);
-      let choices = preemptions < reducesFrom ? undefined : predict(known, prefix);
+      const isReduced =
+        preemptions >= reducesFrom || (reducesFrom < Infinity && prefix.some((lane) => lane >= firstJob));
+      let choices = isReduced ? predict(known, prefix) : undefined;
       const isSkipped = choices !== undefined;
       if (choices === undefined) {
         let trace = await execute(prefix);
         if (!follows(trace)) trace = await execute(prefix);
         // A predicted order that cannot happen shows a dependency outside the database, such as a file lock.
-        const isMispredicted = !follows(trace) && isPredicted;
-        if ((trace.sharesConnection || isMispredicted) && reducesFrom <= maxPreemptions)
+        // With jobs, the cause is usually a timer, and all orders would be too many. It is reported as a divergence.
+        const hasJobs = trace.events.some(({ request }) => request >= firstJob);
+        const isMispredicted = !follows(trace) && isPredicted && !hasJobs;
+        const reduces = reducesFrom <= maxPreemptions || (hasJobs && reducesFrom < Infinity);
+        if ((trace.sharesConnection || isMispredicted) && reduces)
           return search({ ...options, reducesFrom: Infinity }, Object.assign(counts, new SearchCounts()));
         counts.executed++;
         if (!follows(trace)) counts.diverged++;
-        else if (reducesFrom <= maxPreemptions) known.push(new KnownTrace(trace.events));
+        else if (reduces) known.push(new KnownTrace(trace.events));
         choices = follows(trace) ? trace.events : [];
       } else counts.skipped++;
       const order = choices.map(({ request }) => request);

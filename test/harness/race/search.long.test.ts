@@ -54,7 +54,7 @@ function bruteForce(programs: Instruction[][], left: number, order: number[] = [
   });
 }
 
-async function searched(programs: Instruction[][], maxPreemptions: number, reducesFrom: number) {
+async function searched(programs: Instruction[][], maxPreemptions: number, reducesFrom: number, firstJob = Infinity) {
   const [outcomes, preemptions, counts] = [new Set<string>(), [] as number[], new SearchCounts()];
   async function execute(prefix: readonly number[]) {
     const machine = new Machine(programs);
@@ -70,7 +70,7 @@ async function searched(programs: Instruction[][], maxPreemptions: number, reduc
     preemptions.push(preemptionsIn(events));
     return { events, sharesConnection: false };
   }
-  await search({ maxPreemptions, reducesFrom, execute, checkpoint: async () => undefined }, counts);
+  await search({ maxPreemptions, reducesFrom, firstJob, execute, checkpoint: async () => undefined }, counts);
   return { outcomes, preemptions, counts };
 }
 
@@ -108,7 +108,7 @@ test('so it does if a request enqueues a job in some orders', async () => {
   const property = fc.asyncProperty(program, program, program, fc.nat(4), async (first, second, job, at) => {
     const programs = [first.toSpliced(at, 0, { op: 'enqueue', name: '2' }), second, job];
     const expected = bruteForce(programs, 2);
-    const { outcomes, counts } = await searched(programs, 2, 1);
+    const { outcomes, counts } = await searched(programs, 2, 2, 2);
     expect(outcomes).toEqual(new Set(expected));
     expect(counts.executed + counts.skipped).toBe(expected.length);
   });
