@@ -62,6 +62,15 @@ export const leftOut: Readonly<Record<string, readonly RegExp[]>> = {
   'system-check/system-check': [/planted in copies of etcd\.yaml(?!.*unmodified)/],
   'work/other-code': all,
 
+  // Each queue keeps a bug, and BullMQ also keeps a fix, late jobs, a webhook and a fault.
+  'jobs/suite': [
+    /, bullmq: > (?!(before-commit|after-commit|two-jobs|stale-write|overwrite|webhook|delayed-twice|always-fails)$)/,
+    /, (pg-boss|graphile-worker|celery|rq|sidekiq|list): > (?!before-commit$)/,
+    /, outbox: > (?!job-and-request$)/,
+    /, lost replies: > (?!(idempotent|repeated-call)$)/,
+    /, (embedded|.*one slot|no worker|table|declared|misspelt|turned off|kills.*|outbox with faults):/,
+  ],
+
   // race/invariance judges the recorded outcomes of these cases.
   'race/suite': [
     /django > /,

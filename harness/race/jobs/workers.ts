@@ -254,11 +254,11 @@ export class Workers {
       );
     if (stored === 'active' && !this.isFaulted)
       return new Undrained(
-        `${origin.name} was silent for ${limit} without ending; if it is only slow, raise the race's 'within'`,
+        `${origin.name} was silent for ${limit} without ending; if it is only slow, raise the race's 'within' or --request-timeout`,
         queue,
       );
     return new Undrained(
-      `${origin.name} was not delivered again within ${limit}; raise the race's 'within', or lower ${retry}`,
+      `${origin.name} was not delivered again within ${limit}; raise the race's 'within' or --request-timeout, or lower ${retry}`,
       queue,
     );
   }
