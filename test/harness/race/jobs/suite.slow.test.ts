@@ -1,6 +1,8 @@
 import { spawnSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { type RaceResult, race } from '../../../../harness/api/index.ts';
+import { shellCommand } from '../../../../harness/support/format.ts';
 import { temporaryStore } from '../../../support/command-line.ts';
 import { selectedTests } from '../../../support/share.ts';
 import { canRun } from '../suite/installed.ts';
@@ -41,3 +43,17 @@ for (const [title, group] of Object.entries(groups))
         expect(answers, result.explanation).toEqual([expect.stringMatching(`^${expected}`)]);
       });
   });
+
+test.runIf(isInstalled('bullmq'))(
+  'a recording races a job with a request that needs the response of its cause',
+  async () => {
+    const script = `
+    const post = (path) => fetch(process.env.FAULTLINE_URL + path, { method: 'POST' }).then((response) => response.json());
+    post('/draft').then(({ id }) => post('/rename?id=' + id));`;
+    const record = shellCommand([process.execPath, '-e', script]);
+    const { races, report, explanation } = await race({ system: systemOf(groups.bullmq!), record, store: store.path });
+    expect(races, explanation).toMatchObject([{ verdict: 'pass', racedWork: ['job entitle'] }]);
+    expect(readFileSync(report, 'utf8')).toMatch(/overwrites invoices\.title.*<th scope="col">job entitle \{/);
+  },
+  300_000,
+);
