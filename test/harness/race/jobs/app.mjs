@@ -68,7 +68,7 @@ const routes = {
     await queue.add('entitle', { id, fixed });
     return { id };
   },
-  rename: ({ id }) => query("update invoices set title = 'mine' where id = $1", id),
+  rename: ({ draftId }) => query("update invoices set title = 'mine' where id = $1", draftId),
   /** Only the number of its jobs shows the race. */
   async sellOut({ job, delay = 0, fixed }) {
     if ((await product()).stock === 0) return;

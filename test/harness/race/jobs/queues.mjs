@@ -50,11 +50,14 @@ export const queues = {
   async bullmq() {
     const { Queue, QueueEvents, Worker } = await import('bullmq');
     const queue = new Queue('work', { connection: redis });
-    const events = new QueueEvents('work', { connection: redis, lastEventId: '0' });
+    let events;
     const settings = { connection: redis, concurrency: slots, lockDuration: 2000, stalledInterval: 300 };
     return {
       add: (name, data, options) => queue.add(name, data, options),
-      wait: (job) => job.waitUntilFinished(events),
+      wait(job) {
+        events ??= new QueueEvents('work', { connection: redis });
+        return job.waitUntilFinished(events);
+      },
       work: (run) => new Worker('work', ({ name, data }) => run(name, data), settings),
     };
   },

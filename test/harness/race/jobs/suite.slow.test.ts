@@ -49,7 +49,7 @@ test.runIf(isInstalled('bullmq'))(
   async () => {
     const script = `
     const post = (path) => fetch(process.env.FAULTLINE_URL + path, { method: 'POST' }).then((response) => response.json());
-    post('/draft').then(({ id }) => post('/rename?id=' + id));`;
+    post('/draft').then(({ id }) => post('/rename?draftId=' + id));`;
     const record = shellCommand([process.execPath, '-e', script]);
     const { races, report, explanation } = await race({ system: systemOf(groups.bullmq!), record, store: store.path });
     expect(races, explanation).toMatchObject([{ verdict: 'pass', racedWork: ['job entitle'] }]);

@@ -18,7 +18,7 @@ const twice = (path: string) => race(path, path);
 const renamed = (path: string) => ({
   concurrent: [
     { name: 'draft', ...post(path) },
-    { after: 'draft', ...post('rename?id={{draft.body.id}}') },
+    { after: 'draft', ...post('rename?draftId={{draft.body.id}}') },
   ],
 });
 
