@@ -8,5 +8,7 @@ await client.query(`
   create table products (id int primary key, price int, stock int);
   insert into products values (1, 10, 100)`);
 for (const table of ['jobs', 'outbox', 'letters'])
-  await client.query(`create table ${table} (id serial primary key, name text, payload jsonb, sent bool default false)`);
+  await client.query(
+    `create table ${table} (id serial primary key, name text, payload jsonb, sent bool default false)`,
+  );
 await client.end();
