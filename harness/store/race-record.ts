@@ -30,6 +30,12 @@ const line = z.object({
   role: z.string().optional(),
   parameters: z.array(z.unknown()).readonly().optional(),
   result: z.string().optional(),
+  /** The statement takes part in the conflict that a finding or a warning is about. */
+  isConflicting: z.literal(true).optional(),
+  /** Where the application sent the statement. */
+  source: z.object({ file: z.string(), line: index, function: z.string().optional() }).optional(),
+  /** From the statement's sqlcommenter comment. */
+  tags: z.record(z.string(), z.string()).optional(),
 });
 
 /** A row or a response. */
