@@ -1,4 +1,5 @@
 /** The results of races, as `race`, `replay` and `merge` report them. */
+import { raceAnnotations } from '../campaign/ci/race-annotations.ts';
 import { type CiResults, tally } from '../campaign/ci/results.ts';
 import type { StoredRaces } from '../race/run-races.ts';
 import { detailLines, raceLines } from '../report/race/text.ts';
@@ -33,6 +34,7 @@ export const resultsOfRaces = ({ name, startedAt, results, replay }: RaceRecord)
     const explanation = [...(verdict === 'pass' ? [why] : []), ...detailLines(result)];
     return { group: `${name}.races`, name: race, verdict, seconds, headline: why, explanation, details: [] };
   }),
+  annotations: raceAnnotations(results),
   problems: results.flatMap(({ race, verdict, why, findings }) =>
     verdict === 'pass'
       ? []

@@ -7,6 +7,7 @@ import { nowMs } from '../support/time.ts';
 import { CutShort, Undecided, Undrained, Unrepeatable } from './errors.ts';
 import { Exploration, type ExplorationOptions } from './exploration.ts';
 import { Isolation } from './isolation.ts';
+import { sourceLimitsOf } from './sources/locations.ts';
 import type { Testbed } from './testbed.ts';
 
 export interface RaceTask extends Pick<ExplorationOptions, 'enter' | 'isSymmetric' | 'knownReads'> {
@@ -91,7 +92,12 @@ export async function decide(task: RaceTask, options: DecideOptions): Promise<De
     ...(work.raced.length > 0 && { racedWork: work.raced.map(redact) }),
     ...(violation === undefined && { notRaced: work.notRaced.map(redact) }),
     ...{ findings, evidence: doubt?.evidence, notes },
-    limits: [...isolation.notes, ...limits, ...unseen.map((title) => `in 'accept', but not found: ${title}`)],
+    limits: [
+      ...isolation.notes,
+      ...limits,
+      ...sourceLimitsOf(findings),
+      ...unseen.map((title) => `in 'accept', but not found: ${title}`),
+    ],
     ...{ restarts: isolation.restarts, executions, faults },
     orders: { executed: counts.executed, skipped: counts.skipped },
     seconds: Math.round(nowMs(testbed.time) - startMs) / 1000,

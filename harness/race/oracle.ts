@@ -208,10 +208,13 @@ export class Oracle {
       if (finding === undefined) return first;
       // A job may only seem to have ended.
       this.#parts.executor.profile.quiet.clear();
-      repeated.push(await this.#examine(order));
-      const titles = repeated.flatMap((one) => this.#findingOf(one)?.title ?? []);
+      // Tracing slows the application, so the other repetitions must suffice to confirm the finding.
+      const repeat = (): Promise<Examined> => this.#examine(order);
+      repeated.push(await (repeated.length === 0 ? testbed.sources.trace(repeat) : repeat()));
+      const found = repeated.map((one) => this.#findingOf(one));
+      const titles = found.flatMap((one) => one?.title ?? []);
       if (titles.filter((title) => title === finding.title).length >= repetitions.needed) {
-        this.findings.push(finding);
+        this.findings.push(found[0]?.title === finding.title ? found[0] : finding);
         return first;
       }
       if (repeated.length < repetitions.max) continue;

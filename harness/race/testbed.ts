@@ -22,6 +22,7 @@ import { Undecided } from './errors.ts';
 import { Footprint } from './footprint.ts';
 import { Drain, untilFetching } from './queues/waits.ts';
 import { type RaceTime, whileBusy } from './race-time.ts';
+import { SourceLines } from './sources/source-lines.ts';
 import type { Step } from './step.ts';
 import { TrackedMock } from './tracked-mock.ts';
 import { Traffic } from './traffic.ts';
@@ -43,6 +44,7 @@ export class Testbed {
   readonly time: RaceTime = { ...realTime(), afterIo };
   readonly traffic: Traffic;
   readonly drain: Drain;
+  readonly sources: SourceLines;
   /** How long the requests of an execution may make no progress. */
   readonly hangMs: number;
   /** The nodes that receive requests. */
@@ -66,11 +68,13 @@ export class Testbed {
   incarnation = 0;
 
   constructor(plan: TestbedPlan, signal: AbortSignal) {
-    this.#plan = plan;
+    this.sources = new SourceLines(plan.system);
+    this.#plan = { ...plan, system: this.sources.system };
     this.#signal = signal;
     this.hangMs = timeoutOfAtLeast(minHangMs, plan.system);
     this.servers = clientNodes(plan.system.topology, plan.nodes);
     this.traffic = new Traffic(plan.system.topology!, this.time);
+    this.traffic.onArrival = (exchange) => this.sources.onExchange(exchange);
     this.drain = new Drain(this, signal);
     this.#proxy = new StatementProxy(this.traffic);
   }

@@ -50,6 +50,7 @@ export class Traffic implements ProxyListener {
   unreadable: string | undefined;
   /** Receives the steps of requests in the mode `serving`. */
   onServed: ((step: Step) => void) | undefined;
+  onArrival: ((exchange: Exchange) => void) | undefined;
   observer: Observer | undefined;
   readonly #topology: Topology;
   readonly #time: RaceTime;
@@ -97,6 +98,7 @@ export class Traffic implements ProxyListener {
   }
 
   onExchange(exchange: Exchange): void {
+    this.onArrival?.(exchange);
     const { connection } = exchange;
     const { name, service } = roleOf(this.#topology, connection.link.to)!;
     const database = this.databases.get(name);

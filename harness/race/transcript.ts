@@ -1,6 +1,7 @@
 import type { Redactor } from '../../system-under-test/contract/application.ts';
 import type { RaceAnswer } from '../../system-under-test/contract/race.ts';
 import type { RaceLine } from '../store/race-record.ts';
+import { sourceFieldsOf } from './sources/locations.ts';
 import type { Step } from './step.ts';
 
 /** What an execution shows in its lanes. Few are ever shown, so the lines are built and redacted on demand. */
@@ -35,6 +36,7 @@ export class Transcript {
         kind: 'statement',
         role,
         ...redactor.statement({ ...statement, result }),
+        ...sourceFieldsOf(statement, redactor),
       }));
     }
     if (reply !== undefined) return;

@@ -23,6 +23,15 @@ const order = z.object({
   fault: fault.optional(),
 });
 
+const place = z.object({
+  /** Relative to the application's working directory. */
+  file: z.string(),
+  line: index,
+  function: z.string().optional(),
+  /** The same file, relative to the root of its repository. */
+  repositoryFile: z.string().optional(),
+});
+
 const line = z.object({
   request: index,
   kind: z.enum(['request', 'statement', 'wait', 'fault', 'response']),
@@ -32,8 +41,9 @@ const line = z.object({
   result: z.string().optional(),
   /** The statement takes part in the conflict that a finding or a warning is about. */
   isConflicting: z.literal(true).optional(),
-  /** Where the application sent the statement. */
-  source: z.object({ file: z.string(), line: index, function: z.string().optional() }).optional(),
+  /** Where the application sent the statement. `callers`, innermost first, tell the uses of a shared line apart. */
+  source: place.extend({ callers: z.array(place).optional() }).optional(),
+  whyNoSource: z.string().optional(),
   /** From the statement's sqlcommenter comment. */
   tags: z.record(z.string(), z.string()).optional(),
 });

@@ -9,6 +9,8 @@ export interface CiResults {
   readonly cases: readonly CiCase[];
   /** Problems that need attention, most severe first. */
   readonly problems: readonly CiProblem[];
+  /** Lines of the user's code that take part in a problem. */
+  readonly annotations?: readonly CiAnnotation[];
   /** A summary table, header row first. */
   readonly table?: readonly (readonly string[])[];
 }
@@ -37,6 +39,14 @@ export interface CiProblem {
   readonly repeat?: string;
 }
 
+export interface CiAnnotation {
+  readonly level: 'error' | 'warning';
+  readonly title: string;
+  readonly text: string;
+  /** The file is relative to the root of the repository. */
+  readonly place?: { readonly file: string; readonly line: number };
+}
+
 /** `3 files: 1 violation, 2 pass`. */
 export function tally(ended: readonly ExitOutcome[], noun: string): string {
   const kinds = (['violation', 'error', 'undecided', 'pass'] as const)
@@ -60,5 +70,6 @@ export const mergeResults = (all: readonly CiResults[]): CiResults => ({
   startedAt: all[0]?.startedAt ?? new Date(0),
   cases: all.flatMap(({ cases }) => cases),
   problems: all.flatMap(({ problems }) => problems),
+  annotations: all.flatMap(({ annotations = [] }) => annotations),
   ...(all.length === 1 && all[0]!.table !== undefined ? { table: all[0]!.table } : {}),
 });

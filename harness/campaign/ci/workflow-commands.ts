@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as wait } from 'node:timers/promises';
-import type { CiProblem, CiResults } from './results.ts';
+import type { CiAnnotation, CiProblem, CiResults } from './results.ts';
 
 /** GitHub drops further annotations of the same level in a step. */
 const maxAnnotations = 10;
@@ -39,19 +39,26 @@ export class WorkflowCommands {
   }
 }
 
-export function annotationsOf({ title, problems }: CiResults): string[] {
-  const { error = [], warning = [] } = Object.groupBy(problems, ({ verdict }) =>
-    verdict === 'undecided' ? 'warning' : 'error',
+export function annotationsOf({ title, problems, annotations = [] }: CiResults): string[] {
+  const ofProblems = problems.map(
+    (problem): CiAnnotation => ({
+      level: problem.verdict === 'undecided' ? 'warning' : 'error',
+      title: problem.title,
+      text: messageOf(problem),
+    }),
   );
-  const levels = Object.entries({ error, warning });
-  return levels.flatMap(([level, own]) => {
+  return (['error', 'warning'] as const).flatMap((level) => {
+    // Only those with a line appear in the diff. The job summary lists the problems too.
+    const own = [...annotations, ...ofProblems].filter((one) => one.level === level);
     const shown = own.length > maxAnnotations ? own.slice(0, maxAnnotations - 1) : own;
     const rest = own.length - shown.length;
-    return [
-      ...shown.map((problem) => `::${level} title=${property(problem.title)}::${data(messageOf(problem))}`),
-      ...(rest === 0 ? [] : [`::${level} title=${property(title)}::and ${rest} more`]),
-    ];
+    return [...shown, ...(rest === 0 ? [] : [{ level, title, text: `and ${rest} more` }])].map(commandOf);
   });
+}
+
+function commandOf({ level, title, text, place }: CiAnnotation): string {
+  const where = place === undefined ? '' : `file=${property(place.file)},line=${place.line},`;
+  return `::${level} ${where}title=${property(title)}::${data(text)}`;
 }
 
 const messageOf = ({ text, repeat }: CiProblem): string => {

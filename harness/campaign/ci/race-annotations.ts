@@ -1,0 +1,23 @@
+import type { RaceFinding, RaceVerdict } from '../../store/race-record.ts';
+import type { CiAnnotation } from './results.ts';
+
+/** GitHub shows only the first few, so each finding gets one line before any gets a second. */
+export function raceAnnotations(results: readonly RaceVerdict[]): CiAnnotation[] {
+  const findings = results.flatMap((result) => result.findings).filter(({ isAccepted }) => !isAccepted);
+  const groups = findings.map((finding) => annotate(finding, 'error'));
+  const all = [...groups.flatMap((group) => group.slice(0, 1)), ...groups.flat()];
+  const byLine = Map.groupBy(all, ({ title, place }) => JSON.stringify([title, place]));
+  return Array.from(byLine.values(), ([first]) => first!);
+}
+
+function annotate(
+  { title, summary, lines }: Pick<RaceFinding, 'title' | 'summary' | 'lines'>,
+  level: CiAnnotation['level'],
+): CiAnnotation[] {
+  return lines.flatMap(({ isConflicting, source, text }) => {
+    // The line inside a wrapper is the same for all statements.
+    const place = source?.callers?.at(-1) ?? source;
+    if (!isConflicting || place?.repositoryFile === undefined) return [];
+    return { level, title, text: `${summary}\n${text}`, place: { file: place.repositoryFile, line: place.line } };
+  });
+}

@@ -1,0 +1,57 @@
+/** Loads a hook into every Node.js and Python process of a command, through environment variables. */
+import { readdirSync, statSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
+import type { ProgramCommand } from '../../../system-under-test/contract/nodes.ts';
+import { root } from '../../support/installation.ts';
+import { readTextFile } from '../../support/text-file.ts';
+
+/** Relative to faultline's root. They are not bundled, so `files` in package.json must list them. */
+export interface Hooks {
+  /** CommonJS that every version of Node.js can parse. */
+  readonly node: string;
+  readonly python: string;
+}
+
+/** The variables to add to those of the command. A language is left out if its hook would change how the command runs. */
+export function preloadVariables(hooks: Hooks, command: ProgramCommand): Record<string, string> {
+  const { words, directory = '.', environment } = command;
+  const { NODE_OPTIONS, PYTHONPATH, FAULTLINE_PYTHON_HOOKS } = { ...process.env, ...environment };
+  const settings = settingsIn(directory);
+  // An env file does not override a variable that is already set.
+  const isInEnvFile = (name: string): boolean => new RegExp(`^\\s*(export )?${name}\\s*=`, 'm').test(settings);
+  // Node's permission model may forbid reading the hook.
+  const isRestricted = /--(experimental-)?permission\b/.test([...words, NODE_OPTIONS, settings].join(' '));
+  const variables: Record<string, string> = {};
+  if (!isRestricted && (NODE_OPTIONS !== undefined || !isInEnvFile('NODE_OPTIONS')))
+    variables.NODE_OPTIONS = joined([`--require ${quoted(join(root, hooks.node))}`, NODE_OPTIONS], ' ');
+  if (PYTHONPATH !== undefined || !isInEnvFile('PYTHONPATH')) {
+    variables.PYTHONPATH = joined([join(root, 'harness/processes/preload/python'), PYTHONPATH], delimiter);
+    variables.FAULTLINE_PYTHON_HOOKS = joined([FAULTLINE_PYTHON_HOOKS, join(root, hooks.python)], delimiter);
+  }
+  return variables;
+}
+
+const joined = (parts: readonly (string | undefined)[], separator: string): string =>
+  parts.filter(Boolean).join(separator);
+
+/** Old versions of Node.js do not accept quotes. */
+const quoted = (path: string): string => (/[\s"]/.test(path) ? JSON.stringify(path) : path);
+
+function settingsIn(directory: string): string {
+  const names = unlessUnreadable(() => readdirSync(directory)) ?? [];
+  return names
+    .filter((name) => /^\.env\b|\.env$|^package\.json$/.test(name) && isFile(join(directory, name)))
+    .map((name) => unlessUnreadable(() => readTextFile(join(directory, name), 'settings')))
+    .join('\n');
+}
+
+/** A secret manager may provide `.env` as a pipe, which only the application may read. */
+const isFile = (path: string): boolean => unlessUnreadable(() => statSync(path).isFile()) === true;
+
+function unlessUnreadable<Result>(read: () => Result): Result | undefined {
+  try {
+    return read();
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,111 @@
+/** Translates a frame of the running code into a line of a source file, or into the reason why it has none. */
+'use strict';
+const { createHash } = require('node:crypto');
+const { readFileSync, statSync } = require('node:fs');
+const { SourceMap } = require('node:module');
+const { dirname, relative, resolve } = require('node:path');
+const { fileURLToPath } = require('node:url');
+
+const outputDirectory = /(^|\/)(dist|build|out|\.next|\.output)\//;
+const compilerOutput =
+  /__webpack_require__|__toESM|__awaiter|exports, ["']__esModule|^\/\/(#region)? \S*node_modules\/|^.{2000}/m;
+const unmapped = { why: 'unmapped' };
+/** By script: the function that translates its frames. */
+const translators = new Map();
+
+/** Undefined for the frames of Node.js and of this hook. */
+function placeOf(site) {
+  const name = site.getFileName();
+  if (!name) return site.isEval() ? unmapped : undefined;
+  if (name.startsWith('node:') || name.startsWith(__dirname)) return undefined;
+  if (!translators.has(name)) translators.set(name, translatorOf(name, site));
+  return translators.get(name)(site);
+}
+
+const pathOf = (name) => (name.startsWith('file:') ? fileURLToPath(name) : name);
+const read = (file) => readFileSync(file, 'utf8');
+
+function libraryOf(path) {
+  const subject = /.*\bnode_modules\/([^/]+)/.exec(path)?.[1];
+  if (subject !== undefined) return { why: 'library', subject };
+  // Prisma can copy its runtime into the project.
+  return /\/prisma\/(.*\/)?runtime\//.test(path) ? { why: 'library', subject: '@prisma' } : undefined;
+}
+
+function translatorOf(name, first) {
+  const library = libraryOf(name);
+  if (library !== undefined) return () => library;
+  const translate = unlessFailing(() => scriptTranslator(pathOf(name), first));
+  const places = new Map();
+  return (site) => {
+    const position = site.getPosition();
+    if (!places.has(position)) places.set(position, unlessFailing(() => translate?.(site)) ?? unmapped);
+    return places.get(position);
+  };
+}
+
+function unlessFailing(action) {
+  try {
+    return action();
+  } catch {
+    return undefined;
+  }
+}
+
+function scriptTranslator(file, first) {
+  const stored = read(file);
+  const isUnchanged = first.getScriptHash?.() === createHash('sha256').update(stored).digest('hex');
+  const code = isUnchanged ? stored : runningCode(file);
+  const mapUrl = [...code.matchAll(/^\/\/# sourceMappingURL=(.+)/gm)].at(-1)?.[1];
+  if (mapUrl !== undefined) return mapTranslator(file, mapUrl);
+  if (outputDirectory.test(relative('.', file)) || compilerOutput.test(code)) return undefined;
+  if (!keepsPositions(stored, code)) return undefined;
+  return (site) => ({ file, line: site.getLineNumber(), function: site.getFunctionName() ?? undefined });
+}
+
+/** Node.js strips types by overwriting them with blanks, and in rare places with punctuation. */
+function keepsPositions(stored, code) {
+  const [before, after] = [stored, code].map((text) => text.replace(/^\uFEFF/, ''));
+  return before === after || before.split('').every((one, at) => after[at] === one || /[\s;()]/.test(after[at]));
+}
+
+/** A loader such as tsx compiles in memory. This session is within the thread, and opens no port. */
+function runningCode(file) {
+  const session = new (require('node:inspector').Session)();
+  const ids = [];
+  let code;
+  session.connect();
+  try {
+    session.on('Debugger.scriptParsed', ({ params }) => {
+      if (unlessFailing(() => pathOf(params.url)) === file) ids.push(params.scriptId);
+    });
+    session.post('Debugger.enable');
+    session.post('Debugger.getScriptSource', { scriptId: ids.sort((a, b) => b - a)[0] }, (_, result) => {
+      code = result?.scriptSource;
+    });
+    return code;
+  } finally {
+    session.disconnect();
+  }
+}
+
+function mapTranslator(script, url) {
+  const isInline = url.startsWith('data:');
+  const mapFile = isInline ? script : resolve(dirname(script), decodeURIComponent(url));
+  const payload = JSON.parse(isInline ? Buffer.from(url.slice(url.indexOf(',') + 1), 'base64') : read(mapFile));
+  const map = new SourceMap(payload);
+  return (site) => {
+    const line = site.getLineNumber() - 1;
+    const { generatedLine, originalSource, originalLine } = map.findEntry(line, site.getColumnNumber() - 1);
+    // A compiler's own helpers have no entry, so the search ends in the code before them.
+    if (generatedLine !== line) return undefined;
+    const library = libraryOf(originalSource);
+    if (library !== undefined) return library;
+    const file = resolve(dirname(mapFile), payload.sourceRoot ?? '', pathOf(originalSource));
+    const content = payload.sourcesContent?.[payload.sources.indexOf(originalSource)];
+    const isCurrent = content ? content === read(file) : statSync(file).mtimeMs <= statSync(script).mtimeMs;
+    return isCurrent ? { file, line: originalLine + 1 } : undefined;
+  };
+}
+
+module.exports = { placeOf };

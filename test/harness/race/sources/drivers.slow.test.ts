@@ -1,0 +1,33 @@
+import { symlinkSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, afterEach, describe, expect, test, vi } from 'vitest';
+import { root } from '../../../../harness/support/installation.ts';
+import { temporaryStore } from '../../../support/command-line.ts';
+import { canRun } from '../suite/installed.ts';
+import { groups } from '../suite/suite.ts';
+import { MarkedProject } from './marked-project.ts';
+
+const repository = temporaryStore();
+afterAll(repository.remove);
+afterEach(() => void vi.unstubAllEnvs());
+
+const project = new MarkedProject(join(repository.path, 'api'));
+symlinkSync(join(root, 'node_modules'), join(project.path, 'node_modules'));
+project.write('../.git', '');
+project.write(
+  'lib/node_modules/framework/index.mjs',
+  'export async function handle(pool, ...query) { await null; await pool.query(...query); }',
+);
+
+describe.runIf(canRun(groups['two-databases']!) && canRun(groups.django!))('a finding names the lines', () => {
+  test('of pg, mysql2, ioredis and node-redis', async () => {
+    vi.stubEnv('GITHUB_ACTIONS', 'true');
+    const result = await project.race([process.execPath, 'drivers.mjs'], ['mysql', 'redis']);
+    project.expectLines(result, 'drivers.mjs');
+    expect(result.findings[0]!.lines.map((line) => line.whyNoSource)).toContain('from the library framework');
+  });
+
+  test('of Django, psycopg and redis-py', async () => {
+    project.expectLines(await project.race(['/usr/bin/python3', 'django_app.py'], ['redis']), 'django_app.py');
+  });
+});
