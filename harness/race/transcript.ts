@@ -1,11 +1,14 @@
 import type { Redactor } from '../../system-under-test/contract/application.ts';
 import type { RaceAnswer } from '../../system-under-test/contract/race.ts';
+import type { Statement } from '../databases/statements/exchange.ts';
 import type { RaceLine } from '../store/race-record.ts';
 import { sourceFieldsOf } from './sources/locations.ts';
 import type { Step } from './step.ts';
 
 /** What an execution shows in its lanes. Few are ever shown, so the lines are built and redacted on demand. */
 export class Transcript {
+  /** What is behind the lines of statements. `line` is an index into `lines`. */
+  readonly sent: { readonly line: number; readonly lane: number; readonly step: Step; readonly statement: Statement }[] = [];
   readonly #entries: ((redactor: Redactor) => RaceLine)[] = [];
   readonly #waiting = new Set<Step['exchange']>();
 
@@ -23,7 +26,8 @@ export class Transcript {
     };
   }
 
-  step(request: number, { exchange, opening = [], role, queue }: Step): void {
+  step(request: number, step: Step): void {
+    const { exchange, opening = [], role, queue } = step;
     const { reply } = exchange;
     // The statements of a library are long, and the job's lane shows what matters.
     const isOfLibrary = queue?.use === 'enqueue' && queue.isPure && queue.queue.format.custom === undefined;
@@ -31,6 +35,7 @@ export class Transcript {
     const statements = [...opening, ...own];
     for (const [at, statement] of statements.entries()) {
       const result = at === statements.length - 1 && (!isOfLibrary || reply?.isError) ? reply?.summary : undefined;
+      if (at >= opening.length) this.sent.push({ line: this.#entries.length, lane: request, step, statement });
       this.#entries.push((redactor) => ({
         request,
         kind: 'statement',

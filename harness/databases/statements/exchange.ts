@@ -11,10 +11,14 @@ export interface Statement {
   readonly parameters: readonly Json[];
 }
 
+export type Row = readonly (readonly [name: string, value: Json])[];
+
 export interface Reply {
   /** One short line: `UPDATE 1`, `1 row: 7, alice`, `0 rows`, the integer `3`, `201`, or the server's error. */
   readonly summary: string;
   readonly isError: boolean;
+  /** The whole first row of an SQL result. */
+  readonly row?: Row;
 }
 
 export interface ProxiedConnection {

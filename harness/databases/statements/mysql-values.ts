@@ -1,7 +1,8 @@
 /** Values in MySQL's text and binary protocols. */
 import type { Json } from '../../../system-under-test/contract/json.ts';
 import type { Fields } from './byte-queue.ts';
-import { floatOf, integerOf, type Row, textOrHex } from './summary.ts';
+import type { Row } from './exchange.ts';
+import { floatOf, integerOf, textOrHex } from './summary.ts';
 
 export interface Column {
   readonly name: string;

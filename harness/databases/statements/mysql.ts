@@ -5,9 +5,9 @@
 import type { Json } from '../../../system-under-test/contract/json.ts';
 import { type ByteQueue, Fields, type Parsing } from './byte-queue.ts';
 import { type Call, Decoder, usesTls } from './decoder.ts';
-import type { Reply, Statement } from './exchange.ts';
+import type { Reply, Row, Statement } from './exchange.ts';
 import { type Column, hasBit, readBinary, readColumn, readLength, readRow, readText } from './mysql-values.ts';
-import { counted, failure, type Row, rowsSummary, success, textOrHex } from './summary.ts';
+import { counted, failure, rowsReply, success, textOrHex } from './summary.ts';
 
 interface Prepared {
   readonly text: string;
@@ -215,13 +215,13 @@ export class MysqlDecoder extends Decoder<Command> {
     let row: Row | undefined;
     for (let count = 0; ; count++) {
       const packet = yield* this.#next();
-      if (endsRows(packet)) return this.#end(packet, rowsSummary(count, row));
+      if (endsRows(packet)) return this.#end(packet, rowsReply(count, row));
       row ??= readRow(new Fields(packet), columns, prepared !== undefined);
     }
   }
 
   /** Reads an OK, EOF or error packet. */
-  #end(packet: Buffer, summary?: string): Reply {
+  #end(packet: Buffer, rows?: Reply): Reply {
     const fields = new Fields(packet, 1);
     if (packet[0] === headers.error) {
       const code = fields.littleEndian(2);
@@ -239,7 +239,7 @@ export class MysqlDecoder extends Decoder<Command> {
     this.#status = fields.littleEndian(2);
     if (this.#status & statuses.cursor) return success('cursor opened');
     const isWrite = affected! > 0 || /^\s*(insert|update|delete)/i.test(this.current?.statements[0]?.text ?? '');
-    return success(summary ?? (isWrite ? `${counted(affected!, 'row')} affected` : 'OK'));
+    return rows ?? success(isWrite ? `${counted(affected!, 'row')} affected` : 'OK');
   }
 }
 

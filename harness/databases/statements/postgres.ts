@@ -4,9 +4,9 @@
  */
 import { type ByteQueue, Fields, type Parsing } from './byte-queue.ts';
 import { type Call, Decoder, usesTls } from './decoder.ts';
-import type { Reply, Statement } from './exchange.ts';
+import type { Reply, Row, Statement } from './exchange.ts';
 import { readValue } from './postgres-values.ts';
-import { failure, type Row, rowsSummary, success } from './summary.ts';
+import { failure, rowsReply, success } from './summary.ts';
 
 interface Prepared {
   readonly text: string;
@@ -155,7 +155,7 @@ export class PostgresDecoder extends Decoder<Batch> {
     } else if (type === 'C' || type === 's') {
       const tag = type === 'C' ? fields.string() : '';
       const hasRows = this.#rows > 0 || /^(SELECT|FETCH) 0/.test(tag);
-      this.#endResult(batch, success(hasRows ? rowsSummary(this.#rows, this.#firstRow) : tag.replace(/ 0 /, ' ')));
+      this.#endResult(batch, hasRows ? rowsReply(this.#rows, this.#firstRow) : success(tag.replace(/ 0 /, ' ')));
       // Without BEGIN, there is an implicit transaction until the Sync.
       if (batch.end === 'flush') this.isInTransaction = tag !== 'COMMIT' && tag !== 'ROLLBACK';
     } else if (type === 'E') {

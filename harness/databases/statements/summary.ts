@@ -1,11 +1,9 @@
 /** Summaries are redacted later, by name and by value, so they never contain a substantial part of a value. */
 import { isUtf8 } from 'node:buffer';
 import type { Json } from '../../../system-under-test/contract/json.ts';
-import type { Reply } from './exchange.ts';
+import type { Reply, Row } from './exchange.ts';
 
 const maxLength = { summary: 120, value: 48, shortened: 6, error: 300 };
-
-export type Row = readonly (readonly [name: string, value: Json])[];
 
 export const hexOf = (bytes: Buffer): string => `\\x${bytes.toString('hex')}`;
 export const textOrHex = (bytes: Buffer): string =>
@@ -40,6 +38,8 @@ export function listed(prefix: string, items: readonly string[]): string {
   }
   return line;
 }
+
+export const rowsReply = (count: number, row?: Row): Reply => ({ ...success(rowsSummary(count, row)), ...(row && { row }) });
 
 export function rowsSummary(count: number, first: Row = []): string {
   const cells = first.map(([name, value]) => `${name.replaceAll(/\s+/g, ' ')}=${shortValue(value)}`);
