@@ -1,4 +1,4 @@
-/** Names the kind of a race. The name is a guess from the outcome, and never affects the verdict. */
+/** Guesses the kind of a race from its outcome. The statements may correct it, and it never affects the verdict. */
 
 import { isExpiring } from './compare.ts';
 import type { Item } from './items.ts';

@@ -4,6 +4,7 @@ import { type CiResults, tally } from '../campaign/ci/results.ts';
 import type { StoredRaces } from '../race/run-races.ts';
 import { detailLines, raceLines } from '../report/race/text.ts';
 import type { RaceRecord, RaceVerdict } from '../store/race-record.ts';
+import { recordedSecretsOf, replayNeeds } from '../store/race-secrets.ts';
 import { shellCommand } from '../support/format.ts';
 import { oneLine, painter, wantsColour } from '../support/terminal.ts';
 
@@ -22,8 +23,14 @@ export function formatRaceTotals({ record: { results, replay }, report, saved }:
     `report  ${report}`,
     ...(saved ? [`races   ${saved}`] : []),
     ...(results.some(({ findings }) => findings.length > 0) ? [`replay  ${shellCommand(replay)}`] : []),
+    ...replayNeeds(results).map((need) => `        first ${need}`),
   ];
   return `\n${lines.map(oneLine).join('\n')}\n`;
+}
+
+function commentedReplay(replay: RaceRecord['replay'], results: readonly RaceVerdict[]): string {
+  const names = [...recordedSecretsOf(results).keys()];
+  return shellCommand(replay) + (names.length === 0 ? '' : ` # first set ${names.join(', ')}`);
 }
 
 export const resultsOfRaces = ({ name, startedAt, results, replay }: RaceRecord): CiResults => ({
@@ -38,6 +45,6 @@ export const resultsOfRaces = ({ name, startedAt, results, replay }: RaceRecord)
   problems: results.flatMap(({ race, verdict, why, findings }) =>
     verdict === 'pass'
       ? []
-      : [{ verdict, title: race, text: why, ...(findings.length > 0 && { repeat: shellCommand(replay) }) }],
+      : [{ verdict, title: race, text: why, ...(findings.length > 0 && { repeat: commentedReplay(replay, results) }) }],
   ),
 });

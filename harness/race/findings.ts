@@ -1,6 +1,6 @@
 /** Puts what the checker found into the user's terms. */
 
-import { type Anomaly, anomalies, anomalyOf } from '../../checkers/races/anomaly.ts';
+import { anomalies, anomalyOf } from '../../checkers/races/anomaly.ts';
 import type { Difference } from '../../checkers/races/compare.ts';
 import { type Item, isFields } from '../../checkers/races/items.ts';
 import type { Data, Fields, RaceResponse, SerialOutcome } from '../../checkers/races/outcome.ts';
@@ -12,8 +12,9 @@ import { exitMessage } from '../cluster/node-log.ts';
 import { formatList } from '../diagnosis/grammar.ts';
 import type { RaceEvidence, RaceFinding } from '../store/race-record.ts';
 import { counted } from '../support/format.ts';
-import { lanesOf } from './evidence.ts';
 import type { Executed } from './executor.ts';
+import { type Explained, explainFailure, explainMismatch } from './explain/explain.ts';
+import { type Reference, type Scene, sceneOf } from './explain/scene.ts';
 import type { BrokenInvariant } from './invariants.ts';
 import { anomalyOfWork } from './jobs/anomaly.ts';
 import { preemptionsIn } from './search.ts';
@@ -64,40 +65,36 @@ function withDifferencesFirst(row: Data, table: string, places: readonly string[
 export function findingOf(
   race: Race,
   executed: Executed,
-  anomaly: Anomaly,
+  explained: Explained,
   title: string,
   sections: () => Section[],
 ): RaceFinding {
-  const { order, execution, outcome } = executed;
-  const { meaning, remedies } = anomalies[anomaly];
-  // Credentials have names only in rows and responses, and must be known before the statements are shown.
-  race.redactor.value(outcome);
+  const { order, execution } = executed;
+  const { meaning, remedies } = anomalies[explained.anomaly];
   const cause = order.fault
     ? 'one fault'
     : order.isSerial
       ? 'no concurrency'
       : counted(preemptionsIn(execution.events), 'preemption');
   return {
-    ...{ title, anomaly, remedies, summary: `${meaning} It takes ${cause}.`, isAccepted: race.accept.includes(title) },
-    ...lanesOf(execution, race),
+    title,
+    remedies,
+    summary: `${meaning} It takes ${cause}.`,
+    isAccepted: race.accept.includes(title),
+    ...explained,
     sections: sections(),
     order: order.isSerial ? order : { ...order, requests: execution.events.map(({ request }) => request) },
   };
 }
 
-export function mismatchFinding(
-  race: Race,
-  executed: Executed,
-  mismatch: Mismatch,
-  usual: readonly Executed[],
-): RaceFinding {
+export function mismatchFinding(race: Race, executed: Executed, mismatch: Mismatch, reference: Reference): RaceFinding {
   const { serial, difference, inLaterReads } = mismatch;
   const { steps, faulted } = executed.execution;
   const writes = steps.filter(({ kind, request }) => kind === 'write' && request === faulted).map(({ shape }) => shape);
-  const anomaly = anomalyOf(executed.outcome, mismatch, {
+  const guess = anomalyOf(executed.outcome, mismatch, {
     readers: steps.filter(({ kind }) => kind === 'read' || kind === 'lock').map(({ request }) => request),
     isLenient: race.lenient,
-    ofWork: anomalyOfWork(executed, usual),
+    ofWork: anomalyOfWork(executed, [...reference.latest.values()]),
     hasRepeatedWrite: new Set(writes).size < writes.length,
   });
   const found = difference.isInReferences ? 'Here, with other references between generated values' : 'Only here';
@@ -110,9 +107,11 @@ export function mismatchFinding(
       difference.places,
     ),
   ];
-  const isOnlyInReads = anomaly === 'wrong later read';
-  const title = `${anomaly} in ${placesOf(isOnlyInReads ? inLaterReads! : difference)}`;
-  const finding = findingOf(race, executed, anomaly, title, () => [
+  const places = placesOf(guess === 'wrong later read' ? inLaterReads! : difference);
+  const explained = explainMismatch(sceneOf(race, executed, reference), guess, mismatch, race.redactor);
+  // Earlier releases named a finding by the guess alone, and `accept` may have that title.
+  const anomaly = race.accept.includes(`${guess} in ${places}`) ? guess : explained.anomaly;
+  const finding = findingOf(race, executed, { ...explained, anomaly }, `${anomaly} in ${places}`, () => [
     ...(difference.found.length + difference.expected.length === 0 ? [] : dataSections()),
     ...cookieSections(race, executed, mismatch),
     ...(inLaterReads === undefined ? [] : readSections(race, executed, inLaterReads)),
@@ -147,9 +146,12 @@ export function assertionFinding(
   race: Race,
   executed: Executed,
   { kind, message, failures }: AssertionResult,
+  scene: Scene,
 ): RaceFinding {
   const { node, location, details } = failures.at(-1)!;
-  return findingOf(race, executed, 'failed assertion', `failed assertion "${message}"`, () => [
+  const effect = `the assertion "${race.redactor.text(message)}" fails`;
+  const explained = explainFailure(scene, 'failed assertion', effect, race.redactor);
+  return findingOf(race, executed, explained, `failed assertion "${message}"`, () => [
     {
       title: 'Its first failure',
       items: [{ subject: node, text: race.redactor.text(`${kind} ${location} ${details}`.trim()) }],
@@ -157,18 +159,26 @@ export function assertionFinding(
   ]);
 }
 
-export const invariantFinding = (race: Race, executed: Executed, { name, rows }: BrokenInvariant): RaceFinding =>
-  findingOf(race, executed, 'broken invariant', `broken invariant "${name}"`, () => [
+export function invariantFinding(
+  race: Race,
+  executed: Executed,
+  { name, rows }: BrokenInvariant,
+  scene: Scene,
+): RaceFinding {
+  const explained = explainFailure(scene, 'broken invariant', `the invariant "${name}" does not hold`, race.redactor);
+  return findingOf(race, executed, explained, `broken invariant "${name}"`, () => [
     sectionOf(
       'Offending rows',
       rows.map((value) => ({ subject: 'row', owner: '', value: value ?? 'null' })),
       race,
     ),
   ]);
+}
 
-export function crashFinding(race: Race, executed: Executed): RaceFinding {
+export function crashFinding(race: Race, executed: Executed, scene: Scene): RaceFinding {
   const { node, how, logTail } = executed.crash!;
-  return findingOf(race, executed, 'crash', 'crash', () => [
+  const explained = explainFailure(scene, 'crash', `${node} terminates with ${how}`, race.redactor);
+  return findingOf(race, executed, explained, 'crash', () => [
     { title: `It terminated with ${how}`, items: [{ subject: node, text: race.redactor.text(exitMessage(logTail)) }] },
   ]);
 }

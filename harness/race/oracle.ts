@@ -9,6 +9,8 @@ import { nowMs, sleep } from '../support/time.ts';
 import { Undecided, Unrepeatable } from './errors.ts';
 import { evidenceIn, nameOfLane } from './evidence.ts';
 import type { Executed, Executor } from './executor.ts';
+import { explainError } from './explain/explain.ts';
+import { sceneOf } from './explain/scene.ts';
 import { assertionFinding, crashFinding, invariantFinding, mismatchFinding, noteOf } from './findings.ts';
 import { Footprint } from './footprint.ts';
 import { type BrokenInvariant, pollMs, type RaceInvariants } from './invariants.ts';
@@ -159,7 +161,7 @@ export class Oracle {
   }
 
   #lateFindings(examined: Examined): RaceFinding[] {
-    const late = judgeLateWork(this.#parts.race, examined, this.#parts.serial.specification);
+    const late = judgeLateWork(this.#parts.race, examined, this.#parts.serial);
     if (late === undefined) return [];
     if ('finding' in late) return [late.finding];
     this.notes.set(late.note, late.note);
@@ -172,21 +174,23 @@ export class Oracle {
     const { race, serial } = this.#parts;
     const { crash, broken, outcome, failedAssertions } = examined;
     const judgement = serial.specification.judge(outcome);
+    const scene = () => sceneOf(race, examined, serial);
     for (const remark of judgement.isLegal && crash === undefined ? judgement.remarks : []) {
       const { key, text } = noteOf(race, examined, judgement.serial, remark);
-      if (!this.notes.has(key)) this.notes.set(key, text);
+      if (this.notes.has(key)) continue;
+      this.notes.set(key, text);
+      const warning = remark.kind === 'server-error' && explainError(scene(), remark.request, race.redactor);
+      if (warning) this.noted.set(text, warning);
     }
     if (judgement.isLegal && judgement.serial.lanes !== undefined) this.lateOrders.add(judgement.serial.lanes);
     if (judgement.isLegal) this.opaque.add(judgement.opaque, examined, serial.specification);
     if (crash !== undefined && outcome.faulted !== undefined)
       this.notes.set('crash', `${crash.node} terminated with ${crash.how} after a fault, and was restarted`);
     const findings = [
-      ...(crash === undefined || outcome.faulted !== undefined ? [] : [crashFinding(race, examined)]),
-      ...failedAssertions.map((assertion) => assertionFinding(race, examined, assertion)),
-      ...(judgement.isLegal
-        ? this.#lateFindings(examined)
-        : [mismatchFinding(race, examined, judgement, [...serial.latest.values()])]),
-      ...(broken === undefined ? [] : [invariantFinding(race, examined, broken)]),
+      ...(crash === undefined || outcome.faulted !== undefined ? [] : [crashFinding(race, examined, scene())]),
+      ...failedAssertions.map((assertion) => assertionFinding(race, examined, assertion, scene())),
+      ...(judgement.isLegal ? this.#lateFindings(examined) : [mismatchFinding(race, examined, judgement, serial)]),
+      ...(broken === undefined ? [] : [invariantFinding(race, examined, broken, scene())]),
     ];
     const isNew = ({ title }: RaceFinding): boolean => !this.findings.some((known) => known.title === title);
     return findings.find(({ isAccepted }) => !isAccepted) ?? findings.find(isNew);

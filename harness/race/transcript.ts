@@ -5,10 +5,21 @@ import type { RaceLine } from '../store/race-record.ts';
 import { sourceFieldsOf } from './sources/locations.ts';
 import type { Step } from './step.ts';
 
+/** What is behind the line of a statement. */
+export interface SentStatement {
+  /** An index into the lines. */
+  readonly line: number;
+  /** The line that has its reply, which is a later one if it had to wait. */
+  repliedAt: number;
+  readonly lane: number;
+  readonly step: Step;
+  readonly statement: Statement;
+  readonly isInTransaction: boolean;
+}
+
 /** What an execution shows in its lanes. Few are ever shown, so the lines are built and redacted on demand. */
 export class Transcript {
-  /** What is behind the lines of statements. `line` is an index into `lines`. */
-  readonly sent: { readonly line: number; readonly lane: number; readonly step: Step; readonly statement: Statement }[] = [];
+  readonly sent: SentStatement[] = [];
   readonly #entries: ((redactor: Redactor) => RaceLine)[] = [];
   readonly #waiting = new Set<Step['exchange']>();
 
@@ -19,9 +30,11 @@ export class Transcript {
   /** Returns the function that adds the response. */
   request(request: number, isRetry: boolean): (answer: RaceAnswer) => void {
     let text = 'the request is sent';
-    this.#entries.push(() => ({ request, kind: 'request', text: isRetry ? `retry: ${text}` : text }));
+    let user: RaceAnswer['user'];
+    this.#entries.push(() => ({ request, kind: 'request', text: isRetry ? `retry: ${text}` : text, user: user?.() }));
     return (answer) => {
       text = answer.request;
+      user = answer.user;
       this.#entries.push((redactor) => ({ request, kind: 'response', text: responseText(answer, redactor) }));
     };
   }
@@ -29,13 +42,16 @@ export class Transcript {
   step(request: number, step: Step): void {
     const { exchange, opening = [], role, queue } = step;
     const { reply } = exchange;
+    const { isInTransaction } = exchange.connection;
     // The statements of a library are long, and the job's lane shows what matters.
     const isOfLibrary = queue?.use === 'enqueue' && queue.isPure && queue.queue.format.custom === undefined;
     const own = isOfLibrary ? [{ text: `enqueue in ${queue.queue.format.name}`, parameters: [] }] : exchange.statements;
     const statements = [...opening, ...own];
     for (const [at, statement] of statements.entries()) {
       const result = at === statements.length - 1 && (!isOfLibrary || reply?.isError) ? reply?.summary : undefined;
-      if (at >= opening.length) this.sent.push({ line: this.#entries.length, lane: request, step, statement });
+      const line = this.#entries.length;
+      if (at >= opening.length)
+        this.sent.push({ line, repliedAt: line, lane: request, step, statement, isInTransaction });
       this.#entries.push((redactor) => ({
         request,
         kind: 'statement',
@@ -51,6 +67,7 @@ export class Transcript {
 
   resume(request: number, { exchange }: Step): void {
     if (!this.#waiting.has(exchange)) return;
+    for (const one of this.sent) if (one.step.exchange === exchange) one.repliedAt = this.#entries.length;
     const shown = { text: 'the wait ends', parameters: [], result: exchange.reply!.summary };
     this.#entries.push((redactor) => ({ request, kind: 'wait', ...redactor.statement(shown) }));
   }

@@ -7,7 +7,7 @@ import type { RaceRecord } from './race-record.ts';
 const common = { workload: 'races', seed: 0, bugs: [], operations: {}, opsPerSecond: 0 };
 const endings = { violation: 'failed', undecided: 'could not be decided', pass: 'passed' };
 
-export const bySeverity = ['violation', 'undecided', 'pass'] as const;
+const bySeverity = ['violation', 'undecided', 'pass'] as const;
 
 export function verdictOfRaces({ results }: RaceRecord): VerdictHead {
   const verdict = bySeverity.find((kind) => results.some((result) => result.verdict === kind));

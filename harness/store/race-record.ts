@@ -44,6 +44,10 @@ const line = z.object({
   /** Where the application sent the statement. `callers`, innermost first, tell the uses of a shared line apart. */
   source: place.extend({ callers: z.array(place).optional() }).optional(),
   whyNoSource: z.string().optional(),
+  /** Of a conflicting statement: with its values, and only the columns that matter. */
+  brief: z.object({ text: z.string(), result: z.string().optional() }).optional(),
+  /** Of a request: who sent it, as in `as alice`. */
+  user: z.string().optional(),
   /** From the statement's sqlcommenter comment. */
   tags: z.record(z.string(), z.string()).optional(),
 });
@@ -53,7 +57,19 @@ const item = z.object({ subject: z.string(), text: z.string() });
 
 const lane = z.object({ name: z.string(), node: z.string() });
 
+const explanation = z.object({
+  /** What happened, with the values. Names are in backticks. */
+  sentence: z.string(),
+  differences: z.array(z.object({ subject: z.string(), here: z.string(), serial: z.string() })),
+  /** The order that has the `serial` values, as in `if alice runs before bob`. */
+  comparedWith: z.string().optional(),
+  remedy: z.string().optional(),
+});
+
 const evidence = z.object({
+  explanation: explanation.optional(),
+  /** The title of an error that only concurrency causes, as in `HTTP 500 from a deadlock`. */
+  warning: z.string().optional(),
   /** The lanes that `lines` has after those of the requests. */
   caused: z.array(lane).optional(),
   lines: z.array(line),
@@ -101,8 +117,10 @@ const result = z.object({
   evidence: evidence.optional(),
   /** Harmless differences. They fail the race with `--strict`. */
   notes: texts,
-  /** The executions behind some of the notes. */
-  noted: z.array(evidence.extend({ note: z.string(), requests: z.array(lane) })).optional(),
+  /** The executions behind some of the notes. In a recording, `route` is that of the request that a note is about. */
+  noted: z
+    .array(evidence.extend({ note: z.string(), requests: z.array(lane), route: z.string().optional() }))
+    .optional(),
   /** What was not compared or explored. */
   limits: texts,
   /** The jobs, webhooks, files and stores that the verdict does not cover. Absent from a violation. */
@@ -155,6 +173,7 @@ export type RaceFault = z.infer<typeof fault>;
 export type RaceOrder = z.infer<typeof order>;
 export type RaceLine = z.infer<typeof line>;
 export type RaceEvidence = z.infer<typeof evidence>;
+export type RaceExplanation = z.infer<typeof explanation>;
 export type RaceFinding = z.infer<typeof finding>;
 export type RouteCoverage = z.infer<typeof route>;
 export type RaceVerdict = z.infer<typeof result>;

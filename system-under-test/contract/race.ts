@@ -49,6 +49,8 @@ export interface RaceAnswer {
   readonly kind: 'ok' | 'failed' | 'unknown';
   /** `POST /shows/1/book`, with its body. */
   readonly request: string;
+  /** Who sent it, as in `as alice`. Few answers are shown, so this is computed on demand. */
+  readonly user?: () => string | undefined;
   /** Absent if there was no response. The body is then the reason. */
   readonly status?: number;
   readonly body: Json;

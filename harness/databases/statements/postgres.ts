@@ -155,7 +155,10 @@ export class PostgresDecoder extends Decoder<Batch> {
     } else if (type === 'C' || type === 's') {
       const tag = type === 'C' ? fields.string() : '';
       const hasRows = this.#rows > 0 || /^(SELECT|FETCH) 0/.test(tag);
-      this.#endResult(batch, hasRows ? rowsReply(this.#rows, this.#firstRow) : success(tag.replace(/ 0 /, ' ')));
+      this.#endResult(
+        batch,
+        hasRows ? withBooleans(rowsReply(this.#rows, this.#firstRow), prepared) : success(tag.replace(/ 0 /, ' ')),
+      );
       // Without BEGIN, there is an implicit transaction until the Sync.
       if (batch.end === 'flush') this.isInTransaction = tag !== 'COMMIT' && tag !== 'ROLLBACK';
     } else if (type === 'E') {
@@ -183,6 +186,16 @@ export class PostgresDecoder extends Decoder<Batch> {
     this.#rows = 0;
     this.#firstRow = undefined;
   }
+}
+
+const booleanType = 16;
+
+/** The text format has `t` and `f`. */
+function withBooleans(reply: Reply, { columns = [] }: Prepared): Reply {
+  const row: Row | undefined = reply.row?.map((cell, at) =>
+    columns[at]?.type === booleanType && typeof cell[1] === 'string' ? [cell[0], cell[1] === 't'] : cell,
+  );
+  return row === undefined ? reply : { ...reply, row };
 }
 
 function* messageOf(queue: ByteQueue): Parsing<[type: string, fields: Fields]> {

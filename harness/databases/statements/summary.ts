@@ -39,9 +39,12 @@ export function listed(prefix: string, items: readonly string[]): string {
   return line;
 }
 
-export const rowsReply = (count: number, row?: Row): Reply => ({ ...success(rowsSummary(count, row)), ...(row && { row }) });
+export const rowsReply = (count: number, row?: Row): Reply => ({
+  ...success(rowsSummary(count, row)),
+  ...(row && { row }),
+});
 
-export function rowsSummary(count: number, first: Row = []): string {
+function rowsSummary(count: number, first: Row = []): string {
   const cells = first.map(([name, value]) => `${name.replaceAll(/\s+/g, ' ')}=${shortValue(value)}`);
   return listed(counted(count, 'row') + (cells.length === 0 ? '' : count === 1 ? ': ' : ', first: '), cells);
 }

@@ -5,11 +5,6 @@ import { SecretValues } from '../../../system-under-test/define/secret-values.ts
 
 const prefix = 'RACE_';
 
-/** The names of the recorded credentials that these templates use. */
-export const recordedSecretsIn = (templates: object): string[] => [
-  ...new Set(JSON.stringify(templates).match(/(?<=(\{\{|\()secrets\.)RACE_\w+/g)),
-];
-
 /** A name and its value in GraphQL, JSON, a URL, XML or a multipart form. */
 export const namedValue =
   /(?<!form-data; )\b([\w-]{1,60})(?:(?:"?\s{0,9}[:=]\s{0,9}")((?:[^"\\]|\\.)+)|\]?"\r\n\r\n([^\r]+)|=([^&\s";]+)|>([^<>]+)(?=<\/)|"?: ?(\d+)\b)/dg;

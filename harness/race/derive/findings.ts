@@ -52,7 +52,7 @@ export class Findings {
 
   /** Repeats new findings as an ordinary race, and reports them with the shortest setup that shows them. */
   async confirm(found: RaceVerdict, { routes, entries, signal, run }: Confirmation): Promise<RaceVerdict> {
-    const name = this.#newName(routes);
+    const name = this.#newName(routes, found);
     const report = (result: RaceVerdict, entry: RaceEntry): RaceVerdict => {
       for (const finding of result.findings) this.#causes.push({ race: name, routes, finding });
       this.#onResult({ ...result, race: name, entry, raced: routes });
@@ -91,7 +91,7 @@ export class Findings {
   adopt(result: RaceVerdict, routes: readonly string[]): void {
     if (result.findings.length === 0) this.addUndecided(result, routes, result.entry);
     if (result.findings.every((finding) => this.causeOf(finding, routes) !== undefined)) return;
-    const race = this.#newName(routes);
+    const race = this.#newName(routes, result);
     for (const finding of result.findings) this.#causes.push({ race, routes, finding });
     this.#onResult({ ...result, race });
   }
@@ -100,11 +100,14 @@ export class Findings {
   addUndecided(result: RaceVerdict, routes: readonly string[], entry: unknown): void {
     if (routes.some((route) => this.#doubted.has(route))) return;
     for (const route of routes) this.#doubted.add(route);
-    this.#onResult({ ...result, race: this.#newName(routes), entry, raced: routes });
+    this.#onResult({ ...result, race: this.#newName(routes, result), entry, raced: routes });
   }
 
-  #newName(routes: readonly string[]): string {
-    const base = [...new Set(routes.map(raceNameOf))].join('-and-');
+  #newName(routes: readonly string[], { findings, evidence }: RaceVerdict): string {
+    // A part of a path that the application looks up is data, although it looks like a word of the route.
+    const lookups = (findings[0] ?? evidence)?.lines.filter(({ text }) => /^select /i.test(text)) ?? [];
+    const values = new Set(lookups.flatMap(({ parameters = [] }) => parameters));
+    const base = [...new Set(routes.map((route) => raceNameOf(route, values)))].join('-and-');
     let name = base;
     for (let number = 2; this.#names.has(name); number++) name = `${base}-${number}`;
     this.#names.add(name);

@@ -4,8 +4,8 @@
  */
 import type { StateReaders } from '../../../system-under-test/contract/application.ts';
 import type { RaceClient, RequestEntry } from '../../../system-under-test/contract/race.ts';
+import { recordedSecretsIn } from '../../store/race-secrets.ts';
 import { looksGenerated } from './carried-values.ts';
-import { recordedSecretsIn } from './credentials.ts';
 import type { Recording } from './recording.ts';
 import { decoded } from './routes.ts';
 import { scriptOf } from './script.ts';

@@ -56,11 +56,12 @@ export const namesOfRoute = (route: string): string[] =>
     .filter((part) => part !== '' && !part.startsWith(':'))
     .reverse();
 
-/** `post-shows-seats` */
-export function raceNameOf(route: string): string {
+/** `post-shows-seats`. `values` are words that identify data, such as the name of a user. */
+export function raceNameOf(route: string, values: ReadonlySet<unknown> = new Set()): string {
   const [method, , operation] = route.split(' ');
   const words = namesOfRoute(route)
     .filter((name) => !/^(api|v\d+)$/.test(name))
+    .filter((name, at, { length }) => at === length - 1 || operation !== undefined || !values.has(name))
     .slice(0, operation === undefined ? 2 : 1);
   return [method!.toLowerCase(), ...words.reverse().flatMap((name) => name.match(/[\w-]+/) ?? [])].join('-');
 }

@@ -6,10 +6,10 @@ import type { System } from '../../../system-under-test/contract/system.ts';
 import { writeFileAtomic } from '../../store/atomic-file.ts';
 import { files } from '../../store/names.ts';
 import type { RaceVerdict } from '../../store/race-record.ts';
+import { recordedSecretsOf } from '../../store/race-secrets.ts';
 import { UsageError } from '../../support/errors.ts';
-import { recordedSecretsIn } from './credentials.ts';
 
-const secretsIn = (results: readonly RaceVerdict[]): string[] => recordedSecretsIn(results.map(({ entry }) => entry));
+const secretsIn = (results: readonly RaceVerdict[]): string[] => [...recordedSecretsOf(results).keys()];
 
 /** Resolves to the path of the file, if there is a finding to save. */
 export async function saveRaces(directory: string, results: readonly RaceVerdict[]): Promise<string | undefined> {

@@ -66,7 +66,7 @@ export class Summary {
       if (this.#remarks.has(key)) continue;
       this.#remarks.set(key, `${subject} ${rest}`);
       const shown = noted?.find((one) => one.note === note);
-      if (shown !== undefined) this.#noted.push({ ...shown, note: `${subject} ${rest}` });
+      if (shown !== undefined) this.#noted.push({ ...shown, route: own, note: `${subject} ${rest}` });
     }
   }
 

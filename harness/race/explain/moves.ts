@@ -2,11 +2,12 @@
 import type { Protocol, Reply, Statement } from '../../databases/statements/exchange.ts';
 import type { Execution } from '../execution.ts';
 import type { Step } from '../step.ts';
+import type { SentStatement } from '../transcript.ts';
 
-export interface Move extends Statement, Pick<Step, 'role' | 'kind' | 'shape'> {
-  /** Its index in the lines of the evidence. */
-  readonly line: number;
-  readonly lane: number;
+export interface Move
+  extends Statement,
+    Pick<Step, 'role' | 'kind' | 'shape'>,
+    Pick<SentStatement, 'line' | 'repliedAt' | 'lane' | 'isInTransaction'> {
   readonly protocol: Protocol;
   /** As `role/name`. Like `kind`, these cover the whole batch. */
   readonly reads: readonly string[];
@@ -14,11 +15,14 @@ export interface Move extends Statement, Pick<Step, 'role' | 'kind' | 'shape'> {
   /** Of a batch, only the last statement has one. */
   readonly reply?: Reply | undefined;
   readonly enqueues: boolean;
+  /** The statement that ended its transaction. */
+  readonly end?: { readonly line: number; readonly isRollback: boolean } | undefined;
 }
 
 export const movesOf = ({ transcript: { sent } }: Execution): Move[] =>
-  sent.map(({ line, lane, step, statement }, at) => ({
+  sent.map(({ line, repliedAt, lane, step, statement, isInTransaction }, at) => ({
     line,
+    repliedAt,
     lane,
     text: statement.text,
     parameters: statement.parameters,
@@ -30,4 +34,21 @@ export const movesOf = ({ transcript: { sent } }: Execution): Move[] =>
     writes: [...step.access.writes],
     reply: sent[at + 1]?.step === step ? undefined : step.exchange.reply,
     enqueues: step.queue?.use === 'enqueue',
+    isInTransaction,
+end: isInTransaction ? endOf(step, sent.slice(at + 1)) : undefined,
   }));
+
+function endOf({ exchange }: Step, later: readonly SentStatement[]): Move['end'] {
+  const last = later.find(
+    ({ step, isInTransaction }) => step.exchange.connection === exchange.connection && !isInTransaction,
+  );
+  if (last?.step.kind !== 'end') return undefined;
+const reply = last.step.exchange.reply;
+  // PostgreSQL answers the COMMIT of a failed transaction with ROLLBACK.
+  return (
+    {
+      line: last.line,
+      isRollback: /^\s*rollback/i.test(last.statement.text) || reply?.summary === 'ROLLBACK' || reply?.isError === true,
+    }
+  );
+}

@@ -1,110 +1,183 @@
 /** The report of `faultline race`. It shares the styles of a run's report, and needs no script. */
-import { bySeverity, verdictOfRaces } from '../../store/race-head.ts';
-import type { RaceEvidence, RaceFinding, RaceLine, RaceRecord, RaceVerdict } from '../../store/race-record.ts';
-import { shellCommand } from '../../support/format.ts';
+import { verdictOfRaces } from '../../store/race-head.ts';
+import type { RaceFinding, RaceRecord, RaceVerdict } from '../../store/race-record.ts';
+import { replayNeeds } from '../../store/race-secrets.ts';
+import { counted, shellCommand } from '../../support/format.ts';
 import { htmlDocument, selfContained } from '../html.ts';
 import { type Content, h } from '../preact.js';
-import { acceptHint, effortOf, laneTitle, parametersText, routeTable } from './text.ts';
+import { details, each, list, muted, table } from './elements.ts';
+import { evidenceView } from './evidence-view.ts';
+import { plainNotesOf, warningsOf, warningTitle, worstFirst } from './problems.ts';
+import { styles } from './styles.ts';
+import { acceptHint, effortOf, routeTable } from './text.ts';
 
-const styles = `
-.race table { width: 100%; margin: 8px 0 }
-.race td { overflow-wrap: anywhere }
-.race .race-lanes { table-layout: fixed }
-.race-lanes td, .race-lanes th { border-left: 1px solid var(--line); white-space: normal }
-.race-lanes td { border-bottom: 0 }
-.race-lanes td:not(:empty) { background: var(--lane); border-bottom: 1px solid var(--line) }
-.line-request, .line-response, .line-fault { font-weight: 600 }
-.line-wait { color: var(--doubt) }
-.line-fault { color: var(--violation) }
-.race th[scope=row] { width: 1% }`;
+interface Card {
+  readonly kind: RaceVerdict['verdict'] | 'warning' | 'accepted';
+  readonly title: string;
+  readonly result: RaceVerdict;
+  readonly body: Content;
+}
+
+const maxIndexed = 8;
 
 export function racePage(record: RaceRecord, css: string): string {
-  const { name, startedAt, results, replay, notes } = record;
+  const { name, startedAt, results, notes } = record;
   const { verdict, why } = verdictOfRaces(record);
-  const sorted = bySeverity.flatMap((kind) => results.filter((result) => result.verdict === kind && !result.routes));
-  const summary = results.find(({ routes }) => routes !== undefined);
+  const cards = cardsOf(results);
   const banner = h('header', { class: `banner ${verdict}` }, [
     h('p', { class: 'subject' }, h('strong', null, verdict), ` · ${name} · ${startedAt}`),
     h('h1', null, why),
+    index(cards),
     notRaced(results),
-    results.some(({ findings }) => findings.length > 0) &&
-      h('p', null, 'To repeat the orders below: ', h('code', null, shellCommand(replay))),
+    replayHint(record),
     list(notes, 'problems'),
   ]);
-  const main = h('main', null, banner, summary && overview(summary, sorted), sorted.map(section));
+  const summary = results.find(({ routes }) => routes !== undefined);
+  const main = h(
+    'main',
+    null,
+    banner,
+    cards.map((one) => card(one, cards)),
+    summary && overview(summary),
+  );
   return htmlDocument(`${verdict} · races of ${name}`, selfContained(css + styles), main);
 }
 
-const each = (tag: string, items: readonly Content[], attributes = {}): Content =>
-  items.map((item) => h(tag, attributes, item));
-const list = (items: readonly Content[], name?: string): Content =>
-  items.length > 0 && h('ul', { class: name }, each('li', items));
-const muted = (text: string, tag = 'span'): Content => h(tag, { class: 'muted' }, text);
-const details = (summary: string, body: Content): Content => h('details', null, h('summary', null, summary), body);
-const table = (header: readonly string[], rows: readonly Content[], name?: string): Content =>
-  h('table', { class: name }, h('tr', null, each('th', header, { scope: 'col' })), each('tr', rows));
+function cardsOf(results: readonly RaceVerdict[]): Card[] {
+  const findings = worstFirst(results).map(
+    ({ finding, result }): Card => ({
+      kind: finding.isAccepted ? 'accepted' : 'violation',
+      title: finding.title,
+      result,
+      body: findingView(finding, result),
+    }),
+  );
+  const warnings = results.flatMap((result) =>
+    warningsOf(result).map(
+      (one): Card => ({ kind: 'warning', title: warningTitle(one), result, body: evidenceView(one, one.requests) }),
+    ),
+  );
+  const others = results
+    .filter(({ routes, findings }) => routes === undefined && findings.every(({ isAccepted }) => isAccepted))
+    .map((result): Card => {
+      const { verdict, why, evidence, requests } = result;
+      const body = [
+        evidence && evidenceView(evidence, requests),
+        verdict === 'pass' ? scopeOf(result) : details('Notes and limits', scopeOf(result)),
+      ];
+      return { kind: verdict, title: why, result, body };
+    });
+  const all = [...findings, ...warnings, ...others];
+  return ['violation', 'warning', 'undecided', 'accepted', 'pass'].flatMap((kind) =>
+    all.filter((one) => one.kind === kind),
+  );
+}
+
+/** Other pages link to a race by its name. */
+function idOf(own: Card, cards: readonly Card[]): string {
+  const isFirst = cards.find(({ result }) => result === own.result) === own;
+  return isFirst ? `race-${own.result.race}` : `${own.kind}-${cards.indexOf(own) + 1}`;
+}
+
+const subjectOf = ({ raced, race }: RaceVerdict): string =>
+  raced === undefined ? race : raced.length === 2 && raced[0] === raced[1] ? `${raced[0]}, twice` : raced.join(' and ');
+
+function card(own: Card, cards: readonly Card[]): Content {
+  const { kind, title, result, body } = own;
+  const id = idOf(own, cards);
+  const word = h('span', { class: `verdict-word ${kind}` }, kind);
+  if (kind === 'pass' || kind === 'accepted') {
+    const { length } = kind === 'pass' ? plainNotesOf(result) : [];
+    const head = [word, ` ${result.race} `, muted(`· ${title}${length > 0 ? ` · ${counted(length, 'note')}` : ''}`)];
+    return h('section', { class: 'race folded', id }, details(head, body));
+  }
+  return h('section', { class: `race race-${kind}`, id }, [
+    h('h2', null, word, ` ${title}`),
+    !result.routes &&
+      h('p', { class: 'race-subject hint' }, [...new Set([subjectOf(result), result.race])].join(' · ')),
+    body,
+  ]);
+}
+
+function index(cards: readonly Card[]): Content {
+  const link = (one: Card, text: string): Content => h('a', { href: `#${idOf(one, cards)}` }, text);
+  const items = cards
+    .filter(({ kind }) => kind === 'violation')
+    .map((one) => [link(one, one.title), muted(` · ${subjectOf(one.result)}`)]);
+  const warnings = cards.filter(({ kind }) => kind === 'warning');
+  return [
+    items.length > 1 && list(items.slice(0, maxIndexed), 'race-index'),
+    items.length > maxIndexed &&
+      details(counted(items.length - maxIndexed, 'more finding'), list(items.slice(maxIndexed), 'race-index')),
+    warnings[0] &&
+      h(
+        'p',
+        null,
+        link(warnings[0], counted(warnings.length, 'warning')),
+        ' about errors that only concurrency causes',
+      ),
+  ];
+}
+
+function replayHint({ results, replay }: RaceRecord): Content {
+  const needs = replayNeeds(results).map((need) => `${need}; `);
+  const start = needs.length === 0 ? 'To repeat the findings: ' : `To repeat the findings, ${needs.join('')}then run `;
+  return (
+    results.some(({ findings }) => findings.length > 0) &&
+    h('p', { class: 'hint' }, start, h('code', null, shellCommand(replay)))
+  );
+}
 
 function notRaced(results: readonly RaceVerdict[]): Content {
   const items = new Set(results.flatMap((result) => result.notRaced ?? []));
   return items.size > 0 && h('p', null, h('strong', null, 'Not raced:'), ` ${[...items].join('; ')}`);
 }
 
-function overview(summary: RaceVerdict, results: readonly RaceVerdict[]): Content {
+function overview(summary: RaceVerdict): Content {
   const { header, rows } = routeTable(summary.routes!);
-  const cells = rows.map((row) => each('td', row));
-  return h('section', { class: 'race' }, [
-    h('h2', null, 'Overview ', muted(`· ${effortOf(summary)}`)),
-    list(results.map(({ race, why }) => [h('a', { href: `#race-${race}` }, race), `: ${why}`])),
-    table(header, cells),
-    notesOf(summary),
-    details('What was renamed, ignored or left out', list(summary.limits, 'hint')),
-  ]);
+  const fold = (title: string, { length }: readonly unknown[], body: Content): Content =>
+    length > 0 && h('section', { class: 'race folded' }, details([title, muted(` · ${length}`)], body));
+  const routes = table(
+    header,
+    rows.map((row) => each('td', row)),
+  );
+  return [
+    fold('Routes', rows, [muted(effortOf(summary), 'p'), alsoRaced(summary), routes]),
+    fold('Notes', plainNotesOf(summary), notesOf(summary)),
+    fold('What was renamed, ignored or left out', summary.limits, list(summary.limits, 'hint')),
+  ];
 }
 
-const section = (result: RaceVerdict): Content =>
-  h('section', { class: 'race', id: `race-${result.race}` }, [
-    h('h2', null, h('span', { class: `verdict-word ${result.verdict}` }, result.verdict), ` ${result.race}`),
-    h('p', null, h('strong', null, result.why), ' ', muted(`· ${effortOf(result)}`)),
-    notRaced([result]),
-    result.findings.map((one) => finding(one, result)),
-    result.evidence && evidence(result.evidence, result),
-    notesOf(result),
-    list(result.limits, 'hint'),
-  ]);
-
-function finding(one: RaceFinding, result: RaceVerdict): Content {
-  const remedies = one.remedies.length > 0 && [h('h3', null, 'Usual remedies'), list(one.remedies)];
-  const body = [h('p', null, one.summary), evidence(one, result), remedies];
-  if (one.isAccepted) return details(`Accepted: ${one.title}`, body);
-  const [place, text] = result.entry ? ['command', shellCommand(['--accept', one.title])] : ['race', acceptHint(one)];
-  return [body, h('p', { class: 'hint' }, `To tolerate it, add to the ${place}: `, h('code', null, text))];
+function findingView(finding: RaceFinding, result: RaceVerdict): Content {
+  const { explanation, summary, remedies, isAccepted } = finding;
+  const { place, text } = acceptHint(finding, result);
+  return [
+    !explanation && h('p', { class: 'race-sentence' }, summary),
+    evidenceView(finding, result.requests),
+    !isAccepted &&
+      details('Usual remedies, how to tolerate it, notes and limits', [
+        explanation && h('p', null, summary),
+        list(remedies),
+        h('p', null, `To tolerate it, add to the ${place}: `, h('code', null, text)),
+        scopeOf(result),
+      ]),
+  ];
 }
 
-const notesOf = ({ notes, noted = [], racedWork }: RaceVerdict): Content => [
-  racedWork && h('p', null, h('strong', null, 'Also raced:'), ` ${racedWork.join('; ')}`),
-  list(
-    notes.map((note) => {
-      const shown = noted.find((one) => one.note === note);
-      return shown ? details(`Note: ${note}`, evidence(shown, shown)) : `Note: ${note}`;
-    }),
-  ),
+const alsoRaced = ({ racedWork }: RaceVerdict): Content =>
+  racedWork && h('p', null, h('strong', null, 'Also raced:'), ` ${racedWork.join('; ')}`);
+
+const scopeOf = (result: RaceVerdict): Content => [
+  notRaced([result]),
+  alsoRaced(result),
+  notesOf(result),
+  list([effortOf(result), ...result.limits], 'hint'),
 ];
 
-function evidence({ lines, sections, caused = [] }: RaceEvidence, result: Pick<RaceVerdict, 'requests'>): Content {
-  const requests = [...result.requests, ...caused];
-  const header = requests.map(laneTitle);
-  const rows = lines.map((line) => requests.map((_, at) => (at === line.request ? cell(line) : h('td', null))));
-  return [lines.length > 0 && table(header, rows, 'race-lanes'), sections.map(outcome)];
-}
-
-function outcome({ title, items }: RaceEvidence['sections'][number]): Content {
-  const rows = items.map(({ subject, text }) => h('tr', null, h('th', { scope: 'row' }, subject), h('td', null, text)));
-  return [h('h3', null, title), rows.length === 0 ? muted('Nothing.', 'p') : h('table', null, rows)];
-}
-
-const cell = (line: RaceLine): Content =>
-  h('td', { class: `line-${line.kind}` }, [
-    line.role && muted(`${line.role}: `),
-    `${line.text} ${parametersText(line)}`,
-    line.result && muted(`→ ${line.result}`, 'div'),
-  ]);
+const notesOf = (result: RaceVerdict): Content =>
+  list(
+    plainNotesOf(result).map((note) => {
+      const shown = result.noted?.find((one) => one.note === note);
+      return shown ? details(`Note: ${note}`, evidenceView(shown, shown.requests)) : `Note: ${note}`;
+    }),
+  );

@@ -4,11 +4,12 @@ import { parseDurationMs } from '../../contract/duration.ts';
 import type { Json } from '../../contract/json.ts';
 import type { Race, RaceAnswer } from '../../contract/race.ts';
 import type { Compiler } from '../compiler.ts';
-import type { AppResponse } from './definition.ts';
+import type { AppRequest, AppResponse } from './definition.ts';
 import type { ValidApplication, ValidRace } from './fields.ts';
 import type { Http } from './http-session.ts';
 import type { CompiledInvariant } from './invariants.ts';
 import type { Names, RunScope } from './request-template.ts';
+import { userOf } from './request-user.ts';
 import { type Attempt, type CompiledRequest, compileLoadRequest, errorText, isUnreadable } from './requests.ts';
 import { Responses } from './responses.ts';
 import { compileSetup, type SetUp } from './setup.ts';
@@ -93,10 +94,12 @@ export function compileRace(
         async function send(request: CompiledRequest, seed: number, http: Http, after = -1): Promise<RaceAnswer> {
           const own = copyOf(scopes.get(requests[after]) ?? scope);
           scopes.set(request, own);
+          let sent: AppRequest | undefined;
           const answer = await answerTo(request, seed, own, http, (response) => {
+            sent = response.request;
             own.responses.setup[request.name] = response;
           });
-          return { ...answer, body: shared.bodies.share(answer.body) };
+          return { ...answer, body: shared.bodies.share(answer.body), user: userLookup(sent, scope) };
         }
         return {
           invariants: shared.invariants.map(({ inRun }) => inRun(scope)),
@@ -107,6 +110,9 @@ export function compileRace(
     };
   };
 }
+
+/** A closure inside `send` would retain the body of every response. */
+const userLookup = (sent: AppRequest | undefined, scope: RunScope) => () => sent && userOf(sent, scope);
 
 function copyOf(scope: RunScope): RunScope {
   const responses = new Responses([], false);

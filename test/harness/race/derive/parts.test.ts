@@ -60,7 +60,7 @@ test('an empty shard passes, but neither a doubt, a failed job nor a recording w
 test('a cause that two jobs found is reported once, and another cause gets its own name', () => {
   const found = ['lost update', 'lost update', 'write skew'].map((title) => ({
     ...undecidedRace('post-pay', title),
-    findings: [{ title, isAccepted: false } as RaceFinding],
+    findings: [{ title, isAccepted: false, lines: [] as RaceFinding['lines'] } as RaceFinding],
     raced: [route],
   }));
   expect(joinParts([...found, summaryOf(first)], settings)).toMatchObject([
