@@ -1,7 +1,7 @@
 /** Confirms the findings of a recording's races, and reports each cause once. */
 
 import type { RaceEntry } from '../../../system-under-test/contract/race.ts';
-import type { RaceFinding, RaceVerdict } from '../../store/race-record.ts';
+import type { RaceEvidence, RaceFinding, RaceVerdict } from '../../store/race-record.ts';
 import { evidenceIn } from '../evidence.ts';
 import { takenForLog } from '../findings.ts';
 import { raceNameOf } from './routes.ts';
@@ -19,6 +19,13 @@ export interface Confirmation {
   readonly signal: AbortSignal;
   /** Runs an entry on new processes, in the orders of the findings. */
   run(name: string, entry: RaceEntry): Promise<RaceVerdict>;
+}
+
+/** A part of a path that the application looks up, or reads as a name, is data and no word of the route. */
+function namesIn(evidence: RaceEvidence | undefined): Set<unknown> {
+  const lookups = evidence?.lines.filter(({ text }) => /^select /i.test(text)) ?? [];
+  const named = /(?<=(name|slug|login)=)[\w.-]+/g;
+  return new Set(lookups.flatMap(({ parameters = [], result }) => [...parameters, ...(result?.match(named) ?? [])]));
 }
 
 export class Findings {
@@ -104,9 +111,7 @@ export class Findings {
   }
 
   #newName(routes: readonly string[], { findings, evidence }: RaceVerdict): string {
-    // A part of a path that the application looks up is data, although it looks like a word of the route.
-    const lookups = (findings[0] ?? evidence)?.lines.filter(({ text }) => /^select /i.test(text)) ?? [];
-    const values = new Set(lookups.flatMap(({ parameters = [] }) => parameters));
+    const values = namesIn(findings[0] ?? evidence);
     const base = [...new Set(routes.map((route) => raceNameOf(route, values)))].join('-and-');
     let name = base;
     for (let number = 2; this.#names.has(name); number++) name = `${base}-${number}`;

@@ -211,7 +211,7 @@ export const evidence: Group = {
     conflict: ['pass', readTwice('find?refusal=409')],
     'extended-expiry': ['lost update in plan', { setup: [post('subscribe')], ...pair('prolong') }],
     'same-expiry': ['pass', pair('subscribe')],
-    'named-like-a-generator': ['lost update in next', pair('ticket')],
+    'named-like-a-generator': ['check-then-act in next', pair('ticket')],
     'row-level-security': ['pass', pair('draft')],
     'padded-number': ['pass', pair('receipt')],
     'short-number': ['pass', pair('stub')],
