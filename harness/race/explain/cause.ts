@@ -28,6 +28,7 @@ function everyone({ outcome, names }: Scene, lanes: readonly number[]): string |
 
 /** For lanes that each read the same, and then wrote. */
 function sharedStory(scene: Scene, { reads, writes }: Conflict, wording: Wording): string | undefined {
+  if (writes.length < 2) return undefined;
   const seen = writes.flatMap(
     (write) => reads.find(({ lane, line }) => lane === write.lane && line < write.line) ?? [],
   );
@@ -39,7 +40,7 @@ function sharedStory(scene: Scene, { reads, writes }: Conflict, wording: Wording
   );
   // Shortened or hidden values may only look the same.
   const isExact = (phrases: readonly string[]): boolean => phrases.length === 1 && !/…|\*\*\*/.test(phrases[0]!);
-  if (writes.length < 2 || who === undefined || seen.length < writes.length || !isExact(read)) return undefined;
+  if (who === undefined || seen.length < writes.length || !isExact(read)) return undefined;
   if (isExact(written))
     return `${who} ${read[0]}, and ${writes.length === 2 ? 'both' : 'all'} ${seen[0]!.target === writes[0]!.target ? withoutRepetition(written[0]!, read[0]!) : written[0]}`;
   return `${who} ${read[0]}; ${told(scene, writes, (one) => wording.phrase(one))}`;
