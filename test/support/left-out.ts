@@ -37,6 +37,9 @@ export const leftOut: Readonly<Record<string, readonly RegExp[]>> = {
   'ssh/ssh': [/falls back to iptables/, /could not be restarted/, /heals itself/, /a killed script/],
   'yaml/bound-roles': all,
 
+  // Source lines keep sources/drivers and sources/hooks, which install nothing.
+  'sources/libraries': all,
+
   // Of third-party systems, etcd and Redis remain.
   'plug-in/databases': all,
   'plug-in/etcd': [

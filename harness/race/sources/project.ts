@@ -25,10 +25,10 @@ export class Project {
     this.#repository = repositoryOf(this.#folder);
   }
 
-  /** `all` has the origins of the whole execution. */
-  locate(origin: CallOrigin, all: readonly CallOrigin[]): Location {
+  /** `others` are the origins of the execution's statements with another shape. */
+  locate(origin: CallOrigin, others: readonly CallOrigin[]): Location {
     if ('why' in origin) return { whyNoSource: `${reasons[origin.why]} ${origin.subject ?? ''}`.trim() };
-    const stacks = all.flatMap((one) => ('frames' in one ? [one.frames] : []));
+    const stacks = others.flatMap((one) => ('frames' in one ? [one.frames] : []));
     const [first, ...rest] = distinguishing(origin.frames, stacks).map((frame) => this.#placeOf(frame));
     if (first === undefined) return { whyNoSource: 'from a file outside the project' };
     const callers = rest.filter((place) => place !== undefined);
@@ -47,7 +47,7 @@ export class Project {
   }
 }
 
-/** A line that is reached from several places, as in a `query()` wrapper, says little without its callers. */
+/** A line that sends different statements for different callers, as in a `query()` wrapper, says little without its callers. */
 function distinguishing(frames: readonly Frame[], stacks: readonly (readonly Frame[])[]): Frame[] {
   const forks = stacks.map((other) =>
     frames.findIndex(

@@ -8,12 +8,13 @@ import type { System } from '../../../system-under-test/contract/system.ts';
 import { roleOf } from '../../../system-under-test/contract/topology.ts';
 import type { Exchange } from '../../databases/statements/exchange.ts';
 import { preloadVariables } from '../../processes/preload/preload.ts';
+import { shapeOf } from '../step.ts';
 import { type Arrival, matchCalls } from './calls.ts';
 import { locations } from './locations.ts';
 import { Project } from './project.ts';
 import { atReturn } from './returned-query.ts';
 
-const hooks = { node: 'harness/race/sources/hooks/node.cjs', python: 'harness/race/sources/hooks/python.py' };
+export const hooks = { node: 'harness/race/sources/hooks/node.cjs', python: 'harness/race/sources/hooks/python.py' };
 const startsNodeOrPython = /(^|[\s/])(node|npm|npx|pnpm|yarn|tsx|python[\d.]*|uv|gunicorn|uvicorn|flask|celery)(\s|$)/;
 /** Libraries send these on their own, so the nearest line of the user's would often be unrelated. */
 const transactionControl = /^\s*(begin|start|commit|rollback|savepoint|release|multi|exec|set transaction)\b/i;
@@ -68,11 +69,12 @@ export class SourceLines {
     for (const [node, arrivals] of this.#arrivals) {
       const origins = matchCalls(readFileSync(this.#logOf(node)), arrivals);
       for (const [statement, origin] of origins) origins.set(statement, atReturn(origin));
-      const all = [...origins.values()];
+      const all = Array.from(origins, ([statement, origin]) => ({ statement, origin, shape: shapeOf(statement, 'postgres') }));
       const expectsLines = all.length > 0 || startsNodeOrPython.test(this.#commands.get(node)!);
-      for (const { statement } of expectsLines ? arrivals : []) {
-        const origin = origins.get(statement);
-        locations.set(statement, origin === undefined ? unhooked : project.locate(origin, all));
+      for (const { statement } of expectsLines ? arrivals : []) locations.set(statement, unhooked);
+      for (const { statement, origin, shape } of all) {
+        const others = all.filter((other) => other.shape !== shape).map((other) => other.origin);
+        locations.set(statement, project.locate(origin, others));
       }
     }
   }

@@ -12,7 +12,7 @@ await my.query('create table if not exists notes (id int primary key)');
 const ioredis = new Redis(REDIS_URL);
 const redis = await createClient({ url: REDIS_URL }).connect();
 const sql = 'select * from notes where id = $1';
-const query = (value) => pool.query(sql, [value]);
+const query = (text, ...values) => pool.query(text, values);
 
 await serve(async () => {
   await pool.query(sql, ['@same']);
@@ -23,8 +23,8 @@ await serve(async () => {
   await client.query(sql, ['@here']);
   client.release();
   await Promise.all([waiting, queued]);
-  await query('@here');
-  await query('@here');
+  await query(sql, '@here');
+  await query(`${sql} limit 1`, '@here');
   await handle(pool, sql, ['@none']);
 
   const first = my.query('select ? from notes', ['@here']);
