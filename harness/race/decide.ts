@@ -95,7 +95,7 @@ export async function decide(task: RaceTask, options: DecideOptions): Promise<De
     limits: [
       ...isolation.notes,
       ...limits,
-      ...sourceLimitsOf(findings),
+      ...sourceLimitsOf([...findings, ...noted]),
       ...unseen.map((title) => `in 'accept', but not found: ${title}`),
     ],
     ...{ restarts: isolation.restarts, executions, faults },

@@ -56,10 +56,29 @@ export class Oracle {
   /** @throws Undecided */
   async check(order: RaceOrder): Promise<Executed> {
     const examined = await this.#examineFully(order);
+    const known = this.noted.size;
     const finding = this.#findingOf(examined);
+    if (finding === undefined && [...this.noted.values()].slice(known).some(({ warning }) => warning))
+      await this.#locateWarnings(examined);
     if (finding === undefined || this.findings.some(({ title }) => title === finding.title)) return examined;
     if (!finding.isAccepted) this.#requireNoPendingRepair(examined, finding);
     return this.#confirm(examined, finding.order);
+  }
+
+  /** Repeats the order once, for the source lines of its warnings. */
+  async #locateWarnings({ order, execution }: Examined): Promise<void> {
+    const { race, testbed, executor, serial } = this.#parts;
+    if (!testbed.sources.expectsLines || order.isSerial) return;
+    const requests = execution.events.map(({ request }) => request);
+    const traced = await testbed.sources.trace(() => executor.execute({ ...order, requests }));
+    const judgement = serial.specification.judge(traced.outcome);
+    if (!judgement.isLegal) return;
+    for (const remark of judgement.remarks) {
+      if (remark.kind !== 'server-error') continue;
+      const text = this.notes.get(noteOf(race, traced, judgement.serial, remark).key);
+      const located = explainError(sceneOf(race, traced, serial), remark.request, race.redactor);
+      if (text && located && located.warning === this.noted.get(text)?.warning) this.noted.set(text, located);
+    }
   }
 
   /** A kind of job that no serial order delays may be the application's way to try again. @throws Undecided */

@@ -4,20 +4,24 @@ import type { CiAnnotation } from './results.ts';
 /** GitHub shows only the first few, so each finding gets one line before any gets a second. */
 export function raceAnnotations(results: readonly RaceVerdict[]): CiAnnotation[] {
   const findings = results.flatMap((result) => result.findings).filter(({ isAccepted }) => !isAccepted);
-  const groups = findings.map((finding) => annotate(finding, 'error'));
+  const warnings = results
+    .flatMap(({ noted = [] }) => noted)
+    .flatMap((one) => (one.warning === undefined ? [] : { ...one, title: one.warning, summary: one.note }));
+  const groups = [...findings.map((one) => annotate(one, 'error')), ...warnings.map((one) => annotate(one, 'warning'))];
   const all = [...groups.flatMap((group) => group.slice(0, 1)), ...groups.flat()];
   const byLine = Map.groupBy(all, ({ title, place }) => JSON.stringify([title, place]));
   return Array.from(byLine.values(), ([first]) => first!);
 }
 
 function annotate(
-  { title, summary, lines }: Pick<RaceFinding, 'title' | 'summary' | 'lines'>,
+  { title, summary, explanation, lines }: Pick<RaceFinding, 'title' | 'summary' | 'explanation' | 'lines'>,
   level: CiAnnotation['level'],
 ): CiAnnotation[] {
-  return lines.flatMap(({ isConflicting, source, text }) => {
+  return lines.flatMap(({ isConflicting, source, brief, text }) => {
     // The line inside a wrapper is the same for all statements.
     const place = source?.callers?.at(-1) ?? source;
     if (!isConflicting || place?.repositoryFile === undefined) return [];
-    return { level, title, text: `${summary}\n${text}`, place: { file: place.repositoryFile, line: place.line } };
+    const message = `${explanation?.sentence ?? summary}\n${brief?.text ?? text}`;
+    return { level, title, text: message, place: { file: place.repositoryFile, line: place.line } };
   });
 }

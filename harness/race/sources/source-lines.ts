@@ -37,6 +37,11 @@ export class SourceLines {
     this.system = isOn ? { ...system, processes: { ...processes, command } } : system;
   }
 
+  /** Whether an execution is worth repeating only for its lines. */
+  get expectsLines(): boolean {
+    return [...this.#commands.values()].some((command) => startsNodeOrPython.test(command));
+  }
+
   /** Evidence that is built from this execution afterwards has source lines. */
   async trace<Result>(execute: () => Promise<Result>): Promise<Result> {
     if (this.#commands.size === 0) return execute();
@@ -69,9 +74,13 @@ export class SourceLines {
     for (const [node, arrivals] of this.#arrivals) {
       const origins = matchCalls(readFileSync(this.#logOf(node)), arrivals);
       for (const [statement, origin] of origins) origins.set(statement, atReturn(origin));
-      const all = Array.from(origins, ([statement, origin]) => ({ statement, origin, shape: shapeOf(statement, 'postgres') }));
-      const expectsLines = all.length > 0 || startsNodeOrPython.test(this.#commands.get(node)!);
-      for (const { statement } of expectsLines ? arrivals : []) locations.set(statement, unhooked);
+      const all = Array.from(origins, ([statement, origin]) => ({
+        statement,
+        origin,
+        shape: shapeOf(statement, 'postgres'),
+      }));
+      const isHooked = all.length > 0 || startsNodeOrPython.test(this.#commands.get(node)!);
+      for (const { statement } of isHooked ? arrivals : []) locations.set(statement, unhooked);
       for (const { statement, origin, shape } of all) {
         const others = all.filter((other) => other.shape !== shape).map((other) => other.origin);
         locations.set(statement, project.locate(origin, others));

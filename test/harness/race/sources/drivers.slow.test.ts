@@ -25,6 +25,17 @@ describe.runIf(canRun(groups['two-databases']!) && canRun(groups.django!))('a fi
     const result = await project.race([process.execPath, 'drivers.mjs'], ['mysql', 'redis']);
     project.expectLines(result, 'drivers.mjs');
     expect(result.findings[0]!.lines.map((line) => line.whyNoSource)).toContain('from the library framework');
+    expect(result.stderr.match(/(?<=^::error file=).*(?=,title=lost update)/gm)).toEqual([
+      'api/serve.mjs,line=12',
+      'api/serve.mjs,line=13',
+    ]);
+  });
+
+  test('of an error that only concurrency causes, with its tags', async () => {
+    vi.stubEnv('GITHUB_ACTIONS', 'true');
+    const { noted, stderr } = await project.race([process.execPath, 'unique.mjs']);
+    expect(stderr).toContain('::warning file=api/unique.mjs,line=12,');
+    expect(noted![0]!.lines.find(({ tags }) => tags)!.tags).toEqual({ route: '/', token: '***' });
   });
 
   test('of Django, psycopg and redis-py', async () => {

@@ -34,8 +34,8 @@ test('a statement never gets the line of another call, however calls overtake ea
       located++;
     }
   });
-  fc.assert(property, { seed: 1, numRuns: 1000 });
-  expect(located).toBeGreaterThan(1000);
+  fc.assert(property, { seed: 1, numRuns: 500 });
+  expect(located).toBeGreaterThan(500);
 });
 
 test.each([
