@@ -19,12 +19,17 @@ export class Baseline {
   readonly trim: (outcome: Outcome) => Outcome;
   readonly ignored: Ignored;
 
-  constructor(serial: readonly SerialOutcome[], ignored: Ignored, bodiesMayVary: boolean) {
+  constructor(
+    serial: readonly SerialOutcome[],
+    ignored: Ignored,
+    bodiesMayVary: boolean,
+    knownClocks?: Iterable<string>,
+  ) {
     this.ignored = ignored;
     this.trim = outcomeTrimmer(serial);
     const sorted = serial.map((one) => ({ ...one, ...this.trim(one) })).sort((a, b) => b.order.length - a.order.length);
     this.groups = [...Map.groupBy(sorted, ({ order, lanes, settledBy }) => `${order} ${lanes} ${settledBy}`).values()];
-    this.generated = new GeneratedValues(this.groups, ignored);
+    this.generated = new GeneratedValues(this.groups, ignored, knownClocks);
     for (const [first, other] of this.repetitions) {
       this.#learnExpiries(first, other);
       if (bodiesMayVary) this.#learnBodies(first, other);

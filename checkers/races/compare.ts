@@ -133,7 +133,8 @@ function factsOf(own: Outcome, other: Outcome, how: Comparison): Fact[] {
         }
         let cell = '';
         for (const { kind, text, ms } of tokenizer.tokensOf(String(value))) {
-          const isVariable = kind === 'word' && generated.has(location, text);
+          const isNewId = generated.isPreliminary && !own.idsMayCoincide && text.length > 4 && tokenizer.ids.has(text);
+          const isVariable = kind === 'word' && (isNewId || generated.has(location, text));
           const isTime = kind === 'time' && (text.includes(':') || generated.clocks.has(location));
           const mayCoincide = generated.recurring.has(location) || (own.idsMayCoincide && /^\d+$/.test(text));
           if (isVariable && !mayCoincide) variables.push(text);

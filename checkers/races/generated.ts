@@ -17,19 +17,27 @@ export class GeneratedValues {
   /** The locations of measured durations, which are not compared. */
   readonly durations = new Set<string>();
   /** The locations whose times vary. Elsewhere, a number that resembles a time may be an amount. */
-  readonly clocks = new Set<string>();
+  readonly clocks: Set<string>;
+  /** No order has been repeated, so only the ids from sequences are known to be generated. */
+  readonly isPreliminary: boolean;
   /** The locations of words such as `INV-7-f3a9`, in which the number is not generated. */
   readonly #numbered = new Set<string>();
   /** By location, the words that are not generated, such as the ids of older rows. */
   readonly #constants: Words = new Map();
 
   /** Each group has the repetitions of one order. */
-  constructor(groups: readonly (readonly Outcome[])[], ignored: Ignored) {
+  constructor(groups: readonly (readonly Outcome[])[], ignored: Ignored, knownClocks: Iterable<string> = []) {
+    this.clocks = new Set(knownClocks);
+    this.isPreliminary = groups.every(({ length }) => length === 1);
     const samples = groups
       .filter(({ length }) => length > 1)
       .map((group) => group.map((one) => sampleOf(one, ignored)));
     const all = samples.flat();
     const varying = varyingIn(samples.map((group) => group.map(({ words }) => words)));
+    // A value that is derived from the second may be in every sample, but in fewer rows of one.
+    for (const [location, word] of entriesOf(varyingIn(samples.map((group) => group.map(({ repeated }) => repeated)))))
+      if (varying.has(location) && word.length >= minRecurringLength && looksRandom([word]))
+        add(varying, location, word);
     for (const location of varyingIn(samples.map((group) => group.map(({ times }) => times))).keys())
       this.clocks.add(location);
     for (const [location, word] of all.flatMap(({ oldWords }) => entriesOf(oldWords)))
@@ -80,13 +88,15 @@ function sampleOf(outcome: Outcome, ignored: Ignored) {
   const rows = (side: 'before' | 'after'): Item[] =>
     outcome.changes.flatMap((change) => (change[side] ? [itemOfRow(change, change[side])] : []));
   const responses = outcome.responses.flatMap((one, at) => (one?.kind === 'ok' ? [itemOfResponse(one, at)] : []));
-  function tokensIn(items: readonly Item[]): { words: Words; times: Words } {
-    const found = { words: new Map(), times: new Map() };
-    for (const { location, value } of items.flatMap((item) => leavesOf(item, ignored)))
-      for (const { kind, text } of value === null || typeof value === 'boolean'
-        ? []
-        : tokenizer.tokensOf(String(value)))
-        if (kind !== 'punctuation') add(kind === 'word' ? found.words : found.times, location, text);
+  function tokensIn(items: readonly Item[]): Record<'words' | 'repeated' | 'times', Words> {
+    const found = { words: new Map(), repeated: new Map(), times: new Map() };
+    for (const { location, value } of items.flatMap((item) => leavesOf(item, ignored))) {
+      const tokens = value === null || typeof value === 'boolean' ? [] : tokenizer.tokensOf(String(value));
+      for (const { kind, text } of tokens) {
+        if (kind === 'time') add(found.times, location, text);
+        if (kind === 'word') add(found.words.get(location)?.has(text) ? found.repeated : found.words, location, text);
+      }
+    }
     return found;
   }
   return {

@@ -51,17 +51,19 @@ export class Specification {
   readonly #knownReads: readonly string[];
 
   /**
-   * Each order must be in `serial` at least twice. Orders of fewer requests make refusals legal. With `isLenient`, a
-   * difference that is only in responses or bookkeeping is a remark. `knownReads` names what other requests read.
+   * A mismatch counts only if each order is in `serial` at least twice. Orders of fewer requests make refusals legal.
+   * With `isLenient`, a difference that is only in responses or bookkeeping is a remark. `knownReads` names what other
+   * requests read.
    */
   constructor(
     serial: readonly SerialOutcome[],
     ignore: readonly string[],
     isLenient = false,
     knownReads: readonly string[] = [],
+    knownClocks: Iterable<string> = [],
   ) {
     const ignored = new Ignored(ignore);
-    this.baseline = new Baseline(serial, ignored, isLenient);
+    this.baseline = new Baseline(serial, ignored, isLenient, knownClocks);
     this.laterReads = new LaterReads(serial, ignored);
     this.#isLenient = isLenient;
     this.#knownReads = knownReads;
@@ -217,3 +219,9 @@ const withStatusesOf = ({ responses }: Outcome, outcome: Outcome): Outcome => ({
 
 /** Only later reads or cookies differ, or an ignored field on which a rule in `answers` depends. */
 const noDifference: Difference = { found: [], expected: [], isInReferences: false, places: [], fields: [] };
+
+/** The places in logs that differ. Undefined if later reads could judge anything else. */
+export function differingLogsOf(judgement: Judgement): string[] | undefined {
+  if (!judgement.isLegal || judgement.tolerance?.kind !== 'log' || judgement.opaque.length > 0) return undefined;
+  return judgement.remarks.flatMap((remark) => ('places' in remark ? remark.places : []));
+}

@@ -10,7 +10,8 @@ import { Isolation } from './isolation.ts';
 import { sourceLimitsOf } from './sources/locations.ts';
 import type { Testbed } from './testbed.ts';
 
-export interface RaceTask extends Pick<ExplorationOptions, 'enter' | 'isSymmetric' | 'knownReads'> {
+export interface RaceTask
+  extends Pick<ExplorationOptions, 'enter' | 'isSymmetric' | 'knownReads' | 'shortcuts' | 'isProbe' | 'isConfirmed'> {
   readonly race: Race;
   /** For a replay. */
   readonly orders?: readonly RaceOrder[];
@@ -27,6 +28,8 @@ export interface Decision extends Pick<Exploration, 'ignored'> {
   readonly result: RaceVerdict;
   /** Why the exploration ended early. */
   readonly doubt: Undecided | undefined;
+  /** Its executions repeated without stronger isolation. */
+  readonly isPlain: boolean;
 }
 
 /** Explores a race, and starts again with stronger isolation if its executions do not repeat. */
@@ -53,6 +56,7 @@ export async function decide(task: RaceTask, options: DecideOptions): Promise<De
     const { requests, restarts, lateMs, hasIdRanges } = isolation;
     exploration = new Exploration({
       ...task,
+      shortcuts: isolation.isPlain ? task.shortcuts : undefined,
       testbed,
       requests,
       settings,
@@ -102,7 +106,7 @@ export async function decide(task: RaceTask, options: DecideOptions): Promise<De
     orders: { executed: counts.executed, skipped: counts.skipped },
     seconds: Math.round(nowMs(testbed.time) - startMs) / 1000,
   };
-  return { result, doubt, ignored: exploration.ignored };
+  return { result, doubt, ignored: exploration.ignored, isPlain: isolation.isPlain };
 }
 
 function adviceFor(doubt: Undecided): string {

@@ -59,3 +59,6 @@ export class Unrepeatable extends Undecided {}
 
 /** Statements of one request may have been taken for those of the next. */
 export class LateStatements extends Unrepeatable {}
+
+/** Its likeliest order showed nothing, and other races come before its remaining ones. */
+export class Postponed extends Undecided {}

@@ -2,6 +2,7 @@ import type { RaceAnswer, RaceRequest } from '../../system-under-test/contract/r
 import type { Lane } from './lane.ts';
 import type { Profile } from './profile.ts';
 import type { RaceTime } from './race-time.ts';
+import type { Shortcuts } from './shortcuts.ts';
 import type { Testbed } from './testbed.ts';
 
 export interface ExecutionOptions {
@@ -15,6 +16,7 @@ export interface ExecutionOptions {
   /** How long after its response a request is first awaited, to see whether it does more. */
   readonly lateMs: number;
   readonly withinMs?: number | undefined;
+  readonly shortcuts?: Shortcuts | undefined;
   send(lane: Lane): Promise<RaceAnswer>;
   /** In a serial order, when another lane is about to move, and at the end. */
   onTurn?: ((ended: Lane) => Promise<void>) | undefined;

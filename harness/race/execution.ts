@@ -7,6 +7,7 @@ import type { Exchange, ProxiedConnection } from '../databases/statements/exchan
 import type { RaceFault, RaceOrder } from '../store/race-record.ts';
 import { nowMs, sleep } from '../support/time.ts';
 import type { ExecutionOptions } from './execution-options.ts';
+import { Follower } from './follower.ts';
 import { Footprint } from './footprint.ts';
 import { CausedWork } from './jobs/caused-work.ts';
 import { JobLane } from './jobs/job-lane.ts';
@@ -16,8 +17,8 @@ import { Workers } from './jobs/workers.ts';
 import { Lane } from './lane.ts';
 import { Progress } from './progress.ts';
 import { mayBlock } from './queues/queue.ts';
-import { nextRequest, type RaceEvent, type Trace } from './search.ts';
 import { type Step, widenFootprints } from './step.ts';
+import { nextRequest, type RaceEvent, type Trace } from './trace.ts';
 import type { Scheduler } from './traffic.ts';
 import { Transcript } from './transcript.ts';
 
@@ -53,12 +54,15 @@ export class Execution implements Scheduler, Trace {
   readonly #progress: Progress;
   readonly #workers: Workers;
   readonly #turns: Turns;
+  readonly #follower: Follower;
 
   constructor(options: ExecutionOptions, order: RaceOrder) {
     const { time, testbed, profile, requests } = options;
     this.#options = options;
     this.#order = order;
-    this.lanes = requests.map(({ node }, request) => new Lane(request, node));
+    this.lanes = requests.map(
+      ({ node }, request) => new Lane(request, node, undefined, options.shortcuts?.codes[request]),
+    );
     for (const [at, { after = -1 }] of requests.entries()) this.lanes[at]!.after = this.lanes[after];
     this.#progress = new Progress(time, testbed, () => [
       ...this.allLanes.flatMap((lane) => (lane instanceof JobLane ? [...lane.queue.workers] : lane.node)),
@@ -72,6 +76,11 @@ export class Execution implements Scheduler, Trace {
     });
     this.#workers = new Workers(options, this.work, this.#progress, () => this.allLanes);
     this.#turns = new Turns(order.requests, profile, requests.length);
+    this.#follower = new Follower(order.isSerial ? { requests: [] } : order, (lane) => this.laneOf(lane)?.label ?? '');
+  }
+
+  get followed(): number | undefined {
+    return this.#follower.followed;
   }
 
   get allLanes(): Lane[] {
@@ -172,34 +181,42 @@ export class Execution implements Scheduler, Trace {
   }
 
   async #choose(): Promise<Lane | undefined> {
-    const { isSerial, requests } = this.#order;
-    const wanted = isSerial ? undefined : this.laneOf(requests[this.events.length]);
-    const isFollowing = (): boolean => this.events.every(({ request }, at) => request === requests[at]);
-    while (wanted?.isInApplication && isFollowing() && (await this.#progress.comesWithin(patienceMs)));
+    const follower = this.#follower;
+    const isAwaited = (): boolean => this.laneOf(follower.wanted())?.isInApplication === true && !follower.hasDiverged;
+    while (isAwaited() && (await this.#progress.comesWithin(patienceMs)));
+    const wanted = this.laneOf(follower.wanted());
     const enabled = this.#enabled;
     if (wanted !== undefined && enabled.includes(wanted.request)) return wanted;
     return this.laneOf(nextRequest(enabled, this.#current?.request));
   }
 
   async #move(lane: Lane): Promise<void> {
-    const { request } = lane;
-    const event: RaceEvent = { request, enabled: this.#enabled, footprint: new Footprint(), causes: [] };
+    const { request, label } = lane;
+    this.#follower.onMove(request);
+    const event: RaceEvent = { request, label, enabled: this.#enabled, footprint: new Footprint(), causes: [] };
     if (this.#current !== undefined && this.#current !== lane) await this.#options.onTurn?.(this.#current);
     this.events.push(event);
     this.#current = lane;
     if (lane instanceof JobLane && !lane.hasMoved) {
       await this.#workers.start(lane);
-      (lane.next ?? event).footprint.reads.add(lane.queue.name);
+      (lane.next ?? event).footprint.add({ reads: [lane.queue.name], writes: [] });
       if (!lane.hasMoved || lane.next === undefined) return;
     }
     const step = lane.next;
-    if (step !== undefined) event.footprint = step.footprint;
+    if (step !== undefined) {
+      event.footprint = step.footprint;
+      event.isRoutine =
+        this.#options.shortcuts?.routine.has(step.shape) === true && !step.exchange.connection.isInTransaction;
+    }
     if (step === undefined) this.#start(lane);
     else if (lane.blocked.has(step)) {
       await this.#inspect(lane, step);
       this.transcript.resume(request, step);
       this.#deliver(lane, step);
-    } else if (!(await this.#send(lane, step))) return;
+    } else if (!(await this.#send(lane, step))) {
+      event.isBlocked = step.exchange.reply === undefined;
+      return;
+    }
     await this.#settle(lane);
   }
 
@@ -249,7 +266,7 @@ export class Execution implements Scheduler, Trace {
     const { profile, testbed } = this.#options;
     // Until a job is acknowledged, its queue may drop a new one as a duplicate.
     if (lane instanceof JobLane && lane.job.isUnique && !profile.expectsMore(lane)) {
-      footprint.writes.add(lane.queue.name);
+      footprint.add({ reads: [], writes: [lane.queue.name] });
       return true;
     }
     const isShared =

@@ -20,7 +20,7 @@ import type { Lane } from './lane.ts';
 import { Profile } from './profile.ts';
 import type { Testbed } from './testbed.ts';
 
-export interface ExecutorOptions extends Pick<ExecutionOptions, 'requests' | 'lateMs' | 'checkLimits'> {
+export interface ExecutorOptions extends Pick<ExecutionOptions, 'requests' | 'lateMs' | 'checkLimits' | 'shortcuts'> {
   readonly testbed: Testbed;
   readonly race: Race;
   /** Each execution gets new processes and its own setup, since they may keep sessions in memory. */
@@ -52,7 +52,7 @@ export class Executor {
 
   constructor(options: ExecutorOptions) {
     this.#options = options;
-    this.profile = new Profile(options.testbed.helpers, options.requests.length);
+    this.profile = new Profile(options.testbed.helpers, options.requests.length, options.shortcuts?.timing);
   }
 
   get invariants(): readonly Invariant[] {

@@ -4,24 +4,28 @@ import { idsOf } from '../../checkers/races/outcome.ts';
 import { formatList } from '../diagnosis/grammar.ts';
 import type { RaceFault, RaceFinding, RaceOrder, RaceSettings } from '../store/race-record.ts';
 import { counted } from '../support/format.ts';
-import { CausedByIdRanges, Undecided, Undrained, Unrepeatable } from './errors.ts';
+import { CausedByIdRanges, Postponed, Undecided, Undrained, Unrepeatable } from './errors.ts';
 import { evidenceIn, lanesOf } from './evidence.ts';
 import { type Executed, Executor, type ExecutorOptions } from './executor.ts';
+import { likeliestOrder, serialTraces } from './first-orders.ts';
+import type { Plan } from './follower.ts';
 import { idCountersIn } from './id-counters.ts';
 import { RaceInvariants } from './invariants.ts';
 import { isSerializable, latestOrders } from './jobs/late-orders.ts';
 import { claimsTitle, oneAtATimeTitle, silenceTitle, type WorkLog } from './jobs/work-log.ts';
 import { leasesIn } from './leases.ts';
-import { Oracle } from './oracle.ts';
+import { Oracle, type OracleParts } from './oracle.ts';
 import { maxFreeLanes, SearchCounts, search } from './search.ts';
 import { type SerialOptions, SerialOrders } from './serial-orders.ts';
 import { responseText } from './transcript.ts';
 
-export interface ExplorationOptions extends ExecutorOptions, SerialOptions {
+export interface ExplorationOptions extends ExecutorOptions, SerialOptions, Pick<OracleParts, 'isConfirmed'> {
   readonly settings: RaceSettings;
   readonly isFirstAttempt: boolean;
   readonly hasIdRanges: boolean;
   readonly isSymmetric?: boolean | undefined;
+  /** It is postponed if it needs more than one interleaving. */
+  readonly isProbe?: boolean | undefined;
   /** For a replay: the only orders to check. */
   readonly orders?: readonly RaceOrder[] | undefined;
 }
@@ -32,7 +36,10 @@ class Found extends Error {}
 /** With more orders that cannot be forced, a pass would say too little. */
 const maxDivergedShare = 0.25;
 const maxListed = 4;
+/** A request may verify its write. Further reads usually just build its response. */
+const maxTrailingReads = 2;
 
+const heuristicTitle = 'left to --all-orders';
 const untrackedTitle = 'limits of tracking';
 const unconfirmedTitle = "found with high ids, and could not be tried with the application's own";
 const varyingTitle = 'not compared, because they differ between serial executions';
@@ -40,6 +47,7 @@ const unjudgedTitle = 'could not be judged, because they are random or encrypted
 const judgedByReadsTitle = 'random or encrypted, and judged only by what later reads show of them';
 /** The limits that can change a verdict. */
 export const seriousLimits = [
+  heuristicTitle,
   untrackedTitle,
   unconfirmedTitle,
   varyingTitle,
@@ -59,6 +67,7 @@ export class Exploration {
   readonly #serial: SerialOrders;
   readonly #invariants: RaceInvariants;
   #isCalibrated = false;
+  #latest: Executed | undefined;
   /** The titles of the findings that could not be tried without the ranges of ids. */
   readonly #unconfirmed: string[] = [];
   /** By lane and kind of fault. The other faults may still show a violation. */
@@ -105,7 +114,7 @@ export class Exploration {
       const [doubt = overlap] = this.#undrained.values();
       if (doubt !== undefined) throw doubt;
       // A rate limit or an expired session would have refused all later requests, which is legal but tests nothing.
-      await this.#serial.repeat(complete.slice(0, 1));
+      if (!this.#isStillServing) await this.#serial.repeat(complete.slice(0, 1));
       // A recorded read may well fail in the state of a race.
       const [failing] = this.#failingReads(this.#options.enter ? 0 : this.#options.race.listedReads);
       if (failing !== undefined)
@@ -114,6 +123,14 @@ export class Exploration {
     } catch (error) {
       if (!(error instanceof Found)) throw error;
     }
+  }
+
+  get #isStillServing(): boolean {
+    if (this.#options.shortcuts === undefined || this.faults > 0) return false;
+    const latest = this.#latest;
+    if (latest === undefined || latest.outcome.responses.every((one) => one?.writes?.length && one.kind === 'ok'))
+      return true;
+    return Array.from(this.#serial.latest.values(), statusesOf).includes(statusesOf(latest));
   }
 
   get work(): WorkLog {
@@ -164,6 +181,9 @@ export class Exploration {
       'could not be forced, because the statements differed': diverged === 0 ? [] : [counted(diverged, 'order')],
       'left out of the reference, because the application could not follow them':
         impossible.size === 0 ? [] : [counted(impossible.size, 'serial order')],
+      [heuristicTitle]: this.counts.hasOmittedReads
+        ? [`the conflicting reads after a request's last write, apart from the first ${maxTrailingReads}`]
+        : [],
       'counted as a preemption': wasCrowded
         ? [`a second switch out of turn, because there are more than ${maxFreeLanes} lanes`]
         : [],
@@ -184,9 +204,10 @@ export class Exploration {
 
   async #check(order: RaceOrder): Promise<Executed> {
     const executed = await this.oracle.check(order);
+    this.#latest = executed;
     const finding = this.oracle.findings.find(({ isAccepted }) => !isAccepted);
     if (finding === undefined) return executed;
-    const doubt = await this.#doubtAboutIds(finding, executed);
+    const doubt = this.#options.isConfirmed?.(finding) ? undefined : await this.#doubtAboutIds(finding, executed);
     if (doubt === undefined) throw new Found();
     this.oracle.findings.pop();
     throw doubt;
@@ -225,7 +246,7 @@ export class Exploration {
       this.counts.executed++;
       const { execution, order } = await this.#check(stored);
       const { events, faulted } = execution;
-      const isFollowed = order.isSerial || `${events.map(({ request }) => request)}` === `${order.requests}`;
+      const isFollowed = order.isSerial || execution.followed === events.length;
       if (!isFollowed || (order.fault !== undefined && faulted === undefined)) this.counts.diverged++;
     }
   }
@@ -271,18 +292,29 @@ export class Exploration {
   }
 
   async #search(): Promise<void> {
-    const { settings, requests, checkLimits, isSymmetric, enter, restarts } = this.#options;
+    const { settings, requests, checkLimits, isSymmetric, enter, restarts, shortcuts, isProbe } = this.#options;
     // Requests on one node also share its memory, which no statement shows. The many races of a recording allow for
     // that only if the memory is seen to matter.
     const sharesMemory =
       (enter === undefined || restarts) && new Set(requests.map(({ node }) => node)).size < requests.length;
+    let interleavings = 0;
+    const execute = async (prefix: Plan): Promise<Executed['execution']> => {
+      if (isProbe && interleavings++ > 0) throw new Postponed('only its likeliest order was tried');
+      return (await this.#check({ isSerial: false, ...prefix })).execution;
+    };
+    const serial = [...this.#serial.latest.values()];
+    const traces = shortcuts === undefined ? [] : serialTraces(serial);
+    const likeliest = isProbe ? likeliestOrder(serial[0]!.execution) : undefined;
+    if (likeliest !== undefined) traces.push(await execute(likeliest));
     await search(
       {
+        executed: traces,
+        maxTrailingReads: shortcuts && maxTrailingReads,
         isSymmetric,
         firstJob: requests.length,
         maxPreemptions: settings.preemptions,
         reducesFrom: !settings.reduces ? Infinity : sharesMemory ? 2 : 1,
-        execute: async (prefix) => (await this.#check({ isSerial: false, requests: prefix })).execution,
+        execute,
         checkpoint: () => this.#options.testbed.time.afterIo().then(checkLimits),
       },
       this.counts,
@@ -324,6 +356,9 @@ export class Exploration {
       throw new Unrepeatable(`after a restart, the requests no longer reach their step ${fault.step + 1}`);
   }
 }
+
+const statusesOf = ({ outcome }: Executed): string =>
+  outcome.responses.map((one) => `${one?.kind} ${one?.status}`).join();
 
 const mayDrawIds = ({ outcome, execution }: Executed): boolean =>
   idsOf(outcome).length > 0 ||

@@ -18,6 +18,7 @@ import { type Reference, type Scene, sceneOf } from './explain/scene.ts';
 import type { BrokenInvariant } from './invariants.ts';
 import { anomalyOfWork } from './jobs/anomaly.ts';
 import { preemptionsIn } from './search.ts';
+import { planOf } from './trace.ts';
 import { responseText } from './transcript.ts';
 
 type Section = RaceEvidence['sections'][number];
@@ -83,7 +84,7 @@ export function findingOf(
     isAccepted: race.accept.includes(title),
     ...explained,
     sections: sections(),
-    order: order.isSerial ? order : { ...order, requests: execution.events.map(({ request }) => request) },
+    order: order.isSerial ? order : { ...order, ...planOf(execution.events) },
   };
 }
 

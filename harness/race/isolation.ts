@@ -42,6 +42,10 @@ export class Isolation {
     testbed.traffic.forgetBackground();
   }
 
+  get isPlain(): boolean {
+    return this.#failures === 0 && !this.restarts && this.hasIdRanges;
+  }
+
   /** Resolves to false if nothing is left to try. */
   async adapt(doubt: Undecided): Promise<boolean> {
     if (doubt instanceof NothingToRace) return this.#useOneInstance(doubt);

@@ -1,5 +1,6 @@
 import type { Data } from '../../checkers/races/outcome.ts';
 import type { RaceAnswer } from '../../system-under-test/contract/race.ts';
+import { ended, labelOf } from './follower.ts';
 import type { Step } from './step.ts';
 
 /** Where a job or a webhook comes from. */
@@ -36,8 +37,11 @@ export class Lane {
   answer: RaceAnswer | undefined;
   /** Identifies its place in its code across executions. */
   position: string;
+  /** Lanes with the same code share what is learned about them. */
+  readonly #code: string;
 
-  constructor(request: number, node: string, origin?: Origin) {
+  constructor(request: number, node: string, origin?: Origin, code = origin?.kind ?? `${request}`) {
+    this.#code = code;
     this.request = request;
     this.node = node;
     this.origin = origin;
@@ -73,6 +77,14 @@ export class Lane {
     return [...this.blocked].find(({ exchange }) => exchange.reply !== undefined) ?? ready[0];
   }
 
+  /** Of its next move. The start of a job may or may not find its first statement waiting. */
+  get label(): string {
+    const { next } = this;
+    if (this.origin !== undefined && this.counts.size === 0) return '';
+    if (next === undefined) return this.isDone ? ended : '';
+    return this.blocked.has(next) ? '' : labelOf(next.shape, this.counts.get(next.shape) ?? 0, next.kind === 'read');
+  }
+
   get state(): string {
     return [this.position, this.answer?.status, ...Array.from(this.held, ({ shape }) => shape).sort()].join('\n');
   }
@@ -95,11 +107,6 @@ export class Lane {
     this.counts.clear();
     this.repeats.clear();
     this.position = this.#code;
-  }
-
-  /** Jobs of one kind share what is learned about them. */
-  get #code(): string {
-    return this.origin?.kind ?? `${this.request}`;
   }
 }
 

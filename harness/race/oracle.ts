@@ -2,6 +2,7 @@
 
 import { nameOf } from '../../checkers/races/outcome.ts';
 import { withoutRepeatedCalls } from '../../checkers/races/repeated-calls.ts';
+import { differingLogsOf } from '../../checkers/races/specification.ts';
 import type { Race } from '../../system-under-test/contract/race.ts';
 import { formatList } from '../diagnosis/grammar.ts';
 import type { RaceEvidence, RaceFinding, RaceOrder } from '../store/race-record.ts';
@@ -17,6 +18,7 @@ import { type BrokenInvariant, pollMs, type RaceInvariants } from './invariants.
 import { judgeLateWork } from './jobs/late-work.ts';
 import { OpaqueValues } from './opaque-values.ts';
 import type { SerialOrders } from './serial-orders.ts';
+import type { Shortcuts } from './shortcuts.ts';
 import type { Testbed } from './testbed.ts';
 
 export interface OracleParts {
@@ -25,6 +27,9 @@ export interface OracleParts {
   readonly executor: Executor;
   readonly serial: SerialOrders;
   readonly invariants: RaceInvariants;
+  readonly shortcuts?: Shortcuts | undefined;
+  /** Whether it has been confirmed in another race, so that one repetition is enough. */
+  isConfirmed?: ((finding: RaceFinding) => boolean) | undefined;
   checkLimits(): void;
 }
 
@@ -47,6 +52,7 @@ export class Oracle {
   readonly opaque = new OpaqueValues();
   readonly #parts: OracleParts;
   readonly #withinMs: number;
+  readonly #unreadLogs = new Set<string>();
 
   constructor(parts: OracleParts) {
     this.#parts = parts;
@@ -62,7 +68,7 @@ export class Oracle {
       await this.#locateWarnings(examined);
     if (finding === undefined || this.findings.some(({ title }) => title === finding.title)) return examined;
     if (!finding.isAccepted) this.#requireNoPendingRepair(examined, finding);
-    return this.#confirm(examined, finding.order);
+    return this.#confirm(examined, finding.order, this.#parts.isConfirmed?.(finding) === true);
   }
 
   /** Repeats the order once, for the source lines of its warnings. */
@@ -113,26 +119,46 @@ export class Oracle {
     if (order.fault !== undefined) await serial.addPartial();
     const examined = await this.#examine(order);
     const { outcome } = examined;
-    const judgement = serial.specification.judge(outcome);
+    let judgement = serial.specification.judge(outcome);
+    const { isRepeated } = serial;
+    if (!isRepeated && !(judgement.isLegal && judgement.remarks.every(({ kind }) => kind === 'server-error'))) {
+      await serial.repeat();
+      judgement = serial.specification.judge(outcome);
+    }
     const surprising = (judgement.isLegal ? judgement.remarks : []).flatMap((remark) =>
       remark.kind === 'other-response' ? [outcome.responses[remark.request]!] : [],
     );
     // More samples may show that a value in the response is generated, such as the current second.
-    if (surprising.length > 0 && !this.notes.has('other-response')) await serial.repeat();
+    if (surprising.length > 0 && isRepeated && !this.notes.has('other-response')) await serial.repeat();
     const mayHaveNoEffect = judgement.isLegal
       ? surprising.some(({ writes }) => writes!.length > 0)
       : outcome.responses.some((response) => response?.kind !== 'ok');
     if (mayHaveNoEffect) await serial.addPartial();
     if ((!judgement.isLegal || judgement.remarks.length > 0) && order.fault === undefined)
       await serial.addLate(examined);
-    if (!this.#lacksReads(examined)) return examined;
+    if (!this.#lacksReads(examined) || (await this.#showsUnreadLogs(examined))) return examined;
     await serial.addReads();
     return this.#examineFully(order);
   }
 
   #lacksReads({ outcome }: Examined): boolean {
     const { serial, executor } = this.#parts;
-    return !serial.sendsReads && executor.knowsReads && serial.specification.judge(outcome).wantsReads;
+    if (serial.sendsReads || !executor.knowsReads) return false;
+    const judgement = serial.specification.judge(outcome);
+    return judgement.wantsReads && !differingLogsOf(judgement)?.every((place) => this.#unreadLogs.has(place));
+  }
+
+  /** If the reads do not use a log even after this order, they need not be sent after each serial order too. */
+  async #showsUnreadLogs({ order, outcome }: Examined): Promise<boolean> {
+    const { serial, executor } = this.#parts;
+    const places = differingLogsOf(serial.specification.judge(outcome));
+    if (places === undefined || this.#parts.shortcuts === undefined) return false;
+    const { later } = (await executor.withLaterReads(await executor.execute(order))).outcome;
+    const tables = later!.responses.flatMap((one) => one!.reads!).map((name) => name.slice(name.indexOf('/') + 1));
+    if (tables.some((table) => table === '*' || places.some((place) => `${place}.`.startsWith(`${table}.`))))
+      return false;
+    for (const place of places) this.#unreadLogs.add(place);
+    return true;
   }
 
   async #examine(order: RaceOrder): Promise<Examined> {
@@ -216,15 +242,15 @@ export class Oracle {
   }
 
   /** Resolves to the execution from which the search continues. */
-  async #confirm(first: Examined, order: RaceOrder): Promise<Executed> {
+  async #confirm(first: Examined, order: RaceOrder, isKnown: boolean): Promise<Executed> {
     const { testbed, serial } = this.#parts;
-    if (await testbed.observe(observeMs))
+    if (!isKnown && (await testbed.observe(observeMs)))
       throw new Unrepeatable('statements of an execution also came without a request');
     const repeated: Examined[] = [];
     for (;;) {
       if (order.fault !== undefined) await testbed.kill();
       // More samples may show that a value is generated, or that the application has changed its behaviour.
-      await serial.repeat();
+      if (!isKnown || repeated.length > 0) await serial.repeat();
       // They may also show that only later reads can judge the outcome.
       if (this.#lacksReads(first)) return this.check(first.order);
       const finding = this.#findingOf(first);
@@ -236,7 +262,8 @@ export class Oracle {
       repeated.push(await (repeated.length === 0 ? testbed.sources.trace(repeat) : repeat()));
       const found = repeated.map((one) => this.#findingOf(one));
       const titles = found.flatMap((one) => one?.title ?? []);
-      if (titles.filter((title) => title === finding.title).length >= repetitions.needed) {
+      const needed = this.#parts.isConfirmed?.(finding) ? 1 : repetitions.needed;
+      if (titles.filter((title) => title === finding.title).length >= needed) {
         this.findings.push(found[0]?.title === finding.title ? found[0] : finding);
         return first;
       }

@@ -3,10 +3,16 @@ import { contentOf, type Lane } from './lane.ts';
 import type { Queue } from './queues/queue.ts';
 import type { Step } from './step.ts';
 
-/** What the executions of a race have shown of its requests. Later ones then wait only for what is known to come. */
-export class Profile {
+/** When the application sends something, by the state of a lane. Races with the same requests can share it. */
+export class Timing {
   /** The states in which nothing more came from the application. */
   readonly settled = new Set<string>();
+  readonly gapsMs = new Map<string, number>();
+}
+
+/** What the executions of a race have shown of its requests. Later ones then wait only for what is known to come. */
+export class Profile {
+  readonly settled: Timing['settled'];
   /** The nodes that work for requests without receiving them, such as another service. */
   readonly helpers: Set<string>;
   /** The shapes in which a request's statements cannot be told from background work. */
@@ -22,7 +28,7 @@ export class Profile {
   /** The total time spent waiting for each queue's polls. */
   readonly pollWaitsMs = new Map<Queue, number>();
   readonly #requests: number;
-  readonly #gapsMs = new Map<string, number>();
+  readonly #gapsMs: Timing['gapsMs'];
   readonly #successors = new Set<string>();
   /** The positions after which a request sends a Redis command. */
   readonly #beforeRedis = new Set<string>();
@@ -33,7 +39,9 @@ export class Profile {
   readonly #lateEnqueues = new Map<number, [shape: string, count: number]>();
   readonly #maxCounts = new Map<string, number>();
 
-  constructor(helpers: readonly string[], requests: number) {
+  constructor(helpers: readonly string[], requests: number, timing = new Timing()) {
+    this.settled = timing.settled;
+    this.#gapsMs = timing.gapsMs;
     this.helpers = new Set(helpers);
     this.#requests = requests;
   }

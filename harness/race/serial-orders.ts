@@ -12,6 +12,7 @@ import { Footprint } from './footprint.ts';
 import { idCountersIn } from './id-counters.ts';
 import { isSerializable, lateOrders, unitsOf } from './jobs/late-orders.ts';
 import { isLateOrder } from './jobs/turns.ts';
+import type { Shortcuts } from './shortcuts.ts';
 import type { Testbed } from './testbed.ts';
 import { responseText } from './transcript.ts';
 
@@ -36,6 +37,7 @@ export interface SerialOptions {
   readonly testbed: Testbed;
   /** The tables and keys that the application's other requests are known to read. */
   readonly knownReads?: readonly string[] | undefined;
+  readonly shortcuts?: Shortcuts | undefined;
 }
 
 export class SerialOrders {
@@ -50,6 +52,7 @@ export class SerialOrders {
   readonly #race: Race;
   readonly #testbed: Testbed;
   readonly #knownReads: SerialOptions['knownReads'];
+  readonly #shortcuts: Shortcuts | undefined;
   readonly #executor: Executor;
   readonly #all: readonly Order[];
   readonly #outcomes: SerialOutcome[] = [];
@@ -57,7 +60,8 @@ export class SerialOrders {
   readonly #late = new Set<string>();
   #specification: Specification | undefined;
 
-  constructor({ race, testbed, knownReads }: SerialOptions, executor: Executor) {
+  constructor({ race, testbed, knownReads, shortcuts }: SerialOptions, executor: Executor) {
+    this.#shortcuts = shortcuts;
     this.#testbed = testbed;
     this.#knownReads = knownReads;
     this.#race = race;
@@ -86,7 +90,7 @@ export class SerialOrders {
       await this.#findIdCounters(first);
     }
     for (const order of this.complete.slice(1)) await this.#sample(order);
-    await this.repeat();
+    await this.repeat(this.#shortcuts?.areRepeatable ? [] : this.complete);
     const [missing] = this.#testbed.traffic.queues.missing;
     if (missing !== undefined)
       throw new Undecided(`'queues' lists ${missing}, but no worker was seen to poll a table or list of that name`);
@@ -98,7 +102,15 @@ export class SerialOrders {
   /** @throws Unrepeatable */
   async repeat(orders = this.complete): Promise<void> {
     for (const order of orders) await this.#sample(order);
-    this.#specification = new Specification(this.#outcomes, this.#race.ignore, this.#race.lenient, this.#knownReads);
+    const clocks = this.#shortcuts?.clocks;
+    this.#specification = new Specification(
+      this.#outcomes,
+      this.#race.ignore,
+      this.#race.lenient,
+      this.#knownReads,
+      clocks,
+    );
+    for (const location of this.#specification.baseline.generated.clocks) clocks?.add(location);
     const mismatch = this.#specification.unrepeatable();
     if (mismatch === undefined) return;
     const { serial, difference } = mismatch;
@@ -113,6 +125,11 @@ export class SerialOrders {
         ],
       },
     );
+  }
+
+  /** Whether each complete order has run twice. Until then, a difference may be a value that is not known as generated. */
+  get isRepeated(): boolean {
+    return this.complete.every((order) => this.#outcomes.filter((outcome) => outcome.order === order).length > 1);
   }
 
   /** Few races need the orders that leave requests out, so they are executed on demand. */

@@ -1,5 +1,6 @@
 import type { Link } from '../../nemesis/cluster.ts';
 import type { Exchange, Protocol, ProxiedConnection, Statement } from '../databases/statements/exchange.ts';
+import type { RowUse } from '../databases/tracking/row-use.ts';
 import type { Access } from '../databases/tracking/tracked-database.ts';
 import { Footprint } from './footprint.ts';
 import type { QueueStep } from './queues/queue.ts';
@@ -32,8 +33,27 @@ export function stepOf(exchange: Exchange, role: string, accessOf: (statement: S
   const shape = statements.map((statement) => shapeOf(statement, connection.protocol)).join('; ');
   if (kind !== 'session' && kind !== 'none') usedConnections.add(connection);
   const isSetup = kind === 'session' && setsUpConnection(connection, shape);
-  const access = Footprint.of(role, accesses);
-  return { exchange, role, kind: isSetup ? 'none' : kind, shape, access, footprint: new Footprint().add(access) };
+  const rows = rowsOf(exchange, role, accesses);
+  const [access, footprint] = [Footprint.of(role, accesses).narrow(rows), Footprint.of(role, accesses).narrow(rows)];
+  return { exchange, role, kind: isSetup ? 'none' : kind, shape, access, footprint };
+}
+
+/** The reply has the id of a new row, so the result is kept only once there is one. */
+function rowsOf(exchange: Exchange, role: string, accesses: readonly Access[]): () => RowUse[] | undefined {
+  const find = (): RowUse[] | undefined =>
+    accesses.length > 1 || exchange.connection.setsIsolation
+      ? undefined
+      : accesses[0]!.rows?.(exchange.reply)?.map((use) => ({ ...use, table: `${role}/${use.table}` }));
+  const kept = once(find);
+  return () => (exchange.reply === undefined ? find() : kept());
+}
+
+function once<Value>(compute: () => Value): () => Value {
+  let result: [Value] | undefined;
+  return () => {
+    result ??= [compute()];
+    return result[0];
+  };
 }
 
 const usedConnections = new WeakSet<ProxiedConnection>();
@@ -75,14 +95,36 @@ export function forward({ exchange }: Step): void {
 
 /** Adds what the steps of one transaction do for each other. */
 export function widenFootprints(steps: readonly Step[]): void {
+  if (steps.length === 1) return;
   const whole = steps.reduce((all, { footprint }) => all.add(footprint), new Footprint());
   // The snapshot for all later statements is taken by the first one, or in MySQL by the first plain read.
   const firstOnData = steps.findIndex(({ kind }) => kind !== 'session');
   const firstRead = steps.findIndex(({ kind }) => kind === 'read');
+  // Otherwise some of the steps may have committed by themselves.
+  const isAtomic = steps.at(-1)?.kind === 'end' && steps.slice(1).every(({ opening = [] }) => opening.length === 0);
+  const originals = steps.map(({ footprint }) => footprint.copy());
+  const all = once(() => originals.flatMap(({ rows }) => rows));
   for (const [at, { footprint, kind, exchange }] of steps.entries()) {
-    if (at <= firstOnData || at === firstRead)
-      for (const name of [...whole.reads, ...whole.writes]) footprint.reads.add(name);
+    const takesSnapshot = at <= firstOnData || at === firstRead;
     // These publish the writes, or release the locks.
-    if (kind === 'end' || exchange.reply?.isError || at === steps.length - 1) footprint.add(whole);
+    const ends = kind === 'end' || exchange.reply?.isError || at === steps.length - 1;
+    footprint.add({ reads: takesSnapshot ? [...whole.reads, ...whole.writes] : [], writes: [] });
+    if (ends) footprint.add(whole);
+    const rows = (): RowUse[] => [
+      ...(originals[at]!.knownRows?.map((use): RowUse => ({ ...use, phase: 'pending' })) ?? originals[at]!.rows),
+      ...(takesSnapshot ? all().flatMap(inSnapshot) : []),
+      ...(ends ? all().flatMap((use): RowUse[] => (use.kind === 'read' ? [] : [{ ...use, phase: 'commit' }])) : []),
+    ];
+    if (isAtomic) footprint.narrow(once(rows));
   }
+}
+
+/** At repeatable read, a write fails if its row, or one with the same key, is newer than the snapshot. */
+function inSnapshot(use: RowUse): RowUse[] {
+  const { table, kind, filter, keys = new Map<string, string[]>() } = use;
+  if (use.isReadCommitted) return [];
+  if (kind === 'read' || kind === 'unknown read') return [use];
+  if (kind === 'reference') return [{ ...use, kind: 'read' }];
+  const filters = Array.from(keys.values(), (key) => new Map([...filter].filter(([column]) => key.includes(column))));
+  return (kind === 'insert' ? filters : [filter]).map((one) => ({ table, kind: 'read', filter: one }));
 }

@@ -17,7 +17,7 @@ import { StartedSystem } from '../run/started-system.ts';
 import type { OpenReaders } from '../run/state-readers.ts';
 import { EnvironmentError } from '../support/errors.ts';
 import { realTime } from '../support/real-time.ts';
-import { sleep } from '../support/time.ts';
+import { nowMs, sleep } from '../support/time.ts';
 import { Undecided } from './errors.ts';
 import { Footprint } from './footprint.ts';
 import { Drain, untilFetching } from './queues/waits.ts';
@@ -38,6 +38,8 @@ export const minHangMs = 10_000;
 const hangsPerTimeout = 12;
 /** A fetch stays held from one execution to the next, but not until its worker times out. */
 const maxFetchHoldMs = 2000;
+/** A server may close an idle connection just as a request is sent on it. Gunicorn does so after two seconds. */
+const maxKeepAliveMs = 1000;
 const maxUnblockAttempts = 100;
 
 export class Testbed {
@@ -53,6 +55,7 @@ export class Testbed {
   readonly #signal: AbortSignal;
   readonly #proxy: StatementProxy;
   readonly #transports = new Map<number, Transport>();
+  readonly #idleSinceMs = new Map<number, number>();
   readonly #killed = new Set<string>();
   readonly #timesFalse = new Map<AssertionResult, number | undefined>();
   #started!: StartedSystem;
@@ -148,6 +151,10 @@ export class Testbed {
     return failed;
   }
 
+  get hasAssertions(): boolean {
+    return (this.running.assertions?.().results.length ?? 0) > 0;
+  }
+
   get crashes(): readonly Crash[] {
     return this.running.crashes();
   }
@@ -171,6 +178,11 @@ export class Testbed {
     return async (request) => {
       // Each further request could change a database that is not the run's.
       this.requireIntact();
+      if (nowMs(this.time) - (this.#idleSinceMs.get(client) ?? Infinity) > maxKeepAliveMs) {
+        void this.#transports.get(client)!.close();
+        this.#transports.delete(client);
+      }
+      this.#idleSinceMs.delete(client);
       if (!this.#transports.has(client)) this.#transports.set(client, this.running.transport());
       const context = { node, nodes: this.servers, transport: this.#transports.get(client)!, time: this.time };
       const headers = { ...request.headers };
@@ -178,11 +190,13 @@ export class Testbed {
       for (const name of ['origin', 'referer'].filter((name) => headers[name]?.startsWith('/')))
         headers[name] = `http://${this.hostOf(node)}${name === 'origin' ? '' : headers[name]}`;
       // Only a fault can truncate a response, and that one is not compared.
-      return new RequestContext({ ...context, timeoutMs: hangsPerTimeout * this.hangMs }).http({
-        ...request,
-        headers,
-        acceptsUnframed: true,
-      });
+      return new RequestContext({ ...context, timeoutMs: hangsPerTimeout * this.hangMs })
+        .http({
+          ...request,
+          headers,
+          acceptsUnframed: true,
+        })
+        .finally(() => this.#idleSinceMs.set(client, nowMs(this.time)));
     };
   }
 
@@ -229,10 +243,14 @@ export class Testbed {
     return all.flat().filter((change) => !this.traffic.background.owns(change));
   }
 
-  /** Returns to the migrated databases and new processes, and then runs `setUp`. */
-  async reset<Result>(setUp: (http: StateReaders['http']) => Promise<Result>): Promise<Result> {
+  /** Returns to the migrated databases, and then runs `setUp`. */
+  async reset<Result>(
+    setUp: (http: StateReaders['http']) => Promise<Result>,
+    processes: 'new' | 'same' = 'new',
+  ): Promise<Result> {
     if (!this.#isFresh) {
-      await this.kill(this.#application);
+      if (processes === 'new') await this.kill(this.#application);
+      else await this.restore();
       await Promise.all(this.#stores.map((store) => store.reset()));
       await this.startKilled();
     }
@@ -241,19 +259,19 @@ export class Testbed {
     return this.#serve(setUp);
   }
 
-  /** Continues from the checkpoint, with the same processes, and with the ids that would have come next. */
+  /** Continues from the checkpoint, with the same processes, and with the ids that would have come next. `setUp` awaits its own late work. */
   async advance<Result>(setUp: (http: StateReaders['http']) => Promise<Result>): Promise<Result> {
     await this.restore();
     await this.#rewindIds();
-    return this.#serve(setUp);
+    return this.#serve(setUp, 0);
   }
 
-  async #serve<Result>(setUp: (http: StateReaders['http']) => Promise<Result>): Promise<Result> {
+  async #serve<Result>(setUp: (http: StateReaders['http']) => Promise<Result>, lateMs = graceMs): Promise<Result> {
     await this.runBackground();
     this.traffic.mode = 'serving';
     const http = this.http(0, this.servers[0]!);
     const result = await setUp((request) => http(request).finally(() => this.drain.wait()));
-    await this.untilIdle();
+    await this.untilIdle(lateMs);
     await this.drain.wait();
     const written = new Footprint();
     for (const change of this.traffic.background.shapes.length === 0 ? [] : await this.changes())

@@ -18,6 +18,8 @@ const order = z.object({
   /** If serial, each of `requests` runs to its end. Otherwise each makes one move. */
   isSerial: z.boolean(),
   requests: z.array(index).readonly(),
+  /** For each move, a digest of its statement, by which it is found if other reads come or go. */
+  labels: texts.optional(),
   /** Identifies the lanes that are numbered after the requests: jobs and webhooks, each by its cause and name. */
   caused: texts.optional(),
   fault: fault.optional(),

@@ -24,6 +24,7 @@ const benches: ReadonlyMap<string, string> = new Map([
   ['races', 'races.ts'],
   ['job-races', 'job-races.ts'],
   ['derived-races', 'derived-races.ts'],
+  ['audits', 'audits.ts'],
   ['long-recording', 'long-recording/main.ts'],
   ['queue', 'queue.ts'],
   ['report', 'report/main.ts'],
@@ -33,6 +34,7 @@ const benches: ReadonlyMap<string, string> = new Map([
 ]);
 /** Skipped by default, because each takes five minutes or more, or needs arguments. */
 const onlyWhenNamed = [
+  'audits',
   'baseline',
   'compare',
   'crash-points',
@@ -43,7 +45,7 @@ const onlyWhenNamed = [
   'queue',
 ];
 const words = process.argv.slice(2);
-const hasOwnArguments = words[0] === 'compare' || words[0] === 'baseline';
+const hasOwnArguments = ['audits', 'baseline', 'compare'].includes(words[0]!);
 const wanted = hasOwnArguments ? words.slice(0, 1) : words.filter((word) => word !== 'small');
 const args = hasOwnArguments ? words.slice(1) : words.filter((word) => word === 'small');
 

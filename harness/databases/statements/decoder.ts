@@ -30,6 +30,7 @@ export abstract class Decoder<C extends Call = Call> {
   sessionId: number | undefined;
   isInTransaction = false;
   isLoggingIn = false;
+  setsIsolation = false;
   /** The client was refused TLS, and has not continued without it. */
   awaitsFallback = false;
   /** The calls without a complete reply, oldest first. */

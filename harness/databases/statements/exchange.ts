@@ -19,6 +19,8 @@ export interface Reply {
   readonly isError: boolean;
   /** The whole first row of an SQL result. */
   readonly row?: Row;
+  /** The first value that MySQL took from `AUTO_INCREMENT`. */
+  readonly insertId?: number;
 }
 
 export interface ProxiedConnection {
@@ -33,6 +35,8 @@ export interface ProxiedConnection {
   readonly isInTransaction: boolean;
   /** The client is logging in, or waits for the reply to something that is no exchange, such as a prepare. */
   readonly isBusy: boolean;
+  /** The options of its login choose an isolation level. */
+  readonly setsIsolation?: boolean;
   readonly isClosed: boolean;
   /** The client has closed its side. What it has sent may still be held. */
   readonly isAbandoned?: boolean;

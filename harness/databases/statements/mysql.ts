@@ -235,11 +235,12 @@ export class MysqlDecoder extends Decoder<Command> {
       );
     }
     const isEof = packet[0] === headers.eof && packet.length <= 5;
-    const [affected] = isEof ? fields.bytes(2) : fields.list(2, () => readLength(fields));
+    const [affected, insertId = 0] = isEof ? fields.bytes(2) : fields.list(2, () => readLength(fields));
     this.#status = fields.littleEndian(2);
     if (this.#status & statuses.cursor) return success('cursor opened');
     const isWrite = affected! > 0 || /^\s*(insert|update|delete)/i.test(this.current?.statements[0]?.text ?? '');
-    return rows ?? success(isWrite ? `${counted(affected!, 'row')} affected` : 'OK');
+    const reply = success(isWrite ? `${counted(affected!, 'row')} affected` : 'OK');
+    return rows ?? (insertId > 0 && !isEof ? { ...reply, insertId } : reply);
   }
 }
 

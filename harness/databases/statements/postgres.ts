@@ -77,7 +77,8 @@ export class PostgresDecoder extends Decoder<Batch> {
       this.awaitsFallback = code === requestCodes.ssl || code === requestCodes.gssEncryption;
       if (!this.awaitsFallback) {
         if (code >> 16 !== 3 && code !== requestCodes.cancel) throw new Error("expected PostgreSQL's startup message");
-        yield* this.client.read(header.readUInt32BE() - 8);
+        const options = yield* this.client.read(header.readUInt32BE() - 8);
+        this.setsIsolation = /transaction.isolation/i.test(options.toString());
         return this.#endBatch('query');
       }
       this.#isNegotiating = this.sink.substitute === undefined;

@@ -80,6 +80,10 @@ export class Relay implements ProxiedConnection {
     return this.#decoder.isInTransaction;
   }
 
+  get setsIsolation(): boolean {
+    return this.#decoder.setsIsolation;
+  }
+
   get isAbandoned(): boolean {
     return this.#sources.client.hasEnded;
   }

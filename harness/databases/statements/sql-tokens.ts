@@ -4,6 +4,8 @@ export interface Token {
   /** In lower case, without quotes. A string is just `'`. */
   readonly text: string;
   readonly isQuoted: boolean;
+  /** The content of a string without escapes. */
+  readonly value?: string | undefined;
 }
 
 const word = String.raw`[\w\x80-\uffff][\w$\x80-\uffff]*`;
@@ -30,7 +32,7 @@ export function tokenize(sql: string, syntax: Syntax): Token[][] | undefined {
   for (let match = pattern.exec(sql); match !== null; match = pattern.exec(sql)) {
     const { space, string, name } = match.groups!;
     if (space) continue;
-    if (string) add("'");
+    if (string) statements.at(-1)!.push({ text: "'", isQuoted: false, value: /^'([^'\\]*)'$/.exec(string)?.[1] });
     else if (name) add(name.slice(1, -1).replaceAll(name[0]!.repeat(2), name[0]!), true);
     else if (match[0] === '/*') pattern.lastIndex = endOfNestedComment(sql, pattern.lastIndex);
     else if (match[0] === ';') statements.push([]);

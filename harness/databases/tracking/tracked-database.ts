@@ -1,5 +1,6 @@
 import type { RowChange } from '../../../checkers/races/outcome.ts';
-import type { ProxiedConnection, Statement } from '../statements/exchange.ts';
+import type { ProxiedConnection, Reply, Statement } from '../statements/exchange.ts';
+import type { RowUse } from './row-use.ts';
 
 /** The tables or Redis keys that a statement may touch. It errs towards too many. `*` stands for all. */
 export interface Access {
@@ -14,6 +15,8 @@ export interface Access {
   /** Named as in `RowChange.table`, or as in the field `key` of a Redis row. */
   readonly reads: readonly string[];
   readonly writes: readonly string[];
+  /** Narrows the tables to rows and columns, if that is possible. */
+  readonly rows?: (reply: Reply | undefined) => RowUse[] | undefined;
   /** The statement must not run before this, or its effect would be missed. Never rejects. */
   readonly ready?: Promise<void>;
 }

@@ -2,22 +2,30 @@
 
 import type { Race, RaceClient, RaceEntry, RequestEntry } from '../../../system-under-test/contract/race.ts';
 import { formatList } from '../../diagnosis/grammar.ts';
-import type { DerivedRace, RaceSettings, RaceVerdict } from '../../store/race-record.ts';
-import { counted } from '../../support/format.ts';
+import type { DerivedRace, RaceFinding, RaceSettings, RaceVerdict } from '../../store/race-record.ts';
 import { asUndecided, type DecideOptions, type Decision, decide, type RaceTask } from '../decide.ts';
-import { CutShort, NothingToRace } from '../errors.ts';
+import { CutShort, NothingToRace, Postponed } from '../errors.ts';
 import { laterReadsTitle } from '../findings.ts';
-import { type Candidate, candidatesOf, fallbackOf, inOrder, maxPartners, postponing } from './candidates.ts';
+import {
+  type Candidate,
+  candidatesOf,
+  fallbackOf,
+  inOrder,
+  maxPartners,
+  postponing,
+  withProbesFirst,
+} from './candidates.ts';
 import { Cursor } from './cursor.ts';
-import { withMissingWrites } from './divergence.ts';
+import { Experience } from './experience.ts';
 import { Findings } from './findings.ts';
+import { recordAndReplay } from './first-replay.ts';
 import { laterReadsOf } from './later-reads.ts';
 import { isInPart, keyOfShapes, type Part, whole } from './parts.ts';
-import { scriptOf } from './script.ts';
+import { progressLine } from './progress-line.ts';
 import { setupsOf } from './setups.ts';
-import { record, type Source } from './source.ts';
-import { Summary } from './summary.ts';
-import { type SurveyedRequest, survey } from './survey.ts';
+import type { Source } from './source.ts';
+import { reductionNotes, Summary } from './summary.ts';
+import type { SurveyedRequest } from './survey.ts';
 
 export interface AuditPlan extends Pick<Race, 'ignore' | 'accept'> {
   readonly source: Source;
@@ -40,7 +48,12 @@ export class Audit {
   readonly #findings: Findings;
   #script: readonly SurveyedRequest[] = [];
   #cursor!: Cursor;
+  /** Undefined with `--all-orders`. */
+  #experience: Experience | undefined;
   #queue: Queued[] = [];
+  #total = 0;
+  readonly #startMs = performance.now();
+  readonly #durationsMs: number[] = [];
 
   constructor(plan: AuditPlan, options: DecideOptions, onResult: (result: RaceVerdict) => void) {
     this.#plan = plan;
@@ -74,45 +87,25 @@ export class Audit {
   }
 
   async #prepare(part: Part, signal: AbortSignal): Promise<void> {
-    const { source, client } = this.#plan;
-    const { testbed, settings, onProgress } = this.#options;
-    const { coverage, notes, doubts } = this.#summary;
-    signal.throwIfAborted();
-    onProgress('');
-    // From here on, the application shows more than its idle work.
-    testbed.traffic.forgetBackground();
-    const recording = await record(source, testbed, client, signal);
-    for (const note of recording.notes) notes.add(note);
-    if (recording.omitted > 0)
-      notes.add(`left out ${counted(recording.omitted, 'request')} for images, scripts, styles or OPTIONS`);
-    if (recording.doubt !== undefined) doubts.push(recording.doubt);
-    const script = scriptOf(recording.exchanges.splice(0), client);
-    // The other sources have the same ids in the replay.
-    for (const { route, ambiguous } of source.kind === 'har' ? script : [])
-      for (const field of ambiguous)
-        notes.add(`${route}: '${field}' was sent unchanged, although it equals a recorded id`);
-    const replay = await survey(script, testbed, client, (at) => {
-      signal.throwIfAborted();
-      onProgress(`replaying request ${at + 1} of ${script.length}`);
-    });
-    const { script: checked, others } = withMissingWrites(replay, recording.writes);
-    this.#script = checked;
-    if (others.length > 0)
-      notes.add(
-        `not explored: a write that only the recording had, perhaps from a timer, ${client.redactor.excerpt(others[0])}${others.length > 1 ? `, and ${counted(others.length - 1, 'other write')}` : ''}`,
-      );
-    for (const { node, how } of testbed.crashes.slice(0, 1))
-      doubts.push(`${node} terminated with ${how} without any concurrency`);
-    for (const { message } of testbed.takeFailedAssertions())
-      doubts.push(`the assertion "${message}" failed without any concurrency`);
-    coverage.addRequests(this.#script, recording.leftOut);
+    const { testbed, settings } = this.#options;
+    const { client } = this.#plan;
+    const { notes } = this.#summary;
+    const { script, ignoresMemory } = await recordAndReplay(this.#plan, { ...this.#options, signal }, this.#summary);
+    this.#script = script;
     const { all, crowded } = candidatesOf(this.#script, settings.faults.length > 0);
     if (crowded.length > 0)
       notes.add(
         `in ${formatList(crowded)}, each request was paired only with the ${maxPartners} kinds of request before it`,
       );
-    for (const candidate of all) this.#enqueue(candidate, part);
-    this.#cursor = new Cursor(this.#script, testbed, client, signal);
+    this.#experience = settings.reduces ? new Experience(script, all) : undefined;
+    const related = all.filter((candidate) => !this.#experience?.isUnrelated(candidate));
+    for (const note of reductionNotes(all.length - related.length, this.#experience?.routine.touches ?? []))
+      notes.add(client.redactor.text(note));
+    for (const candidate of related) this.#enqueue(candidate, part);
+    this.#queue = withProbesFirst(script, this.#queue);
+    this.#total = this.#queue.length;
+    this.#cursor = new Cursor(script, testbed, client, signal);
+    this.#cursor.ignoresMemory = ignoresMemory;
   }
 
   #enqueue(candidate: Candidate, part: Part): void {
@@ -142,14 +135,21 @@ export class Audit {
       enter: () =>
         this.#cursor.moveTo(candidate).then(() => race.setUp(this.#options.testbed.readers.http).catch(missingValue)),
       isSymmetric: isAlone,
+      isProbe: candidate.isProbe,
+      shortcuts: this.#experience?.shortcutsFor(candidate),
+      isConfirmed: (finding) => this.#findings.causeOf(finding, routes)?.finding.title === finding.title,
       knownReads: [...new Set(this.#script.flatMap(({ reads }) => reads))],
     };
-    let { result, doubt } = await this.#decide(task, signal);
+    let { result, doubt, isPlain } = await this.#decide(task, signal);
     // An earlier race may have ended a session or reached a rate limit.
     if (doubt instanceof NothingToRace && this.#hadSucceeded(candidate, doubt)) {
       this.#cursor.invalidate();
-      ({ result, doubt } = await this.#decide(task, signal));
+      ({ result, doubt, isPlain } = await this.#decide({ ...task, shortcuts: undefined }, signal));
     }
+    if (result.findings.length === 0) this.#durationsMs.push(1000 * result.seconds);
+    if (doubt === undefined || doubt instanceof Postponed || !isPlain) this.#experience?.add(candidate, isPlain);
+    if (result.restarts) this.#cursor.ignoresMemory = false;
+    if (doubt instanceof Postponed) return this.#insert({ ...candidate, isProbe: false });
     if (doubt instanceof NothingToRace && !isAlone && !(doubt.isError && this.#hadSucceeded(candidate, doubt)))
       return this.#skip(candidate, doubt);
     // Its requests may still be running.
@@ -179,10 +179,11 @@ export class Audit {
     if (isError) this.#summary.erring.add(this.#routesOf(candidate)[request!]!);
     const fallback = fallbackOf(this.#script, candidate);
     if (fallback === undefined) candidate.race.state = 'skipped';
-    else {
-      const at = this.#queue.findLastIndex((other) => inOrder(other, fallback) <= 0) + 1;
-      this.#queue.splice(at, 0, { ...fallback, race: candidate.race });
-    }
+    else this.#insert({ ...fallback, race: candidate.race });
+  }
+
+  #insert(candidate: Queued): void {
+    this.#queue.splice(this.#queue.findLastIndex((other) => inOrder(other, candidate) <= 0) + 1, 0, candidate);
   }
 
   #confirm(found: RaceVerdict, candidate: Candidate, signal: AbortSignal): Promise<RaceVerdict> {
@@ -198,16 +199,28 @@ export class Audit {
       routes: this.#routesOf(candidate),
       entries,
       signal,
-      run: async (name, entry) =>
-        (await this.#decide({ race: this.#plan.client.race(name, entry), orders }, signal)).result,
+      run: async (name, entry) => {
+        const race = this.#plan.client.race(name, entry);
+        const isConfirmed = ({ title }: RaceFinding): boolean => found.findings.some((one) => one.title === title);
+        const task: RaceTask = { race, orders, isConfirmed, shortcuts: this.#experience?.shortcutsFor(candidate) };
+        if (!this.#cursor.mayKeepProcesses) return (await this.#decide(task, signal)).result;
+        const { result, doubt } = await this.#decide({ ...task, enter: () => this.#cursor.leaveFor(race) }, signal);
+        if (doubt !== undefined && !(doubt instanceof NothingToRace)) this.#cursor.invalidate();
+        const isLastChance = result.findings.length === 0 && entry === entries.at(-1);
+        return isLastChance ? (await this.#decide(task, signal)).result : result;
+      },
     });
   }
 
   async #decide(task: RaceTask, signal: AbortSignal): Promise<Decision> {
     const { settings, onProgress } = this.#options;
-    const { explored, unexplored } = this.#summary.coverage;
-    const number = explored + unexplored + 1;
-    const progress = `race ${number} of ${number + this.#queue.length}, ${counted(this.#findings.all.length, 'finding')}`;
+    const progress = progressLine({
+      done: this.#total - this.#queue.length - 1,
+      total: this.#total,
+      findings: this.#findings.all.length,
+      durationsMs: this.#durationsMs,
+      untilLimitMs: this.#startMs + settings.timeLimitMs - performance.now(),
+    });
     const faults = task.race.requests.length === 1 ? settings.faults : [];
     const decision = await decide(task, {
       ...{ ...this.#options, signal },

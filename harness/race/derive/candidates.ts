@@ -13,6 +13,8 @@ export interface Candidate extends Start {
   readonly requests: readonly number[];
   /** The second request needs the response of the first, and so races only with its jobs. */
   readonly isChained?: boolean;
+  /** Only its likeliest order is tried now. */
+  readonly isProbe?: boolean;
   /** The likeliest candidates have the lowest. */
   readonly rank: number;
   /** Equally likely pairs of the same shapes, for when a refused request of this one cannot succeed in any order. */
@@ -23,7 +25,7 @@ export interface Candidate extends Start {
 export const maxPartners = 16;
 const maxEarly = 6;
 
-const ranks = { ownWork: -1, likely: 0, mutual: 1, oneWay: 2, unlikely: 3, slow: 5 };
+const ranks = { probe: -2, ownWork: -1, likely: 0, mutual: 1, oneWay: 2, unlikely: 3, slow: 5 };
 
 export interface Candidates {
   readonly all: Candidate[];
@@ -77,11 +79,22 @@ export function candidatesOf(script: readonly SurveyedRequest[], withFaults: boo
 }
 
 /** One pass walks through the recording once. Early requests and faults disturb that walk, and so have their own. */
-const passOf = ({ rank, early, requests }: Candidate): number =>
-  3 * rank + (requests.length === 1 ? 2 : Number(early.length > 0));
+const passOf = ({ rank, early, requests, isProbe }: Candidate): number =>
+  isProbe ? 3 * ranks.probe : 3 * rank + (requests.length === 1 ? 2 : Number(early.length > 0));
 
 export const inOrder = (a: Candidate, b: Candidate): number =>
   passOf(a) - passOf(b) || a.position - b.position || a.requests.at(-1)! - b.requests.at(-1)!;
+
+/** Moves each route's likeliest race with itself to the front, where it may try one interleaving. */
+export function withProbesFirst<One extends Candidate>(
+  script: readonly SurveyedRequest[],
+  queue: readonly One[],
+): One[] {
+  const withItself = queue.filter(({ requests: [first, second] }) => first === second);
+  const byRoute = Map.groupBy(withItself, ({ position }) => script[position]!.route);
+  const probes = new Set(Array.from(byRoute.values(), ([first]) => first));
+  return probes.size < 2 ? [...queue] : queue.map((one) => ({ ...one, isProbe: probes.has(one) })).sort(inOrder);
+}
 
 /** The other races of a request that was too slow or unrepeatable in one will probably be so too. */
 export const postponing = <One extends Candidate>(request: number, queue: readonly One[]): One[] =>

@@ -1,8 +1,8 @@
 /** Moves the application forward through a script, so that a race does not have to repeat all requests before it. */
 import type { StateReaders } from '../../../system-under-test/contract/application.ts';
-import type { RaceClient } from '../../../system-under-test/contract/race.ts';
+import type { PreparedRace, Race, RaceClient } from '../../../system-under-test/contract/race.ts';
 import { EnvironmentError } from '../../support/errors.ts';
-import { NothingToRace } from '../errors.ts';
+import { NothingToRace, Undecided } from '../errors.ts';
 import type { Testbed } from '../testbed.ts';
 import type { Candidate, Start } from './candidates.ts';
 import { isSafeMethod } from './recording.ts';
@@ -16,6 +16,8 @@ export class Cursor {
   sent: number[] = [];
   /** The requests whose status differed from the survey's, although the application was new. */
   readonly unreliable = new Set<number>();
+  /** The data may be reset without a restart. */
+  ignoresMemory = false;
   readonly #script: readonly SurveyedRequest[];
   readonly #testbed: Testbed;
   readonly #client: RaceClient;
@@ -26,6 +28,7 @@ export class Cursor {
   /** Of the processes that hold this state. Undefined if the checkpoint does not. */
   #incarnation: number | undefined;
   #canRewind = true;
+  #needsRestart = false;
   #hasFailedEarly = false;
 
   constructor(script: readonly SurveyedRequest[], testbed: Testbed, client: RaceClient, signal: AbortSignal) {
@@ -45,34 +48,61 @@ export class Cursor {
       position >= this.#position &&
       !requests.some((at) => this.#early.has(at));
     if (isAhead && position === this.#position && early.length === 0) return testbed.restore();
+    const keepsProcesses = isAhead || (this.ignoresMemory && !this.#needsRestart);
     this.invalidate();
-    if (!(isAhead && (await this.#advance(candidate)))) await testbed.reset((http) => this.replay(candidate, http));
+    if (!(keepsProcesses && (await this.#moveInPlace(candidate, isAhead))))
+      await testbed.reset((http) => this.replay(candidate, http));
+    this.#needsRestart = false;
     await testbed.checkpoint();
     this.#incarnation = testbed.incarnation;
     if (this.#hasFailedEarly) throw new NothingToRace('a request that it needs cannot be sent earlier');
   }
 
+  /** For another setup than the script. A shorter one may lack a request that changed only the application's memory. */
+  get mayKeepProcesses(): boolean {
+    const changesMemory = ({ kind, entry, writes, statements }: SurveyedRequest): boolean =>
+      kind === 'ok' && !isSafeMethod(entry.method) && !writes && entry.name === undefined && statements.length === 0;
+    return this.ignoresMemory && !this.#needsRestart && !this.#script.some(changesMemory);
+  }
+
+  /** Makes the state after the race's own setup the checkpoint, on the same processes. @throws Undecided */
+  async leaveFor(race: Race): Promise<PreparedRace> {
+    this.#incarnation = undefined;
+    const refused = ({ message }: Error): Promise<never> => Promise.reject(new NothingToRace(message));
+    const prepared = await this.#testbed.reset((http) => race.setUp(http).catch(refused), 'same');
+    await this.#testbed.checkpoint();
+    return prepared;
+  }
+
   /** The next move starts with new processes. */
   invalidate(): void {
     this.#incarnation = undefined;
+    this.#needsRestart = true;
   }
 
   /** From the migrated database. */
   async replay(start: Start, http: Http): Promise<void> {
+    for (const at of await this.#sendFromStart(start, http)) this.unreliable.add(at);
+  }
+
+  async #sendFromStart(start: Start, http: Http): Promise<number[]> {
     this.sent = [];
     this.#position = 0;
     this.#early.clear();
     await this.#client.begin(http).catch(undecided('the setup failed: '));
-    for (const at of await this.#sendUpTo(start, http)) this.unreliable.add(at);
+    return this.#sendUpTo(start, http);
   }
 
   /** Resolves to false if earlier races have left something in the application's memory, or its tokens have expired. */
-  async #advance(start: Start): Promise<boolean> {
+  async #moveInPlace(start: Start, isAhead: boolean): Promise<boolean> {
     if (!this.#canRewind) return false;
     try {
-      const differing = await this.#testbed.advance((http) => this.#sendUpTo(start, http));
+      const differing = isAhead
+        ? await this.#testbed.advance((http) => this.#sendUpTo(start, http))
+        : await this.#testbed.reset((http) => this.#sendFromStart(start, http), 'same');
       return differing.every((at) => this.unreliable.has(at));
     } catch (error) {
+      if (error instanceof Undecided) return false;
       // MySQL cannot lower a counter while the application keeps a transaction open.
       if (!(error instanceof EnvironmentError)) throw error;
       this.#canRewind = false;

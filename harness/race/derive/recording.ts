@@ -43,6 +43,8 @@ export class Recording {
   readonly notes: string[] = [];
   /** By the shape of a writing statement, the exchange during which it was first sent. Only for a command. */
   readonly writes = new Map<string, number>();
+  /** The number of writing statements, if they were observed. */
+  writeCount = 0;
   /** The number of requests for assets, and with the method OPTIONS. */
   omitted = 0;
   /** Why it may lack requests, which rules out a pass. */

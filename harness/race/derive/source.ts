@@ -92,8 +92,9 @@ async function recordCommand(command: string, testbed: Testbed, signal: AbortSig
   const proxy = new RecordingProxy(testbed.hostOf(testbed.servers[0]!)!, () => testbed.requireIntact());
   const { recording } = proxy;
   testbed.traffic.onServed = ({ kind, shape, exchange }) => {
-    if (kind === 'write' && testbed.servers.includes(exchange.connection.link.from) && !recording.writes.has(shape))
-      recording.writes.set(shape, recording.exchanges.length);
+    if (kind !== 'write' || !testbed.servers.includes(exchange.connection.link.from)) return;
+    recording.writeCount++;
+    if (!recording.writes.has(shape)) recording.writes.set(shape, recording.exchanges.length);
   };
   const url = await proxy.listen();
   // Vitest overwrites BASE_URL with Vite's base path.

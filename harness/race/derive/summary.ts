@@ -120,6 +120,18 @@ export class Summary {
 export const skippedPairsNote = (pairs: number): string[] =>
   pairs === 0 ? [] : [`skipped ${counted(pairs, 'pair')} whose requests could not both succeed`];
 
+export const reductionNotes = (unrelated: number, touches: readonly string[]): string[] => [
+  ...(unrelated === 0
+    ? []
+    : [
+        `left out ${counted(unrelated, 'pair')} in which neither request changed a column that the other used; --all-orders runs them`,
+      ]),
+  ...touches.map(
+    (shape) =>
+      `most requests store the time with ${shape.replace(/ set .*/i, '')}, so that was raced in only one of them; --all-orders races it in all`,
+  ),
+];
+
 /** Such a note is true of a recording only if it is true of each part. */
 export const isAboutAbsence = (note: string): boolean => /^(ignored|accepted), but /.test(note);
 

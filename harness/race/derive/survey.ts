@@ -1,4 +1,5 @@
 /** Sends a script once, and notes what each request reads and writes. */
+
 import type { RaceAnswer, RaceClient } from '../../../system-under-test/contract/race.ts';
 import { dataUseOf } from '../data-use.ts';
 import { Footprint } from '../footprint.ts';
@@ -8,6 +9,7 @@ import { responseText } from '../transcript.ts';
 import { isSameResponse } from './divergence.ts';
 import type { ScriptedRequest } from './script.ts';
 import { undecided } from './source.ts';
+import { type SurveyedStatement, statementsOf } from './statements.ts';
 
 export interface SurveyedRequest extends ScriptedRequest, Pick<RaceAnswer, 'kind'> {
   readonly status: number | undefined;
@@ -24,6 +26,7 @@ export interface SurveyedRequest extends ScriptedRequest, Pick<RaceAnswer, 'kind
   readonly writes: boolean;
   /** The shapes of its writing statements. */
   readonly written: ReadonlySet<string>;
+  readonly statements: readonly SurveyedStatement[];
   /** It writes a table that an earlier statement of it has read. */
   readonly readsFirst: boolean;
   /** It sends statements after its response. */
@@ -42,6 +45,7 @@ export function survey(
   testbed: Testbed,
   client: RaceClient,
   onRequest: (at: number) => void,
+  processes: 'new' | 'same',
 ): Promise<SurveyedRequest[]> {
   const nodes = [...testbed.servers, ...testbed.helpers, ...testbed.traffic.queues.workers];
   /** By route. Waiting after every request would take most of the time. */
@@ -73,13 +77,13 @@ export function survey(
       if (kind === 'ok') lateness.set(route, isLate || lateness.get(route) === true);
       const own = setters.get(entry.client) ?? new Map<string, number>();
       // Jobs do not conflict just because they share a queue.
-      const access = accessOf(
-        steps.filter(({ queue }) => queue?.use !== 'enqueue' || !queue.isPure || !queue.queue.isDedicated),
-      );
+      const onData = steps.filter(({ queue }) => queue?.use !== 'enqueue' || !queue.isPure || !queue.queue.isDedicated);
+      const access = accessOf(onData);
       const written = new Set(steps.flatMap((step) => (step.kind === 'write' ? [step.shape] : [])));
       surveyed.push({
         ...{ ...request, kind, status, isLate, ...access, written, writes: written.size > 0 },
         causesWork: callsBack || testbed.drain.count > count,
+        statements: statementsOf(onData),
         reads: dataUseOf(steps).reads,
         failure:
           isSameResponse(recorded, answer) || recorded.status >= 400
@@ -91,7 +95,7 @@ export function survey(
       for (const name of cookies) setters.set(entry.client, own.set(name, at));
     }
     return surveyed;
-  });
+  }, processes);
 }
 
 /** The statements that decide whether a request has a race: its writes, and the reads, locks and transactions for them. */

@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import type { Plan } from '../../../harness/race/follower.ts';
 import { SearchCounts, search } from '../../../harness/race/search.ts';
 import { type Script, ScriptedApplication } from './scripted-application.ts';
 
@@ -7,8 +8,8 @@ import { type Script, ScriptedApplication } from './scripted-application.ts';
 async function outcomesOf(scripts: Script[]) {
   const application = await new ScriptedApplication(scripts).calibrate();
   const outcomes = new Set<string>();
-  async function execute(requests: readonly number[]) {
-    const execution = await application.execute({ isSerial: false, requests });
+  async function execute(plan: Plan) {
+    const execution = await application.execute({ isSerial: false, ...plan });
     expect(execution.steps.map(({ request }) => request)).toEqual(application.senders);
     outcomes.add(execution.hasHung ? 'hung' : textOf(application.data));
     return execution;
@@ -98,4 +99,25 @@ test.each([
   const execution = await application.execute({ isSerial: true, requests: [0], fault: { kind, step: 1 } });
   expect(execution).toMatchObject({ faulted: 0, lanes: [{ attempts: 2, answer: { status: 200 } }] });
   expect(application.data).toEqual({ a });
+});
+
+test('a lost update is found although cached reads come and go between executions', async () => {
+  const property = fc.asyncProperty(fc.infiniteStream(fc.noBias(fc.nat(3))), async (misses) => {
+    const cached: Script = async (context) => {
+      for (const key of ['x', 'y', 'z'].slice(misses.next().value)) await context.query(`get ${key}`);
+      return increment(context);
+    };
+    const application = await new ScriptedApplication([cached, cached]).calibrate();
+    const totals = new Set<number>();
+    async function execute(plan: Plan) {
+      const execution = await application.execute({ isSerial: false, ...plan });
+      totals.add(application.data.a!);
+      return execution;
+    }
+    const counts = new SearchCounts();
+    await search({ maxPreemptions: 1, reducesFrom: 1, isSymmetric: true, execute, async checkpoint() {} }, counts);
+    expect(totals).toEqual(new Set([1, 2]));
+    expect(counts.diverged).toBe(0);
+  });
+  await fc.assert(property, { seed: 1, numRuns: 30 });
 });

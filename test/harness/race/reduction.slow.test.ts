@@ -1,12 +1,14 @@
 import { afterAll, expect, test } from 'vitest';
 import { registerSystem } from '../../../harness/config/in-use.ts';
-import { Executor } from '../../../harness/race/executor.ts';
+import { type Executed, Executor } from '../../../harness/race/executor.ts';
+import type { Plan } from '../../../harness/race/follower.ts';
 import { SearchCounts, search } from '../../../harness/race/search.ts';
 import { Testbed } from '../../../harness/race/testbed.ts';
 import { clusterOf } from '../../../harness/run/plan.ts';
 import { temporaryStore } from '../../support/command-line.ts';
 import { isInShare } from '../../support/share.ts';
 import { canRun } from './suite/installed.ts';
+import { randomRaces } from './suite/random-programs.ts';
 import { all, type Group, groups, pair, systemOf } from './suite/suite.ts';
 
 const store = temporaryStore();
@@ -36,51 +38,76 @@ const cases = services.flatMap((group) =>
   [1, 2].map((half) => ({ ...group, half, races: group.races.filter((_, at) => at % 2 === half % 2) })),
 );
 
+const withoutIds = (value: unknown) => JSON.stringify(value).replaceAll(/\d{5,}/g, 'ID');
+
+/** The oracle is the server: it executes every order. Resolves to the share of them that the reduced search needs. */
+async function compareSearches(group: Group, given: readonly object[], maxPreemptions: number) {
+  const races = Object.fromEntries(given.map((race, at) => [`race${at}`, race]));
+  const system = registerSystem(systemOf(group, { races }));
+  const cluster = clusterOf({ system, environment: 'local', options: {} });
+  const where = { environment: 'local', runDirectory: store.path, storeDirectory: store.path };
+  const testbed = new Testbed(
+    { ...cluster, ...where, bugs: [], seed: 0, clientProcesses: 0 },
+    new AbortController().signal,
+  );
+  const totals = { outcomes: 0, all: 0, reduced: 0 };
+  try {
+    await testbed.start();
+    for (const [at, race] of cluster.system.races!.entries()) {
+      const executor = new Executor({
+        testbed,
+        race,
+        requests: race.requests.map((request, lane) => ({ ...request, node: testbed.servers[lane % group.count]! })),
+        restarts: false,
+        lateMs: 0,
+        enter: () => testbed.reset(race.setUp, 'same'),
+        checkLimits() {},
+        onExecution() {},
+      });
+      const executed = new Map<string, Executed>();
+      const outcomesOf = async (reducesFrom: number) => {
+        const [outcomes, counts] = [new Set<string>(), new SearchCounts()];
+        const execute = async (prefix: Plan) => {
+          const key = `${prefix.requests}`;
+          if (!executed.has(key)) executed.set(key, await executor.execute({ isSerial: false, ...prefix }));
+          const { execution, outcome } = executed.get(key)!;
+          const responses = outcome.responses.map((one) => [one!.status, one!.body]);
+          outcomes.add(withoutIds([responses, outcome.changes.map(withoutIds).sort()]));
+          return execution;
+        };
+        await search({ maxPreemptions, reducesFrom, execute, async checkpoint() {} }, counts);
+        return { outcomes, ...counts };
+      };
+      const [every, reduced] = [await outcomesOf(Infinity), await outcomesOf(1)];
+      expect.soft(reduced.outcomes, decodeURIComponent(JSON.stringify(given[at]))).toEqual(every.outcomes);
+      totals.outcomes += every.outcomes.size;
+      totals.all += every.executed;
+      totals.reduced += reduced.executed;
+    }
+  } finally {
+    await testbed.stop();
+  }
+  console.log(`${group.service}, ${given.length} races:`, totals);
+  expect(totals.outcomes).toBeGreaterThan(given.length);
+  return totals.reduced / totals.all;
+}
+
 test.for(cases)(
   'on $service, the reduced search finds the outcomes of all orders (half $half)',
   async (group, context) => {
     context.skip(!isInShare(cases.indexOf(group), cases.length) || !canRun(group));
-    const races = Object.fromEntries(group.races.map((race, at) => [`race${at}`, race]));
-    const system = registerSystem(systemOf({ ...group, count: 2 } as Group, { races }));
-    const cluster = clusterOf({ system, environment: 'local', options: {} });
-    const where = { environment: 'local', runDirectory: store.path, storeDirectory: store.path };
-    const testbed = new Testbed(
-      { ...cluster, ...where, bugs: [], seed: 0, clientProcesses: 0 },
-      new AbortController().signal,
-    );
-    try {
-      await testbed.start();
-      for (const race of cluster.system.races!) {
-        const requests = race.requests.map((request, at) => ({ ...request, node: testbed.servers[at]! }));
-        const executor = new Executor({
-          testbed,
-          race,
-          requests,
-          restarts: false,
-          lateMs: 0,
-          checkLimits() {},
-          onExecution() {},
-        });
-        const withoutIds = (value: unknown) => JSON.stringify(value).replaceAll(/\d{5,}/g, 'ID');
-        const outcomesOf = async (reducesFrom: number) => {
-          const [outcomes, counts] = [new Set<string>(), new SearchCounts()];
-          const execute = async (prefix: readonly number[]) => {
-            const { execution, outcome } = await executor.execute({ isSerial: false, requests: prefix });
-            outcomes.add(withoutIds([outcome.responses, outcome.changes.map(withoutIds).sort()]));
-            return execution;
-          };
-          await search({ maxPreemptions: 100, reducesFrom, execute, async checkpoint() {} }, counts);
-          return { outcomes, ...counts };
-        };
-        const [every, reduced] = [await outcomesOf(Infinity), await outcomesOf(1)];
-        console.log(
-          `${race.name}: ${every.outcomes.size} outcomes in ${reduced.executed} of ${every.executed} executions`,
-        );
-        expect(reduced.outcomes).toEqual(every.outcomes);
-        expect(reduced.executed).toBeLessThan(every.executed);
-      }
-    } finally {
-      await testbed.stop();
-    }
+    expect(await compareSearches({ ...group, count: 2 }, group.races, 100)).toBeLessThan(1);
+  },
+);
+
+const sweep = Number(process.env.FAULTLINE_SWEEP ?? 10);
+
+test.for(['postgres', 'mysql'] as const)(
+  'so it does for random programs on %s',
+  { timeout: sweep * 24_000 },
+  async (service, context) => {
+    const group = { service, program: 'programs.mjs', count: 1, cases: {} } as const;
+    context.skip(!canRun(group));
+    expect(await compareSearches(group, randomRaces(1, sweep), 2)).toBeLessThan(0.5);
   },
 );

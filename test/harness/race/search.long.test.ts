@@ -1,7 +1,8 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Footprint } from '../../../harness/race/footprint.ts';
-import { nextRequest, preemptionsIn, type RaceEvent, SearchCounts, search } from '../../../harness/race/search.ts';
+import { preemptionsIn, SearchCounts, search } from '../../../harness/race/search.ts';
+import { nextRequest, type RaceEvent } from '../../../harness/race/trace.ts';
 
 type Instruction = { op: 'read' | 'write' | 'skip-if-set' | 'lock' | 'unlock' | 'enqueue'; name: string };
 
@@ -56,7 +57,7 @@ function bruteForce(programs: Instruction[][], left: number, order: number[] = [
 
 async function searched(programs: Instruction[][], maxPreemptions: number, reducesFrom: number, firstJob = Infinity) {
   const [outcomes, preemptions, counts] = [new Set<string>(), [] as number[], new SearchCounts()];
-  async function execute(prefix: readonly number[]) {
+  async function execute({ requests: prefix }: { requests: readonly number[] }) {
     const machine = new Machine(programs);
     const events: RaceEvent[] = [];
     for (let { enabled } = machine; enabled.length > 0; { enabled } = machine) {
@@ -64,11 +65,12 @@ async function searched(programs: Instruction[][], maxPreemptions: number, reduc
       expect(enabled).toContain(request);
       const unborn = [...machine.unborn];
       const footprint = machine.move(request);
-      events.push({ request, enabled, footprint, causes: unborn.filter((id) => !machine.unborn.has(id)) });
+      const isBlocked = machine.queue.indexOf(request) > 0;
+      events.push({ request, enabled, footprint, isBlocked, causes: unborn.filter((id) => !machine.unborn.has(id)) });
     }
     outcomes.add(machine.outcome);
     preemptions.push(preemptionsIn(events));
-    return { events, sharesConnection: false };
+    return { events, sharesConnection: false, followed: prefix.length };
   }
   await search({ maxPreemptions, reducesFrom, firstJob, execute, checkpoint: async () => undefined }, counts);
   return { outcomes, preemptions, counts };

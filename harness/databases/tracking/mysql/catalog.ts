@@ -1,4 +1,5 @@
 import type { Names } from '../sql/access.ts';
+import type { Layout } from '../sql/rows/layout.ts';
 import type { Column, Table } from '../sql/table.ts';
 import { type Codec, cellsOf, codecOf, imageOf, jsonInText } from './columns.ts';
 import { type MysqlSession, quoted } from './session.ts';
@@ -55,7 +56,11 @@ export async function readCatalog(session: MysqlSession, { database, isTracked, 
     { name: 'column_name', kind: 'data_type', type: 'column_type', key: 'column_key', extra: 'extra' },
     'ORDER BY ordinal_position',
   );
-  const unique = await read('statistics', { name: 'column_name' }, 'AND non_unique = 0');
+  const unique = await read(
+    'statistics',
+    { name: 'column_name', key: 'index_name', prefix: 'sub_part' },
+    'AND non_unique = 0',
+  );
   const references = await read(
     'key_column_usage',
     {
@@ -82,6 +87,7 @@ export async function readCatalog(session: MysqlSession, { database, isTracked, 
   const checks = isMariaDb
     ? await read('check_constraints', { db: 'constraint_schema', sql: 'check_clause' })
     : undefined;
+  const isolation = await session.rows<'Value'>("SHOW GLOBAL VARIABLES LIKE 't%_isolation'");
   const nameOf = ({ db, tab }: Located): string => (db === database ? tab : `${db}.${tab}`);
 
   function columnsOf(table: Located): MysqlTable['columns'] {
@@ -96,6 +102,28 @@ export async function readCatalog(session: MysqlSession, { database, isTracked, 
       isConstrained:
         hasUniqueExpression || uniqueNames.includes(name) || references.of(table).some((one) => one.name === name),
     }));
+  }
+
+  function layoutOf(table: Located): Layout {
+    const byKey = <Part extends { key: string }>(parts: Part[]): Part[][] => [
+      ...Map.groupBy(parts, ({ key }) => key).values(),
+    ];
+    return {
+      columns: columns.of(table).map(({ name, type, extra }) => ({
+        name: name.toLowerCase(),
+        type,
+        isSerial: extra.includes('auto_increment'),
+        isAutomatic: /on update|STORED|VIRTUAL/i.test(extra),
+      })),
+      keys: byKey(unique.of(table)).map((parts) =>
+        parts.every(({ name, prefix }) => name && !prefix) ? parts.map(({ name }) => name.toLowerCase()) : [],
+      ),
+      references: byKey(references.of(table)).map((parts) => ({
+        parent: nameOf({ db: parts[0]!.parentDb, tab: parts[0]!.parent }),
+        columns: parts.map(({ name }) => name.toLowerCase()),
+        parentColumns: parts.map(({ target }) => target.toLowerCase()),
+      })),
+    };
   }
 
   const tables = new Map<string, MysqlTable>();
@@ -130,13 +158,14 @@ export async function readCatalog(session: MysqlSession, { database, isTracked, 
   return {
     ...{ tables: [...tables.values()], cascades, functions: routines.rows.map(({ tab }) => tab) },
     triggers: triggers.rows.filter(({ name }) => !isOurs(name)),
+    isolation: isolation.map(({ Value }) => Value).join(),
     sequences: relations.rows.filter(({ type }) => type === 'SEQUENCE').map(idOf),
     sequenceNames: relations.rows.filter(({ type }) => type === 'SEQUENCE').map(({ tab }) => tab),
     definitions: new Map(Array.from(tables.values(), (table) => [table.name, definitionOf(table)])),
     relations: relations.rows.map((row) => ({
       ...{ word: row.tab, name: nameOf(row), isOpaque: row.type === 'VIEW' },
       hasTriggers: triggers.of(row).some(({ name }) => !isOurs(name)),
-      parents: references.of(row).map(({ parentDb, parent }) => nameOf({ db: parentDb, tab: parent })),
+      layout: layoutOf(row),
     })),
   };
 }

@@ -90,9 +90,9 @@ class Mysql implements Dialect {
     this.#issued.first = BigInt((await session.rows<'id'>('SELECT UUID_SHORT() AS id'))[0]!.id);
   }
 
-  accessOf({ text }: Statement): Access {
-    this.#hasSeenReplace ||= /^\s*replace\s|\breplace\s+into\b/i.test(text);
-    return this.#access.of(text);
+  accessOf(statement: Statement): Access {
+    this.#hasSeenReplace ||= /^\s*replace\s|\breplace\s+into\b/i.test(statement.text);
+    return this.#access.withRows(statement);
   }
 
   /** With a trigger on DELETE, the server really deletes the old row. */
@@ -182,7 +182,7 @@ class Mysql implements Dialect {
     for (const [name, id] of this.#storageIds)
       if (ids.get(name) !== id) throw untrackable(name, 'truncated or rebuilt');
     await guardTriggers(this.#session, catalog.triggers);
-    this.#access = new SqlAccess('mysql', catalog);
+    this.#access = new SqlAccess('mysql', catalog, this.#access);
     this.#ddlCounts = JSON.stringify(ddlCounts);
   }
 }

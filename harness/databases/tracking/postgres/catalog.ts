@@ -35,6 +35,7 @@ const functionsQuery = `
 export interface Definitions {
   readonly functions: readonly string[];
   readonly sequenceNames: readonly string[];
+  readonly isolation: string;
   /** Quoted, with `public` first. */
   readonly schemas: readonly string[];
   /** The code of functions, rules and defaults. */
@@ -47,6 +48,8 @@ export const definitionsQuery = String.raw`
   WITH functions AS (${functionsQuery})
   SELECT ARRAY(SELECT name FROM functions) AS functions,
     ARRAY(SELECT relname FROM pg_class WHERE relkind = 'S') AS "sequenceNames",
+    concat((SELECT reset_val FROM pg_settings WHERE name = 'default_transaction_isolation'),
+      ARRAY(SELECT setconfig::text FROM pg_db_role_setting)) AS isolation,
     ARRAY(SELECT quote_ident(nspname) FROM pg_namespace WHERE ${isUsers('oid')} ORDER BY nspname <> 'public', oid) AS schemas,
     ARRAY(SELECT pg_get_functiondef(oid) FROM functions
       UNION ALL SELECT pg_get_ruledef(oid) FROM pg_rewrite WHERE ev_type <> '1'
@@ -65,6 +68,22 @@ const columns = `
   FROM pg_attribute JOIN pg_type t ON t.oid = atttypid LEFT JOIN pg_attrdef ON (adrelid, adnum) = (attrelid, attnum)
   WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped ORDER BY attnum`;
 
+const columnNames = (relation: string, numbers: string): string => `ARRAY(
+  SELECT lower(attname) FROM unnest(${numbers}) WITH ORDINALITY listed (number, place)
+  JOIN pg_attribute ON (attrelid, attnum) = (${relation}, number) ORDER BY place)`;
+
+/** A partition may have constraints of its own, so a partitioned table gets a key that any two rows share. */
+const layout = `json_build_object(
+  'columns', ARRAY(SELECT json_build_object(
+      'name', lower(name), 'type', "typeName", 'isSerial', "isSerial", 'isAutomatic', "isComputed") FROM (${columns}) one),
+  'keys', ARRAY(SELECT CASE WHEN indisunique AND NOT indisexclusion AND indexprs IS NULL AND indpred IS NULL
+      THEN to_json(${columnNames('c.oid', '(indkey::int2[])[0:indnkeyatts - 1]')}) ELSE '[]' END
+    FROM pg_index WHERE indrelid = c.oid AND (indisunique OR indisexclusion)
+    UNION ALL SELECT '[]' WHERE relkind = 'p' OR relispartition),
+  'references', ARRAY(SELECT json_build_object('parent', ${nameOf('confrelid')},
+      'columns', ${columnNames('conrelid', 'conkey')}, 'parentColumns', ${columnNames('confrelid', 'confkey')})
+    FROM pg_constraint WHERE conrelid = c.oid AND contype = 'f'))`;
+
 export const relationsQuery = `
   WITH callers AS MATERIALIZED (
     SELECT objid FROM pg_depend JOIN (${functionsQuery}) f ON f.oid = refobjid WHERE refclassid = 'pg_proc'::regclass)
@@ -74,7 +93,7 @@ export const relationsQuery = `
     EXISTS (SELECT FROM pg_trigger WHERE tgrelid = c.oid AND NOT tgisinternal AND tgname !~ '^faultline_')
       OR c.oid IN (SELECT adrelid FROM pg_attrdef JOIN callers ON objid = oid
         UNION SELECT conrelid FROM pg_constraint JOIN callers ON objid = oid) AS "hasTriggers",
-    ARRAY(SELECT ${nameOf('confrelid')} FROM pg_constraint WHERE conrelid = c.oid AND contype = 'f') AS parents,
+    ${layout} AS layout,
     (SELECT count(*) FROM pg_trigger WHERE tgrelid = c.oid AND tgname ~ '^faultline_' AND tgenabled = 'A') AS "logTriggers",
     ARRAY(SELECT format('%s %s %I', CASE mode WHEN 'A' THEN 'ALWAYS' ELSE 'REPLICA' END, kind, name) FROM (
       SELECT tgenabled, 'TRIGGER', tgname FROM pg_trigger WHERE tgrelid = c.oid AND tgname !~ '^faultline_'

@@ -179,7 +179,10 @@ export class PostgresDatabase {
   async #readRelations(): Promise<CatalogRelation[]> {
     const qualified = (table: string): string => (this.name === '' ? table : `${this.name}.${table}`);
     const relations = await this.query<CatalogRelation>(relationsQuery);
-    return relations.map((one) => ({ ...one, name: qualified(one.name), parents: one.parents.map(qualified) }));
+    return relations.map(({ name, layout, ...rest }) => {
+      const references = layout.references.map((one) => ({ ...one, parent: qualified(one.parent) }));
+      return { ...rest, name: qualified(name), layout: { ...layout, references } };
+    });
   }
 
   /** Resolves to the rows of the last statement. All run in one transaction. */

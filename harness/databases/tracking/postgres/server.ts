@@ -50,7 +50,7 @@ class Postgres implements Dialect {
 
   /** A name stands for the tables of all databases that have it. */
   accessOf(statement: Statement): Access {
-    const access = this.#access.of(statement.text);
+    const access = this.#access.withRows(statement);
     const channels = this.#inspect(statement);
     return channels.length === 0 ? access : { ...access, ready: this.#listen(channels) };
   }
@@ -112,11 +112,16 @@ class Postgres implements Dialect {
     if (this.#databases.every(({ relations }, at) => relations === this.#known[at])) return;
     this.#known = this.#databases.map(({ relations }) => relations);
     const all = this.#databases.map(({ definitions }) => definitions);
-    this.#access = new SqlAccess('postgres', {
-      relations: this.#known.flat(),
-      functions: all.flatMap(({ functions }) => functions),
-      sequenceNames: all.flatMap(({ sequenceNames }) => sequenceNames),
-    });
+    this.#access = new SqlAccess(
+      'postgres',
+      {
+        relations: this.#known.flat(),
+        functions: all.flatMap(({ functions }) => functions),
+        sequenceNames: all.flatMap(({ sequenceNames }) => sequenceNames),
+        isolation: all.map(({ isolation }) => isolation).join(),
+      },
+      this.#access,
+    );
     for (const { sources, channels } of all)
       await this.#listen([...channels, ...sources.flatMap((text) => this.#inspect({ text, parameters: [] }))]);
   }

@@ -1,17 +1,15 @@
 /** Finds what SQL may touch without parsing it: a word that is the name of a table counts as that table. */
 
 import { wordSet } from '../../../support/word-set.ts';
+import type { Reply, Statement } from '../../statements/exchange.ts';
 import { type Syntax, type Token, tokenize } from '../../statements/sql-tokens.ts';
 import { noAccess, readsAll, usesSession, writesAll } from '../access.ts';
+import type { RowUse } from '../row-use.ts';
 import type { Access } from '../tracked-database.ts';
+import { type NamedLayout, RowAnalysis } from './rows/row-analysis.ts';
 
-export interface Relation {
-  /** As in SQL, without a schema or quotes. */
-  readonly word: string;
-  /** As in `RowChange.table`. */
-  readonly name: string;
-  /** The names of the tables that its foreign keys refer to. */
-  readonly parents: readonly string[];
+/** `name` is as in `RowChange.table`. */
+export interface Relation extends NamedLayout {
   /** Any use may touch other tables, as with a view, rules or row security. */
   readonly isOpaque: boolean;
   /** A write runs the user's code. */
@@ -24,6 +22,8 @@ export interface Names {
   readonly functions: readonly string[];
   /** Without a schema or quotes. */
   readonly sequenceNames: readonly string[];
+  /** The default isolation levels of the server, its databases and its accounts. */
+  readonly isolation?: string;
 }
 
 const inert = wordSet('savepoint release listen unlisten deallocate discard show close');
@@ -42,6 +42,10 @@ const sessionState =
 const byStrength = ['write', 'lock', 'read', 'end', 'session'] as const;
 const maxCachedLength = 10_000_000;
 
+const levelsIn = (text: string): string[] => text.toLowerCase().match(/serializable|repeatable|uncommitted/g) ?? [];
+
+const parentsOf = ({ layout }: Relation): string[] => layout.references.map(({ parent }) => parent);
+
 /** For a query that names no known table. */
 function mayReadTemporaryTable(tokens: readonly Token[]): boolean {
   const texts = tokens.map(({ text }) => text);
@@ -50,20 +54,41 @@ function mayReadTemporaryTable(tokens: readonly Token[]): boolean {
 }
 
 export class SqlAccess {
+  /** The isolation levels above or below read committed that a default or a statement has named. */
+  readonly levels: Set<string>;
   readonly #syntax: Syntax;
   readonly #relations: readonly Relation[];
   readonly #byWord: ReadonlyMap<string, readonly Relation[]>;
   readonly #functions: ReadonlySet<string>;
   readonly #counters: ReadonlySet<string>;
   readonly #cache = new Map<string, Access>();
+  readonly #rows: RowAnalysis;
   #cachedLength = 0;
 
-  constructor(syntax: Syntax, { relations, functions, sequenceNames }: Names) {
+  constructor(syntax: Syntax, { relations, functions, sequenceNames, isolation = '' }: Names, previous?: SqlAccess) {
+    this.#rows = new RowAnalysis(syntax, relations);
+    this.levels = new Set([...levelsIn(isolation), ...(previous?.levels ?? [])]);
     this.#syntax = syntax;
     this.#relations = relations;
     this.#byWord = Map.groupBy(relations, ({ word }) => word.toLowerCase());
     this.#counters = new Set([...counterViews, ...sequenceNames.map((name) => name.toLowerCase())]);
     this.#functions = new Set(functions.map((name) => name.toLowerCase()));
+  }
+
+  withRows(statement: Statement): Access {
+    const access = this.of(statement.text);
+    if (/isolation|set_config/i.test(statement.text))
+      for (const level of levelsIn(JSON.stringify(statement))) this.levels.add(level);
+    const names = [...access.reads, ...access.writes];
+    if (names.length === 0 || names.some((name) => /^[*(]/.test(name))) return access;
+    return { ...access, rows: (reply) => this.#usesOf(statement, reply) };
+  }
+
+  #usesOf(statement: Statement, reply: Reply | undefined): RowUse[] | undefined {
+    // At these levels, a plain read takes locks or sees uncommitted writes.
+    if (this.levels.has('serializable') || this.levels.has('uncommitted')) return undefined;
+    const isReadCommitted = this.#syntax === 'postgres' && this.levels.size === 0;
+    return this.#rows.usesOf(statement, reply)?.map((use) => ({ ...use, isReadCommitted }));
   }
 
   of(sql: string): Access {
@@ -118,7 +143,7 @@ export class SqlAccess {
     if (written.length === 0 || written.some((one) => one.hasTriggers || one.isOpaque)) return writesAll;
     return {
       kind: 'write',
-      reads: [...reads, ...counters, ...written.flatMap(({ parents }) => parents)],
+      reads: [...reads, ...counters, ...written.flatMap(parentsOf)],
       writes: [...locks, ...written.map(({ name }) => name)],
     };
   }
@@ -140,7 +165,7 @@ export class SqlAccess {
   #written(targets: readonly string[], cascades: boolean): Relation[] {
     const names = new Set(targets);
     for (const parent of cascades ? names : [])
-      for (const { name, parents } of this.#relations) if (parents.includes(parent)) names.add(name);
+      for (const child of this.#relations) if (parentsOf(child).includes(parent)) names.add(child.name);
     return this.#relations.filter(({ name }) => names.has(name));
   }
 }

@@ -7,7 +7,14 @@ const relations = [
   ...[{ name: 'users' }, { name: 'orders', parents: ['users'] }, { name: 'items', parents: ['orders'] }],
   ...[{ name: 'totals', isOpaque: true }, { name: 'audited', hasTriggers: true }, { name: 'tables' }],
   { name: 'other.A"b', word: 'A"b' },
-].map((one) => ({ word: one.name, parents: [], isOpaque: false, hasTriggers: false, ...one }));
+].map((one) => {
+  const references = ('parents' in one ? one.parents : []).map((parent) => ({
+    parent,
+    columns: [],
+    parentColumns: [],
+  }));
+  return { word: one.name, layout: { columns: [], keys: [], references }, isOpaque: false, hasTriggers: false, ...one };
+});
 
 /** Written names are marked with `!`. */
 const summary = ({ kind, reads, writes }: Access): string =>

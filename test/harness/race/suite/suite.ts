@@ -8,7 +8,7 @@ type Case = readonly [expected: string, race: RaceDefinition];
 
 export interface Group {
   readonly service: 'postgres' | 'mysql' | 'redis';
-  readonly program: 'sql.mjs' | 'redis.mjs' | 'orm.py' | 'evidence.mjs';
+  readonly program: 'sql.mjs' | 'redis.mjs' | 'orm.py' | 'evidence.mjs' | 'programs.mjs';
   readonly count: number;
   readonly nemesis?: NonNullable<RaceOptions['nemesis']>;
   readonly background?: true;

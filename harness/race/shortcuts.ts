@@ -1,0 +1,14 @@
+import type { Timing } from './profile.ts';
+
+/** What other races have shown of the requests of a race, so that it need not be learned again. */
+export interface Shortcuts {
+  readonly timing: Timing;
+  /** For each request, a name that it has in every race. */
+  readonly codes: readonly string[];
+  /** Their serial executions have repeated, so each order runs once until an outcome differs. */
+  readonly areRepeatable: boolean;
+  /** The locations of numbers that are times. The race adds those that it finds. */
+  readonly clocks: Set<string>;
+  /** The shapes of the statements whose orders among each other are left to another race. */
+  readonly routine: ReadonlySet<string>;
+}
