@@ -1,6 +1,6 @@
 /** Tells what the conflicting statements did, in their order. It claims nothing about the application's reasons. */
 import { formatList } from '../../diagnosis/grammar.ts';
-import { type Action, actionsOf, affects, hasEffect, isRecomputed } from './actions.ts';
+import { type Action, actionsOf, affects, hasEffect, isRecomputed, rowCountOf } from './actions.ts';
 import { type Conflict, columnOf } from './conflict.ts';
 import { actorOf, type Scene, workName } from './scene.ts';
 import type { Wording } from './wording.ts';
@@ -74,7 +74,7 @@ function sequence(scene: Scene, { shown, reads, writes, columns }: Conflict, wor
   const actions = shown.length <= maxTold ? shown : [...new Set([...writes, ...reads])].slice(0, maxTold);
   if (actions.length === 0) return undefined;
   return told(scene, actions, (action) => {
-    const isInput = !action.isWrite || isRecomputed(action, columnOf(action, columns));
+    const isInput = !action.isWrite || rowCountOf(action) === 0 || isRecomputed(action, columnOf(action, columns));
     const open = shown.find(
       (write) =>
         affects(write, action) &&
@@ -103,7 +103,8 @@ function faultStory(scene: Scene, { writes, shown }: Conflict, wording: Wording)
   const fault = evidence.lines[at]?.text.includes('is killed')
     ? 'its process was killed'
     : 'its connection broke before a reply arrived';
-  const isDone = (one: Action): boolean => one.lane === lane && one.line < at && hasEffect(one) && (!one.isInTransaction || one.end !== undefined);
+  const isDone = (one: Action): boolean =>
+    one.lane === lane && one.line < at && hasEffect(one) && (!one.isInTransaction || one.end !== undefined);
   const done = writes.find(isDone) ?? shown.findLast(isDone);
   const hasResponded =
     evidence.lines.slice(0, at).some(({ kind, request }) => kind === 'response' && request === lane) &&

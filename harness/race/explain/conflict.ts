@@ -109,15 +109,19 @@ function around(
 ): Conflict {
   const attempts = actions.filter(({ isWrite }) => isWrite);
   const all = byLane(actions).flatMap((own) => decidingReads(scene, own, attempts, given, differing));
-  const reads = all.filter(
-    (read) => given.length === 0 || given.some((write) => write.lane === read.lane || aimsAt(write, read)),
-  );
+  const isContested = (read: Action): boolean =>
+    attempts.some((write) => affects(write, read)) ||
+    all.some(({ lane, shape }) => lane !== read.lane && shape === read.shape);
+  const reads = all
+    .filter(isContested)
+    .filter((read) => given.length === 0 || given.some((write) => write.lane === read.lane || aimsAt(write, read)));
   const conditional = given.filter(
     (write) => isRecomputed(write, columnOf(write, differing)) || rowCountOf(write) === 0,
   );
   const outdating = [...reads, ...conditional].flatMap((read) => outdatingWrites(read, attempts, given));
-  const writes = byLane([...given, ...outdating]).map((own) => own[0]!);
-  const related = [...writes, ...reads, ...outdating, ...given];
+  const writes = byLane([...given, ...outdating]).map((own) => own.find((write) => rowCountOf(write) !== 0) ?? own[0]!);
+  const snapshots = reads.flatMap((read) => snapshotOf(read, actions, outdating) ?? []);
+  const related = [...writes, ...reads, ...outdating, ...given, ...snapshots];
   const isOneSided = related.every(({ lane }) => lane === related[0]!.lane) || reads.length + conditional.length === 0;
   const rivals = isOneSided
     ? actions.slice(-maxComparedReads).filter((one) => one.isWrite && attempts.some((other) => affects(other, one)))
@@ -134,6 +138,13 @@ function around(
       .flatMap((write) => columnsBetween(write, read)),
   );
   return { shown, reads, writes, columns: new Set([...differing, ...checked]) };
+}
+
+/** A read that follows a commit can still miss it, if its transaction began before. The diagram would look serial. */
+function snapshotOf(read: Action, actions: readonly Action[], writes: readonly Action[]): Action | undefined {
+  const first = read.end && actions.find(({ end }) => end?.line === read.end!.line);
+  const commits = writes.filter((write) => affects(write, read)).map((write) => (write.end ?? write).line);
+  return first && commits.some((line) => first.line < line && line < read.line) ? first : undefined;
 }
 
 /** One of each other lane. A write that changes nothing shows that its lane came second. */
@@ -168,8 +179,10 @@ function decidingReads(
   const write = given.find(({ lane }) => lane === own[0]!.lane);
   const column = write && columnOf(write, columns);
   if (write && isRecomputed(write, column)) return [];
+  const latest =
+    own.find((one) => one === write || !one.isWrite) === write ? own.findLast((one) => given.includes(one)) : write;
   const candidates = own
-    .filter((read) => !read.isWrite && read.line < (write?.line ?? Infinity))
+    .filter((read) => !read.isWrite && read.line < (latest?.line ?? Infinity))
     .slice(-maxComparedReads)
     .filter((read) => attempts.some((other) => aimsAt(other, read)));
   // The value of a cache comes from the database, and not from the miss before it.
@@ -183,7 +196,15 @@ function decidingReads(
     const hasOtherRows = serial.some(({ same }) => same && rowCountOf(same) !== rowCountOf(read));
     const hasOtherValues = serial.some(({ same }) => same && JSON.stringify(same.reply) !== JSON.stringify(read.reply));
     const isBranch = serial.some(({ same, isLastInCommon }) => same && isLastInCommon);
-    return 4 * Number(isSource) + 3 * Number(hasOtherRows) + 2 * Number(isBranch) + Number(hasOtherValues);
+    const isOutdated = attempts.some((other) => aimsAt(other, read) && (other.end ?? other).line > read.line);
+    const isPreempted = scene.moves.find(({ line }) => line > read.line)?.lane !== read.lane;
+    return (
+      (isOutdated ? 4 + 2 * Number(isPreempted) : 0) +
+      (isSource ? (isOutdated ? 4 : 1) : 0) +
+      3 * Number(hasOtherRows) +
+      2 * Number(isBranch) +
+      Number(hasOtherValues)
+    );
   }
   const weighted = candidates.map((read) => ({ read, weight: weightOf(read) })).sort((a, b) => a.weight - b.weight);
   return weighted.slice(own.some(({ isWrite }) => isWrite) ? -1 : -2).map(({ read }) => read);

@@ -11,6 +11,8 @@ export interface DiagramRow extends Pick<RaceLine, 'kind' | 'text' | 'result' | 
 
 export interface Diagram {
   readonly lanes: readonly { readonly title: string; readonly request: string | undefined }[];
+  /** The requests that get no lane, because only their jobs or webhooks conflict. */
+  readonly bystanders: readonly string[];
   readonly rows: readonly DiagramRow[];
   /** The number of statements that it leaves out. */
   readonly folded: number;
@@ -40,12 +42,12 @@ export function diagramOf(evidence: RaceEvidence, requests: RaceVerdict['request
   const marked = lines.filter(({ isConflicting }) => isConflicting);
   const kept = withContext(lines, new Set(marked.length > 0 ? marked : likelyConflict(evidence)));
   const isActive = (lane: number): boolean =>
-    lane < requests.length ||
+    (lane < requests.length && caused.length === 0) ||
     marked.length === 0 ||
     kept.some(({ request, kind }) => request === lane && kind !== 'response');
   const all = [...requests, ...caused];
   const active = [...all.keys()].filter(isActive);
-  const lanes = active.map((at) => {
+  const heads = all.map((_, at) => {
     const { text, user } = lines.find(({ request, kind }) => request === at && kind === 'request') ?? {};
     const title = laneTitle({ ...all[at]!, name: shortened(all[at]!.name, maxLength.response) });
     return {
@@ -58,7 +60,13 @@ export function diagramOf(evidence: RaceEvidence, requests: RaceVerdict['request
     .map((line) => rowOf(line, active.indexOf(line.request)));
   const statements = (some: readonly Pick<RaceLine, 'kind'>[]): number =>
     some.filter(({ kind }) => kind === 'statement').length;
-  return { lanes, rows, folded: statements(lines) - statements(rows) };
+  const bystanders = heads.slice(0, requests.length).flatMap(({ title, request }, at) => {
+    const response = lines.findLast((line) => line.request === at && line.kind === 'response')?.text ?? 'no response';
+    return active.includes(at) || request === undefined
+      ? []
+      : `${title}: ${request} → ${shortened(response, maxLength.response)}`;
+  });
+  return { lanes: active.map((at) => heads[at]!), bystanders, rows, folded: statements(lines) - statements(rows) };
 }
 
 /** Adds responses, faults and retries, and the waits and commits of the chosen statements. */
@@ -96,16 +104,19 @@ function likelyConflict({ lines, sections }: RaceEvidence): RaceLine[] {
     ({ text }) => /^(insert|update|delete)\b/i.test(text) && subjects.has(outlineOf(text, [], false).table!),
   );
   const twin = working.findLast(({ text, request }) => text === atSwitch[0]!.text && request !== atSwitch[0]!.request);
-  return [...new Set([...atSwitch.slice(0, 1), ...(twin ? [twin] : []), ...writes, ...atSwitch.toReversed()])].slice(
-    0,
-    maxUnmarked,
-  );
+  return [
+    ...new Set([
+      ...atSwitch.slice(0, 1),
+      ...(twin ? [twin] : []),
+      ...(writes.length > 0 ? writes : atSwitch.toReversed()),
+    ]),
+  ].slice(0, maxUnmarked);
 }
 
 function rowOf(line: RaceLine, lane: number): DiagramRow {
   const { kind, text, brief, isConflicting } = line;
   const result = brief?.result ?? line.result;
-  const isObvious = ending.test(text) && (result === 'OK' || result === text.toUpperCase());
+  const isObvious = ending.test(text) && (result === 'OK' || result === text.toUpperCase().replace(';', ''));
   return {
     lane,
     kind,

@@ -38,7 +38,7 @@ const sideBySide = (columns: readonly string[][], widthOf: (column: number) => n
     columns.map((column, at) => (column[line] ?? '').padEnd(widthOf(at))),
   );
 
-function diagramLines({ lanes, rows, folded }: Diagram, { width, paint }: Layout): string[] {
+function diagramLines({ lanes, bystanders, rows, folded }: Diagram, { width, paint }: Layout): string[] {
   const laneWidth = Math.max(minLaneWidth, Math.floor((width + 1) / lanes.length) - 3);
   const join = (cells: readonly string[]): string => `  ${cells.join(' │ ')}`.trimEnd();
   const heads = lanes.map(({ title, request = '' }) => [title, request].flatMap((text) => wrapCell(text, laneWidth)));
@@ -55,6 +55,8 @@ function diagramLines({ lanes, rows, folded }: Diagram, { width, paint }: Layout
     return cells.map((cell) => join(lanes.map((_, at) => (at === lane ? cell : ' '.repeat(laneWidth)))));
   });
   return [
+    ...bystanders.flatMap((text) => wrapWithPrefix('  ', oneLine(text), width)),
+    ...(bystanders.length > 0 ? [''] : []),
     ...sideBySide(heads, () => laneWidth).map(join),
     `  ${lanes.map(() => '─'.repeat(laneWidth)).join('─┼─')}`,
     ...body,

@@ -38,9 +38,9 @@ function lanesTable(header: readonly Content[], rows: readonly DiagramRow[], nam
   return table(header, cells, `race-lanes ${name}`);
 }
 
-function diagram({ lanes, rows }: Diagram): Content {
+function diagram({ lanes, bystanders, rows }: Diagram): Content {
   const header = lanes.map(({ title, request }) => [title, request && h('code', null, request)]);
-  return lanesTable(header, rows, 'race-diagram');
+  return [each('div', bystanders, { class: 'mono' }), lanesTable(header, rows, 'race-diagram')];
 }
 
 function allLines({ lines, caused = [] }: RaceEvidence, requests: RaceVerdict['requests']): Content {

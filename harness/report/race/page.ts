@@ -19,6 +19,7 @@ interface Card {
 }
 
 const maxIndexed = 8;
+const legend = 'In a serial order, the requests run one after another. In a diagram, time runs downwards.';
 
 export function racePage(record: RaceRecord, css: string): string {
   const { name, startedAt, results, notes } = record;
@@ -29,6 +30,7 @@ export function racePage(record: RaceRecord, css: string): string {
     h('h1', null, why),
     index(cards),
     notRaced(results),
+    cards.some(({ kind }) => kind === 'violation' || kind === 'warning') && h('p', { class: 'hint' }, legend),
     replayHint(record),
     list(notes, 'problems'),
   ]);

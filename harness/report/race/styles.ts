@@ -1,5 +1,6 @@
 /** On a narrow screen, the lanes overlap, and differ in their indentation and colour. */
 export const styles = `
+.banner h1 { font-size: clamp(18px, 2vw, 22px) }
 .race { margin-top: 16px; padding: 14px 20px; background: var(--surface); border: 1px solid var(--line); border-radius: 8px; overflow-wrap: anywhere }
 .race h2 { margin: 0 }
 .race h3 { margin: 8px 0 0 }
@@ -15,7 +16,7 @@ export const styles = `
 .race-sentence { font-size: 16px }
 .race-sentence code, .race-fix code { font-size: 0.9em; padding: 1px 3px; border-radius: 3px; background: var(--lane) }
 .race-fix { padding: 4px 12px; border-left: 3px solid var(--good) }
-.race-lanes { table-layout: fixed }
+.race-lanes { table-layout: fixed; line-height: 1.35 }
 .race-lanes tr > * { --own: var(--ok); border-left: 1px solid var(--line); white-space: normal; padding: 3px 10px }
 .race-lanes tr > :nth-child(3n + 2) { --own: var(--failed) }
 .race-lanes tr > :nth-child(3n) { --own: var(--match) }

@@ -4,7 +4,7 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { race } from '../../../harness/api/index.ts';
 import { faultline, start, temporaryStore } from '../../support/command-line.ts';
 import { canRun } from './suite/installed.ts';
-import { all, definitionOf, groups, pair, post, systemOf } from './suite/suite.ts';
+import { all, definitionOf, evidence, groups, pair, post, systemOf } from './suite/suite.ts';
 
 const store = temporaryStore();
 afterAll(store.remove);
@@ -41,6 +41,7 @@ describe.runIf(canRun(group))('faultline race', () => {
     const races = {
       found: { concurrent: [secret, { ...post('book', '<b>bob'), name: 'bob' }] },
       accepted: { ...pair('deposit'), accept: ['lost update in accounts.balance', 'crash'] },
+      deadlock: all('transfer?from=1', 'transfer?from=2'),
       ignored: { ...pair('deposit'), ignore: ['accounts.balance', 'acounts'] },
     };
     const invariants = { tokens: { sql: 'select token from orders', unique: 'rows.token' } };
@@ -50,13 +51,16 @@ describe.runIf(canRun(group))('faultline race', () => {
       '--junit',
       junit,
     );
-    const { found, accepted, ignored } = resultsIn(stdout);
+    const { found, accepted, ignored, deadlock } = resultsIn(stdout);
     expect([code, found.verdict, accepted.verdict, ignored.verdict]).toEqual([1, 'violation', 'pass', 'pass']);
     expect(accepted.why).toMatch(/^no new violation in \d+ orders with up to 2 preemptions on 1 instance/);
     expect(accepted.limits).toContain("in 'accept', but not found: crash");
     expect(accepted.limits).toContain('invariants that found no values, and so checked nothing: tokens');
     expect(ignored.limits).toContain("in 'ignore', but matching nothing that changed: acounts");
-    expect(readFileSync(junit, 'utf8')).toContain('tests="3" failures="1" errors="0"');
+    expect(readFileSync(junit, 'utf8')).toContain('tests="4" failures="1" errors="0"');
+    expect(readFileSync(junit, 'utf8')).toMatch(/warning {2}HTTP 500 from a deadlock\s+\w+ held `accounts` \(id \d\)/);
+    expect(deadlock).toMatchObject({ verdict: 'pass', notes: [deadlock.noted[0].note] });
+    expect(stdout).not.toContain('hunter2');
     const page = readFileSync(found.report, 'utf8');
     expect(page).toContain('insert into bookings (who) values ($1) returning id [&quot;&lt;b>bob&quot;]');
     expect(page).toContain('returning id [&quot;***&quot;]');
@@ -64,6 +68,13 @@ describe.runIf(canRun(group))('faultline race', () => {
     const replayed = await faultline('replay', found.dir, '--store', store.path, '--json');
     expect(replayed.code).toBe(1);
     expect(resultsIn(replayed.stdout).found.findings[0].order).toEqual(found.findings[0].order);
+  });
+
+  test.runIf(canRun(evidence))('accepts a finding by its title, and by the one that its outcome suggests', async () => {
+    const titles = ['check-then-act in next:*', 'lost update in next:*'];
+    const races = Object.fromEntries(titles.map((title, at) => [`race-${at}`, { ...pair('ticket'), accept: [title] }]));
+    const result = await race({ system: systemOf(evidence, { races }), preemptions: 1, store: store.path });
+    expect(result.races).toMatchObject(titles.map((title) => ({ verdict: 'pass', findings: [{ title }] })));
   });
 
   test('does not pass a race that tested nothing', async () => {
