@@ -153,7 +153,8 @@ function outdatingWrites(read: Action, attempts: readonly Action[], given: reado
   const all = attempts.filter((write) => aimsAt(write, read) && !(isRecount && write.target === read.target));
   // A write that found no row was too early for a later one, or else too late for an earlier one.
   const later = read.isWrite && !isRecount ? all.filter(({ line }) => line > read.line) : [];
-  return byLane(later.length > 0 ? later : all).map(
+  const inserts = rowCountOf(read) === 0 ? all.filter(({ sql }) => sql?.verb === 'insert') : [];
+  return byLane([later, inserts].find(({ length }) => length > 0) ?? all).map(
     (own) => own.find((write) => given.includes(write)) ?? own.find(hasEffect) ?? own[0]!,
   );
 }

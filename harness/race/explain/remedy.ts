@@ -54,8 +54,8 @@ function forOutdatedRead(
   { shown, reads, writes, columns }: Conflict,
   code: Code,
 ): string | undefined {
-  const recount = writes.find((write) => isRecomputed(write, columnOf(write, columns)));
-  if (recount?.target !== undefined)
+  const [recount, another] = writes.filter((write) => isRecomputed(write, columnOf(write, columns)));
+  if (recount?.target !== undefined && another?.target === recount.target)
     return `lock the row of ${code(recount.target)} with SELECT … FOR UPDATE at the start of both transactions; a subquery does not see what another transaction has yet to commit`;
   for (const write of writes.toSorted((a, b) => b.repliedAt - a.repliedAt)) {
     const read = reads.find(({ lane, line }) => lane === write.lane && line < write.line);
@@ -64,6 +64,8 @@ function forOutdatedRead(
     if (read.protocol === 'redis') return forRedis(anomaly, read, write);
     const own = shown.find(({ lane, shape }) => lane === read.lane && shape === rival.shape);
     if (rival.sql?.verb === 'insert') return forInsert(read, own, code);
+    // FOR UPDATE locks nothing if the read finds no row.
+    if (rowCountOf(read) === 0) return forInsert(read, undefined, code);
     if (rival.sql?.verb === 'delete' && own !== undefined && !hasEffect(own))
       return `check how many rows the DELETE from ${code(rival.target)} removed, and stop if it removed none`;
     const lock = `read ${code(rival.target)} with SELECT … FOR UPDATE, in the same transaction as the write`;
