@@ -30,7 +30,10 @@ def stack_from(frame):
         frame = frame.f_back
 
 
-def is_library(path):
+def is_library(path, module):
+    # `pip install --target` puts packages among the user's files.
+    if (module + ".").startswith(DATA_LIBRARIES + ("django.",)):
+        return True
     return path.startswith(("<", STANDARD_LIBRARY)) or "/site-packages/" in path or "/dist-packages/" in path
 
 
@@ -39,7 +42,7 @@ def origin():
     for frame in stack_from(sys._getframe()):
         path, function = frame.f_code.co_filename, frame.f_code.co_name
         module = frame.f_globals.get("__name__") or "?"
-        if path != __file__ and not is_library(path):
+        if not is_library(path, module):
             frames.append({"file": os.path.abspath(path), "line": frame.f_lineno, "function": function})
         elif frames:
             break
