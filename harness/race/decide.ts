@@ -7,7 +7,6 @@ import { nowMs } from '../support/time.ts';
 import { CutShort, Undecided, Undrained, Unrepeatable } from './errors.ts';
 import { Exploration, type ExplorationOptions } from './exploration.ts';
 import { Isolation } from './isolation.ts';
-import { sourceLimitsOf } from './sources/locations.ts';
 import type { Testbed } from './testbed.ts';
 
 export interface RaceTask
@@ -99,7 +98,7 @@ export async function decide(task: RaceTask, options: DecideOptions): Promise<De
     limits: [
       ...isolation.notes,
       ...limits,
-      ...sourceLimitsOf([...findings, ...noted]),
+
       ...unseen.map((title) => `in 'accept', but not found: ${title}`),
     ],
     ...{ restarts: isolation.restarts, executions, faults },

@@ -1,7 +1,7 @@
 /** What a line of a finding shows about the code that sent its statement. */
 import type { Redactor } from '../../../system-under-test/contract/application.ts';
 import type { Statement } from '../../databases/statements/exchange.ts';
-import type { RaceEvidence, RaceLine } from '../../store/race-record.ts';
+import type { RaceLine } from '../../store/race-record.ts';
 import { tagsIn } from './tags.ts';
 
 export type Location = Pick<RaceLine, 'source' | 'whyNoSource'>;
@@ -14,13 +14,4 @@ export function sourceFieldsOf(statement: Statement, redactor: Redactor): Locati
   // The redactor turns a long object into a truncated text.
   const shown = tags && redactor.value(tags);
   return { ...locations.get(statement), ...(typeof shown === 'object' && { tags: shown as Record<string, string> }) };
-}
-
-/** Why conflicting statements have no line. */
-export function sourceLimitsOf(findings: readonly RaceEvidence[]): string[] {
-  const reasons = findings.flatMap(({ lines }) => {
-    const conflicting = lines.filter(({ isConflicting }) => isConflicting);
-    return (conflicting.length > 0 ? conflicting : lines).flatMap(({ whyNoSource }) => whyNoSource ?? []);
-  });
-  return reasons.length === 0 ? [] : [`no source line for a statement ${[...new Set(reasons)].join(', or ')}`];
 }

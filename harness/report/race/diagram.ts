@@ -28,6 +28,12 @@ export const laneTitle = ({ name, node }: RaceVerdict['requests'][number]): stri
 const placeText = ({ file, line, function: name }: NonNullable<RaceLine['source']>): string =>
   `${file}:${line}${name ? ` in ${name}` : ''}`;
 
+/** At most one note, on the conflicting statements. */
+export function missingSourcesIn({ lines }: RaceEvidence): string[] {
+  const reasons = new Set(lines.flatMap(({ isConflicting, whyNoSource }) => (isConflicting && whyNoSource) ?? []));
+  return reasons.size === 0 ? [] : [`no source line for a statement ${[...reasons].join(', or ')}`];
+}
+
 export function originOf({ source, tags = {} }: RaceLine): string | undefined {
   if (source !== undefined) return `at ${[source, ...(source.callers ?? [])].map(placeText).join(', from ')}`;
   return (

@@ -3,7 +3,7 @@ import type { RaceEvidence, RaceExplanation, RaceVerdict } from '../../store/rac
 import { counted } from '../../support/format.ts';
 import { oneLine, type Paint } from '../../support/terminal.ts';
 import { wrapText, wrapWithPrefix } from '../wrap.ts';
-import { type Diagram, diagramOf } from './diagram.ts';
+import { type Diagram, diagramOf, missingSourcesIn } from './diagram.ts';
 import { shortened } from './sql-outline.ts';
 
 export interface Layout {
@@ -21,6 +21,7 @@ export function evidenceLines(evidence: RaceEvidence, requests: RaceVerdict['req
   return [
     ...(explanation ? ['', ...wrap('  ', explanation.sentence).map((line) => layout.paint('bold', line))] : []),
     ...(lines.length === 0 ? [] : ['', ...diagramLines(diagramOf(evidence, requests), layout)]),
+    ...missingSourcesIn(evidence).flatMap((note) => wrap('  ', note).map((line) => layout.paint('dim', line))),
     '',
     ...(explanation?.differences.length ? differenceLines(explanation, layout) : sectionLines(sections, layout)),
     ...(explanation?.remedy ? wrap('  Fix: ', `${explanation.remedy}.`) : []),

@@ -2,7 +2,7 @@
 import type { RaceEvidence, RaceExplanation, RaceLine, RaceVerdict } from '../../store/race-record.ts';
 import { counted } from '../../support/format.ts';
 import { type Content, h } from '../preact.js';
-import { type Diagram, type DiagramRow, diagramOf, laneTitle, originOf } from './diagram.ts';
+import { type Diagram, type DiagramRow, diagramOf, laneTitle, missingSourcesIn, originOf } from './diagram.ts';
 import { details, each, muted, table } from './elements.ts';
 import { maxShownItems } from './evidence-text.ts';
 import { shortened } from './sql-outline.ts';
@@ -22,6 +22,7 @@ export function evidenceView(evidence: RaceEvidence, requests: RaceVerdict['requ
   return [
     explanation && h('p', { class: 'race-sentence' }, withCode(explanation.sentence)),
     lines.length > 0 && diagram(diagramOf(evidence, requests)),
+    ...missingSourcesIn(evidence).map((note) => muted(note, 'p')),
     explanation?.differences.length ? differences(explanation) : sections.map(shortSection).map(section),
     explanation?.remedy &&
       h('p', { class: 'race-fix' }, h('strong', null, 'Fix: '), withCode(`${explanation.remedy}.`)),

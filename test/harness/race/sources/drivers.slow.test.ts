@@ -1,6 +1,7 @@
 import { symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, describe, expect, test, vi } from 'vitest';
+import { detailLines } from '../../../../harness/report/race/text.ts';
 import { root } from '../../../../harness/support/installation.ts';
 import { temporaryStore } from '../../../support/command-line.ts';
 import { canRun } from '../suite/installed.ts';
@@ -24,7 +25,8 @@ describe.runIf(canRun(groups['two-databases']!) && canRun(groups.django!))('a fi
     vi.stubEnv('GITHUB_ACTIONS', 'true');
     const result = await project.race([process.execPath, 'drivers.mjs'], ['mysql', 'redis']);
     project.expectLines(result, 'drivers.mjs');
-    expect(result.findings[0]!.lines.map((line) => line.whyNoSource)).toContain('from the library framework');
+    for (const line of result.findings[0]!.lines) line.isConflicting = true;
+    expect(detailLines(result)).toContain('  no source line for a statement from the library framework');
     expect(result.stderr.match(/(?<=^::error file=).*(?=,title=lost update)/gm)).toEqual([
       'api/serve.mjs,line=12',
       'api/serve.mjs,line=13',
