@@ -71,7 +71,8 @@ function deadlockStory(scene: Scene, { shown }: Conflict, wording: Wording): str
 }
 
 function sequence(scene: Scene, { shown, reads, writes, columns }: Conflict, wording: Wording): string | undefined {
-  const actions = shown.length <= maxTold ? shown : [...new Set([...writes, ...reads])].slice(0, maxTold);
+  const telling = shown.filter((one) => !one.isWrite || rowCountOf(one) !== 0 || writes.includes(one));
+  const actions = telling.length <= maxTold ? telling : [...new Set([...writes, ...reads])].slice(0, maxTold);
   if (actions.length === 0) return undefined;
   return told(scene, actions, (action) => {
     const isInput = !action.isWrite || rowCountOf(action) === 0 || isRecomputed(action, columnOf(action, columns));

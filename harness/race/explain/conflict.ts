@@ -112,9 +112,7 @@ function around(
   const isContested = (read: Action): boolean =>
     attempts.some((write) => affects(write, read)) ||
     all.some(({ lane, shape }) => lane !== read.lane && shape === read.shape);
-  const reads = all
-    .filter(isContested)
-    .filter((read) => given.length === 0 || given.some((write) => write.lane === read.lane || aimsAt(write, read)));
+  const reads = all.filter(isContested);
   const conditional = given.filter(
     (write) => isRecomputed(write, columnOf(write, differing)) || rowCountOf(write) === 0,
   );
@@ -185,7 +183,7 @@ function decidingReads(
   const candidates = own
     .filter((read) => !read.isWrite && read.line < (latest?.line ?? Infinity))
     .slice(-maxComparedReads)
-    .filter((read) => attempts.some((other) => aimsAt(other, read)));
+    .filter((read) => (write || given.length === 0 ? attempts : given).some((other) => aimsAt(other, read)));
   // The value of a cache comes from the database, and not from the miss before it.
   const fillsCache = write?.protocol === 'redis' && candidates.some(({ sql }) => sql !== undefined);
   const isOverwrite = write !== undefined && incrementOf(write, column) === undefined;

@@ -100,8 +100,10 @@ function forInsert(read: Action, own: Action | undefined, code: Code): string {
   const keys = [...read.sql!.filter.keys()];
   const isLookup =
     own !== undefined && rowCountOf(read) === 0 && keys.length > 0 && !/[<>]|\bbetween\b/i.test(read.sql!.text);
+  const hasOtherConditions = read.sql!.text.split(/ and /i).length > keys.length;
+  const scope = hasOtherConditions ? ' for the rows that the check covers (a partial index)' : '';
   return isLookup
-    ? `add a unique constraint on ${code(`${read.target} (${keys.join(', ')})`)}, and treat its violation as "already exists"`
+    ? `add a unique constraint on ${code(`${read.target} (${keys.join(', ')})`)}${scope}, and treat its violation as "already exists"`
     : `before reading ${code(read.target!)}, lock a row that both need, such as the parent row, with SELECT … FOR UPDATE; or use SERIALIZABLE and retry`;
 }
 

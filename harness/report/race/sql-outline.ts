@@ -71,6 +71,7 @@ function topLevel(text: string): string {
   });
 }
 
+const joinCondition = /( on) (?:\([\w.]+ ?= ?[\w.]+\)|[\w.]+ ?= ?[\w.]+)/gi;
 const selectList = /^select (?:distinct )?(.+?) from /di;
 const setList = /^update .+? set (.+?)(?= where | from | returning |$)/di;
 const returningList = / returning (.+)$/di;
@@ -119,6 +120,7 @@ export function shortSql(
 ): string {
   let text = outline.text.replaceAll(/\bpublic\./g, '');
   if (!/.\b(join|select|conflict)\b/i.test(text)) text = text.replaceAll(new RegExp(`\\b${outline.table}\\.`, 'g'), '');
+  if (text.length > maxLength.statement) text = text.replaceAll(joinCondition, '$1 …');
   function fold(list: RegExp, isKept: (item: string, at: number) => boolean): void {
     const [span, items] = [spanOf(text, list), listIn(text, list)];
     const kept = items.filter(isKept);
