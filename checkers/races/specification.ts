@@ -47,6 +47,7 @@ const readableKinds: readonly Remark['kind'][] = ['expiring-keys', 'log', 'sessi
 export class Specification {
   readonly baseline: Baseline;
   readonly laterReads: LaterReads;
+  readonly #judgements = new WeakMap<Outcome, Judgement>();
   readonly #isLenient: boolean;
   readonly #knownReads: readonly string[];
 
@@ -85,7 +86,12 @@ export class Specification {
     return undefined;
   }
 
-  judge(whole: Outcome): Judgement {
+  judge(outcome: Outcome): Judgement {
+    if (!this.#judgements.has(outcome)) this.#judgements.set(outcome, this.#judge(outcome));
+    return this.#judgements.get(outcome)!;
+  }
+
+  #judge(whole: Outcome): Judgement {
     const outcome = this.baseline.trim(whole);
     const { later, faulted } = outcome;
     const opaque = opaqueValuesIn(outcome, this.baseline);

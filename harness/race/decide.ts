@@ -6,12 +6,13 @@ import { count, counted } from '../support/format.ts';
 import { nowMs } from '../support/time.ts';
 import { CutShort, Undecided, Undrained, Unrepeatable } from './errors.ts';
 import { Exploration, type ExplorationOptions } from './exploration.ts';
-import { Isolation } from './isolation.ts';
+import { Isolation, type IsolationHints, type IsolationLevel } from './isolation.ts';
 import type { Testbed } from './testbed.ts';
 
 export interface RaceTask
   extends Pick<ExplorationOptions, 'enter' | 'isSymmetric' | 'knownReads' | 'shortcuts' | 'isProbe' | 'isConfirmed'> {
   readonly race: Race;
+  readonly hints?: IsolationHints;
   /** For a replay. */
   readonly orders?: readonly RaceOrder[];
 }
@@ -23,12 +24,11 @@ export interface DecideOptions {
   onProgress(text: string): void;
 }
 
-export interface Decision extends Pick<Exploration, 'ignored'> {
+export interface Decision extends Pick<Exploration, 'ignored' | 'serialShapes'> {
   readonly result: RaceVerdict;
   /** Why the exploration ended early. */
   readonly doubt: Undecided | undefined;
-  /** Its executions repeated without stronger isolation. */
-  readonly isPlain: boolean;
+  readonly level: IsolationLevel;
 }
 
 /** Explores a race, and starts again with stronger isolation if its executions do not repeat. */
@@ -38,10 +38,15 @@ export async function decide(task: RaceTask, options: DecideOptions): Promise<De
   const startMs = nowMs(testbed.time);
   let executions = 0;
   let exploration: Exploration;
-  const onExecution = (): void => onProgress(`${race.name}: ${counted(++executions, 'execution')}`);
+  let deadlineMs = startMs + settings.timeLimitMs;
+  function onExecution(): void {
+    // A restart after a race that was cut short must not cut the next one short too.
+    if (executions === 0 && task.enter !== undefined) deadlineMs = nowMs(testbed.time) + settings.timeLimitMs;
+    onProgress(`${race.name}: ${counted(++executions, 'execution')}`);
+  }
   function checkLimits(): void {
     if (signal.aborted) throw new Undecided(String(signal.reason));
-    if (nowMs(testbed.time) - startMs < settings.timeLimitMs) return;
+    if (nowMs(testbed.time) < deadlineMs) return;
     const { completed } = exploration.counts;
     const done = completed < 1 ? '' : `, after all orders with up to ${counted(completed, 'preemption')}`;
     throw new CutShort(
@@ -49,13 +54,15 @@ export async function decide(task: RaceTask, options: DecideOptions): Promise<De
     );
   }
 
-  const isolation = new Isolation(testbed, race);
+  const isolation = new Isolation(testbed, race, task.hints);
   let doubt: Undecided | undefined;
   do {
-    const { requests, restarts, lateMs, hasIdRanges } = isolation;
+    const { requests, restarts, lateMs, hasIdRanges, keepsProcesses } = isolation;
+    const areRepeatable = task.shortcuts?.areRepeatable === true && !(doubt instanceof Unrepeatable);
     exploration = new Exploration({
       ...task,
-      shortcuts: isolation.isPlain ? task.shortcuts : undefined,
+      shortcuts: isolation.level === 'stronger' ? undefined : task.shortcuts && { ...task.shortcuts, areRepeatable },
+      keepsProcesses,
       testbed,
       requests,
       settings,
@@ -105,7 +112,13 @@ export async function decide(task: RaceTask, options: DecideOptions): Promise<De
     orders: { executed: counts.executed, skipped: counts.skipped },
     seconds: Math.round(nowMs(testbed.time) - startMs) / 1000,
   };
-  return { result, doubt, ignored: exploration.ignored, isPlain: isolation.isPlain };
+  return {
+    result,
+    doubt,
+    ignored: exploration.ignored,
+    serialShapes: exploration.serialShapes,
+    level: isolation.level,
+  };
 }
 
 function adviceFor(doubt: Undecided): string {

@@ -25,6 +25,8 @@ export interface ExecutorOptions extends Pick<ExecutionOptions, 'requests' | 'la
   readonly race: Race;
   /** Each execution gets new processes and its own setup, since they may keep sessions in memory. */
   readonly restarts: boolean;
+  /** With `restarts`, only the setup is repeated. */
+  readonly keepsProcesses?: boolean;
   /** Reaches and checkpoints the state after the race's setup, faster than new processes would. */
   readonly enter?: (() => Promise<PreparedRace>) | undefined;
   onExecution(): void;
@@ -93,7 +95,7 @@ export class Executor {
     const outcome = await this.outcomeOf(execution, startMs);
     for (const [at, response] of outcome.responses.entries()) if (response && isRead(response)) this.#readers.add(at);
     const failedAssertions = testbed.takeFailedAssertions();
-    if (failedAssertions.length > 0 && !restarts)
+    if (failedAssertions.length > 0 && (!restarts || this.#options.keepsProcesses))
       throw new NeedsNewProcesses(`the assertion "${failedAssertions[0]!.message}" failed`);
     this.work.add(execution, order);
     const caused = this.profile.caused.length > 0 && { caused: [...this.profile.caused] };
@@ -197,11 +199,12 @@ export class Executor {
   }
 
   async #prepare(): Promise<void> {
-    const { testbed, race, restarts, enter } = this.#options;
+    const { testbed, race, restarts, keepsProcesses, enter } = this.#options;
     if (this.#prepared === undefined && !restarts && enter !== undefined) this.#prepared = await enter();
     else if (this.#prepared === undefined || restarts) {
-      this.#prepared = await testbed.reset((http) =>
-        race.setUp(http).catch(({ message }: Error) => Promise.reject(new Undecided(message))),
+      this.#prepared = await testbed.reset(
+        (http) => race.setUp(http).catch(({ message }: Error) => Promise.reject(new Undecided(message))),
+        restarts && keepsProcesses && !this.#isStuck ? 'same' : 'new',
       );
       // Otherwise the rows of the setup are part of each outcome, so that their generated values are renamed too.
       if (!restarts) await testbed.checkpoint();

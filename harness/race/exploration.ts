@@ -1,9 +1,7 @@
 /** One attempt to decide a race: the serial orders, the interleavings, and then the faults. */
 
 import { idsOf } from '../../checkers/races/outcome.ts';
-import { formatList } from '../diagnosis/grammar.ts';
 import type { RaceFault, RaceFinding, RaceOrder, RaceSettings } from '../store/race-record.ts';
-import { counted } from '../support/format.ts';
 import { CausedByIdRanges, Postponed, Undecided, Undrained, Unrepeatable } from './errors.ts';
 import { evidenceIn, lanesOf } from './evidence.ts';
 import { type Executed, Executor, type ExecutorOptions } from './executor.ts';
@@ -12,11 +10,13 @@ import type { Plan } from './follower.ts';
 import { idCountersIn } from './id-counters.ts';
 import { RaceInvariants } from './invariants.ts';
 import { isSerializable, latestOrders } from './jobs/late-orders.ts';
-import { claimsTitle, oneAtATimeTitle, silenceTitle, type WorkLog } from './jobs/work-log.ts';
+import type { WorkLog } from './jobs/work-log.ts';
 import { leasesIn } from './leases.ts';
+import { limitsOf } from './limits.ts';
 import { Oracle, type OracleParts } from './oracle.ts';
-import { maxFreeLanes, SearchCounts, search } from './search.ts';
+import { SearchCounts, search } from './search.ts';
 import { type SerialOptions, SerialOrders } from './serial-orders.ts';
+import { maxTrailingReads } from './shortcuts.ts';
 import { responseText } from './transcript.ts';
 
 export interface ExplorationOptions extends ExecutorOptions, SerialOptions, Pick<OracleParts, 'isConfirmed'> {
@@ -35,28 +35,6 @@ class Found extends Error {}
 
 /** With more orders that cannot be forced, a pass would say too little. */
 const maxDivergedShare = 0.25;
-const maxListed = 4;
-/** A request may verify its write. Further reads usually just build its response. */
-const maxTrailingReads = 2;
-
-const heuristicTitle = 'left to --all-orders';
-const untrackedTitle = 'limits of tracking';
-const unconfirmedTitle = "found with high ids, and could not be tried with the application's own";
-const varyingTitle = 'not compared, because they differ between serial executions';
-const unjudgedTitle = 'could not be judged, because they are random or encrypted and no later read shows them';
-const judgedByReadsTitle = 'random or encrypted, and judged only by what later reads show of them';
-/** The limits that can change a verdict. */
-export const seriousLimits = [
-  heuristicTitle,
-  untrackedTitle,
-  unconfirmedTitle,
-  varyingTitle,
-  unjudgedTitle,
-  judgedByReadsTitle,
-  oneAtATimeTitle,
-  silenceTitle,
-  claimsTitle,
-];
 
 export class Exploration {
   readonly counts = new SearchCounts();
@@ -137,6 +115,13 @@ export class Exploration {
     return this.#executor.work;
   }
 
+  /** The statements that the latest serial executions have sent. */
+  get serialShapes(): Set<string> {
+    return new Set(
+      [...this.#serial.latest.values()].flatMap(({ execution }) => execution.steps.map(({ shape }) => shape)),
+    );
+  }
+
   /** The patterns in `ignore` that have matched something. */
   get ignored(): string[] {
     const { ignore } = this.#options.race;
@@ -148,50 +133,16 @@ export class Exploration {
   /** What was guessed, ignored or left out. */
   get limits(): string[] {
     if (!this.#isCalibrated) return [];
-    const { testbed, race } = this.#options;
-    const { background, databases } = testbed.traffic;
-    const { baseline, laterReads } = this.#serial.specification;
-    const { generated, ignored, varying, varyingBodies } = baseline;
-    const { opaque } = this.oracle;
-    const steps = [...this.#serial.latest.values()].flatMap(({ execution }) => execution.steps);
-    const { diverged, wasCrowded } = this.counts;
-    const { impossible } = this.#serial;
-    const lists: Readonly<Record<string, readonly string[]>> = {
-      'generated, and compared up to renaming': [...generated.renamed, ...[...this.#executor.counters.values()].flat()],
-      'generated values that recur, so references to them were not compared': [...generated.recurring],
-      'not compared': [...this.ignored, ...generated.durations],
-      [varyingTitle]: [
-        ...new Set([...varying, ...laterReads.baseline.varying]),
-        ...(varyingBodies.size > 0 ? ['the bodies of responses'] : []),
-        ...(laterReads.baseline.varyingBodies.size > 0 ? ['the bodies of later reads'] : []),
-      ],
-      [judgedByReadsTitle]: [...opaque.judgedByReads],
-      'later reads that never succeeded': this.#failingReads(Infinity),
-      [unjudgedTitle]: [...opaque.unjudged],
-      [untrackedTitle]: [...databases.values()].flatMap((database) => database.limits?.() ?? []),
-      [unconfirmedTitle]: this.#unconfirmed,
-      "in 'ignore', but matching nothing that changed": ignored.unused,
-      [background.isNeeded ? 'background work, which ran in any order' : 'left out as background work']: Array.from(
-        background.shapes,
-        (shape) => race.redactor.text(shape.length > 80 ? `${shape.slice(0, 80)}…` : shape),
-      ),
-      'invariants that need the responses to a load, and were skipped': [...this.#invariants.skipped],
-      'invariants that found no values, and so checked nothing': this.#invariants.vacuous,
-      'no request used': [...databases.keys()].filter((name) => !steps.some(({ role }) => role === name)),
-      'could not be forced, because the statements differed': diverged === 0 ? [] : [counted(diverged, 'order')],
-      'left out of the reference, because the application could not follow them':
-        impossible.size === 0 ? [] : [counted(impossible.size, 'serial order')],
-      [heuristicTitle]: this.counts.hasOmittedReads
-        ? [`the conflicting reads after a request's last write, apart from the first ${maxTrailingReads}`]
-        : [],
-      'counted as a preemption': wasCrowded
-        ? [`a second switch out of turn, because there are more than ${maxFreeLanes} lanes`]
-        : [],
-      ...this.work.limits(this.#executor.profile),
-    };
-    return Object.entries(lists).flatMap(([title, all]) => {
-      const shown = all.length > maxListed + 1 ? [...all.slice(0, maxListed), `${all.length - maxListed} more`] : all;
-      return all.length === 0 ? [] : [`${title}: ${formatList(shown)}`];
+    return limitsOf({
+      ...this.#options,
+      serial: this.#serial,
+      executor: this.#executor,
+      invariants: this.#invariants,
+      opaque: this.oracle.opaque,
+      counts: this.counts,
+      unconfirmed: this.#unconfirmed,
+      ignoredPatterns: this.ignored,
+      failingReads: this.#failingReads(Infinity),
     });
   }
 
@@ -296,7 +247,8 @@ export class Exploration {
     // Requests on one node also share its memory, which no statement shows. The many races of a recording allow for
     // that only if the memory is seen to matter.
     const sharesMemory =
-      (enter === undefined || restarts) && new Set(requests.map(({ node }) => node)).size < requests.length;
+      (enter === undefined || (restarts && (isSymmetric || shortcuts === undefined))) &&
+      new Set(requests.map(({ node }) => node)).size < requests.length;
     let interleavings = 0;
     const execute = async (prefix: Plan): Promise<Executed['execution']> => {
       if (isProbe && interleavings++ > 0) throw new Postponed('only its likeliest order was tried');

@@ -18,32 +18,58 @@ const maxFailures = 4;
 
 export const oneInstanceNote = 'sent all requests to one instance';
 
+/** What is known before the first attempt. */
+export interface IsolationHints {
+  /** How long after their responses the requests may send statements. */
+  readonly lateMs?: number;
+  /** Processes that have already served the setup do the same when it is repeated. */
+  readonly ignoresMemory?: boolean;
+  /** Another race of these requests needed that for every execution. */
+  readonly repeatsSetup?: boolean;
+  /** If the executions differ, the caller has a better remedy than stronger isolation. */
+  readonly isTrial?: boolean;
+}
+
+/** `setup` is `plain` with the setup repeated for every execution. */
+export type IsolationLevel = 'plain' | 'setup' | 'stronger';
+
 /** How the executions of a race are set up and kept apart. It changes each time that an attempt shows a reason. */
 export class Isolation {
-  lateMs = defaultLateMs;
+  lateMs: number;
   restarts: boolean;
+  /** In place of a restart, the setup is only repeated. Its new sessions and rows are not yet in any cache. */
+  keepsProcesses: boolean;
   hasIdRanges = true;
   requests: ExecutionOptions['requests'];
   /** What was changed, and why. */
   readonly notes = new Set<string>();
   readonly #testbed: Testbed;
+  readonly #initialLateMs: number;
+  readonly #isTrial: boolean;
+  #isStronger = false;
   #failures = 0;
   #revision = 0;
   #knowsRequests = false;
 
-  constructor(testbed: Testbed, { restart, requests }: Race) {
+  constructor(testbed: Testbed, { restart, requests }: Race, hints: IsolationHints = {}) {
     const { servers } = testbed;
     this.requests = requests.map((one, at) => ({
       ...one,
       node: servers[((one.instance ?? at + 1) - 1) % servers.length]!,
     }));
     this.#testbed = testbed;
-    this.restarts = restart;
+    this.#isTrial = hints.isTrial === true;
+    this.#initialLateMs = Math.max(defaultLateMs, hints.lateMs ?? 0);
+    this.lateMs = this.#initialLateMs;
+    this.keepsProcesses = hints.ignoresMemory === true;
+    this.restarts = restart || (this.keepsProcesses && hints.repeatsSetup === true);
     testbed.traffic.forgetBackground();
   }
 
-  get isPlain(): boolean {
-    return this.#failures === 0 && !this.restarts && this.hasIdRanges;
+  get level(): IsolationLevel {
+    if (this.#isStronger || !this.hasIdRanges) return 'stronger';
+    if (!this.restarts) return 'plain';
+    return this.keepsProcesses ? 'setup' : 'stronger';
   }
 
   /** Resolves to false if nothing is left to try. */
@@ -78,7 +104,7 @@ export class Isolation {
       this.hasIdRanges = false;
       return 'left the sequences alone, and did not compare references between numeric ids';
     }
-    if (!(doubt instanceof Unrepeatable) || ++this.#failures > maxFailures) return undefined;
+    if (!(doubt instanceof Unrepeatable) || this.#isTrial || ++this.#failures > maxFailures) return undefined;
     const remedy = await this.#strengthen(doubt instanceof LateStatements);
     this.#revision = this.#testbed.traffic.background.revision;
     return remedy;
@@ -86,9 +112,10 @@ export class Isolation {
 
   async #strengthen(isLate: boolean): Promise<string | undefined> {
     const { traffic } = this.#testbed;
-    this.lateMs = defaultLateMs;
+    this.lateMs = this.#initialLateMs;
     await this.#testbed.observe(observeMs);
     const hasLearned = traffic.background.revision > this.#revision;
+    this.#isStronger ||= hasLearned || isLate;
     if ((hasLearned || isLate) && this.#failures === 1) {
       traffic.forgetBackground();
       // Statements that stop when the requests do are their late work.
@@ -103,11 +130,14 @@ export class Isolation {
     if (hasLearned) traffic.background.forgetRequests();
     if ((hasLearned || wasDisturbed) && this.#failures < maxFailures)
       return 'started again, holding more background work';
-    return this.#restart();
+    if (this.restarts || !this.keepsProcesses) return this.#restart();
+    this.restarts = true;
+    return 'repeated the setup for every execution';
   }
 
   #restart(): string | undefined {
-    if (this.restarts) return undefined;
+    if (this.restarts && !this.keepsProcesses) return undefined;
+    this.keepsProcesses = false;
     this.restarts = true;
     return 'restarted the application for every execution';
   }

@@ -12,3 +12,6 @@ export interface Shortcuts {
   /** The shapes of the statements whose orders among each other are left to another race. */
   readonly routine: ReadonlySet<string>;
 }
+
+/** A request may verify its write. Further reads usually just build its response. */
+export const maxTrailingReads = 2;

@@ -6,7 +6,6 @@ import type { StateReaders } from '../../system-under-test/contract/application.
 import { clientNodes, mockRoles, roleOf, serviceRoles } from '../../system-under-test/contract/topology.ts';
 import { RequestContext } from '../client/request-context.ts';
 import { timeoutOfAtLeast } from '../client/request-timeout.ts';
-import type { Transport } from '../client/transport.ts';
 import { type AssertionResult, isSafety } from '../cluster/assertions/tally.ts';
 import type { ClusterPlan, Crash, RunningCluster } from '../cluster/environment.ts';
 import { exitMessage } from '../cluster/node-log.ts';
@@ -17,7 +16,8 @@ import { StartedSystem } from '../run/started-system.ts';
 import type { OpenReaders } from '../run/state-readers.ts';
 import { EnvironmentError } from '../support/errors.ts';
 import { realTime } from '../support/real-time.ts';
-import { nowMs, sleep } from '../support/time.ts';
+import { sleep } from '../support/time.ts';
+import { ClientConnections } from './client-connections.ts';
 import { Undecided } from './errors.ts';
 import { Footprint } from './footprint.ts';
 import { Drain, untilFetching } from './queues/waits.ts';
@@ -38,8 +38,6 @@ export const minHangMs = 10_000;
 const hangsPerTimeout = 12;
 /** A fetch stays held from one execution to the next, but not until its worker times out. */
 const maxFetchHoldMs = 2000;
-/** A server may close an idle connection just as a request is sent on it. Gunicorn does so after two seconds. */
-const maxKeepAliveMs = 1000;
 const maxUnblockAttempts = 100;
 
 export class Testbed {
@@ -54,8 +52,7 @@ export class Testbed {
   readonly #plan: TestbedPlan;
   readonly #signal: AbortSignal;
   readonly #proxy: StatementProxy;
-  readonly #transports = new Map<number, Transport>();
-  readonly #idleSinceMs = new Map<number, number>();
+  readonly #clients = new ClientConnections(() => this.running.transport());
   readonly #killed = new Set<string>();
   readonly #timesFalse = new Map<AssertionResult, number | undefined>();
   #started!: StartedSystem;
@@ -106,7 +103,7 @@ export class Testbed {
   /** Resolves to the environment's notes. */
   async stop(): Promise<readonly string[]> {
     this.traffic.mode = 'free';
-    const open = [...this.traffic.databases.values(), ...this.#mocks, ...this.#transports.values(), this.#readers];
+    const open = [...this.traffic.databases.values(), ...this.#mocks, this.#clients, this.#readers];
     await Promise.allSettled(open.map((one) => one?.close()));
     await this.#started?.running.stop();
     this.#proxy.close();
@@ -173,30 +170,19 @@ export class Testbed {
     return this.#plan.system.topology!.roles.find(({ name }) => name === role)!.nodes;
   }
 
-  /** Each client has its own connections. */
   http(client: number, node: string): StateReaders['http'] {
     return async (request) => {
       // Each further request could change a database that is not the run's.
       this.requireIntact();
-      if (nowMs(this.time) - (this.#idleSinceMs.get(client) ?? Infinity) > maxKeepAliveMs) {
-        void this.#transports.get(client)!.close();
-        this.#transports.delete(client);
-      }
-      this.#idleSinceMs.delete(client);
-      if (!this.#transports.has(client)) this.#transports.set(client, this.running.transport());
-      const context = { node, nodes: this.servers, transport: this.#transports.get(client)!, time: this.time };
+      const context = { node, nodes: this.servers, time: this.time, timeoutMs: hangsPerTimeout * this.hangMs };
       const headers = { ...request.headers };
       // A check against request forgery compares these with the node's address, which no file can know.
       for (const name of ['origin', 'referer'].filter((name) => headers[name]?.startsWith('/')))
         headers[name] = `http://${this.hostOf(node)}${name === 'origin' ? '' : headers[name]}`;
       // Only a fault can truncate a response, and that one is not compared.
-      return new RequestContext({ ...context, timeoutMs: hangsPerTimeout * this.hangMs })
-        .http({
-          ...request,
-          headers,
-          acceptsUnframed: true,
-        })
-        .finally(() => this.#idleSinceMs.set(client, nowMs(this.time)));
+      return this.#clients.use(client, (transport) =>
+        new RequestContext({ ...context, transport }).http({ ...request, headers, acceptsUnframed: true }),
+      );
     };
   }
 

@@ -1,7 +1,9 @@
 /** Executes the races of one command as jobs, and stores their results in one directory. */
+
 import { mkdirSync, mkdtempSync } from 'node:fs';
 import { readdir, rename, rm } from 'node:fs/promises';
 import { join, relative } from 'node:path';
+import { Findings } from '../../race/derive/findings.ts';
 import { finishedOf, joinParts, whole } from '../../race/derive/parts.ts';
 import type { RacePlan, RaceRequest } from '../../race/plan.ts';
 import {
@@ -45,7 +47,11 @@ export class RaceCommand {
   /** One job explores a whole recording, so its findings are final. */
   readonly #isUndivided: boolean;
   readonly #ended = new Map<JobPlan, FinishedRun['result']>();
-  readonly #reported = new Set<RaceVerdict>();
+  /** By the name of the race, for the findings of a recording. */
+  readonly #reported = new Set<RaceVerdict | string>();
+  /** Joining the parts begins with these, in this order, so that they keep the names that were printed. */
+  readonly #streamed: RaceVerdict[] = [];
+  readonly #findings = new Findings((result) => this.#report(result), new Set());
   readonly #jobDirectories: string[] = [];
   #directory = '';
 
@@ -109,12 +115,17 @@ export class RaceCommand {
 
   #openSession(): RaceSession | SessionProcess {
     const { jobs, request } = this.#options;
-    const onFinding = (result: RaceVerdict): void => void (this.#isUndivided && this.#report(result));
+    const onFinding = (result: RaceVerdict): void => (this.#isUndivided ? this.#report(result) : this.#adopt(result));
     if (jobs === 1) return new RaceSession(this.#plan, { ...this.#options, directory: this.#directory, onFinding });
     const directory = mkdtempSync(join(this.#directory, 'job-'));
     this.#jobDirectories.push(directory);
     const names = this.#plan.tasks.map(({ race }) => race.name);
-    return new SessionProcess(request, names, { ...this.#options, directory });
+    return new SessionProcess(request, names, { ...this.#options, directory, onFinding });
+  }
+
+  #adopt(result: RaceVerdict): void {
+    this.#streamed.push(result);
+    this.#findings.adopt(result, result.raced!);
   }
 
   /** Reports listed races in the order of the plan. */
@@ -128,8 +139,9 @@ export class RaceCommand {
   }
 
   #report(result: RaceVerdict): void {
-    if (!this.#reported.has(result)) this.#options.onResult(result, this.#directory);
-    this.#reported.add(result);
+    const key = result.raced === undefined ? result : result.race;
+    if (!this.#reported.has(key)) this.#options.onResult(result, this.#directory);
+    this.#reported.add(key);
   }
 
   #resultsOf(job: RaceJob): RaceVerdict[] {
@@ -145,7 +157,7 @@ export class RaceCommand {
     const all = [...this.#earlier.results, ...results];
     // The jobs of a queue must keep their ids, by which `--resume` finds their results.
     if (signal.aborted && this.sessions.opened.length > 0) checkpoint.add(interruptedRecording, all);
-    return this.#isUndivided ? all : joinParts(all, this.#plan.settings, shard);
+    return this.#isUndivided ? all : joinParts([...this.#streamed, ...all], this.#plan.settings, shard);
   }
 
   /** Replaces the directory of each job with files such as `job2-app1.log`. */

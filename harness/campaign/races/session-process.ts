@@ -17,7 +17,7 @@ interface Setup extends Pick<SessionOptions, 'store' | 'directory'> {
 
 /** Without a selection, the session stops. */
 type Call = { setup: Setup; selection?: Selection } | { abort: string };
-type Reply = { progress: string } | { value: unknown } | { error: string; isUsage: boolean };
+type Reply = { progress: string } | { finding: RaceVerdict } | { value: unknown } | { error: string; isUsage: boolean };
 
 /** Time for an aborted session to stop its application. */
 const killAfterMs = 60_000;
@@ -62,7 +62,8 @@ export class SessionProcess {
       const reply = next.value as Reply;
       if ('value' in reply) return reply.value as Value;
       if ('error' in reply) throw new (reply.isUsage ? UsageError : EnvironmentError)(reply.error);
-      this.#options.onProgress?.(reply.progress);
+      if ('finding' in reply) this.#options.onFinding?.(reply.finding);
+      else this.#options.onProgress?.(reply.progress);
     }
     const { signal, exitCode } = await this.#child;
     throw new EnvironmentError(`the process of a job ended with ${signal ?? `exit code ${exitCode}`}`);
@@ -82,6 +83,7 @@ export async function serveSession(): Promise<void> {
   const { signal } = onInterrupt();
   const send = (reply: Reply) => new Promise((resolve) => process.send!(reply, resolve));
   const onProgress = (progress: string): void => void send({ progress });
+  const onFinding = (finding: RaceVerdict): void => void send({ finding });
   let session: RaceSession | undefined;
   let isAborted = false;
   process.channel.ref();
@@ -94,7 +96,7 @@ export async function serveSession(): Promise<void> {
     if (call.selection === undefined) break;
     try {
       const { request, names, ...where } = call.setup;
-      session ??= new RaceSession(planRaces(request, names), { ...where, signal, onProgress });
+      session ??= new RaceSession(planRaces(request, names), { ...where, signal, onProgress, onFinding });
       const value = await session.decide(call.selection);
       // The parent would take the race for finished.
       if (signal.aborted && !isAborted) throw new Error(`the process of a job was ${signal.reason}`);

@@ -2,10 +2,11 @@
 
 import type { Race, RaceClient, RaceEntry, RequestEntry } from '../../../system-under-test/contract/race.ts';
 import { formatList } from '../../diagnosis/grammar.ts';
-import type { DerivedRace, RaceFinding, RaceSettings, RaceVerdict } from '../../store/race-record.ts';
+import type { DerivedRace, RaceSettings, RaceVerdict } from '../../store/race-record.ts';
 import { asUndecided, type DecideOptions, type Decision, decide, type RaceTask } from '../decide.ts';
-import { CutShort, NothingToRace, Postponed } from '../errors.ts';
+import { CutShort, NothingToRace, Postponed, Unrepeatable } from '../errors.ts';
 import { laterReadsTitle } from '../findings.ts';
+import type { IsolationHints, IsolationLevel } from '../isolation.ts';
 import {
   type Candidate,
   candidatesOf,
@@ -135,29 +136,34 @@ export class Audit {
       enter: () =>
         this.#cursor.moveTo(candidate).then(() => race.setUp(this.#options.testbed.readers.http).catch(missingValue)),
       isSymmetric: isAlone,
+      hints: this.#hintsFor(candidate),
       isProbe: candidate.isProbe,
       shortcuts: this.#experience?.shortcutsFor(candidate),
       isConfirmed: (finding) => this.#findings.causeOf(finding, routes)?.finding.title === finding.title,
       knownReads: [...new Set(this.#script.flatMap(({ reads }) => reads))],
     };
-    let { result, doubt, isPlain } = await this.#decide(task, signal);
+    let { result, doubt, level, serialShapes } = await this.#decide(task, signal);
     // An earlier race may have ended a session or reached a rate limit.
     if (doubt instanceof NothingToRace && this.#hadSucceeded(candidate, doubt)) {
       this.#cursor.invalidate();
-      ({ result, doubt, isPlain } = await this.#decide({ ...task, shortcuts: undefined }, signal));
+      ({ result, doubt, level, serialShapes } = await this.#decide(
+        { ...task, hints: this.#hintsFor(candidate), shortcuts: undefined },
+        signal,
+      ));
     }
     if (result.findings.length === 0) this.#durationsMs.push(1000 * result.seconds);
-    if (doubt === undefined || doubt instanceof Postponed || !isPlain) this.#experience?.add(candidate, isPlain);
-    if (result.restarts) this.#cursor.ignoresMemory = false;
+    if (doubt === undefined || doubt instanceof Postponed || level !== 'plain') this.#experience?.add(candidate, level);
+    if (result.restarts && level === 'stronger') this.#cursor.ignoresMemory = false;
     if (doubt instanceof Postponed) return this.#insert({ ...candidate, isProbe: false });
     if (doubt instanceof NothingToRace && !isAlone && !(doubt.isError && this.#hadSucceeded(candidate, doubt)))
       return this.#skip(candidate, doubt);
     // Its requests may still be running.
     if (doubt !== undefined) this.#cursor.invalidate();
     if (doubt !== undefined && isAlone) this.#queue = postponing(candidate.position, this.#queue);
+    if (isAlone && result.verdict === 'pass') this.#noteStrayWrites(candidate, serialShapes);
     this.#summary.addDetails(result, routes);
     const fresh = result.findings.filter((finding) => this.#findings.causeOf(finding, routes) === undefined);
-    if (fresh.length > 0) result = await this.#confirm({ ...result, findings: fresh }, candidate, signal);
+    if (fresh.length > 0) result = await this.#confirm({ ...result, findings: fresh }, candidate, level, signal);
     for (const finding of result.findings)
       this.#summary.coverage.addFinding(
         routes,
@@ -168,6 +174,23 @@ export class Audit {
     if (result.verdict !== 'undecided' && !signal.aborted) candidate.race.state = 'decided';
     candidate.race.findings = result.findings.map((finding) => this.#findings.causeOf(finding, routes)!.finding.title);
     if (result.evidence !== undefined) this.#findings.addUndecided(result, routes, entry);
+  }
+
+  #hintsFor(candidate: Candidate): IsolationHints {
+    return {
+      lateMs: Math.max(...candidate.requests.map((at) => this.#script[at]!.lateMs)),
+      ignoresMemory: this.#cursor.mayKeepProcesses,
+      repeatsSetup: this.#experience?.hasNeeded('setup', candidate) === true,
+    };
+  }
+
+  #noteStrayWrites({ position }: Candidate, raced: ReadonlySet<string>): void {
+    const { route, written, causesWork } = this.#script[position]!;
+    const stray = causesWork ? undefined : [...written].find((shape) => !raced.has(shape));
+    if (stray === undefined) return;
+    this.#summary.notes.add(
+      `not explored: a write that came with ${route} in the replay but not in its race, perhaps from a timer, ${this.#plan.client.redactor.excerpt(stray)}`,
+    );
   }
 
   /** Whether the failing request succeeded from the same state in the survey. */
@@ -186,7 +209,7 @@ export class Audit {
     this.#queue.splice(this.#queue.findLastIndex((other) => inOrder(other, candidate) <= 0) + 1, 0, candidate);
   }
 
-  #confirm(found: RaceVerdict, candidate: Candidate, signal: AbortSignal): Promise<RaceVerdict> {
+  #confirm(found: RaceVerdict, candidate: Candidate, level: IsolationLevel, signal: AbortSignal): Promise<RaceVerdict> {
     const orders = found.findings.map(({ order }) => order);
     const needsReads = found.findings.some(({ sections }) => sections.some(({ title }) => title === laterReadsTitle));
     const reads = needsReads ? laterReadsOf(this.#script, candidate) : [];
@@ -199,17 +222,31 @@ export class Audit {
       routes: this.#routesOf(candidate),
       entries,
       signal,
-      run: async (name, entry) => {
-        const race = this.#plan.client.race(name, entry);
-        const isConfirmed = ({ title }: RaceFinding): boolean => found.findings.some((one) => one.title === title);
-        const task: RaceTask = { race, orders, isConfirmed, shortcuts: this.#experience?.shortcutsFor(candidate) };
-        if (!this.#cursor.mayKeepProcesses) return (await this.#decide(task, signal)).result;
-        const { result, doubt } = await this.#decide({ ...task, enter: () => this.#cursor.leaveFor(race) }, signal);
-        if (doubt !== undefined && !(doubt instanceof NothingToRace)) this.#cursor.invalidate();
-        const isLastChance = result.findings.length === 0 && entry === entries.at(-1);
-        return isLastChance ? (await this.#decide(task, signal)).result : result;
+      run: (name, entry) => {
+        const isLongest = entry.setup === entries.at(-1)!.setup;
+        const task: RaceTask = {
+          race: this.#plan.client.race(name, entry),
+          orders,
+          isConfirmed: ({ title }) => found.findings.some((one) => one.title === title),
+          // A longer setup is better than one that needs a restart for every execution.
+          hints: { ...this.#hintsFor(candidate), repeatsSetup: false, isTrial: !isLongest && level === 'plain' },
+          shortcuts: this.#experience?.shortcutsFor(candidate),
+        };
+        return this.#runEntry(task, isLongest, signal);
       },
     });
+  }
+
+  async #runEntry(task: RaceTask, isLastChance: boolean, signal: AbortSignal): Promise<RaceVerdict> {
+    const cursor = this.#cursor;
+    cursor.leave();
+    if (cursor.mayKeepProcesses) {
+      const { result, doubt } = await this.#decide({ ...task, enter: () => cursor.setUp(task.race) }, signal);
+      if (doubt !== undefined && !(doubt instanceof NothingToRace || doubt instanceof Unrepeatable))
+        cursor.invalidate();
+      if (result.findings.length > 0 || !isLastChance) return result;
+    }
+    return (await this.#decide({ ...task, hints: { ...task.hints, ignoresMemory: false } }, signal)).result;
   }
 
   async #decide(task: RaceTask, signal: AbortSignal): Promise<Decision> {

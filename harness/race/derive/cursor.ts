@@ -7,7 +7,7 @@ import type { Testbed } from '../testbed.ts';
 import type { Candidate, Start } from './candidates.ts';
 import { isSafeMethod } from './recording.ts';
 import { undecided } from './source.ts';
-import { lateMs, type SurveyedRequest } from './survey.ts';
+import type { SurveyedRequest } from './survey.ts';
 
 type Http = StateReaders['http'];
 
@@ -66,12 +66,16 @@ export class Cursor {
   }
 
   /** Makes the state after the race's own setup the checkpoint, on the same processes. @throws Undecided */
-  async leaveFor(race: Race): Promise<PreparedRace> {
-    this.#incarnation = undefined;
+  async setUp(race: Race): Promise<PreparedRace> {
     const refused = ({ message }: Error): Promise<never> => Promise.reject(new NothingToRace(message));
     const prepared = await this.#testbed.reset((http) => race.setUp(http).catch(refused), 'same');
     await this.#testbed.checkpoint();
     return prepared;
+  }
+
+  /** The checkpoint is about to be replaced, so the next move repeats the script. */
+  leave(): void {
+    this.#incarnation = undefined;
   }
 
   /** The next move starts with new processes. */
@@ -86,6 +90,7 @@ export class Cursor {
   }
 
   async #sendFromStart(start: Start, http: Http): Promise<number[]> {
+    this.#incarnation = undefined;
     this.sent = [];
     this.#position = 0;
     this.#early.clear();
@@ -127,9 +132,9 @@ export class Cursor {
 
   async #send(at: number, http: Http): Promise<boolean> {
     this.#signal.throwIfAborted();
-    const { entry, status, kind, isLate } = this.#script[at]!;
+    const { entry, status, kind, lateMs } = this.#script[at]!;
     const answer = await this.#client.send(entry, http);
-    if (isLate) await this.#testbed.untilIdle(lateMs).then(() => this.#testbed.drain.wait());
+    if (lateMs > 0) await this.#testbed.untilIdle(lateMs).then(() => this.#testbed.drain.wait());
     const isSame = answer.status === status && answer.kind === kind;
     if (isSame) this.sent.push(at);
     return isSame;

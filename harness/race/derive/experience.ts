@@ -1,4 +1,5 @@
 /** What the races of a recording learn about its requests, for the later races. */
+import type { IsolationLevel } from '../isolation.ts';
 import { Timing } from '../profile.ts';
 import type { Shortcuts } from '../shortcuts.ts';
 import type { Candidate } from './candidates.ts';
@@ -11,8 +12,8 @@ export class Experience {
   readonly #script: readonly SurveyedRequest[];
   readonly #timing = new Timing();
   readonly #clocks = new Set<string>();
-  /** By code, whether the request's first race repeated without stronger isolation. */
-  readonly #isPlain = new Map<string, boolean>();
+  /** By code, what the request's first race needed. */
+  readonly #levels = new Map<string, IsolationLevel>();
   /** The requests whose races with themselves explore the routine statements. */
   readonly #thorough: readonly (number | undefined)[];
 
@@ -31,11 +32,15 @@ export class Experience {
     return a !== b && !a.causesWork && !b.causesWork && !canInteract(a, b, this.routine);
   }
 
+  hasNeeded(level: IsolationLevel, candidate: Candidate): boolean {
+    return this.#codesOf(candidate).some((code) => this.#levels.get(code) === level);
+  }
+
   /** Undefined if a request has needed stronger isolation. */
   shortcutsFor(candidate: Candidate): Shortcuts | undefined {
     const { requests } = candidate;
     const codes = this.#codesOf(candidate);
-    if (codes.some((code) => this.#isPlain.get(code) === false)) return undefined;
+    if (this.hasNeeded('stronger', candidate)) return undefined;
     const isThorough = new Set(requests).size === 1 && this.#thorough.includes(requests[0]);
     return {
       codes,
@@ -43,15 +48,15 @@ export class Experience {
       clocks: this.#clocks,
       areRepeatable:
         requests.length > 1 &&
-        codes.every((code) => this.#isPlain.has(code)) &&
+        codes.every((code) => this.#levels.has(code)) &&
         !requests.some((at) => this.#script[at]!.causesWork),
       routine: isThorough ? new Set() : this.routine.shapes,
     };
   }
 
   /** In a pair, the request that has already behaved well is not the likely cause of a failure. */
-  add(candidate: Candidate, isPlain: boolean): void {
-    for (const code of this.#codesOf(candidate)) if (!this.#isPlain.has(code)) this.#isPlain.set(code, isPlain);
+  add(candidate: Candidate, level: IsolationLevel): void {
+    for (const code of this.#codesOf(candidate)) if (!this.#levels.has(code)) this.#levels.set(code, level);
   }
 
   #codesOf({ requests }: Candidate): string[] {

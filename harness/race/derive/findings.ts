@@ -17,7 +17,7 @@ export interface Confirmation {
   /** The race with each of its possible setups, shortest first. */
   readonly entries: readonly RaceEntry[];
   readonly signal: AbortSignal;
-  /** Runs an entry on new processes, in the orders of the findings. */
+  /** Runs an entry from the migrated databases, in the orders of the findings. */
   run(name: string, entry: RaceEntry): Promise<RaceVerdict>;
 }
 
@@ -78,7 +78,7 @@ export class Findings {
       }
       if (result.findings.some((one) => one.title === title))
         return report({ ...found, findings: result.findings, restarts: result.restarts }, entry);
-      // The finding has already repeated on the earlier processes.
+      // The finding has already repeated in the race that found it.
       if (signal.aborted) {
         this.#notes.add(`there was no time to shorten and test the saved entry of ${name}`);
         return report(found, entries.at(-1)!);

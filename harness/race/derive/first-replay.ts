@@ -11,7 +11,7 @@ import type { Recording } from './recording.ts';
 import { type ScriptedRequest, scriptOf } from './script.ts';
 import { record, type Source } from './source.ts';
 import type { Summary } from './summary.ts';
-import { type SurveyedRequest, survey } from './survey.ts';
+import { type SurveyedRequest, type SurveyOptions, survey } from './survey.ts';
 
 export interface Replay {
   readonly script: readonly SurveyedRequest[];
@@ -73,18 +73,25 @@ async function surveyOf(
     signal.throwIfAborted();
     onProgress(`replaying request ${at + 1} of ${script.length}`);
   }
-  const onNewProcesses = (): Promise<SurveyedRequest[]> => survey(script, testbed, client, onRequest, 'new');
+  let wait: SurveyOptions['wait'] = 'usual';
+  async function replayOn(processes: SurveyOptions['processes']): Promise<SurveyedRequest[]> {
+    const replay = await survey(script, testbed, client, { processes, wait, onRequest });
+    if (wait === 'patient' || !replay.some(({ writesLate }) => writesLate)) return replay;
+    // Only longer waits show which request a late write belongs to.
+    wait = 'patient';
+    return replayOn(processes);
+  }
   // An assertion may compare the data with the process's memory.
   if (!settings.reduces || testbed.hasAssertions)
-    return { script: await onNewProcesses(), ignoresMemory: false, ownCrashes: [] };
+    return { script: await replayOn('new'), ignoresMemory: false, ownCrashes: [] };
 
-  const first = recording.writeCount === 0 ? await onNewProcesses() : undefined;
+  const first = recording.writeCount === 0 ? await replayOn('new') : undefined;
   const { length } = testbed.crashes;
-  const again = await survey(script, testbed, client, onRequest, 'same').catch((error: unknown) =>
+  const again = await replayOn('same').catch((error: unknown) =>
     error instanceof Undecided || error instanceof EnvironmentError ? [] : Promise.reject(error),
   );
   const ownCrashes = testbed.crashes.slice(length);
-  const reference = first ?? (ownCrashes.length === 0 && repeats(recording, again) ? again : await onNewProcesses());
+  const reference = first ?? (ownCrashes.length === 0 && repeats(recording, again) ? again : await replayOn('new'));
   return {
     script: reference,
     ignoresMemory: ownCrashes.length === 0 && conductOf(reference) === conductOf(again),

@@ -29,27 +29,36 @@ export interface SurveyedRequest extends ScriptedRequest, Pick<RaceAnswer, 'kind
   readonly statements: readonly SurveyedStatement[];
   /** It writes a table that an earlier statement of it has read. */
   readonly readsFirst: boolean;
-  /** It sends statements after its response. */
-  readonly isLate: boolean;
+  /** How long to wait for the statements after its response. 0 if it has none. */
+  readonly lateMs: number;
+  /** A write came after its response, outside any job. It may belong to an earlier request. */
+  readonly writesLate?: boolean;
   /** It causes jobs or webhooks. Their statements count as its own. */
   readonly causesWork?: boolean;
   /** Equal for requests that probably run the same code. */
   readonly shape: string;
 }
 
-export const lateMs = 120;
+/** After the first request of a route. The last request always gets the longer wait. */
+const waitsMs = { usual: 120, patient: 600 };
 
-/** `onRequest` throws to end the survey. @throws Undecided */
+export interface SurveyOptions {
+  readonly processes: 'new' | 'same';
+  readonly wait: keyof typeof waitsMs;
+  /** Throws to end the survey. */
+  onRequest(at: number): void;
+}
+
+/** @throws Undecided */
 export function survey(
   script: readonly ScriptedRequest[],
   testbed: Testbed,
   client: RaceClient,
-  onRequest: (at: number) => void,
-  processes: 'new' | 'same',
+  { processes, wait, onRequest }: SurveyOptions,
 ): Promise<SurveyedRequest[]> {
   const nodes = [...testbed.servers, ...testbed.helpers, ...testbed.traffic.queues.workers];
   /** By route. Waiting after every request would take most of the time. */
-  const lateness = new Map<string, boolean>();
+  const lateness = new Map<string, number>();
   /** By client and cookie. */
   const setters = new Map<string | undefined, Map<string, number>>();
   const surveyed: SurveyedRequest[] = [];
@@ -60,36 +69,53 @@ export function survey(
       onRequest(at);
       const { entry, route, recorded } = request;
       const steps: Step[] = [];
-      testbed.traffic.onServed = (step) =>
-        void (nodes.includes(step.exchange.connection.link.from) && steps.push(step));
+      let lastWriteMs = 0;
+      testbed.traffic.onServed = (step) => {
+        if (!nodes.includes(step.exchange.connection.link.from)) return;
+        steps.push(step);
+        if (step.kind === 'write') lastWriteMs = performance.now();
+      };
       const { count } = testbed.drain;
       const answer = await client.send(entry, http);
+      const answeredMs = performance.now();
       const { length } = steps;
       const callsBack = testbed.mocks.some(
         ({ name, hasWebhooks }) => hasWebhooks && steps.some(({ role }) => role === name),
       );
-      await testbed.untilIdle(lateness.get(route) === false && !callsBack ? 0 : lateMs);
+      const knownMs = callsBack ? undefined : lateness.get(route);
+      await testbed.untilIdle(at === script.length - 1 ? waitsMs.patient : (knownMs ?? waitsMs[wait]));
       if (steps.length > length) await testbed.drain.wait();
       testbed.traffic.onServed = undefined;
       testbed.requireIntact();
       const { kind, status, cookies } = answer;
-      const isLate = callsBack || steps.length > length;
-      if (kind === 'ok') lateness.set(route, isLate || lateness.get(route) === true);
+      const causesWork = callsBack || testbed.drain.count > count;
+      const writesLate = lastWriteMs > answeredMs && !causesWork;
+      const lateMs =
+        callsBack || steps.length > length ? waitsMs.usual + (writesLate ? lastWriteMs - answeredMs : 0) : 0;
+      if (kind === 'ok') lateness.set(route, Math.max(lateMs, lateness.get(route) ?? 0));
       const own = setters.get(entry.client) ?? new Map<string, number>();
       // Jobs do not conflict just because they share a queue.
       const onData = steps.filter(({ queue }) => queue?.use !== 'enqueue' || !queue.isPure || !queue.queue.isDedicated);
       const access = accessOf(onData);
       const written = new Set(steps.flatMap((step) => (step.kind === 'write' ? [step.shape] : [])));
       surveyed.push({
-        ...{ ...request, kind, status, isLate, ...access, written, writes: written.size > 0 },
-        causesWork: callsBack || testbed.drain.count > count,
+        ...request,
+        ...access,
+        kind,
+        status,
+        lateMs,
+        writesLate,
+        causesWork,
+        written,
+        writes: written.size > 0,
         statements: statementsOf(onData),
         reads: dataUseOf(steps).reads,
         failure:
           isSameResponse(recorded, answer) || recorded.status >= 400
             ? undefined
             : `recorded with ${recorded.status}${recorded.redirect ? ' to another page' : ''}, but ${String(answer.body).endsWith('has no value') ? 'an earlier response now lacks a value that it needs' : `replayed with ${responseText(answer, client.redactor)}`}`,
-        ...{ cookiesFrom: [...new Set(own.values())], setsCookies: cookies.length > 0 },
+        cookiesFrom: [...new Set(own.values())],
+        setsCookies: cookies.length > 0,
         shape: [route, request.fields, kind, status, ...decisiveShapes(steps, access.footprint)].join('\n'),
       });
       for (const name of cookies) setters.set(entry.client, own.set(name, at));

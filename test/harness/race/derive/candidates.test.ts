@@ -1,5 +1,11 @@
 import { expect, test } from 'vitest';
-import { candidatesOf, fallbackOf, maxPartners, postponing } from '../../../../harness/race/derive/candidates.ts';
+import {
+  candidatesOf,
+  fallbackOf,
+  maxPartners,
+  postponing,
+  withProbesFirst,
+} from '../../../../harness/race/derive/candidates.ts';
 import { setupsOf } from '../../../../harness/race/derive/setups.ts';
 import type { SurveyedRequest } from '../../../../harness/race/derive/survey.ts';
 import { Footprint } from '../../../../harness/race/footprint.ts';
@@ -114,4 +120,14 @@ test('the setups of a finding grow from the responses that it uses to all earlie
   expect(
     setupsOf(longer, [0, 1, 2, 3], [6, 6]).map((setup) => setup.map(({ path, status }) => status ?? path)),
   ).toEqual([['/show/1'], ['/show/1', '/book/1'], ['/show/1', '/book/1', '/login/1', 409]]);
+});
+
+test('every route is probed, in one walk, before any other race', () => {
+  const queue = withProbesFirst(script, candidatesOf(script, false).all);
+  expect(queue.slice(0, 4).map(({ requests, isProbe }) => `${requests} ${isProbe}`)).toEqual([
+    '0,0 true',
+    '1,1 true',
+    '2,2 true',
+    '1,3 false',
+  ]);
 });

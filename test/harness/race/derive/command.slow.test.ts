@@ -110,6 +110,14 @@ const cases = {
     expect(races).toMatchObject([{ verdict: 'undecided', why: 'the time limit was reached' }]);
     await expect.poll(() => identify(Number(readFileSync(file, 'utf8'))), { timeout: 30_000 }).toBeUndefined();
   },
+  async 'processes that remember the recording are replaced'() {
+    const { races, explanation } = await misleading('/once');
+    expect(races[0]!.why, explanation).toMatch(/ in counter.signed$/);
+  },
+  async 'a lost update long after the response is found'() {
+    const { races, explanation } = await misleading('/late', '/add/1-locked');
+    expect(races[0]!.why, explanation).toBe('lost update in counter.n');
+  },
   async 'a command that sends nothing is an error'() {
     await expect(race({ system, record: 'true', store: store.path })).rejects.toThrow(
       'sent no request to the URL in BASE_URL',

@@ -17,6 +17,7 @@ async function serve() {
   await pool.query(`create table if not exists counter (id int primary key, n int, views int, signed int);
     insert into counter values (1, 0, 0, 0) on conflict do nothing`);
   let challenge = '';
+  let isClaimed = false;
   async function add(lock) {
     const client = await pool.connect();
     await client.query('begin');
@@ -32,6 +33,15 @@ async function serve() {
     },
     '/add/1-locked': () => add('for update'),
     '/add/2': () => add(''),
+    async '/once'() {
+      if (!isClaimed) await pool.query('update counter set signed = signed + 1');
+      isClaimed = true;
+      await pool.query('update counter set views = views + 1');
+    },
+    async '/late'() {
+      await pool.query('update counter set views = views + 1');
+      setTimeout(() => add(''), 300);
+    },
     '/pixel'(response) {
       response.setHeader('content-type', 'image/gif');
       return pool.query('update counter set views = views + 1');
