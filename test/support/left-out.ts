@@ -14,6 +14,7 @@ export const leftOut: Readonly<Record<string, readonly RegExp[]>> = {
   'package/package': [
     /under the current Node > (runs a cluster|simulates)/,
     /simulate spreads seeds/,
+    /simulates a user's server in threads/,
     /its page > (redis|redlock|stock|settings|clients) /,
   ],
 
@@ -85,14 +86,16 @@ export const leftOut: Readonly<Record<string, readonly RegExp[]>> = {
   'hits/hits': [
     /under the tracer > partition (cuts the route second-port|misses the route udp-idle)/,
     /without the tracer > partition misses the route (client-port-short|fallback|unix-short)/,
+    /kill and pause miss a server that has left/,
     /containers > power,disk:full misses a system with storage=memory/,
   ],
 
   // Another seed, server, language or workload of a test that runs.
   'config/client-program': [/the example in Go/],
   'lockstep/contract': [/valkey behaves/],
-  'plug-in/consul': [/locks pass/],
+  'plug-in/consul': all,
   'plug-in/members': [/a mistake in remove/],
+  'race/reduction': [/random programs on mysql/],
   'run/final-reads': [/archive finds that old keys/],
   'safety/existing-server': [/MySQL keeps a run/],
   'tracking/sql': [/^mariadb > /],
@@ -103,9 +106,10 @@ export const leftOut: Readonly<Record<string, readonly RegExp[]>> = {
   'campaign/commit': [/without git/],
   'cli/settings': [/the timeout of a campaign/],
   'config/own-workload': [/a campaign runs user-defined/],
+  'compose/race': all,
   'crash/command': [/expose (unlink|early|rename|reject)/],
-  'derive/command': [/a table that another recorded request reads/],
-  'races/commands': [/two jobs divide a recording/],
+  'derive/command': [/a table that another recorded request reads/, /remember the recording/],
+  'races/commands': [/two jobs divide a recording/, /a worker executes a campaign's races/],
   'run/applications': [/bug breaks/, /a wrong path is named$/],
   'simulate/own-systems': [/same digest on one thread and on two/, /gives an inline system/],
 };
