@@ -35,7 +35,7 @@ export const movesOf = ({ transcript: { sent } }: Execution): Move[] =>
     reply: sent[at + 1]?.step === step ? undefined : step.exchange.reply,
     enqueues: step.queue?.use === 'enqueue',
     isInTransaction,
-end: isInTransaction ? endOf(step, sent.slice(at + 1)) : undefined,
+    end: isInTransaction ? endOf(step, sent.slice(at + 1)) : undefined,
   }));
 
 function endOf({ exchange }: Step, later: readonly SentStatement[]): Move['end'] {
@@ -43,12 +43,10 @@ function endOf({ exchange }: Step, later: readonly SentStatement[]): Move['end']
     ({ step, isInTransaction }) => step.exchange.connection === exchange.connection && !isInTransaction,
   );
   if (last?.step.kind !== 'end') return undefined;
-const reply = last.step.exchange.reply;
+  const reply = last.step.exchange.reply;
   // PostgreSQL answers the COMMIT of a failed transaction with ROLLBACK.
-  return (
-    {
-      line: last.line,
-      isRollback: /^\s*rollback/i.test(last.statement.text) || reply?.summary === 'ROLLBACK' || reply?.isError === true,
-    }
-  );
+  return {
+    line: last.line,
+    isRollback: /^\s*rollback/i.test(last.statement.text) || reply?.summary === 'ROLLBACK' || reply?.isError === true,
+  };
 }
