@@ -9,7 +9,16 @@ export interface ExecutionOptions {
   readonly time: RaceTime;
   readonly testbed: Pick<
     Testbed,
-    'traffic' | 'hangMs' | 'seesCpu' | 'isBusy' | 'areBlocked' | 'kill' | 'startKilled' | 'mocks' | 'nodesOf'
+    | 'traffic'
+    | 'hangMs'
+    | 'seesCpu'
+    | 'isBusy'
+    | 'untilIdle'
+    | 'areBlocked'
+    | 'kill'
+    | 'startKilled'
+    | 'mocks'
+    | 'nodesOf'
   >;
   readonly profile: Profile;
   readonly requests: readonly (RaceRequest & { readonly node: string })[];

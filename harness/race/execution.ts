@@ -15,6 +15,7 @@ import { isLateOrder, Turns } from './jobs/turns.ts';
 import { WebhookLane } from './jobs/webhook-lane.ts';
 import { Workers } from './jobs/workers.ts';
 import { Lane } from './lane.ts';
+import { LateReads } from './late-reads.ts';
 import { Progress } from './progress.ts';
 import { mayBlock } from './queues/queue.ts';
 import { type Step, widenFootprints } from './step.ts';
@@ -55,6 +56,7 @@ export class Execution implements Scheduler, Trace {
   readonly #workers: Workers;
   readonly #turns: Turns;
   readonly #follower: Follower;
+  readonly #lateReads: LateReads;
 
   constructor(options: ExecutionOptions, order: RaceOrder) {
     const { time, testbed, profile, requests } = options;
@@ -75,6 +77,7 @@ export class Execution implements Scheduler, Trace {
       onChange: () => this.#progress.notify(),
     });
     this.#workers = new Workers(options, this.work, this.#progress, () => this.allLanes);
+    this.#lateReads = new LateReads(options);
     this.#turns = new Turns(order.requests, profile, requests.length);
     this.#follower = new Follower(order.isSerial ? { requests: [] } : order, (lane) => this.laneOf(lane)?.label ?? '');
   }
@@ -117,8 +120,11 @@ export class Execution implements Scheduler, Trace {
 
   claim(step: Step): boolean {
     const lane = this.#senderOf(step);
-    if (lane !== undefined) this.#assign(step, lane);
-    return lane !== undefined;
+    if (lane === undefined) return false;
+    if (!this.#transactions.has(step.exchange.connection) && this.#lateReads.includes(step, lane))
+      this.#lateReads.run(step);
+    else this.#assign(step, lane);
+    return true;
   }
 
   onReply({ connection }: Exchange): void {
@@ -335,6 +341,7 @@ export class Execution implements Scheduler, Trace {
     const { profile, lateMs, time } = this.#options;
     while (!this.hasHung) {
       if (lane instanceof JobLane) await this.#workers.settle();
+      await this.#lateReads.untilEnded(lane);
       const { state, isInApplication, isDone } = lane;
       const isAnyWaiting = this.allLanes.some(({ isInApplication }) => isInApplication);
       const whole = isAnyWaiting ? this.allLanes.map(({ state }) => state).join('\0') : state;

@@ -19,6 +19,7 @@ interface Explored extends OracleParts {
 const maxListed = 4;
 
 const heuristicTitle = 'left to --all-orders';
+const trailingReadsText = `the conflicting reads after a request's last write, apart from the first ${maxTrailingReads}`;
 const untrackedTitle = 'limits of tracking';
 const unconfirmedTitle = "found with high ids, and could not be tried with the application's own";
 const varyingTitle = 'not compared, because they differ between serial executions';
@@ -70,9 +71,12 @@ export function limitsOf(parts: Explored): string[] {
     'could not be forced, because the statements differed': diverged === 0 ? [] : [counted(diverged, 'order')],
     'left out of the reference, because the application could not follow them':
       impossible.size === 0 ? [] : [counted(impossible.size, 'serial order')],
-    [heuristicTitle]: counts.hasOmittedReads
-      ? [`the conflicting reads after a request's last write, apart from the first ${maxTrailingReads}`]
-      : [],
+    [heuristicTitle]: [
+      ...(counts.hasOmittedReads ? [trailingReadsText] : []),
+      ...(parts.shortcuts?.late.some(({ onlyReads }) => onlyReads)
+        ? ['reads after a response that led to no write']
+        : []),
+    ],
     'counted as a preemption': wasCrowded
       ? [`a second switch out of turn, because there are more than ${maxFreeLanes} lanes`]
       : [],

@@ -83,7 +83,9 @@ export class SerialOrders {
   async calibrate(suspectsLate: boolean): Promise<void> {
     const first = await this.#sample(this.complete[0]!);
     const [leader, ...followers] = first.execution.lanes;
-    if (suspectsLate && followers.some(({ late }) => [...late].some((shape) => !leader!.counts.has(shape))))
+    const isExplained = (request: number, shape: string): boolean =>
+      leader!.counts.has(shape) || this.#shortcuts?.late[request]?.shapes.has(shape) === true;
+    if (suspectsLate && followers.some(({ request, late }) => [...late].some((shape) => !isExplained(request, shape))))
       throw new LateStatements('statements came after a response');
     if (this.#testbed.hasIdRanges) {
       await this.#requireHarmlessRanges(first);

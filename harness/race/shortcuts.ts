@@ -1,10 +1,21 @@
 import type { Timing } from './profile.ts';
 
+/** What a request sent after its response in the first replay. */
+export interface LateWork {
+  readonly shapes: ReadonlySet<string>;
+  /** What it sent before its response. */
+  readonly earlyShapes: ReadonlySet<string>;
+  /** Such work, as for a search index, can change neither the response nor the data. So it is not scheduled. */
+  readonly onlyReads: boolean;
+}
+
 /** What other races have shown of the requests of a race, so that it need not be learned again. */
 export interface Shortcuts {
   readonly timing: Timing;
   /** For each request, a name that it has in every race. */
   readonly codes: readonly string[];
+  /** For each request. */
+  readonly late: readonly LateWork[];
   /** Their serial executions have repeated, so each order runs once until an outcome differs. */
   readonly areRepeatable: boolean;
   /** The locations of numbers that are times. The race adds those that it finds. */

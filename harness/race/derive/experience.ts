@@ -44,6 +44,7 @@ export class Experience {
     const isThorough = new Set(requests).size === 1 && this.#thorough.includes(requests[0]);
     return {
       codes,
+      late: requests.map((at) => this.#script[at]!.late),
       timing: this.#timing,
       clocks: this.#clocks,
       areRepeatable:

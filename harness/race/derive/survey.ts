@@ -3,6 +3,7 @@
 import type { RaceAnswer, RaceClient } from '../../../system-under-test/contract/race.ts';
 import { dataUseOf } from '../data-use.ts';
 import { Footprint } from '../footprint.ts';
+import type { LateWork } from '../shortcuts.ts';
 import type { Step } from '../step.ts';
 import type { Testbed } from '../testbed.ts';
 import { responseText } from '../transcript.ts';
@@ -31,6 +32,7 @@ export interface SurveyedRequest extends ScriptedRequest, Pick<RaceAnswer, 'kind
   readonly readsFirst: boolean;
   /** How long to wait for the statements after its response. 0 if it has none. */
   readonly lateMs: number;
+  readonly late: LateWork;
   /** A write came after its response, outside any job. It may belong to an earlier request. */
   readonly writesLate?: boolean;
   /** It causes jobs or webhooks. Their statements count as its own. */
@@ -104,6 +106,7 @@ export function survey(
         kind,
         status,
         lateMs,
+        late: lateWorkOf(steps.slice(0, length), steps.slice(length), causesWork),
         writesLate,
         causesWork,
         written,
@@ -122,6 +125,17 @@ export function survey(
     }
     return surveyed;
   }, processes);
+}
+
+function lateWorkOf(early: readonly Step[], late: readonly Step[], causesWork: boolean): LateWork {
+  return {
+    shapes: new Set(late.map(({ shape }) => shape)),
+    earlyShapes: new Set(early.map(({ shape }) => shape)),
+    onlyReads:
+      !causesWork &&
+      late.some(({ kind }) => kind === 'read') &&
+      late.every(({ kind }) => kind === 'read' || kind === 'end'),
+  };
 }
 
 /** The statements that decide whether a request has a race: its writes, and the reads, locks and transactions for them. */
