@@ -1,6 +1,6 @@
 /**
  * `npm run bench -- audits [--baseline CHECKOUT] DIRECTORY…`: `race --record` with one job, in installed directories of
- * examples/third-party. The baseline gets an hour, so that both decide all of their races. Needs Linux and an idle machine.
+ * examples/third-party. The baseline gets half an hour. Needs Linux, and idle cores, which taskset(1) may choose.
  */
 import { readFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
@@ -23,11 +23,19 @@ if (positionals.length === 0) throw new Error('expected the directory of an inst
 const store = temporaryStore();
 process.once('exit', store.remove);
 
+const allowedCores = BigInt(`0x${/Cpus_allowed:\s*(\S+)/.exec(textOf('/proc/self/status'))![1]!.replaceAll(',', '')}`);
+
+/** The user, nice and system time of the cores that this process may use. */
+const busyTicks = (): string[] =>
+  [...readFileSync('/proc/stat', 'utf8').matchAll(/^cpu(\d+) (\d+) (\d+) (\d+)/gm)]
+    .filter(([, core]) => (allowedCores >> BigInt(core!)) % 2n === 1n)
+    .flatMap((match) => match.slice(2));
+
 function sampleOf(pid: number): Sample {
   const msIn = (ticks: readonly string[]): number => ticks.reduce((sum, one) => sum + msPerTick * Number(one), 0);
   return {
     wall: performance.now(),
-    machine: msIn(readFileSync('/proc/stat', 'utf8').split(/ +/).slice(1, 4)),
+    machine: msIn(busyTicks()),
     faultline: msIn(textOf(`/proc/${pid}/stat`).replace(/.*\) /, '').split(' ').slice(11, 13)),
   };
 }
@@ -71,11 +79,11 @@ async function audit(checkout: string, cwd: string, options: readonly string[]) 
 
 for (const directory of positionals) {
   const baseline = values.baseline
-    ? await audit(resolve(values.baseline), directory, ['--time-limit', '1h'])
+    ? await audit(resolve(values.baseline), directory, ['--time-limit', '30m'])
     : undefined;
   const now = await audit(root, directory, []);
   print(basename(resolve(directory)), [
     ...(baseline ? [{ checkout: 'baseline', ...baseline }] : []),
-    { checkout: 'now', ...now, ...(baseline && { speedup: rounded(baseline.seconds / now.seconds) }) },
+    { checkout: 'now', ...now, ...(baseline && { 'time ratio': rounded(baseline.seconds / now.seconds) }) },
   ]);
 }
