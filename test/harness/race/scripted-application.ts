@@ -69,6 +69,7 @@ export class ScriptedApplication {
           hangMs: 3000,
           seesCpu: true,
           isBusy: () => false,
+          untilIdle: async () => undefined,
           areBlocked: async (steps) => steps.every(({ exchange }) => this.#blocked.has(exchange)),
           kill: async () => this.traffic.closeConnectionsOf('app1'),
           startKilled: async () => undefined,
