@@ -147,7 +147,7 @@ function dispatch(
         method: request.method,
         path: request.path,
         headers: request.headers === undefined ? headers : { ...headers, ...inLowerCase(request.headers) },
-        body: request.text ?? (request.body === undefined ? null : JSON.stringify(request.body)),
+        body: contentToSend(request),
         idempotent: false,
       },
       {
@@ -226,4 +226,9 @@ function isComplete({ body }: Content, bytes: Buffer, headers: ResponseHeaders):
   // Compressed JSON can end with any byte.
   if (isFramed || typeof body === 'object') return true;
   return body !== undefined && !/\d/.test(String.fromCharCode(bytes.at(-1)!));
+}
+
+function contentToSend({ text, encoding, body }: HttpRequest): Buffer | string | null {
+  if (text === undefined) return body === undefined ? null : JSON.stringify(body);
+  return encoding === undefined ? text : Buffer.from(text, encoding);
 }

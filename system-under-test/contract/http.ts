@@ -11,6 +11,8 @@ export interface HttpRequest {
   readonly body?: Json;
   /** Sent verbatim, instead of `body`. */
   readonly text?: string;
+  /** Each character of `text` is one byte, as for an upload. Default: UTF-8. */
+  readonly encoding?: 'latin1';
   /** The request has no observable effect, so an operation that got no further definitely did not happen. */
   readonly harmless?: boolean;
   /** Leaves out the default header `content-type: application/json`. */

@@ -5,6 +5,13 @@ import type { Json } from './json.ts';
 
 type Http = StateReaders['http'];
 
+/** By column. */
+export type NamedRow = Readonly<Record<string, string | number | boolean | null>>;
+/** By table. */
+export type NamedRows = Readonly<Record<string, readonly NamedRow[]>>;
+/** By role. */
+export type RaceRows = Readonly<Record<string, NamedRows>>;
+
 export interface Race {
   readonly name: string;
   readonly requests: readonly RaceRequest[];
@@ -20,7 +27,11 @@ export interface Race {
   readonly restart: boolean;
   /** A difference that is only in responses or log tables is a note. */
   readonly lenient: boolean;
+  /** The application must not connect to anything outside the system. */
+  readonly blockOutside?: boolean;
   readonly redactor: Redactor;
+  /** The rows that some tables have before the race's setup. They replace the system's setup. */
+  readonly rows?: (() => Promise<RaceRows>) | undefined;
   /** Sends the system's setup and then the race's own, with new cookies. @throws if a request fails */
   setUp(http: Http): Promise<PreparedRace>;
 }
@@ -54,14 +65,14 @@ export interface RaceAnswer {
   /** Absent if there was no response. The body is then the reason. */
   readonly status?: number;
   readonly body: Json;
-  /** The names of the cookies that the response sets. */
+  /** The names of the cookies to which the response gives a new value. */
   readonly cookies?: readonly string[];
   /** There was a response, but it exceeds a limit or cannot be decoded. */
   readonly isUnreadable?: true;
 }
 
 /** A request as a system file states it, with templates. */
-export interface RequestEntry extends Pick<HttpRequest, 'method' | 'path' | 'headers' | 'body' | 'text'> {
+export interface RequestEntry extends Pick<HttpRequest, 'method' | 'path' | 'headers' | 'body' | 'text' | 'encoding'> {
   readonly name?: string;
   readonly after?: string;
   readonly client?: string;
@@ -71,7 +82,8 @@ export interface RequestEntry extends Pick<HttpRequest, 'method' | 'path' | 'hea
 }
 
 /** An entry of `races`. */
-export interface RaceEntry extends Partial<Pick<Race, 'ignore' | 'accept' | 'restart' | 'lenient'>> {
+export interface RaceEntry extends Partial<Pick<Race, 'ignore' | 'accept' | 'restart' | 'lenient' | 'blockOutside'>> {
+  readonly rows?: RaceRows;
   readonly setup?: readonly RequestEntry[];
   readonly concurrent: readonly RequestEntry[];
   readonly reads?: readonly RequestEntry[];
@@ -94,6 +106,8 @@ export interface RaceClient {
   addSecret(name: string, value: string): void;
   /** Forgets all cookies and responses, and sends the system's setup. @throws if that fails */
   begin(http: Http): Promise<void>;
+  /** Likewise, without the setup. */
+  forget(): void;
   /** Sends each of the system's `requests` a few times. The result starts with the named requests of the setup. */
   sample(http: Http): Promise<HttpExchange[]>;
   /** Later requests can use the response by the entry's name. `cookies` are the names of those that it changed. */

@@ -29,6 +29,8 @@ export interface Role {
   readonly listens: boolean;
   /** Its nodes have a second port, named `peerPortName`. Other roles connect to the first. */
   readonly hasPeerPort: boolean;
+  /** The port that its program always binds. A local node gets its own in place of that. */
+  readonly fixedPort?: number | undefined;
   /** Its nodes connect to each other. */
   readonly hasPeers: boolean;
   /** The operating-system user of its local processes, if the harness runs as root. */

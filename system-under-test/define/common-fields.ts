@@ -110,6 +110,12 @@ export const roleFields = {
     .optional()
     .describe('the command runs to completion before the roles that depend on it start, as a migration does'),
   ports: z.literal([0, 1, 2]).optional().describe('0 for workers, 2 for a separate peerPort; default: 1'),
+  fixedPort: z
+    .int()
+    .min(1)
+    .max(65_535)
+    .optional()
+    .describe('the port that the program always listens on; each local process gets its own instead (Linux)'),
   peers: z.boolean().optional().describe('these nodes connect to each other, so those links get faults too'),
   user: z.string().optional().describe('operating-system user of local processes, if faultline runs as root'),
   address: template

@@ -126,6 +126,8 @@ export interface RoleDefinition<Role extends string = string> {
   readonly once?: boolean;
   /** `0` for workers that do not listen, `2` for a second port for peer traffic. Default: 1. */
   readonly ports?: 0 | 1 | 2;
+  /** The port that the program always listens on. Each local process gets its own instead. Needs Linux. */
+  readonly fixedPort?: number;
   /** True if these nodes connect to each other. Those links then get faults too. */
   readonly peers?: boolean;
   /** The operating-system user of local processes if faultline runs as root. In containers, nodes never run as root. */

@@ -16,6 +16,7 @@ interface DeclaredRole {
   readonly count?: number | undefined;
   readonly dependsOn?: readonly string[] | undefined;
   readonly ports?: number | undefined;
+  readonly fixedPort?: number | undefined;
   readonly peers?: boolean | undefined;
   readonly once?: boolean | undefined;
   readonly mock?: Readonly<Record<string, DeclaredRoute>> | undefined;
@@ -58,7 +59,7 @@ export function topologyOf(given: Readonly<Record<string, DeclaredRole>>, client
   if (total > maxNodes) throw new RoleError(['roles'], `expected at most ${maxNodes} nodes in all, got ${total}`);
   const startOrder = startOrderOf(declared);
   const all = startOrder.flat().map((name): Role => {
-    const { count = 1, dependsOn = [], ports, peers = false, user, hosts, mock = {} } = declared[name]!;
+    const { count = 1, dependsOn = [], ports, fixedPort, peers = false, user, hosts, mock = {} } = declared[name]!;
     const webhooks = Object.entries(mock).flatMap(([route, { webhook }]) =>
       webhook ? [{ route, path: webhook.path }] : [],
     );
@@ -71,6 +72,7 @@ export function topologyOf(given: Readonly<Record<string, DeclaredRole>>, client
       dependsOn: dependsOn.filter((other) => !isOnce(other)),
       listens: ports !== 0 && !isOnce(name),
       hasPeerPort: ports === 2,
+      ...(fixedPort !== undefined && { fixedPort }),
       hasPeers: peers,
       ...(hosts && { hosts }),
       ...(webhooks.length > 0 && { webhooks }),
@@ -95,6 +97,8 @@ function requireRole(
   if (ports === 0 && peers) fail(['peers'], 'nodes without a port cannot connect to each other');
   if (address !== undefined && (count > 1 || dependsOn.length > 0))
     fail([], 'a role with an address is one service that faultline does not start: remove count and dependsOn');
+  if (declared[name]!.fixedPort !== undefined && (ports === 0 || (address ?? mock) !== undefined))
+    fail(['fixedPort'], 'this field is only for a command that listens');
   if (hosts !== undefined && mock === undefined) fail(['hosts'], "this field needs 'mock'");
   for (const host of hosts ?? []) {
     const first = names.find((one) => declared[one]!.hosts?.includes(host));

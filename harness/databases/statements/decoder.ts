@@ -1,6 +1,6 @@
 /** A decoder divides the two streams of a connection into calls and replies. It reports offsets, and forwards nothing. */
 import { ByteQueue, type Parsing } from './byte-queue.ts';
-import type { Reply, Statement } from './exchange.ts';
+import type { Reply, Row, Statement } from './exchange.ts';
 
 /** Client traffic that the server answers. */
 export interface Call {
@@ -28,6 +28,9 @@ const tlsHandshake = 0x16;
 
 export abstract class Decoder<C extends Call = Call> {
   sessionId: number | undefined;
+  database: string | undefined;
+  /** While it is set, it receives all rows of the results. */
+  allRows: Row[] | undefined;
   isInTransaction = false;
   isLoggingIn = false;
   setsIsolation = false;
@@ -54,6 +57,9 @@ export abstract class Decoder<C extends Call = Call> {
   settle(): void {}
 
   onServerEnd(): void {}
+
+  /** The message with which the client would send this SQL. */
+  encodeQuery?(sql: string): Buffer;
 
   /** The call that the server is working on. */
   get current(): C | undefined {

@@ -23,12 +23,17 @@ export interface Reply {
   readonly insertId?: number;
 }
 
+/** Resolves to the rows, with each value as text. */
+export type Query = (sql: string) => Promise<string[][]>;
+
 export interface ProxiedConnection {
   /** The same object for all connections between two nodes. */
   readonly link: Link;
   readonly protocol: Protocol;
   /** The server's id of the session: PostgreSQL's backend pid, or MySQL's connection id. */
   readonly sessionId: number | undefined;
+  /** Of an SQL connection. */
+  readonly database?: string | undefined;
   /** The proxy's own port on its connection to the server, by which Redis lists its clients. */
   readonly localPort: number | undefined;
   /** As of the last complete reply. In Redis, from `MULTI` to `EXEC`. */
@@ -45,6 +50,11 @@ export interface ProxiedConnection {
    * and does nothing, if the client has sent more.
    */
   reissue?(request: Buffer): boolean;
+  /**
+   * Runs the harness's own SQL in the client's session, which alone sees its open transaction. The client's traffic
+   * waits, and it gets none of the replies. Undefined unless the connection is idle.
+   */
+  borrow?<Result>(work: (query: Query) => Promise<Result>): Promise<Result> | undefined;
   /** Closes both sides. Whatever is held is dropped. */
   close(): void;
 }

@@ -24,10 +24,17 @@ interface Command extends Call {
 }
 
 const commands = {
-  ...{ quit: 1, query: 3, fieldList: 4, changeUser: 0x11, binlog: 0x12, prepare: 0x16, execute: 0x17 },
+  ...{ quit: 1, use: 2, query: 3, fieldList: 4, changeUser: 0x11, binlog: 0x12, prepare: 0x16, execute: 0x17 },
   ...{ longData: 0x18, close: 0x19, reset: 0x1a, fetch: 0x1c, binlogByGtid: 0x1e, bulk: 0xfa },
 };
-const capabilities = { mysql: 1, compress: 0x20 | (1 << 26), tls: 0x800, noEof: 1 << 24, attributes: 1 << 27 };
+const capabilities = {
+  mysql: 1,
+  database: 8,
+  compress: 0x20 | (1 << 26),
+  tls: 0x800,
+  noEof: 1 << 24,
+  attributes: 1 << 27,
+};
 const cachedMetadata = 0x10;
 const statuses = { inTransaction: 1, moreResults: 8, cursor: 0x40 };
 const headers = { ok: 0, localFile: 0xfb, eof: 0xfe, error: 0xff };
@@ -54,6 +61,13 @@ export class MysqlDecoder extends Decoder<Command> {
   #status = 0;
   #sendsFile = false;
 
+  override encodeQuery(sql: string): Buffer {
+    const noAttributes = this.#has('attributes') ? [0, 1] : [];
+    const packet = Buffer.concat([Buffer.from([0, 0, 0, 0, commands.query, ...noAttributes]), Buffer.from(sql)]);
+    packet.writeUIntLE(packet.length - 4, 0, 3);
+    return packet;
+  }
+
   protected *requests(): Parsing {
     const { payload: login } = yield* packetOf(this.client);
     if (login.length === 32 && login.readUInt32LE() & capabilities.tls) throw new Error(usesTls);
@@ -62,6 +76,7 @@ export class MysqlDecoder extends Decoder<Command> {
     // Some clients request compression although it was not offered, and the server agrees.
     if (login.readUInt32LE() & capabilities.compress)
       throw new Error('it uses compression. Turn that off in the connection settings of the application');
+    if (this.#has('database')) this.database = databaseIn(login);
     this.request({ code: commands.changeUser, statements: [] });
     for (;;) {
       const { payload, sequence } = yield* packetOf(this.client);
@@ -107,11 +122,14 @@ export class MysqlDecoder extends Decoder<Command> {
     const code = fields.littleEndian(1);
     const { query, prepare, execute, bulk, longData, close, reset } = commands;
     if (code === commands.quit) return undefined;
+    if (code === commands.use) this.database = fields.bytes().toString();
     if (code === commands.binlog || code === commands.binlogByGtid) throw new Error('it streams replication data');
     if (code === prepare) return { code, statements: [], prepared: newPrepared(fields.bytes().toString()) };
     if (code === query) {
       if (this.#has('attributes')) this.#values(fields, newPrepared(''), fields.list(2, () => readLength(fields))[0]!);
-      return { code, statements: [{ text: fields.bytes().toString(), parameters: [] }] };
+      const text = fields.bytes().toString();
+      this.database = /^\s*use\s+`?([^`;\s]+)/i.exec(text)?.[1] ?? this.database;
+      return { code, statements: [{ text, parameters: [] }] };
     }
     if (![execute, bulk, longData, close, reset].includes(code)) return { code, statements: [] };
     const id = fields.littleEndian(4);
@@ -216,6 +234,7 @@ export class MysqlDecoder extends Decoder<Command> {
     for (let count = 0; ; count++) {
       const packet = yield* this.#next();
       if (endsRows(packet)) return this.#end(packet, rowsReply(count, row));
+      this.allRows?.push(readRow(new Fields(packet), columns, prepared !== undefined));
       row ??= readRow(new Fields(packet), columns, prepared !== undefined);
     }
   }
@@ -242,6 +261,12 @@ export class MysqlDecoder extends Decoder<Command> {
     const reply = success(isWrite ? `${counted(affected!, 'row')} affected` : 'OK');
     return rows ?? (insertId > 0 && !isEof ? { ...reply, insertId } : reply);
   }
+}
+
+/** It follows the user and the response to the challenge. */
+function databaseIn(login: Buffer): string | undefined {
+  const response = login.indexOf(0, 32) + 1;
+  return login.toString('utf8', response + 1 + (login[response] ?? 0)).split('\0')[0] || undefined;
 }
 
 /** MariaDB's COM_STMT_BULK_EXECUTE. Each value follows an indicator, which is 0 unless it is NULL or the default. */

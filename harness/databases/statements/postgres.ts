@@ -55,6 +55,12 @@ export class PostgresDecoder extends Decoder<Batch> {
       this.complete(this.current.reply ?? failure('skipped after an earlier error'));
   }
 
+  override encodeQuery(sql: string): Buffer {
+    const message = Buffer.from(`Q....${sql}\0`);
+    message.writeInt32BE(message.length - 1, 1);
+    return message;
+  }
+
   protected *requests(): Parsing {
     yield* this.#startup();
     for (;;) this.#onRequest(...(yield* messageOf(this.client)));
@@ -79,6 +85,8 @@ export class PostgresDecoder extends Decoder<Batch> {
         if (code >> 16 !== 3 && code !== requestCodes.cancel) throw new Error("expected PostgreSQL's startup message");
         const options = yield* this.client.read(header.readUInt32BE() - 8);
         this.setsIsolation = /transaction.isolation/i.test(options.toString());
+        const option = (name: string) => new RegExp(`(?:^|\0)${name}\0([^\0]+)`).exec(options.toString())?.[1];
+        this.database = option('database') ?? option('user');
         return this.#endBatch('query');
       }
       this.#isNegotiating = this.sink.substitute === undefined;
@@ -144,10 +152,12 @@ export class PostgresDecoder extends Decoder<Batch> {
     if (batch === undefined) return;
     const { prepared, formats } = batch.subjects[batch.acknowledged] ?? this.#simple;
     if (type === 'D') {
-      if (this.#rows++ > 0) return;
-      this.#firstRow = prepared.columns
+      if (this.#rows++ > 0 && this.allRows === undefined) return;
+      const row: Row | undefined = prepared.columns
         ?.slice(0, fields.bigEndian(2))
         .map(({ name, type }, at) => [name, readValue(fields, isBinary(formats, at), type)]);
+      this.#firstRow ??= row;
+      this.allRows?.push(row!);
     } else if (type === 'K') this.sessionId = fields.bigEndian(4);
     else if (type === 't') prepared.types = integers(fields, 4);
     else if (type === 'T') {

@@ -3,7 +3,7 @@ import type { Duplex } from 'node:stream';
 import type { Link } from '../../../nemesis/cluster.ts';
 import { ByteQueue } from './byte-queue.ts';
 import type { Call, Decoder, Side } from './decoder.ts';
-import type { Exchange, Protocol, ProxiedConnection, ProxyListener, Reply } from './exchange.ts';
+import type { Exchange, Protocol, ProxiedConnection, ProxyListener, Query, Reply, Row } from './exchange.ts';
 import { createDecoder } from './protocols.ts';
 
 interface Hold {
@@ -20,6 +20,14 @@ interface Source {
   hasEnded: boolean;
 }
 
+interface Loan {
+  /** What the client has sent meanwhile. */
+  readonly waiting: Buffer[];
+  onReply?(reply: Reply): void;
+}
+
+const closedReply: Reply = { isError: true, summary: 'the connection was closed' };
+
 export class Relay implements ProxiedConnection {
   readonly link: Link;
   readonly protocol: Protocol;
@@ -32,6 +40,7 @@ export class Relay implements ProxiedConnection {
   readonly #holds = new Map<Call | undefined, Hold>();
   /** The listener is called between the decoder's runs, so that it cannot reenter the decoder or be blamed on it. */
   readonly #events: (() => void)[] = [];
+  #loan: Loan | undefined;
   #isUnreadable = false;
   #isPumping = false;
 
@@ -45,13 +54,14 @@ export class Relay implements ProxiedConnection {
     this.#decoder = createDecoder(protocol, {
       request: (end, call) => {
         this.#sources.client.segments.push({ end, call });
-        if (call !== undefined && call.statements.length > 0) this.#hold(call);
+        if (call !== undefined && call.statements.length > 0 && this.#loan === undefined) this.#hold(call);
       },
       response: (end, call) => {
         if (segments.at(-1)?.call === call) segments.pop();
         segments.push({ end, call });
       },
       reply: (call, reply) => {
+        this.#loan?.onReply?.(reply);
         const exchange = this.#holds.get(call)?.exchange;
         if (exchange === undefined) return;
         exchange.reply = reply;
@@ -70,6 +80,10 @@ export class Relay implements ProxiedConnection {
 
   get sessionId(): number | undefined {
     return this.#decoder.sessionId;
+  }
+
+  get database(): string | undefined {
+    return this.#decoder.database;
   }
 
   get localPort(): number | undefined {
@@ -108,6 +122,31 @@ export class Relay implements ProxiedConnection {
     return true;
   }
 
+  borrow<Result>(work: (query: Query) => Promise<Result>): Promise<Result> | undefined {
+    const { client, server } = this.#sources;
+    const unfinished = this.#decoder.pending.length + client.bytes.length + server.bytes.length;
+    if (unfinished > 0 || this.#loan !== undefined || this.#isUnreadable) return undefined;
+    const loan: Loan = { waiting: [] };
+    this.#loan = loan;
+    return work((sql) => this.#query(sql, loan)).finally(() => {
+      this.#loan = undefined;
+      for (const chunk of loan.waiting) this.#receive('client', chunk);
+    });
+  }
+
+  async #query(sql: string, loan: Loan): Promise<string[][]> {
+    const rows: Row[] = [];
+    this.#decoder.allRows = rows;
+    const reply = await new Promise<Reply>((resolve) => {
+      loan.onReply = resolve;
+      if (this.isClosed) resolve(closedReply);
+      else this.#receive('client', this.#decoder.encodeQuery!(sql));
+    });
+    this.#decoder.allRows = undefined;
+    if (reply.isError) throw new Error(reply.summary);
+    return rows.map((row) => row.map(([, value]) => String(value)));
+  }
+
   #receive(side: Side, chunk: Buffer): void {
     this.#sources[side].bytes.push(chunk);
     this.#decode(() => this.#decoder.push(side, chunk));
@@ -123,6 +162,7 @@ export class Relay implements ProxiedConnection {
     if (this.isClosed) return;
     [this.isClosed, this.isBusy] = [true, false];
     this.#sources.server.socket.destroy();
+    this.#loan?.onReply?.(closedReply);
     this.#listener.onChange(this);
   }
 
@@ -134,7 +174,10 @@ export class Relay implements ProxiedConnection {
       if (side === 'client' && (!socket.readableEnded || socket.errored)) this.close();
       this.#pump();
     };
-    socket.on('data', (chunk: Buffer) => this.#receive(side, chunk));
+    socket.on('data', (chunk: Buffer) => {
+      if (side === 'client' && this.#loan !== undefined) this.#loan.waiting.push(chunk);
+      else this.#receive(side, chunk);
+    });
     for (const event of ['end', 'error', 'close']) socket.on(event, onEnd);
     for (const event of ['drain', 'close']) other.on(event, () => socket.resume());
     socket.resume();
@@ -221,7 +264,8 @@ export class Relay implements ProxiedConnection {
     const isOver = hasEnded && held < 0;
     const count = isOver || this.#isUnreadable ? bytes.length : (passed.at(-1)?.end ?? 0) - bytes.offset;
     const chunk = count > 0 ? bytes.take(count) : undefined;
-    if (chunk !== undefined && to.writable && !to.write(chunk)) socket.pause();
+    const isOwnReply = side === 'server' && this.#loan !== undefined;
+    if (chunk !== undefined && !isOwnReply && to.writable && !to.write(chunk)) socket.pause();
     return isOver;
   }
 }

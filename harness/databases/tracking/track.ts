@@ -33,6 +33,7 @@ export async function trackDatabase(role: Role, running: RunningCluster): Promis
     return result;
   }
   return {
+    contents: database.contents,
     accessOf: (statement) => database.accessOf(statement),
     blocked: (connections) => inTurn('list its blocked statements', () => database.blocked(connections)),
     changes: () => inTurn('list its changes', () => database.changes()),
@@ -40,7 +41,7 @@ export async function trackDatabase(role: Role, running: RunningCluster): Promis
     checkpoint: () => inTurn('record its state', () => database.checkpoint()),
     restore: () => inTurn('restore its data', () => database.restore()),
     unblock: () => inTurn('end its blocking commands', async () => database.unblock?.()),
-    reset: () => inTurn('reset its data', () => database.reset()),
+    reset: (data) => inTurn(data ? 'load the rows' : 'reset its data', () => database.reset(data)),
     spreadIds: (round, counters) => inTurn('advance its ids', () => database.spreadIds(round, counters)),
     rewindIds: () => inTurn('rewind its ids', async () => database.rewindIds?.()),
     close: () => database.close(),

@@ -1,5 +1,6 @@
 import type { RowChange } from '../../../checkers/races/outcome.ts';
 import type { ProxiedConnection, Reply, Statement } from '../statements/exchange.ts';
+import type { ContentAccess, StartData } from './contents.ts';
 import type { RowUse } from './row-use.ts';
 
 /** The tables or Redis keys that a statement may touch. It errs towards too many. `*` stands for all. */
@@ -26,6 +27,7 @@ export interface Access {
  * connected. Calls must not overlap. Each rejects after a timeout, and the next call then works again.
  */
 export interface TrackedDatabase {
+  readonly contents: ContentAccess;
   accessOf(statement: Statement): Access;
   /** Those of the connections whose statement is waiting for a lock or in a blocking pop right now. */
   blocked(connections: readonly ProxiedConnection[]): Promise<ProxiedConnection[]>;
@@ -38,8 +40,8 @@ export interface TrackedDatabase {
   restore(): Promise<void>;
   /** Ends blocking pops, as if they had timed out. */
   unblock?(): Promise<void>;
-  /** Undoes everything since the tracking began, also in sequences, and drops the checkpoint. */
-  reset(): Promise<void>;
+  /** Undoes everything since the tracking began, also in sequences, and drops the checkpoint. Then loads `data`. */
+  reset(data?: StartData): Promise<void>;
   /**
    * Moves each sequence to a range of its own, so that the ids of two tables are never equal by chance. Each `round`
    * starts elsewhere in the ranges. Redis has no sequences, so there it raises the keys in `counters`.

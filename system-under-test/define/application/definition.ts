@@ -1,4 +1,5 @@
 /** The public types of `setup`, `requests`, `invariants` and `races`. */
+import type { RaceRows } from '../../contract/race.ts';
 import type { MockCall } from '../../contract/role-state.ts';
 
 type Awaitable<T> = T | PromiseLike<T>;
@@ -19,6 +20,8 @@ export interface AppRequest {
   readonly body?: Data;
   /** In place of `body`: sent unchanged. */
   readonly text?: string;
+  /** In a race: each character of `text` is one byte, as for an upload. Default: UTF-8. */
+  readonly encoding?: 'latin1';
   /** In place of `body`: sent as a URL-encoded form. */
   readonly form?: Readonly<Record<string, string | number | boolean>>;
   /** The name of the client whose cookies are sent and updated. Default: no cookies. */
@@ -103,6 +106,10 @@ interface RaceSettings extends Omit<RequestSettings, 'weight'> {
 
 /** Requests that `faultline race` runs against each other. */
 export interface RaceDefinition {
+  /** By role and table: the rows that the table has at the start, in place of the system's `setup`. */
+  readonly rows?: RaceRows;
+  /** Refuses the application's connections that leave the system. */
+  readonly blockOutside?: boolean;
   /** Sent in order, after the system's `setup`. */
   readonly setup?: readonly SetupRequest[];
   /** Two or three requests, or one to test with faults. A function counts as one request, however many it sends. */

@@ -50,12 +50,13 @@ const settings = {
 
 const templatedRequest = fields({ ...httpFields, variables, ...settings }).refine(hasOneBody, oneBody);
 
-const setupRequest = fields({
+const setupFields = {
   name: name.optional().describe('later requests can use the response, as in {{NAME.body.id}}'),
   ...httpFields,
   variables,
   status: z.int().min(400).max(599).optional().describe('an error status that does not end the run'),
-}).refine(hasOneBody, oneBody);
+};
+const setupRequest = fields(setupFields).refine(hasOneBody, oneBody);
 
 const within = duration.optional().describe('it need only hold this long after the faults have ended, such as 10s');
 
@@ -113,13 +114,21 @@ const raceSettings = {
   answers: settings.answers,
 };
 
-const racingRequest = fields({ ...httpFields, variables, ...raceSettings }).refine(hasOneBody, oneBody);
+const encoding = z.literal('latin1').optional().describe('each character of text is one byte, as for an upload');
+const raceSetupRequest = fields({ ...setupFields, encoding }).refine(hasOneBody, oneBody);
+const racingRequest = fields({ ...httpFields, encoding, variables, ...raceSettings }).refine(hasOneBody, oneBody);
 const racingFunction = fields({ send, client, ...raceSettings });
 const raceSize = 'expected two or three requests, or one to test with its jobs or with faults';
 
+const row = z.record(z.string(), z.union([template, z.number(), z.boolean(), z.null()]));
+
 const raceOf = <Request extends z.ZodType>(request: Request) =>
   fields({
-    setup: z.array(setupRequest).default([]).describe("sent in order, after the system's setup"),
+    rows: z
+      .record(z.string(), z.record(z.string(), z.array(row)))
+      .optional()
+      .describe("by role and table: the rows that the table has at the start, in place of the system's setup"),
+    setup: z.array(raceSetupRequest).default([]).describe("sent in order, after the system's setup"),
     concurrent: z.array(request).min(1, raceSize).max(3, raceSize).describe('the requests that race'),
     reads: z.array(request).default([]).describe('sent after an execution, to judge caches and encrypted values'),
     ignore: z
@@ -131,6 +140,7 @@ const raceOf = <Request extends z.ZodType>(request: Request) =>
       .optional()
       .describe('how long recovery may take after a fault (default: 2s), and the wait for a job (at least 10s)'),
     restart: z.boolean().default(false).describe('restart the application before every execution'),
+    blockOutside: z.boolean().default(false).describe('refuse the connections that leave the system'),
     lenient: z.boolean().default(false).describe('a difference that is only in responses or log tables is a note'),
   });
 
@@ -159,4 +169,4 @@ export type ValidRace = z.output<typeof raceWithFunctions>;
 export type ValidRequest = z.output<typeof templatedRequest | typeof functionRequest>;
 export type ValidInvariant = z.output<typeof declaredInvariant | typeof functionInvariant>;
 export type DeclaredInvariant = z.output<typeof declaredInvariant>;
-export type TemplatedRequest = Omit<z.output<typeof setupRequest>, 'name' | 'status'>;
+export type TemplatedRequest = Omit<z.output<typeof raceSetupRequest>, 'name' | 'status'>;

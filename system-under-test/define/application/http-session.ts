@@ -51,7 +51,7 @@ export class HttpSession {
   }
 }
 
-export function encode({ method = 'GET', path, headers = {}, body, text, form }: AppRequest): HttpRequest {
+export function encode({ method = 'GET', path, headers = {}, body, text, encoding, form }: AppRequest): HttpRequest {
   const given = Object.entries(headers).map(([name, value]) => [name.toLowerCase(), value ?? undefined] as const);
   const fields = form && Object.entries(form).map(([name, value]): [string, string] => [name, String(value)]);
   return {
@@ -63,6 +63,7 @@ export function encode({ method = 'GET', path, headers = {}, body, text, form }:
     },
     ...(body !== undefined && { body }),
     ...(text !== undefined && { text }),
+    ...(encoding && { encoding }),
     ...(fields && { text: new URLSearchParams(fields).toString() }),
     // Some frameworks reject a request that announces JSON and has no body.
     ...(body === undefined && text === undefined && { withoutDefaultType: true }),

@@ -40,6 +40,9 @@ export function raceClient(
       scope = emptyScope();
       return shared.setUp(scope, http);
     },
+    forget() {
+      scope = emptyScope();
+    },
     sample: (http) => sample(load, scope, http),
     async send(entry, http) {
       const { session, responses } = scope;

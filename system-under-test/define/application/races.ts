@@ -2,7 +2,7 @@
 
 import { parseDurationMs } from '../../contract/duration.ts';
 import type { Json } from '../../contract/json.ts';
-import type { Race, RaceAnswer } from '../../contract/race.ts';
+import type { Race, RaceAnswer, RaceRows } from '../../contract/race.ts';
 import type { Compiler } from '../compiler.ts';
 import type { AppRequest, AppResponse } from './definition.ts';
 import type { ValidApplication, ValidRace } from './fields.ts';
@@ -29,10 +29,11 @@ export interface SharedParts {
 export function compileRace(
   compiler: Compiler,
   name: string,
-  { setup, concurrent, reads, ignore, accept, within, restart, lenient }: ValidRace,
+  { rows, setup, concurrent, reads, ignore, accept, within, restart, lenient, blockOutside }: ValidRace,
   shared: SharedParts,
 ): (newScope: () => RunScope) => Race {
   const field = ['races', name];
+  const fillRows = rows && compiler.template([...field, 'rows'], rows, [], []);
   const setUp = compileSetup(compiler, { ...shared.definition, setup }, field, shared.names.setup);
   const earlier = [...new Set([...shared.names.setup, ...setup.flatMap(({ name }) => name ?? [])])];
   const names = { ...shared.names, setup: earlier, requests: [] };
@@ -62,7 +63,7 @@ export function compileRace(
     compileLoadRequest(compiler, `read ${at + 1}`, { ...given, weight: 1 }, names, [...field, 'reads', at]),
   );
   return (newScope) => {
-    const { redaction } = newScope();
+    const { redaction, globals } = newScope();
     return {
       name,
       requests,
@@ -71,11 +72,13 @@ export function compileRace(
       accept,
       restart,
       lenient,
+      blockOutside,
+      rows: fillRows && (async () => (await fillRows(globals)) as RaceRows),
       redactor: redaction,
       withinMs: parseDurationMs(within),
       async setUp(http) {
         const scope = { ...newScope(), redaction };
-        for (const send of [shared.setUp, setUp])
+        for (const send of rows === undefined ? [shared.setUp, setUp] : [setUp])
           await send(scope, http).catch(({ message }: Error) =>
             Promise.reject(new Error(`the setup failed: ${message}`)),
           );
@@ -135,12 +138,20 @@ export async function answerTo(
     redaction.learnFrom(headers);
     return `${method} ${redaction.text(path)} ${redaction.excerpt(body ?? form ?? text)}`.trim();
   }
+  let sentCookies: readonly string[] = [];
+  const observed: Http = (sent) => {
+    sentCookies = sent.headers?.cookie?.split(/;\s*/) ?? [];
+    return http(sent);
+  };
   try {
-    const response = await (await request.prepare(scope, { seed })).send(http, attempt);
+    const response = await (await request.prepare(scope, { seed })).send(observed, attempt);
     onResponse?.(response);
     const { kind, isDefault } = await request.classify(response, globals);
     const { status, headers, body = null } = response;
-    const cookies = [headers['set-cookie'] ?? []].flat().flatMap((line) => /^[^=]+(?==[^;"])/.exec(line) ?? []);
+    const cookies = [headers['set-cookie'] ?? []]
+      .flat()
+      .filter((line) => !sentCookies.includes(line.split(';')[0]!))
+      .flatMap((line) => /^[^=]+(?==[^;"])/.exec(line) ?? []);
     const answer = { kind, status, body, cookies, request: describe() };
     // A form answers with a redirect. Its target is compared like a body, so it does not matter what it means.
     if (status >= 300 && status < 400)

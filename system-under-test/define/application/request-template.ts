@@ -89,6 +89,7 @@ export function compileRequest(
     const context = { cookies: scope.session.cookiesOf(client), client, ...withValues };
     const request = {
       ...(await fillHttp(context)),
+      ...(given.encoding && { encoding: given.encoding }),
       ...(fillForm && { form: await fillForm(context) }),
       ...(client !== undefined && { client }),
     };

@@ -175,6 +175,13 @@ const indexIn = ({ columns }: Table, column: string): number =>
 
 const tableOf = (name: string, table: Located, columns: MysqlTable['columns']): MysqlTable => ({
   ...{ name, database: table.db, sql: idOf(table), columns, cellsOf },
+  copy: {
+    name,
+    from: quoted(table.tab),
+    image: `CONVERT(${imageOf(columns)} USING ascii)`,
+    place: `CRC32(CONCAT_WS(',', '', ${columns.find(({ isKey }) => isKey)?.sql ?? imageOf(columns)}))`,
+    checksum: `CRC32(${imageOf(columns)})`,
+  },
   insert: (names, rows) => `INSERT INTO ${idOf(table)} (${names}) VALUES ${rows}`,
   deleteOne: (image) => `DELETE FROM ${idOf(table)} WHERE ${imageOf(columns)} = '${image}' LIMIT 1`,
 });

@@ -4,28 +4,38 @@ import { exactNumber, isoTime } from '../../services/rows.ts';
 import type { Cells, Column } from '../sql/table.ts';
 import { dataOfBytes, exactJson } from '../values.ts';
 
-export interface Codec extends Pick<Column, 'literal' | 'data'> {
+export interface Codec extends Pick<Column, 'literal' | 'data' | 'toText' | 'fromText'> {
   /** The SQL for the bytes of a value. */
   bytes(value: string): string;
 }
 
 const textOf = (cell: string): string => Buffer.from(cell, 'hex').toString();
+const cellOf = (text: string): string => Buffer.from(text).toString('hex');
 const utf8 = (value: string): string => `CONVERT(${value} USING utf8mb4)`;
 const text = (parse: (text: string) => Data): Codec => ({
   bytes: utf8,
   literal: (cell) => `_utf8mb4 X'${cell}'`,
   data: (cell) => parse(textOf(cell)),
+  toText: textOf,
+  fromText: cellOf,
 });
 const number = (zero: string, parse: (text: string) => Data): Codec => ({
   ...text(parse),
   bytes: (value) => utf8(`${value} + ${zero}`),
   literal: textOf,
+  fromText: (text) => cellOf(matching(text, /^-?[\d.]+(e[+-]?\d+)?$/i, 'a number')),
 });
 const binary: Codec = {
   bytes: (value) => value,
   literal: (cell) => `X'${cell}'`,
   data: (cell) => dataOfBytes(Buffer.from(cell, 'hex')),
+  fromText: (text) => matching(text, /^[\da-f]*$/i, 'hexadecimal bytes'),
 };
+
+function matching(text: string, pattern: RegExp, expected: string): string {
+  if (!pattern.test(text)) throw new Error(`expected ${expected}, found '${text}'`);
+  return text;
+}
 
 function utcTime(unixTime: string): string {
   const [seconds, fraction = '0'] = unixTime.split('.');
@@ -37,6 +47,8 @@ const timestamp: Codec = {
   bytes: (value) => utf8(`IF(${value} IS NULL, NULL, IFNULL(UNIX_TIMESTAMP(${value}), 0))`),
   literal: (cell) => `'${utcTime(textOf(cell))}'`,
   data: (cell) => isoTime(utcTime(textOf(cell))),
+  toText: textOf,
+  fromText: (text) => cellOf(matching(text, /^[\d.]+$/, 'a TIMESTAMP as seconds since 1970')),
 };
 
 /** The strings, numbers and structure of valid JSON. */

@@ -2,6 +2,7 @@
  * The actions of foreign keys fire no triggers, and `UPDATE IGNORE` fires them for rows that it skips. A trigger that
  * checked the rows would add locks. So each table is copied once, and the rows in doubt are compared with the copy.
  */
+import type { Delta } from '../sql/delta.ts';
 import { keyCondition, literalOf } from '../sql/table.ts';
 import type { Deltas } from '../sql/tracked-sql.ts';
 import type { Cascade, Catalog, MysqlTable } from './catalog.ts';
@@ -45,6 +46,13 @@ export class Copies {
       ...createTriggers,
       'UNLOCK TABLES',
     ];
+  }
+
+  /** The same undo for the copies. */
+  undo(delta: Delta): string[] {
+    return [...this.#copies]
+      .filter(([table]) => delta.counts.has(table))
+      .flatMap(([table, copy]) => delta.undo(table).map((statement) => statement.replace(table.sql, () => copy)));
   }
 
   noticeUpdate(table: MysqlTable, before: string, after: string): void {

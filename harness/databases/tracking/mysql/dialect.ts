@@ -2,8 +2,10 @@ import mysql from 'mysql2';
 import type { Statement } from '../../statements/exchange.ts';
 import { startTimeoutMs, type TrackedServer } from '../admin-session.ts';
 import { SqlAccess } from '../sql/access.ts';
+import type { ReadDialect } from '../sql/content-reader.ts';
+import type { Delta } from '../sql/delta.ts';
 import type { Sequence } from '../sql/sequences.ts';
-import { requireSameTables, untrackable } from '../sql/table.ts';
+import { requireSameTables, type Table, untrackable } from '../sql/table.ts';
 import { type Deltas, type Dialect, TrackedSql } from '../sql/tracked-sql.ts';
 import type { Access } from '../tracked-database.ts';
 import { blockedSessions } from './blocked.ts';
@@ -11,7 +13,7 @@ import { type Catalog, readCatalog, type Scope, storageIds } from './catalog.ts'
 import { oversized } from './columns.ts';
 import { Copies } from './copies.ts';
 import { readCounters, setCounters } from './counters.ts';
-import { MysqlSession, quoted } from './session.ts';
+import { MysqlSession, mysqlReading, quoted } from './session.ts';
 import { createLog, type Entry, guardTriggers, logRowsOf } from './triggers.ts';
 
 export const track = (server: TrackedServer): TrackedSql => new TrackedSql(server.role, new Mysql(server));
@@ -61,6 +63,23 @@ class Mysql implements Dialect {
   constructor(server: TrackedServer) {
     this.#server = server;
     this.#session = new MysqlSession(server);
+  }
+
+  get tables(): Table[] {
+    return this.#catalog.tables.filter(({ database }) => database === this.#scope.database);
+  }
+
+  get reading(): ReadDialect {
+    return mysqlReading(this.#server);
+  }
+
+  /** `AUTO_INCREMENT` follows the ids by itself. */
+  async insert(statements: readonly string[]): Promise<void> {
+    await this.#session.batch(statements);
+  }
+
+  async rebase(delta: Delta): Promise<void> {
+    await this.#session.batch(['BEGIN', ...this.#copies.undo(delta), 'COMMIT']);
   }
 
   async install(): Promise<void> {

@@ -1,5 +1,7 @@
 import type { Connection } from 'mysql2/promise';
+import type { Query } from '../../statements/exchange.ts';
 import { AdminSession, lockTimeoutSeconds, type TrackedServer } from '../admin-session.ts';
+import type { ReadDialect } from '../sql/content-reader.ts';
 
 export const sqlMode = 'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES';
 /** Set only in the harness's session. */
@@ -30,3 +32,16 @@ export class MysqlSession extends AdminSession<Connection> {
     return (await this.batch<[Record<Name, string>[]]>([statement]))[0];
   }
 }
+
+export const mysqlReading = (server: TrackedServer): ReadDialect => ({
+  connect(database) {
+    const session = new MysqlSession({ ...server, connect: () => server.connect(database) });
+    const query: Query = async (sql) => {
+      const [rows] = await session.use((client) => client.query({ sql, rowsAsArray: true }));
+      return (rows as unknown[][]).map((row) => row.map(String));
+    };
+    return { query, close: () => session.close() };
+  },
+  // Images depend on no setting, and an error does not end the transaction.
+  isolate: (query) => query,
+});

@@ -134,9 +134,17 @@ const exactParsers: Readonly<Record<number, Column['data']>> = {
   3807: arrayOf(exactJson),
 };
 
-export const tableOf = ({ name, sql, columns }: CatalogRelation): Table => ({
+export const tableOf = ({ name, word, schema, sql, columns }: CatalogRelation): Table => ({
   name,
   sql: `ONLY ${sql}`,
+  copy: {
+    name: schema === 'public' ? word : `${schema}.${word}`,
+    from: `ONLY ${sql}`,
+    image: `ROW(${columns.map((column) => column.sql)})::text`,
+    place: 'hashtid(ctid)',
+    // The transaction and the command that wrote a row identify its version.
+    checksum: "hashtextextended(concat(xmin, ' ', cmin), hashtid(ctid))",
+  },
   cellsOf,
   columns: columns.map((column) => ({
     ...column,

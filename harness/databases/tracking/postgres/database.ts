@@ -65,6 +65,15 @@ export class PostgresDatabase {
     );
   }
 
+  get tables(): Table[] {
+    return [...this.#tables.values()];
+  }
+
+  async insert(statements: readonly string[]): Promise<void> {
+    const searchPath = `SET LOCAL search_path = ${this.definitions.schemas}`;
+    await this.query([searchPath, ...statements, ...this.relations.flatMap(passIds)].join(';'));
+  }
+
   async install(): Promise<void> {
     await this.query(createLog);
     // One transaction for all tables could deadlock with background work.
@@ -190,6 +199,15 @@ export class PostgresDatabase {
     return this.#session.use(async (client) => [await client.query(text)].flat().at(-1)!.rows);
   }
 }
+
+/** Moves the sequences that a table owns past its ids. */
+const passIds = ({ sql: table, columns }: CatalogRelation): string[] =>
+  columns
+    .filter(({ isSerial, typeName }) => isSerial && /int/.test(typeName))
+    .map(({ name, sql }) => {
+      const sequence = `pg_get_serial_sequence(${pg.escapeLiteral(table)}, ${pg.escapeLiteral(name)})`;
+      return `SELECT setval(${sequence}, greatest(max(${sql}), nextval(${sequence}))) FROM ${table} HAVING max(${sql}) > 0`;
+    });
 
 const listenTo = (channels: readonly string[]): string =>
   channels.map((channel) => `LISTEN ${pg.escapeIdentifier(channel)}`).join(';');

@@ -1,15 +1,18 @@
 /** Tracks all of the run's databases on a PostgreSQL server. Each needs its own connection and its own log. */
+
 import pg from 'pg';
 import type { Statement } from '../../statements/exchange.ts';
 import type { TrackedServer } from '../admin-session.ts';
 import type { Message } from '../messages.ts';
 import { SqlAccess } from '../sql/access.ts';
+import type { ReadDialect } from '../sql/content-reader.ts';
 import type { Sequence } from '../sql/sequences.ts';
-import { untrackable } from '../sql/table.ts';
+import { type Table, untrackable } from '../sql/table.ts';
 import { type Deltas, type Dialect, TrackedSql } from '../sql/tracked-sql.ts';
 import type { Access } from '../tracked-database.ts';
 import { channelsIn } from './channels.ts';
 import { PostgresDatabase } from './database.ts';
+import { postgresReading } from './reading.ts';
 
 export const track = (server: TrackedServer): TrackedSql => new TrackedSql(server.role, new Postgres(server));
 
@@ -38,6 +41,18 @@ class Postgres implements Dialect {
     this.#server = server;
     this.#first = new PostgresDatabase(server, '', this.messages);
     this.#databases = [this.#first];
+  }
+
+  get tables(): Table[] {
+    return this.#first.tables;
+  }
+
+  get reading(): ReadDialect {
+    return postgresReading(this.#server);
+  }
+
+  insert(statements: readonly string[]): Promise<void> {
+    return this.#first.insert(statements);
   }
 
   async install(): Promise<void> {

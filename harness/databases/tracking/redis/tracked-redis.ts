@@ -3,9 +3,11 @@ import type { ChainableCommander, Redis } from 'ioredis';
 import type { RowChange } from '../../../../checkers/races/outcome.ts';
 import type { ProxiedConnection } from '../../statements/exchange.ts';
 import { startTimeoutMs, type TrackedServer } from '../admin-session.ts';
+import type { ContentAccess, StartData } from '../contents.ts';
 import { rowsOfMessages } from '../messages.ts';
 import type { TrackedDatabase } from '../tracked-database.ts';
 import { type CommandInfo, redisAccess } from './access.ts';
+import { keyContents, setKeys } from './key-contents.ts';
 import { KeyWatcher } from './key-watcher.ts';
 import { allNames, bytesOf, fieldsOf, type Keys, readKeys, type Stored } from './keys.ts';
 import { Publications } from './publications.ts';
@@ -15,6 +17,7 @@ export const track = (server: TrackedServer): TrackedRedis => new TrackedRedis(s
 
 class TrackedRedis implements TrackedDatabase {
   accessOf = redisAccess([]);
+  readonly contents: ContentAccess;
   readonly #server: TrackedServer;
   readonly #watcher: KeyWatcher;
   readonly #publications = new Publications();
@@ -32,6 +35,7 @@ class TrackedRedis implements TrackedDatabase {
   constructor(server: TrackedServer) {
     this.#server = server;
     this.#watcher = new KeyWatcher(server);
+    this.contents = keyContents(this.#watcher.session);
   }
 
   start(): Promise<void> {
@@ -131,10 +135,16 @@ class TrackedRedis implements TrackedDatabase {
     return this.#watcher.session.use(unblock);
   }
 
-  reset(): Promise<void> {
+  async reset(data?: StartData): Promise<void> {
     for (const name of this.#checkpoint.changed) this.#watcher.dirty.add(name);
     this.#checkpoint = this.#initial;
-    return this.restore();
+    await this.restore();
+    if (data === undefined) return;
+    await this.#watcher.session.use(async (client) => {
+      const batch = client.multi();
+      for (const name of setKeys(batch, data)) this.#watcher.dirty.add(name);
+      await execute(batch);
+    });
   }
 
   async spreadIds(round: number, counters: readonly string[] = []): Promise<void> {

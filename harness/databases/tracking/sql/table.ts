@@ -13,6 +13,21 @@ export interface Column {
   readonly isSerial: boolean;
   literal(cell: string): string;
   data(cell: string): Data;
+  /** The cell as a system file states it. Default: the same. */
+  toText?(cell: string): string;
+  fromText?(text: string): string;
+}
+
+/** How the rows of a table are read from any database that has it. All but `name` are SQL. */
+export interface TableCopy {
+  /** Each partition has its own. */
+  readonly name: string;
+  readonly from: string;
+  readonly image: string;
+  /** An integer that stays the same while the row does. */
+  readonly place: string;
+  /** An integer that changes with the row. */
+  readonly checksum: string;
 }
 
 /** An image is one text with all values of a row. It is the same in every session. */
@@ -22,6 +37,7 @@ export interface Table {
   /** As the target of an update or a delete. */
   readonly sql: string;
   readonly columns: readonly Column[];
+  readonly copy: TableCopy;
   cellsOf(image: string): Cells;
   insert(columns: string, rows: string): string;
   /** For a table without a key. */

@@ -1,10 +1,14 @@
 import type { RowChange } from '../../../../checkers/races/outcome.ts';
 import type { ProxiedConnection, Statement } from '../../statements/exchange.ts';
+import { isContents, type StartData } from '../contents.ts';
 import { type Message, rowsOfMessages } from '../messages.ts';
 import type { Access, TrackedDatabase } from '../tracked-database.ts';
+import type { ReadDialect } from './content-reader.ts';
 import { Delta } from './delta.ts';
 import { type Counters, withDrawnValues } from './drawn-values.ts';
+import { LoadedContents } from './loaded-contents.ts';
 import { type Sequence, spread } from './sequences.ts';
+import type { Table } from './table.ts';
 
 export interface Deltas {
   /** From the start to the checkpoint. */
@@ -15,9 +19,16 @@ export interface Deltas {
 export interface Dialect extends Counters, Pick<TrackedDatabase, 'accessOf' | 'limits'> {
   /** The notifications up to the last `sync`. The caller removes them. */
   readonly messages?: Message[];
+  /** Of the run's first database. */
+  readonly tables: readonly Table[];
+  readonly reading: ReadDialect;
   install(): Promise<void>;
+  /** Runs the statements without foreign keys and triggers, and moves the sequences past all ids. */
+  insert(statements: readonly string[]): Promise<void>;
   /** Adds the new entries of the log to `recent`. With `undoes`, it first undoes `recent` in the same transaction. */
   sync(deltas: Deltas, undoes: boolean): Promise<void>;
+  /** The undo of `delta` is about to become the state from which changes are counted. */
+  rebase?(delta: Delta): Promise<void>;
   /** Drops what has been created since `install`, and so is not tracked. */
   dropCreated(): Promise<void>;
   /** A duplicate key or a deadlock. */
@@ -30,6 +41,7 @@ export interface Dialect extends Counters, Pick<TrackedDatabase, 'accessOf' | 'l
 const maxAttempts = 20;
 
 export class TrackedSql implements TrackedDatabase {
+  contents!: LoadedContents;
   readonly #role: string;
   readonly #dialect: Dialect;
   readonly #deltas: Deltas = { earlier: new Delta(), recent: new Delta() };
@@ -44,6 +56,7 @@ export class TrackedSql implements TrackedDatabase {
 
   async start(): Promise<void> {
     await this.#dialect.install();
+    this.contents = new LoadedContents(this.#dialect.tables, this.#dialect.reading);
     this.#sequences = await this.#dialect.sequences();
     this.#unspread = this.#sequences;
   }
@@ -90,7 +103,7 @@ export class TrackedSql implements TrackedDatabase {
     throw new Error(`the rows of ${names} still differ after ${maxAttempts} attempts`);
   }
 
-  async reset(): Promise<void> {
+  async reset(data?: StartData): Promise<void> {
     // A table that one race has created must not spoil the later ones.
     await this.#sync().catch(async () => {
       await this.#dialect.dropCreated();
@@ -98,8 +111,24 @@ export class TrackedSql implements TrackedDatabase {
     });
     this.#deltas.earlier.moveTo(this.#deltas.recent);
     await this.restore();
+    await this.contents.plan(data, this.#deltas.recent);
+    if (this.#deltas.recent.counts.size > 0) await this.#load();
     this.#unspread = this.#sequences;
     await this.rewindIds();
+    if (data !== undefined) await this.#dialect.insert(isContents(data) ? [] : this.contents.inserts(data));
+  }
+
+  /** Rows from another database may violate a constraint of this one. The next reset must work nevertheless. */
+  async #load(): Promise<void> {
+    try {
+      await this.#dialect.rebase?.(this.#deltas.recent);
+      await this.#sync(true);
+    } catch (error) {
+      this.contents.cancelPlan();
+      this.#deltas.recent.counts.clear();
+      throw error;
+    }
+    if (this.#deltas.recent.counts.size > 0) await this.restore();
   }
 
   async spreadIds(round: number, _counters?: readonly string[]): Promise<void> {
