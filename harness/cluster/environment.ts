@@ -43,6 +43,8 @@ export interface ClusterPlan {
   readonly damagesFiles?: boolean;
   /** Takes over each connection of a node to a `service` or a mock, instead of the link's proxy. */
   readonly intercept?: (link: Link, client: Duplex, server: Endpoint) => void;
+  /** For local processes. One that starts while `isBlocked` is set cannot open TCP connections that leave the system. */
+  readonly outside?: { readonly isBlocked: boolean; onRefused(address: string): void };
   readonly nodes: readonly string[];
   readonly options: Readonly<Record<string, string>>;
   readonly bugs: readonly string[];

@@ -78,6 +78,7 @@ import { localFiles } from './local-files.ts';
 import { LocalHits } from './local-hits.ts';
 import { OutsideServers } from './outside-servers.ts';
 import { PortCheck } from './port-check.ts';
+import { SocketTracers } from './socket-tracers.ts';
 import { TracedNodes } from './traced-nodes.ts';
 import { type TracerChoice, tracerFor, whySkipped } from './tracer-choice.ts';
 
@@ -147,6 +148,7 @@ export class LocalCluster implements RunningCluster {
   /** The run's databases on existing servers. */
   readonly #guarded = new Map<NodeName, GuardedDatabase>();
   readonly #outside: OutsideServers;
+  readonly #sockets: SocketTracers;
   readonly #livePath: string;
   readonly dataDirectory: string;
   #onceNotes: readonly string[] = [];
@@ -215,6 +217,7 @@ export class LocalCluster implements RunningCluster {
         this.#stopping.abort('stopped');
       },
     });
+    this.#sockets = new SocketTracers(plan, this.#addresses, this.#outside);
     this.#control = new NodeControl({
       system: plan.system,
       cluster: this.#clusterId,
@@ -482,6 +485,7 @@ export class LocalCluster implements RunningCluster {
     // too.
     await this.#starting?.catch(() => undefined);
     await this.#traced?.close();
+    await this.#sockets.close();
     this.#hits?.close();
     this.#intercepted.close();
     this.#assertions.close();
@@ -583,7 +587,9 @@ export class LocalCluster implements RunningCluster {
         return { ...command, environment: { ...environment, ...environmentMarkerOf(this.#clusterId, name) } };
       },
       onStarting: async () => {
-        launcher = await this.#traced?.start(name, userIdsOf(role?.user));
+        const user = userIdsOf(role?.user);
+        launcher = await (this.#traced?.start(name, user, this.#sockets.interceptorsOf(name)) ??
+          this.#sockets.start(name, user));
         await this.#requireSupervisor().setStarting(name, true);
         // A node may connect to its own address as soon as it listens. MongoDB leaves its replica set if that fails.
         const port = this.#addresses.ports.get(name)?.peerPort;

@@ -109,6 +109,18 @@ export class OutsideConnections {
 export const isThisHost = (host: string): boolean =>
   isLoopback(host) || Object.values(networkInterfaces()).some((all) => all?.some(({ address }) => address === host));
 
+/** The servers of this host, by port. Each is recognized by its program, its user, or its container's port. */
+export function listeningDatabases(): Map<number, KnownDatabase | undefined> {
+  const holders = new Map(allPids().flatMap((pid) => socketsOf(pid).map((inode) => [inode, pid] as const)));
+  const listeners = readTcpTableSync().filter(({ state }) => state === 'listening');
+  return new Map(
+    listeners.map(({ local: { port }, inode, uid }) => [
+      port,
+      databaseNamed(programOf(holders.get(inode)) ?? userNameOf(uid)) ?? publishedAt(port),
+    ]),
+  );
+}
+
 /** Undefined if the process belongs to another user. */
 const holderOf = (inode: string): number | undefined => allPids().find((pid) => socketsOf(pid).includes(inode));
 

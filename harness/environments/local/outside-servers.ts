@@ -116,6 +116,10 @@ export class OutsideServers {
       }
   }
 
+  belongsToSystem(endpoint: Endpoint): boolean {
+    return this.#isAllowed(endpoint) || this.#isOfRun(endpoint);
+  }
+
   /** Starts watching a node's new process. */
   watch({ name, pid }: SessionLeader): void {
     if (!canIdentifySocketOwners || roleOf(this.#options.topology, name)?.service !== undefined) return;

@@ -104,7 +104,10 @@ export class PortCheck {
         if (waitedMs >= limitMs) {
           const others = listeners.filter((one) => one.port !== port);
           const found = others.length === 0 ? '' : `, but on ${describePorts(others)}`;
-          const worker = others.length === 0 ? ' If it is a worker, set ports: 0.' : '';
+          const worker =
+            others.length === 0
+              ? ' If it is a worker, set ports: 0.'
+              : ` If it cannot, set fixedPort: ${others[0]!.port}.`;
           throw new EnvironmentError(
             `node ${node} did not listen on port ${port} within ${limitMs / 1000} s${found}. ${this.#advice(node)}.${worker} If it starts slowly, raise readyWithin; ${logOf(node)}`,
           );

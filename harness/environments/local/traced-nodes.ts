@@ -10,7 +10,7 @@ import type { UserIds } from '../../processes/os-user.ts';
 import { EnvironmentError } from '../../support/errors.ts';
 import type { Time } from '../../support/time.ts';
 import { TracedClock, tracedClockNote } from '../../tracer/traced-clock.ts';
-import { Tracer } from '../../tracer/tracer.ts';
+import { type Interceptor, Tracer } from '../../tracer/tracer.ts';
 import { CrashPoints } from './crash-points.ts';
 import { TracedDisks } from './traced-disks.ts';
 import { TracedNetwork, type TracedNetworkOptions } from './traced-network.ts';
@@ -49,10 +49,10 @@ export class TracedNodes {
   }
 
   /** Resolves to the launcher of the node's next process. */
-  async start(node: NodeName, user: UserIds | undefined): Promise<string[]> {
+  async start(node: NodeName, user: UserIds | undefined, further: readonly Interceptor[]): Promise<string[]> {
     await this.end(node);
     if (this.failure !== undefined) throw new EnvironmentError(this.failure);
-    const interceptors = [this.#clocks.get(node), this.disks?.of(node), this.network?.of(node)].filter(
+    const interceptors = [this.#clocks.get(node), this.disks?.of(node), this.network?.of(node), ...further].filter(
       (one) => one !== undefined,
     );
     if (interceptors.length === 0) return [];

@@ -74,3 +74,11 @@ export class TracedSockets implements Interceptor {
     else tracer.send('proceed', event.thread);
   }
 }
+
+/** Refuses the TCP connections for which `isAllowed` is false, before any packet is sent. */
+export const connectionFilter = (isAllowed: (to: Endpoint) => boolean): Interceptor =>
+  new TracedSockets({
+    redirect: async (to) => (isAllowed(to) ? 'unchanged' : 'refused'),
+    drops: async () => false,
+    onUdpConnect: async () => undefined,
+  });
