@@ -1,5 +1,7 @@
 /** Distinguishes a harmless difference in a response from a second winner, where the data is as after a serial order. */
+
 import type { Baseline } from './baseline.ts';
+import { sessionColumnOf } from './bookkeeping.ts';
 import { itemOfResponse, itemOfRow, leavesOf, partsOf } from './items.ts';
 import { isAmong, isRead, nameOf, type Outcome, type RowChange, type SerialOutcome } from './outcome.ts';
 
@@ -52,7 +54,9 @@ export function isSecondWinner(outcome: Outcome, serial: SerialOutcome, request:
   const { writes = [] } = response;
   const written = outcome.changes.filter((change) => isAmong(change, writes));
   const fillsCache = isRead(response) && written.every(({ table, after }) => table === undefined && after);
-  if (written.length === 0 || fillsCache) return false;
+  // A page removes the flash message that it shows.
+  const isPageView = isRead(response) && written.every(sessionColumnOf);
+  if (written.length === 0 || fillsCache || isPageView) return false;
   if (writesMore(outcome, serial, request)) return true;
   // Its token differs only in that another request has replaced it, where a serial order hands out the same one.
   if (!baseline.compareResponses(outcome, serial, [request]))

@@ -14,7 +14,7 @@ export interface RaceOptions {
   readonly system: DefinedSystem | string;
   /** The names of the races. Default: all. */
   readonly races?: OneOrMore<string>;
-  /** Derives the races from the requests that this shell command sends to `BASE_URL`. */
+  /** Derives the races from the requests of this test command, in process or to `BASE_URL`. */
   readonly record?: string;
   /** Derives the races from this HAR file. */
   readonly har?: string;

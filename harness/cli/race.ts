@@ -43,7 +43,7 @@ export const race: Command = {
       })
       .option('record', {
         type: 'string',
-        describe: 'derive the races from the requests that this shell command sends to BASE_URL',
+        describe: 'derive the races from the requests of this test command, in process or to BASE_URL',
       })
       .option('har', { type: 'string', describe: "derive the races from a browser's HAR file" })
       .option('origin', { type: 'string', describe: "with --har: the application's origin, if the file has several" })

@@ -10,7 +10,10 @@ import { Isolation, type IsolationHints, type IsolationLevel } from './isolation
 import type { Testbed } from './testbed.ts';
 
 export interface RaceTask
-  extends Pick<ExplorationOptions, 'enter' | 'isSymmetric' | 'knownReads' | 'shortcuts' | 'isProbe' | 'isConfirmed'> {
+  extends Pick<
+    ExplorationOptions,
+    'enter' | 'data' | 'isSymmetric' | 'knownReads' | 'shortcuts' | 'isProbe' | 'isConfirmed'
+  > {
   readonly race: Race;
   readonly hints?: IsolationHints;
   /** For a replay. */
@@ -54,6 +57,7 @@ export async function decide(task: RaceTask, options: DecideOptions): Promise<De
     );
   }
 
+  if (!signal.aborted) await testbed.setOutsideBlocked(race.blockOutside === true);
   const isolation = new Isolation(testbed, race, task.hints);
   let doubt: Undecided | undefined;
   do {

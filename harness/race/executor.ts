@@ -18,7 +18,7 @@ import { WebhookLane } from './jobs/webhook-lane.ts';
 import { WorkLog } from './jobs/work-log.ts';
 import type { Lane } from './lane.ts';
 import { Profile } from './profile.ts';
-import type { Testbed } from './testbed.ts';
+import type { SystemData, Testbed } from './testbed.ts';
 
 export interface ExecutorOptions extends Pick<ExecutionOptions, 'requests' | 'lateMs' | 'checkLimits' | 'shortcuts'> {
   readonly testbed: Testbed;
@@ -29,6 +29,8 @@ export interface ExecutorOptions extends Pick<ExecutionOptions, 'requests' | 'la
   readonly keepsProcesses?: boolean;
   /** Reaches and checkpoints the state after the race's setup, faster than new processes would. */
   readonly enter?: (() => Promise<PreparedRace>) | undefined;
+  /** In place of the race's `rows`. */
+  readonly data?: SystemData | undefined;
   onExecution(): void;
 }
 
@@ -205,6 +207,7 @@ export class Executor {
       this.#prepared = await testbed.reset(
         (http) => race.setUp(http).catch(({ message }: Error) => Promise.reject(new Undecided(message))),
         restarts && keepsProcesses && !this.#isStuck ? 'same' : 'new',
+        this.#options.data ?? (await race.rows?.()),
       );
       // Otherwise the rows of the setup are part of each outcome, so that their generated values are renamed too.
       if (!restarts) await testbed.checkpoint();

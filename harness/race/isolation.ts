@@ -28,6 +28,8 @@ export interface IsolationHints {
   readonly repeatsSetup?: boolean;
   /** If the executions differ, the caller has a better remedy than stronger isolation. */
   readonly isTrial?: boolean;
+  /** The reasons for which earlier races did not repeat even with restarts. */
+  readonly incurable?: ReadonlySet<string>;
 }
 
 /** `setup` is `plain` with the setup repeated for every execution. */
@@ -46,6 +48,7 @@ export class Isolation {
   readonly #testbed: Testbed;
   readonly #initialLateMs: number;
   readonly #isTrial: boolean;
+  readonly #incurable: IsolationHints['incurable'];
   #isStronger = false;
   #failures = 0;
   #revision = 0;
@@ -59,6 +62,7 @@ export class Isolation {
     }));
     this.#testbed = testbed;
     this.#isTrial = hints.isTrial === true;
+    this.#incurable = hints.incurable;
     this.#initialLateMs = Math.max(defaultLateMs, hints.lateMs ?? 0);
     this.lateMs = this.#initialLateMs;
     this.keepsProcesses = hints.ignoresMemory === true;
@@ -104,6 +108,7 @@ export class Isolation {
       this.hasIdRanges = false;
       return 'left the sequences alone, and did not compare references between numeric ids';
     }
+    if (this.#incurable?.has(doubt.message)) return undefined;
     if (!(doubt instanceof Unrepeatable) || this.#isTrial || ++this.#failures > maxFailures) return undefined;
     const remedy = await this.#strengthen(doubt instanceof LateStatements);
     this.#revision = this.#testbed.traffic.background.revision;

@@ -1,7 +1,8 @@
 import type { RaceVerdict } from '../store/race-record.ts';
-import { type DecideOptions, decide } from './decide.ts';
+import { decide } from './decide.ts';
 import { Audit } from './derive/audit.ts';
 import type { Part } from './derive/parts.ts';
+import type { AuditOptions } from './derive/source.ts';
 import type { RacePlan } from './plan.ts';
 import { Scope } from './scope/scope.ts';
 import { WrittenFiles } from './scope/written-files.ts';
@@ -26,7 +27,7 @@ export interface Selection {
 /** One copy of the application and its databases. It starts for its first race, and decides one race at a time. */
 export class RaceSession {
   readonly #plan: RacePlan;
-  readonly #options: DecideOptions & SessionOptions;
+  readonly #options: AuditOptions & SessionOptions;
   readonly #scope: Scope;
   #started: Promise<void> | undefined;
 
@@ -38,7 +39,7 @@ export class RaceSession {
     const { system } = written;
     const testbed = new Testbed({ ...cluster, ...where, system, bugs: [], seed: 0, clientProcesses: 0 }, signal);
     this.#plan = plan;
-    this.#options = { ...options, testbed, settings, onProgress };
+    this.#options = { ...options, testbed, settings, onProgress, launches: written.launches };
     this.#scope = new Scope(testbed, written);
   }
 

@@ -3,31 +3,43 @@
 import { setImmediate as afterIo } from 'node:timers/promises';
 import { nameOf, type RowChange } from '../../checkers/races/outcome.ts';
 import type { StateReaders } from '../../system-under-test/contract/application.ts';
-import { clientNodes, mockRoles, roleOf, serviceRoles } from '../../system-under-test/contract/topology.ts';
+import {
+  clientNodes,
+  mockRoles,
+  roleOf,
+  serviceRoles,
+  type Topology,
+} from '../../system-under-test/contract/topology.ts';
 import { RequestContext } from '../client/request-context.ts';
 import { timeoutOfAtLeast } from '../client/request-timeout.ts';
 import { type AssertionResult, isSafety } from '../cluster/assertions/tally.ts';
 import type { ClusterPlan, Crash, RunningCluster } from '../cluster/environment.ts';
 import { exitMessage } from '../cluster/node-log.ts';
 import { protocolOf, StatementProxy } from '../databases/statements/statement-proxy.ts';
+import type { StartData } from '../databases/tracking/contents.ts';
 import { trackDatabase } from '../databases/tracking/track.ts';
 import { createEnvironment } from '../environments/catalogue.ts';
 import { StartedSystem } from '../run/started-system.ts';
 import type { OpenReaders } from '../run/state-readers.ts';
-import { EnvironmentError } from '../support/errors.ts';
+import { EnvironmentError, unknownName } from '../support/errors.ts';
 import { realTime } from '../support/real-time.ts';
 import { sleep } from '../support/time.ts';
 import { ClientConnections } from './client-connections.ts';
 import { Undecided } from './errors.ts';
 import { Footprint } from './footprint.ts';
+import { OutsideAccess } from './outside-access.ts';
 import { Drain, untilFetching } from './queues/waits.ts';
 import { type RaceTime, whileBusy } from './race-time.ts';
+import { findTable, SchemaWait } from './schema-wait.ts';
 import { SourceLines } from './sources/source-lines.ts';
 import type { Step } from './step.ts';
 import { TrackedMock } from './tracked-mock.ts';
 import { Traffic } from './traffic.ts';
 
 export type TestbedPlan = ClusterPlan & { readonly environment: string };
+
+/** By role. */
+export type SystemData = Readonly<Record<string, StartData>>;
 
 /** Long enough to see work that runs every second. */
 const idleMs = 1100;
@@ -45,6 +57,7 @@ export class Testbed {
   readonly traffic: Traffic;
   readonly drain: Drain;
   readonly sources: SourceLines;
+  readonly outside = new OutsideAccess();
   /** How long the requests of an execution may make no progress. */
   readonly hangMs: number;
   /** The nodes that receive requests. */
@@ -52,7 +65,8 @@ export class Testbed {
   readonly #plan: TestbedPlan;
   readonly #signal: AbortSignal;
   readonly #proxy: StatementProxy;
-  readonly #clients = new ClientConnections(() => this.running.transport());
+  readonly #schema = new SchemaWait(this.time);
+  #clients = new ClientConnections(() => this.running.transport());
   readonly #killed = new Set<string>();
   readonly #timesFalse = new Map<AssertionResult, number | undefined>();
   #started!: StartedSystem;
@@ -69,12 +83,15 @@ export class Testbed {
 
   constructor(plan: TestbedPlan, signal: AbortSignal) {
     this.sources = new SourceLines(plan.system);
-    this.#plan = { ...plan, system: this.sources.system };
+    this.#plan = { ...plan, system: this.sources.system, outside: this.outside };
     this.#signal = signal;
     this.hangMs = timeoutOfAtLeast(minHangMs, plan.system);
     this.servers = clientNodes(plan.system.topology, plan.nodes);
     this.traffic = new Traffic(plan.system.topology!, this.time);
-    this.traffic.onArrival = (exchange) => this.sources.onExchange(exchange);
+    this.traffic.onArrival = (exchange) => {
+      this.sources.onExchange(exchange);
+      this.#schema.onExchange(exchange);
+    };
     this.drain = new Drain(this, signal);
     this.#proxy = new StatementProxy(this.traffic);
   }
@@ -92,6 +109,7 @@ export class Testbed {
     const portless = topology!.roles.filter(({ listens }) => !listens).flatMap(({ nodes }) => nodes);
     await untilFetching(this, portless, this.#signal);
     await this.untilIdle();
+    await this.#schema.untilSettled(await this.#hasTables(), this.#signal);
     await this.#started.applyRowSecurity();
     this.#readers = this.#started.openReaders();
     for (const role of serviceRoles(topology))
@@ -100,12 +118,44 @@ export class Testbed {
     await this.#watch(idleMs);
   }
 
-  /** Resolves to the environment's notes. */
-  async stop(): Promise<readonly string[]> {
+  async #hasTables(): Promise<boolean> {
+    const role = serviceRoles(this.topology).find((one) => protocolOf(one) !== 'redis');
+    if (role === undefined) return true;
+    const readers = this.#started.openReaders();
+    // The tracking reports a database that cannot be read.
+    const rows = await readers.query(role.name, findTable).catch(() => undefined);
+    await readers.close();
+    return !Array.isArray(rows) || rows.length > 0;
+  }
+
+  /** Starts the whole system again, with new databases. @throws EnvironmentError */
+  async renew(): Promise<void> {
+    await this.#stopSystem();
+    this.traffic.databases.clear();
+    this.#killed.clear();
+    this.#clients = new ClientConnections(() => this.running.transport());
+    this.#restartedCrashes = 0;
+    this.incarnation++;
+    await this.start();
+  }
+
+  /** If that changes anything, the application is killed. @throws UsageError */
+  async setOutsideBlocked(isBlocked: boolean): Promise<void> {
+    if (!(await this.outside.setBlocked(isBlocked, this.running.outsideServers !== undefined))) return;
+    this.#isFresh = false;
+    await this.kill(this.programs);
+  }
+
+  async #stopSystem(): Promise<void> {
     this.traffic.mode = 'free';
     const open = [...this.traffic.databases.values(), ...this.#mocks, this.#clients, this.#readers];
     await Promise.allSettled(open.map((one) => one?.close()));
     await this.#started?.running.stop();
+  }
+
+  /** Resolves to the environment's notes. */
+  async stop(): Promise<readonly string[]> {
+    await this.#stopSystem();
     this.#proxy.close();
     if (this.#started === undefined) return [];
     // Stopping scans the connections once more.
@@ -115,6 +165,17 @@ export class Testbed {
 
   get running(): RunningCluster {
     return this.#started.running;
+  }
+
+  get topology(): Topology {
+    return this.#plan.system.topology!;
+  }
+
+  /** The nodes that run the user's commands. */
+  get programs(): string[] {
+    return this.topology.roles
+      .filter(({ service, recordedCalls, endpoint }) => (service ?? recordedCalls ?? endpoint) === undefined)
+      .flatMap(({ nodes }) => nodes);
   }
 
   get mocks(): readonly TrackedMock[] {
@@ -229,15 +290,20 @@ export class Testbed {
     return all.flat().filter((change) => !this.traffic.background.owns(change));
   }
 
-  /** Returns to the migrated databases, and then runs `setUp`. */
+  /** Returns to the migrated databases, loads `data`, and then runs `setUp`. */
   async reset<Result>(
     setUp: (http: StateReaders['http']) => Promise<Result>,
     processes: 'new' | 'same' = 'new',
+    data?: SystemData,
   ): Promise<Result> {
-    if (!this.#isFresh) {
+    const { databases } = this.traffic;
+    const unknown = Object.keys(data ?? {}).find((role) => !databases.has(role));
+    if (unknown !== undefined) throw unknownName("database in 'rows'", unknown, [...databases.keys()]);
+    if (!this.#isFresh || data !== undefined) {
       if (processes === 'new') await this.kill(this.#application);
       else await this.restore();
-      await Promise.all(this.#stores.map((store) => store.reset()));
+      const resets = Array.from(databases, ([role, database]) => database.reset(data?.[role]));
+      await Promise.all([...resets, ...this.#mocks.map((mock) => mock.reset())]);
       await this.startKilled();
     }
     this.#isFresh = false;

@@ -141,6 +141,10 @@ const result = z.object({
   routes: z.array(route).optional(),
   /** With `entry`: the routes of its requests. */
   raced: texts.optional(),
+  /** With `entry`: the tests that sent its requests. */
+  tests: texts.optional(),
+  /** With `entry`: a shell script outside the store that sets its secrets, if the tests generated them. */
+  secretsFile: z.string().optional(),
   /** With `routes`: what is needed to join the results of several jobs. `remarks` fail with `--strict`. */
   derived: z.object({ races: z.array(derivedRace), doubts: texts, remarks: texts }).optional(),
 });

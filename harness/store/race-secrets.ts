@@ -1,4 +1,5 @@
 /** The credentials of a recording are not stored. Its entries refer to environment variables instead. */
+import { shellCommand } from '../support/format.ts';
 import type { RaceVerdict } from './race-record.ts';
 
 const reference = /(?<=(\{\{|\()secrets\.)RACE_\w+/g;
@@ -30,6 +31,12 @@ function placeOf(template: string, [, part, ...names]: readonly string[]): strin
   return `in the ${part === 'headers' ? 'header' : 'field'} ${names.at(-1)}${scheme ? `, after "${scheme}"` : ''}`;
 }
 
-/** What must be done before a replay, one variable each. */
-export const replayNeeds = (results: readonly RaceVerdict[]): string[] =>
-  Array.from(recordedSecretsOf(results), ([name, place]) => `set ${name} to the credential that was sent ${place}`);
+/** What must be done before a replay. */
+export function replayNeeds(results: readonly RaceVerdict[]): string[] {
+  const files = new Set(results.flatMap(({ secretsFile }) => secretsFile ?? []));
+  const unsaved = recordedSecretsOf(results.filter(({ secretsFile }) => secretsFile === undefined));
+  return [
+    ...Array.from(files, (path) => `load the tests' credentials with ${shellCommand(['source', path])}`),
+    ...Array.from(unsaved, ([name, place]) => `set ${name} to the credential that was sent ${place}`),
+  ];
+}

@@ -75,6 +75,7 @@ export interface Findings {
   readonly requests: Readonly<Record<string, Request>>;
   readonly tables: readonly Table[];
   readonly build: string | undefined;
+  readonly test: string | undefined;
   readonly notes: Notes;
 }
 

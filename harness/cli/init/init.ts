@@ -48,7 +48,7 @@ function outputPath(given: string): string {
   throw new UsageError(`expected a project's directory, or a .yaml file or TypeScript config in it, got '${given}'`);
 }
 
-function summary({ notes, build }: Findings, path: string): string[] {
+function summary({ notes, build, test = 'YOUR TEST COMMAND' }: Findings, path: string): string[] {
   const section = (title: string, lines: readonly string[]): string[] =>
     lines.length === 0 ? [] : [title, ...[...new Set(lines)].map((line) => `  ${line}`), ''];
   const command = (...words: string[]): string => `  npx faultline ${shellCommand(words)}`;
@@ -62,8 +62,8 @@ function summary({ notes, build }: Findings, path: string): string[] {
     ...section('Check:', notes.warnings),
     ...section('Unsafe: a test might reach your real database, so the commands are disabled:', notes.hazards),
     ...section('Once the application starts:', [
-      'To find races, record tests that send their requests to BASE_URL:',
-      command('race', ...naming(path, '--system'), '--record', 'YOUR TEST COMMAND'),
+      'To find races, record the API tests:',
+      command('race', ...naming(path, '--system'), '--record', test),
       'To inject faults, complete the requests and at least one invariant:',
       command('run', ...naming(path, '--system'), '--nemesis', 'kill:app'),
     ]),

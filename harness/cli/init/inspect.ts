@@ -12,11 +12,12 @@ import { knexStack } from './knex.ts';
 import { nodeConnections } from './node-connections.ts';
 import { nodeStack, readNodePackage } from './node-package.ts';
 import { prismaStack } from './prisma.ts';
-import { Project, string } from './project.ts';
+import { mapping, Project, string } from './project.ts';
 import { railsStack } from './rails.ts';
 import { sequelizeStack } from './sequelize.ts';
 import { sourceVariables } from './source-code.ts';
 import { sqlTables } from './sql-files.ts';
+import { testCommand } from './test-command.ts';
 import { procfileWorkers, workerFiles } from './workers.ts';
 
 export interface Inspection {
@@ -99,6 +100,7 @@ export async function inspect({ directory, openApi, shell }: Inspection): Promis
     );
   return {
     name: string(node?.content.name) ?? basename(resolve(directory)),
+    test: testCommand(project, mapping(node?.content.scripts)),
     portVariables: framework === undefined && ports.length === 0 ? ['PORT'] : ports,
     ...{ services, environment, migrate, app, workers, requests, tables, build, notes: project.notes },
   };

@@ -1,6 +1,6 @@
-/** Loads a hook into every Node.js and Python process of a command, through environment variables. */
+/** Loads a hook into every Node.js, Python and Ruby process of a command, through environment variables. */
 import { readdirSync, statSync } from 'node:fs';
-import { delimiter, join } from 'node:path';
+import { basename, delimiter, dirname, join } from 'node:path';
 import type { ProgramCommand } from '../../../system-under-test/contract/nodes.ts';
 import { root } from '../../support/installation.ts';
 import { readTextFile } from '../../support/text-file.ts';
@@ -10,12 +10,14 @@ export interface Hooks {
   /** CommonJS that every version of Node.js can parse. */
   readonly node: string;
   readonly python: string;
+  /** Its directory joins the load path, so it needs a name that no library has. */
+  readonly ruby?: string;
 }
 
 /** The variables to add to those of the command. A language is left out if its hook would change how the command runs. */
 export function preloadVariables(hooks: Hooks, command: ProgramCommand): Record<string, string> {
   const { words, directory = '.', environment } = command;
-  const { NODE_OPTIONS, PYTHONPATH, FAULTLINE_PYTHON_HOOKS } = { ...process.env, ...environment };
+  const { NODE_OPTIONS, PYTHONPATH, FAULTLINE_PYTHON_HOOKS, RUBYLIB, RUBYOPT } = { ...process.env, ...environment };
   const settings = settingsIn(directory);
   // An env file does not override a variable that is already set.
   const isInEnvFile = (name: string): boolean => new RegExp(`^\\s*(export )?${name}\\s*=`, 'm').test(settings);
@@ -27,6 +29,11 @@ export function preloadVariables(hooks: Hooks, command: ProgramCommand): Record<
   if (PYTHONPATH !== undefined || !isInEnvFile('PYTHONPATH')) {
     variables.PYTHONPATH = joined([join(root, 'harness/processes/preload/python'), PYTHONPATH], delimiter);
     variables.FAULTLINE_PYTHON_HOOKS = joined([FAULTLINE_PYTHON_HOOKS, join(root, hooks.python)], delimiter);
+  }
+  if (hooks.ruby !== undefined) {
+    // RUBYOPT has no quotes for a path with spaces.
+    variables.RUBYLIB = joined([RUBYLIB, join(root, dirname(hooks.ruby))], delimiter);
+    variables.RUBYOPT = joined([RUBYOPT, `-r${basename(hooks.ruby)}`], ' ');
   }
   return variables;
 }

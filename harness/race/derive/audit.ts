@@ -3,7 +3,7 @@
 import type { Race, RaceClient, RaceEntry, RequestEntry } from '../../../system-under-test/contract/race.ts';
 import { formatList } from '../../diagnosis/grammar.ts';
 import type { DerivedRace, RaceSettings, RaceVerdict } from '../../store/race-record.ts';
-import { asUndecided, type DecideOptions, type Decision, decide, type RaceTask } from '../decide.ts';
+import { asUndecided, type Decision, decide, type RaceTask } from '../decide.ts';
 import { CutShort, NothingToRace, Postponed, Unrepeatable } from '../errors.ts';
 import { laterReadsTitle } from '../findings.ts';
 import type { IsolationHints, IsolationLevel } from '../isolation.ts';
@@ -19,14 +19,16 @@ import {
 import { Cursor } from './cursor.ts';
 import { Experience } from './experience.ts';
 import { Findings } from './findings.ts';
-import { recordAndReplay } from './first-replay.ts';
+import { type FirstReplay, recordAndReplay } from './first-replay.ts';
 import { laterReadsOf } from './later-reads.ts';
 import { isInPart, keyOfShapes, type Part, whole } from './parts.ts';
 import { progressLine } from './progress-line.ts';
 import { setupsOf } from './setups.ts';
-import type { Source } from './source.ts';
+import type { AuditOptions, Source } from './source.ts';
 import { reductionNotes, Summary } from './summary.ts';
 import type { SurveyedRequest } from './survey.ts';
+import { rowsFor } from './tests/saved-rows.ts';
+import { SecretsFile } from './tests/secrets-file.ts';
 
 export interface AuditPlan extends Pick<Race, 'ignore' | 'accept'> {
   readonly source: Source;
@@ -44,23 +46,26 @@ const outOfTime = 'the time limit was reached';
 
 export class Audit {
   readonly #plan: AuditPlan;
-  readonly #options: DecideOptions;
+  readonly #options: AuditOptions;
   readonly #summary: Summary;
   readonly #findings: Findings;
   #script: readonly SurveyedRequest[] = [];
+  #replay!: FirstReplay;
   #cursor!: Cursor;
   /** Undefined with `--all-orders`. */
   #experience: Experience | undefined;
   #queue: Queued[] = [];
+  readonly #incurable = new Set<string>();
   #total = 0;
   readonly #startMs = performance.now();
   readonly #durationsMs: number[] = [];
 
-  constructor(plan: AuditPlan, options: DecideOptions, onResult: (result: RaceVerdict) => void) {
+  constructor(plan: AuditPlan, options: AuditOptions, onResult: (result: RaceVerdict) => void) {
     this.#plan = plan;
     this.#options = options;
     this.#summary = new Summary(plan, options.settings);
-    this.#findings = new Findings(onResult, this.#summary.notes);
+    const secrets = new SecretsFile();
+    this.#findings = new Findings((result) => onResult(secrets.add(result, plan.client.secrets)), this.#summary.notes);
   }
 
   /** Resolves to the summary. */
@@ -91,7 +96,8 @@ export class Audit {
     const { testbed, settings } = this.#options;
     const { client } = this.#plan;
     const { notes } = this.#summary;
-    const { script, ignoresMemory } = await recordAndReplay(this.#plan, { ...this.#options, signal }, this.#summary);
+    this.#replay = await recordAndReplay(this.#plan, { ...this.#options, signal }, this.#summary);
+    const { script, ignoresMemory } = this.#replay;
     this.#script = script;
     const { all, crowded } = candidatesOf(this.#script, settings.faults.length > 0);
     if (crowded.length > 0)
@@ -140,7 +146,8 @@ export class Audit {
       isProbe: candidate.isProbe,
       shortcuts: this.#experience?.shortcutsFor(candidate),
       isConfirmed: (finding) => this.#findings.causeOf(finding, routes)?.finding.title === finding.title,
-      knownReads: [...new Set(this.#script.flatMap(({ reads }) => reads))],
+      knownReads: this.#replay.reads,
+      data: this.#cursor.dataOf(candidate),
     };
     let { result, doubt, level, serialShapes } = await this.#decide(task, signal);
     // An earlier race may have ended a session or reached a rate limit.
@@ -153,12 +160,14 @@ export class Audit {
     }
     if (result.findings.length === 0) this.#durationsMs.push(1000 * result.seconds);
     if (doubt === undefined || doubt instanceof Postponed || level !== 'plain') this.#experience?.add(candidate, level);
-    if (result.restarts && level === 'stronger') this.#cursor.ignoresMemory = false;
+    const hasRestarted = result.restarts && level === 'stronger';
+    if (hasRestarted && doubt instanceof Unrepeatable && doubt.evidence) this.#incurable.add(doubt.message);
+    else if (hasRestarted && task.data === undefined) this.#cursor.ignoresMemory = false;
     if (doubt instanceof Postponed) return this.#insert({ ...candidate, isProbe: false });
     if (doubt instanceof NothingToRace && !isAlone && !(doubt.isError && this.#hadSucceeded(candidate, doubt)))
       return this.#skip(candidate, doubt);
     // Its requests may still be running.
-    if (doubt !== undefined) this.#cursor.invalidate();
+    if (doubt !== undefined && !this.#incurable.has(doubt.message)) this.#cursor.invalidate();
     if (doubt !== undefined && isAlone) this.#queue = postponing(candidate.position, this.#queue);
     if (isAlone && result.verdict === 'pass') this.#noteStrayWrites(candidate, serialShapes);
     this.#summary.addDetails(result, routes);
@@ -180,6 +189,7 @@ export class Audit {
     return {
       lateMs: Math.max(...candidate.requests.map((at) => this.#script[at]!.lateMs)),
       ignoresMemory: this.#cursor.mayKeepProcesses,
+      incurable: this.#incurable,
       repeatsSetup: this.#experience?.hasNeeded('setup', candidate) === true,
     };
   }
@@ -213,39 +223,58 @@ export class Audit {
     const orders = found.findings.map(({ order }) => order);
     const needsReads = found.findings.some(({ sections }) => sections.some(({ title }) => title === laterReadsTitle));
     const reads = needsReads ? laterReadsOf(this.#script, candidate) : [];
-    const entries = setupsOf(this.#script, this.#cursor.sent, [...candidate.requests, ...reads]).map((setup) => ({
+    const entries = this.#startsOf(candidate, reads).map(({ rows, setup = [] }) => ({
+      ...(rows && { rows }),
       ...(setup.length > 0 && { setup }),
       ...this.#entryOf(candidate, reads),
       ...(found.restarts && { restart: true }),
     }));
-    return this.#findings.confirm(found, {
-      routes: this.#routesOf(candidate),
-      entries,
-      signal,
-      run: (name, entry) => {
-        const isLongest = entry.setup === entries.at(-1)!.setup;
-        const task: RaceTask = {
-          race: this.#plan.client.race(name, entry),
-          orders,
-          isConfirmed: ({ title }) => found.findings.some((one) => one.title === title),
-          // A longer setup is better than one that needs a restart for every execution.
-          hints: { ...this.#hintsFor(candidate), repeatsSetup: false, isTrial: !isLongest && level === 'plain' },
-          shortcuts: this.#experience?.shortcutsFor(candidate),
-        };
-        return this.#runEntry(task, isLongest, signal);
+    const tests = new Set(candidate.requests.flatMap((at) => this.#script[at]!.test ?? []));
+    const names = Array.from(tests, (test) => this.#plan.client.redactor.excerpt(test));
+    return this.#findings.confirm(
+      { ...found, ...(names.length > 0 && { tests: names }) },
+      {
+        routes: this.#routesOf(candidate),
+        entries,
+        signal,
+        run: (name, entry) => {
+          const isLongest = entry.setup === entries.at(-1)!.setup && entry.rows === entries.at(-1)!.rows;
+          const task: RaceTask = {
+            race: this.#plan.client.race(name, entry),
+            orders,
+            isConfirmed: ({ title }) => found.findings.some((one) => one.title === title),
+            // A longer setup is better than one that needs a restart for every execution.
+            hints: { ...this.#hintsFor(candidate), repeatsSetup: false, isTrial: !isLongest && level === 'plain' },
+            shortcuts: this.#experience?.shortcutsFor(candidate),
+          };
+          return this.#runEntry(task, isLongest, signal);
+        },
       },
-    });
+    );
+  }
+
+  /** The ways in which a saved entry can reach the state of the race, shortest first. */
+  #startsOf({ position, requests }: Candidate, reads: readonly number[]): Pick<RaceEntry, 'rows' | 'setup'>[] {
+    const { sent } = this.#cursor;
+    const setups = setupsOf(this.#script, sent, [...requests, ...reads]);
+    const { start } = this.#script[position]!;
+    if (start === undefined) return setups.map((setup) => ({ setup }));
+    const involved = [...sent, ...requests, ...reads].map((at) => this.#script[at]!);
+    const choices = rowsFor(involved, start.state, this.#options.testbed, this.#plan.client);
+    return choices.map((rows) => ({ rows, setup: setups.at(-1)! }));
   }
 
   async #runEntry(task: RaceTask, isLastChance: boolean, signal: AbortSignal): Promise<RaceVerdict> {
     const cursor = this.#cursor;
     cursor.leave();
-    if (cursor.mayKeepProcesses) {
+    // A cache could make up for a row that the entry lacks.
+    if (cursor.mayKeepProcesses && task.race.rows === undefined) {
       const { result, doubt } = await this.#decide({ ...task, enter: () => cursor.setUp(task.race) }, signal);
       if (doubt !== undefined && !(doubt instanceof NothingToRace || doubt instanceof Unrepeatable))
         cursor.invalidate();
       if (result.findings.length > 0 || !isLastChance) return result;
     }
+    if (task.race.rows !== undefined) cursor.invalidate();
     return (await this.#decide({ ...task, hints: { ...task.hints, ignoresMemory: false } }, signal)).result;
   }
 
@@ -281,6 +310,7 @@ export class Audit {
       concurrent: requests.map((at, lane) => ({ ...labels[lane], ...unnamed(at) })),
       ...(reads.length > 0 && { reads: reads.map(unnamed) }),
       ...(!this.#options.settings.strict && { lenient: true }),
+      ...(this.#replay.blockOutside && { blockOutside: true }),
       ...(ignore.length > 0 && { ignore }),
       ...(accept.length > 0 && { accept }),
     };

@@ -1,5 +1,7 @@
 /** Chooses the races of a recording, and their order. */
+
 import { type SurveyedRequest, sharedRows } from './survey.ts';
+import { areRelated } from './tests/states.ts';
 
 /** A state of the application: after the requests before `position`, and then `early`. */
 export interface Start {
@@ -39,13 +41,19 @@ export function candidatesOf(script: readonly SurveyedRequest[], withFaults: boo
   const [writers, users] = [new Latest(), new Latest()];
   const common = commonTables(script);
   function offer(candidate: Candidate, requests = candidate.requests): void {
-    const key = `${candidate.isChained} ${new Set(requests).size} ${requests.map((at) => shapes.get(script[at]!.shape)).sort()}`;
+    const isCopied = script[requests.at(-1)!]!.copyOf !== undefined;
+    const key = `${candidate.isChained} ${isCopied} ${new Set(requests).size} ${requests.map((at) => shapes.get(script[at]!.shape)).sort()}`;
     if (!offers.has(key)) offers.set(key, []);
     offers.get(key)!.push(candidate);
   }
   for (const [at, request] of script.entries()) {
     const { kind, writes, readsFirst, failure, footprint, shape } = request;
-    if (failure !== undefined || request.status === undefined) continue;
+    if (failure !== undefined || request.status === undefined || request.isPreparation) continue;
+    if (request.copyOf !== undefined) {
+      const pair = writes ? pairOf(script, request.copyOf, at, common) : undefined;
+      if (pair !== undefined) offer(pair);
+      continue;
+    }
     if (writes && kind === 'ok') {
       offer({ position: at, early: [], requests: [at, at], rank: readsFirst ? ranks.likely : ranks.mutual });
       if (withFaults || request.causesWork)
@@ -105,8 +113,8 @@ export function fallbackOf(
   script: readonly SurveyedRequest[],
   { requests, position, rank, isChained, substitutes: [next, ...substitutes] = [] }: Candidate,
 ): Candidate | undefined {
-  if (isChained) return undefined;
   const later = requests.at(-1)!;
+  if (isChained || script[later]!.copyOf !== undefined) return undefined;
   if (position === later || script[later]!.kind !== 'ok') return next && { ...next, substitutes };
   return { requests, position: later, early: [], rank: rank + 1 };
 }
@@ -134,7 +142,7 @@ function pairOf(
 ): Candidate | undefined {
   const [a, b] = [script[first]!, script[second]!];
   const rank = rankOf(a, b, common);
-  if (rank === undefined) return undefined;
+  if (rank === undefined || rank > maxRankOf(a, b)) return undefined;
   // The same request has behaved differently, so the state before the first one is on a boundary.
   if (sentBy(a) === sentBy(b))
     return a.shape !== b.shape && a.writes && a.kind === 'ok'
@@ -150,6 +158,13 @@ function pairOf(
   early.delete(second);
   const pair = { requests: [first, second], position: first, early: [...early].sort((x, y) => x - y), rank };
   return early.has(first) || early.size > maxEarly ? fallbackOf(script, pair) : pair;
+}
+
+/** Tests that share their fixtures would otherwise give a pair for almost any two routes. */
+function maxRankOf(a: SurveyedRequest, b: SurveyedRequest): number {
+  const testOf = ({ start, test }: SurveyedRequest): string => `${start?.state.epoch} ${test?.replace(/:\d+$/, '')}`;
+  if (testOf(a) === testOf(b)) return Infinity;
+  return areRelated(a.start?.state, b.start?.state) ? ranks.mutual : -Infinity;
 }
 
 function canChain(script: readonly SurveyedRequest[], first: number, second: number): boolean {

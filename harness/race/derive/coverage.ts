@@ -35,6 +35,17 @@ export class Coverage {
     }
   }
 
+  /** `idle` is the reason if it gets no race. */
+  addRoute(route: string, requests: number, idle: string): void {
+    this.#row(route).requests = requests;
+    this.#idle.set(route, idle);
+  }
+
+  addLost(route: string, why: string): void {
+    this.#row(route).why ??= why;
+    this.lost++;
+  }
+
   /** `why` is set if the race was not decided. */
   addRace(routes: readonly string[], why?: string): void {
     const count = why === undefined ? 'explored' : 'unexplored';

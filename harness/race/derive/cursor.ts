@@ -3,7 +3,7 @@ import type { StateReaders } from '../../../system-under-test/contract/applicati
 import type { PreparedRace, Race, RaceClient } from '../../../system-under-test/contract/race.ts';
 import { EnvironmentError } from '../../support/errors.ts';
 import { NothingToRace, Undecided } from '../errors.ts';
-import type { Testbed } from '../testbed.ts';
+import type { SystemData, Testbed } from '../testbed.ts';
 import type { Candidate, Start } from './candidates.ts';
 import { isSafeMethod } from './recording.ts';
 import { undecided } from './source.ts';
@@ -27,12 +27,14 @@ export class Cursor {
   #position = 0;
   /** Of the processes that hold this state. Undefined if the checkpoint does not. */
   #incarnation: number | undefined;
+  #generation: number | undefined;
   #canRewind = true;
   #needsRestart = false;
   #hasFailedEarly = false;
 
   constructor(script: readonly SurveyedRequest[], testbed: Testbed, client: RaceClient, signal: AbortSignal) {
     this.#script = script;
+    this.#generation = script.at(-1)?.start?.generation;
     this.#testbed = testbed;
     this.#client = client;
     this.#signal = signal;
@@ -43,19 +45,27 @@ export class Cursor {
     const { position, early, requests } = candidate;
     const testbed = this.#testbed;
     await testbed.startKilled();
+    const generation = this.#script[position]!.start?.generation;
+    if (generation !== this.#generation) this.invalidate();
+    this.#generation = generation;
     const isAhead =
       this.#incarnation === testbed.incarnation &&
-      position >= this.#position &&
+      (position === this.#position || (position > this.#position && this.dataOf(candidate) === undefined)) &&
       !requests.some((at) => this.#early.has(at));
     if (isAhead && position === this.#position && early.length === 0) return testbed.restore();
     const keepsProcesses = isAhead || (this.ignoresMemory && !this.#needsRestart);
     this.invalidate();
     if (!(keepsProcesses && (await this.#moveInPlace(candidate, isAhead))))
-      await testbed.reset((http) => this.replay(candidate, http));
+      await testbed.reset((http) => this.replay(candidate, http), 'new', this.dataOf(candidate));
     this.#needsRestart = false;
     await testbed.checkpoint();
     this.#incarnation = testbed.incarnation;
     if (this.#hasFailedEarly) throw new NothingToRace('a request that it needs cannot be sent earlier');
+  }
+
+  /** What must be loaded before `replay`. */
+  dataOf({ position }: Start): SystemData | undefined {
+    return this.#script[position]!.start?.state.data;
   }
 
   /** For another setup than the script. A shorter one may lack a request that changed only the application's memory. */
@@ -68,7 +78,7 @@ export class Cursor {
   /** Makes the state after the race's own setup the checkpoint, on the same processes. @throws Undecided */
   async setUp(race: Race): Promise<PreparedRace> {
     const refused = ({ message }: Error): Promise<never> => Promise.reject(new NothingToRace(message));
-    const prepared = await this.#testbed.reset((http) => race.setUp(http).catch(refused), 'same');
+    const prepared = await this.#testbed.reset((http) => race.setUp(http).catch(refused), 'same', await race.rows?.());
     await this.#testbed.checkpoint();
     return prepared;
   }
@@ -92,9 +102,11 @@ export class Cursor {
   async #sendFromStart(start: Start, http: Http): Promise<number[]> {
     this.#incarnation = undefined;
     this.sent = [];
-    this.#position = 0;
+    const recorded = this.#script[start.position]!.start;
+    this.#position = recorded?.at ?? 0;
     this.#early.clear();
-    await this.#client.begin(http).catch(undecided('the setup failed: '));
+    if (recorded !== undefined) this.#client.forget();
+    else await this.#client.begin(http).catch(undecided('the setup failed: '));
     return this.#sendUpTo(start, http);
   }
 
@@ -104,7 +116,7 @@ export class Cursor {
     try {
       const differing = isAhead
         ? await this.#testbed.advance((http) => this.#sendUpTo(start, http))
-        : await this.#testbed.reset((http) => this.#sendFromStart(start, http), 'same');
+        : await this.#testbed.reset((http) => this.#sendFromStart(start, http), 'same', this.dataOf(start));
       return differing.every((at) => this.unreliable.has(at));
     } catch (error) {
       if (error instanceof Undecided) return false;

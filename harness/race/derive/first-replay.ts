@@ -7,51 +7,108 @@ import { counted } from '../../support/format.ts';
 import type { DecideOptions } from '../decide.ts';
 import { Undecided } from '../errors.ts';
 import { withMissingWrites } from './divergence.ts';
+import { scriptWithCopies, surveyedCopies } from './other-users.ts';
 import type { Recording } from './recording.ts';
-import { type ScriptedRequest, scriptOf } from './script.ts';
-import { record, type Source } from './source.ts';
+import type { ScriptedRequest } from './script.ts';
+import { type AuditOptions, record, type Source } from './source.ts';
 import type { Summary } from './summary.ts';
 import { type SurveyedRequest, type SurveyOptions, survey } from './survey.ts';
+import { summarize } from './tests/replay-summary.ts';
+import { StateReplay } from './tests/state-replay.ts';
 
-export interface Replay {
+interface Replay {
   readonly script: readonly SurveyedRequest[];
   /** Processes that had already served the requests did the same again, so the data can be reset without a restart. */
   readonly ignoresMemory: boolean;
 }
 
+export interface FirstReplay extends Replay {
+  /** The tables and keys that any recorded request reads. */
+  readonly reads: readonly string[];
+  /** The tests may have mocked the outside calls that a replay would make. */
+  readonly blockOutside: boolean;
+}
+
+type Checked = Replay & { readonly ownCrashes: readonly Crash[] };
+
 /** @throws Undecided */
 export async function recordAndReplay(
   { source, client }: { readonly source: Source; readonly client: RaceClient },
-  options: DecideOptions,
-  { coverage, notes, doubts }: Summary,
-): Promise<Replay> {
+  options: AuditOptions,
+  summary: Summary,
+): Promise<FirstReplay> {
   const { testbed, signal, onProgress } = options;
+  const { notes, doubts } = summary;
   signal.throwIfAborted();
   onProgress('');
   // From here on, the application shows more than its idle work.
   testbed.traffic.forgetBackground();
-  const recording = await record(source, testbed, client, signal);
+  const recording = await record(source, client, options);
   for (const note of recording.notes) notes.add(note);
   if (recording.omitted > 0)
     notes.add(`left out ${counted(recording.omitted, 'request')} for images, scripts, styles or OPTIONS`);
   if (recording.doubt !== undefined) doubts.push(recording.doubt);
-  const script = scriptOf(recording.exchanges.splice(0), client);
+  const context = { source, recording, client, options, summary };
+  const needsStates = recording.isInProcess || recording.hasDirectWrites;
+  const { script, ignoresMemory, ownCrashes } = needsStates ? (await fromStates(context))! : await inSequence(context);
+  for (const { node, how } of testbed.crashes.filter((crash) => !ownCrashes.includes(crash)).slice(0, 1))
+    doubts.push(`${node} terminated with ${how} without any concurrency`);
+  for (const { message } of testbed.takeFailedAssertions())
+    doubts.push(`the assertion "${message}" failed without any concurrency`);
+  const unselected = recording.exchanges.splice(0).filter(() => script[0]?.start !== undefined);
+  const reads = new Set([
+    ...script.flatMap((request) => request.reads),
+    ...unselected.flatMap(({ observation }) => [...observation!.reads]),
+  ]);
+  return { script, ignoresMemory, reads: [...reads], blockOutside: recording.isInProcess };
+}
+
+interface Context {
+  readonly source: Source;
+  readonly recording: Recording;
+  readonly client: RaceClient;
+  readonly options: DecideOptions;
+  readonly summary: Summary;
+}
+
+/** Resolves to undefined if more than `maxLost` kinds of write cannot be replayed. */
+async function fromStates(
+  { recording, client, options, summary }: Context,
+  maxLost = Infinity,
+): Promise<Checked | undefined> {
+  const replay = new StateReplay(recording.exchanges, client, options);
+  await replay.run();
+  if (replay.lost.length > maxLost) return undefined;
+  summarize(replay, recording, summary);
+  return { script: replay.script, ignoresMemory: options.settings.reduces, ownCrashes: [] };
+}
+
+/** Sends all requests again, with the values of the new responses. A finding then needs no rows. */
+async function inSequence(context: Context): Promise<Checked> {
+  const { source, recording, client, options } = context;
+  const { coverage, notes } = context.summary;
+  const { script, copies } = scriptWithCopies(recording.exchanges, client);
   // The other sources have the same ids in the replay.
   for (const { route, ambiguous } of source.kind === 'har' ? script : [])
     for (const field of ambiguous)
       notes.add(`${route}: '${field}' was sent unchanged, although it equals a recorded id`);
   const replay = await surveyOf(script, recording, client, options);
   const { script: checked, others } = withMissingWrites(replay.script, recording.writes);
+  // No response had the value, as with a code that was mailed. The recorded data may have it.
+  const isLost = checked.some(
+    ({ failure }, at) => failure !== undefined && recording.exchanges[at]?.observation?.changes.size,
+  );
+  const hasStates = recording.exchanges.every(
+    ({ observation }) => observation && !(observation.state instanceof Error),
+  );
+  const better = isLost && hasStates ? await fromStates(context, 0) : undefined;
+  if (better !== undefined) return { ...better, ownCrashes: replay.ownCrashes };
   if (others.length > 0)
     notes.add(
       `not explored: a write that only the recording had, perhaps from a timer, ${client.redactor.excerpt(others[0])}${others.length > 1 ? `, and ${counted(others.length - 1, 'other write')}` : ''}`,
     );
-  for (const { node, how } of testbed.crashes.filter((crash) => !replay.ownCrashes.includes(crash)).slice(0, 1))
-    doubts.push(`${node} terminated with ${how} without any concurrency`);
-  for (const { message } of testbed.takeFailedAssertions())
-    doubts.push(`the assertion "${message}" failed without any concurrency`);
   coverage.addRequests(checked, recording.leftOut);
-  return { script: checked, ignoresMemory: replay.ignoresMemory };
+  return { ...replay, script: [...checked, ...surveyedCopies(checked, copies)] };
 }
 
 const writesOf = ({ statements }: SurveyedRequest): string[] =>
@@ -68,7 +125,7 @@ async function surveyOf(
   recording: Recording,
   client: RaceClient,
   { testbed, settings, signal, onProgress }: DecideOptions,
-): Promise<Replay & { readonly ownCrashes: readonly Crash[] }> {
+): Promise<Checked> {
   function onRequest(at: number): void {
     signal.throwIfAborted();
     onProgress(`replaying request ${at + 1} of ${script.length}`);

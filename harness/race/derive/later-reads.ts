@@ -10,9 +10,11 @@ export function laterReadsOf(script: readonly SurveyedRequest[], { requests, pos
   const writingRoutes = new Set(script.filter(({ writes }) => writes).map(({ route }) => route));
   const sentBy = (at: number): string => JSON.stringify({ ...script[at]!.entry, name: undefined });
   const usable = [...script.keys()].filter((at) => {
-    const { kind, entry, route, needs, footprint } = script[at]!;
+    const { kind, entry, route, needs, footprint, start, isPreparation } = script[at]!;
     return (
       kind === 'ok' &&
+      !isPreparation &&
+      (start === undefined || (start.at === at && start.state.epoch === script[position]!.start!.state.epoch)) &&
       (isSafeMethod(entry.method) || !writingRoutes.has(route)) &&
       needs.every((needed) => needed < position || early.includes(needed)) &&
       requests.some((racing) => script[racing]!.footprint.conflictsWith(footprint))

@@ -1,4 +1,5 @@
 /** A reverse proxy that records. It forwards one request at a time, so that the recorded order is the order of effects. */
+
 import { once } from 'node:events';
 import {
   createServer,
@@ -13,15 +14,24 @@ import { pipeline } from 'node:stream/promises';
 import { setTimeout as wait } from 'node:timers/promises';
 import { decompressed, maxResponseBytes } from '../../client/response-body.ts';
 import { isSafeMethod, type RawRequest, type RawResponse, Recording } from './recording.ts';
+import type { Observation } from './tests/observation.ts';
 
 /** A long poll may be waiting for the next request. */
 const maxTurnMs = 2000;
 
+interface ProxyOptions {
+  readonly recording?: Recording;
+  /** Before each request is forwarded. */
+  begin?(): Promise<Observation>;
+  /** After each response. Throws to end the recording. */
+  check?(): void;
+}
+
 export class RecordingProxy {
-  readonly recording = new Recording();
+  readonly recording: Recording;
   /** Aborted if the recording cannot go on. */
   readonly failure = new AbortController();
-  readonly #check: (() => void) | undefined;
+  readonly #options: ProxyOptions;
   readonly #target: string;
   readonly #server = createServer();
   readonly #sockets = new Set<Duplex>();
@@ -29,9 +39,9 @@ export class RecordingProxy {
   #turn: Promise<unknown> = Promise.resolve();
 
   /** `target` is the application's host and port. */
-  /** `check` is called after each response, and throws to end the recording. */
-  constructor(target: string, check?: () => void) {
-    this.#check = check;
+  constructor(target: string, options: ProxyOptions = {}) {
+    this.recording = options.recording ?? new Recording();
+    this.#options = options;
     this.#target = target;
     this.#server.on('connection', (socket) =>
       this.#sockets.add(socket.once('close', () => this.#sockets.delete(socket))),
@@ -58,10 +68,11 @@ export class RecordingProxy {
 
   async #serve(incoming: IncomingMessage, outgoing: ServerResponse): Promise<void> {
     const request = requestOf(incoming, await beginningOf(incoming));
-    this.#turn = this.#turn.then(() => {
+    this.#turn = this.#turn.then(async () => {
+      const observation = await this.#options.begin?.().catch((error: unknown) => void this.failure.abort(error));
       const done = this.#forward(request, incoming, outgoing)
         .catch(() => void outgoing.destroy())
-        .then((response) => this.#record(request, response));
+        .then((response) => this.#record(request, response, observation));
       return Promise.race([done, wait(maxTurnMs, undefined, { ref: false })]);
     });
   }
@@ -114,6 +125,7 @@ export class RecordingProxy {
   }
 
   #tunnel(incoming: IncomingMessage, client: Duplex, head: Buffer): void {
+    this.#options.begin?.().catch((error: unknown) => this.failure.abort(error));
     this.#record(requestOf(incoming, undefined), undefined);
     const { hostname, port } = new URL(`http://${this.#target}`);
     const headers = { ...rewritten(incoming.headers, this.#host, this.#target, []), connection: 'upgrade' };
@@ -124,10 +136,10 @@ export class RecordingProxy {
     void pipeline(client, server, client).catch(() => undefined);
   }
 
-  #record(request: RawRequest, response: RawResponse | undefined): void {
+  #record(request: RawRequest, response: RawResponse | undefined, observation?: Observation): void {
     try {
-      this.recording.add(`http://${this.#host}`, request, response);
-      this.#check?.();
+      this.recording.add(`http://${this.#host}`, request, response, undefined, observation);
+      this.#options.check?.();
     } catch (error) {
       this.failure.abort(error);
     }

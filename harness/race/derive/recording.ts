@@ -1,4 +1,5 @@
 /** The HTTP traffic of sequential tests or of a browser. It has credentials, and so stays in memory. */
+
 import { isUtf8 } from 'node:buffer';
 import { type HttpResponse, methods } from '../../../system-under-test/contract/http.ts';
 import type { Json } from '../../../system-under-test/contract/json.ts';
@@ -8,6 +9,7 @@ import { contentOf, decompressed, tooLarge, UnreadableBody } from '../../client/
 import { UsageError } from '../../support/errors.ts';
 import { count } from '../../support/format.ts';
 import { routeOf } from './routes.ts';
+import type { Observation } from './tests/observation.ts';
 
 export const maxRecordedRequests = 20_000;
 export const maxRecordedBodyBytes = 2 * 2 ** 20;
@@ -36,8 +38,13 @@ const assetType = /^(image|font|audio|video)\/|css|javascript|wasm/;
 
 export const isSafeMethod = (method: string): boolean => method === 'GET' || method === 'HEAD';
 
+export interface RecordedExchange extends HttpExchange {
+  /** Only from a command. */
+  readonly observation?: Observation;
+}
+
 export class Recording {
-  readonly exchanges: HttpExchange[] = [];
+  readonly exchanges: RecordedExchange[] = [];
   /** The requests that cannot be sent again. */
   readonly leftOut: { readonly method: string; readonly path: string; readonly why: string }[] = [];
   readonly notes: string[] = [];
@@ -49,9 +56,20 @@ export class Recording {
   omitted = 0;
   /** Why it may lack requests, which rules out a pass. */
   doubt: string | undefined;
+  /** The command has connected to the run's databases, has written to them, or has served requests itself. */
+  hasDirectAccess = false;
+  hasDirectWrites = false;
+  isInProcess = false;
+  hasParallelWorkers = false;
 
   /** `origin` is the application's, as the client saw it. @throws UsageError beyond the limit */
-  add(origin: string, request: RawRequest, response: RawResponse | undefined, client?: string): void {
+  add(
+    origin: string,
+    request: RawRequest,
+    response: RawResponse | undefined,
+    client?: string,
+    observation?: Observation,
+  ): void {
     const { method, path, body } = request;
     const type = String(response?.headers['content-type']);
     if (method === 'OPTIONS' || (isSafeMethod(method) && assetType.test(type))) {
@@ -64,7 +82,8 @@ export class Recording {
       );
     const known = methods.find((one) => one === method);
     const isLarge = body !== undefined && body.length > maxRecordedBodyBytes;
-    const text = body === undefined || isLarge ? '' : body.toString();
+    const isBinary = body !== undefined && !isUtf8(body);
+    const text = body === undefined || isLarge ? '' : body.toString(isBinary ? 'latin1' : 'utf8');
     const [why] =
       Object.entries({
         'streams are not recorded': request.headers.upgrade !== undefined || type.includes('event-stream'),
@@ -72,9 +91,10 @@ export class Recording {
         'its body is missing': body === undefined,
         [`its body ${overLimit}`]: isLarge,
         [`its body is nested more than ${maxNesting} levels deep (the nesting limit)`]: isJsonNestedTooDeeply(text),
-        'its body is binary': body !== undefined && !isUtf8(body),
+        'its body is binary': isBinary && !/^multipart\//i.test(String(request.headers['content-type'])),
         'it got no response': response === undefined,
       }).find(([, applies]) => applies) ?? [];
+    if (why !== undefined && observation?.isInProcess && observation.changes.size === 0) return;
     if (why !== undefined) this.leftOut.push({ method, path, why });
     else
       this.exchanges.push({
@@ -83,6 +103,7 @@ export class Recording {
           path,
           headers: headersOf(request, origin),
           ...(text !== '' && { text }),
+          ...(isBinary && { encoding: 'latin1' }),
         },
         response: {
           status: response!.status,
@@ -90,6 +111,7 @@ export class Recording {
           body: this.#bodyOf(response!, request),
         },
         client,
+        ...(observation && { observation }),
       });
   }
 

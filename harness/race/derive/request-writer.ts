@@ -76,6 +76,7 @@ export class RequestWriter {
       path,
       ...(headers.length > 0 && { headers: Object.fromEntries(headers) }),
       ...content,
+      ...(request.encoding && { encoding: request.encoding }),
     };
   }
 
@@ -217,7 +218,7 @@ export class RequestWriter {
 }
 
 /** Recorded text stays text: no brace of it opens or closes an expression, and no space around one is trimmed. */
-function template(given: readonly Piece[]): string {
+export function template(given: readonly Piece[]): string {
   const pieces: Piece[] = [];
   for (const piece of given.filter((one) => one !== ''))
     pieces.push(typeof piece === 'string' && typeof pieces.at(-1) === 'string' ? pieces.pop() + piece : piece);

@@ -6,7 +6,7 @@ import type { System } from '../../../system-under-test/contract/system.ts';
 import { writeFileAtomic } from '../../store/atomic-file.ts';
 import { files } from '../../store/names.ts';
 import type { RaceVerdict } from '../../store/race-record.ts';
-import { recordedSecretsOf } from '../../store/race-secrets.ts';
+import { recordedSecretsOf, replayNeeds } from '../../store/race-secrets.ts';
 import { UsageError } from '../../support/errors.ts';
 
 const secretsIn = (results: readonly RaceVerdict[]): string[] => [...recordedSecretsOf(results).keys()];
@@ -38,6 +38,9 @@ export function storedRaces(system: System, results: readonly RaceVerdict[]): Ra
   if (client === undefined) return [];
   const secrets = secretsIn(results);
   const missing = secrets.filter((name) => !process.env[name]);
+  const saved = results.find(({ secretsFile }) => secretsFile !== undefined);
+  if (missing.length > 0 && saved !== undefined)
+    throw new UsageError(`recorded credentials are not in the store; first ${replayNeeds(results).join(', and ')}`);
   if (missing.length > 0)
     throw new UsageError(
       `recorded credentials are not stored; set ${missing.join(', ')} in the environment (${files.savedRaces} shows their requests)`,

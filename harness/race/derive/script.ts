@@ -1,4 +1,5 @@
 /** Turns a recording into requests that can be sent again, although the application then generates other values. */
+
 import type { Json } from '../../../system-under-test/contract/json.ts';
 import type { HttpExchange, RaceClient, RequestEntry } from '../../../system-under-test/contract/race.ts';
 import { CarriedValues, looksGenerated } from './carried-values.ts';
@@ -6,6 +7,15 @@ import { Credentials } from './credentials.ts';
 import { isSafeMethod } from './recording.ts';
 import { RequestWriter } from './request-writer.ts';
 import { namesOfRoute, operationOf, routeOf } from './routes.ts';
+import type { State } from './tests/states.ts';
+
+interface RecordedStart {
+  readonly state: State;
+  /** The first of the requests that follow the load of that data. */
+  readonly at: number;
+  /** Rises whenever a request has needed new processes, because the old ones had cached other data. */
+  readonly generation: number;
+}
 
 export interface ScriptedRequest {
   /** It has a name if a later request uses its response. */
@@ -17,18 +27,27 @@ export interface ScriptedRequest {
   readonly needs: readonly number[];
   /** The fields whose value is sent unchanged, although an earlier response had it as an id. */
   readonly ambiguous: readonly string[];
+  /** Set if it is replayed from the data that it saw. */
+  readonly start?: RecordedStart;
+  /** It is sent only for a later request, as a login is. */
+  readonly isPreparation?: boolean;
+  /** It was not recorded, but repeats this request as another user. */
+  readonly copyOf?: number;
+  readonly test?: string | undefined;
   readonly recorded: { readonly status: number; readonly hasErrors: boolean; readonly redirect?: string };
 }
 
 const identifyingField = /^(id|slug|name|identifier|key|code|sku|handle|login|user_?name)$/i;
 
+/** `first` is the index that the first request gets in a longer script. */
 export function scriptOf(
   exchanges: readonly HttpExchange[],
   client: Pick<RaceClient, 'secrets' | 'addSecret'>,
+  first = 0,
 ): ScriptedRequest[] {
   const carried = new CarriedValues();
   const credentials = new Credentials(client);
-  const owners = new CookieOwners();
+  const owners = new CookieOwners(first);
   const chosenIds = new Set<string>();
   const names: string[] = [];
   const used = new Set<number>();
@@ -41,7 +60,9 @@ export function scriptOf(
     const route = routeOf(exchange.request, isId);
     const words = namesOfRoute(route);
     names.push(
-      setupName === undefined ? `${words[0]?.match(/[a-z]+/i)?.[0] ?? 'page'}_${at - offset + 1}` : `\`${setupName}\``,
+      setupName === undefined
+        ? `${words[0]?.match(/[a-z]+/i)?.[0] ?? 'page'}_${first + at - offset + 1}`
+        : `\`${setupName}\``,
     );
     const { owner, cookies, request } = owners.identify(exchange);
     const writer = new RequestWriter({ carried, credentials, cookies, route: words, nameOf: (from) => names[from]! });
@@ -66,7 +87,7 @@ export function scriptOf(
           route,
           fields: [...new Set(Array.from(writer.fields, (name) => name.replaceAll(/\d+/g, '')))].sort().join(),
         },
-        needs: [...writer.needs].flatMap((from) => (from < offset ? [] : [from - offset])),
+        needs: [...writer.needs].flatMap((from) => (from < offset ? [] : [first + from - offset])),
         ambiguous: ambiguous.filter((field) => !looksGenerated(field)),
         recorded: {
           status: response.status,
@@ -117,6 +138,11 @@ class CookieOwners {
   readonly #owners = new Map<string, Set<string>>();
   /** By client, its latest cookies. */
   readonly #jars = new Map<string, Map<string, string>>();
+  readonly #first: number;
+
+  constructor(first: number) {
+    this.#first = first;
+  }
 
   /** The request keeps only the cookies that no response has set. */
   identify({ request, response, client }: HttpExchange) {
@@ -124,7 +150,8 @@ class CookieOwners {
     const sent = cookie?.split(/;\s*/).filter((pair) => /=./.test(pair) && !cookieAttribute.test(pair)) ?? [];
     const received = [response.headers?.['set-cookie'] ?? []].flat().map((line) => line.split(';')[0]!);
     const [rarest = []] = sent.flatMap((pair) => this.#owners.get(pair) ?? []).sort((a, b) => a.size - b.size);
-    const owner = client ?? [...rarest].at(-1) ?? (received.length > 0 ? `client${this.#jars.size + 1}` : undefined);
+    const owner =
+      client ?? [...rarest].at(-1) ?? (received.length > 0 ? `client${this.#first + this.#jars.size + 1}` : undefined);
     const foreign = sent.filter((pair) => !this.#owners.has(pair)).join('; ');
     const cookies = this.#jars.get(owner!) ?? new Map<string, string>();
     for (const pair of received) this.#owners.set(pair, (this.#owners.get(pair) ?? new Set<string>()).add(owner!));

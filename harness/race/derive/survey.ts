@@ -1,6 +1,7 @@
 /** Sends a script once, and notes what each request reads and writes. */
 
 import type { RaceAnswer, RaceClient } from '../../../system-under-test/contract/race.ts';
+import type { Http } from '../../../system-under-test/define/application/http-session.ts';
 import { dataUseOf } from '../data-use.ts';
 import { Footprint } from '../footprint.ts';
 import type { LateWork } from '../shortcuts.ts';
@@ -58,73 +59,104 @@ export function survey(
   client: RaceClient,
   { processes, wait, onRequest }: SurveyOptions,
 ): Promise<SurveyedRequest[]> {
-  const nodes = [...testbed.servers, ...testbed.helpers, ...testbed.traffic.queues.workers];
-  /** By route. Waiting after every request would take most of the time. */
-  const lateness = new Map<string, number>();
-  /** By client and cookie. */
-  const setters = new Map<string | undefined, Map<string, number>>();
+  const surveyor = new Surveyor(testbed, client, wait);
   const surveyed: SurveyedRequest[] = [];
   return testbed.reset(async (http) => {
     await client.begin(http).catch(undecided('the setup failed: '));
     await testbed.untilIdle();
     for (const [at, request] of script.entries()) {
       onRequest(at);
-      const { entry, route, recorded } = request;
-      const steps: Step[] = [];
-      let lastWriteMs = 0;
-      testbed.traffic.onServed = (step) => {
-        if (!nodes.includes(step.exchange.connection.link.from)) return;
-        steps.push(step);
-        if (step.kind === 'write') lastWriteMs = performance.now();
-      };
-      const { count } = testbed.drain;
-      const answer = await client.send(entry, http);
-      const answeredMs = performance.now();
-      const { length } = steps;
-      const callsBack = testbed.mocks.some(
-        ({ name, hasWebhooks }) => hasWebhooks && steps.some(({ role }) => role === name),
-      );
-      const knownMs = callsBack ? undefined : lateness.get(route);
-      await testbed.untilIdle(at === script.length - 1 ? waitsMs.patient : (knownMs ?? waitsMs[wait]));
-      if (steps.length > length) await testbed.drain.wait();
-      testbed.traffic.onServed = undefined;
-      testbed.requireIntact();
-      const { kind, status, cookies } = answer;
-      const causesWork = callsBack || testbed.drain.count > count;
-      const writesLate = lastWriteMs > answeredMs && !causesWork;
-      const lateMs =
-        callsBack || steps.length > length ? waitsMs.usual + (writesLate ? lastWriteMs - answeredMs : 0) : 0;
-      if (kind === 'ok') lateness.set(route, Math.max(lateMs, lateness.get(route) ?? 0));
-      const own = setters.get(entry.client) ?? new Map<string, number>();
-      // Jobs do not conflict just because they share a queue.
-      const onData = steps.filter(({ queue }) => queue?.use !== 'enqueue' || !queue.isPure || !queue.queue.isDedicated);
-      const access = accessOf(onData);
-      const written = new Set(steps.flatMap((step) => (step.kind === 'write' ? [step.shape] : [])));
-      surveyed.push({
-        ...request,
-        ...access,
-        kind,
-        status,
-        lateMs,
-        late: lateWorkOf(steps.slice(0, length), steps.slice(length), causesWork),
-        writesLate,
-        causesWork,
-        written,
-        writes: written.size > 0,
-        statements: statementsOf(onData),
-        reads: dataUseOf(steps).reads,
-        failure:
-          isSameResponse(recorded, answer) || recorded.status >= 400
-            ? undefined
-            : `recorded with ${recorded.status}${recorded.redirect ? ' to another page' : ''}, but ${String(answer.body).endsWith('has no value') ? 'an earlier response now lacks a value that it needs' : `replayed with ${responseText(answer, client.redactor)}`}`,
-        cookiesFrom: [...new Set(own.values())],
-        setsCookies: cookies.length > 0,
-        shape: [route, request.fields, kind, status, ...decisiveShapes(steps, access.footprint)].join('\n'),
-      });
-      for (const name of cookies) setters.set(entry.client, own.set(name, at));
+      surveyed.push(await surveyor.send(request, at, http, at === script.length - 1));
     }
     return surveyed;
   }, processes);
+}
+
+export class Surveyor {
+  /** By client and cookie, the request that has set it. */
+  readonly setters = new Map<string | undefined, Map<string, number>>();
+  readonly #testbed: Testbed;
+  readonly #client: RaceClient;
+  readonly #waitMs: number;
+  /** By route. Waiting after every request would take most of the time. */
+  readonly #lateness = new Map<string, number>();
+
+  constructor(testbed: Testbed, client: RaceClient, wait: SurveyOptions['wait']) {
+    this.#testbed = testbed;
+    this.#client = client;
+    this.#waitMs = waitsMs[wait];
+  }
+
+  /** `at` is its index in the script. @throws Undecided */
+  async send(request: ScriptedRequest, at: number, http: Http, isLast = false): Promise<SurveyedRequest> {
+    const { entry, route, recorded } = request;
+    const { answer, steps, ...lateWork } = await this.#observe(request, http, isLast);
+    const { kind, status, cookies } = answer;
+    const own = this.setters.get(entry.client) ?? new Map<string, number>();
+    const cookiesFrom = [...new Set(own.values())];
+    for (const name of cookies) this.setters.set(entry.client, own.set(name, at));
+    // Jobs do not conflict just because they share a queue.
+    const onData = steps.filter(({ queue }) => queue?.use !== 'enqueue' || !queue.isPure || !queue.queue.isDedicated);
+    const access = accessOf(onData);
+    const written = new Set(steps.flatMap((step) => (step.kind === 'write' ? [step.shape] : [])));
+    return {
+      ...request,
+      ...access,
+      ...lateWork,
+      kind,
+      status,
+      written,
+      writes: written.size > 0,
+      statements: statementsOf(onData),
+      reads: dataUseOf(steps).reads,
+      failure: failureOf(recorded, answer, this.#client),
+      cookiesFrom,
+      setsCookies: cookies.length > 0,
+      shape: [route, request.fields, kind, status, ...decisiveShapes(steps, access.footprint)].join('\n'),
+    };
+  }
+
+  async #observe({ entry, route }: ScriptedRequest, http: Http, isLast: boolean) {
+    const testbed = this.#testbed;
+    const nodes = [...testbed.servers, ...testbed.helpers, ...testbed.traffic.queues.workers];
+    const steps: Step[] = [];
+    let lastWriteMs = 0;
+    testbed.traffic.onServed = (step) => {
+      if (!nodes.includes(step.exchange.connection.link.from)) return;
+      steps.push(step);
+      if (step.kind === 'write') lastWriteMs = performance.now();
+    };
+    const { count } = testbed.drain;
+    const answer = await this.#client.send(entry, http);
+    const answeredMs = performance.now();
+    const { length } = steps;
+    const callsBack = testbed.mocks.some(
+      ({ name, hasWebhooks }) => hasWebhooks && steps.some(({ role }) => role === name),
+    );
+    const knownMs = callsBack ? undefined : this.#lateness.get(route);
+    await testbed.untilIdle(isLast ? waitsMs.patient : (knownMs ?? this.#waitMs));
+    if (steps.length > length) await testbed.drain.wait();
+    testbed.traffic.onServed = undefined;
+    testbed.requireIntact();
+    const causesWork = callsBack || testbed.drain.count > count;
+    const writesLate = lastWriteMs > answeredMs && !causesWork;
+    const lateMs = callsBack || steps.length > length ? waitsMs.usual + (writesLate ? lastWriteMs - answeredMs : 0) : 0;
+    if (answer.kind === 'ok') this.#lateness.set(route, Math.max(lateMs, this.#lateness.get(route) ?? 0));
+    const late = lateWorkOf(steps.slice(0, length), steps.slice(length), causesWork);
+    return { answer, steps, causesWork, writesLate, lateMs, late };
+  }
+}
+
+function failureOf(
+  recorded: ScriptedRequest['recorded'],
+  answer: RaceAnswer,
+  { redactor }: RaceClient,
+): string | undefined {
+  if (isSameResponse(recorded, answer) || recorded.status >= 400) return undefined;
+  const now = String(answer.body).endsWith('has no value')
+    ? 'an earlier response now lacks a value that it needs'
+    : `replayed with ${responseText(answer, redactor)}`;
+  return `recorded with ${recorded.status}${recorded.redirect ? ' to another page' : ''}, but ${now}`;
 }
 
 function lateWorkOf(early: readonly Step[], late: readonly Step[], causesWork: boolean): LateWork {

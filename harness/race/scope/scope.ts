@@ -49,6 +49,7 @@ export class Scope {
       ...(result.notRaced ?? []),
       ...phrase('files that changed during requests:', list(files?.changed ?? [])),
       ...(await this.#untrackedRoles()).map((role) => `any data in the role ${role}, which has no 'service'`),
+      ...phrase('calls that were blocked, to', list(this.#testbed.outside.takeRefused())),
       ...(outside ?? []).map((server) => `any data in the outside server ${redact(server)}`),
       ...(files?.incomplete ?? []).map(
         (path) => `any other files in ${redact(path)}, which is too large or unreadable`,

@@ -6,6 +6,8 @@ import type { System } from '../../../system-under-test/contract/system.ts';
 import { findNodeProcesses } from '../../support/process-scan.ts';
 import { changedFiles, filesOpenForWriting, isWithin, realPath } from './file-scan.ts';
 
+export type Launch = NodeLaunch & { readonly command: Command };
+
 interface Period {
   readonly startMs: number;
   endMs: number;
@@ -17,9 +19,10 @@ const tickMs = 10;
 export class WrittenFiles {
   /** The system to start. It reports here how each process is launched. */
   readonly system: System;
+  /** By node, the latest start of its local process. */
+  readonly launches = new Map<string, Launch>();
   readonly #store: string;
   readonly #recordsCommand: boolean;
-  readonly #launches = new Map<string, NodeLaunch & { readonly command: Command }>();
   /** Each lasts from a request to the next start of a process, whose files are not those of a request. */
   #periods: Period[] = [];
 
@@ -29,7 +32,7 @@ export class WrittenFiles {
     const { processes } = system;
     const observedCommand = async (launch: NodeLaunch): Promise<Command> => {
       const command = await processes!.command(launch);
-      this.#launches.set(launch.id, { ...launch, command });
+      this.launches.set(launch.id, { ...launch, command });
       const last = this.#periods.at(-1);
       if (last?.endMs === Infinity) last.endMs = Date.now() - tickMs;
       return command;
@@ -44,7 +47,7 @@ export class WrittenFiles {
   /** The changes since the last call, and the directories that were searched in part. Undefined for containers. */
   take(nodes: readonly string[]): { changed: string[]; incomplete: string[] } | undefined {
     const periods = this.#periods.splice(0);
-    const launches = nodes.flatMap((node) => this.#launches.get(node) ?? []);
+    const launches = nodes.flatMap((node) => this.launches.get(node) ?? []);
     if (launches.length === 0) return undefined;
     const real = (paths: readonly string[]): string[] => paths.flatMap((path) => realPath(path) ?? []);
     const { cluster, dataDirectory } = launches[0]!;

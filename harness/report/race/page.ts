@@ -96,7 +96,11 @@ function card(own: Card, cards: readonly Card[]): Content {
   return h('section', { class: `race race-${kind}`, id }, [
     h('h2', null, word, ` ${title}`),
     !result.routes &&
-      h('p', { class: 'race-subject hint' }, [...new Set([subjectOf(result), result.race])].join(' · ')),
+      h(
+        'p',
+        { class: 'race-subject hint' },
+        [...new Set([subjectOf(result), result.race, ...(result.tests ?? [])])].join(' · '),
+      ),
     body,
   ]);
 }

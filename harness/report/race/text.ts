@@ -58,6 +58,7 @@ function findingLines(finding: RaceFinding, result: RaceVerdict, layout: Layout)
     ...(explanation ? [] : ['', ...wrap('  ', summary, layout)]),
     ...evidenceLines(finding, result.requests, layout),
     ...(explanation || remedies.length === 0 ? [] : wrap('  Usual remedies: ', remedies.join('; '), layout)),
+    ...(result.tests ?? []).flatMap((test) => wrap('  From the test: ', test, layout)),
     `  To tolerate it, add to the ${place}:  ${oneLine(text)}`,
     '',
   ];

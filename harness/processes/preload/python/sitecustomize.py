@@ -3,11 +3,53 @@ import os
 import sys
 
 
+class PatchingLoader:
+    def __init__(self, loader, patch):
+        self._loader = loader
+        self._patch = patch
+
+    def __getattr__(self, name):
+        return getattr(self._loader, name)
+
+    def exec_module(self, module):
+        module.__loader__ = module.__spec__.loader = self._loader
+        self._loader.exec_module(module)
+        try:
+            self._patch(module)
+        except Exception:
+            pass  # This version of the module has other names.
+
+
+class PatchingFinder:
+    def __init__(self, patches):
+        self._patches = patches
+        self._searching = set()
+
+    def find_spec(self, name, path=None, target=None):
+        if name not in self._patches or name in self._searching:
+            return None
+        import importlib.util
+
+        self._searching.add(name)
+        try:
+            spec = None if name in sys.modules else importlib.util.find_spec(name)
+        finally:
+            self._searching.discard(name)
+        if spec is not None and hasattr(spec.loader, "exec_module"):
+            spec.loader = PatchingLoader(spec.loader, self._patches[name])
+        return spec
+
+
+def after_import(patches):
+    """Available to hooks. Calls each function with the module of its name, once that has been imported."""
+    sys.meta_path.insert(0, PatchingFinder(patches))
+
+
 def run_hook(path):
     try:
         with open(path, "rb") as source:
             code = compile(source.read(), path, "exec")
-        eval(code, {"__name__": "faultline_hook", "__file__": path})
+        eval(code, {"__name__": "faultline_hook", "__file__": path, "after_import": after_import})
     except Exception:
         pass  # The program must also start on a version that the hook does not support.
 

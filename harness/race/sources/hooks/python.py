@@ -136,41 +136,13 @@ DRIVERS = {
 }
 
 
-class DriverLoader:
-    def __init__(self, loader):
-        self._loader = loader
-
-    def __getattr__(self, name):
-        return getattr(self._loader, name)
-
-    def exec_module(self, module):
-        module.__loader__ = module.__spec__.loader = self._loader
-        self._loader.exec_module(module)
-        for cls, method, describe in DRIVERS.get(module.__name__, []):
-            try:
-                observe(getattr(module, cls), method, describe)
-            except Exception:
-                pass  # This version of the driver has other methods.
-
-
-class DriverFinder:
-    def __init__(self):
-        self._searching = set()
-
-    def find_spec(self, name, path=None, target=None):
-        if name not in DRIVERS or name in self._searching:
-            return None
-        import importlib.util
-
-        self._searching.add(name)
+def observe_driver(module):
+    for cls, method, describe in DRIVERS[module.__name__]:
         try:
-            spec = None if name in sys.modules else importlib.util.find_spec(name)
-        finally:
-            self._searching.discard(name)
-        if spec is not None and hasattr(spec.loader, "exec_module"):
-            spec.loader = DriverLoader(spec.loader)
-        return spec
+            observe(getattr(module, cls), method, describe)
+        except Exception:
+            pass  # This version of the driver has other methods.
 
 
 if sys.version_info >= (3, 6) and sys.implementation.name == "cpython":
-    sys.meta_path.insert(0, DriverFinder())
+    after_import(dict.fromkeys(DRIVERS, observe_driver))

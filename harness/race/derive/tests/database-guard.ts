@@ -1,0 +1,66 @@
+/** Keeps a test command from the developer's databases, whose addresses its env files may have. */
+import { lookup } from 'node:dns/promises';
+import { type Endpoint, serviceRoles, type Topology } from '../../../../system-under-test/contract/topology.ts';
+import { databaseAtPort } from '../../../environments/local/known-databases.ts';
+import { addressOf, isThisHost, listeningDatabases } from '../../../environments/local/outside-connections.ts';
+import { UsageError } from '../../../support/errors.ts';
+import { namesIn } from '../../../support/process-scan.ts';
+import { buildTracer } from '../../../tracer/build.ts';
+import { connectionFilter } from '../../../tracer/network/traced-sockets.ts';
+import { Tracer } from '../../../tracer/tracer.ts';
+import { consent, isOutsideAllowed } from '../../outside-access.ts';
+
+export interface GuardOptions {
+  readonly command: string;
+  readonly topology: Topology;
+  readonly isLocal: boolean;
+  onRefused(error: UsageError): void;
+}
+
+/** Resolves to the tracer that must launch the command, or to the reason that there is none. */
+export async function guardDatabases({
+  command,
+  topology,
+  isLocal,
+  onRefused,
+}: GuardOptions): Promise<Tracer | string> {
+  if (isOutsideAllowed()) return `${consent} is set`;
+  if (!isLocal) return "the run's own may be published on the usual port";
+  if (mayNeedSetuid(command)) return 'it may use sudo or a snap, which cannot be traced';
+  const program = await buildTracer().catch((error: Error) => error);
+  if (program instanceof Error) return program.message;
+  const declared = await declaredServers(topology);
+  // A server that the command starts for itself is not the developer's.
+  const localDatabases = listeningDatabases();
+  function isAllowed(to: Endpoint): boolean {
+    const address = addressOf(to);
+    if (declared.includes(address)) return true;
+    const database = databaseAtPort(to.port) ?? localDatabases.get(isThisHost(to.host) ? to.port : 0);
+    const role = serviceRoles(topology).find(({ service }) => database?.services?.includes(service!.kind));
+    if (role !== undefined)
+      onRefused(
+        new UsageError(
+          `--record: the command was stopped before it connected to the ${database!.title} server at ${address}, which is not the run's; add the variable that the tests read to the environment of '${topology.clientsUse}', with {{urls.${role.name}}}, or set ${consent} if they may change that server`,
+        ),
+      );
+    return role === undefined;
+  }
+  return new Tracer(program, '/', [connectionFilter(isAllowed)]);
+}
+
+/** A traced process gains no privileges. */
+function mayNeedSetuid(command: string): boolean {
+  const words = command.split(/[^\w-]+/);
+  const isUsed = (snap: string): boolean => words.includes(snap) || /^(chromium|firefox|node)$/.test(snap);
+  return process.getuid?.() !== 0 && (words.includes('sudo') || namesIn('/snap/bin').some(isUsed));
+}
+
+async function declaredServers({ roles }: Topology): Promise<string[]> {
+  const addresses: string[] = [];
+  for (const role of roles.filter(({ service, endpoint }) => service === undefined && endpoint !== undefined)) {
+    const { host, port } = await role.endpoint!();
+    for (const { address } of await lookup(host, { all: true }).catch(() => []))
+      addresses.push(addressOf({ host: address, port }));
+  }
+  return addresses;
+}

@@ -1,0 +1,51 @@
+/** The environment of a test command: that of the application, with the tests' own ways to the run's databases. */
+import { preloadVariables } from '../../../processes/preload/preload.ts';
+import type { Launch } from '../../scope/written-files.ts';
+
+export const hooks = {
+  node: 'harness/race/derive/tests/hooks/node.cjs',
+  python: 'harness/race/derive/tests/hooks/python.py',
+  ruby: 'harness/race/derive/tests/hooks/faultline_recorder.rb',
+};
+
+/** The test runner chooses the mode, and the shell the programs. */
+const notPassed = /^((NODE|RAILS|RACK|APP|FLASK)_ENV|DJANGO_SETTINGS_MODULE|NODE_OPTIONS|PATH|HOME|USER|TMPDIR)$/;
+
+/** These runners give each worker its own database. */
+const oneWorker = { PARALLEL_WORKERS: '1', DJANGO_TEST_PROCESSES: '1', PYTEST_XDIST_AUTO_NUM_WORKERS: '1' };
+
+export const serializingFlags =
+  'Jest --runInBand, Vitest --no-file-parallelism, node --test-concurrency=1, pytest -n 0, or Mocha and Django without --parallel';
+
+/** `ports` are by role. */
+export function applicationVariables(launch: Launch, ports: ReadonlyMap<string, number>): Record<string, string> {
+  const replaced = new Map(
+    Array.from(ports, ([role, port]) => [launch.dependencies?.[role]?.[0]?.split(':')[1], port]),
+  );
+  const variables: Record<string, string> = {};
+  for (const [name, value] of Object.entries(launch.command.environment ?? {})) {
+    if (notPassed.test(name) || value === String(launch.clientPort)) continue;
+    variables[name] = value.replaceAll(/\b\d+\b/g, (port) => String(replaced.get(port) ?? port));
+    // An env file does not override them, so its address of the developer's test database is not used.
+    if (variables[name] === value || !/_UR[LI]$/.test(name)) continue;
+    for (const alias of [`TEST_${name}`, `${name}_TEST`, name.replace(/(?=_UR[LI]$)/, '_TEST')])
+      variables[alias] ??= variables[name];
+  }
+  return variables;
+}
+
+/** Without a host, the drivers would use the Unix socket of the developer's server. */
+export const driverDefaults = (kind: string, port: number): Record<string, string> =>
+  ({
+    postgres: { PGHOST: '127.0.0.1', PGPORT: String(port) },
+    mysql: { MYSQL_UNIX_PORT: '/dev/null' },
+  })[kind] ?? {};
+
+export function withHooks(
+  command: string,
+  environment: Record<string, string>,
+  socket: string,
+): Record<string, string> {
+  const preload = preloadVariables(hooks, { words: [command], environment });
+  return { ...oneWorker, ...environment, ...preload, FAULTLINE_RECORDER: socket };
+}

@@ -1,0 +1,63 @@
+// Reports the requests that this process serves. It patches core modules, which the sandboxes of test runners share.
+const { channel } = require('node:diagnostics_channel');
+const { Server } = require('node:http');
+const begin = require('./recorder.cjs');
+
+const maxBytes = 2 * 2 ** 20;
+const seen = new WeakSet();
+
+/** Keeps the beginning of what passes through these methods. */
+function collect(stream, ...methods) {
+  const chunks = [];
+  let length = 0;
+  let depth = 0;
+  for (const method of methods) {
+    const original = stream[method];
+    stream[method] = function (...args) {
+      const [chunk, encoding] = args;
+      if (depth === 0 && length <= maxBytes && (typeof chunk === 'string' || ArrayBuffer.isView(chunk))) {
+        chunks.push(Buffer.from(chunk, typeof encoding === 'string' ? encoding : undefined));
+        length += chunks.at(-1).length;
+      }
+      depth++;
+      try {
+        return original.apply(this, args);
+      } finally {
+        depth--;
+      }
+    };
+  }
+  return () => Buffer.concat(chunks).toString('base64');
+}
+
+async function observe(request, response) {
+  if (seen.has(request)) return;
+  seen.add(request);
+  const body = collect(request, 'push');
+  const responseBody = collect(response, 'write', 'end');
+  const report = await begin({ method: request.method, path: request.url, headers: Object.entries(request.headers) });
+  const { end } = response;
+  response.end = function (...args) {
+    const result = end.apply(this, args);
+    // getHeaders lacks those that were passed to writeHead.
+    const headers = Array.from(String(this._header).matchAll(/^([\w-]+): (.*)/gm), (match) => match.slice(1));
+    report({ body: body(), response: { status: this.statusCode, headers, body: responseBody() } });
+    return result;
+  };
+}
+
+// supertest, and any server that a test starts.
+Server.prototype.emit = function (event, ...args) {
+  const emit = () => Object.getPrototypeOf(Server.prototype).emit.call(this, event, ...args);
+  if (event !== 'request') return emit();
+  void observe(...args).then(emit);
+  return true;
+};
+
+// Fastify's inject opens no socket. The channel is exported, or it could be garbage collected.
+module.exports = channel('fastify.initialization');
+module.exports.subscribe(({ fastify }) =>
+  fastify.addHook('onRequest', (request, reply, next) => void observe(request.raw, reply.raw).then(() => next())),
+);
+
+require('./hono.cjs');

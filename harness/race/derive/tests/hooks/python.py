@@ -1,0 +1,144 @@
+"""Reports the requests that this process serves. docs/reference/test-recording.md describes the protocol."""
+import base64
+import io
+import json
+import os
+import sys
+import threading
+from socket import AF_UNIX, socket
+from urllib.parse import quote
+
+RECORDER = os.environ["FAULTLINE_RECORDER"]
+
+
+def encoded(content):
+    return base64.b64encode(content).decode()
+
+
+def current_test():
+    name = os.environ.get("PYTEST_CURRENT_TEST", "").rsplit(" (", 1)[0]
+    frame = sys._current_frames().get(threading.main_thread().ident)
+    while frame is not None and not name:
+        if frame.f_globals.get("__name__") == "unittest.case" and frame.f_code.co_name == "run":
+            name = frame.f_locals["self"].id()
+        frame = frame.f_back
+    return name or None
+
+
+class Exchange:
+    """Its block starts when the request may run. The block fills in the bodies, the status and the headers."""
+
+    def __init__(self, method, path, query, headers):
+        target = quote(path, safe="/:@!$&'()*+,;=") + ("?" + query if query else "")
+        self.request = {"method": method, "path": target, "headers": list(headers)}
+        self.body = self.content = b""
+        self.status = None
+        self.headers = []
+
+    def __enter__(self):
+        self.socket = socket(AF_UNIX)
+        self.socket.settimeout(None)
+        self.socket.connect(RECORDER)
+        self.send(**self.request, test=current_test(), worker=str(os.getpid()))
+        return self
+
+    def __exit__(self, *_):
+        response = self.status and {"status": self.status, "headers": self.headers, "body": encoded(self.content)}
+        with self.socket:
+            self.send(body=encoded(self.body), response=response)
+
+    def send(self, **message):
+        self.socket.sendall(json.dumps(message, default=str).encode() + b"\n")
+        self.socket.recv(1)
+
+
+def wsgi_exchange(environ, **added):
+    headers = {
+        name.replace("HTTP_", "", 1).replace("_", "-"): value.decode("latin1") if type(value) is bytes else str(value)
+        for name, value in {**environ, **added}.items()
+        if name.startswith(("HTTP_", "CONTENT_"))
+    }
+    path = environ["PATH_INFO"].encode("latin1", "replace")
+    exchange = Exchange(environ["REQUEST_METHOD"], path, environ.get("QUERY_STRING"), headers.items())
+    stream, length = environ["wsgi.input"], str(environ.get("CONTENT_LENGTH"))
+    if length.isdigit():
+        # Django's stream refuses to read more than it has.
+        exchange.body = stream.read() if hasattr(stream, "__len__") else stream.read(int(length))
+        environ["wsgi.input"] = io.BytesIO(exchange.body)
+    return exchange
+
+
+def csrf_headers(environ):
+    """Django's client skips the check against request forgery. An equal cookie and header pass it."""
+    from django.conf import settings
+
+    name, token = settings.CSRF_COOKIE_NAME, "a" * 64
+    others = [one for one in environ.get("HTTP_COOKIE", "").split("; ") if one and not one.startswith(name + "=")]
+    return {"HTTP_COOKIE": "; ".join([*others, f"{name}={token}"]), settings.CSRF_HEADER_NAME: token}
+
+
+def observe_django(module):
+    serve = module.ClientHandler.__call__
+
+    def observed(self, environ):
+        with wsgi_exchange(environ, **({} if self.enforce_csrf_checks else csrf_headers(environ))) as exchange:
+            response = serve(self, environ)
+            cookies = [("set-cookie", cookie.OutputString()) for cookie in response.cookies.values()]
+            exchange.status, exchange.headers = response.status_code, [*response.items(), *cookies]
+            exchange.content = b"" if response.streaming else response.content
+            return response
+
+    module.ClientHandler.__call__ = observed
+
+
+def observe_flask(module):
+    serve = module.Flask.wsgi_app
+
+    def observed(self, environ, start_response):
+        def start(status, headers, *rest):
+            exchange.status, exchange.headers = int(status[:3]), list(headers)
+            return start_response(status, headers, *rest)
+
+        with wsgi_exchange(environ) as exchange:
+            chunks = serve(self, environ, start)
+            if "Content-Length" not in dict(exchange.headers):
+                return chunks  # A stream may never end.
+            exchange.content = b"".join(chunks)
+            getattr(chunks, "close", lambda: None)()
+            return [exchange.content]
+
+    module.Flask.wsgi_app = observed
+
+
+def observe_starlette(module):
+    serve = module.Starlette.__call__
+
+    def decoded(headers):
+        return [(name.decode("latin1"), value.decode("latin1")) for name, value in headers]
+
+    async def observed(self, scope, receive, send):
+        # A mounted application gets a request that has been reported.
+        if scope["type"] != "http" or "app" in scope:
+            return await serve(self, scope, receive, send)
+
+        async def observed_receive():
+            message = await receive()
+            exchange.body += message.get("body", b"")
+            return message
+
+        async def observed_send(message):
+            if message["type"] == "http.response.start":
+                exchange.status, exchange.headers = message["status"], decoded(message.get("headers", []))
+            exchange.content += message.get("body", b"")
+            await send(message)
+
+        query = scope["query_string"].decode("latin1")
+        with Exchange(scope["method"], scope["path"], query, decoded(scope["headers"])) as exchange:
+            await serve(self, scope, observed_receive, observed_send)
+
+    module.Starlette.__call__ = observed
+
+
+after_import(
+    {"django.test.client": observe_django, "flask.app": observe_flask, "starlette.applications": observe_starlette}
+)

@@ -1,0 +1,51 @@
+// Finds the running test of Vitest, Jest, Mocha or node:test.
+const { AsyncResource } = require('node:async_hooks');
+const Module = require('node:module');
+const { relative } = require('node:path');
+const vm = require('node:vm');
+
+/** The file and the title, for the runners that publish neither. */
+let started = [];
+/** Jest, and two pools of Vitest, run each file in a context of its own. */
+let sandboxes = [];
+
+function observe(object, name, onCall) {
+  const original = object[name];
+  object[name] = function (...args) {
+    onCall(this);
+    return original.apply(this, args);
+  };
+}
+
+observe(AsyncResource.prototype, 'runInAsyncScope', (resource) => {
+  if (resource.constructor.name === 'Test') started = [process.argv[1], resource.name];
+});
+
+const compile = Module.prototype._compile;
+Module.prototype._compile = function (...args) {
+  const result = compile.apply(this, args);
+  if (/\/mocha\/lib\/mocha\.c?js$/.test(args[1]) && this.exports.Runnable)
+    observe(this.exports.Runnable.prototype, 'run', (test) => {
+      started = [test.file, test.fullTitle()];
+    });
+  return result;
+};
+
+const { createContext } = vm;
+vm.createContext = (...args) => {
+  const context = createContext(...args);
+  sandboxes = [new WeakRef(context), ...sandboxes.slice(0, 9)];
+  return context;
+};
+
+function testIn(scope) {
+  const vitest = scope?.__vitest_worker__;
+  if (vitest) return [vitest.filepath, vitest.current?.name];
+  const jest = scope?.[Symbol.for('$$jest-matchers-object')]?.state;
+  return jest?.testPath && [jest.testPath, jest.currentTestName];
+}
+
+module.exports = function currentTest() {
+  const [file, title] = [globalThis, ...sandboxes.map((one) => one.deref())].map(testIn).find(Boolean) ?? started;
+  return [file && relative('.', file), title].filter(Boolean).join(' > ') || undefined;
+};

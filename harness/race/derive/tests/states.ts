@@ -1,0 +1,128 @@
+/** Copies the data that a request is about to see. The statements that have passed show what must be read again. */
+import { setTimeout as wait } from 'node:timers/promises';
+import type { ProxiedConnection } from '../../../databases/statements/exchange.ts';
+import {
+  type ContentReader,
+  type Contents,
+  isSameContents,
+  TooManyRows,
+} from '../../../databases/tracking/contents.ts';
+import type { TrackedDatabase } from '../../../databases/tracking/tracked-database.ts';
+import type { Step } from '../../step.ts';
+
+export interface State {
+  /** By role. */
+  readonly data: Readonly<Record<string, Contents>>;
+  /** Rises whenever the tests remove rows by themselves, as between two tests. */
+  readonly epoch: number;
+}
+
+/** Whether the rows that one request refers to are likely to exist for the other. */
+export const areRelated = (a: State | undefined, b: State | undefined): boolean =>
+  a?.epoch === b?.epoch ||
+  Object.entries(a?.data ?? {}).every(([role, contents]) => b !== undefined && isSameContents(contents, b.data[role]!));
+
+interface Database {
+  readonly reader: ContentReader;
+  /** The tables and keys that were written since it was read. */
+  changed: Set<string>;
+  /** By connection, those of its open transaction. The most recent connection is the last. */
+  readonly uncommitted: Map<ProxiedConnection, Set<string>>;
+}
+
+const maxBusyMs = 10_000;
+/** These could do anything as far as a race is concerned, and some frameworks send them for every test. */
+const keepsRows = /^(set constraints|alter table \S+ (en|dis)able trigger)/i;
+
+export class States {
+  readonly #tracked: ReadonlyMap<string, TrackedDatabase>;
+  /** By role and name. */
+  readonly #databases = new Map<string, Database>();
+  /** By role, the name of the database whose tables were used last. Tests often create their own. */
+  readonly #current = new Map<string, string | undefined>();
+  #epoch = 0;
+  #tooLarge: Error | undefined;
+  #reading: Promise<unknown> = Promise.resolve();
+
+  constructor(tracked: ReadonlyMap<string, TrackedDatabase>) {
+    this.#tracked = tracked;
+  }
+
+  /** The application's tables that could not be read in the end, each with the reason. */
+  get unreadable(): [table: string, why: string][] {
+    return [...this.#tracked.keys()].flatMap((role) => [...this.#databaseOf(role).reader.unreadable]);
+  }
+
+  /** `isDirect`: a test has sent it outside any request. */
+  onStep({ role, kind, shape, access, exchange: { connection } }: Step, isDirect: boolean): void {
+    if (!this.#tracked.has(role)) return;
+    const { changed, uncommitted } = this.#databaseOf(role, connection.database);
+    const namesIn = (all: Iterable<string>): string[] => Array.from(all, (name) => name.slice(role.length + 1));
+    if (namesIn(access.reads).some((name) => name !== '*')) this.#current.set(role, connection.database);
+    const open = uncommitted.get(connection) ?? new Set<string>();
+    const written = kind === 'write' && !keepsRows.test(shape) ? namesIn(access.writes) : [];
+    const isEnded = /\brollback\b/i.test(shape) || !connection.isInTransaction;
+    for (const name of [...written, ...(isEnded ? open : [])]) changed.add(name);
+    for (const name of written) open.add(name);
+    if (isDirect && open.size > 0 && /^(rollback|truncate|delete|drop|flush)/i.test(shape)) this.#epoch++;
+    uncommitted.delete(connection);
+    if (connection.isInTransaction && open.size > 0) uncommitted.set(connection, open);
+  }
+
+  onClose(connection: ProxiedConnection): void {
+    for (const { changed, uncommitted } of this.#databases.values()) {
+      for (const name of uncommitted.get(connection) ?? []) changed.add(name);
+      if (uncommitted.delete(connection)) this.#epoch++;
+    }
+  }
+
+  /** `seesTransactions`: the request runs in the test's process, and so probably in its transaction. */
+  capture(seesTransactions: boolean): Promise<State | Error> {
+    return this.#inTurn(async () => {
+      const data: Record<string, Contents> = {};
+      try {
+        for (const role of this.#tooLarge ? [] : this.#tracked.keys())
+          data[role] = await read(this.#databaseOf(role), seesTransactions);
+        return this.#tooLarge ?? { data, epoch: this.#epoch };
+      } catch (error) {
+        if (error instanceof TooManyRows) this.#tooLarge = error;
+        return error as Error;
+      }
+    });
+  }
+
+  disconnect(): Promise<unknown> {
+    return this.#inTurn(() => Promise.all(Array.from(this.#databases.values(), ({ reader }) => reader.disconnect())));
+  }
+
+  #inTurn<Result>(work: () => Promise<Result>): Promise<Result> {
+    const result = this.#reading.then(work);
+    this.#reading = result;
+    return result;
+  }
+
+  #databaseOf(role: string, name = this.#current.get(role)): Database {
+    const key = `${role}/${name}`;
+    if (!this.#databases.has(key)) {
+      const reader = this.#tracked.get(role)!.contents.reader(name);
+      this.#databases.set(key, { reader, changed: new Set(['*']), uncommitted: new Map() });
+    }
+    return this.#databases.get(key)!;
+  }
+}
+
+async function read(database: Database, seesTransactions: boolean): Promise<Contents> {
+  const { reader, uncommitted } = database;
+  for (const endMs = performance.now() + maxBusyMs; performance.now() < endMs; await wait(1)) {
+    const { changed } = database;
+    const open = seesTransactions && [...uncommitted.keys()].findLast(({ protocol }) => protocol !== 'redis');
+    const reading = open ? open.borrow!((query) => reader.read(changed, query)) : reader.read(changed);
+    if (reading === undefined) continue;
+    database.changed = new Set();
+    return reading.catch((error: unknown) => {
+      database.changed.add('*');
+      throw error;
+    });
+  }
+  throw new Error(`the connection with the test's transaction was busy for ${maxBusyMs / 1000} s`);
+}

@@ -1,0 +1,130 @@
+import { once } from 'node:events';
+import { appendFileSync, readFileSync, statSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import { parseEnv } from 'node:util';
+import { execa } from 'execa';
+import { afterAll, afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { race } from '../../../../../harness/api/index.ts';
+import type { RaceVerdict } from '../../../../../harness/store/race-record.ts';
+import { temporaryStore } from '../../../../support/command-line.ts';
+import { canRun } from '../../suite/installed.ts';
+import { groups } from '../../suite/suite.ts';
+import { suite, writeSystem } from './system.ts';
+
+const store = temporaryStore();
+afterAll(store.remove);
+afterEach(() => vi.unstubAllEnvs());
+
+async function audit(record: string, options?: Parameters<typeof writeSystem>[1]) {
+  vi.stubEnv('FAULTLINE_CACHE_DIR', join(store.path, 'cache'));
+  const system = writeSystem(store.path, options);
+  const result = await race({ system, record, store: store.path });
+  const found = [...result.races] as RaceVerdict[];
+  const summary = found.pop()!;
+  return { ...result, system, found, summary, titles: found.map(({ why }) => why) };
+}
+
+async function paymentServer() {
+  const server = createServer((_, response) => response.end()).listen(0, '127.0.0.1');
+  const onConnection = vi.fn();
+  await once(server.on('connection', onConnection), 'listening');
+  onTestFinished(() => void server.close().closeAllConnections());
+  const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  return { address, onConnection, environment: { PAYMENTS_URL: `http://${address}` } };
+}
+
+describe.runIf([groups.traps!, groups['mysql-isolation']!, groups.redis!].every(canRun))("a team's own tests", () => {
+  test.each(['postgres', 'mysql'])('in a transaction on %s lead to an entry with a few rows', async (service) => {
+    const { found, dir, system, explanation } = await audit(suite('in a transaction'), {
+      service,
+      roles: { cache: { service: 'redis' } },
+      environment: { REDIS_URL: '{{urls.cache}}' },
+    });
+    expect(found, explanation).toMatchObject([
+      {
+        why: 'lost update in cards.balance',
+        tests: [expect.stringMatching(/suites\.mjs > in a transaction$/)],
+        entry: {
+          blockOutside: true,
+          rows: { db: { cards: expect.arrayContaining([{ id: '700', balance: '7', likes: '0' }]) } },
+        },
+      },
+    ]);
+    expect(explanation).not.toContain('exit code');
+    expect(Object(found[0]!.entry).rows.db.cards.length).toBeLessThan(4);
+    for (const name of ['races.yaml', 'races.json', 'report.html'])
+      expect(readFileSync(join(dir, name), 'utf8')).not.toContain('minted-0123');
+
+    const secretsFile = found[0]!.secretsFile!;
+    expect(statSync(secretsFile).mode & 0o077).toBe(0);
+    for (const [name, value] of Object.entries(parseEnv(readFileSync(secretsFile, 'utf8')))) vi.stubEnv(name, value);
+    const copy = `${system}.saved.yaml`;
+    for (const path of [system, join(dir, 'races.yaml')]) appendFileSync(copy, readFileSync(path));
+    expect((await race({ system: copy, store: store.path })).races).toMatchObject([{ why: found[0]!.why }]);
+  });
+
+  test('may recreate tables, log in to memory, and use only one of their users', async () => {
+    const { titles, explanation } = await audit(suite('with sessions and users'));
+    expect(titles, explanation).toEqual(['lost update in cards.balance', 'lost update in cards.likes']);
+  });
+
+  test('that mock a call or turn on a feature are no pass, and the call is not made', async () => {
+    const { address, onConnection, environment } = await paymentServer();
+    const options = { environment: { ...environment, PORT: '3000' }, app: { fixedPort: 3000, count: 2 } };
+    const { summary, verdict, explanation } = await audit(suite('with mocks'), options);
+    expect(onConnection).not.toHaveBeenCalled();
+    expect(verdict).toBe('undecided');
+    expect(summary.notes).toContainEqual(expect.stringContaining(`blocked the calls of POST /pay/:id to ${address}`));
+    expect(summary.routes, explanation).toMatchObject([
+      { route: 'POST /upload/:id', explored: 1, why: undefined },
+      { route: 'POST /pay/:id', explored: 0, why: expect.stringContaining('was blocked') },
+      { route: 'POST /flagged/:id', explored: 0, why: 'the replay lacked the recorded update cards' },
+    ]);
+  });
+
+  test('reach a server that the system declares', async () => {
+    const { address, onConnection, environment } = await paymentServer();
+    const { summary } = await audit(suite('with mocks'), { environment, roles: { payments: { address } } });
+    expect(onConnection).toHaveBeenCalled();
+    expect(summary.routes!.find(({ route }) => route === 'POST /pay/:id')!.explored).toBeGreaterThan(0);
+  });
+
+  test('are not replayed without consent where calls cannot be blocked', async () => {
+    const { onConnection, environment } = await paymentServer();
+    vi.stubEnv('FAULTLINE_TRACER', 'off');
+    await expect(audit(suite('with mocks'), { environment })).rejects.toThrow('set FAULTLINE_ALLOW_OUTSIDE=all');
+    expect(onConnection).not.toHaveBeenCalled();
+  });
+
+  test("do not reach the developer's database", async () => {
+    const code = `process.title = 'postgres';
+      const server = net.createServer(() => process.exit(1)).listen(0, '127.0.0.1', () => console.log('' + server.address().port))`;
+    const server = execa(process.execPath, ['-e', code], { reject: false });
+    onTestFinished(() => void server.kill());
+    const address = `127.0.0.1:${String(await once(server.stdout, 'data')).trim()}`;
+    await expect(audit(`DATABASE_URL=postgres://me@${address}/dev ${suite('with a factory')}`)).rejects.toThrow(
+      `stopped before it connected to the PostgreSQL server at ${address}`,
+    );
+    server.kill();
+    expect((await server).signal).toBe('SIGTERM');
+  });
+
+  test.each([
+    ['with a factory', 'lost update in cards.balance'],
+    ['with a mailed code', 'check-then-act in a response'],
+    ['with two users', 'lost update in cards.likes'],
+    ['with a session in memory', 'lost update in cards.balance'],
+  ])('over HTTP %s', async (name, title) => {
+    const { titles, explanation } = await audit(suite(name), { app: { count: 2 } });
+    expect(titles, explanation).toEqual([title]);
+  });
+
+  test.each([
+    ['the database', suite('without a database'), 'may use SQLite or mocks'],
+    ['the hook', `NODE_OPTIONS= ${suite('with mocks')}`, 'replaces NODE_OPTIONS'],
+  ])('that miss %s get an error with the cause', async (_, command, cause) => {
+    await expect(audit(command)).rejects.toThrow(cause);
+  });
+});

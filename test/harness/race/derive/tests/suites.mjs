@@ -1,0 +1,107 @@
+// `node suites.mjs NAME` runs one style of tests for app.mjs.
+import assert from 'node:assert';
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { test } from 'node:test';
+import { connect, createApp, migrate, sessions } from './app.mjs';
+
+const { DATABASE_URL, MAILBOX } = process.env;
+const [, , name, rows = 400, count = 1] = process.argv;
+let origin = process.env.BASE_URL;
+
+async function post(path, token, body) {
+  const headers = token && { authorization: `Bearer ${token}` };
+  const response = await fetch(origin + path, { method: 'POST', headers, body });
+  assert(response.ok, `${path}: ${response.status}`);
+  return response.json().catch(() => undefined);
+}
+
+async function serve(query) {
+  const server = createApp(query, { isTest: true }).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  origin = `http://127.0.0.1:${server.address().port}`;
+}
+
+async function inOwnDatabase() {
+  await (await connect())('create database test_cards');
+  const query = await connect(DATABASE_URL.replace(/\w+(?=\?|$)(?<=\/\w+)/, 'test_cards'), 1);
+  await migrate(query);
+  await query(`insert into cards (balance) values ${Array.from({ length: rows }, () => '(5)')}`);
+  await serve(query);
+  return query;
+}
+
+const suites = {
+  async 'in a transaction'() {
+    const query = await inOwnDatabase();
+    await sessions.set('session:minted-0123456789abcdef', 'alice');
+    for (const route of ['add', 'private']) {
+      await query('begin');
+      await query('insert into cards (id, balance) values (700, $1)', route.length);
+      await post(`/${route}/700`, 'minted-0123456789abcdef');
+      await query('rollback');
+    }
+    assert(!(await query('select id from cards where id = 700')));
+  },
+  async 'with sessions and users'() {
+    const query = await connect();
+    await query('drop table cards');
+    await migrate(query);
+    await serve(query);
+    await query('insert into cards (balance) values (10)');
+    await post('/private/1', (await post('/login')).token);
+    await query("insert into users values ('alice-token-0123'), ('bobby-token-4567')");
+    await post('/like/1', 'alice-token-0123');
+  },
+  async 'with mocks'() {
+    await inOwnDatabase();
+    const form = new FormData();
+    form.set('file', new Blob([Buffer.from([0xff, 0, 0x80])]));
+    await post('/upload/1', undefined, form);
+    await post('/pay/1');
+    await post('/flagged/1');
+  },
+  async 'with a factory'() {
+    const query = await connect();
+    await query('truncate cards');
+    await post(`/spend/${(await query('insert into cards (balance) values (10) returning id')).id}`);
+  },
+  async 'with a mailed code'() {
+    await post('/codes');
+    await post(`/use/${readFileSync(MAILBOX)}`);
+  },
+  async 'with two users'() {
+    const [{ token }] = [await post('/users'), await post('/users')];
+    await post(`/like/${(await post('/cards')).id}`, token);
+  },
+  async 'with a session in memory'() {
+    const { token } = await post('/login');
+    await post(`/private/${(await post('/cards')).id}`, token);
+  },
+  async 'without a database'() {
+    await serve(async () => undefined);
+    await post('/add/1');
+  },
+  async 'for the benchmark'() {
+    const query = await inOwnDatabase();
+    for (const [table, insert] of Object.entries({ users: "values ('alice')", cards: '(balance) values (1)' })) {
+      await post('/');
+      const startMs = performance.now();
+      for (let at = 0; at < count; at++) {
+        await query('begin');
+        await query(`insert into ${table} ${insert}`);
+        await post(table === 'users' ? '/users' : '/add/1');
+        await query('rollback');
+      }
+      console.log(`ms per test: ${(performance.now() - startMs) / count}`);
+    }
+  },
+};
+
+let exitCode = 1;
+await test(name, async () => {
+  await suites[name]();
+  exitCode = 0;
+});
+// The pools stay open.
+setImmediate(() => process.exit(exitCode));
