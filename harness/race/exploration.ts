@@ -246,9 +246,8 @@ export class Exploration {
     const { settings, requests, checkLimits, isSymmetric, enter, restarts, shortcuts, isProbe } = this.#options;
     // Requests on one node also share its memory, which no statement shows. The many races of a recording allow for
     // that only if the memory is seen to matter.
-    const sharesMemory =
-      (enter === undefined || (restarts && (isSymmetric || shortcuts === undefined))) &&
-      new Set(requests.map(({ node }) => node)).size < requests.length;
+    const sharesNode = new Set(requests.map(({ node }) => node)).size < requests.length;
+    const sharesMemory = (enter === undefined || (restarts && (isSymmetric || shortcuts === undefined))) && sharesNode;
     let interleavings = 0;
     const execute = async (prefix: Plan): Promise<Executed['execution']> => {
       if (isProbe && interleavings++ > 0) throw new Postponed('only its likeliest order was tried');
@@ -263,6 +262,7 @@ export class Exploration {
         executed: traces,
         maxTrailingReads: shortcuts && maxTrailingReads,
         isSymmetric,
+        mayShareMemory: sharesNode,
         firstJob: requests.length,
         maxPreemptions: settings.preemptions,
         reducesFrom: !settings.reduces ? Infinity : sharesMemory ? 2 : 1,

@@ -16,6 +16,8 @@ export interface SearchOptions {
   readonly firstJob?: number;
   /** The requests are identical, so it does not matter which one starts. */
   readonly isSymmetric?: boolean | undefined;
+  /** If one request then waits for another outside the database, all orders with one preemption are executed. */
+  readonly mayShareMemory?: boolean;
   /** A heuristic: after its last write, only this many dependent reads of a request are reordered. */
   readonly maxTrailingReads?: number | undefined;
   /** The orders that have already been executed and checked. */
@@ -74,6 +76,11 @@ interface Branch {
 
 export async function search(options: SearchOptions, counts: SearchCounts): Promise<void> {
   const { maxPreemptions, reducesFrom, firstJob = Infinity, executed = [], execute, checkpoint } = options;
+  const showsSharing = (trace: Trace): boolean =>
+    options.mayShareMemory === true && reducesFrom < 2 && waitsOutside(trace, firstJob);
+  const again = (from: number): Promise<void> =>
+    search({ ...options, reducesFrom: from }, Object.assign(counts, new SearchCounts()));
+  if (executed.some(showsSharing)) return again(2);
   const known = executed.flatMap(({ events, sharesConnection }) =>
     sharesConnection ? [] : new KnownTrace(events, options.maxTrailingReads),
   );
@@ -97,8 +104,8 @@ export async function search(options: SearchOptions, counts: SearchCounts): Prom
         const hasJobs = trace.events.some(({ request }) => request >= firstJob);
         const isMispredicted = trace.followed === undefined && isPredicted && !hasJobs;
         const reduces = reducesFrom <= maxPreemptions || (hasJobs && reducesFrom < Infinity);
-        if ((trace.sharesConnection || isMispredicted) && reduces)
-          return search({ ...options, reducesFrom: Infinity }, Object.assign(counts, new SearchCounts()));
+        if ((trace.sharesConnection || isMispredicted) && reduces) return again(Infinity);
+        if (showsSharing(trace)) return again(2);
         if (trace.followed === undefined) counts.diverged++;
         else if (reduces) known.push(new KnownTrace(trace.events, options.maxTrailingReads));
         order = trace;
@@ -123,6 +130,16 @@ export async function search(options: SearchOptions, counts: SearchCounts): Prom
   counts.completed = maxPreemptions;
   counts.hasOmittedReads = counts.skipped > 0 && known.some(({ omitsReads }) => omitsReads);
 }
+
+/** As for the only connection of a pool. The start of a request then decides its place in the queue. */
+const waitsOutside = ({ events }: Trace, firstJob: number): boolean =>
+  events.some(
+    ({ request, isBlocked }, at) =>
+      request < firstJob &&
+      !isBlocked &&
+      !events[at + 1]?.enabled.includes(request) &&
+      events.slice(at + 1).some((later) => later.request === request),
+  );
 
 /** Neighbouring orders tend to be equivalent, so a trace that fits is tried first the next time. */
 function predict(known: KnownTrace[], prefix: Plan): Continuation | undefined {

@@ -123,6 +123,11 @@ const cases = {
       'sent no request to the URL in BASE_URL',
     );
   },
+  async 'requests that queue for the only connection of a pool can still lose an update'() {
+    const record = sequentially(all('pooled?level=none'));
+    const { races, explanation } = await race({ system: systemOf(groups.traps!), record, store: store.path });
+    expect(races[0]!.why, explanation).toBe('lost update in accounts.balance');
+  },
 };
 
 describe.runIf(canRun(groups.traps!))('races from a recording', () => {
