@@ -25,6 +25,7 @@ const benches: ReadonlyMap<string, string> = new Map([
   ['job-races', 'job-races.ts'],
   ['derived-races', 'derived-races.ts'],
   ['audits', 'audits.ts'],
+  ['test-recording', 'test-recording.ts'],
   ['long-recording', 'long-recording/main.ts'],
   ['queue', 'queue.ts'],
   ['report', 'report/main.ts'],

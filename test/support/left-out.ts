@@ -41,6 +41,10 @@ export const leftOut: Readonly<Record<string, readonly RegExp[]>> = {
   // Source lines keep sources/drivers and sources/hooks, which install nothing.
   'sources/libraries': all,
 
+  // A team's own tests keep a transaction on PostgreSQL, both guards, and the hooks that install nothing.
+  'tests/frameworks': [/with packages from npm/, /under unittest/],
+  'tests/own-tests': [/own tests > (?!in a transaction on postgres|that mock a call|do not reach)/],
+
   // Of third-party systems, etcd and Redis remain.
   'plug-in/databases': all,
   'plug-in/etcd': [

@@ -78,6 +78,16 @@ describe('two successes with the data of one', () => {
     expect(specificationOf({ '01': () => both([update]) }).judge(both([update], second)).isLegal).toBe(isLegal);
   });
 
+  test.each([
+    ['GET /', true],
+    ['POST /', false],
+  ])('%s shows a flash message that another request has removed from the session', (request, isLegal) => {
+    const session = { role: 'db', table: 'sessions', before: { data: '{"flash":1}' }, after: { data: '{}' } };
+    const second = { ...ok('saved'), request, writes: ['db/sessions'] };
+    const specification = specificationOf({ '01': () => both([session], { ...ok('nothing'), request }) }, [], true);
+    expect(specification.judge(both([session], second)).isLegal).toBe(isLegal);
+  });
+
   test('a field that varies between serial executions does not hide the others', () => {
     const serial = (run: number) => both([update], ok({ hits: run, won: false }));
     const specification = specificationOf({ '01': serial }, [], true);

@@ -1,7 +1,7 @@
 /** What a request of the tests saw and did in the databases. */
 
+import { createHash } from 'node:crypto';
 import type { Step } from '../../step.ts';
-import { keyOfShapes } from '../parts.ts';
 import type { State } from './states.ts';
 
 const change =
@@ -41,7 +41,7 @@ export class Observation {
     this.hasStatements = true;
     if (kind === 'write') for (const one of changesIn(shape)) this.changes.add(one);
     if ((kind === 'write' || kind === 'lock') && exchange.connection.protocol !== 'redis')
-      this.branch.add(keyOfShapes([shape]));
+      this.branch.add(createHash('sha256').update(shape).digest('base64'));
     if (kind !== 'read' && kind !== 'lock') return;
     for (const name of access.reads) this.reads.add(name);
     for (const { text, parameters } of this.lookups.size < maxLookups ? exchange.statements : [])

@@ -172,3 +172,8 @@ test.each([
   const { roles } = await initialized({ ...knexProject(), ...files });
   expect(roles.worker?.command).toEqual(command);
 });
+
+test('a flag is not taken for the name of a database', async () => {
+  const { roles } = await initialized({ ...knexProject(), '.env.example': 'ALLOW_RESET_DATABASE=0' });
+  expect(roles.migrate!.environment).toEqual(url);
+});

@@ -298,6 +298,35 @@ async function testOwnServer(
   await app('insert into audited (a, b) values (9, 1)');
   expect(await app('select b from audited where a = 9')).toEqual([{ b: kind === 'mysql' ? '3' : '2' }]);
 
+  // Copies can be loaded in any order, also as named rows, and are then the state that a restore returns to.
+  const copier = database.contents.reader(undefined);
+  // In MySQL, `other` is a second database, which is not copied.
+  const copied = async () => (await dump()).filter(({ label }) => kind === 'postgres' || !label.startsWith('other.'));
+  const copies = [];
+  for (let round = 0; round < 3; round++) {
+    await change(25);
+    if (round > 0) await reader(`insert into audit (a, b) values ${Array.from({ length: 400 }, () => '(1, 1)')}`);
+    copies.unshift({ contents: await copier.read(new Set(['*'])), expected: await copied() });
+  }
+  await copier.disconnect();
+  const { contents: smallest, expected: ofSmallest } = copies.at(-1)!;
+  const named = Array.from(smallest, ([table, buckets]) => [
+    table,
+    buckets.flat().map((image) => database.contents.namedRow(table, image)),
+  ]);
+  for (const { contents, expected } of [{ contents: Object.fromEntries(named), expected: ofSmallest }, ...copies]) {
+    await database.reset(contents);
+    await database.checkpoint();
+    await change(25);
+    await database.restore();
+    expect(await copied()).toEqual(expected);
+  }
+  await expect(database.reset({ parnet: [] })).rejects.toThrow(/parnet.*parent/);
+  await expect(database.reset({ parent: [{ bb: 1 }] })).rejects.toThrow('bb');
+  await database.reset();
+  expect(await dump()).toEqual(initial);
+  await app('insert into audited (a, b) values (9, 1)');
+
   const writes = (text: string) => database.accessOf({ text, parameters: [] }).writes.toSorted();
   expect(writes('delete from parent')).toEqual(['child', 'grandchild', 'keyless', 'parent']);
   expect(writes('insert into audited values (1, 1)')).toEqual(['*']);
