@@ -95,5 +95,6 @@ if (process.argv[1] === import.meta.filename) {
   createApp(query).listen(PORT, '127.0.0.1');
   // As an ORM that synchronizes its schema in the background.
   await wait(300);
-  await migrate(query);
+  // Two instances can collide despite `if not exists`.
+  while (await migrate(query).catch(() => true)) await wait(20);
 }
