@@ -1,7 +1,8 @@
-import { basename, dirname, join } from 'node:path';
+import { basename, dirname } from 'node:path';
 import { type Configuration, connectionVariables, definitionsOf, excerpt, statementAt } from './connection.ts';
 import { databasesOf, type Stack, type Table } from './findings.ts';
 import { captures, type Project, placeIn } from './project.ts';
+import { pythonOf, pythonPackages } from './python.ts';
 import { withImports } from './source-code.ts';
 
 export function djangoStack(project: Project): Stack | undefined {
@@ -12,7 +13,6 @@ export function djangoStack(project: Project): Stack | undefined {
   const settings = [`${path}.py`, `${path}/__init__.py`].find((file) => project.files.includes(file));
   const context = settings === undefined ? [from] : withImports(project, settings);
   const configurations = databaseSettings(project, context);
-  const [requirements] = project.find(/^(requirements.*\.txt|pyproject\.toml|Pipfile)$/);
   const python = pythonOf(project);
   const [celery] = project.find(/^\w+\/celery\.py$/);
   const rq = context.find((file) => /['"]django_rq['"]/.test(project.code(file)));
@@ -27,7 +27,7 @@ export function djangoStack(project: Project): Stack | undefined {
   return {
     databases: [
       ...configurations.flatMap(({ file, code }) => databasesOf(captures(code, /\.db\.backends\.([a-z]+)/g), file)),
-      ...(requirements ? databasesOf(captures(project.code(requirements), /^\W*([\w-]+)/gm), requirements) : []),
+      ...pythonPackages(project).flatMap((one) => databasesOf([one.name], one.from)),
     ],
     variables: connectionVariables(project, configurations, context, implied),
     // Otherwise the shell could select settings that were not inspected.
@@ -41,13 +41,6 @@ export function djangoStack(project: Project): Stack | undefined {
         : [],
     tables: project.find(/\/models(\/\w+)?\.py$/).flatMap((file) => tablesOf(project.code(file), file)),
   };
-}
-
-function pythonOf(project: Project): string[] {
-  if (project.has('uv.lock')) return ['uv', 'run', 'python'];
-  if (project.has('poetry.lock')) return ['poetry', 'run', 'python'];
-  if (project.has('Pipfile')) return ['pipenv', 'run', 'python'];
-  return [['.venv', 'venv'].map((name) => join(name, 'bin/python')).find((path) => project.has(path)) ?? 'python3'];
 }
 
 /** The statements that change `DATABASES`, and those that define the names in them. */

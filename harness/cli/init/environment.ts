@@ -36,6 +36,7 @@ export function databaseEnvironment(
   services: readonly Service[],
   variables: readonly Variable[],
   shell: readonly Variable[],
+  defaultScheme: string | undefined,
 ): Record<string, string> {
   const { hazards, warnings } = project.notes;
   const values = new Map<string, string>();
@@ -52,7 +53,8 @@ export function databaseEnvironment(
     if (meaning.part === undefined) {
       if (isInProject) untouched.push(name);
     } else if (service !== undefined) {
-      values.set(name, templateFor({ ...variable, scheme }, meaning, service));
+      const withDriver = scheme?.includes('+') ? scheme : (defaultScheme ?? scheme);
+      values.set(name, templateFor({ ...variable, scheme: withDriver }, meaning, service));
       project.guess(`${name}: the ${meaning.part.replace('url', 'URL')} of ${service.role}`, variable.from);
       if (isInProject && ['url', 'host'].includes(meaning.part)) connected.add(service);
     } else if (isInProject || services.some(({ engine }) => engine === 'postgres' && name.startsWith('PG'))) {

@@ -45,6 +45,8 @@ export interface Stack {
   /** The most certain first. */
   readonly databases?: readonly Database[];
   readonly variables?: readonly Variable[];
+  /** For SQL URLs that do not name their driver. SQLAlchemy rejects `postgres`. */
+  readonly scheme?: string | undefined;
   /** Fixed values, for all of the project's programs. */
   readonly environment?: Readonly<Record<string, string>>;
   readonly migrate?: Program | undefined;

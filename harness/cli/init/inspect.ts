@@ -7,6 +7,7 @@ import { djangoStack } from './django.ts';
 import { drizzleStack } from './drizzle.ts';
 import { envFileVariables, variableOf } from './env-files.ts';
 import { chooseServices, databaseEnvironment, noteOtherVariables, portVariables } from './environment.ts';
+import { fastApiOrFlaskStack } from './fastapi-flask.ts';
 import { databasesOf, type Findings, isSql, type Stack } from './findings.ts';
 import { knexStack } from './knex.ts';
 import { nodeConnections } from './node-connections.ts';
@@ -32,8 +33,9 @@ export async function inspect({ directory, openApi, shell }: Inspection): Promis
   const project = new Project(directory);
   const { missing, hazards } = project.notes;
   // The package.json of such a project only builds its assets.
-  const framework = railsStack(project) ?? djangoStack(project);
-  const node = framework ? undefined : readNodePackage(project);
+  const fullStack = railsStack(project) ?? djangoStack(project);
+  const node = fullStack ? undefined : readNodePackage(project);
+  const framework = node ? undefined : (fullStack ?? fastApiOrFlaskStack(project));
   const tool = node
     ? (prismaStack(project, node) ??
       drizzleStack(project, node) ??
@@ -59,7 +61,10 @@ export async function inspect({ directory, openApi, shell }: Inspection): Promis
   );
   const hasSql = services.some(({ engine }) => isSql(engine));
   const inShell = Object.entries(shell).map(([name, value]) => variableOf(name, value, 'your shell'));
-  const environment = { ...databaseEnvironment(project, services, variables, inShell), ...tool?.environment };
+  const environment = {
+    ...databaseEnvironment(project, services, variables, inShell, tool?.scheme),
+    ...tool?.environment,
+  };
   const ports = portVariables(project, variables);
   noteOtherVariables(project, variables, [...Object.keys(environment), ...ports]);
 

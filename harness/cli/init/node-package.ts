@@ -77,7 +77,7 @@ export function nodeStack(project: Project, node: NodePackage, needsMigration: b
     checkScript(project, node, name);
     return { command: name === 'start' && node.manager === 'npm' ? ['npm', name] : [node.manager, 'run', name], from };
   };
-  const start = first('start', 'start:prod', 'serve', 'dev');
+  const start = prefersBuiltStart(node.scripts) ? 'start:prod' : first('start', 'start:prod', 'serve', 'dev');
   const main = [string(node.content.main), 'server.js', 'app.js', 'api.js'].find(
     (file) => file !== undefined && project.has(file),
   );
@@ -99,6 +99,14 @@ export function nodeStack(project: Project, node: NodePackage, needsMigration: b
     variables: migrate === undefined ? [] : scriptConnection(project, node, migrate),
     build: isBuilt && node.scripts.has('build') ? `${node.manager} run build` : undefined,
   };
+}
+
+/** With `nest start`, all nodes compile into one directory at once. A watcher outlives a crash of the application. */
+function prefersBuiltStart(scripts: Scripts): boolean {
+  const built = String(scripts.get('start:prod'));
+  // A script that selects a mode could also select the production database.
+  const isPlain = /^node [^&;|]*$/.test(built) && !/prod/i.test(built);
+  return isPlain && /\bnest start\b|--watch\b|\bnodemon\b/.test(String(scripts.get('start')));
 }
 
 /** Tools that replace variables that are already set, unlike dotenv and `node --env-file`. */

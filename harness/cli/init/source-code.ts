@@ -35,6 +35,9 @@ export const sourceFiles = (project: Project): string[] =>
 
 const variableAssignment = /\b(?:process\.env|environ|ENV)(?:\.|\[['"])(\w+)(?:['"]\])?\s*=(?!=)(?!.*\1)/g;
 
+/** The driver reads these itself, so the code may only list them. */
+const libpqName = /['"](PG(?:HOST|PORT|USER|PASSWORD|DATABASE))['"]/g;
+
 export function sourceVariables(project: Project): Variable[] {
   const { hazards } = project.notes;
   return sourceFiles(project).flatMap((from) => {
@@ -48,7 +51,7 @@ export function sourceVariables(project: Project): Variable[] {
     for (const place of fixedUrlsIn(from, code))
       if (!hazards.some((hazard) => hazard.startsWith(`${place} `)))
         hazards.push(`${place} has a fixed database URL; make sure that the application does not use it`);
-    return variablesRead(code).map((name) => ({ name, from }));
+    return [...variablesRead(code), ...captures(code, libpqName)].map((name) => ({ name, from }));
   });
 }
 

@@ -1,4 +1,5 @@
 import type { Project } from './project.ts';
+import { pythonOf } from './python.ts';
 
 /** Those that are likelier to use a database come first. */
 const scriptNames = ['test:e2e', 'test:integration', 'test:api', 'test'];
@@ -6,8 +7,10 @@ const scriptNames = ['test:e2e', 'test:integration', 'test:api', 'test'];
 /** The shell command that runs the project's API tests. `scripts` are those of its package.json. */
 export function testCommand(project: Project, scripts: Readonly<Record<string, unknown>>): string | undefined {
   if (project.has('bin/rails')) return project.has('.rspec') ? 'bundle exec rspec' : 'bin/rails test';
-  if (['pytest.ini', 'conftest.py', 'tests/conftest.py'].some((path) => project.has(path))) return 'python3 -m pytest';
-  if (project.has('manage.py')) return 'python3 manage.py test';
+  const python = pythonOf(project).join(' ');
+  if (['pytest.ini', 'conftest.py', 'tests/conftest.py'].some((path) => project.has(path)))
+    return `${python} -m pytest`;
+  if (project.has('manage.py')) return `${python} manage.py test`;
   const isUsable = (script: unknown): boolean =>
     typeof script === 'string' && !/no test specified|--watch/.test(script);
   const name = scriptNames.find((one) => isUsable(scripts[one]));

@@ -177,3 +177,16 @@ test('a flag is not taken for the name of a database', async () => {
   const { roles } = await initialized({ ...knexProject(), '.env.example': 'ALLOW_RESET_DATABASE=0' });
   expect(roles.migrate!.environment).toEqual(url);
 });
+
+test.each([
+  ['nest start', 'node dist/main', 'start:prod'],
+  ['node --watch main.js', 'node main.js', 'start:prod'],
+  ['node main.js', 'node dist/main', 'start'],
+  ['nest start', undefined, 'start'],
+  ['nest start', 'NODE_ENV=live node dist/main', 'start'],
+  ['nest start', 'node --env-file=.env.production dist/main', 'start'],
+])('with the scripts %j and %j, the application runs %s', async (start, production, script) => {
+  const scripts = { start, 'start:prod': production };
+  const { roles } = await initialized({ ...knexProject(), ...packageJson({ scripts }) });
+  expect(roles.app?.command?.at(-1)).toBe(script);
+});

@@ -114,6 +114,14 @@ test.each<Files>([
   expect(roles.app?.command).not.toContain('FILL-IN');
 });
 
+test("libpq's variables are set if the code lists them, which proves nothing", async () => {
+  const { roles } = await initialized(withServer("const names = ['PGHOST', 'PGPORT'];"));
+  expect(roles.app).toMatchObject({
+    command: ['FILL-IN'],
+    environment: { PGHOST: '{{services.db.host}}', PGPORT: '{{services.db.port}}' },
+  });
+});
+
 test('a variable that only mentions a database is left alone', async () => {
   const others = 'WIPE_DATABASE= GEOIP_DB=a.mmdb USE_POSTGRES_DB= DB_SERVER_TIMEOUT=5 PRINT_DB_URL=false'.split(' ');
   const parts = ['DATABASE_URL=', 'POSTGRES_DB=', 'SHOP_DB_NAME=', 'DB_PASSWORD=1', 'REDIS_URL=', 'REDIS_DB=1'];

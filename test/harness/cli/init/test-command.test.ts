@@ -11,6 +11,7 @@ test.each([
   [[], { test: 'echo "Error: no test specified" && exit 1' }, undefined],
   [['manage.py'], {}, 'python3 manage.py test'],
   [['manage.py', 'pytest.ini'], {}, 'python3 -m pytest'],
+  [['conftest.py', 'uv.lock'], {}, 'uv run python -m pytest'],
 ])('the test command of %j with the scripts %j', (files, scripts, command) => {
   const { path, remove } = temporaryStore();
   onTestFinished(remove);
