@@ -18,7 +18,7 @@ import { railsStack } from './rails.ts';
 import { sequelizeStack } from './sequelize.ts';
 import { sourceVariables } from './source-code.ts';
 import { sqlTables } from './sql-files.ts';
-import { testCommand } from './test-command.ts';
+import { pathPrefixVariable, testCommand } from './test-command.ts';
 import { procfileWorkers, workerFiles } from './workers.ts';
 
 export interface Inspection {
@@ -64,6 +64,7 @@ export async function inspect({ directory, openApi, shell }: Inspection): Promis
   const environment = {
     ...databaseEnvironment(project, services, variables, inShell, tool?.scheme),
     ...tool?.environment,
+    ...pathPrefixVariable(project),
   };
   const ports = portVariables(project, variables);
   noteOtherVariables(project, variables, [...Object.keys(environment), ...ports]);

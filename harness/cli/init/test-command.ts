@@ -1,4 +1,4 @@
-import type { Project } from './project.ts';
+import { captures, type Project } from './project.ts';
 import { pythonOf } from './python.ts';
 
 /** Those that are likelier to use a database come first. */
@@ -15,4 +15,13 @@ export function testCommand(project: Project, scripts: Readonly<Record<string, u
     typeof script === 'string' && !/no test specified|--watch/.test(script);
   const name = scriptNames.find((one) => isUsable(scripts[one]));
   return name && (name === 'test' ? 'npm test' : `npm run ${name}`);
+}
+
+/** For the hook that records tests. A prefix with options is skipped, since they exempt some routes. */
+export function pathPrefixVariable(project: Project): Record<string, string> {
+  const from = 'src/main.ts';
+  const [prefix] = project.has(from) ? captures(project.code(from), /\.setGlobalPrefix\(['"]([\w./-]+)['"]\)/g) : [];
+  if (prefix === undefined) return {};
+  project.guess(`FAULTLINE_PATH_PREFIX: ${prefix}, which in-process tests may omit`, from);
+  return { FAULTLINE_PATH_PREFIX: prefix };
 }

@@ -190,3 +190,11 @@ test.each([
   const { roles } = await initialized({ ...knexProject(), ...packageJson({ scripts }) });
   expect(roles.app?.command?.at(-1)).toBe(script);
 });
+
+test.each([
+  ["'api/v1'", 'api/v1'],
+  ["'api', { exclude: ['hooks'] }", undefined],
+])("NestJS's global prefix %s", async (given, prefix) => {
+  const { roles } = await initialized({ ...knexProject(), 'src/main.ts': `app.setGlobalPrefix(${given});` });
+  expect(roles.app?.environment?.FAULTLINE_PATH_PREFIX).toBe(prefix);
+});
