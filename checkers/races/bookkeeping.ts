@@ -1,5 +1,5 @@
 /** Recognizes logs, sessions and times of change. A name only selects the candidates; each also needs evidence. */
-import { itemOfResponse, itemOfRow, leavesOf } from './items.ts';
+import { isFields, itemOfResponse, itemOfRow, leavesOf } from './items.ts';
 import { type Data, type Fields, idsOf, isAmong, nameOf, type Outcome, type RowChange } from './outcome.ts';
 import { Tokenizer } from './tokens.ts';
 
@@ -35,6 +35,19 @@ export function withoutTimesOfChange(outcome: Outcome): Outcome {
     return { ...change, after: { ...after, ...oldValues } };
   }
   return { ...outcome, changes: outcome.changes.map(undo) };
+}
+
+/** Removes the times in fields such as `updated_at` from the responses. */
+export function withoutReportedTimesOfChange(outcome: Outcome): Outcome {
+  const tokenizer = new Tokenizer(outcome);
+  const isTime = (value: Data): boolean => !isFields(value) && tokenizer.tokensOf(String(value))[0]?.kind === 'time';
+  function strip(value: Data): Data {
+    if (Array.isArray(value)) return value.map(strip);
+    if (!isFields(value)) return value;
+    const kept = Object.entries(value).filter(([name, field]) => !(timeOfChange.test(name) && isTime(field)));
+    return Object.fromEntries(kept.map(([name, field]) => [name, strip(field)]));
+  }
+  return { ...outcome, responses: outcome.responses.map((one) => one && { ...one, body: strip(one.body) }) };
 }
 
 /**

@@ -140,7 +140,7 @@ function factsOf(own: Outcome, other: Outcome, how: Comparison): Fact[] {
           if (isVariable && !mayCoincide) variables.push(text);
           if (isVariable) cell += generated.fixedPartOf(location, text);
           if (isTime) times.push(ms!);
-          cell += isVariable || isTime ? `\0${kind}` : text;
+          cell += isVariable || isTime ? `\0${kind}` : generated.withoutDrift(location, text);
         }
         cells.set(path, cell);
       }

@@ -16,6 +16,8 @@ export class GeneratedValues {
   readonly recurring = new Set<string>();
   /** The locations of measured durations, which are not compared. */
   readonly durations = new Set<string>();
+  /** The locations of numbers whose last decimal places vary, as in a token bucket. They are compared rounded. */
+  readonly drifting = new Set<string>();
   /** The locations whose times vary. Elsewhere, a number that resembles a time may be an amount. */
   readonly clocks: Set<string>;
   /** No order has been repeated, so only the ids from sequences are known to be generated. */
@@ -48,23 +50,27 @@ export class GeneratedValues {
     const candidates = [...varying].flatMap(([location, words]) =>
       words.size === 0 ? [] : [{ location, words: [...words] }],
     );
+    /** Whether that part of the words is the same in all repetitions. */
+    function isConstant(location: string, partOf: (word: string) => string): boolean {
+      const partsIn = ({ words }: { words: Words }): Words =>
+        new Map([[location, new Set(Array.from(words.get(location) ?? [], partOf))]]);
+      return varyingIn(samples.map((group) => group.map(partsIn))).size === 0;
+    }
     const generated = new Set(all.flatMap(({ ids }) => [...ids]));
     for (const { location, words } of candidates) {
       // Whatever its name, such a value comes from state that a restore does not reach.
       if (all.some(({ oldWords }) => oldWords.has(location)) && movesInSteps(words)) continue;
       if (durationName.test(location) && words.every((word) => /^[\d.]+[mµn]?s?$/.test(word)))
         this.durations.add(location);
+      else if (words.every(isLongFraction) && isConstant(location, rounded)) this.drifting.add(location);
       else if (idName.test(location) || looksRandom(words)) for (const word of words) generated.add(word);
     }
     // Any other difference, such as a balance that keeps falling, shows state that a restore does not reach.
     for (const { location, words } of candidates.filter(({ words }) => words.some((word) => generated.has(word)))) {
       const recurs = (word: string): boolean =>
         all.filter((sample) => sample.words.get(location)?.has(word)).length > 1;
-      const prefixesIn = ({ words }: { words: Words }): Words =>
-        new Map([[location, new Set(Array.from(words.get(location) ?? [], prefixOf))]]);
       this.renamed.add(location);
-      if (words.every(prefixOf) && varyingIn(samples.map((group) => group.map(prefixesIn))).size === 0)
-        this.#numbered.add(location);
+      if (words.every(prefixOf) && isConstant(location, prefixOf)) this.#numbered.add(location);
       if (words.some((word) => word.length >= minRecurringLength && recurs(word))) this.recurring.add(location);
     }
   }
@@ -73,12 +79,24 @@ export class GeneratedValues {
     return this.#numbered.has(location) ? prefixOf(word) : '';
   }
 
+  withoutDrift(location: string, word: string): string {
+    return this.drifting.has(location) ? rounded(word) : word;
+  }
+
   has(location: string, word: string): boolean {
     return this.renamed.has(location) && !this.#constants.get(location)?.has(word);
   }
 }
 
 const prefixOf = (word: string): string => /^([a-z]+[-_/])*(\d+[-_/])+/i.exec(word)?.[0] ?? '';
+
+export const comparedDecimals = 3;
+
+/** An amount of money has fewer decimal places. */
+const isLongFraction = (word: string): boolean => /^-?\d+\.\d{9,}$/.test(word);
+
+const rounded = (word: string): string =>
+  /^-?\d+\.\d+$/.test(word) ? `${Number(Number(word).toFixed(comparedDecimals))}` : word;
 
 /** A shorter word cannot hold the time. */
 const minRecurringLength = 6;

@@ -1,12 +1,17 @@
 /** Distinguishes a harmless difference in a response from a second winner, where the data is as after a serial order. */
 
 import type { Baseline } from './baseline.ts';
-import { sessionColumnOf } from './bookkeeping.ts';
+import { sessionColumnOf, withoutReportedTimesOfChange } from './bookkeeping.ts';
 import { itemOfResponse, itemOfRow, leavesOf, partsOf } from './items.ts';
 import { isAmong, isRead, nameOf, type Outcome, type RowChange, type SerialOutcome } from './outcome.ts';
+import { Tokenizer } from './tokens.ts';
 
 const removalVerb =
-  /(?<![a-z])(del(ete)?|remove|destroy|drop|trash|discard|purge|clear|cancel|revoke|leave|(log|sign)[-_]?out|un(publish|follow|like|star|subscribe|assign|link|block|watch|favou?rite))(?![a-z])/i;
+  /(?<![a-z])(del(ete)?|remove|destroy|drop|trash|discard|purge|clear|cancel|revoke|leave|accounts?[/_-]close|close[_-]account|(log|sign)[-_]?out|un(publish|follow|like|star|sub(scribe)?|assign|link|block|watch|favou?rite))(?![a-z])/i;
+
+const csrfName = /[cx]srf|authenticity_token/i;
+
+const wordsIn = (text: string): string[] => text.match(/[\w@.-]+/g) ?? [];
 
 /** Whether the request wrote to a table or key from which a row is now gone. */
 export const hasRemovedRow = (outcome: Outcome, request: number): boolean => removedRows(outcome, request).length > 0;
@@ -21,18 +26,25 @@ export function isPlainRemoval(outcome: Outcome, request: number, { generated }:
   if (kind !== 'ok' || !removalVerb.test(sent.replaceAll(/(?<=[a-z])(?=[A-Z])/g, '_'))) return false;
 
   const removed = removedRows(outcome, request);
-  const named = new Set(sent.split(/[^\w@.-]+/));
+  const named = new Set(wordsIn(sent));
   const ofRows = new Set(
     removed.flatMap((change) => leavesOf(itemOfRow(change, change.before!))).map(({ value }) => String(value)),
   );
   const leaves = leavesOf(itemOfResponse(response, request));
-  const isEcho = leaves.some(({ value }) => named.has(String(value)) && ofRows.has(String(value)));
+  const isEcho = leaves.some(({ value }) => wordsIn(String(value)).some((word) => named.has(word) && ofRows.has(word)));
+  // A response may have a column in another format, such as an interval in seconds.
+  const columns = new Set(removed.flatMap(({ before }) => Object.keys(before!)));
   return leaves.every(({ location, value }) => {
-    if (value === null || typeof value === 'boolean' || named.has(String(value))) return true;
+    if (value === null || value === '' || typeof value === 'boolean' || named.has(String(value))) return true;
+    if (isEcho && columns.has(location.split('.').at(-1)!)) return true;
     if (ofRows.has(String(value))) return isEcho;
     if (typeof value === 'number')
       return [0, removed.length, 1, response.status].includes(value) || generated.clocks.has(location);
-    return !generated.renamed.has(location) || /(request|trace|correlation)_?id$/i.test(location);
+    if (!generated.renamed.has(location) || /(request|trace|correlation)_?id$/i.test(location)) return true;
+    // Every page with a form has a new token against request forgery.
+    const rest = value.replaceAll(/<(input|meta) [^<>]*>/gi, (tag) => (csrfName.test(tag) ? '' : tag));
+    const tokens = new Tokenizer(outcome).tokensOf(rest);
+    return rest !== value && !tokens.some(({ kind, text }) => kind === 'word' && generated.has(location, text));
   });
 }
 
@@ -61,6 +73,8 @@ export function isSecondWinner(outcome: Outcome, serial: SerialOutcome, request:
   // Its token differs only in that another request has replaced it, where a serial order hands out the same one.
   if (!baseline.compareResponses(outcome, serial, [request]))
     return serial.order.some((at) => writesMore(outcome, serial, at));
+  const [found, expected] = [outcome, serial].map(withoutReportedTimesOfChange);
+  if (!baseline.compareResponses(found!, expected!, [request])) return false;
 
   const { latest } = baseline;
   if (!latest.some((one) => one.order[0] === request && !baseline.compareResponses(outcome, one, [request])))

@@ -1,4 +1,5 @@
 /** Lists what an exploration has guessed, ignored or left out. */
+import { comparedDecimals } from '../../checkers/races/generated.ts';
 import { formatList } from '../diagnosis/grammar.ts';
 import { counted } from '../support/format.ts';
 import { claimsTitle, oneAtATimeTitle, silenceTitle } from './jobs/work-log.ts';
@@ -23,6 +24,7 @@ const trailingReadsText = `the conflicting reads after a request's last write, a
 const untrackedTitle = 'limits of tracking';
 const unconfirmedTitle = "found with high ids, and could not be tried with the application's own";
 const varyingTitle = 'not compared, because they differ between serial executions';
+const driftingTitle = `rounded to ${comparedDecimals} decimal places, because the others differ between serial executions`;
 const unjudgedTitle = 'could not be judged, because they are random or encrypted and no later read shows them';
 const judgedByReadsTitle = 'random or encrypted, and judged only by what later reads show of them';
 /** The limits that can change a verdict. */
@@ -31,6 +33,7 @@ export const seriousLimits = [
   untrackedTitle,
   unconfirmedTitle,
   varyingTitle,
+  driftingTitle,
   unjudgedTitle,
   judgedByReadsTitle,
   oneAtATimeTitle,
@@ -55,6 +58,7 @@ export function limitsOf(parts: Explored): string[] {
       ...(varyingBodies.size > 0 ? ['the bodies of responses'] : []),
       ...(laterReads.baseline.varyingBodies.size > 0 ? ['the bodies of later reads'] : []),
     ],
+    [driftingTitle]: [...generated.drifting],
     [judgedByReadsTitle]: [...opaque.judgedByReads],
     'later reads that never succeeded': parts.failingReads,
     [unjudgedTitle]: [...opaque.unjudged],

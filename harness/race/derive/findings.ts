@@ -33,7 +33,7 @@ export class Findings {
   readonly #notes: Set<string>;
   readonly #causes: Cause[] = [];
   readonly #names = new Set(['recording']);
-  /** The routes of the undecided races that have been shown. */
+  /** The routes and reasons of the undecided races that have been shown. */
   readonly #doubted = new Set<string>();
 
   constructor(onResult: (result: RaceVerdict) => void, notes: Set<string>) {
@@ -103,10 +103,11 @@ export class Findings {
     this.#onResult({ ...result, race });
   }
 
-  /** Reports the evidence of an undecided race, once per route. */
+  /** Reports the evidence of an undecided race, once per route and reason. */
   addUndecided(result: RaceVerdict, routes: readonly string[], entry: unknown): void {
-    if (routes.some((route) => this.#doubted.has(route))) return;
-    for (const route of routes) this.#doubted.add(route);
+    const keys = [...routes, result.why];
+    if (keys.some((key) => this.#doubted.has(key))) return;
+    for (const key of keys) this.#doubted.add(key);
     this.#onResult({ ...result, race: this.#newName(routes, result), entry, raced: routes });
   }
 

@@ -24,6 +24,9 @@ describe('two successes with the data of one', () => {
     ['a delete', [removal], acting('DELETE /items/7', { message: 'gone' }), 'repeated-removal'],
     ['a form', [removal], acting('POST /items/7/delete/', { location: '/items/' }), 'repeated-removal'],
     ['a delete that returns its row', [removal], acting('DELETE /items/7', removal.before), 'repeated-removal'],
+    ['its row, formatted', [removal], acting('DELETE /items/7', { url: '/items/7', worth: 0.5 }), 'repeated-removal'],
+    ['its row with a refund', [removal], acting('DELETE /items/7', { ...removal.before, refund: 45 }), 'illegal'],
+    ['a formatted pop', [removal], acting('DELETE /items/next', { url: '/items/7', worth: 0.5 }), 'illegal'],
     ['a pop', [removal], acting('DELETE /items/next', removal.before), 'illegal'],
     ['a refund', [removal], acting('POST /items/7/cancel', { refund: 45 }), 'illegal'],
     ['a one-time code', [removal], acting('POST /codes/7/use', { admitted: true }), 'illegal'],
@@ -61,6 +64,30 @@ describe('two successes with the data of one', () => {
       both([row({ n: Object(lost).left ?? 4 }, { n: 2 })], acting('POST /', second), acting('POST /', first));
     const specification = specificationOf({ '01': () => of(won, lost), 10: () => of(lost, won) }, [], true);
     expect(specification.judge(of(won, won)).isLegal).toBe(isLegal);
+  });
+
+  test.each<[string, Data, Data, boolean]>([
+    ['updated_at', '2020-01-01T00:00:00Z', '2026-01-01T00:00:00Z', true],
+    ['expires_at', '2020-01-01T00:00:00Z', '2026-01-01T00:00:00Z', false],
+    ['updated', 1, 0, false],
+  ])('an idempotent update answers with the old %s', (field, old, current, isLegal) => {
+    const [early, late] = [old, current].map((value) => acting('PUT /', { task: { [field]: value } }));
+    const orders = {
+      '01': () => both([update], late, early),
+      10: () => both([update], early, late),
+      0: () => outcome(0, [update], [early!, null]),
+      1: () => outcome(0, [update], [null, early!]),
+    };
+    expect(specificationOf(orders, [], true).judge(both([update], early, early)).isLegal).toBe(isLegal);
+  });
+
+  test.each([
+    ['csrf_token', true],
+    ['voucher', false],
+  ])('a removal answers with a page that has a new %s', (name, isLegal) => {
+    const page = (run: number) => acting('POST /items/7/delete', `Gone <input name="${name}" value="f3a${run}">`);
+    const specification = specificationOf({ '01': (run) => both([removal], error(404), page(run)) }, [], true);
+    expect(specification.judge(both([removal], page(7), page(8))).isLegal).toBe(isLegal);
   });
 
   test('a token must not be replaced where a serial order hands out the same one', () => {
@@ -136,6 +163,23 @@ test.each([
 ])('the time of a change: %s = %s', (column, value, expected) => {
   const of = (time: Data) => both([row({ n: 1, [column]: time }, { n: 0, [column]: null })]);
   expect(resultOf(of(null), of(value))).toBe(expected);
+});
+
+describe('a number that drifts with the time', () => {
+  const bucket = (tokens: number) => both([row({ tokens })]);
+  const of = (...tokens: number[]) => specificationOf({ '01': (run) => bucket(tokens[run]!) });
+
+  test('is compared rounded, so a lost update still shows', () => {
+    const specification = of(0.8000027298611, 0.7999991924305);
+    expect(specification.unrepeatable()).toBeUndefined();
+    expect(specification.judge(bucket(0.8)).isLegal).toBe(true);
+    expect(specification.judge(bucket(0.9000010627199)).isLegal).toBe(false);
+  });
+
+  test('is neither a small amount nor a larger change', () => {
+    expect(of(0.80001, 0.80002).unrepeatable()).toBeDefined();
+    expect(of(0.8010027298611, 0.8050027298611).unrepeatable()).toBeDefined();
+  });
 });
 
 describe('the content of a session', () => {
