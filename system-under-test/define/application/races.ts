@@ -123,6 +123,14 @@ function copyOf(scope: RunScope): RunScope {
   return { ...scope, responses, session: scope.session.copy() };
 }
 
+/** Shortens the excerpt of a multipart form to its names and values. */
+function withoutBoundaries(excerpt: string): string {
+  const boundary = /^(--\S+) content-disposition: form-data;/i.exec(excerpt)?.[1];
+  if (boundary === undefined) return excerpt;
+  const parts = excerpt.replace(`${boundary}--`, '').split(boundary);
+  return parts.map((part) => part.replace(/^ content-disposition: form-data; name="([^"]*)";? ?/i, '$1=')).join('');
+}
+
 export async function answerTo(
   request: CompiledRequest,
   seed: number,
@@ -136,7 +144,7 @@ export async function answerTo(
     if (attempt.sent === undefined) return 'no request';
     const { method = 'GET', path, headers, body, form, text } = attempt.sent.request;
     redaction.learnFrom(headers);
-    return `${method} ${redaction.text(path)} ${redaction.excerpt(body ?? form ?? text)}`.trim();
+    return `${method} ${redaction.text(path)} ${withoutBoundaries(redaction.excerpt(body ?? form ?? text))}`.trim();
   }
   let sentCookies: readonly string[] = [];
   const observed: Http = (sent) => {

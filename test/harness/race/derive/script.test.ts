@@ -276,3 +276,15 @@ test('a request with too many carried values is not sent', async () => {
   );
   expect((await client.send(bulk!.entry, async () => response)).body).toContain('more than 2,000 carried values');
 });
+
+test('a multipart form is shown as its names and values, without a password', async () => {
+  const part = (name: string, value: string) =>
+    `--B\r\nContent-Disposition: form-data; name="${name}"\r\n\r\n${value}\r\n`;
+  const entry = {
+    method: 'POST',
+    path: '/',
+    text: `${part('title', 'a b')}${part('password', 'hunter2222')}--B--\r\n`,
+  };
+  const answer = await system.raceClient!().send(entry, async () => ({ status: 200, headers: {}, body: {} }) as never);
+  expect(answer.request).toBe('POST / title=a b password=***');
+});
