@@ -42,3 +42,7 @@ export interface ContentAccess {
 
 export const isSameContents = (a: Contents, b: Contents): boolean =>
   a === b || [...a].every(([table, buckets]) => buckets.every((bucket, at) => bucket === b.get(table)?.[at]));
+
+/** The rows of the buckets that are not shared. */
+export const onlyIn = (own: Buckets, other: Buckets): string[] =>
+  own.filter((bucket, at) => bucket !== other[at]).flat();

@@ -1,6 +1,7 @@
 /** Chooses the races of a recording, and their order. */
 
 import { type SurveyedRequest, sharedRows } from './survey.ts';
+import { testOf } from './tests/selection.ts';
 import { areRelated } from './tests/states.ts';
 
 /** A state of the application: after the requests before `position`, and then `early`. */
@@ -162,8 +163,7 @@ function pairOf(
 
 /** Tests that share their fixtures would otherwise give a pair for almost any two routes. */
 function maxRankOf(a: SurveyedRequest, b: SurveyedRequest): number {
-  const testOf = ({ start, test }: SurveyedRequest): string => `${start?.state.epoch} ${test?.replace(/:\d+$/, '')}`;
-  if (testOf(a) === testOf(b)) return Infinity;
+  if (testOf(a.start?.state, a.test) === testOf(b.start?.state, b.test)) return Infinity;
   return areRelated(a.start?.state, b.start?.state) ? ranks.mutual : -Infinity;
 }
 

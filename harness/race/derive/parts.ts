@@ -99,7 +99,9 @@ function joinRoutes(summaries: RaceVerdict[], races: DerivedRace[], found: RaceV
       const relevant = same.filter(
         (row) => own.length === 0 || (unexplored > 0 ? row.unexplored > 0 : row.explored > 0 && row.unexplored === 0),
       );
-      const why = relevant.find((row) => row.why)?.why ?? (unexplored > 0 ? 'no job explored a race' : undefined);
+      const why =
+        relevant.find((row) => row.why)?.why ??
+        (unexplored > 0 ? 'no job explored a race; their recordings may differ' : undefined);
       return { route, requests: same[0]!.requests, explored, unexplored, findings: [...new Set(findings)], why };
     },
   ).sort((a, b) => Number(a.explored === 0) - Number(b.explored === 0));

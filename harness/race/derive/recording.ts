@@ -61,6 +61,8 @@ export class Recording {
   hasDirectWrites = false;
   isInProcess = false;
   hasParallelWorkers = false;
+  /** The processes and threads of the tests, in the order of their first requests. */
+  readonly workers: string[] = [];
 
   /** `origin` is the application's, as the client saw it. @throws UsageError beyond the limit */
   add(

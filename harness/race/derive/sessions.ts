@@ -15,7 +15,7 @@ interface Issue {
 const maxDepth = 4;
 
 /** The values of its cookies and of its headers with a secret name. */
-function credentialsOf({ request: { headers = {} } }: RecordedExchange): [header: string, value: string][] {
+export function credentialsOf({ request: { headers = {} } }: RecordedExchange): [header: string, value: string][] {
   return Object.entries(headers).flatMap(([name, text]) => {
     const values = name === 'cookie' ? (text.match(/(?<==)[^;]+/g) ?? []) : [text.replace(/^\w+ /, '')];
     const secret = isSecretName(name) ? values.filter(({ length }) => length >= minTokenLength) : [];

@@ -1,7 +1,7 @@
 /** Replaces the rows of the tracked tables, at a cost that follows the difference to the rows that they had. */
 import type { NamedRow, NamedRows } from '../../../../system-under-test/contract/race.ts';
 import { unknownName } from '../../../support/errors.ts';
-import { type Buckets, type ContentAccess, type Contents, isContents, type StartData } from '../contents.ts';
+import { type Buckets, type ContentAccess, type Contents, isContents, onlyIn, type StartData } from '../contents.ts';
 import { type ReadDialect, SqlContentReader } from './content-reader.ts';
 import type { Delta } from './delta.ts';
 import { literalOf, type Table } from './table.ts';
@@ -68,8 +68,6 @@ export class LoadedContents implements ContentAccess {
     return table;
   }
 }
-
-const onlyIn = (own: Buckets, other: Buckets): string[] => own.filter((bucket, at) => bucket !== other[at]).flat();
 
 function insertOf(table: Table, row: NamedRow): string {
   const names = table.columns.map(({ name }) => name);

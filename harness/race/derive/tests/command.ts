@@ -68,7 +68,7 @@ export async function recordCommand(command: string, options: CommandOptions): P
   signal.throwIfAborted();
   if (!recorder.hasProxied && !recording.isInProcess)
     throw new UsageError(
-      `--record: the command ended with ${ending ?? 'exit code 0'}, and ${whyNothing(recorder, launch)}`,
+      `--record: the command ended with ${ending ?? 'exit code 0'}, and ${whyNothing(recorder, launch, ending !== undefined)}`,
     );
   if (ending !== undefined) recording.doubt = `the command ended with ${ending}`;
   const { unreadable } = states;
@@ -110,12 +110,13 @@ async function run(
   return exitCode === 0 ? undefined : (killedBy ?? `exit code ${exitCode}`);
 }
 
-function whyNothing({ hookedRequests, recording }: Recorder, launch: Launch | undefined): string {
+function whyNothing({ hookedRequests, recording }: Recorder, launch: Launch | undefined, hasFailed: boolean): string {
   if (hookedRequests > 0 && launch === undefined)
     return 'called the application in process, which can be recorded only with local processes and databases that faultline starts';
   if (hookedRequests > 0)
     return "its requests sent no statement to the run's databases; the tests may use SQLite or mocks, or read another variable than the application does";
   if (recording.hasDirectAccess)
     return "used the run's database, but no request was seen; its framework may need a hook (see docs/reference/test-recording.md), or the command replaces NODE_OPTIONS, PYTHONPATH or RUBYOPT instead of adding to it";
-  return 'sent no request to the URL in BASE_URL, nor in process; see its output. In Vitest, read FAULTLINE_URL instead, and put a command that contains $BASE_URL in single quotes';
+  const advice = hasFailed ? 'first correct the error in its output above' : 'see its output';
+  return `sent no request to the URL in BASE_URL, nor in process; ${advice}. If the tests use that URL: under Vitest they must read FAULTLINE_URL instead, and a command that contains $BASE_URL needs single quotes`;
 }

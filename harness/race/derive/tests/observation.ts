@@ -16,6 +16,8 @@ export function changesIn(shape: string): string[] {
   return changes.length > 0 ? changes : [shape.slice(0, maxChangeLength).replace(/(?<=:).*/, '*')];
 }
 
+export const digestOf = (shape: string): string => createHash('sha256').update(shape).digest('base64');
+
 export class Observation {
   /** An error if the data could not be copied. */
   readonly state: State | Error;
@@ -41,7 +43,7 @@ export class Observation {
     this.hasStatements = true;
     if (kind === 'write') for (const one of changesIn(shape)) this.changes.add(one);
     if ((kind === 'write' || kind === 'lock') && exchange.connection.protocol !== 'redis')
-      this.branch.add(createHash('sha256').update(shape).digest('base64'));
+      this.branch.add(digestOf(shape));
     if (kind !== 'read' && kind !== 'lock') return;
     for (const name of access.reads) this.reads.add(name);
     for (const { text, parameters } of this.lookups.size < maxLookups ? exchange.statements : [])

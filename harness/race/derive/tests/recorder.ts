@@ -22,8 +22,6 @@ export class Recorder {
   hasProxied = false;
   readonly #testbed: Testbed;
   readonly #running = new Set<Observation>();
-  /** In the order of their first requests. */
-  readonly #workers: string[] = [];
   #proxied: Observation | undefined;
   #turn: Promise<unknown> = Promise.resolve();
   #activeMs = 0;
@@ -127,8 +125,9 @@ export class Recorder {
   }
 
   #noteWorker(worker: string): void {
+    const { workers } = this.recording;
     this.recording.isInProcess = true;
-    if (!this.#workers.includes(worker)) this.#workers.push(worker);
-    this.recording.hasParallelWorkers ||= worker !== this.#workers.at(-1);
+    if (!workers.includes(worker)) workers.push(worker);
+    this.recording.hasParallelWorkers ||= worker !== workers.at(-1);
   }
 }

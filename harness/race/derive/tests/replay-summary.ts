@@ -9,14 +9,24 @@ import type { StateReplay } from './state-replay.ts';
 
 const maxListed = 5;
 
+const listed = (all: readonly string[]): string =>
+  formatList(all.length > maxListed ? [...all.slice(0, maxListed), `${all.length - maxListed} more`] : all);
+
 export function summarize(replay: StateReplay, recording: Recording, { coverage, notes }: Summary): void {
-  const { requests, replayed, failures, lost, blocked } = replay;
+  const { requests, replayed, failures, lost, blocked, diverging, withOneUser } = replay;
   const writes = requests.filter(isWriting);
   const { size: kinds } = new Set(writes.map(({ kind }) => kind));
   const covered = writes.filter(({ kind }) => replayed.has(kind));
   notes.add(
     `replayed ${count(kinds - lost.length)} of ${counted(kinds, 'kind')} of write from the tests' data, which stand for ${count(covered.length)} of ${counted(writes.length, 'request')}`,
   );
+  if (diverging.size > 0)
+    notes.add(
+      `the writes or locks of ${listed([...diverging])} differ from those in the tests; check that the application's build is current`,
+    );
+  const hasFailures = lost.length > 0 || recording.doubt !== undefined;
+  if (recording.hasParallelWorkers || (hasFailures && recording.workers.length > 1))
+    notes.add(`the tests ran in several workers, which mix up their data if they run at once; use ${serializingFlags}`);
   if (lost.length > 0)
     notes.add(
       'the routes show why the others failed; the application may need the settings of the tests, such as their secrets and features',
@@ -25,8 +35,8 @@ export function summarize(replay: StateReplay, recording: Recording, { coverage,
     notes.add(
       'requests of different tests were paired only if they share their data and each writes what the other uses',
     );
-  if (recording.hasParallelWorkers)
-    notes.add(`the tests ran in parallel, which can mix up their data; if replays fail, use ${serializingFlags}`);
+  if (withOneUser.length > 0)
+    notes.add(`the tests have no second user for ${listed(withOneUser)}, so a race between users may be missed`);
   for (const note of blockedNotes(blocked)) notes.add(note);
   for (const [route, own] of Map.groupBy(recording.exchanges, routeOfTest)) {
     const succeeded = own.filter(({ response }) => response.status < 400);
@@ -45,8 +55,6 @@ export function summarize(replay: StateReplay, recording: Recording, { coverage,
 
 /** A host often has several addresses, which the same routes try in turn. */
 function blockedNotes(blocked: StateReplay['blocked']): string[] {
-  const listed = (all: readonly string[]): string =>
-    formatList(all.length > maxListed ? [...all.slice(0, maxListed), `${all.length - maxListed} more`] : all);
   const byRoutes = Map.groupBy(blocked.keys(), (address) => listed([...blocked.get(address)!]));
   return Array.from(byRoutes, ([routes, addresses]) => {
     const remedy = /:(25|465|587|1025|2525)$/.test(addresses[0]!)

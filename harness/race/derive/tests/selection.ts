@@ -14,7 +14,11 @@ export interface TestRequest {
 }
 
 /** Each request is paired with this many of those before it in its test. */
-const maxPredecessors = 4;
+export const maxPredecessors = 4;
+
+/** Equal for the requests of one test, as long as it removes no rows. A Ruby test is named by the line of each request. */
+export const testOf = (state: State | undefined, name: string | undefined): string =>
+  `${state?.epoch} ${name?.replace(/:\d+$/, '')}`;
 
 export function routeOfTest({ request, observation }: RecordedExchange): string {
   return routeOf(request, (segment) => observation?.lookups.has(segment) === true);

@@ -1,4 +1,5 @@
 /** Replays each chosen request of a test suite from the data that it saw. */
+
 import type { RaceClient } from '../../../../system-under-test/contract/race.ts';
 import type { Http } from '../../../../system-under-test/define/application/http-session.ts';
 import { formatList } from '../../../diagnosis/grammar.ts';
@@ -6,10 +7,11 @@ import { EnvironmentError } from '../../../support/errors.ts';
 import type { DecideOptions } from '../../decide.ts';
 import type { RecordedExchange } from '../recording.ts';
 import { type ScriptedRequest, scriptOf } from '../script.ts';
-import { Sessions } from '../sessions.ts';
+import { credentialsOf, Sessions } from '../sessions.ts';
 import { type SurveyedRequest, Surveyor } from '../survey.ts';
 import { csrfStatuses, withTokenPages, withTokens } from './csrf.ts';
-import { changesIn } from './observation.ts';
+import { stateWithLaterUser } from './later-users.ts';
+import { changesIn, digestOf } from './observation.ts';
 import { tablesIn } from './saved-rows.ts';
 import { isWriting, selected, type TestRequest, testRequestsIn } from './selection.ts';
 import { areRelated, type State } from './states.ts';
@@ -38,6 +40,8 @@ export class StateReplay {
   readonly failures = new Map<string, string[]>();
   /** By address, the routes that tried to connect to it. */
   readonly blocked = new Map<string, Set<string>>();
+  /** The routes that wrote the recorded tables, but with other statements. */
+  readonly diverging = new Set<string>();
   readonly #sessions: Sessions;
   readonly #client: RaceClient;
   readonly #options: DecideOptions;
@@ -62,6 +66,14 @@ export class StateReplay {
     return Array.from(Map.groupBy(lost, ({ kind }) => kind).values(), ([first]) => first!);
   }
 
+  /** The replayed routes that write with credentials, and for which no other user was found. */
+  get withOneUser(): string[] {
+    const signedIn = this.requests.filter(
+      (request) => isWriting(request) && this.replayed.has(request.kind) && credentialsOf(request.exchange).length > 0,
+    );
+    return [...new Set(signedIn.map(({ route }) => route))].filter((route) => !this.#copiedRoutes.has(route));
+  }
+
   /** @throws Undecided */
   async run(): Promise<void> {
     const chosen = selected(this.requests);
@@ -71,12 +83,20 @@ export class StateReplay {
       const isWanted = chosen.has(request) || (isWriting(request) && !this.replayed.has(kind));
       if (!isWanted || failures.length >= maxFailuresPerKind) continue;
       this.#options.onProgress(`replaying request ${at + 1} of ${this.requests.length}`);
-      let failure = await this.#add(request);
+      const extended = isWriting(request) ? await this.#addWithLaterUser(at) : undefined;
+      let failure = extended ? undefined : await this.#add(request);
       if (failure !== undefined && isWriting(request) && (await this.#addAfterRestart(request))) failure = undefined;
       if (failure === undefined) this.replayed.add(kind);
       else this.failures.set(kind, [...failures, failure]);
-      if (failure === undefined && isWriting(request)) await this.#addAsAnotherUser(request);
+      if (failure === undefined && isWriting(request)) await this.#addAsAnotherUser(extended ?? request);
     }
+  }
+
+  /** Resolves to the request with its new state, if it does the same there. */
+  async #addWithLaterUser(at: number): Promise<TestRequest | undefined> {
+    const state = stateWithLaterUser(this.requests, at, this.#options.testbed.traffic.databases);
+    const request = state && { ...this.requests[at]!, state };
+    return request && (await this.#add(request)) === undefined ? request : undefined;
   }
 
   /** The application may have cached the rows of an earlier test, such as its settings. */
@@ -119,6 +139,7 @@ export class StateReplay {
       const failure = last.failure ?? differenceOf(request, last);
       if (failure === undefined) {
         const { test } = request.observation;
+        if (copyOf === undefined && hasOtherStatements(request, last)) this.diverging.add(request.route);
         this.script.push(...sent, { ...last, test, isPreparation: false, ...(copyOf !== undefined && { copyOf }) });
         return undefined;
       }
@@ -183,4 +204,13 @@ function differenceOf({ exchange, observation }: TestRequest, replay: SurveyedRe
   const made = new Set([...replay.written].flatMap(changesIn));
   const missing = [...observation.changes].filter((change) => !made.has(change));
   return missing.length === 0 ? undefined : `the replay lacked the recorded ${formatList(missing)}`;
+}
+
+/** A replay may write more, since a test's transaction never commits and so runs no callbacks. */
+function hasOtherStatements({ observation: { branch } }: TestRequest, { statements }: SurveyedRequest): boolean {
+  const sent = new Set(statements.map(({ shape }) => digestOf(shape)));
+  const hasNewLock = statements.some(
+    ({ kind, shape }) => kind === 'lock' && /^select/i.test(shape) && !branch.has(digestOf(shape)),
+  );
+  return hasNewLock || [...branch].some((digest) => !sent.has(digest));
 }

@@ -15,6 +15,8 @@ export interface State {
   readonly data: Readonly<Record<string, Contents>>;
   /** Rises whenever the tests remove rows by themselves, as between two tests. */
   readonly epoch: number;
+  /** The tables into which the tests have inserted by themselves in this epoch, as `role/table`. */
+  readonly filled: ReadonlySet<string>;
 }
 
 /** Whether the rows that one request refers to are likely to exist for the other. */
@@ -41,6 +43,7 @@ export class States {
   /** By role, the name of the database whose tables were used last. Tests often create their own. */
   readonly #current = new Map<string, string | undefined>();
   #epoch = 0;
+  #filled: ReadonlySet<string> = new Set();
   #tooLarge: Error | undefined;
   #reading: Promise<unknown> = Promise.resolve();
 
@@ -64,7 +67,9 @@ export class States {
     const isEnded = /\brollback\b/i.test(shape) || !connection.isInTransaction;
     for (const name of [...written, ...(isEnded ? open : [])]) changed.add(name);
     for (const name of written) open.add(name);
-    if (isDirect && open.size > 0 && /^(rollback|truncate|delete|drop|flush)/i.test(shape)) this.#epoch++;
+    if (isDirect && open.size > 0 && /^(rollback|truncate|delete|drop|flush)/i.test(shape)) this.#beginEpoch();
+    if (isDirect && /^insert/i.test(shape) && [...access.writes].some((name) => !this.#filled.has(name)))
+      this.#filled = new Set([...this.#filled, ...access.writes]);
     uncommitted.delete(connection);
     if (connection.isInTransaction && open.size > 0) uncommitted.set(connection, open);
   }
@@ -72,7 +77,7 @@ export class States {
   onClose(connection: ProxiedConnection): void {
     for (const { changed, uncommitted } of this.#databases.values()) {
       for (const name of uncommitted.get(connection) ?? []) changed.add(name);
-      if (uncommitted.delete(connection)) this.#epoch++;
+      if (uncommitted.delete(connection)) this.#beginEpoch();
     }
   }
 
@@ -83,7 +88,7 @@ export class States {
       try {
         for (const role of this.#tooLarge ? [] : this.#tracked.keys())
           data[role] = await read(this.#databaseOf(role), seesTransactions);
-        return this.#tooLarge ?? { data, epoch: this.#epoch };
+        return this.#tooLarge ?? { data, epoch: this.#epoch, filled: this.#filled };
       } catch (error) {
         if (error instanceof TooManyRows) this.#tooLarge = error;
         return error as Error;
@@ -93,6 +98,11 @@ export class States {
 
   disconnect(): Promise<unknown> {
     return this.#inTurn(() => Promise.all(Array.from(this.#databases.values(), ({ reader }) => reader.disconnect())));
+  }
+
+  #beginEpoch(): void {
+    this.#epoch++;
+    this.#filled = new Set();
   }
 
   #inTurn<Result>(work: () => Promise<Result>): Promise<Result> {

@@ -281,7 +281,7 @@ test('a multipart form is shown as its names and values, without a password', as
   const part = (name: string, value: string) =>
     `--B\r\nContent-Disposition: form-data; name="${name}"\r\n\r\n${value}\r\n`;
   const entry = {
-    method: 'POST',
+    method: 'POST' as const,
     path: '/',
     text: `${part('title', 'a b')}${part('password', 'hunter2222')}--B--\r\n`,
   };

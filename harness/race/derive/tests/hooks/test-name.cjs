@@ -46,6 +46,8 @@ function testIn(scope) {
 }
 
 module.exports = function currentTest() {
-  const [file, title] = [globalThis, ...sandboxes.map((one) => one.deref())].map(testIn).find(Boolean) ?? started;
+  // Jest warns about any access to the sandbox of a finished file, so the search must stop at the first match.
+  const scope = [globalThis, ...sandboxes.map((one) => one.deref())].find(testIn);
+  const [file, title] = testIn(scope) ?? started;
   return [file && relative('.', file), title].filter(Boolean).join(' > ') || undefined;
 };

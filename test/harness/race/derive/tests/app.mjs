@@ -53,6 +53,7 @@ function routesOf(query, { isTest }) {
       if (!isTest) await fetch(PAYMENTS_URL);
       return add(request);
     },
+    rebuilt: isTest ? spend : add,
     flagged: (request) => (isTest ? add(request) : 204),
     async codes() {
       const code = randomUUID();

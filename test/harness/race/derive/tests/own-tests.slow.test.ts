@@ -70,6 +70,18 @@ describe.runIf([groups.traps!, groups['mysql-isolation']!, groups.redis!].every(
     expect(titles, explanation).toEqual(['lost update in cards.balance', 'lost update in cards.likes']);
   });
 
+  test('may create their second user after the first request', async () => {
+    const { titles, explanation } = await audit(suite('with a later user'));
+    expect(titles, explanation).toEqual(['lost update in cards.likes']);
+    expect(explanation).not.toMatch(/no second user|differ from those/);
+  });
+
+  test('get notes for a stale build and a single user', async () => {
+    const notes = (await audit(suite('with one user and newer code'))).summary.notes.join();
+    expect(notes).toContain('the writes or locks of POST /rebuilt/:id differ from those in the tests');
+    expect(notes).toContain('no second user for POST /rebuilt/:id');
+  });
+
   test('that mock a call or turn on a feature are no pass, and the call is not made', async () => {
     const { address, onConnection, environment } = await paymentServer();
     const options = { environment: { ...environment, PORT: '3000' }, app: { fixedPort: 3000, count: 2 } };

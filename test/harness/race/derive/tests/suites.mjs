@@ -53,6 +53,18 @@ const suites = {
     await query("insert into users values ('alice-token-0123'), ('bobby-token-4567')");
     await post('/like/1', 'alice-token-0123');
   },
+  async 'with a later user'() {
+    const query = await inOwnDatabase();
+    for (const token of ['alice-token-0123', 'bobby-token-4567']) {
+      await query('insert into users values ($1)', token);
+      await post('/like/1', token);
+    }
+  },
+  async 'with one user and newer code'() {
+    const query = await inOwnDatabase();
+    await query("insert into users values ('alice-token-0123')");
+    await post('/rebuilt/1', 'alice-token-0123');
+  },
   async 'with mocks'() {
     await inOwnDatabase();
     const form = new FormData();
