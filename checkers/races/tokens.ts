@@ -19,6 +19,9 @@ const isRandomPassword = (text: string): boolean =>
   new Set(text.match(/[^\w\s"'{}:;,./-]/g)?.filter((one) => one <= '~')).size >= 4 &&
   !/[a-z]{9}|^\w+:\/\/|[a-z]{3} [a-z]{3}/.test(text);
 
+/** Some applications replace the `+` and `/` of Base64 with other signs. */
+const isCustomBase64 = (text: string): boolean => /^[a-z\d!$*]{32,256}$/i.test(text) && /[!*]/.test(text);
+
 const dayMs = 86_400_000;
 
 /** Seconds, milliseconds, microseconds or nanoseconds since 1970. A Snowflake id resembles the last, years apart. */
@@ -38,7 +41,7 @@ export class Tokenizer {
   }
 
   tokensOf(text: string): Token[] {
-    if (isRandomPassword(text)) return [{ kind: 'word', text }];
+    if (isRandomPassword(text) || isCustomBase64(text)) return [{ kind: 'word', text }];
     const tokens: Token[] = [];
     let from = 0;
     const addWordsUpTo = (to: number): void => {

@@ -77,7 +77,14 @@ async function fromStates(
   maxLost = Infinity,
 ): Promise<Checked | undefined> {
   const replay = new StateReplay(recording.exchanges, client, options);
-  await replay.run();
+  await replay.run().catch((error: unknown) => {
+    const done = counted(replay.replayed.size, 'kind');
+    if (options.signal.aborted)
+      summary.notes.add(
+        `stopped before any race, after replaying ${done} of request; raise --time-limit, or record fewer tests`,
+      );
+    throw error;
+  });
   if (replay.lost.length > maxLost) return undefined;
   summarize(replay, recording, summary);
   return { script: replay.script, ignoresMemory: options.settings.reduces, ownCrashes: [] };

@@ -163,8 +163,10 @@ describe('a large value', () => {
   });
 });
 
-test('a random password with punctuation is one generated value', () => {
-  const passwords = ['Em;*R%=#{9$pX#L>2w4g', 'tzm)D  iH~G:*V n;0*@', 'l2sL[HEF9]?vk/x9!BD.$'];
+test.each([
+  ['password', ['Em;*R%=#{9$pX#L>2w4g', 'tzm)D  iH~G:*V n;0*@', 'l2sL[HEF9]?vk/x9!BD.$']],
+  ['token', ['aB3!x9Qk', 'Zk81$mPw', '!7hG!t2L'].map((part) => part.repeat(8))],
+])('a random %s with punctuation is one generated value', (_, passwords) => {
   const of = (run: number) => outcome(run, [row({ value: passwords[run]! })]);
   expect(specificationOf({ 0: of }).judge(of(2)).isLegal).toBe(true);
 });
