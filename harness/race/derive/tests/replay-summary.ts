@@ -22,7 +22,7 @@ export function summarize(replay: StateReplay, recording: Recording, { coverage,
   );
   if (diverging.size > 0)
     notes.add(
-      `the writes or locks of ${listed([...diverging])} differ from those in the tests; check that the application's build is current`,
+      `the writes or locks of ${listed([...diverging])} differ from those in the tests; the application may have an older build or other settings`,
     );
   const hasFailures = lost.length > 0 || recording.doubt !== undefined;
   if (recording.hasParallelWorkers || (hasFailures && recording.workers.length > 1))
