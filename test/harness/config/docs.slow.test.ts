@@ -17,6 +17,7 @@ test('the examples of the manual, and the output of system init, have no type er
   try {
     const examples = [
       ...examplesOf('docs/guide/typescript.md'),
+      ...examplesOf('docs/reference/config-files.md'),
       ...examplesOf('docs/guide/custom-workloads.md'),
       ...examplesOf('docs/guide/roles.md'),
     ];
