@@ -24,9 +24,9 @@ export const crashOptions = (argv: Argv): Argv =>
       defaultDescription: defaultFaults,
       describe: `what happens at each point: a list of ${crashFaults.join(', ')}`,
     })
-    .option('environment', { type: 'string', describe: 'crash points need local processes' })
+    .option('environment', { type: 'string', describe: 'where nodes run; crash points support only local' })
     .option('nodes', { type: 'number', defaultDescription: String(crashDefaults.nodes) })
-    .option('rate', { type: 'number', defaultDescription: `${crashDefaults.rate}, or 100 for requests` })
+    .option('rate', { type: 'number', defaultDescription: `${crashDefaults.rate}, or 100 for the requests workload` })
     .option('time-limit', {
       type: 'string',
       defaultDescription: crashDefaults.timeLimit,

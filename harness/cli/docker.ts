@@ -5,7 +5,10 @@ import { type Command, text } from './command.ts';
 export const docker: Command = {
   options: (argv) =>
     argv
-      .positional('build', { choices: ['build'] })
+      .positional('build', {
+        choices: ['build'],
+        describe: 'build the image; run also does so if it is missing or outdated',
+      })
       .option('base', { type: 'string', describe: 'base image; default: a local image, or else one is pulled' }),
   async run(args) {
     const { buildImage, engine } = await import('../environments/engine/image.ts');

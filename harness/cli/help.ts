@@ -2,6 +2,11 @@ import { wrapText } from '../report/wrap.ts';
 import { columns } from './columns.ts';
 import { type CommandEntry, commandGroups } from './commands.ts';
 
+export const configOption = {
+  type: 'string',
+  describe: 'config file that defines your systems; default: faultline.config.ts, if present',
+} as const;
+
 const firstExamples = [
   'run --system raft-kv --workload register --nemesis partition',
   'simulate --system raft-kv --bug stale-follower-read --seeds 1..20',

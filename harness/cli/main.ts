@@ -9,7 +9,7 @@ import { faultlineVersion } from '../support/version.ts';
 import { type Args, logToStderr, text, warnIgnored } from './command.ts';
 import { type CommandEntry, commands } from './commands.ts';
 import { Exit } from './exit.ts';
-import { commandUsage, mainUsage } from './help.ts';
+import { commandUsage, configOption, mainUsage } from './help.ts';
 import { normaliseArguments } from './normalise-arguments.ts';
 import { resolveRepeatedOptions } from './repeated-options.ts';
 
@@ -55,10 +55,7 @@ async function runCommand(): Promise<number> {
     .strict()
     .strictCommands()
     .parserConfiguration({ 'duplicate-arguments-array': true, 'camel-case-expansion': false })
-    .option('config', {
-      type: 'string',
-      describe: 'config file that defines your systems; default: faultline.config.ts, if present',
-    })
+    .option('config', configOption)
     .alias('help', 'h')
     .version(given.includes('--version') ? versionLine() : '')
     .wrap(width)

@@ -36,7 +36,7 @@ const logEveryMs = 30_000;
 export const race: Command = {
   options: (argv: Argv) =>
     executionOptions(ciOptions(storeOption(argv)))
-      .positional('name', { type: 'string', describe: 'races of the system; default: all' })
+      .positional('name', { type: 'string', describe: 'names of the races to test; default: all' })
       .option('system', {
         type: 'string',
         describe: "an application with a database; default: the project's only system",
@@ -64,7 +64,7 @@ export const race: Command = {
       .option('preemptions', {
         type: 'number',
         defaultDescription: `${raceDefaults.preemptions}, or ${auditDefaults.preemptions} in derived races`,
-        describe: 'max switches away from a request that could continue',
+        describe: 'max number of times that one order interrupts a request to let another one run',
       })
       .option('all-orders', {
         type: 'boolean',
@@ -73,7 +73,7 @@ export const race: Command = {
       .option('strict', { type: 'boolean', describe: 'fail on notes too, such as a deadlock that surfaces as a 500' })
       .option('time-limit', {
         type: 'string',
-        defaultDescription: `${raceDefaults.timeLimit}, or ${auditDefaults.timeLimit}`,
+        defaultDescription: `${raceDefaults.timeLimit}, or ${auditDefaults.timeLimit} for derived races`,
         describe: 'max duration of each race, or of all derived races together',
       })
       .option('request-timeout', {

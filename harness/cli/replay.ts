@@ -33,7 +33,7 @@ export const replay: Command = {
         type: 'string',
         describe: 'where nodes run, as for run; default: as in the original run',
       })
-      .option('rate', { type: 'number', defaultDescription: `${defaultRate}, or 100 for requests` })
+      .option('rate', { type: 'number', defaultDescription: `${defaultRate}, or 100 for the requests workload` })
       .group(recordedFlags, 'Only for seeds, as given to simulate:')
       .option('times', {
         type: 'number',

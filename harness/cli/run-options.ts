@@ -31,7 +31,7 @@ export function choiceOptions(argv: Argv): Argv {
     .option('system', {
       type: 'string',
       defaultDescription: "faultline.yaml, or the config's only system",
-      describe: 'system to test; see faultline systems',
+      describe: 'system to test: the path of a system file, or a name from faultline systems',
     })
     .option('workload', {
       type: 'string',
@@ -46,12 +46,12 @@ export function choiceOptions(argv: Argv): Argv {
     .option('nodes', { type: 'number', defaultDescription: String(defaults.nodes), describe: 'number of nodes' })
     .option('concurrency', {
       type: 'string',
-      defaultDescription: `${defaults.concurrency}, or 10 for requests`,
+      defaultDescription: `${defaults.concurrency}, or 10 for the requests workload`,
       describe: 'number of clients: 10, or 2n for two per node',
     })
     .option('rate', {
       type: 'number',
-      defaultDescription: `${defaults.rate}, or 100 for requests`,
+      defaultDescription: `${defaults.rate}, or 100 for the requests workload`,
       describe: 'total operations per second across all clients',
     })
     .option('time-limit', {

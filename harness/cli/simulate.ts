@@ -47,13 +47,13 @@ export const simulate: Command = {
       })
       .option('rate', {
         type: 'number',
-        defaultDescription: `${defaultRate}, or 100 for requests`,
+        defaultDescription: `${defaultRate}, or 100 for the requests workload`,
         describe: 'total operations per second across all clients',
       })
       .option('shard', { type: 'string', describe: 'simulate one shard of the seeds: 2/5 is the second of five' })
       .option('jobs', {
         type: 'number',
-        describe: 'number of threads; default: one per core. Under a debugger, 1 uses the main thread',
+        describe: 'number of threads (under a debugger, 1 uses the main thread); default: one per core',
       })
       .option('stop-after', {
         type: 'number',
@@ -67,7 +67,7 @@ export const simulate: Command = {
       })
       .option('shrink-runs', {
         type: 'number',
-        defaultDescription: `${defaultShrinkLimits.runs}, or ${defaultShrinkLimits.runsOfProgramsWithoutProgress} of your own server without progress`,
+        defaultDescription: `${defaultShrinkLimits.runs}, or ${defaultShrinkLimits.runsOfProgramsWithoutProgress} runs of your own server without progress`,
         describe: 'stop shrinking after this many runs',
       })
       .option('json', { type: 'boolean', describe: 'print one JSON object' }),

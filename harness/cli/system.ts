@@ -27,7 +27,7 @@ const checkable = environments.filter(({ nodes, hasOnlyOwnFaults }) => nodes !==
 export const system: Command = {
   options: (argv) =>
     clusterOptions(argv)
-      .positional('action', { choices: ['check', 'init'] })
+      .positional('action', { choices: ['check', 'init'], describe: 'whether to test a system file or to write one' })
       .positional('file', {
         type: 'string',
         describe: 'a YAML file, or a TypeScript config; check also takes the name of a system',

@@ -17,11 +17,14 @@ export const templates = z.record(z.string(), template);
 export const duration = z.string(expectedDuration).regex(durationPattern, expectedDuration);
 
 export const requestFields = {
-  method: z.enum(methods).default('GET'),
-  path: template.regex(/^\//, 'a path must start with /').describe('including the query'),
-  headers: templates.optional(),
-  body: z.json().optional().describe('sent as JSON; a value that is a single {{expression}} keeps its type'),
-  text: template.optional().describe('sent unchanged, instead of a body'),
+  method: z.enum(methods).default('GET').describe('HTTP method'),
+  path: template.regex(/^\//, 'a path must start with /').describe('path of the URL, including the query'),
+  headers: templates.optional().describe('HTTP headers'),
+  body: z
+    .json()
+    .optional()
+    .describe('request body, sent as JSON; a value that is a single {{expression}} keeps its type'),
+  text: template.optional().describe('instead of body: text that is sent unchanged'),
 };
 
 export const request = fields(requestFields).refine(
@@ -37,12 +40,12 @@ export const nodeCommand = z
 export const install = z.string().optional().describe('shell command that installs the program in a Debian container');
 
 const mockRoute = fields({
-  method: z.enum(methods).default('GET'),
+  method: z.enum(methods).default('GET').describe('HTTP method'),
   path: z
     .string()
     .regex(/^\/[^?#{}*]*$/, 'expected a path without a query or a template, as in /charges or /charges/:id')
-    .describe('a segment such as :id matches any value, which templates use as params.id'),
-  status: z.int().min(200).max(599).default(200),
+    .describe('path of the route; a segment such as :id matches any value, which templates use as params.id'),
+  status: z.int().min(200).max(599).default(200).describe('HTTP status of the response'),
   body: z.json().optional().describe('the response; templates can use call, params, query, headers and body'),
   idempotencyKey: z
     .string()
@@ -52,13 +55,13 @@ const mockRoute = fields({
   delay: duration.optional().describe('time between recording a call and responding'),
   webhook: fields({
     to: z.string().describe('the role that receives it'),
-    method: z.enum(methods).default('POST'),
-    path: template.regex(/^\//, 'a path must start with /'),
-    headers: templates.optional(),
-    body: z.json().optional().describe('sent as JSON; templates can also use response'),
+    method: z.enum(methods).default('POST').describe('HTTP method'),
+    path: template.regex(/^\//, 'a path must start with /').describe('path of the URL, including the query'),
+    headers: templates.optional().describe('HTTP headers'),
+    body: z.json().optional().describe('request body, sent as JSON; templates can also use response'),
   })
     .optional()
-    .describe('sent after each call, and retried until it gets a 2xx'),
+    .describe('a request that the mock sends after each call, and retries until it gets a 2xx'),
 });
 
 export type MockRoute = z.output<typeof mockRoute>;
@@ -87,7 +90,7 @@ export const roleFields = {
   queues: z
     .union([z.array(z.string().min(1)), z.literal(false)], 'expected a list of tables or Redis lists, or false')
     .optional()
-    .describe('with service, for races: tables or Redis lists that are job queues; false leaves all jobs unraced'),
+    .describe('with service, for races: tables or Redis lists that are job queues; false excludes all jobs from races'),
   environment: templates.optional().describe('environment variables of the node'),
   count: z.int().min(1).optional().describe('number of nodes, named after the role, as in app1 and app2; default: 1'),
   dependsOn: z
@@ -109,7 +112,10 @@ export const roleFields = {
     .boolean()
     .optional()
     .describe('the command runs to completion before the roles that depend on it start, as a migration does'),
-  ports: z.literal([0, 1, 2]).optional().describe('0 for workers, 2 for a separate peerPort; default: 1'),
+  ports: z
+    .literal([0, 1, 2])
+    .optional()
+    .describe('number of ports: 0 for workers, 2 for a separate peerPort; default: 1'),
   fixedPort: z
     .int()
     .min(1)
@@ -122,7 +128,7 @@ export const roleFields = {
     .optional()
     .describe('instead of command: host:port of a service that is already running; it can use options and secrets'),
   ready: fields({
-    request: request.describe('sent over plain HTTP, without the top-level headers'),
+    request: request.describe('the readiness request, sent over plain HTTP, without the top-level headers'),
     when: expression.default('status = 200').describe('condition on status, headers and body'),
   })
     .optional()
@@ -166,7 +172,10 @@ export const commonFields = {
     .optional()
     .describe('for the job-queue workload: what the queue guarantees'),
   watch: watchGuarantees.optional().describe('for the watch workload: what the change feed guarantees'),
-  clientsUse: z.string().optional().describe('with roles: the role that status, setup and the operations concern'),
+  clientsUse: z
+    .string()
+    .optional()
+    .describe('with roles: the role that receives the requests of status, setup and the operations'),
   install: install.describe('with roles: shell command that installs their programs in a Debian container'),
   compose: composeSchema.optional(),
   ssh: sshSchema.optional(),

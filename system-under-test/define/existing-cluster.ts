@@ -22,7 +22,10 @@ export const composeSchema = fields({
   services: z.array(word).min(1).optional().describe('the services that become nodes; default: all that keep running'),
   clientsUse: word.optional().describe('the service or role that clients connect to'),
   port: port.optional().describe('the port inside its containers; default: the only one that they publish'),
-  prefixKeys: z.boolean().optional().describe('gives keys a prefix in a copy too, for data outside the project'),
+  prefixKeys: z
+    .boolean()
+    .optional()
+    .describe('prefix the keys of each run even if faultline starts its own copy of the project, for data outside it'),
   readyWithinSeconds,
 })
   .refine(({ file, project }) => (file ?? project) !== undefined, 'expected file, project or both')

@@ -1,6 +1,6 @@
 /**
- * Generates the manual's lists (systems, workloads, faults) between their two markers in a page, and the whole API
- * reference. A test fails when they are out of date.
+ * Generates the manual's lists (systems, workloads, faults) between their two markers in a page, and the references
+ * for the API, the command line and the system file. A test fails when they are out of date.
  *
  *     npx node test/docs/lists.ts
  */
@@ -14,15 +14,12 @@ import { operationNames, requiredOperations, workloads } from '../../harness/wor
 import type { Workload } from '../../harness/workloads/workload.ts';
 import { faultSummaries, partitionShapes, scenarioSummaries } from '../../nemesis/nemeses.ts';
 import { formOf, type OperationName, operationForms } from '../../system-under-test/define/operation-forms.ts';
+import { commandLinePage } from './command-line-page.ts';
+import { code, table } from './markdown.ts';
 import { writeReference } from './reference.ts';
+import { systemFilePage } from './system-file-page.ts';
 
 const root = join(import.meta.dirname, '../..');
-
-const code = (text: string): string => `\`${text}\``;
-const cell = (text: string): string => text.replaceAll('|', '\\|');
-
-const table = (head: readonly string[], rows: readonly (readonly string[])[]): string =>
-  [head, head.map(() => '---'), ...rows].map((row) => `| ${row.map(cell).join(' | ')} |`).join('\n');
 
 function operationsOf(workload: Workload): string {
   const needed = requiredOperations(workload);
@@ -98,7 +95,13 @@ export const pagesWithLists = (): readonly string[] =>
     .split('\n')
     .map((page) => join(root, page));
 
+export const generatedPages: readonly (readonly [path: string, generate: () => string | Promise<string>])[] = [
+  [join(root, 'docs/reference/command-line.md'), commandLinePage],
+  [join(root, 'docs/reference/system-file.md'), systemFilePage],
+];
+
 if (process.argv[1] === import.meta.filename) {
+  for (const [page, generate] of generatedPages) writeFileSync(page, await generate());
   writeReference();
   for (const page of pagesWithLists()) writeFileSync(page, withLists(readFileSync(page, 'utf8')));
 }

@@ -6,7 +6,7 @@ import { inlineCodeOf, pages } from './commands.ts';
 
 const optionsOf = async ({ load }: (typeof commands)[number]): Promise<string[]> => {
   const help = await (await load()).options(yargs([])).getHelp();
-  return [...help.matchAll(/^ +(?:-\w, )?--([\w-]+)/gm)].map(([, name]) => name!);
+  return [...help.matchAll(/^ +(?:-\w, )?--(?:no-)?([\w-]+)/gm)].map(([, name]) => name!);
 };
 const names = commands.map(({ usage }) => usage.split(' ')[0]!);
 /** `--no` is an option of npx. */

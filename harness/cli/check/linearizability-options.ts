@@ -12,7 +12,7 @@ export const linearizabilityOptions = (argv: Argv): Argv =>
     .option('consistency', {
       choices: consistencies,
       default: 'linearizable',
-      describe: 'sequential ignores real time; only for small histories',
+      describe: 'consistency model; sequential ignores real time, and is only for small histories',
     })
     .option('failed-cas', {
       choices: ['ignore', 'assert'] as const,

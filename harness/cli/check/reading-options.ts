@@ -25,10 +25,12 @@ export const renamingOptions = (argv: Argv): Argv =>
 /** The options that control how a file is parsed. */
 export const readingOptions = (argv: Argv): Argv =>
   renamingOptions(
-    argv.option('format', { choices: formats, describe: 'default: detected from the content' }).option('keyed', {
-      type: 'boolean',
-      describe: 'values are [key, value] pairs, as in Jepsen; --no-keyed: they are not; default: detected',
-    }),
+    argv
+      .option('format', { choices: formats, describe: 'format of the history; default: detected from the content' })
+      .option('keyed', {
+        type: 'boolean',
+        describe: 'values are [key, value] pairs, as in Jepsen; --no-keyed: they are not; default: detected',
+      }),
   );
 
 /** The read settings for the check that `--model` specifies, or for a stored run without it. @throws UsageError */

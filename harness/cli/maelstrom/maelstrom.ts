@@ -8,7 +8,7 @@ export const maelstrom: Command = {
   options: (argv) =>
     Object.entries({ ...testFlags, ...serveFlags }).reduce(
       (declared, [name, flag]) => declared.option(name, { type: 'string', ...flag }),
-      argv,
+      argv.positional('action', { describe: 'test runs a node under a workload; serve shows the results' }),
     ),
   run: () => Promise.reject(new UsageError("expected 'maelstrom' as the first argument, before any option")),
 };

@@ -7,7 +7,7 @@ import type { ActionTarget } from './definition.ts';
 /** One mapping rather than a union, so that an error names the wrong field and not the other alternative. */
 const step = fields({
   ...requestFields,
-  method: requestFields.method.unwrap().optional(),
+  method: requestFields.method.unwrap().optional().describe('HTTP method; default: GET'),
   path: requestFields.path.optional(),
   command: z
     .array(template)

@@ -40,7 +40,7 @@ const rule = fields({
 }).refine((rule) => given(rule, ['ok', 'failed', 'unknown']) === 1, 'a rule needs exactly one of ok, failed, unknown');
 
 const settings = {
-  weight: z.number().positive().default(1).describe('relative frequency'),
+  weight: z.number().positive().default(1).describe('how often this request is chosen, relative to the others'),
   retries: z.int().min(0).max(100).default(0).describe('how often it is repeated after an unknown outcome'),
   answers: z
     .array(rule)
@@ -51,14 +51,16 @@ const settings = {
 const templatedRequest = fields({ ...httpFields, variables, ...settings }).refine(hasOneBody, oneBody);
 
 const setupFields = {
-  name: name.optional().describe('later requests can use the response, as in {{NAME.body.id}}'),
+  name: name.optional().describe('a name by which later requests can use the response, as in {{NAME.body.id}}'),
   ...httpFields,
   variables,
   status: z.int().min(400).max(599).optional().describe('an error status that does not end the run'),
 };
 const setupRequest = fields(setupFields).refine(hasOneBody, oneBody);
 
-const within = duration.optional().describe('it need only hold this long after the faults have ended, such as 10s');
+const within = duration
+  .optional()
+  .describe('the invariant need only become true within this time after the faults have ended, such as 10s');
 
 const sources = ['sql', 'redis', 'request'];
 const conditions = ['holds', 'none', 'unique'];
@@ -128,31 +130,42 @@ const raceOf = <Request extends z.ZodType>(request: Request) =>
       .record(z.string(), z.record(z.string(), z.array(row)))
       .optional()
       .describe("by role and table: the rows that the table has at the start, in place of the system's setup"),
-    setup: z.array(raceSetupRequest).default([]).describe("sent in order, after the system's setup"),
+    setup: z.array(raceSetupRequest).default([]).describe("requests that are sent in order, after the system's setup"),
     concurrent: z.array(request).min(1, raceSize).max(3, raceSize).describe('the requests that race'),
-    reads: z.array(request).default([]).describe('sent after an execution, to judge caches and encrypted values'),
+    reads: z
+      .array(request)
+      .default([])
+      .describe('requests that read the data after each execution, to check caches and encrypted values'),
     ignore: z
       .array(z.string().min(1))
       .default([])
-      .describe('not compared: TABLE, TABLE.COLUMN, response.FIELD or a Redis key; * matches any text'),
+      .describe('data that is not compared: TABLE, TABLE.COLUMN, response.FIELD or a Redis key; * matches any text'),
     accept: z.array(z.string().min(1)).default([]).describe('the titles of known findings, which then do not fail'),
     within: duration
       .optional()
       .describe('how long recovery may take after a fault (default: 2s), and the wait for a job (at least 10s)'),
     restart: z.boolean().default(false).describe('restart the application before every execution'),
     blockOutside: z.boolean().default(false).describe('refuse the connections that leave the system'),
-    lenient: z.boolean().default(false).describe('a difference that is only in responses or log tables is a note'),
+    lenient: z
+      .boolean()
+      .default(false)
+      .describe('report a difference only in responses or log tables as a note instead of a violation'),
   });
 
 export const raceWithFunctions = raceOf(orFunction(racingRequest, racingFunction, 'send'));
 
 export const applicationFields = {
-  headers: templates.default({}).describe('sent with every request'),
+  headers: templates.default({}).describe('HTTP headers that are sent with every request'),
   setup: z
     .array(setupRequest)
     .default([])
-    .describe('sent once to the leader, in order, before clients start; status 409 means that it was done already'),
-  requests: z.record(name, templatedRequest).optional().describe('the load of an application, by name'),
+    .describe(
+      'requests that are sent once to the leader, in order, before clients start; status 409 means that it was done already',
+    ),
+  requests: z
+    .record(name, templatedRequest)
+    .optional()
+    .describe('the requests that clients send to an application, by name'),
   invariants: z.record(z.string().min(1), declaredInvariant).optional().describe('what must always be true, by name'),
   races: z.record(name, raceOf(racingRequest)).optional().describe('concurrent requests for faultline race, by name'),
 };

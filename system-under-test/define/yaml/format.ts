@@ -52,7 +52,7 @@ const rules = z
   .describe('the first matching rule decides what a response means; if none matches, the outcome is unknown');
 
 const step = fields({
-  request,
+  request: request.describe('the request to send, which can use the arguments of the operation'),
   answers: rules.default([]),
   harmless: z
     .boolean()
@@ -125,8 +125,8 @@ const together = (given: Readonly<Record<string, unknown>>, names: readonly Hook
   new Set(names.map((name) => given[name] === undefined)).size === 1;
 
 const option = fields({
-  summary: z.string(),
-  default: z.string(),
+  summary: z.string().describe('one line that describes the option'),
+  default: z.string().describe('the value if --option does not set it'),
   values: z.array(z.string()).min(1).optional().describe('allowed values; default: any whole number of at least 1'),
 });
 
@@ -135,20 +135,24 @@ const readyWithin = duration
   .describe('how long a cluster may take to start, and to recover from faults, such as 90s; default: 15s');
 
 export const bindingSchema = fields({
-  $schema: z.string().optional(),
+  $schema: z.string().optional().describe('path of the JSON Schema, for editors'),
   name: z
     .string()
     .regex(
       /^[a-z][a-z0-9-]*$/,
       'a name must start with a letter and contain only lower-case letters, digits and hyphens',
-    ),
-  summary: z.string(),
+    )
+    .describe('name of the system in reports: lower-case letters, digits and hyphens, starting with a letter'),
+  summary: z.string().describe('one line that describes the system'),
   isolation: z
     .string()
     .optional()
     .describe('the isolation level that the system guarantees; default: strict-serializable'),
   ...commonFields,
-  options: z.record(z.string(), option).default({}).describe('set with --option NAME=VALUE, used as options.NAME'),
+  options: z
+    .record(z.string(), option)
+    .default({})
+    .describe('parameters of the system, set with --option NAME=VALUE, used as options.NAME'),
   secrets: z
     .array(z.string())
     .default([])
@@ -195,7 +199,9 @@ export const bindingSchema = fields({
       .optional()
       .describe('memory limit of a node in a container, such as 2G; default: 1G'),
     install,
-  }).optional(),
+  })
+    .optional()
+    .describe('how to start a node, if all nodes run the same program'),
   roles: z
     .record(z.string(), fields(roleFields))
     .optional()
@@ -225,18 +231,23 @@ export const bindingSchema = fields({
       .refine(
         ({ cut, heal, mend }) => together({ cut, heal: heal ?? mend }, ['cut', 'heal']),
         'cut and heal must be given together',
-      ),
+      )
+      .describe('shell commands that inject faults; give kill, start, pause and resume together, and cut with heal'),
   })
     .optional()
     .describe(
       'nodes that are already running, and the shell commands that inject faults, run in the directory of this file',
     ),
-  tls: fields({ ca: z.string().optional(), certificate: z.string().optional(), key: z.string().optional() })
+  tls: fields({
+    ca: z.string().optional().describe('certificate authority that clients trust'),
+    certificate: z.string().optional().describe('client certificate'),
+    key: z.string().optional().describe('private key of the client certificate'),
+  })
     .optional()
     .describe('for HTTPS: paths of PEM files, relative to this file'),
   ...applicationFields,
   status: fields({
-    request,
+    request: request.describe('the status request, sent to each node'),
     ready: expression.default('status = 200').describe('whether the node serves clients'),
     leads: expression.optional().describe('whether the node considers itself the leader'),
     onlyLeaderServes: z
@@ -246,16 +257,23 @@ export const bindingSchema = fields({
     term: expression.optional().describe('a number that increases with every new leader'),
   })
     .refine((given) => !given.onlyLeaderServes || given.leads !== undefined, 'onlyLeaderServes needs leads')
-    .optional(),
+    .optional()
+    .describe('how to find out whether a node is ready, and which node is the leader'),
   ...actionFields,
-  clock: fields({ request, milliseconds: expression.describe('milliseconds since 1970') })
+  clock: fields({
+    request: request.describe('the request that reads the clock'),
+    milliseconds: expression.describe('the time in the response, in milliseconds since 1970'),
+  })
     .optional()
     .describe(
       'the request that reads the clock of a node; clock faults need it only in containers without the tracer, as on arm64',
     ),
-  probe: fields({ send: z.string(), expect: z.string() })
+  probe: fields({
+    send: z.string().describe('text to send to the peer port'),
+    expect: z.string().describe('text that the response must contain'),
+  })
     .optional()
-    .describe('bytes to send to the peer port, and the expected response; default: any response to an HTTP request'),
+    .describe('how to test a link between nodes, to verify partitions; default: any response to an HTTP request'),
   serves: z
     .array(z.enum(operationNames.filter((name) => !name.startsWith('feed-'))))
     .default([])
@@ -274,7 +292,11 @@ export const bindingSchema = fields({
       Object.entries(operationForms).map(([name, { summary }]) => [name, operation.optional().describe(summary)]),
     ),
     'feed-watch': watch.optional().describe(operationForms['feed-watch'].summary),
-  }).default({}),
+  })
+    .default({})
+    .describe(
+      'the requests that perform each operation; docs/reference/workloads.md lists their arguments and results',
+    ),
   ownOperations: z
     .record(
       z

@@ -3,8 +3,10 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { bound } from './bound.ts';
 
-const readme = readFileSync(join(import.meta.dirname, '../../../system-under-test/plug-in/README.md'), 'utf8');
-const examples = [...readme.matchAll(/```yaml\n([\s\S]*?)```/g)].map((match) => match[1]!);
+const manual = ['guide/http-systems.md', 'reference/system-file-rules.md']
+  .map((page) => readFileSync(join(import.meta.dirname, '../../../docs', page), 'utf8'))
+  .join('\n');
+const examples = [...manual.matchAll(/```yaml\n([\s\S]*?)```/g)].map((match) => match[1]!);
 
 test('there are examples', () => expect(examples).toHaveLength(5));
 
