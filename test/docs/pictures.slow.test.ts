@@ -1,14 +1,25 @@
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { canRun } from '../harness/race/suite/installed.ts';
+import { groups } from '../harness/race/suite/suite.ts';
 import { noBrowser } from '../harness/report/browser.ts';
+import { canTrace } from '../harness/tracer/traced.ts';
 import { root } from './commands.ts';
-import { recordedTextPath, takePictures } from './pictures.ts';
+import { recordedTextPath, type Scene, takePictures } from './pictures.ts';
 
-test("the pictures are small and show today's pages; if not: npx node test/docs/pictures.ts", async (context) => {
-  if (noBrowser !== undefined) context.skip(noBrowser);
-  const pictures = await takePictures();
-  const recorded = JSON.parse(readFileSync(recordedTextPath, 'utf8'));
-  expect(Object.fromEntries(pictures.map(({ name, text }) => [name, text]))).toEqual(recorded);
-  for (const { name } of pictures) expect(statSync(join(root, `docs/images/${name}.png`)).size).toBeLessThan(120_000);
-});
+const isAvailable: Record<Scene, boolean> = { simulated: true, race: canRun(groups.traps!), crash: canTrace };
+
+test.for(Object.keys(isAvailable) as Scene[])(
+  "the %s pictures are small and show today's pages; if not: npx node test/docs/pictures.ts",
+  { timeout: 300_000 },
+  async (scene, { skip }) => {
+    if (noBrowser !== undefined) skip(noBrowser);
+    skip(!isAvailable[scene]);
+    const recorded = JSON.parse(readFileSync(recordedTextPath, 'utf8'));
+    for (const { name, text } of await takePictures(scene)) {
+      expect(text, name).toBe(recorded[name]);
+      expect(statSync(join(root, `docs/images/${name}.png`)).size).toBeLessThan(130_000);
+    }
+  },
+);

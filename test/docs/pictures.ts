@@ -1,15 +1,16 @@
 /**
- * Generates the pictures in docs/images from simulated runs with fixed seeds. Needs Chromium.
+ * Generates the pictures in docs/images from real commands. Needs Chromium, PostgreSQL, Python and a C compiler.
  *
- *     npx node test/docs/pictures.ts
+ *     npx node test/docs/pictures.ts [simulated] [race] [crash]
  *
  * Pixels depend on fonts, so the script also records the text in each picture. A test compares that with today's pages.
  */
-import { globSync, mkdirSync, writeFileSync } from 'node:fs';
+import { globSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Page } from 'playwright-core';
+import { serve } from '../../harness/serve/server.ts';
 import { openReport, startBrowser } from '../harness/report/browser.ts';
-import { faultline, temporaryStore } from '../support/command-line.ts';
+import { start, temporaryStore } from '../support/command-line.ts';
 import { root } from './commands.ts';
 
 export const recordedTextPath = join(import.meta.dirname, 'pictures.json');
@@ -36,30 +37,82 @@ export interface Picture {
   readonly text: string;
 }
 
-export async function takePictures(): Promise<Picture[]> {
+interface Session {
+  readonly store: string;
+  /** Runs a command in the repository's root, so that pages show relative paths. Returns its output. */
+  faultline(...args: string[]): Promise<string>;
+  open(path: string): Promise<Page>;
+}
+
+async function simulated({ store, faultline, open }: Session): Promise<Picture[]> {
+  const file = join(store, 'campaign.yaml');
+  writeFileSync(file, campaign);
+  await faultline('campaign', file, '--seed', '1');
+  const overview = await open(globSync(join(store, 'campaigns/2*/report.html'))[0]!);
+
+  const report = await open(JSON.parse(await faultline('run', ...run.split(' '), '--json')).report);
+  await report.getByRole('button', { name: 'show the violation' }).click();
+  return [
+    await capture('report', report, 'header', '[aria-labelledby=story]'),
+    await capture('timeline', report, '#timeline', '#timeline .explorer'),
+    await capture('campaign', overview, '[aria-labelledby=cells]', '[aria-labelledby=failures]'),
+    await served(store, overview),
+  ];
+}
+
+async function served(store: string, page: Page): Promise<Picture> {
+  const server = await serve({ store, port: 0, name: 'pictures' });
+  try {
+    await page.goto(`${server.url}#/matrix`);
+    await page.waitForSelector('table');
+    await page.waitForSelector('.notice', { state: 'detached' });
+    return await capture('serve', page, 'nav', 'nav ~ :last-child');
+  } finally {
+    await server.close();
+  }
+}
+
+async function race({ store, faultline, open }: Session): Promise<Picture[]> {
+  await faultline('race', '--system=examples/gift-cards/system.yaml', '--record=node examples/gift-cards/test.js');
+  const page = await open(join(store, 'latest/report.html'));
+  return [await captureFinding('race', page, '.race-violation')];
+}
+
+async function crash({ faultline, open }: Session): Promise<Picture[]> {
+  const search = '--system examples/crash-points/store.yaml --option bug=non-atomic-first-start --nemesis kill';
+  // A busy machine may never reach a point under load, such as a log rotation.
+  const point = 'start: before the write to meta';
+  const page = await open(JSON.parse(await faultline('crash', ...search.split(' '), '--at', point, '--json')).page);
+  return [await captureFinding('crash', page, 'section:has(.crash-trace)')];
+}
+
+const scenes = { simulated, race, crash };
+export type Scene = keyof typeof scenes;
+
+export async function takePictures(scene: Scene): Promise<Picture[]> {
   const store = temporaryStore();
   const browser = await startBrowser();
-  const open = async (path: string): Promise<Page> =>
-    (await openReport(browser, path, { viewport: { width, height: 900 }, locale: 'en-US', timezoneId: 'UTC' })).page;
+  const options = { viewport: { width, height: 900 }, locale: 'en-US', timezoneId: 'UTC' };
   try {
-    const { stdout } = await faultline('run', ...run.split(' '), '--json', '--store', store.path);
-    const report = await open(JSON.parse(stdout).report);
-    await report.getByRole('button', { name: 'show the violation' }).click();
-
-    const file = join(store.path, 'campaign.yaml');
-    writeFileSync(file, campaign);
-    await faultline('campaign', file, '--seed', '1', '--store', store.path);
-    const overview = await open(globSync(join(store.path, 'campaigns/2*/report.html'))[0]!);
-
-    return [
-      await capture('report', report, 'header', '[aria-labelledby=story]'),
-      await capture('timeline', report, '#timeline', '#timeline .explorer'),
-      await capture('campaign', overview, '[aria-labelledby=cells]', '[aria-labelledby=failures]'),
-    ];
+    return await scenes[scene]({
+      store: store.path,
+      async faultline(...args) {
+        const { stdout, stderr } = await start([...args, '--store', store.path], { cwd: root }).ended;
+        if (stdout === '') throw new Error(stderr);
+        return stdout;
+      },
+      open: async (path) => (await openReport(browser, path, options)).page,
+    });
   } finally {
     await browser.close();
     store.remove();
   }
+}
+
+/** On real processes, ids, counts and the last operations vary, so only the finding's title is recorded. */
+async function captureFinding(name: string, page: Page, section: string): Promise<Picture> {
+  const { png } = await capture(name, page, section, section);
+  return { name, png, text: (await page.textContent(`${section} h2`))! };
 }
 
 /** Captures the page from the top of the first element to the bottom of the last. */
@@ -77,10 +130,13 @@ async function capture(name: string, page: Page, first: string, last: string): P
   return { name, png, text };
 }
 
-if (process.argv[1] === import.meta.filename) {
-  const pictures = await takePictures();
-  mkdirSync(join(root, 'docs/images'), { recursive: true });
-  for (const { name, png } of pictures) writeFileSync(join(root, `docs/images/${name}.png`), png);
-  const texts = Object.fromEntries(pictures.map(({ name, text }) => [name, text]));
+function save({ name, png, text }: Picture): void {
+  writeFileSync(join(root, `docs/images/${name}.png`), png);
+  const texts = { ...JSON.parse(readFileSync(recordedTextPath, 'utf8')), [name]: text };
   writeFileSync(recordedTextPath, `${JSON.stringify(texts, null, 2)}\n`);
+}
+
+if (process.argv[1] === import.meta.filename) {
+  const names = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(scenes);
+  for (const name of names) (await takePictures(name as Scene)).forEach(save);
 }
