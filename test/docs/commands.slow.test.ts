@@ -45,12 +45,12 @@ const ofOthers = all.filter(({ line }) => !/\bfaultline\b|^npx --no$/.test(line)
 const commandIn = (line: string): string => /\bfaultline (\S+)/.exec(line)![1]!;
 /**
  * Third-party systems may not be installed and fail only by chance, fleets need a server, and scorecards, soaks and
- * crash searches are slow. All have their own tests.
+ * crash searches are slow. The outbox example needs its packages. All have their own tests.
  */
 function isOnlyValidated({ line }: Command): boolean {
   const [, system] = /\brun .*--system (\S+)/.exec(line) ?? [];
   return (
-    /scorecard|system check|faultline crash| --(?:at|for|queue)\b/.test(line) ||
+    /scorecard|system check|faultline crash|simulate --system outbox| --(?:at|for|queue)\b/.test(line) ||
     (system !== undefined && systems[system]?.simulation === undefined)
   );
 }
