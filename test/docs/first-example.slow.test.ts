@@ -21,7 +21,7 @@ afterAll(() => {
 
 const onProcesses = ['run', '--system', 'antietcd', '--workload', 'register', '--nodes', '3', '--store', store.path];
 
-test("the README's first example finds and shrinks the crash with the code for macOS, and the replay is exact", {
+test("the README's simulation finds and shrinks the crash with the code for macOS, and the replay is exact", {
   timeout: 400_000,
 }, async () => {
   const { stdout, stderr, code } = await faultline(...first!, '--store', store.path, '--json');
