@@ -25,6 +25,7 @@ function shortening({ line, exitCode }: Command): string {
 /** Options that end a command soon after it has validated its other arguments, and what it has printed by then. */
 const validation: Readonly<Record<string, readonly [more: string, message: string]>> = {
   crash: ['--store /dev/null', '--store: cannot write'],
+  race: ['--store /dev/null', '--store: cannot write'],
   run: ['--store /dev/null', '--store: cannot write'],
   simulate: ['--jobs 0 --no-shrink', 'faultline: --jobs'],
   system: ['', 'ok  every operation'],
@@ -45,12 +46,13 @@ const ofOthers = all.filter(({ line }) => !/\bfaultline\b|^npx --no$/.test(line)
 const commandIn = (line: string): string => /\bfaultline (\S+)/.exec(line)![1]!;
 /**
  * Third-party systems may not be installed and fail only by chance, fleets need a server, and scorecards, soaks and
- * crash searches are slow. The outbox example needs its packages. All have their own tests.
+ * crash searches are slow. Most example applications need their packages. All have their own tests.
  */
-function isOnlyValidated({ line }: Command): boolean {
+function isOnlyValidated({ page, line }: Command): boolean {
   const [, system] = /\brun .*--system (\S+)/.exec(line) ?? [];
   return (
     /scorecard|system check|faultline crash|simulate --system outbox| --(?:at|for|queue)\b/.test(line) ||
+    (commandIn(line) === 'race' && page !== 'README.md') ||
     (system !== undefined && systems[system]?.simulation === undefined)
   );
 }
@@ -121,6 +123,7 @@ describe('a command that needs servers, or takes long, is valid', () => {
     'simulate --system raft-kv --workload register --bug nosuch --seeds 1..5',
     'run --system nosuch --workload register',
     'run --system etcd --workload nosuch',
+    'race --system nosuch',
     'scorecard --system nosuch',
   ])('but not %s', async (words) => {
     const command = { page: 'README.md', line: `npx faultline ${words}`, exitCode: exitCodes.pass };

@@ -106,10 +106,13 @@ export function createInputs(directory: string, documented: Command, store: stri
     else if (word.includes('/') && existsSync(join(root, word))) {
       const [top] = word.split('/');
       symlinkSync(join(root, top!), join(directory, top!));
+    } else if (word.includes('/') && existsSync(join(root, 'examples', word))) {
+      // The reader has copied this example.
+      symlinkSync(join(root, 'examples', dirname(word)), join(directory, dirname(word)));
     } else if (/\.(?:jsonl|edn|json)$/.test(name)) write(word, historyFor(documented, word));
     else if (/\.(?:ts|yaml)$/.test(name)) {
       const example = exampleOf(page, name)?.replace(/^time-limit: \S+/m, 'time-limit: 10s');
-      const [stored] = globSync(`{examples,test}/**/${name}`, { cwd: root });
+      const [stored] = globSync(`{examples,test}/**/${name}`, { cwd: root }).sort();
       if (example !== undefined) write(word, example);
       else if (stored !== undefined) symlinkSync(join(root, stored), join(directory, word));
     }
@@ -120,6 +123,8 @@ export function createInputs(directory: string, documented: Command, store: stri
       'faultline.yaml',
       startingFile({ name: 'draft', operations: ['read', 'write', 'cas'], command: ['./server'] }),
     );
+  if (command.includes('race --record'))
+    symlinkSync(join(root, 'examples/gift-cards/system.yaml'), join(directory, 'faultline.yaml'));
   const config = blocksOf(pages.get(page)!).find(
     ({ language, text }) =>
       language === 'ts' &&
