@@ -8,7 +8,8 @@ const unknownTime = -1;
 
 /**
  * Serializes a history in Jepsen's format, one event per line, for Knossos, Elle and Jepsen's own checkers;
- * docs/guide/export.md lists the conventions. With `key`, yields only the operations on that object and omits the key.
+ * docs/reference/history-files.md lists the conventions. With `key`, yields only the operations on that object and
+ * omits the key.
  */
 export function* jepsenLines(history: History, key?: Value): Generator<string, void, undefined> {
   for (const event of jepsenEvents(history, key)) yield serializeEdnEvent(event);
