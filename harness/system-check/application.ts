@@ -18,7 +18,11 @@ export async function checkInvariants(
 ): Promise<void> {
   const application = system.application!;
   const place = placeIn(system, 'invariants');
-  if (application.invariants.length === 0) throw new SystemFileError(place, 'expected at least one invariant');
+  if (application.invariants.length === 0)
+    throw new SystemFileError(
+      place,
+      'expected at least one invariant for faultline run; faultline race needs neither invariants nor requests',
+    );
   const readers = openReaders(system.topology, running, time, system.requestTimeoutMs);
   const checks = new InvariantChecks({ application, readers, time, signal, recorder: { evaluation: () => undefined } });
   await checks

@@ -95,7 +95,10 @@ export function connectionVariables(
     ...[...new Set(fixed)].map((place) => `${place} has a fixed database address; ${advice}`),
     ...[...new Set(unclear)]
       .filter((place) => !fixed.includes(place))
-      .map((place) => `cannot determine which database ${place} uses; ${advice}`),
+      .map(
+        (place) =>
+          `cannot determine which database ${place} uses; ${advice}. If a variable selects the engine, set it in the file's 'environment'`,
+      ),
   );
   if (hasAddress) project.traced.add(family);
   return [...implied, ...named, ...read];

@@ -1,4 +1,5 @@
 /** The findings of a recording as ordinary entries under `races`. */
+
 import { join } from 'node:path';
 import { stringify } from 'yaml';
 import type { Race } from '../../../system-under-test/contract/race.ts';
@@ -8,6 +9,7 @@ import { files } from '../../store/names.ts';
 import type { RaceVerdict } from '../../store/race-record.ts';
 import { recordedSecretsOf, replayNeeds } from '../../store/race-secrets.ts';
 import { UsageError } from '../../support/errors.ts';
+import { oneLine } from '../../support/terminal.ts';
 
 const secretsIn = (results: readonly RaceVerdict[]): string[] => [...recordedSecretsOf(results).keys()];
 
@@ -22,6 +24,9 @@ export async function saveRaces(directory: string, results: readonly RaceVerdict
     ...(secrets.length === 0
       ? []
       : ['# Each secret is an environment variable for a credential that the recorded client sent.']),
+    ...replayNeeds(found.filter(({ secretsFile }) => secretsFile !== undefined)).map(
+      (step) => `# First ${oneLine(step)}`,
+    ),
     stringify(
       { ...(secrets.length > 0 && { secrets }), races },
       { lineWidth: 0, singleQuote: true, aliasDuplicateObjects: false },

@@ -133,7 +133,7 @@ function around(
   const checked = [...reads, ...conditional].flatMap((read) =>
     outdating
       .filter((write) => aimsAt(write, read) && columnOf(write, differing) === undefined)
-      .flatMap((write) => columnsBetween(write, read)),
+      .flatMap((write) => columnsBetween(scene, write, read)),
   );
   return { shown, reads, writes, columns: new Set([...differing, ...checked]) };
 }
@@ -157,13 +157,23 @@ function outdatingWrites(read: Action, attempts: readonly Action[], given: reado
   );
 }
 
-function columnsBetween({ sql }: Action, read: Action): string[] {
+/** An ORM may assign every column. A check most likely tested a state or a flag that has changed. */
+function likelihoodOfCheck({ outcome }: Scene, column: string): number {
+  const change = outcome.changes.find(
+    ({ before, after }) => before && after && JSON.stringify(before[column]) !== JSON.stringify(after[column]),
+  );
+  if (change === undefined) return 0;
+  return /^[a-z_]+$/i.test(String(change.before![column] ?? '')) ? 2 : 1;
+}
+
+function columnsBetween(scene: Scene, { sql }: Action, read: Action): string[] {
   if (sql === undefined) return [];
   const condition = new Set(read.sql?.text.replace(/^.*?( where |$)/i, '').match(/\w+/g));
   const tested = [...sql.assigned.keys()].filter((column) => condition.has(column));
   if (sql.verb !== 'update' || read.reply?.row === undefined) return tested;
   return [...sql.assigned.keys()]
     .filter((column) => cellOf(read, column) && !/^(updated|modified)/i.test(column))
+    .sort((a, b) => likelihoodOfCheck(scene, b) - likelihoodOfCheck(scene, a))
     .slice(0, 2);
 }
 

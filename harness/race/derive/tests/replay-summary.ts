@@ -33,7 +33,7 @@ export function summarize(replay: StateReplay, recording: Recording, { coverage,
     );
   if (new Set(writes.map(({ state, observation }) => `${state.epoch} ${observation.test}`)).size > 1)
     notes.add(
-      'requests of different tests were paired only if they share their data and each writes what the other uses',
+      'requests of different tests were paired only if they share their data and each writes what the other uses; to race two routes, call both in one test',
     );
   if (withOneUser.length > 0)
     notes.add(`the tests have no second user for ${listed(withOneUser)}, so a race between users may be missed`);
