@@ -126,3 +126,17 @@ test.each([
   expect(shown).toContain('***');
   expect(shown).not.toContain('hunt');
 });
+
+test('of the columns that an ORM assigns, the sentence names the state that changed', () => {
+  const program = { column: 'state', start: 'new', handlers: [() => 'done', () => 'done'] };
+  const run = execute(program, [0, 1, 1, 0]);
+  const text = 'update t set a = 0, b = 0, state = $1 where id = 1';
+  const moves = run.moves.map((move) => (move.kind === 'write' ? { ...move, text, shape: text } : move));
+  const responses = run.outcome.responses.with(1, { kind: 'ok', status: 208, body: null });
+  const serial = [{ ...run.outcome, responses, order: [0, 1] }];
+  const judgement = new Specification([...serial, ...serial], []).judge(run.outcome);
+  const lines = moves.map(({ lane }) => ({ request: lane, kind: 'statement' as const, text: '' }));
+  const scene = { names, evidence: { lines }, moves, outcome: run.outcome, serial, usual: [], hasLateWork: false };
+  const explained = !judgement.isLegal && explainMismatch(scene, 'check-then-act', judgement, new Redaction(String));
+  expect(JSON.stringify(explained)).toContain("read `state` = 'new'");
+});
