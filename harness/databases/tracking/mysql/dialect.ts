@@ -55,6 +55,7 @@ class Mysql implements Dialect {
   #issued = { first: 0n, last: 0n };
   #definitions: ReadonlyMap<string, string> | undefined;
   #storageIds: ReadonlyMap<string, string> | undefined;
+  #version = '';
   #ddlCounts = '';
   #hasSeenReplace = false;
   /** The next call deletes these entries, so that a lost reply loses none. */
@@ -91,6 +92,7 @@ class Mysql implements Dialect {
     if (isOwn) await session.batch(['SET GLOBAL innodb_flush_log_at_trx_commit = 0, GLOBAL sync_binlog = 0']);
     await session.batch([`CREATE DATABASE ${home}`]);
     this.#databases = await databases?.();
+    this.#version = version;
     this.#scope = {
       database: db,
       isTracked: this.#databases ? `IN (${this.#databases.map((name) => mysql.escape(name))})` : notSystem,
@@ -117,7 +119,9 @@ class Mysql implements Dialect {
   /** With a trigger on DELETE, the server really deletes the old row. */
   limits(): string[] {
     const limit = "because of faultline's triggers, a REPLACE with an equal row reports 2 affected rows instead of 1";
-    return this.#hasSeenReplace ? [limit] : [];
+    const inCascades = 'in MySQL 9.6, a REPLACE that cascades can change unrelated rows, which are not tracked';
+    if (!this.#hasSeenReplace) return [];
+    return this.#version.startsWith('9.6.') && this.#catalog.cascades.length > 0 ? [limit, inCascades] : [limit];
   }
 
   hasIssued(value: bigint): boolean {

@@ -229,12 +229,15 @@ describe.for(['postgres', 'mariadb', 'mysql'] as const)('%s', { timeout: 600_000
 
   // It configures the server, so it comes last.
   test('random changes are listed and undone', async (context) => {
-    await testOwnServer(kind, await sharedServer(context), context.onTestFinished);
+    // In MySQL 9.6.0, the cascade of this statement changes unrelated rows. See docs/systems/third-party-bugs.md.
+    const statements = schema.statements.filter((sql) => product !== 'mysql' || !sql.startsWith('replace into parent'));
+    await testOwnServer(kind, statements, await sharedServer(context), context.onTestFinished);
   });
 });
 
 async function testOwnServer(
   kind: keyof typeof schemas,
+  statements: readonly string[],
   server: Awaited<ReturnType<typeof startServer>>,
   defer: Defer,
 ) {
@@ -244,7 +247,7 @@ async function testOwnServer(
   await reader(schema.create);
   await app(schema.oddSession);
   const random = stream(1, kind);
-  async function change(count: number, from = [...templates, swap, pick(random, schema.statements)]): Promise<void> {
+  async function change(count: number, from = [...templates, swap, pick(random, statements)]): Promise<void> {
     for (let done = 0; done < count; done++) {
       const sql = pick(random, from).replace('TABLE', pick(random, schema.tables));
       await app(sql.replaceAll('#', () => String(intBetween(random, 0, 4)))).catch((error) => {
