@@ -348,7 +348,9 @@ export class Execution implements Scheduler, Trace {
       const owesJob = profile.expectsLateEnqueue(lane);
       if (!isInApplication && !owesJob && profile.settled.has(whole)) return;
       const beganMs = nowMs(time);
-      const expectedMs = Math.max(2 * profile.gapMs(state), owesJob || (isDone && this.#isAlone) ? lateMs : 0);
+      // On a busy machine, a response and the work after it can be seen together, which makes the known gap too short.
+      const mayContinue = isDone && (this.#isAlone || (lane.origin === undefined && profile.expectsMore(lane)));
+      const expectedMs = Math.max(2 * profile.gapMs(state), owesJob || mayContinue ? lateMs : 0);
       const awaited = isInApplication ? 'waiting' : isDone ? 'afterResponse' : 'parallel';
       if (isInApplication && this.#enabled.length === 0) await this.#untilProgress();
       else if (await this.#progress.staysSilent(silenceMs[awaited], expectedMs)) {

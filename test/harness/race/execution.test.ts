@@ -121,3 +121,9 @@ test('a lost update is found although cached reads come and go between execution
   });
   await fc.assert(property, { seed: 1, numRuns: 30 });
 });
+
+test('waits for work after a response, even if it once came almost at once', async () => {
+  let calls = 0;
+  const late: Script = async (context) => void context.sleep(calls++ < 2 ? 1 : 40).then(() => increment(context));
+  expect(await outcomesOf([late, late])).toEqual(['1 0', '2 0']);
+});
