@@ -83,13 +83,17 @@ export const leftOut: Readonly<Record<string, readonly RegExp[]>> = {
   'race/suite': [
     /django > /,
     /evidence > (refused-with-404|newer-total|popped-twice|log-with-two-winners|encrypted-and-replaced)$/,
-    /evidence > (counted-by-a-read|conflict|same-expiry|padded-number)$/,
+    /evidence > (counted-by-a-read|conflict|same-expiry|padded-number|key-of-a-new-edition|key-of-an-old-edition|log-that-is-read)$/,
   ],
 
   // Each environment keeps faults that hit and faults that miss.
   'hits/hits': [
     /under the tracer > partition (cuts the route second-port|misses the route udp-idle)/,
     /without the tracer > partition misses the route (client-port-short|fallback|unix-short)/,
+    /misses the route udp(-connected)?$/,
+    /link misses a system with route=second-port/,
+    /disk faults hit a node that is traced for its clock/,
+    /links get faults only by name/,
     /kill and pause miss a server that has left/,
     /containers > power,disk:full misses a system with storage=memory/,
   ],

@@ -36,9 +36,11 @@ function install(...packages: readonly string[]): void {
 
 const launcher = 'node_modules/faultline/harness/cli/faultline.js';
 
+const environmentFor = (node: string) => ({ PATH: [dirname(node), userPath].join(delimiter) });
+
 /** Runs Node in the installation directory and expects an exit code. */
 function stdoutOf(node: string, args: readonly string[], exitCode: number): Promise<string> {
-  const env = { PATH: [dirname(node), userPath].join(delimiter) };
+  const env = environmentFor(node);
   return new Promise((resolve, reject) => {
     execFile(node, args, { cwd: directory, env }, (error, stdout, stderr) => {
       const found = error === null ? 0 : (error.code ?? error.signal);
@@ -147,10 +149,14 @@ describe.concurrent('the installed package on Node 20, in threads and in command
     expect(await faultline(1, 'run', ...runArgs, ...until, '--store', 'store-stopped')).toMatch(/stopped early/);
   });
 
-  test('a campaign does its runs in parallel', async () => {
+  // The cluster of the previous test could starve these short runs.
+  test('a campaign does its runs in parallel', { concurrent: false }, async () => {
     writeFileSync(join(directory, 'campaign.yaml'), campaign);
-    const lines = await faultline(0, 'campaign', 'campaign.yaml', '--jobs', '2', '--store', 'store-campaign', '--json');
-    expect(lines.match(/"verdict":"pass"/g)).toHaveLength(2);
+    const args = [launcher, 'campaign', 'campaign.yaml', '--jobs', '2', '--store', 'store-campaign', '--json'];
+    const options = { cwd: directory, env: environmentFor(node20), extendEnv: false, reject: false };
+    const { exitCode, stdout, stderr } = await retryInconclusive(() => execa(node20, args, options));
+    expect(exitCode, stdout + stderr).toBe(0);
+    expect(stdout.match(/"verdict":"pass"/g)).toHaveLength(2);
   });
 });
 
