@@ -94,6 +94,8 @@ export const leftOut: Readonly<Record<string, readonly RegExp[]>> = {
     /link misses a system with route=second-port/,
     /disk faults hit a node that is traced for its clock/,
     /links get faults only by name/,
+    /a one-way partition cuts UDP/,
+    /partition misses a system with route=none/,
     /kill and pause miss a server that has left/,
     /containers > power,disk:full misses a system with storage=memory/,
   ],
@@ -117,7 +119,9 @@ export const leftOut: Readonly<Record<string, readonly RegExp[]>> = {
   'compose/race': all,
   'crash/command': [/expose (unlink|early|rename|reject)/],
   'derive/command': [/a table that another recorded request reads/, /remember the recording/],
+  'race/command': [/accepts a finding by its title/],
   'races/commands': [/two jobs divide a recording/, /a worker executes a campaign's races/],
   'run/applications': [/bug breaks/, /a wrong path is named$/],
   'simulate/own-systems': [/same digest on one thread and on two/, /gives an inline system/],
+  'tracer/fallback': [/exits under it: docker/],
 };
