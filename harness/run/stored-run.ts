@@ -1,5 +1,4 @@
 import { readdir, rm, stat } from 'node:fs/promises';
-import { cpus } from 'node:os';
 import { join, relative, resolve } from 'node:path';
 import { performance } from 'node:perf_hooks';
 import type { Crash } from '../cluster/environment.ts';
@@ -15,7 +14,7 @@ import { createRunDirectory, markLatest, writeRunRecord, writeSchedule, writeVer
 import { files } from '../store/names.ts';
 import { describeDiskError } from '../support/disk-errors.ts';
 import { EnvironmentError, UsageError } from '../support/errors.ts';
-import { monotonicMs, now, watchLoopLag } from '../support/host.ts';
+import { cpuTimes, monotonicMs, now, watchLoopLag } from '../support/host.ts';
 import { oneLine } from '../support/terminal.ts';
 import { faultlineVersion } from '../support/version.ts';
 import { repeatAfterLoop } from './endless-loop.ts';
@@ -187,12 +186,12 @@ async function execute(
 
 function hostUsage(): HostUsage {
   const { user, system } = process.cpuUsage();
-  const cores = cpus().map(({ times }) => times);
+  const { busyMs, idleMs } = cpuTimes();
   return {
     loopBusyMs: performance.eventLoopUtilization().active,
     harnessCpuMs: (user + system) / 1000,
-    hostBusyMs: cores.reduce((sum, times) => sum + times.user + times.nice + times.sys + times.irq, 0),
-    hostIdleMs: cores.reduce((sum, { idle }) => sum + idle, 0),
+    hostBusyMs: busyMs,
+    hostIdleMs: idleMs,
   };
 }
 
