@@ -9,7 +9,7 @@ export const layers: Readonly<Record<string, string>> = {
   'harness/databases': 'tracking services statements',
   'harness/simulator': 'clients programs lockstep runtime core',
   'harness/environments': 'catalogue.ts compose|docker|external|local|simulated|ssh control|engine|maelstrom',
-  'system-under-test': 'catalogue.ts reference plug-in define kit contract',
+  'system-under-test': 'catalogue.ts|load-one.ts reference plug-in define kit contract',
   'system-under-test/reference': '*',
   'system-under-test/kit': 'coordination|atomic-commit service consensus node client world',
   checkers:

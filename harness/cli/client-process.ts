@@ -5,19 +5,19 @@
  */
 
 import { setTimeout as pause } from 'node:timers/promises';
-import { useConfig } from '../api/use-config.ts';
+import type { System } from '../../system-under-test/contract/system.ts';
+import { loadReferenceSystem } from '../../system-under-test/load-one.ts';
 import { type Address, HttpTransport } from '../client/http-transport.ts';
 import { DirectPerformer } from '../client/performer.ts';
 import { TimeLimit } from '../client/time-limit.ts';
-import { systemBehind } from '../config/systems.ts';
+import type { SystemReference } from '../config/systems.ts';
 import type { ClientProcessConfig, ClientProcessRequest, ClientProcessResponse } from '../processes/client-protocol.ts';
 import { realTime } from '../support/real-time.ts';
 
 const { system, nodes, headers } = JSON.parse(process.argv[2]!) as ClientProcessConfig;
 let addresses: ClientProcessRequest['addresses'] = {};
 const addressOf = (node: string): Address | undefined => addresses[node];
-if (system.config !== undefined) await useConfig(system.config);
-const resolvedSystem = systemBehind(system);
+const resolvedSystem = await load(system);
 const transport = new HttpTransport(addressOf, headers, resolvedSystem.connections);
 const time = realTime();
 const limit = new TimeLimit(time);
@@ -30,3 +30,12 @@ process.on('message', (request: ClientProcessRequest) => {
     .perform(request.attempt)
     .then((outcome) => process.send?.({ id: request.id, outcome } satisfies ClientProcessResponse));
 });
+
+/** The code that reads config and system files takes longer to load than all the rest. */
+async function load(reference: SystemReference): Promise<System> {
+  const { name, options, scope, bugs, config } = reference;
+  const builtIn = await loadReferenceSystem(name);
+  if (builtIn !== undefined) return builtIn.configured?.(options, scope, bugs) ?? builtIn;
+  if (config !== undefined) await (await import('../api/use-config.ts')).useConfig(config);
+  return (await import('../config/systems.ts')).systemBehind(reference);
+}

@@ -42,7 +42,6 @@ export const crashOptions = (argv: Argv): Argv =>
     })
     .option('jobs', { type: 'number', defaultDescription: 'four nodes per core', describe: 'number of parallel runs' })
     .option('shard', { type: 'string', describe: 'test one shard of the points: 2/5 is the second of five' })
-    .option('pool-member', { type: 'boolean', hidden: true, describe: 'execute the runs on standard input' })
     .option('json', { type: 'boolean', describe: 'print one JSON object' });
 
 /** `seed` applies without `--seed`. @throws UsageError */

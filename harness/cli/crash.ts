@@ -10,7 +10,6 @@ import { progressOf, silentProgress } from '../campaign/progress.ts';
 import { CampaignRecordWriter } from '../campaign/record-writer.ts';
 import { resultsOf } from '../campaign/results.ts';
 import { formatCampaign } from '../campaign/summary.ts';
-import { serveRuns } from '../campaign/work/run-pool.ts';
 import { formatPoint } from '../config/crash-point.ts';
 import { plan } from '../run/plan.ts';
 import { runAndStore } from '../run/stored-run.ts';
@@ -34,7 +33,6 @@ export const crash: Command = {
   options: (argv: Argv) => executionOptions(ciOptions(crashOptions(argv))),
   async run(args) {
     const store = resolve(text(args, 'store')!);
-    if (flag(args, 'pool-member')) return serveRuns(store).then(() => exitCodes.undecided);
     // The seed is left out, so that --resume finds a search that has drawn its own.
     const given = searchSettingsOf(args, 0);
     const planned = plan(given.observation);

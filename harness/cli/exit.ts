@@ -2,7 +2,7 @@
 
 import { EnvironmentError } from '../support/errors.ts';
 import { exitCodes } from '../support/exit-codes.ts';
-import { interruptAll, wasHungUp } from '../support/interrupt.ts';
+import { interruptAll, uncaughtErrorReason, wasHungUp } from '../support/interrupt.ts';
 import { logToStderr } from './command.ts';
 
 const exitProcess = process.exit.bind(process);
@@ -70,7 +70,7 @@ export class Exit {
   #onUncaught(error: unknown): void {
     if (this.#uncaughtCode !== undefined) return;
     this.#uncaughtCode = this.#report(error);
-    if (!interruptAll('stopped by an uncaught error')) exitProcess();
+    if (!interruptAll(uncaughtErrorReason)) exitProcess();
     setTimeout(() => {
       logToStderr(`faultline: the command did not stop within ${shutdownLimitMs / 1000} s; run 'faultline clean'`);
       exitProcess();

@@ -1,6 +1,6 @@
 #!/usr/bin/env node
-// Launches the CLI. An installed package runs its bundle, which needs Node 20.19 or later. A clone runs the TypeScript
-// sources, which need the pinned Node version. This file is plain JavaScript so that an old Node can load it.
+// Launches the CLI. An installed package runs its bundle, which needs Node 20.19 or later. A clone runs a bundle of
+// its current sources, which only the pinned Node version can build. This file is plain JavaScript so that an old Node can load it.
 import { closeSync, existsSync } from 'node:fs';
 import module from 'node:module';
 import { isatty } from 'node:tty';
@@ -19,14 +19,19 @@ process.once('exit', () => {
 });
 
 if (!existsSync(sources)) {
-  if (major > 20 || (major === 20 && minor >= 19)) await load(at('../../dist/main.js'));
-  else fail(`faultline needs Node 20.19 or later (this is ${process.version})`);
+  if (major > 20 || (major === 20 && minor >= 19)) {
+    enableCompileCache();
+    await import(at('../../dist/main.js'));
+  } else fail(`faultline needs Node 20.19 or later (this is ${process.version})`);
 } else if (major >= 24) {
   if (process.channel) {
     process.once('disconnect', () => process.kill(process.pid, 'SIGTERM'));
     process.channel.unref();
   }
-  await load(sources);
+  enableCompileCache();
+  const { currentBundle } = await import('../support/clone-bundle.ts');
+  const bundle = await currentBundle();
+  await import(bundle === undefined ? sources : `${bundle}/main.js`);
 } else if (!existsSync(pinned)) {
   fail(`a clone of faultline needs Node 24 (this is ${process.version}): run npm ci in its directory first`);
 } else {
@@ -41,10 +46,9 @@ if (!existsSync(sources)) {
   });
 }
 
-/** Type stripping and compilation take half the time of a short command. Node 20 has no compile cache. */
-async function load(main) {
+/** Compilation takes half the time of a short command. Node 20 has no compile cache. */
+function enableCompileCache() {
   module.enableCompileCache?.(at('../../node_modules/.cache/faultline/compile'));
-  await import(main);
 }
 
 function fail(why) {

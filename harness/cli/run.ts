@@ -35,8 +35,13 @@ export const run: Command = {
       .option('json', { type: 'boolean', describe: 'print one JSON object' })
       .option('campaign', { type: 'string', hidden: true, describe: 'the campaign that the run belongs to' })
       .option('drawn-faults', { type: 'boolean', hidden: true, describe: 'skip the faults that do not apply' })
+      .option('pool-member', { type: 'boolean', hidden: true, describe: 'execute the runs on standard input' })
       .option('end-with-stdin', { type: 'boolean', hidden: true, describe: 'stop when standard input closes' }),
   async run(args) {
+    if (flag(args, 'pool-member')) {
+      await (await import('../campaign/work/run-pool.ts')).serveRuns(resolve(text(args, 'store')!));
+      return exitCodes.undecided;
+    }
     // A campaign writes the job summary and annotations of its runs itself.
     const ci = new CiReporter(args, flag(args, 'end-with-stdin') ? {} : process.env);
     const startedAt = now();

@@ -4,6 +4,7 @@
  */
 
 import type { Duplex } from 'node:stream';
+import type { CapabilityName } from '../../nemesis/actions/definition.ts';
 import type { Cluster, Link } from '../../nemesis/cluster.ts';
 import type { Journal } from '../../nemesis/journal.ts';
 import type { NodeStatus } from '../../system-under-test/contract/health.ts';
@@ -35,6 +36,8 @@ export interface ClusterPlan {
   readonly protocol?: MaelstromProtocol | undefined;
   /** The run has faults that act in proxies between the nodes: slow links, lost replies or resets. */
   readonly proxiesNodes?: boolean;
+  /** If set, the run's faults use only these, and an environment may omit what makes others costly. */
+  readonly usedCapabilities?: readonly CapabilityName[] | undefined;
   /** What the run's faults need from a tracer, in an environment that has no other means. */
   readonly traced?: TracedCalls;
   /** The run needs `RunningCluster.crashPoints`. */

@@ -1,7 +1,7 @@
 import { definitionOf } from '../../nemesis/actions/action.ts';
 import type { CapabilityName } from '../../nemesis/actions/definition.ts';
 import { faultNameIn, splitDuration } from '../../nemesis/fault-length.ts';
-import { faultKinds } from '../../nemesis/faults/catalogue.ts';
+import { faultKinds, kindsOf } from '../../nemesis/faults/catalogue.ts';
 import type { FaultKind, FaultSettings } from '../../nemesis/faults/kind.ts';
 import { defaultFaultSettings } from '../../nemesis/nemeses.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
@@ -27,6 +27,14 @@ function mayUse(capability: CapabilityName, nemesis: string, hasTopology: boolea
   return faultKinds
     .filter((kind) => names.includes(kind.name) || (names.includes('all') && isInAll(kind)))
     .some(({ actions }) => actions.some((action) => definitionOf(action).capability === capability));
+}
+
+/** The capabilities that these faults are limited to. Undefined if one may do anything, as `all` and scenarios may. */
+export function capabilitiesUsedBy(nemesis: string): CapabilityName[] | undefined {
+  const names = nemesis.split(',').map(faultNameIn);
+  const actions = names.filter((name) => name !== 'none').map(kindsOf);
+  if (actions.some((kinds) => kinds.length === 0)) return undefined;
+  return actions.flat().map((action) => definitionOf(action).capability);
 }
 
 /** Whether the run may slow down the links between its nodes. */

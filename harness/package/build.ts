@@ -7,6 +7,7 @@ import { dirname, join } from 'node:path';
 import { rolldown } from 'rolldown';
 import { loadBundle, pageNames } from '../report/bundle.ts';
 import { pageFile } from '../report/shipped-bundle.ts';
+import { currentBundle } from '../support/clone-bundle.ts';
 import { root } from '../support/installation.ts';
 import { buildRecord, commitOfClone } from '../support/version.ts';
 import { writeDeclarations } from './declarations.ts';
@@ -21,6 +22,8 @@ const stamp = join(root, 'node_modules/.cache/faultline/built');
 // For an install from git, npm runs this script twice.
 if (!isBuilt()) await build();
 writeFileSync(join(directory, buildRecord), JSON.stringify({ commit: commitOfClone() }));
+// The first command in a clone would otherwise wait for it.
+await currentBundle();
 
 function isBuilt(): boolean {
   const changedMs = (path: string) => statSync(path, { throwIfNoEntry: false })?.ctimeMs;

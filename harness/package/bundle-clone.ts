@@ -1,32 +1,19 @@
-/** `node bundle-clone.ts DIRECTORY`: bundles the CLI of a clone for `harness/campaign/work/clone-bundle.ts`. */
-import { writeFile } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
-import { type Plugin, rolldown } from 'rolldown';
-import { compileCache } from '../support/installation.ts';
+/** `node bundle-clone.ts DIRECTORY`: bundles the CLI of a clone for `harness/support/clone-bundle.ts`. */
+import { chmod, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { rolldown } from 'rolldown';
 import { bundlerOptions, isExternal } from './options.ts';
 import { programs } from './programs.ts';
 
-/** Modules keep the paths of their sources, so they find the clone's files and do not act as the package. */
-const sourcePaths: Plugin = {
-  name: 'source-paths',
-  transform: (code, file) =>
-    code
-      .replaceAll('import.meta.dirname', () => JSON.stringify(dirname(file)))
-      .replaceAll('import.meta.filename', () => JSON.stringify(file)),
-};
-
-/** Not NODE_COMPILE_CACHE, which the user's programs would inherit. */
-const launcher = `import { enableCompileCache } from 'node:module';
-enableCompileCache(${JSON.stringify(compileCache)});
-await import('./main.js');
-`;
+const directory = process.argv[2]!;
 
 const bundle = await rolldown({
   ...bundlerOptions,
   // A clone has these installed, and bundling them takes time.
-  external: (id) => isExternal(id) || ['dockerode', 'mysql2', 'pg'].includes(id),
-  plugins: [bundlerOptions.plugins, sourcePaths],
-  input: { main: 'harness/cli/main.ts', ...programs() },
+  external: (id) => isExternal(id) || ['mysql2', 'pg'].includes(id),
+  input: { main: 'harness/cli/main.ts', index: 'harness/api/index.ts', checkers: 'checkers/index.ts', ...programs() },
 });
-await bundle.write({ dir: process.argv[2]!, format: 'esm', entryFileNames: '[name].js', comments: false });
-await writeFile(join(process.argv[2]!, 'launcher.js'), launcher);
+await bundle.write({ dir: directory, format: 'esm', entryFileNames: '[name].js', comments: false });
+await writeFile(join(directory, 'package.json'), '{ "type": "module" }');
+// Nodes may run as another user, and a temporary directory is private.
+await chmod(directory, 0o755);

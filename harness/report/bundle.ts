@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile, rm } from 'node:fs/promises';
 import { dirname, join, relative } from 'node:path';
 import { writeFileAtomic } from '../store/atomic-file.ts';
+import { root } from '../support/installation.ts';
 
 /** A page's JavaScript and CSS, each self-contained. */
 export interface Bundle {
@@ -15,8 +16,7 @@ interface BuiltBundle extends Bundle {
   readonly modules: readonly string[];
 }
 
-const here = import.meta.dirname;
-const root = join(here, '..', '..');
+const here = join(root, 'harness', 'report');
 const caches = join(root, 'node_modules', '.cache', 'faultline');
 
 /** The source directories of each page. The first one contains its `main.tsx`. */
@@ -68,7 +68,7 @@ async function sourceDigest(page: PageName): Promise<string> {
     const names = (await readdir(directory, { recursive: true })).filter((name) => /\.(ts|tsx|css|json)$/.test(name));
     for (const name of names.sort()) digest.update(name).update(await readFile(join(directory, name)));
   }
-  digest.update(await readFile(import.meta.filename));
+  digest.update(await readFile(join(here, 'bundle.ts')));
   const { devDependencies } = JSON.parse(await readFile(join(root, 'package.json'), 'utf8')) as {
     devDependencies: Record<string, string>;
   };

@@ -3,7 +3,7 @@ import { clientNodes } from '../../system-under-test/contract/topology.ts';
 import type { ClusterPlan, Crash, RunningCluster } from '../cluster/environment.ts';
 import { exitMessage } from '../cluster/node-log.ts';
 import { obstacleAtStart, TracedStartError } from '../cluster/tracing.ts';
-import { damagesFiles, disruptsClients, shapesLinks } from '../config/fault-settings.ts';
+import { capabilitiesUsedBy, damagesFiles, disruptsClients, shapesLinks } from '../config/fault-settings.ts';
 import { withConfig } from '../config/in-use.ts';
 import { environmentNamed, outlivesRun } from '../environments/catalogue.ts';
 import { isSimulated } from '../environments/simulated/is-simulated.ts';
@@ -225,7 +225,7 @@ async function healRemaining(state: RunState, { cluster }: RunningCluster): Prom
 const endsEarly = ({ options, stoppedEarly }: RunState): boolean =>
   options.signal.aborted || stoppedEarly !== undefined;
 
-function clusterPlan({ plan, runDirectory, storeDirectory, basePort, journal }: RunOptions): ClusterPlan {
+function clusterPlan({ plan, runDirectory, storeDirectory, basePort, journal, schedule }: RunOptions): ClusterPlan {
   const { system, reference, nodes, options, bugs, seed, workload, concurrency } = plan;
   const clientProcesses = workload.clients === 'processes' ? concurrency : 0;
   const ports = basePort === undefined ? {} : { basePort };
@@ -244,6 +244,8 @@ function clusterPlan({ plan, runDirectory, storeDirectory, basePort, journal }: 
     journal,
     protocol: workload.maelstrom,
     crash: plan.crash,
+    // A schedule may have been edited.
+    usedCapabilities: schedule === undefined ? capabilitiesUsedBy(plan.nemesis) : undefined,
     damagesFiles: damagesFiles(plan.nemesis, system),
     ...where,
     ...upgraded,

@@ -32,6 +32,8 @@ export function onInterrupt(options: { readonly endWithStdin?: boolean } = {}): 
   };
 }
 
+export const uncaughtErrorReason = 'stopped by an uncaught error';
+
 /** Returns false if no command is listening. */
 export function interruptAll(reason: string): boolean {
   for (const controller of listeners) controller.abort(reason);

@@ -1,18 +1,20 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import type { RunSummary } from '../../harness/store/run-summary.ts';
-import { faultline, temporaryStore } from '../support/command-line.ts';
+import { start, temporaryStore } from '../support/command-line.ts';
 import { commandsOfManual } from './commands.ts';
 
 const [first] = commandsOfManual()
   .filter(({ page, line }) => page === 'README.md' && line.startsWith('npx faultline simulate '))
   .map(({ line }) => line.split(' ').slice(2));
 
+// as-macos.cjs recognizes faultline's code by the paths of its sources.
+const script = join(import.meta.dirname, '../../harness/cli/main.ts');
+const faultline = (...args: string[]) => start(args, { script }).ended;
+
 const store = temporaryStore();
 beforeAll(() => {
   vi.stubEnv('NODE_OPTIONS', `--require "${join(import.meta.dirname, 'as-macos.cjs')}"`);
-  // That script recognizes faultline's code by the paths of its sources.
-  vi.stubEnv('FAULTLINE_TEST_CLI', '');
 });
 afterAll(() => {
   vi.unstubAllEnvs();

@@ -13,7 +13,7 @@ import {
 import { basename, dirname, join } from 'node:path';
 import { startingFile } from '../../system-under-test/define/yaml/starting-file.ts';
 import { CommandHost } from '../support/command-host.ts';
-import { cliFor } from '../support/command-line.ts';
+import { launcher } from '../support/command-line.ts';
 import { blocksOf, type Command, pages, root } from './commands.ts';
 
 /** Values for the manual's upper-case placeholders. */
@@ -164,7 +164,7 @@ export function writePrograms(directory: string): void {
  * Ctrl-C.
  */
 export function shell(line: string, { directory, programs, more, interruptAfterMs }: Surroundings): Promise<Ended> {
-  const env = { ...process.env, CLI: cliFor([line]), MORE: more, PATH: `${programs}:${process.env.PATH}` };
+  const env = { ...process.env, CLI: launcher, MORE: more, PATH: `${programs}:${process.env.PATH}` };
   const child = spawn('sh', ['-c', line.includes('|') ? line : `exec ${line}`], {
     cwd: directory,
     env,

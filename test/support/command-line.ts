@@ -5,15 +5,7 @@ import { join } from 'node:path';
 import type { RunSummary } from '../../harness/store/run-summary.ts';
 import { retryInconclusive } from './retry.ts';
 
-const launcher = join(import.meta.dirname, '../../harness/cli/faultline.js');
-
-/**
- * The script to run a command with. For the slow tests, slow-setup.ts bundles the sources, which halves the CPU time of
- * a short command. A command that names containers or a TypeScript module uses the launcher: containers get a copy of
- * the sources, and a module may import them.
- */
-export const cliFor = (args: readonly string[]): string =>
-  args.some((word) => /docker|compose|\.ts\b/.test(word)) ? launcher : process.env.FAULTLINE_TEST_CLI || launcher;
+export const launcher = join(import.meta.dirname, '../../harness/cli/faultline.js');
 
 export interface ExitedCommand {
   readonly code: number | null;
@@ -39,7 +31,7 @@ interface StartOptions {
 /** Runs `faultline` in a separate process, as a user would. */
 export function start(
   args: readonly string[],
-  { script = cliFor(args), ownGroup = false, cwd }: StartOptions = {},
+  { script = launcher, ownGroup = false, cwd }: StartOptions = {},
 ): RunningCommand {
   const began = performance.now();
   const child = spawn(process.execPath, [script, ...args], {

@@ -1,15 +1,21 @@
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { argumentsOf } from '../../run/plan.ts';
 import { errorFields, type RunSummary } from '../../store/run-summary.ts';
 import { exitCodes } from '../../support/exit-codes.ts';
 import { now } from '../../support/host.ts';
-import { root } from '../../support/installation.ts';
-import { bundledCliFor } from './clone-bundle.ts';
+import { root, runningBundle } from '../../support/installation.ts';
 import type { RunResult, RunUnit } from './unit.ts';
 
-const sigintDelayMs = 2000;
-export const launcher = join(root, 'harness/cli/faultline.js');
+/** A run that is checking a long history does not read its input, but reacts to SIGINT. */
+export const sigintDelayMs = 2000;
+
+/** The CLI of child processes. They stay on this process's bundle, even if the sources of a clone change meanwhile. */
+export const launcher =
+  runningBundle === undefined
+    ? join(root, 'harness/cli/faultline.js')
+    : fileURLToPath(new URL('../../cli/child-main.ts', import.meta.url));
 
 /**
  * Each run is a separate process, so a crash affects no other run and the timestamps in its history depend only on its own
@@ -22,14 +28,13 @@ export async function runInChildProcess(
   signal: AbortSignal,
   killAfterMs?: number,
 ): Promise<RunResult> {
-  const bundled = await bundledCliFor(request);
   const startedAt = now().toISOString();
   if (signal.aborted) return { startedAt, wallMs: 0, result: { kind: 'interrupted' } };
   const campaign = id === undefined ? [] : ['--campaign', id];
   if (request.hasDrawnFaults) campaign.push('--drawn-faults');
   const child = execa(
     process.execPath,
-    [bundled ?? launcher, ...argumentsOf(request), '--store', store, ...campaign, '--json', '--end-with-stdin'],
+    [launcher, ...argumentsOf(request), '--store', store, ...campaign, '--json', '--end-with-stdin'],
     {
       stdin: 'pipe',
       stdout: 'pipe',
@@ -42,7 +47,6 @@ export async function runInChildProcess(
   const timers: NodeJS.Timeout[] = [];
   const stop = (): void => {
     child.stdin.end();
-    // A run that is checking a long history does not read its input, but reacts to SIGINT.
     timers.push(setTimeout(() => child.kill('SIGINT'), sigintDelayMs));
     if (killAfterMs !== undefined) timers.push(setTimeout(() => child.kill('SIGKILL'), killAfterMs));
   };

@@ -1,41 +1,54 @@
-/** Child processes that each execute several runs in turn. Starting a process costs more than the run of a crash point. */
+/**
+ * Child processes that each execute several runs in turn. Loading and compiling the code takes half of the CPU time of
+ * a short run's process.
+ */
 import { createInterface } from 'node:readline';
 import { execa } from 'execa';
 import { configPath } from '../../config/in-use.ts';
+import { outlivesRun } from '../../environments/catalogue.ts';
+import { isSimulated } from '../../environments/simulated/is-simulated.ts';
 import { plan } from '../../run/plan.ts';
 import { runAndStore } from '../../run/stored-run.ts';
 import { summarise } from '../../store/run-summary.ts';
 import { now } from '../../support/host.ts';
-import { onInterrupt } from '../../support/interrupt.ts';
-import { failureOf, launcher } from './child-run.ts';
-import { bundledCliFor, usesOnlyOwnCode } from './clone-bundle.ts';
+import { onInterrupt, uncaughtErrorReason } from '../../support/interrupt.ts';
+import { isModulePath } from '../../support/module-file.ts';
+import { failureOf, launcher, sigintDelayMs } from './child-run.ts';
 import type { RunResult, RunUnit } from './unit.ts';
 
-/** Bounds whatever a run leaves behind in its process. */
+/** These bound whatever runs leave behind in a process. After a long run, another start costs little. */
 const maxRunsPerProcess = 40;
+const maxSharingRunMs = 60_000;
 
-/** A user's module may keep state from one run to the next. */
-export const canShareProcess = ({ request }: RunUnit): boolean =>
-  request.at !== undefined && usesOnlyOwnCode(request) && configPath() === undefined;
+/** A user's module may keep state from one run to the next, and a simulation patches Node. */
+export function canShareProcess({ request: { system, workload, environment } }: RunUnit): boolean {
+  const hasUserCode = isModulePath(system) || isModulePath(workload) || configPath() !== undefined;
+  return !hasUserCode && !outlivesRun(environment) && !isSimulated(environment);
+}
 
 class Member {
   runs = 0;
   readonly #child;
   readonly #replies: AsyncIterator<string>;
 
-  constructor(cli: string, store: string) {
+  constructor(store: string) {
     const options = { reject: false, buffer: { stdout: false } } as const;
-    this.#child = execa(process.execPath, [cli, 'crash', '--pool-member', '--store', store], options);
+    this.#child = execa(process.execPath, [launcher, 'run', '--pool-member', '--store', store], options);
     this.#replies = createInterface(this.#child.stdout)[Symbol.asyncIterator]();
   }
 
   async run(unit: RunUnit, signal: AbortSignal): Promise<RunResult['result']> {
     this.runs++;
-    const stop = (): void => void this.stop();
+    let timer: NodeJS.Timeout | undefined;
+    const stop = (): void => {
+      this.#child.stdin.end();
+      timer = setTimeout(() => this.#child.kill('SIGINT'), sigintDelayMs);
+    };
     signal.addEventListener('abort', stop);
     this.#child.stdin.write(`${JSON.stringify(unit)}\n`);
     const reply = await this.#replies.next();
     signal.removeEventListener('abort', stop);
+    clearTimeout(timer);
     if (!reply.done) return { kind: 'summary', summary: JSON.parse(reply.value) };
     const { stderr, exitCode } = await this.#child;
     return signal.aborted ? { kind: 'interrupted' } : failureOf(stderr, exitCode);
@@ -51,14 +64,14 @@ export class RunPool {
   readonly #idle: Member[] = [];
 
   async run(unit: RunUnit, store: string, signal: AbortSignal): Promise<RunResult> {
-    const cli = (await bundledCliFor(unit.request)) ?? launcher;
     const start = now();
     let result: RunResult['result'] = { kind: 'interrupted' };
     if (!signal.aborted) {
-      const member = this.#idle.pop() ?? new Member(cli, store);
+      const member = this.#idle.pop() ?? new Member(store);
       result = await member.run(unit, signal);
       const isHealthy = result.kind === 'summary' && result.summary.infrastructureError === undefined;
-      if (isHealthy && member.runs < maxRunsPerProcess) this.#idle.push(member);
+      const isFresh = member.runs < maxRunsPerProcess && now().getTime() - start.getTime() <= maxSharingRunMs;
+      if (isHealthy && isFresh && !signal.aborted) this.#idle.push(member);
       else await member.stop();
     }
     return { startedAt: start.toISOString(), wallMs: now().getTime() - start.getTime(), result };
@@ -75,8 +88,8 @@ export async function serveRuns(store: string): Promise<void> {
   for await (const line of createInterface({ input: process.stdin, signal })) {
     const { request, campaign } = JSON.parse(line) as RunUnit;
     const done = await runAndStore({ plan: plan(request), store, signal, campaign, quiet: true });
-    // An uncaught error aborts the signal too, and must not end as a pass.
-    if (signal.aborted && done.verdict.verdict !== 'violation') return;
+    // The parent reports an uncaught error, unless the run has proved a violation.
+    if (signal.reason === uncaughtErrorReason && done.verdict.verdict !== 'violation') return;
     process.stdout.write(`${JSON.stringify(summarise(done))}\n`);
   }
 }

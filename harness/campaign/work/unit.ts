@@ -24,6 +24,8 @@ export interface RunUnit {
   readonly campaign?: string;
   /** Distinguishes the runs of a campaign that have the same request. */
   readonly place: number;
+  /** Gives the repetition of an overloaded run its own entry in a checkpoint. */
+  readonly isRepetition?: true;
 }
 
 /** The fields that select the code and the resources of any unit. */
@@ -33,7 +35,7 @@ export type UnitRequest = Setup & Pick<RunRequest, 'workload' | 'nemesis' | 'tim
 type Derivation = Pick<RecordingRequest, 'origin' | 'ignore' | 'accept'> & { readonly source: string };
 
 /** One listed race, or a part of the races of a recording. */
-export interface RaceUnit extends Pick<RunUnit, 'place'> {
+export interface RaceUnit extends Pick<RunUnit, 'place' | 'isRepetition'> {
   readonly kind: 'race';
   readonly request: UnitRequest & Omit<RaceRequest, 'recording'> & Selection & { readonly derived?: Derivation };
 }

@@ -1,7 +1,7 @@
 import type Docker from 'dockerode';
 import type { NodeName } from '../../../nemesis/cluster.ts';
 import { EnvironmentError } from '../../support/errors.ts';
-import { hostProgram } from '../engine/image.ts';
+import { hostProgram } from '../engine/image-files.ts';
 import { labelsOf } from '../engine/labels.ts';
 import { clientPort } from './host.ts';
 

@@ -8,6 +8,7 @@ import { randomUUID } from 'node:crypto';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type Docker from 'dockerode';
+import type { CapabilityName } from '../../../nemesis/actions/definition.ts';
 import type {
   Clocks,
   Cluster,
@@ -254,6 +255,8 @@ class DockerCluster implements RunningCluster {
           ...(await this.#programOf(name)),
           name,
           index,
+          usesProxies: this.#usesProxies,
+          mayShiftClock: this.#mayUse('clocks'),
         });
         this.#haveDisks &&= hasDisk;
         this.#slowSyncs &&= canSlowSyncs;
@@ -292,6 +295,16 @@ class DockerCluster implements RunningCluster {
       }),
       signal: this.#stopping.signal,
     });
+  }
+
+  #mayUse(capability: CapabilityName): boolean {
+    return this.#options.plan.usedCapabilities?.includes(capability) ?? true;
+  }
+
+  /** A proxy costs about half as much CPU time as a node of a reference system. For one-way cuts, see `#links`. */
+  get #usesProxies(): boolean {
+    const stallsCuts = this.#options.plan.system.processes?.fixedPorts !== undefined && this.#mayUse('partitioning');
+    return stallsCuts || this.#mayUse('linkQualities') || this.#mayUse('connections');
   }
 
   async #programOf(node: NodeName): Promise<Pick<NodeAssignment, 'program'>> {
@@ -388,7 +401,8 @@ class DockerCluster implements RunningCluster {
       processes,
       ...this.#linkCapabilities(),
       ...linksOfTopology(system, routes),
-      ...connectionCapability([...routes, ...proxies.routes], [...this.#proxyControls(), proxies.control]),
+      ...(this.#usesProxies &&
+        connectionCapability([...routes, ...proxies.routes], [...this.#proxyControls(), proxies.control])),
       ...(clocks === undefined ? {} : { clocks }),
       ...(membership === undefined ? {} : { membership }),
       ...(disks === undefined ? {} : { disks }),
@@ -445,11 +459,13 @@ class DockerCluster implements RunningCluster {
   #linkCapabilities(): Partial<LinkCapabilities> {
     const { linkProbe } = this.#options.plan.system;
     if (linkProbe === undefined) return {};
-    return linkCapabilities({
+    const { partitioning, linkQualities } = linkCapabilities({
       links: this.#links(),
       linkProbe,
       state: (node) => this.#hostOf(node).nodeState.state,
     });
+    // A probe always passes through a proxy, so it would prove a delay that the nodes do not have.
+    return this.#usesProxies ? { partitioning, linkQualities } : { partitioning };
   }
 
   /** Without the tracer, libfaketime controls the wall clock. Nodes with test hooks can also skew their monotonic clock. */

@@ -49,6 +49,10 @@ export interface NodeAssignment {
     readonly listens: boolean;
     readonly probesEcho: boolean;
   };
+  /** Without proxies, the node dials its peers directly, and only the firewall can act on its links. */
+  readonly usesProxies: boolean;
+  /** libfaketime reads a file whenever the node reads its clock, so it is loaded only for clock faults. */
+  readonly mayShiftClock: boolean;
   /** Present if the node runs under the tracer. */
   readonly tracing?: { readonly watchesWrites: boolean };
   /** The address of every host, including this one, by node. */

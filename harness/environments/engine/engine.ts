@@ -1,5 +1,7 @@
+import { join, relative } from 'node:path';
 import type Docker from 'dockerode';
 import { EnvironmentError } from '../../support/errors.ts';
+import { root } from '../../support/installation.ts';
 import { configuredDockerHost, isRemoteHost } from './context.ts';
 
 /** Connects to the configured Docker engine, or the default one. Throws an EnvironmentError if it is unreachable. */
@@ -30,12 +32,13 @@ function connectionOptions(host: string): Docker.DockerOptions {
 
 function describeConnectionError({ code, message }: NodeJS.ErrnoException): string {
   const where = configuredDockerHost() ?? 'the default socket';
+  const installer = relative('', join(root, 'docker/engine.sh'));
   switch (code) {
     case 'EACCES':
       return `no permission to connect to the Docker engine at ${where}: sudo usermod -aG docker "$USER", then log in again`;
     case 'ENOENT':
     case 'ECONNREFUSED':
-      return `no Docker engine is running at ${where}: start it, or install one on Debian with sudo docker/engine.sh`;
+      return `no Docker engine is running at ${where}: start it, or install one with sudo ${installer} on Debian or Ubuntu, or see https://docs.docker.com/engine/install/`;
     default:
       return `the Docker engine at ${where} is not responding: ${message}`;
   }

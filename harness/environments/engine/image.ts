@@ -1,29 +1,16 @@
 import { createHash } from 'node:crypto';
-import { readdirSync, readFileSync } from 'node:fs';
-import { join, relative } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
 import type Docker from 'dockerode';
-import { systems } from '../../../system-under-test/catalogue.ts';
 import { EnvironmentError } from '../../support/errors.ts';
-import { packaged, root } from '../../support/installation.ts';
 import { commonFlags } from '../../support/native-build.ts';
 import { tracerFlags } from '../../tracer/build.ts';
 import { baseImage, imageExists } from './base-image.ts';
+import { hostProgram, imageFiles, networkHelperProgram, nodePrograms } from './image-files.ts';
 import { followProgress, withProgress } from './progress.ts';
 
 export { engine } from './engine.ts';
-
-/** In a clone, these are the directories that .dockerignore leaves for a plain `docker build`. */
-const sourceDirectories = packaged
-  ? ['dist', 'harness/tracer/native']
-  : ['checkers', 'harness', 'nemesis', 'system-under-test'];
-
-/** Each container's first process, relative to the package root. */
-export const hostProgram = relative(root, fileURLToPath(new URL('../docker/inside/main.ts', import.meta.url)));
-export const networkHelperProgram = relative(
-  root,
-  fileURLToPath(new URL('../compose/inside/main.ts', import.meta.url)),
-);
 
 /**
  * Returns the tag of the node image for the current sources and the shell command `install`. Builds the image if it is
@@ -50,9 +37,14 @@ export async function buildImage(
   const from = base ?? (await baseImage(docker, notify));
   await removeOutdated(docker);
   notify(`building ${tag} on ${from}${install === '' ? '' : `, with: ${install}`}`);
+  const context = mkdtempSync(join(tmpdir(), 'faultline-image-'));
   try {
+    for (const [path, content] of files) {
+      mkdirSync(dirname(join(context, path)), { recursive: true });
+      writeFileSync(join(context, path), content);
+    }
     const stream = await docker.buildImage(
-      { context: root, src: files },
+      { context, src: [...files.keys()] },
       {
         t: tag,
         dockerfile: 'docker/Dockerfile',
@@ -63,9 +55,7 @@ export async function buildImage(
           TRACER_FLAGS: [...commonFlags, ...tracerFlags].join(' '),
           HOST: hostProgram,
           NETWORK_HELPER: networkHelperProgram,
-          NODES: Object.values(systems)
-            .flatMap(({ processes }) => (processes?.main === undefined ? [] : [relative(root, processes.main)]))
-            .join(' '),
+          NODES: nodePrograms.join(' '),
         },
         forcerm: true,
       },
@@ -75,6 +65,8 @@ export async function buildImage(
     if (install === '') await docker.getImage(tag).tag({ repo: 'faultline-node', tag: 'latest' });
   } catch (error) {
     throw new EnvironmentError(`cannot build the image on ${from}: ${(error as Error).message}`, { cause: error });
+  } finally {
+    rmSync(context, { recursive: true, force: true });
   }
   return tag;
 }
@@ -87,19 +79,15 @@ async function removeOutdated(docker: Docker): Promise<void> {
   });
 }
 
-function sources(install: string): { readonly files: string[]; readonly hash: string; readonly tag: string } {
-  const code = sourceDirectories.flatMap((directory) =>
-    readdirSync(join(root, directory), { recursive: true, withFileTypes: true })
-      .filter((entry) => entry.isFile())
-      .map((entry) => relative(root, join(entry.parentPath, entry.name)).replaceAll('\\', '/')),
-  );
-  const files = ['package.json', 'docker/Dockerfile', ...code].sort();
+function sources(install: string): {
+  readonly files: Map<string, Buffer>;
+  readonly hash: string;
+  readonly tag: string;
+} {
+  const files = imageFiles();
   const all = createHash('sha256').update(install);
-  for (const file of files)
-    all
-      .update(`${file}\0`)
-      .update(readFileSync(join(root, file)))
-      .update('\0');
+  for (const [path, content] of [...files].sort(([a], [b]) => (a < b ? -1 : 1)))
+    all.update(`${path}\0`).update(content).update('\0');
   const hash = all.digest('hex').slice(0, 12);
   return { files, hash, tag: `faultline-node:${hash}` };
 }

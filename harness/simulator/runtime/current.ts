@@ -2,11 +2,14 @@
  * All simulated processes share one thread and one copy of Node's built-in modules. The runtime patches those once, and
  * each patch asks here which process is running. Outside a simulation none is, and the patches have no effect.
  */
-import http from 'node:http';
+import type { Agent } from 'node:http';
 import type { SimulatedProcess } from './simulated-process.ts';
 
+// An import would evaluate all exports of the module, and so load Node's WebSocket client in every run.
+const http = process.getBuiltinModule('node:http');
+
 let current: SimulatedProcess | undefined;
-let hostAgent: http.Agent | undefined;
+let hostAgent: Agent | undefined;
 
 /** The node whose callback is running, or the clients' process for everything else that happens on virtual time. */
 export const currentProcess = (): SimulatedProcess | undefined => current;

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { cliFor } from '../../support/command-line.ts';
+import { launcher } from '../../support/command-line.ts';
 import { leaksIn } from '../report/leaks.ts';
 
 const root = join(import.meta.dirname, '../../..');
@@ -109,7 +109,7 @@ test.concurrent.each([
 async function expectNoLeak(command: string): Promise<void> {
   const args = command.split(' ').map((word) => word.replace('HOSTILE', hostile));
   const { PATH, NODE_COMPILE_CACHE } = process.env;
-  const { stdout, stderr } = await execa(process.execPath, [cliFor(args), ...args], {
+  const { stdout, stderr } = await execa(process.execPath, [launcher, ...args], {
     ...{ cwd: directory, env: { PATH, NODE_COMPILE_CACHE }, extendEnv: false },
     ...{ stdin: 'ignore', stripFinalNewline: false, reject: false, timeout: 100_000 },
   });

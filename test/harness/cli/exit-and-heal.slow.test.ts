@@ -15,7 +15,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test as base, describe, expect, vi } from 'vitest';
 import { processState } from '../../../harness/support/process-table.ts';
-import { cliFor } from '../../support/command-line.ts';
+import { launcher } from '../../support/command-line.ts';
 
 const root = join(import.meta.dirname, '../../..');
 const until = (condition: () => boolean) => vi.waitUntil(condition, { timeout: 120_000, interval: 20 });
@@ -33,7 +33,7 @@ function createProject() {
     // With an engine, `clean` would also remove what concurrent Docker tests leave behind on purpose.
     const env = { ...process.env, XDG_STATE_HOME: at('state'), DOCKER_HOST: `unix://${at('no-engine.sock')}` };
     const words = command.split(' ');
-    const child = spawn(process.execPath, [cliFor(words), ...words], { cwd: directory, env });
+    const child = spawn(process.execPath, [launcher, ...words], { cwd: directory, env });
     children.push(child);
     let output = '';
     for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk) => (output += chunk));

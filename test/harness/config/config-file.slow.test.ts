@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { loadConfig } from '../../../harness/config/load.ts';
 import type { UsageError } from '../../../harness/support/errors.ts';
-import { cliFor, temporaryStore } from '../../support/command-line.ts';
+import { launcher, temporaryStore } from '../../support/command-line.ts';
 
 const place = temporaryStore();
 afterAll(() => place.remove());
@@ -20,7 +20,7 @@ function project(files: Readonly<Record<string, string>>): string {
 
 const faultline = (cwd: string, ...args: string[]): Promise<readonly [code: number, output: string]> =>
   new Promise((resolve) => {
-    execFile(process.execPath, [cliFor(args), ...args], { cwd }, (error, stdout, stderr) =>
+    execFile(process.execPath, [launcher, ...args], { cwd }, (error, stdout, stderr) =>
       resolve([Number(error?.code ?? 0), stdout + stderr]),
     );
   });

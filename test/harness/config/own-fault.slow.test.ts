@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { cliFor, temporaryStore } from '../../support/command-line.ts';
+import { launcher, temporaryStore } from '../../support/command-line.ts';
 
 const root = join(import.meta.dirname, '../../..');
 const place = temporaryStore();
@@ -37,7 +37,7 @@ export const store = defineSystem({
 
 const faultline = (...args: string[]): Promise<readonly [code: number, output: string]> =>
   new Promise((resolve) => {
-    execFile(process.execPath, [cliFor(args), ...args], { cwd: place.path }, (error, stdout, stderr) =>
+    execFile(process.execPath, [launcher, ...args], { cwd: place.path }, (error, stdout, stderr) =>
       resolve([Number(error?.code ?? 0), stdout + stderr]),
     );
   });

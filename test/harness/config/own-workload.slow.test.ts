@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, expect, test } from 'vitest';
-import { cliFor, faultline, temporaryStore } from '../../support/command-line.ts';
+import { faultline, launcher, temporaryStore } from '../../support/command-line.ts';
 
 const place = temporaryStore();
 afterAll(() => place.remove());
@@ -41,7 +41,7 @@ export default defineConfig({
 test('a campaign runs user-defined systems with a user-defined workload', async () => {
   writeFileSync(join(place.path, 'faultline.config.ts'), config);
   const args = ['campaign', '--json'];
-  const ended = await promisify(execFile)(process.execPath, [cliFor(args), ...args], {
+  const ended = await promisify(execFile)(process.execPath, [launcher, ...args], {
     cwd: place.path,
   }).catch((error: { stdout: string; stderr: string; code: number }) => error);
   const runs = ended.stdout.trim().split('\n');

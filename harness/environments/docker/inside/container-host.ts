@@ -12,11 +12,11 @@ import type {
   Remains,
 } from '../../../../nemesis/cluster.ts';
 import { stream } from '../../../../nemesis/random.ts';
-import { systems } from '../../../../system-under-test/catalogue.ts';
 import type { HttpRequest } from '../../../../system-under-test/contract/http.ts';
-import type { Json } from '../../../../system-under-test/contract/json.ts';
 import type { Command } from '../../../../system-under-test/contract/nodes.ts';
-import { failedReply, type Reply } from '../../../client/transport.ts';
+import type { System } from '../../../../system-under-test/contract/system.ts';
+import { loadReferenceSystem } from '../../../../system-under-test/load-one.ts';
+import type { Reply } from '../../../client/transport.ts';
 import { nodeSeed } from '../../../cluster/node-seed.ts';
 import { peerPortsOf } from '../../../cluster/ports.ts';
 import type { DirectTraffic } from '../../../network/direct-traffic.ts';
@@ -54,6 +54,7 @@ import { Firewall } from './firewall.ts';
 import { LogRelay } from './log-relay.ts';
 import { LoopDisk } from './loop-disk.ts';
 import { oomKillCount } from './memory.ts';
+import { requestToNode } from './node-request.ts';
 import { TracedNode, tracerObstacle } from './traced-node.ts';
 import { writtenFiles } from './written-files.ts';
 
@@ -81,6 +82,8 @@ export class ContainerHost implements Host {
   });
   #disk: LoopDisk | undefined;
   #role: NodeAssignment | undefined;
+  /** Only for a reference system. */
+  #system: System | undefined;
   #node: NodeProcess | undefined;
   /** The start command, if the harness supplied one. */
   #command: Command | undefined;
@@ -102,6 +105,7 @@ export class ContainerHost implements Host {
   async configure(role: NodeAssignment): Promise<HostCapabilities> {
     const { name, seed, addresses, program } = role;
     this.#role = role;
+    this.#system = await loadReferenceSystem(role.system);
     this.#command = program?.command;
     this.#traced = role.tracing && new TracedNode(role.tracing.watchesWrites);
     this.#tracer = this.#traced?.syncs ?? this.#tracer;
@@ -113,7 +117,7 @@ export class ContainerHost implements Host {
       const outbound = await this.#openLink({ from: name, to: peer }, seed);
       outbound.setTarget({ host, port: program?.probesEcho ? echoPort : (program?.ports.peerPort ?? peerPort) });
       this.#outbound.push({ link: { from: name, to: peer }, proxy: outbound });
-      if (program === undefined) continue;
+      if (program === undefined || !role.usesProxies) continue;
       // Third-party systems dial the peer directly, and the peer may send on the same connection.
       const inbound = await this.#openLink({ from: peer, to: name }, seed);
       for (const port of peerPortsOf(program.ports)) {
@@ -255,18 +259,8 @@ export class ContainerHost implements Host {
     return sendProbe({ ...request, address: { host: loopback, port: this.#portTo(receiver) } });
   }
 
-  async request({ method, path, body }: HttpRequest, timeoutMs: number): Promise<Reply> {
-    try {
-      const response = await fetch(`http://${loopback}:${clientPort}${path}`, {
-        method,
-        headers: { 'content-type': 'application/json', 'x-faultline-cluster': this.#role!.cluster },
-        signal: AbortSignal.timeout(Math.ceil(timeoutMs)),
-        ...(body === undefined ? {} : { body: JSON.stringify(body) }),
-      });
-      return { kind: 'response', status: response.status, body: (await response.json()) as Json };
-    } catch (error) {
-      return failedReply('reset', String(error));
-    }
+  request(request: HttpRequest, timeoutMs: number): Promise<Reply> {
+    return requestToNode(request, this.#role!.cluster, timeoutMs);
   }
 
   async wallMs(): Promise<number> {
@@ -330,7 +324,7 @@ export class ContainerHost implements Host {
   }
 
   get #diskDamage(): DiskDamage {
-    const { log } = systems[this.#role!.system]!;
+    const log = this.#system?.log;
     if (log === undefined) throw new Error(`${this.#role!.system} does not describe its log`);
     return localDiskDamage(
       { log, directoryOf: () => dataDirectory, stateOf: () => this.nodeState.state },
@@ -389,7 +383,7 @@ export class ContainerHost implements Host {
 
   #commandOf(role: NodeAssignment, incarnation: number, generation: number): Command | Promise<Command> {
     const { name, index, system: systemName, cluster, seed, options, bugs, addresses } = role;
-    const system = systems[systemName];
+    const system = this.#system;
     if (system === undefined) throw new Error(`unknown system ${systemName} in this image`);
     return system.processes!.command({
       id: name,
@@ -398,7 +392,10 @@ export class ContainerHost implements Host {
       peers: Object.fromEntries(
         Object.keys(addresses)
           .filter((peer) => peer !== name)
-          .map((peer) => [peer, `${loopback}:${this.#portTo(peer)}`]),
+          .map((peer) => [
+            peer,
+            role.usesProxies ? `${loopback}:${this.#portTo(peer)}` : `${addresses[peer]}:${peerPort}`,
+          ]),
       ),
       host: '0.0.0.0',
       clientPort,
@@ -419,8 +416,8 @@ export class ContainerHost implements Host {
       const [file, ...words] = [...(this.#traced?.launcher ?? []), program ?? process.execPath, ...args];
       // The launcher changes the user itself.
       const ids = this.#traced === undefined ? user : {};
-      const faked =
-        this.#traced !== undefined || this.#role?.program?.supportsFakedClock === false ? {} : this.#clock.environment;
+      const isFaked = this.#role?.mayShiftClock && this.#role.program?.supportsFakedClock !== false;
+      const faked = isFaked && this.#traced === undefined ? this.#clock.environment : {};
       const env = { ...process.env, ...faked, ...environment };
       const common = { ...ids, env, detached: true, ...(existsSync(systemDirectory) ? { cwd: systemDirectory } : {}) };
       return spawn(file!, words, {

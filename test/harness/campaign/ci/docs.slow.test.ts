@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { cliFor, temporaryStore } from '../../../support/command-line.ts';
+import { launcher, temporaryStore } from '../../../support/command-line.ts';
 
 const root = join(import.meta.dirname, '../../../..');
 const page = readFileSync(join(root, 'docs/guide/ci.md'), 'utf8');
@@ -19,7 +19,7 @@ function machine(name: string): string {
   mkdirSync(join(project, 'bin'), { recursive: true });
   writeFileSync(
     join(project, 'bin/npx'),
-    `#!/bin/sh\n[ "$1 $2" = '--no faultline' ] || exit 127\nshift 2\nexec '${process.execPath}' '${cliFor([])}' "$@"\n`,
+    `#!/bin/sh\n[ "$1 $2" = '--no faultline' ] || exit 127\nshift 2\nexec '${process.execPath}' '${launcher}' "$@"\n`,
   );
   chmodSync(join(project, 'bin/npx'), 0o755);
   writeFileSync(

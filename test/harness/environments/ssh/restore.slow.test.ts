@@ -8,7 +8,7 @@ import { execa } from 'execa';
 import { afterAll, afterEach, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { Host } from '../../../../harness/environments/ssh/host.ts';
 import type { SshHosts } from '../../../../system-under-test/contract/existing-cluster.ts';
-import { cliFor } from '../../../support/command-line.ts';
+import { launcher } from '../../../support/command-line.ts';
 import { engineFor } from '../engine/need-engine.ts';
 import { type SystemdHost, startSystemdHost } from './systemd-host.ts';
 
@@ -82,7 +82,7 @@ async function interruptRun(node: Node, fault: 'kill' | 'pause'): Promise<void> 
   const status = { request: { path: '/' }, ready: 'status = 200' };
   writeFileSync(join(directory, 'db.yaml'), JSON.stringify({ name: 'db', summary: 'db', ssh, status, operations }));
   const line = `run --system db.yaml --environment ssh --workload register --rate 10 --time-limit 90s --nemesis ${fault}=40s`;
-  const run = execa(process.execPath, [cliFor([line]), ...line.split(' ')], {
+  const run = execa(process.execPath, [launcher, ...line.split(' ')], {
     ...{ cwd: directory, env: { XDG_STATE_HOME: directory }, detached: true, reject: false, all: true },
   });
   onTestFinished(() => void run.kill());
