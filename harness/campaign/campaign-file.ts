@@ -48,7 +48,7 @@ const matrix = fields({
   'request-timeout': scalar.optional(),
   seed: numeral.optional(),
   repeat: numeral.pipe(z.int().min(1).max(10_000)).optional(),
-  jobs: numeral.pipe(z.int().min(1).max(64)).optional(),
+  jobs: z.union([z.literal('auto'), numeral.pipe(z.int().min(1).max(64))]).optional(),
   isolation: z.string().optional(),
   bugs: names.optional(),
   options: z.record(z.string(), scalar).optional(),
@@ -57,10 +57,10 @@ const matrix = fields({
 export type Matrix = z.output<typeof matrix> & Pick<RunRequest, 'hasDrawnFaults'>;
 
 const campaignWorkloads = ['register', 'set', 'counter', 'lock', 'fenced-lock'];
-const short: Matrix = { nodes: 5, concurrency: '2n', rate: 120, jobs: 3 };
+const short: Matrix = { nodes: 5, concurrency: '2n', rate: 120, jobs: 'auto' };
 
 /**
- * The campaign of `npm run campaign`: short concurrent runs, sized for a host with two cores. The `all` nemesis needs a
+ * The campaign of `npm run campaign`: short concurrent runs, as many at once as fit the machine. The `all` nemesis needs a
  * longer time limit because it first injects each fault alone. Its runs are also the heaviest, so they are spread out.
  */
 export function defaultCampaign({ system = defaults.system, environment }: CampaignOverrides = {}): readonly Matrix[] {

@@ -34,12 +34,14 @@ const dataOf = (campaign: CampaignRecord): CampaignData => ({ ...headOf(campaign
 export function headOf(campaign: CampaignRecord): CampaignHead {
   const { id, startedAt, endedAt, planned, command } = campaign;
   const skippedFaults = skippedInCampaign(campaign.runs);
+  const repeatedRuns = campaign.runs.filter(({ firstAttempt }) => firstAttempt !== undefined);
   return {
     id,
     startedAt,
     planned,
     command,
     ...(skippedFaults.length > 0 && { skippedFaults }),
+    ...(repeatedRuns.length > 0 && { repeatedRuns }),
     ...(endedAt === undefined ? {} : { endedAt, ...outcomeOf(campaign) }),
   };
 }

@@ -1,4 +1,5 @@
 import { outlivesRun } from '../environments/catalogue.ts';
+import type { FirstAttempt, RunSummary } from '../store/run-summary.ts';
 import { type JobPlan, whyOneCopy } from './races/jobs.ts';
 import { type Executor, hasViolation, keyOf, type RaceUnit, type RunResult, type RunUnit } from './work/unit.ts';
 
@@ -7,9 +8,13 @@ export interface CampaignOptions {
   /** See `RunRecord.campaign`. */
   readonly id?: string;
   readonly signal: AbortSignal;
+  /** Asked before a run joins others, until it resolves to true. See `hasIdleCpu`. */
+  readonly hasRoom?: (() => Promise<boolean>) | undefined;
   readonly onStart: (plan: JobPlan) => void;
   /** Called again for a plan, with the run that it `replaces`, if an earlier attempt turns out to be a violation. */
   readonly onEnd: (ended: FinishedRun, replaces?: FinishedRun) => void;
+  /** If set, it replaces `onEnd` for a run that an overload left undecided. That run is repeated once, alone. */
+  readonly onOverload?: ((first: FinishedRun) => void) | undefined;
   /** See `Leftovers.doubt`. */
   readonly onDoubt?: (why: string) => void;
 }
@@ -17,46 +22,51 @@ export interface CampaignOptions {
 export interface FinishedRun extends Omit<RunResult, 'startedAt'> {
   readonly plan: JobPlan;
   readonly startedAt: Date;
+  /** Set if this is the repetition of an overloaded run. */
+  readonly firstAttempt?: FirstAttempt;
 }
 
-/**
- * Executes the plans in order, as many at a time as the executor takes.
- *
- * Runs on the user's own clusters execute one at a time, even for different systems: two names may refer to one host,
- * and copies of a Compose project share its fixed ports and named volumes.
- */
+interface Job {
+  readonly plan: JobPlan;
+  readonly unit: RunUnit | RaceUnit;
+}
+
+/** Executes the plans in order, as many at a time as the executor takes and the machine has room for. */
 export async function runCampaign(plans: readonly JobPlan[], options: CampaignOptions): Promise<FinishedRun[]> {
-  const { executor, id, signal } = options;
+  const { executor, id, signal, onOverload } = options;
+  const jobs = plans.map((plan, place): Job => ({ plan, unit: unitOf(plan, place, id) }));
   const ended: FinishedRun[] = [];
-  const waiting = [...plans.entries()];
-  let exclusive: JobPlan | undefined;
-  // A loop that finds only blocked runs ends. The loop that blocks them executes them.
-  const next = (): [number, JobPlan] | undefined => {
-    const at = waiting.findIndex(([, plan]) => exclusive === undefined || !isExclusive(plan));
-    return at === -1 ? undefined : waiting.splice(at, 1)[0];
+  const overloaded: { readonly job: Job; readonly first: FinishedRun; readonly summary: RunSummary }[] = [];
+  const execute = async ({ plan, unit }: Job): Promise<FinishedRun> => {
+    options.onStart(plan);
+    return finishedRun(plan, await executor.run(unit, signal));
   };
-  const unitOf = (plan: JobPlan, place: number): RunUnit | RaceUnit =>
-    'races' in plan
-      ? { kind: 'race', request: plan.request, place }
-      : { kind: 'run', request: plan.request, ...(id !== undefined && { campaign: id }), place };
-  const work = async (): Promise<void> => {
-    for (let entry = next(); entry !== undefined && !signal.aborted; entry = next()) {
-      const [place, plan] = entry;
-      if (isExclusive(plan)) exclusive = plan;
-      options.onStart(plan);
-      const result = await executor.run(unitOf(plan, place), signal);
-      if (exclusive === plan) exclusive = undefined;
-      const run = finishedRun(plan, result);
-      ended.push(run);
-      options.onEnd(run);
-    }
+  const end = (run: FinishedRun): void => {
+    ended.push(run);
+    options.onEnd(run);
   };
-  await Promise.all(Array.from({ length: Math.min(executor.capacity, plans.length) }, work));
+
+  await dispatch(jobs, options, async (job) => {
+    const first = await execute(job);
+    const summary = first.result.kind === 'summary' ? first.result.summary : undefined;
+    if (onOverload === undefined || summary?.overload === undefined || signal.aborted) return end(first);
+    overloaded.push({ job, first, summary });
+    onOverload(first);
+  });
+
+  for (const { job, first, summary } of overloaded) {
+    const unit = { ...job.unit, isRepetition: true } as const;
+    const second = signal.aborted ? undefined : await execute({ plan: job.plan, unit });
+    const isCutShort = second === undefined || (signal.aborted && !hasViolation(second.result));
+    end(isCutShort ? first : { ...second, firstAttempt: firstAttemptOf(summary) });
+  }
+
   const { violations, doubt } = await executor.withdraw();
-  for (const [place, plan] of plans.entries()) {
-    const late = violations.get(keyOf(unitOf(plan, place)));
+  for (const { plan, unit } of jobs) {
+    const late = violations.get(keyOf(unit));
     if (late === undefined || 'report' in late) continue;
-    const [run, at] = [finishedRun(plan, late), ended.findIndex((one) => one.plan === plan)];
+    const run = finishedRun(plan, late);
+    const at = ended.findIndex((one) => one.plan === plan);
     const earlier = ended[at];
     if (hasViolation(earlier?.result)) continue;
     ended[at === -1 ? ended.length : at] = run;
@@ -66,11 +76,50 @@ export async function runCampaign(plans: readonly JobPlan[], options: CampaignOp
   return ended;
 }
 
+/**
+ * Runs on the user's own clusters execute one at a time, even for different systems: two names may refer to one host,
+ * and copies of a Compose project share its fixed ports and named volumes.
+ */
 export const isExclusive = (plan: JobPlan): boolean =>
   'races' in plan ? whyOneCopy(plan) !== undefined : outlivesRun(plan.environment);
+
+/** Resolves when every job that was started has ended. */
+async function dispatch(
+  jobs: readonly Job[],
+  { executor: { capacity }, hasRoom, signal }: CampaignOptions,
+  work: (job: Job) => Promise<void>,
+): Promise<void> {
+  const waiting = [...jobs];
+  const active = new Map<Job, Promise<unknown>>();
+  while (waiting.length > 0 && !signal.aborted) {
+    const isClusterInUse = [...active.keys()].some(({ plan }) => isExclusive(plan));
+    const job = waiting.find(({ plan }) => !isClusterInUse || !isExclusive(plan));
+    if (job === undefined || active.size >= capacity) {
+      await Promise.race(active.values());
+      continue;
+    }
+    // The end of a run makes the measurement obsolete.
+    const mayStart =
+      hasRoom === undefined || active.size === 0 || (await Promise.race([hasRoom(), ...active.values()]));
+    if (mayStart !== true || signal.aborted) continue;
+    waiting.splice(waiting.indexOf(job), 1);
+    active.set(
+      job,
+      work(job).then(() => void active.delete(job)),
+    );
+  }
+  await Promise.all(active.values());
+}
+
+const unitOf = (plan: JobPlan, place: number, campaign: string | undefined): RunUnit | RaceUnit =>
+  'races' in plan
+    ? { kind: 'race', request: plan.request, place }
+    : { kind: 'run', request: plan.request, ...(campaign !== undefined && { campaign }), place };
 
 const finishedRun = (plan: JobPlan, { startedAt, ...result }: RunResult): FinishedRun => ({
   plan,
   startedAt: new Date(startedAt),
   ...result,
 });
+
+const firstAttemptOf = ({ dir, why, overload = '' }: RunSummary): FirstAttempt => ({ dir, why, overload });

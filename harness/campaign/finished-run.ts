@@ -11,8 +11,17 @@ import type { CampaignRun } from './record.ts';
 
 /** Builds the campaign record's entry for a finished run. */
 export async function campaignRun(store: string, campaign: string, run: FinishedRun): Promise<CampaignRun> {
+  const entry = await entryOf(store, campaign, run);
+  if (run.firstAttempt === undefined) return entry;
+  const { dir, why, overload } = run.firstAttempt;
+  return { ...entry, firstAttempt: { id: idIn(store, dir), why, overload } };
+}
+
+const idIn = (store: string, directory: string): string => relative(resolve(store), directory).split(sep).join('/');
+
+async function entryOf(store: string, campaign: string, run: FinishedRun): Promise<CampaignRun> {
   const { result, wallMs } = run;
-  const idOf = (directory: string): string => relative(resolve(store), directory).split(sep).join('/');
+  const idOf = (directory: string): string => idIn(store, directory);
   if (result.kind === 'races') {
     const own = result.record.results[0]!;
     const races = [{ race: own.race, verdict: own.verdict, why: own.why, findings: own.findings.length }];

@@ -1,6 +1,7 @@
 import type { Cell, FailureGroup, Overview, RunDot } from '../report/overview/overview.ts';
 import { seedOrRaces, summarizeCell } from '../report/overview/summaries.ts';
 import { wrapText, wrapWithPrefix } from '../report/wrap.ts';
+import type { SkippedFault } from '../store/run-record.ts';
 import { counted, shellCommand } from '../support/format.ts';
 import { oneLine, type Paint } from '../support/terminal.ts';
 
@@ -94,6 +95,29 @@ export function undecidedLines(runs: readonly RunDot[]): string[] {
     const reason = headline === '' ? '' : `: ${oneLine(headline)}`;
     return wrapWithPrefix(head, `${oneLine(workload)} · ${nemesis} · ${oneLine(seedOrRaces(run))}${reason}`, width);
   });
+}
+
+/** Lists the runs that were repeated because of an overload. */
+export function repeatedLines(runs: readonly RunDot[]): string[] {
+  return runs.flatMap((run) => {
+    if (run.firstAttempt === undefined) return [];
+    const name = `${run.workload} · ${run.nemesis} · ${seedOrRaces(run)}`;
+    const text = `${name}: ${run.verdict} when alone; undecided at first, when ${run.firstAttempt.overload}`;
+    return wrapWithPrefix('repeated  ', oneLine(text), width);
+  });
+}
+
+/** Names as many faults as fit into one line. */
+export function skippedLine(skipped: readonly SkippedFault[]): string[] {
+  const names = [...new Set(skipped.map(({ name }) => oneLine(name)))];
+  if (names.length === 0) return [];
+  const lineWith = (shown: number): string => {
+    const more = shown < names.length ? ` and ${names.length - shown} more` : '';
+    return `skipped   ${names.slice(0, shown).join(', ')}${more} (reasons on the page)`;
+  };
+  let shown = names.length;
+  while (shown > 1 && lineWith(shown).length > width) shown--;
+  return [lineWith(shown)];
 }
 
 /** Wraps between arguments with shell line continuations. An option and its value stay on one line. */

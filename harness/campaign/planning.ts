@@ -1,6 +1,8 @@
 import { createHash } from 'node:crypto';
+import { builtInSystems } from '../config/built-in-systems.ts';
 import { referenceSystemNote } from '../config/default-system.ts';
 import { configArguments } from '../config/in-use.ts';
+import { environmentNamed } from '../environments/catalogue.ts';
 import { whyNoWorkload } from '../run/no-workload.ts';
 import { defaults } from '../run/plan.ts';
 import { UsageError } from '../support/errors.ts';
@@ -36,7 +38,8 @@ export interface PlannedRun {
 export interface PlannedCampaign extends Pick<CampaignRecord, 'command' | 'planned' | 'sharding'> {
   /** The runs of this shard. */
   readonly runs: readonly PlannedRun[];
-  readonly jobs: number;
+  /** The number of runs at once. With `auto`, it follows the load of the machine. */
+  readonly jobs: number | 'auto';
   /** One for each system that is left out. */
   readonly warnings: readonly string[];
 }
@@ -59,7 +62,7 @@ export function planCampaign({ file, shard, freshSeed, ...overrides }: CampaignR
   const common = {
     warnings,
     command: commandFor(file, ofRuns, all[0]!.seed, overrides),
-    jobs: matrices[0]?.jobs ?? 1,
+    jobs: matrices[0]?.jobs ?? (all.every(sharesNothing) ? 'auto' : 1),
   };
   const runs = withPlaces(all);
   if (shard === undefined) return { ...common, runs, planned: all.length };
@@ -70,6 +73,10 @@ export function planCampaign({ file, shard, freshSeed, ...overrides }: CampaignR
   const sharding = { of: own.of, here: [own.index], plan: digestOf(all), planned: all.length };
   return { ...common, runs: part, planned: part.length, sharding };
 }
+
+/** The user's own local processes may have a fixed port or file, and only the user knows. */
+const sharesNothing = ({ request }: JobPlan): boolean =>
+  builtInSystems.includes(request.system) || environmentNamed(request.environment).nodes !== 'processes';
 
 function systemsWithoutRuns(matrices: readonly Matrix[], { system }: CampaignOverrides): string[] {
   const open = matrices.filter(({ workloads, races }) => (workloads ?? races) === undefined);

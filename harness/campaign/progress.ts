@@ -1,16 +1,21 @@
 import { listPoints } from '../config/crash-point.ts';
 import { endOf } from '../store/run-summary.ts';
 import type { ExitOutcome } from '../support/exit-codes.ts';
+import { monotonicMs } from '../support/host.ts';
+import { StatusLine } from '../support/status-line.ts';
 import { oneLine } from '../support/terminal.ts';
 import type { FinishedRun } from './campaign.ts';
 import type { JobPlan } from './races/jobs.ts';
+import { TimeLeft } from './time-left.ts';
 
 export interface Progress {
   readonly start: (plan: JobPlan) => void;
   readonly end: (run: FinishedRun, replaces?: FinishedRun) => void;
+  /** See `CampaignOptions.onOverload`. */
+  readonly overload: (first: FinishedRun) => void;
 }
 
-export const silentProgress: Progress = { start: () => undefined, end: () => undefined };
+export const silentProgress: Progress = { start: () => undefined, end: () => undefined, overload: () => undefined };
 
 function nameOf(plan: JobPlan): string {
   if ('races' in plan) return oneLine(`${plan.system.name} ${plan.request.race} ${plan.nemesis}`);
@@ -19,35 +24,63 @@ function nameOf(plan: JobPlan): string {
   return at === listPoints ? 'observation of the crash points' : oneLine(`${plan.nemesis} at ${at}`);
 }
 
-/** Prints one line per finished run. On a terminal, also keeps a status line with the runs in progress. */
-export function progressOf(total: number, endedBefore = 0): Progress {
-  const running = new Set<JobPlan>();
+/** A log has no line to rewrite, so it gets the status at this interval. */
+const logEveryMs = 30_000;
+const redrawEveryMs = 1000;
+
+/** Prints one line per finished run, and a status with the active runs and the time left. */
+export function progressOf(plans: readonly JobPlan[], endedBefore = 0): Progress {
+  const total = endedBefore + plans.length;
   let ended = endedBefore;
-  const terminal = process.stderr.isTTY;
-  const clear = terminal ? '\r\u001b[2K' : '';
+  const line = new StatusLine(process.stderr);
+  const timeLeft = new TimeLeft(plans, (plan) => ('races' in plan ? 0 : plan.timeLimitMs));
+  // A search for crash points plans further runs from its results.
+  const hasEstimate = plans.every((plan) => 'races' in plan || plan.request.at === undefined);
+  const status = (): string => {
+    const leftMs = hasEstimate ? timeLeft.estimateMs(monotonicMs()) : undefined;
+    const left = leftMs === undefined ? '' : `, about ${roughly(leftMs)} left`;
+    return `${ended}/${total} done${left}; running: ${timeLeft.active.map(nameOf).join(' · ')}`;
+  };
+  let timer: NodeJS.Timeout | undefined;
   const redraw = (): void => {
-    if (!terminal) return;
-    const names = [...running].map(nameOf).join(' · ');
-    process.stderr.write(`${clear}${`${ended}/${total}  ${names}`.slice(0, (process.stderr.columns ?? 80) - 1)}`);
-    if (running.size === 0) process.stderr.write(clear);
+    if (timeLeft.active.length === 0) {
+      clearInterval(timer);
+      timer = undefined;
+      return;
+    }
+    if (!line.rewrites) {
+      timer ??= setInterval(() => line.log(status()), logEveryMs).unref();
+      return;
+    }
+    line.show(status());
+    timer ??= setInterval(redraw, redrawEveryMs).unref();
+  };
+  const logEnd = (prefix: string, run: FinishedRun, remark: string): void => {
+    const words = [`${prefix} ${verdictOf(run)}`, nameOf(run.plan), `${(run.wallMs / 1000).toFixed(1)} s`, remark];
+    line.log(oneLine(words.join('  ')).trimEnd());
+    redraw();
   };
   return {
     start(plan) {
-      running.add(plan);
+      timeLeft.start(plan, monotonicMs());
       redraw();
     },
     end(run, replaces) {
-      running.delete(run.plan);
+      timeLeft.end(run.plan, run.wallMs, monotonicMs());
       if (replaces === undefined) ended++;
-      const why = oneLine(reasonOf(run));
-      const seconds = (run.wallMs / 1000).toFixed(1);
-      process.stderr.write(
-        `${clear}[${ended}/${total}] ${verdictOf(run)}  ${nameOf(run.plan)}  ${seconds} s${why === '' ? '' : `  ${why}`}\n`,
-      );
-      redraw();
+      const repeated = run.firstAttempt === undefined ? '' : '(repeated alone) ';
+      logEnd(`[${ended}/${total}]`, run, repeated + reasonOf(run));
+    },
+    overload(run) {
+      timeLeft.end(run.plan, run.wallMs, monotonicMs());
+      timeLeft.repeat(run.plan);
+      logEnd('[overload]', run, `(will be repeated alone) ${reasonOf(run)}`);
     },
   };
 }
+
+const roughly = (ms: number): string =>
+  ms < 90_000 ? `${Math.max(5, 5 * Math.round(ms / 5000))} s` : `${Math.round(ms / 60_000)} min`;
 
 export const verdictOf = ({ result }: FinishedRun): ExitOutcome => {
   if (result.kind === 'summary') return endOf(result.summary);

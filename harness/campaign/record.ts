@@ -26,6 +26,8 @@ const campaignRun = z.object({
   /** Line by line: the file operations before a crash point, or the offending rows and the result of each invariant. */
   explanation: z.array(z.string()).exactOptional(),
   skippedFaults: z.array(skippedFaultSchema).exactOptional(),
+  /** Set if the run was repeated because an overload had left it undecided. `id` is that of the earlier run. */
+  firstAttempt: z.object({ id: z.string(), why: z.string(), overload: z.string() }).exactOptional(),
   kind: z.string(),
   fault: z.string().exactOptional(),
   operations: z.number(),

@@ -3,14 +3,15 @@ import { join } from 'node:path';
 import type { Overview } from '../report/overview/overview.ts';
 import { skippedFaultLines } from '../report/skipped-text.ts';
 import { files } from '../store/names.ts';
-import { oneLine, type Paint, painter, type TextOptions } from '../support/terminal.ts';
+import { type ExitOutcome, mostSevere } from '../support/exit-codes.ts';
+import { oneLine, type Paint, painter, type TextOptions, verdictStyle } from '../support/terminal.ts';
 import { tally } from './ci/results.ts';
 import { searchSections } from './crash/output.ts';
 import { resultOfSearch } from './crash/result.ts';
-import { failureLines, matrixLines, undecidedLines } from './format.ts';
+import { failureLines, matrixLines, repeatedLines, skippedLine, undecidedLines } from './format.ts';
 import { gapsOf } from './gaps.ts';
 import type { CampaignRecord } from './record.ts';
-import { endedAs } from './results.ts';
+import { endedAs, outcomesOf } from './results.ts';
 import { skippedInCampaign } from './skipped-faults.ts';
 
 /** A run has no report if it never started or the disk was full. */
@@ -27,30 +28,48 @@ export interface FinishedCampaign {
   readonly page?: string | undefined;
 }
 
-/**
- * Formats the terminal summary of a campaign: the result matrix, each kind of failure once, and the path of the page.
- */
-export function formatCampaign(campaign: FinishedCampaign, { colour = false }: TextOptions = {}): string {
+interface SummaryOptions extends TextOptions {
+  /** What the exit code says, if more than the runs decides it. */
+  readonly verdict?: ExitOutcome;
+  /** What to try next. */
+  readonly advice?: readonly string[];
+}
+
+/** Formats the terminal summary of a campaign: the result matrix, each kind of failure once, the page and the verdict. */
+export function formatCampaign(campaign: FinishedCampaign, options: SummaryOptions = {}): string {
   const { store, record, page } = campaign;
-  const paint = painter(colour);
-  const parts = [
-    ...(record.crash === undefined
-      ? matrixSections(campaign, paint)
-      : searchSections(resultOfSearch(record), paint, (id) => reportOf(store, id))),
-    page === undefined ? [] : [`campaign  ${oneLine(page)}`],
-  ];
+  const paint = painter(options.colour ?? false);
+  const pageLines = page === undefined ? [] : [`campaign  ${oneLine(page)}`];
+  const parts =
+    record.crash === undefined
+      ? [
+          ...matrixSections(campaign, paint),
+          options.advice ?? [],
+          [...skippedLines(campaign), ...pageLines, verdictLine(record, options, paint)],
+        ]
+      : [...searchSections(resultOfSearch(record), paint, (id) => reportOf(store, id)), pageLines];
   const sections = parts.filter((lines) => lines.length > 0).map((lines) => lines.join('\n'));
   return `\n${sections.join('\n\n')}\n`;
 }
 
 function matrixSections({ store, record, overview }: FinishedCampaign, paint: Paint): string[][] {
-  const ended = record.runs.map(({ verdict }) => endedAs(verdict));
   return [
     matrixLines(overview, paint),
-    skippedFaultLines(skippedInCampaign(record.runs)),
     failureLines(overview, ({ id }) => reportOf(store, id)),
     undecidedLines(record.runs),
+    repeatedLines(record.runs),
     gapsOf(record),
-    [tally(ended, 'run')],
   ];
+}
+
+/** The reasons are on the page, if there is one. */
+function skippedLines({ record, page }: FinishedCampaign): string[] {
+  const skipped = skippedInCampaign(record.runs);
+  return page === undefined ? skippedFaultLines(skipped) : skippedLine(skipped);
+}
+
+function verdictLine(record: CampaignRecord, options: SummaryOptions, paint: Paint): string {
+  const verdict = options.verdict ?? mostSevere(outcomesOf(record));
+  const ended = record.runs.map((run) => endedAs(run.verdict));
+  return `verdict   ${paint(verdictStyle(verdict), verdict)} (${tally(ended, 'run')})`;
 }

@@ -1,10 +1,10 @@
 import { resolve } from 'node:path';
 import type { Argv } from 'yargs';
-import { systems } from '../../system-under-test/catalogue.ts';
 import { type FinishedRun, runCampaign } from '../campaign/campaign.ts';
 import { mergeResults, resultsOfError } from '../campaign/ci/results.ts';
 import { finishCampaign } from '../campaign/finish.ts';
 import { campaignRun } from '../campaign/finished-run.ts';
+import { hasIdleCpu, maxPacedRuns } from '../campaign/pacing.ts';
 import { planCampaign } from '../campaign/planning.ts';
 import { progressOf, reasonOf, silentProgress, verdictOf } from '../campaign/progress.ts';
 import type { JobPlan } from '../campaign/races/jobs.ts';
@@ -17,7 +17,6 @@ import { type ExitOutcome, exitCodes, mostSevere } from '../support/exit-codes.t
 import { freshSeed, now, requireWritable } from '../support/host.ts';
 import { onInterrupt } from '../support/interrupt.ts';
 import { printable, wantsColour } from '../support/terminal.ts';
-import { commandCatching } from './bugs.ts';
 import { CiReporter, ciOptions } from './ci-reporter.ts';
 import { type Command, flag, logToStderr, number, text, warn } from './command.ts';
 import { endExecution, executionOptions, openCheckpoint, openResumable, queueUrl } from './execution.ts';
@@ -45,7 +44,7 @@ export const campaign: Command = {
       .option('request-timeout', requestTimeoutOption)
       .option('jobs', {
         type: 'number',
-        describe: 'number of parallel runs; on an existing cluster, one at a time',
+        describe: 'number of parallel runs, but one on an existing cluster; default: as many as the CPUs have time for',
       })
       .option('seed', { type: 'number', describe: 'seed of the first run; each later run adds 1' })
       .option('shard', { type: 'string', describe: 'run one shard of the campaign: 2/5 is the second of five' })
@@ -75,13 +74,15 @@ export const campaign: Command = {
     const store = resolve(text(args, 'store')!);
     requireWritable(store);
     const ci = new CiReporter(args);
-    if (queueUrl(args) === undefined) await prepareEnvironments(plans);
+    const isLocal = queueUrl(args) === undefined;
+    if (isLocal) await prepareEnvironments(plans);
     const json = flag(args, 'json');
     const interrupt = onInterrupt();
-    const progress = json ? silentProgress : progressOf(plans.length);
+    const progress = json ? silentProgress : progressOf(plans);
     const writer = await CampaignRecordWriter.begin(store, { startedAt, ...beginning }, choices.id?.toString());
     choices.id = writer.id;
-    const local = { jobs: parallelRuns(args, jobs, plans) };
+    const local = { jobs: parallelRuns(args, jobs === 'auto' ? maxPacedRuns() : jobs, plans) };
+    const isPaced = isLocal && jobs === 'auto' && args.jobs === undefined;
     await using executor = await openResumable(args, checkpoint, local, interrupt.signal);
     // In order, because a run may replace an earlier one.
     let writing = Promise.resolve();
@@ -90,7 +91,10 @@ export const campaign: Command = {
       executor,
       id: writer.id,
       signal: interrupt.signal,
+      hasRoom: isPaced ? hasIdleCpu : undefined,
       onStart: progress.start,
+      // A worker executes the jobs of other commands too, so no run is alone there.
+      onOverload: isLocal ? progress.overload : undefined,
       onDoubt: (why) => {
         doubt = why;
       },
@@ -107,12 +111,6 @@ export const campaign: Command = {
     const { record, infrastructureError } = await writer.end(now());
     if (infrastructureError !== undefined) logToStderr(`faultline: ${infrastructureError}`);
     const done = await finishCampaign(store, record);
-    const colour = wantsColour(process.stdout);
-    if (!json) {
-      process.stdout.write(formatCampaign(done, { colour }));
-      const isDefault = text(args, 'file') === undefined && configInUse().campaign === undefined;
-      if (isDefault && done.overview.groups.length === 0) process.stdout.write(sampleOfViolation());
-    }
     endExecution(checkpoint, executor, interrupt.signal.aborted);
     const missing: ExitOutcome[] = ended.length < plans.length ? ['undecided'] : [];
     const results = resultsOf(done.record, done.overview, runs);
@@ -127,7 +125,11 @@ export const campaign: Command = {
     );
     interrupt.done();
     const errors: ExitOutcome[] = (infrastructureError ?? unproven) === undefined ? [] : ['error'];
-    return exitCodes[mostSevere([...ended.map(verdictOf), ...missing, ...errors, ciOutcome])];
+    const verdict = mostSevere([...ended.map(verdictOf), ...missing, ...errors, ciOutcome]);
+    const isDefault = text(args, 'file') === undefined && configInUse().campaign === undefined;
+    const advice = isDefault && done.overview.groups.length === 0 ? sampleOfViolation : [];
+    if (!json) process.stdout.write(formatCampaign(done, { colour: wantsColour(process.stdout), verdict, advice }));
+    return exitCodes[verdict];
   },
 };
 
@@ -137,11 +139,11 @@ async function prepareEnvironments(plans: readonly JobPlan[]): Promise<void> {
 }
 
 const jsonOf = (run: FinishedRun): object => {
-  const { plan, result } = run;
+  const { plan, result, firstAttempt } = run;
   if (result.kind === 'races')
     return { ...result.record.results[0], system: plan.system.name, nemesis: plan.nemesis, dir: result.dir };
   return result.kind === 'summary'
-    ? result.summary
+    ? { ...result.summary, firstAttempt }
     : {
         verdict: verdictOf(run),
         why: reasonOf(run),
@@ -149,11 +151,12 @@ const jsonOf = (run: FinishedRun): object => {
         workload: plan.workload.name,
         nemesis: plan.nemesis,
         seed: plan.seed,
+        firstAttempt,
       };
 };
 
-/** Shows new users how to produce a violation. */
-function sampleOfViolation(): string {
-  const bug = systems['raft-kv']!.bugs.find(({ name }) => name === 'stale-follower-read')!;
-  return `\nSee a violation:\n${commandCatching('raft-kv', bug)}\n`;
-}
+/** Shows new users how to produce a violation. The README starts with the same command. */
+const sampleOfViolation = [
+  'See a violation:',
+  'npx faultline run --system raft-kv --bug stale-follower-read --rate 100 --time-limit 5s',
+];

@@ -34,8 +34,8 @@ export interface CampaignConfig {
   readonly seed?: number;
   /** How many times to repeat each run. */
   readonly repeat?: number;
-  /** Number of parallel runs. */
-  readonly jobs?: number;
+  /** Number of parallel runs. With `auto`, as many as the CPUs have time for. */
+  readonly jobs?: number | 'auto';
   /** Values for the system's options. */
   readonly options?: Readonly<Record<string, string | number | boolean>>;
 }

@@ -2,7 +2,7 @@ import type { InvariantSummary } from '../../checkers/properties/applications/in
 import type { ExitOutcome } from '../support/exit-codes.ts';
 import { oneLine } from '../support/terminal.ts';
 import { invariantsIn } from './invariants.ts';
-import type { FaultRecord, RunRecord, VerdictRecord } from './run-record.ts';
+import type { CoverageCheck, FaultRecord, RunRecord, VerdictRecord } from './run-record.ts';
 
 /** The output of `run --json`, and of `campaign --json` for each run. */
 export interface RunSummary {
@@ -20,6 +20,10 @@ export interface RunSummary {
   readonly notes?: readonly string[];
   /** The checks that the run met only weakly. */
   readonly weakEvidence?: readonly string[];
+  /** How the machine was overloaded. Only for an undecided run, and only if that can explain all that it lacks. */
+  readonly overload?: string;
+  /** Only from a campaign, for a run that it repeated. */
+  readonly firstAttempt?: FirstAttempt;
   readonly system: string;
   readonly workload: string;
   readonly nemesis: string;
@@ -46,6 +50,13 @@ export interface RunSummary {
   readonly trouble?: string;
 }
 
+/** A run that an overload left undecided. */
+export interface FirstAttempt {
+  readonly dir: string;
+  readonly why: string;
+  readonly overload: string;
+}
+
 interface SummaryInput {
   readonly directory: string;
   /** Undefined if no report was written. */
@@ -64,6 +75,16 @@ function weakEvidenceIn({ vacuity }: VerdictRecord): Pick<RunSummary, 'weakEvide
   return weakEvidence.length === 0 ? {} : { weakEvidence };
 }
 
+/** An idle machine would not change these: an interrupt, unknown responses, or a fault that misses the system. */
+const isUnrelatedToLoad = ({ name, cause }: CoverageCheck): boolean =>
+  name === 'completed' || name === 'understood' || cause === 'missed' || cause === 'never invoked';
+
+function overloadIn({ verdict, vacuity }: VerdictRecord): Pick<RunSummary, 'overload'> {
+  const overload = vacuity.find(({ cause }) => cause === 'overload');
+  const hasOtherCause = vacuity.some((check) => !check.ok && isUnrelatedToLoad(check));
+  return overload === undefined || verdict !== 'undecided' || hasOtherCause ? {} : { overload: overload.what };
+}
+
 export const summarise = ({
   directory,
   reportPath,
@@ -80,6 +101,7 @@ export const summarise = ({
   ...(invariantsIn(verdict.findings).length > 0 && { invariants: invariantsIn(verdict.findings) }),
   ...(verdict.notes && { notes: verdict.notes }),
   ...weakEvidenceIn(verdict),
+  ...(infrastructureError === undefined && overloadIn(verdict)),
   system: run.system,
   workload: run.workload,
   nemesis: run.nemesis,

@@ -1,5 +1,5 @@
 /** Executes a crash search as a campaign that grows while it runs. */
-import { plan } from '../../run/plan.ts';
+import { plan, type RunPlan } from '../../run/plan.ts';
 import type { RunSummary } from '../../store/run-summary.ts';
 import { type CampaignOptions, type FinishedRun, runCampaign } from '../campaign.ts';
 import { campaignRun } from '../finished-run.ts';
@@ -12,7 +12,7 @@ export interface SearchOptions extends Pick<CampaignOptions, 'executor' | 'signa
   readonly store: string;
   readonly writer: CampaignRecordWriter;
   /** Called for each batch of runs, with the number of runs before it. */
-  progressOf(total: number, ended: number): Progress;
+  progressOf(plans: readonly RunPlan[], ended: number): Progress;
 }
 
 export async function runSearch(search: CrashSearch, options: SearchOptions): Promise<void> {
@@ -25,7 +25,7 @@ export async function runSearch(search: CrashSearch, options: SearchOptions): Pr
     writer.update({ planned: first + jobs.length, crash: { ...search.record, ...(doubt && { obstacle: doubt }) } });
     if (jobs.length === 0) return;
     const plans = jobs.map(({ request }) => plan(request));
-    const progress = options.progressOf(first + jobs.length, first);
+    const progress = options.progressOf(plans, first);
     const add = async (finished: FinishedRun): Promise<void> => {
       const index = (plans as readonly unknown[]).indexOf(finished.plan);
       const job = jobs[index]!;

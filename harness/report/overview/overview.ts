@@ -28,6 +28,8 @@ export interface RunDot {
   readonly commit?: string;
   /** The id of the campaign that ran it. */
   readonly campaign?: string;
+  /** The run that this one repeats, which an overload left undecided. */
+  readonly firstAttempt?: { readonly id: string; readonly why: string; readonly overload: string };
   /** The run's directory was deleted or never existed, so only the campaign's record remains. */
   readonly missing?: true;
   /** The command that repeats it. */

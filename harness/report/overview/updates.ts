@@ -34,6 +34,8 @@ export interface CampaignHead {
   /** For a finished `faultline crash`. */
   readonly crash?: CrashSearchResult;
   readonly skippedFaults?: readonly SkippedFault[];
+  /** The runs with a `firstAttempt`, which their own directories do not record. */
+  readonly repeatedRuns?: readonly RunDot[];
 }
 
 /** The data embedded in a campaign's page. */

@@ -95,8 +95,8 @@ export function checkRun(state: RunState): VerdictRecord {
       interrupted: endedEarly,
     }),
     ...(plan.workload.object === 'request' ? requestCoverage(history, plan.workload.operations) : []),
-    ...weaknesses(loadOf(state)),
   ];
+  checks.push(...weaknesses(loadOf(state, checks)));
   const { timeoutMs } = plan.workload;
   const coverage = checksNamingTimeout(checks, errors, timeoutMs);
   const whyFinalFailed = failedFinal && namingTimeout(failedFinal, errors, timeoutMs);
@@ -138,15 +138,15 @@ export function checkRun(state: RunState): VerdictRecord {
   return { version, verdict: kind, why, ...analysis, ...figures, ...listed, ...notes, ...rest };
 }
 
-function loadOf(state: RunState): LoadStats {
+function loadOf(state: RunState, checks: readonly CoverageCheck[]): LoadStats {
   const { clients, phases, options } = state;
   const { startNs = 0, endNs = 0 } = phases.find(({ name }) => name === 'load') ?? {};
   const { rate, concurrency } = options.plan;
   const hasFaults = state.plannedFaults.names.length > 0;
+  const lacksEvidence = checks.some(({ ok }) => !ok);
+  const load = { rate, concurrency, hasFaults, lacksEvidence, opsPerSecond: opsPerSecond(state) };
   return {
-    overload:
-      state.hostLoad &&
-      overloadCheck({ host: state.hostLoad, rate, concurrency, hasFaults, opsPerSecond: opsPerSecond(state) }),
+    overload: state.hostLoad && overloadCheck({ ...load, host: state.hostLoad }),
     counts: clients?.counts.load ?? {},
     requestedRate: options.plan.rate === defaults.rate ? undefined : options.plan.rate,
     opsPerSecond: opsPerSecond(state),

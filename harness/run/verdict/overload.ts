@@ -10,6 +10,8 @@ export interface MeasuredLoad {
   readonly opsPerSecond: number;
   readonly concurrency: number;
   readonly hasFaults: boolean;
+  /** A condition for a pass is unmet. */
+  readonly lacksEvidence?: boolean;
 }
 
 const minRateShare = 0.8;
@@ -30,7 +32,7 @@ export function overloadCheck(load: MeasuredLoad): CoverageCheck | undefined {
   const achieved = `achieved ${count(Math.round(opsPerSecond))} of ${count(rate)} operations per second`;
   const what =
     bottleneck === undefined
-      ? stallsOf(host)
+      ? (stallsOf(host) ?? saturationOf(load))
       : `the machine could not keep the requested rate: ${achieved}, and ${bottleneck}`;
   return what === undefined ? undefined : { name: rateCheck, ok: true, weak: true, what, cause: 'overload' };
 }
@@ -60,6 +62,12 @@ function stallsOf({ stalledMs, maxDelayMs, durationMs }: HostLoad): string | und
     return undefined;
   return `the harness's event loop was stalled for ${percent(stalledMs / durationMs)} of the load, for up to ${formatMs(maxDelayMs)} at a time`;
 }
+
+/** A saturated machine can keep the rate, and still delay the probes of a fault or the restart of a node. */
+const saturationOf = ({ host, lacksEvidence }: MeasuredLoad): string | undefined =>
+  lacksEvidence && host.hostCpuShare >= saturatedShare
+    ? `the machine's CPUs were ${percent(host.hostCpuShare)} busy during the load`
+    : undefined;
 
 const percent = (share: number): string => `${Math.round(share * 100)}%`;
 

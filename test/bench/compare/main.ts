@@ -7,9 +7,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import yargs from 'yargs';
 import { buildOfCommit, currentBuild } from './builds.ts';
+import { compareCampaign } from './campaign.ts';
 import { compareEtcd } from './etcd.ts';
 import { compareDeciding, compareReading } from './histories.ts';
-import { compareCampaign, compareSimulation } from './runs.ts';
+import { compareSimulation } from './simulation.ts';
 import { compareStartup } from './startup.ts';
 
 const partNames = ['deciding', 'etcd', 'reading', 'startup', 'simulation', 'campaign'] as const;
@@ -34,6 +35,14 @@ const options = yargs(process.argv.slice(2))
     describe: 'for deciding: only this history; may be repeated',
   })
   .option('corpus', { type: 'string', describe: 'for etcd: the directory of verdicts.json; default: FAULTLINE_CORPUS' })
+  .option('environment', { type: 'string', array: true, nargs: 1, default: ['local'], describe: 'for campaign' })
+  .option('from', {
+    array: true,
+    nargs: 1,
+    choices: ['clone', 'package'] as const,
+    default: ['clone', 'package'] as const,
+    describe: 'for campaign',
+  })
   .option('rounds', { type: 'number', default: 5, describe: 'report the median of this many runs' })
   .version(false)
   .strict()
@@ -57,7 +66,7 @@ const parts: Record<(typeof partNames)[number], () => Promise<void>> = {
   // Short runs vary more.
   startup: () => compareStartup(builds, scratch, 5 * rounds),
   simulation: () => compareSimulation(builds, scratch, rounds, small),
-  campaign: () => compareCampaign(builds, scratch, small),
+  campaign: () => compareCampaign({ builds, scratch, small, environments: options.environment, from: options.from }),
 };
 for (const part of named.length > 0 ? named : partNames.filter((name) => name !== 'campaign' && name !== 'etcd'))
   await parts[part]();

@@ -121,3 +121,20 @@ test('the report of a run is named only if it was written', () => {
   expect(output()).toContain(join(store, run.id, 'report.html'));
   rmSync(store, { recursive: true });
 });
+
+test('the summary ends with the skipped faults in one line, the page and the verdict', () => {
+  const skippedFaults = Array.from({ length: 12 }, (_, at) => ({ name: `fault-${at}`, reason: 'no', remedy: 'none' }));
+  const firstAttempt = { id: 'first', why: 'too few writes', overload: 'the CPUs were busy' };
+  const runs = [{ ...dot({ firstAttempt }), bugs: [], command: [], skippedFaults }];
+  const record = { version: 1 as const, id: 'c', startedAt: '', planned: 2, command: [], runs };
+  const output = formatCampaign({ store: 'store', record, overview: overviewOf(runs), page: 'page.html' });
+  expect(output.split('\n\n').slice(1)).toEqual([
+    `repeated  set · kill · seed 1: pass when alone; undecided at first, when the
+          CPUs were busy`,
+    '1 of 2 runs was not executed',
+    `skipped   fault-0, fault-1, fault-2, fault-3 and 8 more (reasons on the page)
+campaign  page.html
+verdict   undecided (1 run: 1 pass)
+`,
+  ]);
+});

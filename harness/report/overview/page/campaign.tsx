@@ -16,9 +16,10 @@ import type { OverviewState } from './state.ts';
 export function Campaign({ state, id }: { readonly state: OverviewState; readonly id: string | undefined }) {
   const { campaigns, live } = state;
   const campaign = id === undefined ? campaigns[0] : campaigns.find((known) => known.id === id);
-  const runs = state.runs.filter(
-    (run) => campaign === undefined || campaigns.length === 1 || run.campaign === campaign.id,
-  );
+  const repeated = campaign?.repeatedRuns ?? [];
+  const runs = state.runs
+    .filter((run) => campaign === undefined || campaigns.length === 1 || run.campaign === campaign.id)
+    .filter((run) => !repeated.some(({ firstAttempt }) => firstAttempt?.id === run.id));
   const ended = runs.filter(({ id }) => !live.some((now) => now.id === id));
   if (campaign?.crash !== undefined)
     return (
@@ -56,6 +57,7 @@ export function Campaign({ state, id }: { readonly state: OverviewState; readonl
         </section>
       )}
       <Undecided runs={ended} />
+      <Repeated runs={repeated} />
       <SkippedFaults skipped={campaign?.skippedFaults} />
       {campaign && (
         <section aria-label="Repeat the campaign">
@@ -141,6 +143,27 @@ function Undecided({ runs }: { readonly runs: readonly RunDot[] }) {
             <a href={linkTo('runs', { verdict: 'undecided' })}>show all</a>
           </li>
         )}
+      </ul>
+    </section>
+  );
+}
+
+/** Lists the runs whose first attempt an overload left undecided. */
+function Repeated({ runs }: { readonly runs: readonly RunDot[] }) {
+  if (runs.length === 0) return null;
+  return (
+    <section aria-labelledby="repeated">
+      <h2 id="repeated">Repeated alone after an overload</h2>
+      <ul>
+        {runs.map(({ firstAttempt, ...run }) => (
+          <li key={run.id}>
+            <RunLink run={run}>
+              {run.workload} with {run.nemesis}, {seedOrRaces(run)}
+            </RunLink>
+            : {run.verdict}. <RunLink run={{ ...run, id: firstAttempt?.id ?? '' }}>The first attempt</RunLink> was
+            undecided: {firstAttempt?.why}; {firstAttempt?.overload}.
+          </li>
+        ))}
       </ul>
     </section>
   );

@@ -93,3 +93,12 @@ test('only long delays count as stalls', () => {
 test('a workload is self-paced if it has no operation when one is due', () => {
   expect(measure(list([{ f: 'read' }])).isSelfPaced).toBe(true);
 });
+
+test.each([
+  [1, true, "the machine's CPUs were 100% busy during the load"],
+  [1, false, undefined],
+  [0.7, true, undefined],
+])('with a CPU share of %d and missing evidence (%s), the overload is: %s', (hostCpuShare, lacksEvidence, what) => {
+  const load = { rate: 1000, opsPerSecond: 990, concurrency: 10, hasFaults: true, lacksEvidence };
+  expect(overloadCheck({ ...load, host: { ...idle, hostCpuShare } })?.what).toBe(what);
+});

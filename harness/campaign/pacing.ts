@@ -1,0 +1,28 @@
+/** Fits the number of concurrent runs to the machine, whatever else it is doing. */
+import { availableParallelism } from 'node:os';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { cpuTimes } from '../support/host.ts';
+
+/** A run waits for much of its time. This bound also holds where the measurement misses a limit, as with a CPU quota. */
+export const maxPacedRuns = (): number => 2 * availableParallelism();
+
+/** Half of what the load of a run needs. A busier machine batches more, and waiting for more leaves a fifth of it idle. */
+const minIdleCores = 0.3;
+/** Starting a cluster takes about this much CPU time. */
+const startCpuMs = 2000;
+const minWindowMs = 100;
+
+/**
+ * Measures whether the CPUs have time for another run. It takes about as long as the start of a run, which staggers the
+ * starts, and makes each measurement include the run that started last.
+ */
+export async function hasIdleCpu(): Promise<boolean> {
+  const windowMs = Math.max(minWindowMs, startCpuMs / availableParallelism());
+  const before = cpuTimes();
+  await sleep(windowMs, undefined, { ref: false });
+  const after = cpuTimes();
+  const idleMs = after.idleMs - before.idleMs;
+  const totalMs = idleMs + after.busyMs - before.busyMs;
+  // Some platforms report no times.
+  return totalMs === 0 || (idleMs / totalMs) * after.cores >= minIdleCores;
+}
