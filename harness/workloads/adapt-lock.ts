@@ -26,7 +26,8 @@ export const adaptLock =
     const decisive = operation.f === 'renew' ? under.filter(({ type }) => type !== 'fail') : under;
     if (decisive.some(isRefused)) return undefined;
     if (operation.f === 'read') return operation;
-    if (!operation.f.endsWith('write')) return { ...operation, value: { ...value, token } };
+    if (!operation.f.endsWith('write'))
+      return { ...operation, value: { ...value, ...('owner' in value && { owner }), token } };
     const last = under.at(-1);
     const read = last && valueReadBy(last);
     if (read === undefined) return undefined;
