@@ -58,9 +58,9 @@ const expected = z.object({ why: z.string(), source: z.string() });
 
 /**
  * Incremented when stored diagnoses may be wrong, so that reports recompute them. Before 2, they could invent a
- * reconnection.
+ * reconnection. Before 3, they could cite a failed addition as missing.
  */
-export const diagnosisRevision = 2;
+export const diagnosisRevision = 3;
 
 export const diagnosisSchema = z.object({
   /** See `diagnosisRevision`; missing in revision 1. */

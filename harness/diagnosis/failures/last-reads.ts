@@ -1,6 +1,7 @@
 import { ABSENT, type History, OK } from '../../../checkers/history/history.ts';
 import type { Value } from '../../../checkers/history/operation.ts';
 import { canonical } from '../../../checkers/history/tables/values.ts';
+import { MajorityCrashes } from './majority-crashes.ts';
 
 /**
  * The last read at each node, for each set with a missing element. `set-full` reports an element as lost if the very
@@ -8,11 +9,13 @@ import { canonical } from '../../../checkers/history/tables/values.ts';
  */
 export class LastReads {
   private readonly history: History;
+  private readonly crashes: MajorityCrashes;
   private readonly byKey = new Map<number, number[]>();
   private readonly elementsByRead = new Map<number, ReadonlySet<unknown>>();
 
   constructor(history: History, missed: readonly number[]) {
     this.history = history;
+    this.crashes = new MajorityCrashes(history);
     const keys = new Set(missed.map((op) => history.key[op]!));
     const read = history.names.find('read');
     const last = new Map<string, number>();
@@ -30,11 +33,12 @@ export class LastReads {
     }
   }
 
-  /** True if most nodes no longer had the element. A history with phases must have reached its final reads. */
+  /** True if most nodes no longer had the element in their final reads, or else in their reads after a crash. */
   isLost(add: number): boolean {
-    const reads = this.readsAfter(add);
-    const hasFinalRead = reads.some((read) => (this.history.phase(read) ?? 'final') === 'final');
-    return hasFinalRead && 2 * reads.filter((read) => !this.contains(read, add)).length > reads.length;
+    const all = this.readsAfter(add);
+    const hasFinalRead = all.some((read) => (this.history.phase(read) ?? 'final') === 'final');
+    const reads = hasFinalRead ? all : all.filter((read) => this.crashes.restartBetween(add, read) !== undefined);
+    return 2 * reads.filter((read) => !this.contains(read, add)).length > reads.length;
   }
 
   /** The last reads that should contain one of these additions but do not. */

@@ -8,6 +8,8 @@ export interface Overwrite {
   readonly by: Value;
   /** The operation that proves the overwrite: a write, if one completed early enough. */
   readonly cause: number;
+  /** The write of the newer value, if only one operation may have written it. */
+  readonly write: number | undefined;
   /** An earlier read of the old value, if only that proves that the old value was written first. */
   readonly witness: number | undefined;
 }
@@ -30,9 +32,11 @@ export function findOverwrite(history: History, read: number): Overwrite | undef
   for (const cause of [...before.filter(isWrite).reverse(), ...before.filter((op) => !isWrite(op)).reverse()]) {
     const by = valueWritten(history, cause) ?? valueRead(history, cause);
     if (by === undefined || same(by, found)) continue;
-    if (writers.every((writer) => history.precedes(writer, cause))) return { by, cause, witness: undefined };
-    const witness = readers.find((reader) => history.precedes(reader, cause));
-    if (witness !== undefined) return { by, cause, witness };
+    const isAfterWriters = writers.every((writer) => history.precedes(writer, cause));
+    const witness = isAfterWriters ? undefined : readers.find((reader) => history.precedes(reader, cause));
+    if (!isAfterWriters && witness === undefined) continue;
+    const [write, ...others] = writersOf(history, own, by);
+    return { by, cause, write: others.length === 0 ? write : undefined, witness };
   }
   return undefined;
 }
@@ -74,7 +78,7 @@ function valueWritten(history: History, op: number): Value | undefined {
   }
 }
 
-function valueRead(history: History, op: number): Value | undefined {
+export function valueRead(history: History, op: number): Value | undefined {
   if (history.outcome[op] !== OK) return undefined;
   const f = history.names.get(history.f[op]!);
   if (f === 'read') return history.output[op] === ABSENT ? undefined : history.values.get(history.output[op]!);

@@ -1,17 +1,23 @@
 import { ABSENT, FAILED, type History } from '../../../checkers/history/history.ts';
 import type { Value } from '../../../checkers/history/operation.ts';
 import { canonical, isList } from '../../../checkers/history/tables/values.ts';
+import { same } from '../../../checkers/models/value.ts';
 import type { Failure } from '../failure.ts';
 import { buildFailure, formatValue, inFigures } from './build-failure.ts';
 import type { Evidence } from './evidence.ts';
-import { findOverwrite, findSourceSwap } from './overwrite.ts';
+import { MajorityCrashes } from './majority-crashes.ts';
+import { findOverwrite, findSourceSwap, valueRead } from './overwrite.ts';
 import { failedWritesTookEffect, lostWrites, phantomHeadline, staleReadsHeadline } from './sets.ts';
 
 /** Explains a linearizability violation in which one operation on a register contradicts another. */
 export function registerFailure(evidence: Evidence): Failure | undefined {
   const named = new Set(evidence.cited);
   const isAboutStale = evidence.affected('stale').some((op) => named.has(op));
-  return lost(evidence) ?? (isAboutStale ? stale(evidence) : (unwritten(evidence) ?? stale(evidence)));
+  return (
+    lost(evidence) ??
+    lostInCrash(evidence) ??
+    (isAboutStale ? stale(evidence) : (unwritten(evidence) ?? stale(evidence)))
+  );
 }
 
 function lost(evidence: Evidence): Failure | undefined {
@@ -23,6 +29,36 @@ function lost(evidence: Evidence): Failure | undefined {
   const culprit = evidence.affected('stale').findLast(isOnKey);
   const witnesses = culprit === undefined ? [] : [findSourceSwap(history, culprit)];
   return buildFailure(history, { ...loss, culprit, causes: [write], witnesses });
+}
+
+/** A later write hides a loss from the final reads. It still shows if most nodes had an older value after a crash. */
+function lostInCrash(evidence: Evidence): Failure | undefined {
+  const { history } = evidence;
+  const crashes = new MajorityCrashes(history);
+  if (!crashes.any) return undefined;
+  const losses = [...Map.groupBy(evidence.affected('stale'), (op) => history.key[op]).values()].flatMap((stale) => {
+    const read = stale[0]!;
+    const overwrite = findOverwrite(history, read);
+    if (overwrite?.write === undefined) return [];
+    const restartNs = crashes.restartBetween(overwrite.cause, read);
+    const isMajority = 2 * new Set(stale.map((op) => history.node(op))).size > crashes.nodes.length;
+    if (restartNs === undefined || !isMajority) return [];
+    const hasSurvived = history.key.some((key, op) => {
+      const value =
+        key === history.key[read] && history.completedNs[op]! > restartNs ? valueRead(history, op) : undefined;
+      return value !== undefined && same(value, overwrite.by);
+    });
+    return hasSurvived ? [] : [{ ...overwrite, write: overwrite.write, read }];
+  });
+  const loss = lostWrites(
+    history,
+    losses.map(({ write }) => write).sort((a, b) => a - b),
+  );
+  const shown = loss.affected.find((op) => op === evidence.focus) ?? loss.affected[0];
+  const example = losses.find(({ write }) => write === shown);
+  if (example === undefined) return undefined;
+  const { read, write, cause, witness } = example;
+  return buildFailure(history, { ...loss, culprit: read, causes: [write], witnesses: [cause, witness] });
 }
 
 function unwritten(evidence: Evidence): Failure | undefined {
@@ -86,7 +122,7 @@ function stale(evidence: Evidence): Failure | undefined {
     affected,
     culprit: isRead && answer !== undefined ? { op: culprit, answer } : culprit,
     causes: newer === undefined ? others.filter((op) => history.precedes(op, culprit)) : [newer.cause],
-    witnesses: [...(newer === undefined ? others : [newer.witness]), findSourceSwap(history, culprit)],
+    witnesses: [...(newer === undefined ? others : [newer.witness, newer.write]), findSourceSwap(history, culprit)],
   });
 }
 

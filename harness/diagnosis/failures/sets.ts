@@ -124,7 +124,10 @@ function addBefore(history: History, read: number): number | undefined {
   const elements = new Set(elementsOf(history, read).map(canonical));
   for (let op = read - 1; op >= 0; op--) {
     const isKnown =
-      history.key[op] === history.key[read] && history.f[op] !== history.f[read] && history.precedes(op, read);
+      history.key[op] === history.key[read] &&
+      history.f[op] !== history.f[read] &&
+      history.outcome[op] === OK &&
+      history.precedes(op, read);
     if (isKnown && !elements.has(canonical(history.values.get(history.input[op]!)))) return op;
   }
   return undefined;
