@@ -31,6 +31,8 @@ export interface RunOptions {
   readonly timeLimit?: string;
   /** How long a client waits for a response, as in `'5s'`. Default: set by the system or the workload. */
   readonly requestTimeout?: string;
+  /** How soon healthy nodes must serve and a healed node must catch up, as in `'10s'`. Default: set by the system. */
+  readonly progressWithin?: string;
   /** Seed for all random choices. Default: a random seed. */
   readonly seed?: number;
   /** Where the nodes run. Default: `'local'`. */
@@ -119,6 +121,7 @@ export function settingsOf(
     nemesis: nemesis === undefined ? undefined : asList(nemesis).join(',') || defaults.nemesis,
     concurrency: concurrency?.toString(),
     requestTimeout: given.requestTimeout,
+    progressWithin: given.progressWithin,
   };
   return {
     ...Object.fromEntries(Object.entries(optional).filter(([, value]) => value !== undefined)),

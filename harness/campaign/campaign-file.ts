@@ -9,6 +9,7 @@ import { defaultSystem } from '../config/default-system.ts';
 import { systemNamed } from '../config/systems.ts';
 import { findEnvironment, outlivesRun } from '../environments/catalogue.ts';
 import { planRaces, raceDefaults } from '../race/plan.ts';
+import { failoverSeconds, toleratesAnyMinority, withProgressBound } from '../run/availability/needs.ts';
 import { defaults, defaultsFor, isolationWhereChecked, plan, type RunPlan, type RunRequest } from '../run/plan.ts';
 import { UsageError } from '../support/errors.ts';
 import { readTextFile } from '../support/text-file.ts';
@@ -46,6 +47,7 @@ const matrix = fields({
   rate: numeral.optional(),
   'time-limit': scalar.optional(),
   'request-timeout': scalar.optional(),
+  'progress-within': scalar.optional(),
   seed: numeral.optional(),
   repeat: numeral.pipe(z.int().min(1).max(10_000)).optional(),
   jobs: z.union([z.literal('auto'), numeral.pipe(z.int().min(1).max(64))]).optional(),
@@ -63,7 +65,8 @@ const short: Matrix = { nodes: 5, concurrency: '2n', rate: 120, jobs: 'auto' };
  * The campaign of `npm run campaign`: short concurrent runs, as many at once as fit the machine. The `all` nemesis needs a
  * longer time limit because it first injects each fault alone. Its runs are also the heaviest, so they are spread out.
  */
-export function defaultCampaign({ system = defaults.system, environment }: CampaignOverrides = {}): readonly Matrix[] {
+export function defaultCampaign(overrides: CampaignOverrides = {}): readonly Matrix[] {
+  const { system = defaults.system, environment } = overrides;
   const workloads = defaultWorkloads(system);
   const defined = systemNamed(system);
   const matrices = workloads.flatMap((workload) => {
@@ -78,7 +81,32 @@ export function defaultCampaign({ system = defaults.system, environment }: Campa
     ];
   });
   // Seeds count up, so new runs go at the end.
-  return [...matrices, ...clockMatrices(system, environment)];
+  return [...matrices, ...clockMatrices(system, environment), ...failoverMatrices(system, overrides)];
+}
+
+/** Without a bound, a failover that takes longer than this counts as none. */
+const defaultFailoverSeconds = 30;
+
+/** One run in which the leader stays down for longer than a failover may take. */
+function failoverMatrices(name: string, { environment, progressWithin }: CampaignOverrides): Matrix[] {
+  const system = withProgressBound(systemNamed(name), progressWithin);
+  const { progress } = system.health;
+  // A system in TypeScript shows only in a run whether it has a leader.
+  const mayFailOver = hasLeaderAndFollowers(system) || (progress?.isDeclared && (system.processes?.maxNodes ?? 3) >= 3);
+  if (!mayFailOver || !toleratesAnyMinority(system) || outlivesRun(environment)) return [];
+  const withinMs = progress?.withinMs?.({});
+  const seconds = withinMs === undefined ? defaultFailoverSeconds : failoverSeconds(withinMs);
+  return defaultWorkloads(name)
+    .filter((workload) => exceededLimit(system, { workload, options: {}, faults: ['kill'] }) === undefined)
+    .slice(0, 1)
+    .map((workload) => ({
+      ...short,
+      systems: [name],
+      workloads: [workload],
+      nemeses: [`kill:leader=${seconds}s`],
+      'time-limit': `${seconds + 4}s`,
+      hasDrawnFaults: true,
+    }));
 }
 
 /** Many clients, because most of them soon wait for a write that the isolated leader cannot commit. */
@@ -138,6 +166,7 @@ export interface CampaignOverrides {
   readonly seed?: number | undefined;
   readonly isolation?: string | undefined;
   readonly requestTimeout?: string | undefined;
+  readonly progressWithin?: string | undefined;
 }
 
 /** Bounded because all runs are planned and validated before the first one starts. */
@@ -170,7 +199,17 @@ export function expandCampaign(
   });
 }
 
-const onlyForRuns = ['workloads', 'nodes', 'concurrency', 'rate', 'seed', 'repeat', 'isolation', 'bugs'] as const;
+const onlyForRuns = [
+  'workloads',
+  'nodes',
+  'concurrency',
+  'rate',
+  'seed',
+  'repeat',
+  'isolation',
+  'bugs',
+  'progress-within',
+] as const;
 
 /** Systems × nemeses × races. Empty for a matrix of runs. @throws UsageError */
 export function racesOf(given: Matrix, overrides: CampaignOverrides): RaceJob[] {
@@ -196,10 +235,9 @@ export function racesOf(given: Matrix, overrides: CampaignOverrides): RaceJob[] 
 }
 
 /** The runs of one repetition. */
-function cellsOf(
-  given: Matrix,
-  { system: only, environment, isolation, requestTimeout = given['request-timeout'] }: CampaignOverrides,
-): Omit<RunRequest, 'seed'>[] {
+function cellsOf(given: Matrix, overrides: CampaignOverrides): Omit<RunRequest, 'seed'>[] {
+  const { system: only, environment, isolation } = overrides;
+  const { requestTimeout = given['request-timeout'], progressWithin = given['progress-within'] } = overrides;
   const common = {
     environment: environment ?? given.environment ?? defaults.environment,
     nodes: given.nodes ?? defaults.nodes,
@@ -207,6 +245,7 @@ function cellsOf(
     bugs: given.bugs ?? [],
     options: given.options ?? {},
     ...(requestTimeout !== undefined && { requestTimeout }),
+    ...(progressWithin !== undefined && { progressWithin }),
     ...(given.hasDrawnFaults && { hasDrawnFaults: given.hasDrawnFaults }),
   };
   return (only === undefined ? (given.systems ?? [defaults.system]) : [only]).flatMap((system) =>

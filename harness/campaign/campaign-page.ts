@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { availabilityTable } from '../report/data/availability.ts';
 import { pageDocument } from '../report/html.ts';
 import { type Overview, overviewOf } from '../report/overview/overview.ts';
 import { summarizeRuns } from '../report/overview/summaries.ts';
@@ -35,12 +36,14 @@ export function headOf(campaign: CampaignRecord): CampaignHead {
   const { id, startedAt, endedAt, planned, command } = campaign;
   const skippedFaults = skippedInCampaign(campaign.runs);
   const repeatedRuns = campaign.runs.filter(({ firstAttempt }) => firstAttempt !== undefined);
+  const measured = campaign.runs.flatMap(({ availability }) => availability ?? []);
   return {
     id,
     startedAt,
     planned,
     command,
     ...(skippedFaults.length > 0 && { skippedFaults }),
+    ...(measured.length > 0 && { availability: availabilityTable(measured) }),
     ...(repeatedRuns.length > 0 && { repeatedRuns }),
     ...(endedAt === undefined ? {} : { endedAt, ...outcomeOf(campaign) }),
   };

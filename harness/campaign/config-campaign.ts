@@ -11,11 +11,12 @@ export function configCampaign(): readonly Matrix[] | undefined {
   const { campaign, systemNames: systems = [] } = configInUse();
   if (campaign === undefined) return undefined;
   const own = systems.length === 0 ? {} : { systems };
-  const matrices = asList(campaign).map(({ timeLimit, requestTimeout, ...given }) => ({
+  const matrices = asList(campaign).map(({ timeLimit, requestTimeout, progressWithin, ...given }) => ({
     ...own,
     ...given,
     ...(timeLimit === undefined ? {} : { 'time-limit': timeLimit }),
     ...(requestTimeout === undefined ? {} : { 'request-timeout': requestTimeout }),
+    ...(progressWithin === undefined ? {} : { 'progress-within': progressWithin }),
   }));
   const path = relative('', configPath()!);
   try {

@@ -48,6 +48,7 @@ async function entryOf(store: string, campaign: string, run: FinishedRun): Promi
     ...checked,
     ...broken,
     ...(explanation.length > 0 && { explanation }),
+    ...(summary.availability && { availability: summary.availability }),
     ...(summary.skippedFaults && { skippedFaults: summary.skippedFaults }),
     bugs: [...checked.bugs],
     command: [...checked.command],

@@ -2,10 +2,13 @@ import { createHash } from 'node:crypto';
 import { builtInSystems } from '../config/built-in-systems.ts';
 import { referenceSystemNote } from '../config/default-system.ts';
 import { configArguments } from '../config/in-use.ts';
+import { systemNamed } from '../config/systems.ts';
 import { environmentNamed } from '../environments/catalogue.ts';
 import { whyNoWorkload } from '../run/no-workload.ts';
 import { defaults } from '../run/plan.ts';
 import { UsageError } from '../support/errors.ts';
+import { workloadsFor } from '../workloads/catalogue.ts';
+import { whyUnsuitable } from '../workloads/weak-reads.ts';
 import {
   type CampaignOverrides,
   defaultCampaign,
@@ -40,7 +43,7 @@ export interface PlannedCampaign extends Pick<CampaignRecord, 'command' | 'plann
   readonly runs: readonly PlannedRun[];
   /** The number of runs at once. With `auto`, it follows the load of the machine. */
   readonly jobs: number | 'auto';
-  /** One for each system that is left out. */
+  /** One for each system or workload that is left out. */
   readonly warnings: readonly string[];
 }
 
@@ -53,7 +56,7 @@ export function planCampaign({ file, shard, freshSeed, ...overrides }: CampaignR
     ...expandCampaign(ofRuns, freshSeed, overrides),
     ...matrices.flatMap((given) => racesOf(given, overrides)),
   ]);
-  const warnings = systemsWithoutRuns(matrices, overrides);
+  const warnings = [...systemsWithoutRuns(matrices, overrides), ...skippedWorkloads(listed, overrides)];
   if (all.length === 0) throw new UsageError(['the campaign has no runs', ...warnings].join('; '));
   if (ofRuns.length === 0 && overrides.seed !== undefined) warnings.push('--seed is ignored: races have no seed');
   const namesNoSystem = listed === undefined || ofRuns.some(({ systems }) => systems === undefined);
@@ -84,6 +87,18 @@ function systemsWithoutRuns(matrices: readonly Matrix[], { system }: CampaignOve
   if (matrices.length > 0 && open.length === 0) return [];
   const names = system === undefined ? open.flatMap(({ systems = [] }) => systems) : [system];
   return [...new Set(names)].flatMap((name) => whyNoWorkload(name) ?? []);
+}
+
+/** Applies where the campaign, and not the user, chose the workloads. */
+function skippedWorkloads(listed: readonly Matrix[] | undefined, { system }: CampaignOverrides): string[] {
+  const open = listed?.filter(({ workloads, races }) => (workloads ?? races) === undefined) ?? [{}];
+  const names = open.flatMap(({ systems = [] }: Matrix) => (system === undefined ? systems : [system]));
+  return [...new Set(names)].flatMap((name) => {
+    const { reads, ...defined } = systemNamed(name);
+    return workloadsFor(defined)
+      .flatMap((workload) => whyUnsuitable(workload, reads) ?? [])
+      .map((why) => `skipped for ${defined.name}: ${why}`);
+  });
 }
 
 /** Approximate time to start a cluster, wait for recovery and check the history, regardless of the load. */
@@ -121,7 +136,7 @@ function commandFor(
   file: string | undefined,
   matrices: readonly Matrix[],
   firstSeed: number,
-  { seed, system, environment, isolation, requestTimeout }: CampaignOverrides,
+  { seed, system, environment, isolation, requestTimeout, progressWithin }: CampaignOverrides,
 ): string[] {
   const hasOwnSeed = seed === undefined && matrices[0]?.seed !== undefined;
   return [
@@ -131,6 +146,7 @@ function commandFor(
     ...(environment === undefined ? [] : ['--environment', environment]),
     ...(isolation === undefined ? [] : ['--isolation', isolation]),
     ...(requestTimeout === undefined ? [] : ['--request-timeout', requestTimeout]),
+    ...(progressWithin === undefined ? [] : ['--progress-within', progressWithin]),
     ...(hasOwnSeed || matrices.length === 0 ? [] : ['--seed', String(firstSeed)]),
     ...configArguments(),
   ];

@@ -1,6 +1,7 @@
 import { readdir } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { z } from 'zod';
+import { availabilitySchema } from '../store/availability.ts';
 import { skippedFaultSchema } from '../store/run-record.ts';
 import { crashRunSchema, searchRecordSchema } from './crash/record.ts';
 import { readRecord, writeRecord } from './record-file.ts';
@@ -25,6 +26,7 @@ const campaignRun = z.object({
   headline: z.string(),
   /** Line by line: the file operations before a crash point, or the offending rows and the result of each invariant. */
   explanation: z.array(z.string()).exactOptional(),
+  availability: availabilitySchema.exactOptional(),
   skippedFaults: z.array(skippedFaultSchema).exactOptional(),
   /** Set if the run was repeated because an overload had left it undecided. `id` is that of the earlier run. */
   firstAttempt: z.object({ id: z.string(), why: z.string(), overload: z.string() }).exactOptional(),

@@ -21,7 +21,7 @@ import { CiReporter, ciOptions } from './ci-reporter.ts';
 import { type Command, flag, logToStderr, number, text, warn } from './command.ts';
 import { endExecution, executionOptions, openCheckpoint, openResumable, queueUrl } from './execution.ts';
 import { parallelRuns } from './parallel-runs.ts';
-import { requestTimeoutOption } from './run-options.ts';
+import { progressWithinOption, requestTimeoutOption } from './run-options.ts';
 import { storeOption } from './store-option.ts';
 
 /**
@@ -42,6 +42,7 @@ export const campaign: Command = {
         describe: 'isolation level to check; overrides the campaign file',
       })
       .option('request-timeout', requestTimeoutOption)
+      .option('progress-within', progressWithinOption)
       .option('jobs', {
         type: 'number',
         describe: 'number of parallel runs, but one on an existing cluster; default: as many as the CPUs have time for',
@@ -57,6 +58,7 @@ export const campaign: Command = {
       environment: text(args, 'environment'),
       isolation: text(args, 'isolation'),
       requestTimeout: text(args, 'request-timeout'),
+      progressWithin: text(args, 'progress-within'),
       seed: number(args, 'seed'),
     };
     const seed = freshSeed();

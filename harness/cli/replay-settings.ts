@@ -14,9 +14,14 @@ export const recordedFlags = ['system', 'workload', 'nemesis', 'nodes', 'concurr
  */
 export function replayRequest(stored: RunRequest, name: string, args: Args): RunRequest {
   warnIgnored(args, recordedFlags, `'${name}' is replayed with its recorded system, operations and faults`);
-  const { options = {}, bugs = [], isolation, requestTimeout } = givenSettings(args);
+  const { options = {}, bugs = [], isolation, requestTimeout, progressWithin } = givenSettings(args);
   const environment = text(args, 'environment') ?? stored.environment;
-  let request: RunRequest = { ...stored, environment, ...(requestTimeout && { requestTimeout }) };
+  let request: RunRequest = {
+    ...stored,
+    environment,
+    ...(requestTimeout && { requestTimeout }),
+    ...(progressWithin && { progressWithin }),
+  };
   plan(request);
   function apply(flag: string, change: Partial<RunRequest>): void {
     try {

@@ -15,6 +15,12 @@ export const requestTimeoutOption = {
   describe: 'how long a client waits for a response, such as 5s',
 } as const;
 
+export const progressWithinOption = {
+  type: 'string',
+  defaultDescription: 'set by the system, or no bound',
+  describe: 'how soon healthy nodes must serve and a healed node must catch up, such as 10s',
+} as const;
+
 export function runOptions(argv: Argv): Argv {
   return choiceOptions(storeOption(argv))
     .option('environment', {
@@ -60,6 +66,7 @@ export function choiceOptions(argv: Argv): Argv {
       describe: 'duration of the load; up to twice as long if a slow machine needs it to inject each fault',
     })
     .option('request-timeout', requestTimeoutOption)
+    .option('progress-within', progressWithinOption)
     .option('isolation', {
       type: 'string',
       defaultDescription: 'the level that the system declares, or strict-serializable',
@@ -86,6 +93,7 @@ export function givenSettings(args: Args): Partial<RunRequest> & Pick<RunRequest
     timeLimit: text(args, 'time-limit'),
     isolation: text(args, 'isolation'),
     requestTimeout: text(args, 'request-timeout'),
+    progressWithin: text(args, 'progress-within'),
   };
   return {
     ...(Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined)) as Partial<RunRequest>),

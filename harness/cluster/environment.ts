@@ -24,6 +24,7 @@ import type { Time } from '../support/time.ts';
 import type { MaelstromProtocol } from '../workloads/maelstrom/rpc.ts';
 import type { AssertionReport } from './assertions/tally.ts';
 import type { CrashControl } from './crash-control.ts';
+import type { LogSearch } from './log-errors.ts';
 import type { SkipReason } from './tracing.ts';
 
 export interface ClusterPlan {
@@ -134,6 +135,8 @@ export interface RunningCluster {
   outsideServers?(): readonly string[];
   /** The latest statements that an application sent to its services and mocks, not redacted. Read after `stop`. */
   statements?(): readonly RecordedStatement[];
+  /** Present if the environment searches the nodes' output itself, as it is written. Read after `stop`. */
+  logSearch?(): LogSearch;
   /** What the assertions inside the nodes reported. Complete after `stop`. */
   assertions?(): AssertionReport;
   /** Describes a failure of the environment itself, such as dead link proxies. Undefined while it is healthy. */

@@ -28,6 +28,8 @@ export interface CampaignConfig {
   readonly timeLimit?: string;
   /** How long a client waits for a response, as in `'5s'`. Default: set by the system or the workload. */
   readonly requestTimeout?: string;
+  /** How soon healthy nodes must serve and a healed node must catch up, as in `'10s'`. Default: set by the system. */
+  readonly progressWithin?: string;
   /** The isolation level to check, in workloads that check one. */
   readonly isolation?: IsolationName;
   /** Seed of the first run; each later run adds 1. */

@@ -26,6 +26,8 @@ export interface RunRequest {
   readonly isolation?: string;
   /** How long a client waits for a response, instead of the timeout of the system or the workload. */
   readonly requestTimeout?: string;
+  /** How soon healthy nodes must serve and a healed node must catch up, instead of the system's bound. */
+  readonly progressWithin?: string;
 }
 
 /** A validated request with its names resolved. */

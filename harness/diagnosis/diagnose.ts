@@ -4,6 +4,7 @@ import { type Diagnosis, diagnosisRevision } from '../store/diagnosis.ts';
 import type { Finding } from '../store/run-record.ts';
 import { anchorOf, type Correlation, correlateWithFaults } from './correlate.ts';
 import { afterCrashPoint } from './crash-point.ts';
+import { differingReplicaOf } from './differing-replica.ts';
 import type { Failure } from './failure.ts';
 import { failureOf } from './failures/failure-of.ts';
 import { faultEpisodesOf } from './fault-episodes.ts';
@@ -38,7 +39,8 @@ function diagnoseFailure({ failure, finding }: RankedFailure, history: History, 
   const context: FaultContext & Partial<Correlation> =
     affected.length === 0
       ? precedingFaultsOf({ failure, why: finding.why, episodes, ...facts })
-      : correlateWithFaults(episodes, failure, { history, facts });
+      : (differingReplicaOf(failure, episodes, history, facts) ??
+        correlateWithFaults(episodes, failure, { history, facts }));
   const { sentence, association, operations = failure.operations } = context;
   const reported = { ...failure, operations };
   const story = storyOf({ failure: reported, episodes: context.episodes, all: episodes }, history, facts);

@@ -160,7 +160,8 @@ export class Testbed {
     if (this.#started === undefined) return [];
     // Stopping scans the connections once more.
     const failure = this.running.infrastructureError();
-    return [...(failure === undefined ? [] : [failure]), ...this.#started.notes];
+    const ignored = this.#plan.system.logErrors?.length ? ["races do not search the logs for 'logErrors'"] : [];
+    return [...(failure === undefined ? [] : [failure]), ...this.#started.notes, ...ignored];
   }
 
   get running(): RunningCluster {

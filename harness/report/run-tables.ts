@@ -1,7 +1,10 @@
+import type { Availability } from '../store/availability.ts';
 import type { Latencies, Latency, OutcomeCounts, RunRecord } from '../store/run-record.ts';
 import { totalOf } from '../store/stored-runs.ts';
 import { count, duration } from '../support/format.ts';
-import { type Paint, table } from '../support/terminal.ts';
+import { oneLine, type Paint, table } from '../support/terminal.ts';
+import { availabilityTable } from './data/availability.ts';
+import { wrapText } from './wrap.ts';
 
 /** Operation counts by function and outcome. */
 export function operationsTable(run: RunRecord, paint: Paint): string[] {
@@ -24,6 +27,15 @@ export function operationsTable(run: RunRecord, paint: Paint): string[] {
   ];
 }
 
+export function availabilityLines(availability: Availability, paint: Paint): string[] {
+  const { header, rows, remarks } = availabilityTable([availability]);
+  const cells = rows.map((row) => row.map(oneLine));
+  return [
+    ...table({ header, rows: cells, numeric: [1, 2, 3, 4] }, paint),
+    ...(remarks.length === 0 ? [] : wrapText(remarks.join(' '), 80)),
+  ];
+}
+
 /** Latencies of the successful operations of the load phase. */
 export function latencyTable(byKind: Readonly<Record<string, Latencies>>, paint: Paint): string[] {
   const kinds = Object.entries(byKind);
@@ -32,7 +44,7 @@ export function latencyTable(byKind: Readonly<Record<string, Latencies>>, paint:
   const header = [
     'latency',
     ...columns,
-    ...(faults ? columns.map((name, at) => (at === 0 ? `during faults: ${name}` : name)) : []),
+    ...(faults ? columns.map((name, at) => (at === 0 ? `around faults: ${name}` : name)) : []),
   ];
   const rows = kinds.map(([f, { withoutFaults, withFaults }]) => [
     f,

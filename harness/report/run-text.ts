@@ -21,7 +21,7 @@ import { undecidedReasonsOf } from './data/undecided.ts';
 import { describeUnusualResponse, unusualResponseQuestion } from './data/unusual-responses.ts';
 import { notesOf, overloadOf } from './data/warnings.ts';
 import { describeIsolationLevels } from './levels.ts';
-import { latencyTable, operationsTable } from './run-tables.ts';
+import { availabilityLines, latencyTable, operationsTable } from './run-tables.ts';
 import { skippedFaultLines } from './skipped-text.ts';
 import { invariantLines, storyLines } from './story-text.ts';
 import { wrapText, wrapWithPrefix } from './wrap.ts';
@@ -53,6 +53,7 @@ export function runSummary({ run, verdict, reportPath }: SummaryParts, { colour 
     operationsTable(run, paint),
     errorLines(verdict?.errors ?? [], paint),
     latencyTable(verdict?.latencies ?? {}, paint),
+    verdict?.availability === undefined ? [] : availabilityLines(verdict.availability, paint),
     verdict?.figures === undefined ? [] : figureLines(verdict.figures),
     run.faults.length === 0 ? ['no faults were injected'] : faultLines(run.faults, paint),
     skippedFaultLines(run.skippedFaults),
@@ -123,8 +124,7 @@ function checkerExplanationLines(verdict: VerdictRecord | undefined): string[] {
 }
 
 function describePass(run: RunRecord, verdict: VerdictRecord): string {
-  const { latencies = {} } = verdict;
-  const duringFaults = Object.values(latencies).reduce((sum, { withFaults }) => sum + (withFaults?.count ?? 0), 0);
+  const duringFaults = verdict.availability?.okDuringFaults ?? 0;
   const meanwhile = duringFaults === 0 ? '' : `, ${count(duringFaults)} of them during faults`;
   const checkers = checkersOf(verdict, run).join(', ');
   return `${counted(totalOf(run).ok, 'operation')} succeeded${meanwhile}. No violation found by ${checkers}.`;

@@ -5,6 +5,8 @@ import { drawMinority, injectOutage, type Minority, prepareOutage } from '../../
 import type { Health, Statuses } from '../../system-under-test/contract/health.ts';
 import { randomFrom } from '../support/random.ts';
 import { nsPerMs, sleep, type Time } from '../support/time.ts';
+import type { NamedOutage } from './availability/outages.ts';
+import type { StoppedReplica } from './availability/status-log.ts';
 import type { ResponseCounts, Watch } from './clients.ts';
 
 const pollMs = 10;
@@ -36,7 +38,7 @@ export interface LivenessOptions {
   readonly seed: number;
   /** The system's guaranteed bound, plus the time that clients may spend waiting for a lost node. */
   readonly withinMs: number;
-  /** The system needs every node to serve, so no node is taken down. */
+  /** The system may need any of its nodes to serve, so no node is taken down. */
   readonly needsAllNodes: boolean;
   /** The delay after which the system guarantees a response to every operation despite the loss. */
   readonly respondsAfterMs: number | undefined;
@@ -174,6 +176,12 @@ export interface LivenessFailure {
   readonly problem: 'no progress' | 'needless election' | 'no recovery';
   /** For `no progress`, the state of the nodes: `only n3 dead`. */
   readonly outage?: string;
+  /** For `no progress`: an outage during the load that exceeded a declared bound. */
+  readonly missed?: Omit<NamedOutage, 'isOpen'> & { readonly withinMs: number };
+  /** The indexes of operations that show it. */
+  readonly operations?: readonly number[];
+  /** For `no recovery`: the replicas that stayed behind. */
+  readonly stopped?: readonly StoppedReplica[];
   readonly why: string;
 }
 

@@ -10,6 +10,7 @@ import { followed, stagger, until, withChance } from '../workloads/generator/com
 import type { Generator } from '../workloads/generator/generator.ts';
 import { withNewClients } from '../workloads/generator/new-clients.ts';
 import type { Workload } from '../workloads/workload.ts';
+import { toleratesAnyMinority } from './availability/needs.ts';
 import type { CrashScript } from './crash/crash-stage.ts';
 import { HostLoadMonitor } from './host-load.ts';
 import { injectFaults, type Overtime } from './inject-faults.ts';
@@ -96,6 +97,7 @@ export async function loadWithFaults(
 
   const all = [load, faultsAndProgress, sampling];
   const over = new AbortController();
+  if (script === undefined) sampleStatuses(state, running, over.signal);
   if (stopEarly !== undefined) void abortAtCrash(running, time, found, over.signal);
   if (environment.drive === undefined && serviceRoles(plan.system.topology).length > 0)
     void abortAtFailure(running, time, broken, over.signal);
@@ -109,6 +111,18 @@ export async function loadWithFaults(
   await Promise.all(all);
   if (broken.signal.aborted) state.stopEarly(String(broken.signal.reason));
   if (stopEarly?.aborted) state.stopEarly(String(stopEarly.reason));
+}
+
+/** Simulations are sampled only for the index of a user's system, because the requests change what a seed does. */
+function sampleStatuses({ statusLog, options }: RunState, running: RunningCluster, over: AbortSignal): void {
+  const { plan, environment } = options;
+  const { system } = plan;
+  const isUseful =
+    environment.drive === undefined
+      ? statusLog.hasIndexes || statusLog.leaders.length > 0
+      : statusLog.hasIndexes && system.simulation === undefined;
+  const query = () => queryStatuses({ running, system, nodes: clientNodes(system.topology, plan.nodes) });
+  if (isUseful) void statusLog.sample(system.health, query, environment.time, over);
 }
 
 /** Each wait of a script has its own limit. */
@@ -189,7 +203,7 @@ interface ProgressLimits {
 
 /** Undefined if progress is not checked, because the run uses real time or the system guarantees none. */
 function progressLimits({ progressWithinMs, options }: RunState): ProgressLimits | undefined {
-  if (progressWithinMs === undefined) return undefined;
+  if (progressWithinMs === undefined || options.environment.drive === undefined) return undefined;
   const { timeoutMs, attempts } = options.plan.workload;
   return { healthyMs: progressWithinMs, servedMs: progressWithinMs + timeoutMs * attempts };
 }
@@ -222,7 +236,7 @@ async function checkProgress(
     time,
     seed: plan.seed,
     withinMs: limits.servedMs,
-    needsAllNodes: health.progress?.needsAllNodes === true,
+    needsAllNodes: !toleratesAnyMinority(plan.system),
     respondsAfterMs: health.progress?.answersAfterMs?.(plan.options),
     watchResponses: () => clients.watchResponses(),
     begin: () => {

@@ -22,7 +22,9 @@ import { workloadNamed, workloads } from '../workloads/catalogue.ts';
 import { fitToSystem } from '../workloads/fit-to-system.ts';
 import { atIsolation, isolationOf, levelNamed } from '../workloads/isolation.ts';
 import { maelstromWorkload } from '../workloads/maelstrom/catalogue.ts';
+import { atReads } from '../workloads/weak-reads.ts';
 import type { Workload } from '../workloads/workload.ts';
+import { requirementOf, withProgressBound } from './availability/needs.ts';
 import { crashPlanOf } from './crash/crash-plan.ts';
 
 export type { RunPlan, RunRequest };
@@ -88,13 +90,14 @@ export function plan(request: RunRequest): RunPlan {
   const requested = concurrency(request.concurrency, clientNodes(topology, nodes).length, '--concurrency');
   const reference = referenceTo(request.system, options, scope, bugs);
   const isolation = isolationFor(request, configured, workload);
-  const timed = withRequestTimeout(configured, request.requestTimeout);
+  const timed = withLimitsOf(request, configured);
+  requirementOf(timed, nodes);
   return {
     request,
     system: timed,
     reference,
     ...resolved,
-    workload: withTimeoutOf(timed, atIsolation(workload, isolation)),
+    workload: withGuaranteesOf(timed, options, atIsolation(workload, isolation)),
     ...(isolation === undefined ? {} : { isolation }),
     nemesis: request.nemesis,
     ...(request.at !== undefined && { crash: crashPlanOf(request, configured, nodes) }),
@@ -119,8 +122,16 @@ export function plan(request: RunRequest): RunPlan {
   };
 }
 
-export const withTimeoutOf = ({ requestTimeoutMs }: System, workload: Workload): Workload =>
-  requestTimeoutMs === undefined ? workload : { ...workload, timeoutMs: requestTimeoutMs };
+/** The system with the request timeout and the progress bound of the request. @throws UsageError */
+export const withLimitsOf = ({ requestTimeout, progressWithin }: RunRequest, system: System): System =>
+  withProgressBound(withRequestTimeout(system, requestTimeout), progressWithin);
+
+/** The workload with the system's request timeout, and the checkers for its reads. @throws UsageError */
+export function withGuaranteesOf(system: System, options: RunPlan['options'], workload: Workload): Workload {
+  const { requestTimeoutMs, reads, health } = system;
+  const promised = atReads(workload, reads, health.progress?.withinMs?.(options));
+  return requestTimeoutMs === undefined ? promised : { ...promised, timeoutMs: requestTimeoutMs };
+}
 
 /** The part of a plan that starts a system with roles, for a command without a workload. @throws UsageError */
 export function clusterOf(
@@ -314,6 +325,7 @@ export function argumentsOf(request: RunRequest): string[] {
     ...Object.entries(request.options).flatMap(([name, value]) => ['--option', `${name}=${value}`]),
     ...(request.isolation === undefined ? [] : ['--isolation', request.isolation]),
     ...(request.requestTimeout === undefined ? [] : ['--request-timeout', request.requestTimeout]),
+    ...(request.progressWithin === undefined ? [] : ['--progress-within', request.progressWithin]),
     ...configArguments(),
   ];
 }

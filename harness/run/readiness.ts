@@ -17,6 +17,7 @@ export interface WaitOptions {
   readonly signal: AbortSignal;
   /** Gives up once a node has crashed. */
   readonly stopsAtCrash?: boolean;
+  readonly onStatuses?: (statuses: Statuses) => void;
 }
 
 export interface WaitResult {
@@ -32,8 +33,16 @@ export const untilReady = (wait: WaitOptions): Promise<WaitResult> =>
   poll(wait, (statuses) => unresponsiveNodes(statuses) ?? wait.health.unready?.(statuses));
 
 /** Like `untilReady`, but after faults, when a system may require more, such as replicas having caught up. */
-export const untilRecovered = (wait: WaitOptions): Promise<WaitResult> =>
-  poll(wait, (statuses) => unresponsiveNodes(statuses) ?? (wait.health.unrecovered ?? wait.health.unready)?.(statuses));
+export function untilRecovered(wait: WaitOptions): Promise<WaitResult> {
+  const { unrecovered, unready } = wait.health;
+  let earlier: Statuses | undefined;
+  return poll(wait, (statuses) => {
+    const unresponsive = unresponsiveNodes(statuses);
+    if (unresponsive !== undefined) return unresponsive;
+    earlier ??= statuses;
+    return unrecovered === undefined ? unready?.(statuses) : unrecovered(statuses, earlier);
+  });
+}
 
 export async function queryStatuses(wait: Pick<WaitOptions, 'running' | 'nodes' | 'system'>): Promise<Statuses> {
   const { running, nodes, system } = wait;
@@ -47,6 +56,7 @@ async function poll(wait: WaitOptions, missingIn: (statuses: Statuses) => string
   for (;;) {
     const lost = wait.running.lostToDamage?.() ?? [];
     const statuses = await queryStatuses({ ...wait, nodes: wait.nodes.filter((node) => !lost.includes(node)) });
+    wait.onStatuses?.(statuses);
     const missing = missingIn(statuses);
     const divergence = health.divergence?.(statuses);
     const failure = wait.running.infrastructureError();

@@ -4,6 +4,7 @@ import { servingRole, unmanagedNodes } from '../../system-under-test/contract/to
 import type { FaultRecord, Phase, RunRecord, ScheduleStep, SkippedFault } from '../store/run-record.ts';
 import { isModulePath } from '../support/module-file.ts';
 import { nsPerMs, nsPerSecond } from '../support/time.ts';
+import { toleratesAnyMinority } from './availability/needs.ts';
 import { commandOf } from './plan.ts';
 import type { RunState } from './run-state.ts';
 import { inapplicableFaults } from './select-faults.ts';
@@ -13,7 +14,7 @@ import { minCountsOf } from './verdict/min-counts.ts';
 export function recordOf(state: RunState): RunRecord {
   const { plan, runDirectory, startedAt, faultline, commit, campaign, loopLag, command } = state.options;
   const { workload } = plan.request;
-  const { servedBy } = plan.system.health;
+  const { servedBy, progress } = plan.system.health;
   const { topology } = plan.system;
   const clientsUse = servingRole(topology);
   const skippedFaults = skippedFaultsIn(state);
@@ -27,6 +28,7 @@ export function recordOf(state: RunState): RunRecord {
     system: plan.system.name,
     ...(tested.length > 0 && { tested }),
     ...(servedBy === undefined ? {} : { servedBy }),
+    ...(progress?.needs !== undefined && !toleratesAnyMinority(plan.system) && { mayNeedAnyNode: true as const }),
     ...(clientsUse === undefined ? {} : { clientsUse }),
     workload: plan.workload.name,
     ...(isModulePath(workload) ? { workloadFile: relative(runDirectory, resolve(workload)) } : {}),
@@ -41,6 +43,7 @@ export function recordOf(state: RunState): RunRecord {
     bugs: [...plan.bugs],
     options: { ...plan.options, ...plan.workloadOptions },
     ...(plan.isolation === undefined ? {} : { isolation: plan.isolation }),
+    ...(plan.system.reads && { reads: plan.system.reads }),
     startedAt: startedAt.toISOString(),
     ...(campaign === undefined ? {} : { campaign }),
     command: [...(command ?? commandOf(plan))],

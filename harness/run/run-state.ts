@@ -4,11 +4,14 @@ import type { NemesisReport } from '../../nemesis/nemesis.ts';
 import type { Statuses } from '../../system-under-test/contract/health.ts';
 import type { AssertionReport } from '../cluster/assertions/tally.ts';
 import type { Crash, Environment } from '../cluster/environment.ts';
+import type { LogSearch } from '../cluster/log-errors.ts';
 import type { RecordedStatement } from '../diagnosis/statements.ts';
 import type { ScheduleRecording } from '../schedule/recording.ts';
 import type { Schedule } from '../schedule/schedule.ts';
 import type { CrashRecord } from '../store/crash-record.ts';
 import type { ClockSample, MessageCounts, RunRecord, ScheduleStep, SkippedFault, Tested } from '../store/run-record.ts';
+import { HostTimeline } from './availability/host-timeline.ts';
+import { StatusLog } from './availability/status-log.ts';
 import type { Clients } from './clients.ts';
 import type { HostLoad, HostUsage } from './host-load.ts';
 import type { InvariantChecks } from './invariant-checks.ts';
@@ -58,6 +61,8 @@ export interface RunOptions {
   readonly loopLag: () => RunRecord['loopLag'];
   /** Absent if the host cannot affect the run, as on virtual time. */
   readonly hostUsage?: () => HostUsage;
+  /** Starts watching the nodes' log files. The function that it returns searches them. Real time only. */
+  readonly watchLogs?: () => () => LogSearch;
   /** Called when a phase starts. */
   readonly onPhase: (name: string) => void;
   /** Called for each history event as it is recorded. */
@@ -100,10 +105,17 @@ export class RunState {
   progress: LivenessResult | undefined;
   /** Real time only. */
   hostLoad: HostLoad | undefined;
+  /** Sampled only for a progress bound in real time. */
+  readonly hostTimeline = new HostTimeline();
+  readonly statusLog = new StatusLog();
   /** The reason that the load and faults stopped early, if they did. */
   stoppedEarly: string | undefined;
 
   notRecovered: string | undefined;
+  /** When every node had recovered from the faults. */
+  recoveredNs: number | undefined;
+  /** Set if they had not within the time limit, although every fault was healed. */
+  missedRecovery: LivenessFailure | undefined;
   /** Describes the limit at which the final operations were abandoned. */
   finalTimeout: string | undefined;
   /** The keys that the final operations left out. */
@@ -116,6 +128,7 @@ export class RunState {
   divergence: string | undefined;
 
   crashes: readonly Crash[] = [];
+  logSearch: LogSearch | undefined;
   /** See `RunningCluster`. */
   protocolErrors: readonly string[] = [];
   tested: readonly Tested[] = [];
@@ -149,18 +162,21 @@ export class RunState {
     return this.options.stopsAtCrash ?? this.options.schedule?.stopsAtCrash ?? false;
   }
 
-  /** The system's progress bound. Virtual time only, because a real host may be too busy to meet it. */
-  get progressWithinMs(): number | undefined {
+  /** The bounds of the reference systems leave no room for a real host, so they hold only on virtual time. */
+  get #boundMs(): number | undefined {
     const { plan, environment } = this.options;
-    if (environment.drive === undefined || plan.hasShortTimeout) return undefined;
-    return plan.system.health.progress?.withinMs(plan.options);
+    const { progress } = plan.system.health;
+    return environment.drive !== undefined || progress?.isDeclared ? progress?.withinMs?.(plan.options) : undefined;
+  }
+
+  /** The progress bound that this run checks. */
+  get progressWithinMs(): number | undefined {
+    return this.options.plan.hasShortTimeout ? undefined : this.#boundMs;
   }
 
   /** Clients that give up early would make a correct system seem to stall. */
   get progressNotes(): string[] {
-    const { plan, environment } = this.options;
-    const isSkipped = plan.hasShortTimeout && environment.drive && plan.system.health.progress;
-    return isSkipped
+    return this.options.plan.hasShortTimeout && this.#boundMs !== undefined
       ? ["progress was not checked, because --request-timeout is shorter than the workload's timeout"]
       : [];
   }
@@ -172,11 +188,17 @@ export class RunState {
   get notLive(): LivenessFailure | undefined {
     const { progress, progressWithinMs, notReady, notRecovered, notConverged, interrupted, statuses } = this;
     if (progressWithinMs === undefined || (interrupted ?? this.stoppedEarly) !== undefined) return undefined;
+    const { system, workload } = this.options.plan;
+    const isDeclared = system.health.progress?.isDeclared === true;
+    // A cluster that never started is more likely misconfigured than buggy.
+    if (isDeclared && (notReady ?? this.infrastructureError) !== undefined) return undefined;
+    // A replica that stays behind also explains a stall in the test with a lost minority.
+    const isBehind = isDeclared && this.missedRecovery?.stopped !== undefined;
+    if (this.options.environment.drive === undefined || isBehind) return this.missedRecovery;
     const noRecovery = (why: string | undefined) =>
-      why === undefined ? undefined : ({ problem: 'no recovery', why } as const);
+      why === undefined ? undefined : ({ ...this.missedRecovery, problem: 'no recovery', why } as const);
     if (notConverged !== undefined)
       return noRecovery(`the nodes did not reach the same state after healing: ${notConverged}`);
-    const { system, workload } = this.options.plan;
     // A user's operation that never succeeded, or final operations that never end, prove nothing about the system.
     const counts = Object.values(this.clients?.counts ?? {});
     const isSuspect = workload.isOwn && workload.operations.some((f) => !counts.some((kinds) => kinds[f]?.ok));

@@ -11,6 +11,7 @@ import { ScheduleRecording } from '../schedule/recording.ts';
 import type { Schedule } from '../schedule/schedule.ts';
 import type { RunRecord, VerdictRecord } from '../store/run-record.ts';
 import { EnvironmentError } from '../support/errors.ts';
+import { seconds } from '../support/format.ts';
 import { randomFrom } from '../support/random.ts';
 import { nsPerMs, sleep } from '../support/time.ts';
 import { Clients } from './clients.ts';
@@ -78,6 +79,8 @@ async function runPhases(options: RunOptions): Promise<RunState> {
   let running: RunningCluster | undefined;
   let started: StartedSystem | undefined;
   let unhealed: string | undefined;
+  const searchLogs = options.watchLogs?.();
+  const stopping = new AbortController();
   // A simulated node cannot fill the host's disk.
   const isHostDiskFull = (crash: Crash): boolean => environment.drive === undefined && isDiskFull(crash);
   try {
@@ -110,6 +113,9 @@ async function runPhases(options: RunOptions): Promise<RunState> {
       const leader = leaderIn(plan.system.health, statuses);
       const { faults, skipped } = leader === undefined ? withoutLeader(plan, selection) : selection;
       state.skippedFaults = skipped;
+      state.statusLog.record(plan.system.health, statuses, state.nowNs);
+      if (options.hostUsage !== undefined && state.progressWithinMs !== undefined)
+        void state.hostTimeline.sample(environment.time, options.hostUsage, stopping.signal);
       if (running.beginLoad !== undefined) await running.beginLoad(options.signal);
       const clients = startClients(state, running, leader);
       try {
@@ -146,13 +152,18 @@ async function runPhases(options: RunOptions): Promise<RunState> {
     state.notReady = state.interrupted;
   } finally {
     state.phase('stop');
+    stopping.abort();
     // Nodes that exited because the environment failed, or that never started, do not count as crashes.
     const isBroken =
       running?.infrastructureError() !== undefined || neverStarted(state, running?.crashes() ?? []) !== undefined;
     state.crashes = isBroken ? [] : (running?.crashes().filter((crash) => !isHostDiskFull(crash)) ?? []);
     state.protocolErrors = [...(running?.protocolErrors?.() ?? [])];
-    await state.invariants?.close();
-    await running?.stop();
+    try {
+      await state.invariants?.close();
+      await running?.stop();
+    } finally {
+      state.logSearch = searchLogs?.() ?? running?.logSearch?.();
+    }
     // A cluster that watches its connections scans them once more when it stops.
     if (running?.outsideServers !== undefined) state.infrastructureError ??= running.infrastructureError();
     state.messages = running?.messageCounts?.();
@@ -293,13 +304,26 @@ function startClients(state: RunState, running: RunningCluster, leader: string |
 
 async function recover(state: RunState, started: StartedSystem): Promise<void> {
   state.phase('recover');
-  const { stopsAtCrash } = state;
-  const { missing, statuses, divergence } = await started.untilRecovered(stopsAtCrash, state.progressWithinMs);
+  const { stopsAtCrash, statusLog, progressWithinMs } = state;
+  const onStatuses = (seen: Statuses): void => statusLog.record(state.options.plan.system.health, seen, state.nowNs);
+  const { missing, statuses, divergence } = await started.untilRecovered(
+    { stopsAtCrash, onStatuses },
+    progressWithinMs,
+  );
   state.statuses = statuses;
   state.divergence = divergence;
   const healErrors = state.nemesis?.healing.troubles ?? [];
   if (healErrors.length > 0) state.notRecovered = `healing failed: ${healErrors.join('; ')}`;
-  else if (missing !== undefined) state.notRecovered ??= `after the faults ended, ${missing}`;
+  else if (missing === undefined) state.recoveredNs = state.nowNs;
+  else if (state.notRecovered === undefined) {
+    const stopped = statusLog.stoppedIn(statuses, state.nowNs);
+    const since = stopped.map(({ node, atNs }) => `; ${node} has applied nothing since ${seconds(atNs)}`).join('');
+    const why = `after the faults ended, ${missing}${since}`;
+    state.notRecovered = why;
+    // A divergence or a crash may end the wait early, and is the better explanation.
+    const isLate = divergence === undefined && started.running.crashes().length === 0;
+    if (isLate) state.missedRecovery = { problem: 'no recovery', why, ...(stopped.length > 0 && { stopped }) };
+  }
   const [crash] = started.running.crashes();
   if (stopsAtCrash && crash !== undefined) state.stopEarly(`${crash.node} crashed`);
 }

@@ -25,8 +25,8 @@ export class StartedSystem {
   }
 
   /** Killed nodes must restart, so the default limit is the system's startup time. */
-  untilRecovered(stopsAtCrash: boolean, limitMs = this.#wait.limitMs): Promise<WaitResult> {
-    return untilRecovered({ ...this.#wait, stopsAtCrash, limitMs });
+  untilRecovered(options: Partial<WaitOptions>, limitMs = this.#wait.limitMs): Promise<WaitResult> {
+    return untilRecovered({ ...this.#wait, ...options, limitMs });
   }
 
   /** Call it again after tables were created. @throws EnvironmentError */

@@ -2,6 +2,7 @@ import { readdir, rm, stat } from 'node:fs/promises';
 import { join, relative, resolve } from 'node:path';
 import { performance } from 'node:perf_hooks';
 import type { Crash } from '../cluster/environment.ts';
+import { watchLogFiles } from '../cluster/log-errors.ts';
 import { TracedStartError } from '../cluster/tracing.ts';
 import { configPath } from '../config/in-use.ts';
 import { projectCommit } from '../config/project-commit.ts';
@@ -119,6 +120,7 @@ async function runWithWatch(directory: string, work: Attempt, history: HistoryFi
     path: join(directory, files.history),
     workload: work.plan.request.workload,
     isolation: work.plan.isolation,
+    reads: work.plan.system.reads,
   };
   const watch = watchForViolation(request, (why) => {
     const line = `--stop-on-violation: no longer checked during the run (${why}); checked at the end`;
@@ -166,6 +168,10 @@ async function execute(
     nowMs: monotonicMs,
     loopLag: watchLoopLag(ended.signal),
     ...(environment.drive === undefined && { hostUsage }),
+    ...(environment.drive === undefined &&
+      (plan.system.simulation ?? plan.system.maelstrom) === undefined && {
+        watchLogs: () => watchLogFiles(directory, plan.system, plan.nodes, environment.time),
+      }),
     onPhase: (name) => progress?.phase(name, environment.time),
     ...(progress === undefined ? {} : { onEvent: (event) => progress.event(event) }),
     persist: (record) => {

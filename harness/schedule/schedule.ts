@@ -85,6 +85,7 @@ const request = z.strictObject({
   options: z.record(z.string(), z.string()),
   isolation: z.string().exactOptional(),
   requestTimeout: z.string().exactOptional(),
+  progressWithin: z.string().exactOptional(),
 } satisfies Record<keyof RunRequest, z.ZodType>);
 
 const file = z.strictObject({

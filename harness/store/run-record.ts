@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import type { Finding as CheckerFinding } from '../../checkers/checker.ts';
+import { availabilitySchema } from './availability.ts';
 import { crashRecordSchema } from './crash-record.ts';
 import { diagnosisSchema } from './diagnosis.ts';
 
@@ -91,6 +92,8 @@ export const runRecordSchema = z.object({
   tested: z.array(tested).exactOptional(),
   /** The only role that served clients. Absent if every node did. */
   servedBy: z.string().exactOptional(),
+  /** The system declared that the loss of a minority may stop it. */
+  mayNeedAnyNode: z.literal(true).exactOptional(),
   /** In a system with a topology, the role that clients use. */
   clientsUse: z.string().exactOptional(),
   workload: z.string(),
@@ -112,6 +115,8 @@ export const runRecordSchema = z.object({
   options: z.record(z.string(), z.string()),
   /** The isolation level that was checked, if `--isolation` or the system chose one. */
   isolation: z.string().exactOptional(),
+  /** What reads had to guarantee, if the system declared it. */
+  reads: z.enum(['linearizable', 'sequential', 'eventual']).exactOptional(),
   /** ISO 8601, the harness's wall clock. */
   startedAt: z.string(),
   /** The ID of the run's campaign, which is its start time: `20261222T152601.053Z`. */
@@ -161,7 +166,7 @@ const coverageCheck = z.object({
   weak: z.literal(true).exactOptional(),
   /** A description of the count: "412 operations succeeded while a fault was active". */
   what: z.string(),
-  /** Why it is unmet or weak, where `name` does not say so: `errors`, `never invoked`, `missed` or `overload`. */
+  /** Why it is unmet or weak, where `name` does not say so: `errors`, `never invoked`, `missed`, `outage`, `busy` or `overload`. */
   cause: z.string().exactOptional(),
 });
 
@@ -211,6 +216,8 @@ export const verdictRecordSchema = z.object({
   diagnosis: diagnosisSchema.exactOptional(),
   /** By `f`, for the load phase. */
   latencies: z.record(z.string(), latencies).exactOptional(),
+  /** Absent if the load never started. */
+  availability: availabilitySchema.exactOptional(),
   /** Only for Maelstrom nodes. */
   figures: figures.exactOptional(),
   /** Unusual responses among those that a violation depends on. */

@@ -37,6 +37,8 @@ export interface RunSummary {
   readonly opsPerSecond: number;
   /** By operation name, for the load phase. */
   readonly latencies?: VerdictRecord['latencies'];
+  /** The longest outages and the changes of leader, by fault. */
+  readonly availability?: VerdictRecord['availability'];
   /**
    * An infrastructure error in the environment, store or host. The run then counts as an error, unless it is a
    * violation.
@@ -112,6 +114,7 @@ export const summarise = ({
   ...(run.crash && { crash: run.crash }),
   opsPerSecond: run.opsPerSecond,
   ...(verdict.latencies && { latencies: verdict.latencies }),
+  ...(verdict.availability && { availability: verdict.availability }),
   ...errorFields(infrastructureError),
 });
 

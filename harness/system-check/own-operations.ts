@@ -6,7 +6,6 @@ import { operationForms } from '../../system-under-test/define/operation-forms.t
 import { Client } from '../client/client.ts';
 import { explainTimeout } from '../client/request-timeout.ts';
 import { drive } from '../run/load.ts';
-import { withTimeoutOf } from '../run/plan.ts';
 import { keysOf } from '../run/used-keys.ts';
 import { randomFrom } from '../support/random.ts';
 import { nsPerMs, type Time } from '../support/time.ts';
@@ -38,7 +37,8 @@ export const offersOperation = (system: System, name: string): boolean =>
  */
 export async function tryWorkload(trial: Trial, workload: Workload, time: Time): Promise<string | undefined> {
   const { nodes, system } = trial;
-  const { timeoutMs, attempts, object } = withTimeoutOf(system, workload);
+  const { attempts, object } = workload;
+  const timeoutMs = system.requestTimeoutMs ?? workload.timeoutMs;
   const keys = new Set<Value>();
   const succeeded = new Set<string>();
   const errors = new Map<string, string>();

@@ -33,6 +33,7 @@ import { tccWorkload } from './tcc.ts';
 import { unfencedLock } from './unfenced-lock.ts';
 import { uniqueIdsWorkload } from './unique-ids.ts';
 import { watchWorkload } from './watch/watch.ts';
+import { whyUnsuitable } from './weak-reads.ts';
 import type { Workload } from './workload.ts';
 import { loadWorkloadFile } from './workload-file.ts';
 import { wr } from './wr.ts';
@@ -85,11 +86,12 @@ export const requiredOperations = ({ operations, optional, ...workload }: Worklo
 
 /** The workloads that a system supports, in catalogue order, except `onRequest` ones and those beyond a known limit. */
 export const workloadsFor = (
-  system: Pick<System, 'operations' | 'knownLimits' | 'options' | 'application'>,
+  system: Pick<System, 'operations' | 'knownLimits' | 'options' | 'application' | 'reads'>,
 ): readonly Workload[] =>
   workloads.filter(
     (workload) =>
       workload.onRequest !== true &&
+      whyUnsuitable(workload, system.reads) === undefined &&
       (workload !== requestsWorkload || system.application !== undefined) &&
       requiredOperations(workload).every((name) => Object.hasOwn(system.operations, name)) &&
       exceededLimit(system, { workload: workload.name, faults: [], options: {} }) === undefined,

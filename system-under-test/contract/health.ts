@@ -35,8 +35,11 @@ export interface Health {
   status(context: NodeContext): Promise<NodeStatus | undefined>;
   /** Describes why the cluster is not ready for clients although every node responds; undefined if it is ready. */
   unready?(statuses: Statuses): string | undefined;
-  /** Describes what has not yet recovered from the faults; undefined if everything has. */
-  unrecovered?(statuses: Statuses): string | undefined;
+  /**
+   * Describes what has not yet recovered from the faults; undefined if everything has. `earlier` has the first statuses
+   * after the faults.
+   */
+  unrecovered?(statuses: Statuses, earlier?: Statuses): string | undefined;
   /** Describes replicas that contradict each other. Unlike lag, divergence does not resolve with time. */
   divergence?(statuses: Statuses): string | undefined;
   /** By role name, the nodes that currently have the role. Faults can target roles. */
@@ -48,17 +51,20 @@ export interface Health {
   readonly progress?: Progress;
 }
 
+/** The nodes that must be healthy and connected for a system to serve. A list has names of nodes or roles. */
+export type Needs = 'majority' | 'all' | 'any' | 'leader' | readonly string[];
+
 /** A system's liveness guarantee. */
 export interface Progress {
   /**
-   * Recovery bound for these options: operations succeed again within this time once a majority is healthy and
+   * Recovery bound for these options: operations succeed again within this time once the nodes in `needs` are healthy and
    * connected, and every node serves within this time once all faults are healed.
    */
-  withinMs(options: Readonly<Record<string, string>>): number;
-  /**
-   * The guarantee holds only when all nodes are healthy, because unreplicated data is unavailable while its node is.
-   */
-  readonly needsAllNodes?: true;
+  withinMs?(options: Readonly<Record<string, string>>): number;
+  /** The user declared the bound, so it is also checked in real time and during each fault. */
+  readonly isDeclared?: true;
+  /** Default: see `needsOf`. */
+  readonly needs?: Needs;
   /**
    * Once a minority has been lost for this long, almost every operation sent to the remaining nodes gets a response.
    * Not guaranteed by default, since some operations may need the lost nodes.

@@ -18,6 +18,9 @@ import type { Simulation } from './simulation.ts';
 import type { Endpoint, StartedNode, Topology } from './topology.ts';
 import type { WatchGuarantees } from './watch.ts';
 
+export const readGuarantees = ['linearizable', 'sequential', 'eventual'] as const;
+export type ReadGuarantee = (typeof readGuarantees)[number];
+
 /**
  * The harness's whole interface to a system: operations, health checks and optional capabilities. Omitting a capability
  * only makes the faults or environments that need it unavailable.
@@ -37,6 +40,10 @@ export interface System<Connection = unknown> {
    * The isolation level that its transactions guarantee, named as for `--isolation`. Default: `strict-serializable`.
    */
   readonly isolation?: string;
+  /** What its reads outside of transactions guarantee. Default: `linearizable`. */
+  readonly reads?: ReadGuarantee;
+  /** Regular expressions for the lines of a node's log that are a violation. */
+  readonly logErrors?: readonly string[];
   /** How long a client waits for a response. Default: the timeout of the workload. */
   readonly requestTimeoutMs?: number;
   readonly jobs?: JobGuarantees;

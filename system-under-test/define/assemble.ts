@@ -1,6 +1,7 @@
 /** Builds a `System` from a definition, whether it was written in TypeScript or compiled from YAML. */
 
 import { parseDurationMs } from '../contract/duration.ts';
+import type { Progress } from '../contract/health.ts';
 import type { NodeProcesses } from '../contract/nodes.ts';
 import type { System } from '../contract/system.ts';
 import { compileAdmin } from './actions/admin.ts';
@@ -38,6 +39,8 @@ export function assemble(
   const membersFor = compileMembers(definition, compiler);
   const adminFor = compileAdmin(definition, declared, compiler);
   const requestTimeoutMs = parseDurationMs(definition.requestTimeout);
+  const { reads, logErrors } = definition;
+  const progress = progressOf(definition);
   const inFolder = directory === undefined ? {} : { folder: directory };
 
   function systemOf(setting: Setting): System {
@@ -46,6 +49,7 @@ export function assemble(
     const { processes: more, ...clients } = hidingPasswords(clientsFor(setting, globals), definition.roles, secrets);
     const redact = (text: string): string => system.redact?.(text) ?? text;
     const { operations, setUp, ...application } = applicationFor(globals, setting.scope, redact);
+    const health = topology === undefined ? clients.health : healthWithRoles(clients.health, topology);
     const system: System = {
       ...{ name, summary, options, bugs: [] },
       ...clients,
@@ -58,7 +62,10 @@ export function assemble(
         },
       }),
       ...(processes && { processes: { ...processes, ...more } }),
-      ...(topology && { topology, health: healthWithRoles(clients.health, topology), ...echoProbe }),
+      health: { ...health, ...(progress && { progress }) },
+      ...(topology && { topology, ...echoProbe }),
+      ...(reads && { reads }),
+      ...(logErrors && { logErrors }),
       ...(bootstrap && { bootstrap: withOptions(bootstrap, globals) }),
       ...(isolation && { isolation: typeof isolation === 'function' ? isolation(setting.options) : isolation }),
       ...(requestTimeoutMs !== undefined && { requestTimeoutMs }),
@@ -77,4 +84,11 @@ export function assemble(
 
   const defaults = Object.entries(options).map(([option, declaration]) => [option, declaration.default]);
   return systemOf({ options: Object.fromEntries(defaults), scope: '' });
+}
+
+function progressOf({ progress }: Definition): Progress | undefined {
+  if (progress === undefined) return undefined;
+  const { within, needs } = progress;
+  const withinMs = parseDurationMs(within);
+  return { ...(needs && { needs }), ...(withinMs !== undefined && { withinMs: () => withinMs, isDeclared: true }) };
 }

@@ -1,10 +1,11 @@
 import type { System } from '../contract/system.ts';
-import { leaderRole, withoutLeader } from '../kit/client/consensus-health.ts';
+import { replicaHealth } from '../kit/client/consensus-health.ts';
 import { ClientSlot, noop, withTimeout } from './client-slot.ts';
 import { type AnyCall, adaptCustomOperation, adaptOperation, type Setting } from './defined-operation.ts';
 import { adaptWatch } from './defined-watch.ts';
 import type { Status, SystemDefinition } from './definition.ts';
 import type { OperationName } from './operation-forms.ts';
+import { replicaStatus } from './replica-status.ts';
 
 /** The client part of a system definition, for any protocol. */
 export type ClientDefinition<Client> = Pick<
@@ -45,11 +46,16 @@ export function clientSide<Client>(
         const pending = slot.call(() => definition.status?.(connected.client, slot.address) ?? true);
         const reported: Status = await withTimeout(statusTimeoutMs, pending);
         if (typeof reported !== 'object') return reported === true ? { id: node } : undefined;
-        const { leads, term } = reported;
-        return { id: node, role: leads ? 'leader' : 'follower', ...(term === undefined ? {} : { term }) };
+        const { leads, term } = reported as { readonly leads?: boolean; readonly term?: number };
+        const isLeaderless = 'applied' in reported && !('leads' in reported);
+        return {
+          id: node,
+          ...(!isLeaderless && { role: leads ? 'leader' : 'follower' }),
+          ...(term === undefined ? {} : { term }),
+          ...replicaStatus(reported),
+        };
       },
-      unready: withoutLeader,
-      roles: leaderRole,
+      ...replicaHealth,
     },
   };
 }

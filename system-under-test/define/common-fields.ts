@@ -1,8 +1,10 @@
 /** The schemas of the fields that system files and TypeScript definitions share. */
+
 import { z } from 'zod';
 import { durationPattern, expectedDuration } from '../contract/duration.ts';
 import { methods } from '../contract/http.ts';
 import { serviceKinds } from '../contract/service.ts';
+import { readGuarantees } from '../contract/system.ts';
 import { defaultWatchWithinMs, maxWatchWithinMs } from '../contract/watch.ts';
 import { composeSchema, sshSchema } from './existing-cluster.ts';
 import { fields } from './source.ts';
@@ -154,7 +156,40 @@ const watchGuarantees = z.strictObject({
     .describe(`how soon a write reaches every watcher once all faults are healed; default: ${defaultWatchWithinMs}`),
 });
 
+const regularExpression = z.string().superRefine((pattern, context) => {
+  try {
+    if (new RegExp(pattern).test('')) context.addIssue('this pattern matches an empty line; expected some text in it');
+  } catch (error) {
+    context.addIssue(`${(error as Error).message}; to match a character such as ( or [, put a backslash before it`);
+  }
+});
+
+const needs = z.union(
+  [z.enum(['majority', 'all', 'any', 'leader']), z.array(z.string()).min(1)],
+  'expected majority, all, any, leader, or a list of nodes or roles',
+);
+
 export const commonFields = {
+  reads: z
+    .enum(readGuarantees, `expected one of ${readGuarantees.join(', ')}`)
+    .optional()
+    .describe('what reads outside of transactions guarantee; default: linearizable'),
+  progress: fields({
+    within: duration
+      .optional()
+      .describe('how soon healthy nodes must serve and a healed node must catch up, such as 10s; default: no bound'),
+    needs: needs
+      .optional()
+      .describe(
+        'the nodes that must be healthy and connected: majority, all, any, leader, or a list of nodes or roles; default: majority, or all for roles without a leader',
+      ),
+  })
+    .optional()
+    .describe('when the system must be available'),
+  logErrors: z
+    .array(regularExpression)
+    .optional()
+    .describe("regular expressions; a line of a node's stdout or stderr that matches one is a violation"),
   requestTimeout: duration
     .optional()
     .describe('how long a client waits for a response, such as 5s; default: set by the workload'),

@@ -78,7 +78,7 @@ function clientsOf<Client>(definition: SystemDefinition<Client>, setting: Settin
 const definitionFieldOf = (field: Field): Field => {
   const [part, operation] = field;
   if (
-    ['roles', 'requests', 'invariants', 'races', 'members', 'admin'].includes(String(part)) ||
+    ['roles', 'requests', 'invariants', 'races', 'members', 'admin', 'progress'].includes(String(part)) ||
     (part === 'setup' && operation !== undefined)
   )
     return field;

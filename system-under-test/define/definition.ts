@@ -173,8 +173,15 @@ export interface ClientAddress {
  * A node's status: whether it is ready for clients or, in a system with a leader, whether it is the leader. If two
  * nodes claim leadership, the one with the higher `term` wins.
  * In a system with a leader, clients start once one is elected, and faults can target it.
+ *
+ * `applied` is the index of the last log entry that the node has applied: after the faults, every node must catch up.
+ * `digest` is a hash of the state at exactly that index: equal indexes with different digests are a violation.
  */
-export type Status = boolean | undefined | { readonly leads: boolean; readonly term?: number };
+export type Status =
+  | boolean
+  | undefined
+  | { readonly leads: boolean; readonly term?: number; readonly applied?: number; readonly digest?: string }
+  | { readonly applied: number; readonly digest?: string };
 
 type OnNode = (about: { readonly node: string; readonly host: string }) => Awaitable<string>;
 type OnLink = (about: {
@@ -278,6 +285,18 @@ interface SystemParts<Client, Role extends string> {
    * options of a run. Default: `'strict-serializable'`.
    */
   readonly isolation?: string | ((options: Readonly<Record<string, string>>) => string);
+  /** What reads outside of transactions guarantee. Default: `'linearizable'`. */
+  readonly reads?: 'linearizable' | 'sequential' | 'eventual';
+  /**
+   * When the system must be available. `within`, as in `'10s'`, is how soon healthy nodes must serve and a healed node
+   * must catch up. `needs` is the nodes that must be healthy and connected; a list has names of nodes or roles.
+   */
+  readonly progress?: {
+    readonly within?: string;
+    readonly needs?: 'majority' | 'all' | 'any' | 'leader' | readonly string[];
+  };
+  /** Regular expressions, as strings. A line of a node's stdout or stderr that matches one is a violation. */
+  readonly logErrors?: readonly string[];
   /** For the `job-queue` workload: what the queue guarantees. */
   readonly jobs?: JobGuarantees;
   /** For the `watch` workload: what the change feed guarantees. */

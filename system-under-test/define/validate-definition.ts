@@ -64,6 +64,9 @@ const optionalFields = {
   ...{ ownOperations: true, options: true, probe: true },
   ...{ headers: true, setup: true, requests: true, invariants: true, races: true },
   requestTimeout: true,
+  reads: true,
+  progress: true,
+  logErrors: true,
   members: true,
   admin: true,
 } satisfies Record<Exclude<keyof SystemDefinition<unknown>, keyof typeof fields>, boolean>;

@@ -28,6 +28,9 @@ start:
 
 headers: { authorization: 'Basic {{$base64encode("faultline:" & secrets.run)}}' }
 
+# The log writer of quorum queues crashes with this error, and its supervisor restarts it.
+logErrors: [cannot_extend]
+
 # Node names include the cluster size.
 status:
   request: { path: /api/nodes }

@@ -56,12 +56,21 @@ const request = z.strictObject({
   isolation: name.optional(),
   hasDrawnFaults: z.literal(true).optional(),
   requestTimeout: name.optional(),
+  progressWithin: name.optional(),
 });
 
 const patterns = z.array(z.string().max(1000)).max(1000);
 
 const raceRequest = request
-  .omit({ at: true, concurrency: true, rate: true, bugs: true, isolation: true, hasDrawnFaults: true })
+  .omit({
+    at: true,
+    concurrency: true,
+    rate: true,
+    bugs: true,
+    isolation: true,
+    hasDrawnFaults: true,
+    progressWithin: true,
+  })
   .extend({
     workload: z.literal('races'),
     preemptions: z.int(),

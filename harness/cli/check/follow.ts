@@ -117,6 +117,7 @@ async function followerOf(
           await workloadOf(run.record, dirname(path)),
           options,
           text(args, 'isolation') ?? run.record.isolation,
+          run.record.reads,
         )
       : undefined;
   }

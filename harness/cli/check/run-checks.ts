@@ -48,7 +48,9 @@ export async function checksOfRun(path: string, isolation?: string): Promise<rea
       `${path}: requires --model or --workload, since there is no readable ${files.run} next to it; see faultline models`,
     );
   const { atIsolation } = await import('../../workloads/isolation.ts');
-  const workload = atIsolation(await workloadOf(run.record, directory), isolation ?? run.record.isolation);
+  const { atReads } = await import('../../workloads/weak-reads.ts');
+  const promised = atReads(await workloadOf(run.record, directory), run.record.reads);
+  const workload = atIsolation(promised, isolation ?? run.record.isolation);
   const verdict = await verdictOf(directory);
   return await checksOf(workload, storedEvidence({ run: run.record, verdict, workload }));
 }

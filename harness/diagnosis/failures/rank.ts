@@ -8,7 +8,7 @@ const kinds = [
   // All kinds that are not listed.
   [],
   ['replicas differ'],
-  ['node crashed'],
+  ['node crashed', 'error in log'],
   ['malformed answer'],
   ['no progress', 'no recovery', 'needless election'],
   ['limit missed'],

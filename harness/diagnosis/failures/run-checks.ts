@@ -1,7 +1,7 @@
 import type { History } from '../../../checkers/history/history.ts';
 import type { Finding } from '../../store/run-record.ts';
-import type { Affected, Failure } from '../failure.ts';
-import { formatList } from '../grammar.ts';
+import { type Affected, type Failure, inProgress } from '../failure.ts';
+import { formatList, formatTime } from '../grammar.ts';
 import { assertionFailure } from './assertions.ts';
 import { buildFailure, counted, truncateHeadline } from './build-failure.ts';
 import { Evidence } from './evidence.ts';
@@ -17,6 +17,7 @@ export const runCheckExplainers: Readonly<Record<string, (finding: Finding, hist
   'nodes stayed up': crashed,
   'assertions hold': assertionFailure,
   'replicas agree': diverged,
+  'no errors in logs': logged,
   'makes progress': stalled,
   'answers are well-formed': malformed,
   'within limits': limitFailure,
@@ -49,6 +50,18 @@ function crashed({ why, details }: Finding): Failure {
   return runFailure('node crashed', headline, 'crashes', affected);
 }
 
+function logged({ why, details }: Finding): Failure {
+  const matches = recordsIn(fieldsOf(details).matches);
+  const affected = matches.map(({ node, atNs }): Affected => ({ node: String(node), atNs: Number(atNs) }));
+  const [first] = affected;
+  if (first === undefined) return runFailure('error in log', why, 'errors in logs');
+  return {
+    ...runFailure('error in log', `${first.node} logged an error`, 'errors in logs', affected),
+    sentence: why,
+    events: [{ atNs: first.atNs, text: `${first.node} logs: ${matches[0]!.line}` }],
+  };
+}
+
 function diverged({ why, details }: Finding): Failure {
   const { nodes } = fieldsOf(details);
   const subject = Array.isArray(nodes) && (nodes.length === 0 ? 'Replicas' : formatList(nodes.map(String)));
@@ -56,8 +69,44 @@ function diverged({ why, details }: Finding): Failure {
   return runFailure('replicas differ', headline, 'replicas that differ');
 }
 
-function stalled({ why, details }: Finding): Failure {
-  const { problem, outage } = fieldsOf(details);
+/** An outage that exceeded a declared bound. */
+function missedBound(finding: Finding, history: History): Failure {
+  const { kind, fault, fromNs, toNs, healthy, nodes, unsuccessful, withinMs } = fieldsOf(
+    fieldsOf(finding.details).missed,
+  );
+  const names = Array.isArray(healthy) ? healthy.map(String) : [];
+  const { cited } = new Evidence(finding, history);
+  const seconds = ((Number(toNs) - Number(fromNs)) / 1e9).toFixed(1);
+  const failure = buildFailure(history, {
+    kind: 'no progress',
+    headline: `No ${kind} succeeded for ${seconds} s with ${names.length} of ${nodes} nodes healthy`,
+    what: 'attempts after the bound',
+    moment: inProgress,
+    affected: cited,
+    culprit: cited.at(-1),
+    witnesses: cited,
+  });
+  const when = `From ${formatTime(Number(fromNs))} to ${formatTime(Number(toNs))}, ${fault === 'none' ? 'without a fault' : `during ${fault}`}`;
+  const attempts = `${counted(Number(unsuccessful), 'attempt')} failed or got no response`;
+  return {
+    ...failure,
+    sentence: `${when}, ${attempts}. Healthy: ${formatList(names)}. The bound is ${Number(withinMs) / 1000} s.`,
+  };
+}
+
+function stalled(finding: Finding, history: History): Failure {
+  const { why, details } = finding;
+  const { problem, outage, missed, stopped } = fieldsOf(details);
+  if (missed !== undefined) return missedBound(finding, history);
+  const [behind] = recordsIn(stopped);
+  if (behind !== undefined) {
+    const atNs = Number(behind.atNs);
+    const headline = `${behind.node} never caught up: it has applied nothing since ${formatTime(atNs)}`;
+    return {
+      ...runFailure('no recovery', headline, 'stalls'),
+      events: [{ atNs, text: `${behind.node} reports its last index` }],
+    };
+  }
   switch (problem) {
     case 'no progress':
       return runFailure(problem, truncateHeadline(`No progress with ${outage}`), 'stalls');

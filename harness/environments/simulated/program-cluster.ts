@@ -1,4 +1,5 @@
 /** A cluster of unchanged programs on virtual time. As in the local environment, each has its ports on 127.0.0.1. */
+
 import { join } from 'node:path';
 import { type Cluster, clientsEnd, type HitObserver, type Link, type NodeName } from '../../../nemesis/cluster.ts';
 import type { NodeStatus } from '../../../system-under-test/contract/health.ts';
@@ -8,6 +9,7 @@ import { DirectPerformer, type Performer } from '../../client/performer.ts';
 import { TimeLimit } from '../../client/time-limit.ts';
 import type { Transport } from '../../client/transport.ts';
 import type { ClusterPlan, Crash, RunningCluster } from '../../cluster/environment.ts';
+import { LogScanner, type LogSearch } from '../../cluster/log-errors.ts';
 import { noFailedWrite, unlessUsed, untilCountRises } from '../../cluster/misses.ts';
 import { startInOrder } from '../../cluster/start-order.ts';
 import { linksOfTopology, peerAddressOf, routesBetween } from '../../cluster/topology-links.ts';
@@ -47,6 +49,7 @@ export class ProgramCluster implements RunningCluster {
   readonly #control: NodeControl;
   readonly #statuses: PolledStatuses;
   readonly #crashes: Crash[] = [];
+  readonly #logScanners: LogScanner[] = [];
   readonly #mocks: SimulatedMock[] = [];
   readonly #servers: PreparedServers;
   readonly #statements = new StatementRecorder(() => this.#simulation.nowNs());
@@ -64,6 +67,9 @@ export class ProgramCluster implements RunningCluster {
     for (const [name, { launch, command }] of launches) {
       const volume = machine.createVolume(name, launch.dataDirectory);
       const log = new ProgramLog(simulation, runDirectory === '' ? undefined : join(runDirectory, files.nodeLog(name)));
+      const scanner = new LogScanner(name, system);
+      log.onText = (text) => scanner.write(text, simulation.nowNs());
+      this.#logScanners.push(scanner);
       const role = roleOf(system.topology, name);
       const mock = role?.recordedCalls && new SimulatedMock(role.name, command.environment);
       if (mock !== undefined) this.#mocks.push(mock);
@@ -139,6 +145,10 @@ export class ProgramCluster implements RunningCluster {
 
   crashes(): readonly Crash[] {
     return [...this.#crashes];
+  }
+
+  logSearch(): LogSearch {
+    return LogScanner.finish(this.#logScanners);
   }
 
   async usedLinks(): Promise<readonly Link[]> {

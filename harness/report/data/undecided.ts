@@ -19,6 +19,7 @@ export function undecidedReasonsOf({ verdict }: Pick<Report, 'verdict'>, crash?:
   const advice = new Set([...withoutRemedy.map(adviceFor), ...undecided.flatMap(adviceForChecker)]);
   // More load helps neither a run that did not get that far, nor operations that keep failing.
   if (unmet.some(({ name, cause }) => cause === 'errors' || blocking.includes(name))) advice.delete(longer);
+  if (unmet.some(({ cause }) => cause === 'busy')) advice.delete(outageAdvice);
   return {
     missing: [...unmet.map(({ what }) => what), ...undecided.map(({ checker, why }) => `${checker}: ${why}`)],
     advice: [...advice],
@@ -29,7 +30,14 @@ const blocking = ['completed', 'ready', 'understood'];
 
 const longer = 'Run longer, or with more load: --time-limit, --rate, --concurrency.';
 
+export const failoverAdvice =
+  'To tell a slow failover from none, hold the fault longer, as in --nemesis kill:leader=30s --time-limit 35s.';
+
+const outageAdvice = `${failoverAdvice} With a bound such as --progress-within 10s, a longer outage is a violation.`;
+
 function adviceFor({ name, cause, what }: CoverageCheck): string {
+  if (cause === 'outage') return outageAdvice;
+  if (cause === 'busy') return 'Repeat the run on an idle machine.';
   if (name === 'completed' && what.includes('never connected to')) return "Correct the role's environment.";
   if (name === 'completed' && what.includes('the request never succeeded'))
     return "Correct the request's path, body or login; the node logs may show more.";

@@ -1,5 +1,6 @@
 import type { StoredHead } from '../../store/head.ts';
 import type { RunRecord, SkippedFault, VerdictRecord } from '../../store/run-record.ts';
+import type { AvailabilityTable } from '../data/availability.ts';
 import type { CrashSearchResult } from './crash-search.ts';
 import type { RunDot } from './overview.ts';
 import type { SoakView } from './soak.ts';
@@ -34,6 +35,7 @@ export interface CampaignHead {
   /** For a finished `faultline crash`. */
   readonly crash?: CrashSearchResult;
   readonly skippedFaults?: readonly SkippedFault[];
+  readonly availability?: AvailabilityTable;
   /** The runs with a `firstAttempt`, which their own directories do not record. */
   readonly repeatedRuns?: readonly RunDot[];
 }

@@ -1,4 +1,6 @@
+import { availabilityTable } from '../data/availability.ts';
 import type { Report } from '../data/report.ts';
+import { Availability } from './availability.tsx';
 import { Charts } from './charts.tsx';
 import { FairTest } from './fair-test.tsx';
 import { Feed } from './feed.tsx';
@@ -16,6 +18,7 @@ import { Timeline } from './timeline/timeline.tsx';
 /** For a failure, the next steps come first; for a pass, the evidence that the test was meaningful. */
 export function App({ report }: { readonly report: Report }) {
   const isPass = report.verdict?.verdict === 'pass';
+  const availability = report.verdict?.availability;
   const skipped = <SkippedFaults skipped={report.run?.skippedFaults} />;
   return (
     <>
@@ -24,6 +27,7 @@ export function App({ report }: { readonly report: Report }) {
       <Feed views={report.feeds ?? []} />
       {isPass ? <FairTest report={report} /> : <NextSteps report={report} />}
       {isPass && skipped}
+      <Availability table={availability && availabilityTable([availability])} />
       <Figures report={report} />
       {report.total > 0 && <Timeline report={report} />}
       <MessageSection report={report} />

@@ -81,7 +81,7 @@ export class Observation implements CrashScript {
     stage.control.takeSteps();
     await stage.inject([node], proven(`killed ${node}, so that it must catch up`, {}), () => stage.restart([node]));
     if (!(await stage.untilReady(node))) return;
-    await stage.started.untilRecovered(true);
+    await stage.started.untilRecovered({ stopsAtCrash: true });
     await stage.waitFor(backgroundMs);
     this.#add('catch-up', node, pointsIn(stage.control.takeSteps().get(node) ?? []));
   }

@@ -1,7 +1,9 @@
 import { Follower, type FollowOptions } from '../../../checkers/follow/follower.ts';
 import { isPrefixClosed } from '../../../checkers/follow/unit.ts';
+import type { ReadGuarantee } from '../../../system-under-test/contract/system.ts';
 import { workloads } from '../../workloads/catalogue.ts';
 import { atIsolation } from '../../workloads/isolation.ts';
+import { atReads } from '../../workloads/weak-reads.ts';
 import type { Workload } from '../../workloads/workload.ts';
 
 /**
@@ -13,7 +15,10 @@ export function followerOfRun(
   workload: Workload,
   options: FollowOptions = {},
   isolation?: string,
+  reads?: ReadGuarantee,
 ): Follower | undefined {
+  // With weak reads, only the final reads show a lost write.
+  if (atReads(workload, reads) !== workload) return undefined;
   const isBuiltIn = workloads.includes(workload);
   const all = atIsolation(workload, isolation).checkers();
   const checkers = isBuiltIn ? all : all.filter(isPrefixClosed);

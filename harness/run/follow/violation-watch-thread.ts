@@ -5,8 +5,8 @@ import { followFile } from './follow.ts';
 import { followerOfRun } from './follow-workload.ts';
 import type { WatchReport, WatchRequest } from './violation-watch.ts';
 
-const { path, workload, isolation } = workerData as WatchRequest;
-const follower = followerOfRun(workloadNamed(workload), {}, isolation);
+const { path, workload, isolation, reads } = workerData as WatchRequest;
+const follower = followerOfRun(workloadNamed(workload), {}, isolation, reads);
 if (follower === undefined) throw new Error(`the checkers of ${workload} need the whole history`);
 
 const { verdict } = await followFile(path, {

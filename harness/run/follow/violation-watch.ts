@@ -1,4 +1,5 @@
 import { Worker } from 'node:worker_threads';
+import type { ReadGuarantee } from '../../../system-under-test/contract/system.ts';
 
 /** Input of the worker thread: the history file, and the workload whose checkers apply. */
 export interface WatchRequest {
@@ -6,6 +7,7 @@ export interface WatchRequest {
   /** The workload's name, or the path of its module. */
   readonly workload: string;
   readonly isolation?: string | undefined;
+  readonly reads?: ReadGuarantee | undefined;
 }
 
 /** The thread's only message: a one-sentence description of the violation. */

@@ -2,9 +2,9 @@ import { type Checker, type Finding, judge, type Limits } from '../../../checker
 import { readHistory } from '../../../checkers/history/format.ts';
 import type { History } from '../../../checkers/history/history.ts';
 import { graver, pass, undecided, type Verdict } from '../../../checkers/verdict.ts';
-import { servingRole, unmanagedNodes } from '../../../system-under-test/contract/topology.ts';
+import { unmanagedNodes } from '../../../system-under-test/contract/topology.ts';
 import { diagnose } from '../../diagnosis/diagnose.ts';
-import { factsOf } from '../../diagnosis/run-facts.ts';
+import { factsOf, type RunFacts } from '../../diagnosis/run-facts.ts';
 import { hasComparableReplicas } from '../../report/data/header.ts';
 import { injectionsOf } from '../../schedule/notes.ts';
 import type { Diagnosis } from '../../store/diagnosis.ts';
@@ -18,13 +18,15 @@ import type { RunState } from '../run-state.ts';
 import { clockSkewNotes } from '../tracing.ts';
 import { assertionCheckers, assertionsChecker } from './assertions.ts';
 import { claimsOf } from './claimed-faults.ts';
-import { coverageChecks, describeMiss, mayFailIn, skippedCheck } from './coverage.ts';
+import { coverageChecks, describeMiss, mayFailIn, skippedCheck, vulnerablePartOf } from './coverage.ts';
 import { figuresOf, limitsChecker, withinLimits } from './figures.ts';
 import { failedFinalOperations, finalChecker, finalCheckers } from './final-operations.ts';
 import { frequentErrors, listedErrors } from './frequent-errors.ts';
 import { latenciesOf } from './latencies.ts';
+import { logCheckers, logNotes, logsChecker } from './logs.ts';
 import { minCountsOf } from './min-counts.ts';
 import { overloadCheck } from './overload.ts';
+import { checkProgress } from './progress.ts';
 import { requestCoverage } from './request-coverage.ts';
 import { checksNamingTimeout, namingTimeout, timeoutNotes } from './timeouts.ts';
 import { type LoadStats, weaknesses } from './weak-evidence.ts';
@@ -36,13 +38,14 @@ import {
   replicasAgree,
   replicasChecker,
   stayedUp,
+  uncomparedReplicas,
   wellFormed,
   wellFormedChecker,
 } from './witnesses.ts';
 
 export { crashChecker, livenessChecker };
 
-const stateCheckers = [replicasChecker, crashChecker, assertionsChecker];
+const stateCheckers = [replicasChecker, crashChecker, assertionsChecker, logsChecker];
 
 /** True if the checker's finding comes from the harness's own observations instead of the history. */
 export const isWitness = (checker: string): boolean =>
@@ -75,18 +78,25 @@ export function checkRun(state: RunState): VerdictRecord {
     faults: faultsIn(state),
     skippedFaults: skippedFaultsIn(state),
   };
-  const { notLive, notRecovered } = state;
+  const { notRecovered } = state;
+  const run = recordOf(state);
+  const facts = factsOf(history, { run, schedule: state.recording?.schedule });
+  const claims = claimsOf(requested, history.named, options.environment.time.nowNs());
+  const progress = checkProgress(state, history, facts, claims.windows);
+  const { availability } = progress;
   const errors = frequentErrors(history);
   const failedFinal =
     endedEarly === undefined ? failedFinalOperations(history, plan.workload, state.clients?.finalTargets) : undefined;
   const checks = [
+    ...progress.checks,
     ...coverageChecks({
-      ...claimsOf(requested, history.named, options.environment.time.nowNs()),
+      ...claims,
+      availability,
       history,
       errors,
       operations: plan.workload.operations,
       mayFail: mayFailIn(plan.workload),
-      servedBy: plan.system.health.servedBy ?? servingRole(plan.system.topology),
+      servedBy: vulnerablePartOf(run),
       minCounts: minCountsOf(plan),
       missedReplay: state.nemesis?.miss && describeMiss('a replayed fault', state.nemesis.miss),
       notReady: state.notReady,
@@ -107,17 +117,18 @@ export function checkRun(state: RunState): VerdictRecord {
   const ofWorkload = plan.workload.checkers();
   const checkers = [
     // This comes first, because it usually explains why a checker could not decide.
-    ...finalCheckers(notRecovered === undefined && notLive === undefined ? whyFinalFailed : undefined),
+    ...finalCheckers(notRecovered === undefined && progress.failure === undefined ? whyFinalFailed : undefined),
     ...ofWorkload,
     ...assertionCheckers(state.assertions?.results ?? []),
     ...(state.divergence !== undefined || hasComparableReplicas([...state.statuses.values()])
       ? [replicasAgree(state.divergence, state.statuses)]
       : []),
-    ...(state.progressWithinMs === undefined ? [] : [makesProgress(notLive)]),
+    ...progress.checkers,
     ...(state.crash?.failure === undefined || state.crashes.length > 0
       ? []
       : [makesProgress({ problem: 'no recovery', why: state.crash.failure.why })]),
     stayedUp(state.crashes),
+    ...logCheckers(state),
     wellFormed(protocolErrors, { quotesNode: plan.system.maelstrom !== undefined }),
   ];
   const timeMs = interrupted === undefined ? checkLimits.timeMs : interruptedCheckMs;
@@ -132,9 +143,16 @@ export function checkRun(state: RunState): VerdictRecord {
   const { version, verdict: kind, why, ...rest } = verdict;
   const listed = errors.length > 0 && { errors: listedErrors(errors) };
   const ofClocks = kind === 'violation' ? clockSkewNotes(state) : [];
-  const lines = [...ofClocks, ...state.environmentNotes, ...timeoutNotes(verdict, errors, plan)];
+  const ofPass = kind === 'pass' ? [...progress.notes, ...uncomparedReplicas(state.statuses)] : [];
+  const lines = [
+    ...ofClocks,
+    ...state.environmentNotes,
+    ...timeoutNotes(verdict, errors, plan),
+    ...logNotes(state),
+    ...ofPass,
+  ];
   const notes = lines.length > 0 && { notes: lines };
-  const analysis = analysisOf(state, history, verdict);
+  const analysis = { ...analysisOf(state, history, facts, verdict), ...(availability && { availability }) };
   return { version, verdict: kind, why, ...analysis, ...figures, ...listed, ...notes, ...rest };
 }
 
@@ -144,9 +162,10 @@ function loadOf(state: RunState, checks: readonly CoverageCheck[]): LoadStats {
   const { rate, concurrency } = options.plan;
   const hasFaults = state.plannedFaults.names.length > 0;
   const lacksEvidence = checks.some(({ ok }) => !ok);
+  const isKnown = checks.some(({ cause }) => cause === 'overload');
   const load = { rate, concurrency, hasFaults, lacksEvidence, opsPerSecond: opsPerSecond(state) };
   return {
-    overload: state.hostLoad && overloadCheck({ ...load, host: state.hostLoad }),
+    overload: isKnown ? undefined : state.hostLoad && overloadCheck({ ...load, host: state.hostLoad }),
     counts: clients?.counts.load ?? {},
     requestedRate: options.plan.rate === defaults.rate ? undefined : options.plan.rate,
     opsPerSecond: opsPerSecond(state),
@@ -159,9 +178,9 @@ function loadOf(state: RunState, checks: readonly CoverageCheck[]): LoadStats {
 function analysisOf(
   state: RunState,
   history: History,
+  facts: RunFacts,
   { findings }: VerdictRecord,
 ): Pick<VerdictRecord, 'diagnosis' | 'latencies' | 'unusualAnswers'> {
-  const facts = factsOf(history, { run: recordOf(state), schedule: state.recording?.schedule });
   const redactor = state.options.plan.system.application?.redactor;
   const statements = redactor && state.statements && { all: state.statements, redactor };
   const found = diagnose({ history, findings, facts: { ...facts, statements } });
@@ -234,9 +253,15 @@ function whyPassed(coverage: readonly CoverageCheck[]): string {
 /** Describes the coverage that is missing for a pass. Undefined if none is. */
 export function missingCoverage(coverage: readonly CoverageCheck[]): string | undefined {
   // A failed recovery usually explains why too few operations succeeded, so it is listed before those.
-  const rank = ({ name }: CoverageCheck): number => Number(!['completed', 'understood', 'recovered'].includes(name));
+  const rank = ({ name }: CoverageCheck): number =>
+    Number(!['completed', 'understood', 'progress', 'recovered'].includes(name));
   const missing = coverage.filter(({ ok }) => !ok).sort((a, b) => rank(a) - rank(b));
-  return missing.length === 0 ? undefined : reasons(missing);
+  // A missed bound already states the outage or the failed recovery.
+  const isRepetition = ({ name, cause }: CoverageCheck): boolean => name === 'recovered' || cause === 'outage';
+  const hasMissedBound = missing.some(({ name }) => name === 'progress');
+  return missing.length === 0
+    ? undefined
+    : reasons(missing.filter((check) => !(hasMissedBound && isRepetition(check))));
 }
 
 /** Lists only the first two reasons. The coverage table shows all of them. */

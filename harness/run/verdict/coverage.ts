@@ -4,10 +4,12 @@ import { faultKindNamed } from '../../../nemesis/faults/catalogue.ts';
 import { isOwnFault } from '../../../nemesis/nemeses.ts';
 import type { FaultWindow } from '../../schedule/fault-windows.ts';
 import { injectionsOf, noteOf } from '../../schedule/notes.ts';
-import type { CoverageCheck, FrequentError, MinCounts } from '../../store/run-record.ts';
+import type { Availability } from '../../store/availability.ts';
+import type { CoverageCheck, FrequentError, MinCounts, RunRecord } from '../../store/run-record.ts';
 import { responseSizeCheck } from '../../store/run-record.ts';
 import { counted } from '../../support/format.ts';
 import type { Workload } from '../../workloads/workload.ts';
+import { describeOutage, notableOutageIn, openOutageIn } from '../availability/outages.ts';
 import { actionCoverage } from './action-coverage.ts';
 import type { ClaimedFault, FaultClaims } from './claimed-faults.ts';
 import { frequentErrors } from './frequent-errors.ts';
@@ -28,8 +30,9 @@ export interface CoverageInput extends FaultClaims {
   readonly mayFail?: (f: string) => boolean;
   /** The result of `frequentErrors`, if the caller has it. */
   readonly errors?: readonly FrequentError[];
-  /** The only role that serves clients. Absent if every node does. See `Health.servedBy`. */
+  /** The part of the system that a fault on a minority may stop. See `vulnerablePartOf`. */
   readonly servedBy?: string | undefined;
+  readonly availability?: Availability | undefined;
   /** For a system that need not be available during faults. Replaces the default counts. */
   readonly minCounts?: MinCounts | undefined;
   /** Why the cluster never became ready or never recovered; undefined when it did. */
@@ -65,7 +68,7 @@ export function coverageChecks(input: CoverageInput): CoverageCheck[] {
     // A replay may repeat a fault so briefly that no operation fits in.
     if (fault.played === undefined || windows.length > 0) checks.push(exercised(input, fault.name, windows));
   }
-  checks.push(...actionCoverage(input.history.named));
+  checks.push(...notableOutage(input, checks), ...actionCoverage(input.history.named));
   if (input.missedReplay !== undefined)
     checks.push({ name: replayCheck, ok: false, what: input.missedReplay, cause: 'missed' });
   const skipped = input.skippedFaults?.length ?? 0;
@@ -73,6 +76,19 @@ export function coverageChecks(input: CoverageInput): CoverageCheck[] {
   if (notRecovered !== undefined) checks.push({ name: 'recovered', ok: false, what: notRecovered });
   else checks.push({ name: 'recovered', ok: true, what: 'after healing, every node served again' });
   return checks;
+}
+
+/** Undefined if every node serves clients, and a majority is enough. */
+export const vulnerablePartOf = (
+  run: Pick<RunRecord, 'servedBy' | 'clientsUse' | 'mayNeedAnyNode'>,
+): string | undefined => run.servedBy ?? run.clientsUse ?? (run.mayNeedAnyNode && 'system');
+
+/** States a long outage, unless an unmet check does. A system with `minCounts` need not be available. */
+function notableOutage({ availability, minCounts }: CoverageInput, checks: readonly CoverageCheck[]): CoverageCheck[] {
+  const outage = availability && minCounts === undefined ? notableOutageIn(availability) : undefined;
+  const what = outage && describeOutage(outage);
+  if (what === undefined || checks.some((check) => check.what.includes(what))) return [];
+  return [{ name: 'available', ok: true, weak: true, what, cause: 'outage' }];
 }
 
 const always = { fromNs: 0, toNs: Number.POSITIVE_INFINITY };
@@ -168,14 +184,16 @@ function tookEffect(fault: ClaimedFault, history: History): CoverageCheck {
 /**
  * Operations must succeed while a fault is active. If the fault left no node able to serve, it is enough that clients
  * attempted operations during it and succeeded afterwards. This applies if there was no majority, or if a single node or role
- * serves clients and operations failed or got no response during the fault.
+ * serves clients and operations failed or got no response during the fault. It does not apply if the system had the
+ * nodes that it needs and still served nothing.
  */
 function exercised(
   { history, operations, ...input }: CoverageInput,
   fault: string,
   windows: readonly FaultWindow[],
 ): CoverageCheck {
-  const servedBy = input.servedBy ?? faultKindNamed(fault)?.mayInterrupt;
+  const unserved = openOutageIn(input.availability, fault);
+  const servedBy = (unserved === undefined ? input.servedBy : undefined) ?? faultKindNamed(fault)?.mayInterrupt;
   const name = `operations during ${fault}`;
   if (input.minCounts !== undefined) {
     const [tried, min] = [countTried(history, windows), input.minCounts.duringFault];
@@ -198,7 +216,8 @@ function exercised(
           ? `${counted(uncounted, 'operation')} succeeded during '${fault}', but none counts, because no injection was proven`
           : `${counted(uncounted + during.total, 'operation')} succeeded around '${fault}', but too few of them started and completed ` +
             `while it was proven active: ${during.description} (at least ${minOkDuringFault} of each needed)`;
-    return { name, ok, what };
+    if (ok || unserved === undefined || windows.length === 0) return { name, ok, what };
+    return { name, ok, what: `${describeOutage(unserved)}; ${what}`, cause: 'outage' };
   }
   const tried = countTried(history, windows);
   const firstEndNs = Math.min(...windows.map(({ toNs }) => toNs));
@@ -228,12 +247,12 @@ function successes(
   };
 }
 
-/** Counts the successful operations that lie entirely within one of the intervals. */
-function countOk(history: History, f: string, intervals: readonly Interval[]): number {
-  const nameId = history.names.find(f);
+/** Counts the successful operations named `f`, or of any name, that lie entirely within one of the intervals. */
+export function countOk(history: History, f: string | undefined, intervals: readonly Interval[]): number {
+  const nameId = f === undefined ? undefined : history.names.find(f);
   let count = 0;
   for (let op = 0; op < history.length; op++) {
-    if (history.f[op] !== nameId || history.outcome[op] !== OK) continue;
+    if ((nameId !== undefined && history.f[op] !== nameId) || history.outcome[op] !== OK) continue;
     const from = history.invokedNs[op]!;
     const to = history.completedNs[op]!;
     if (intervals.some(({ fromNs, toNs }) => from >= fromNs && to <= toNs)) count++;

@@ -7,7 +7,7 @@ import type { Workload } from '../../workloads/workload.ts';
 import { assertionsChecker } from './assertions.ts';
 import { isWitness, missingCoverage } from './check-run.ts';
 import { claimsOf } from './claimed-faults.ts';
-import { coverageChecks, mayFailIn, replayCheck } from './coverage.ts';
+import { coverageChecks, mayFailIn, replayCheck, vulnerablePartOf } from './coverage.ts';
 import { failedFinalOperations } from './final-operations.ts';
 import { requestCoverage } from './request-coverage.ts';
 import { checksNamingTimeout } from './timeouts.ts';
@@ -53,7 +53,8 @@ function coverageVerdict({ run, verdict, workload }: StoredEvidence, history: Hi
     // A system may not implement an optional operation, in which case no client invoked it.
     operations: workload.operations.filter((f) => !workload.optional?.includes(f) || history.names.find(f) >= 0),
     mayFail: mayFailIn(workload),
-    servedBy: run.servedBy ?? run.clientsUse,
+    servedBy: vulnerablePartOf(run),
+    availability: verdict?.availability,
     minCounts: run.minCounts,
     missedReplay: missing(replayCheck),
     notReady: missing('ready'),
@@ -61,6 +62,8 @@ function coverageVerdict({ run, verdict, workload }: StoredEvidence, history: Hi
     unrecognisedResponses: missing('understood'),
     interrupted: unfinished ?? missing('completed'),
   });
+  // Only the run knew how busy the machine was.
+  checks.push(...(verdict?.vacuity.filter(({ cause }) => cause === 'busy') ?? []));
   // Only the run knew the names of the requests.
   if (workload.object === 'request')
     checks.push(

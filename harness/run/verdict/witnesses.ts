@@ -14,19 +14,37 @@ export const crashChecker = 'nodes stayed up';
 export const replicasChecker = 'replicas agree';
 export const wellFormedChecker = 'answers are well-formed';
 
-const witness = (name: string, why: string | undefined, details: NonNullable<Finding['details']>): Checker => ({
+const witness = (
+  name: string,
+  why: string | undefined,
+  details: NonNullable<Finding['details']>,
+  operations: readonly number[] = [],
+): Checker => ({
   name,
   check: () =>
-    why === undefined ? { checker: name, verdict: pass } : { checker: name, verdict: violation(why, []), details },
+    why === undefined
+      ? { checker: name, verdict: pass }
+      : { checker: name, verdict: violation(why, operations), details },
 });
 
 export function makesProgress(failure: LivenessFailure | undefined): Checker {
-  const { why, ...details } = failure ?? {};
-  return witness(livenessChecker, why, details);
+  const { why, operations, ...details } = failure ?? {};
+  return witness(livenessChecker, why, details, operations);
 }
 
 export const replicasAgree = (divergence: string | undefined, statuses: Statuses): Checker =>
   witness(replicasChecker, divergence, { nodes: differingPair(statuses) });
+
+/** Names the nodes whose digest could not be compared, because no other node was at the same index. */
+export function uncomparedReplicas(statuses: Statuses): string[] {
+  const reported = [...statuses].filter(([, status]) => status?.digest !== undefined);
+  const alone = [...Map.groupBy(reported, ([, status]) => status!.applied).values()].filter(
+    ({ length }) => length === 1,
+  );
+  if (reported.length < 2 || alone.length === 0) return [];
+  const nodes = alone.map(([entry]) => entry![0]).join(', ');
+  return [`the digest of ${nodes} was not compared, because no other node had applied the same index`];
+}
 
 /** Empty if the replicas that differ belong to a group whose status only the system can interpret. */
 function differingPair(statuses: Statuses): string[] {

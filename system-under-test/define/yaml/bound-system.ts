@@ -8,7 +8,7 @@ import type { NodeProcesses } from '../../contract/nodes.ts';
 import type { OperationContext, Perform } from '../../contract/operation.ts';
 import type { System } from '../../contract/system.ts';
 import { perform as performOverApi } from '../../kit/client/api-client.ts';
-import { leaderRole, withoutLeader } from '../../kit/client/consensus-health.ts';
+import { replicaHealth } from '../../kit/client/consensus-health.ts';
 import { httpProbe } from '../../kit/client/http-probe.ts';
 import { assemble, type ClientParts } from '../assemble.ts';
 import { type ClientDefinition, clientSide } from '../client-side.ts';
@@ -17,6 +17,7 @@ import type { Setting } from '../defined-operation.ts';
 import { describeResponse, excerpt } from '../excerpt.ts';
 import { type OperationName, parseResult } from '../operation-forms.ts';
 import { redactOperations } from '../redact-operations.ts';
+import { replicaStatus } from '../replica-status.ts';
 import { scoped, unscoped } from '../scoped.ts';
 import { SecretValues } from '../secret-values.ts';
 import type { Definition } from '../validate-definition.ts';
@@ -211,19 +212,23 @@ const redactorOf = (secrets: BoundFile['secrets']): Redact => new SecretValues(O
 function healthOf({ binding, compiled }: BoundFile, globals: Context): Health {
   const knowsLeaders = binding.status?.leads !== undefined;
   const { request, read } = compiled.status;
+  const declared = (['applied', 'digest'] as const).filter((name) => binding.status?.[name] !== undefined);
   return {
     async status(context) {
       const response = await context.http(await request(globals));
-      const { ready, leads, term } = (await read({ ...responseVariables(response), ...globals })) as Context;
+      const { ready, leads, term, ...replica } = (await read({
+        ...responseVariables(response),
+        ...globals,
+      })) as Context;
       if (ready !== true) return undefined;
       return {
         id: context.node,
         ...(knowsLeaders ? { role: leads === true ? 'leader' : 'follower' } : {}),
         ...(typeof term === 'number' ? { term } : {}),
+        ...replicaStatus(Object.fromEntries(declared.map((name) => [name, replica[name]]))),
       };
     },
-    unready: withoutLeader,
-    roles: leaderRole,
+    ...replicaHealth,
     ...(knowsLeaders ? { hasLeader: true } : {}),
     ...(binding.status?.onlyLeaderServes ? { servedBy: 'leader' } : {}),
   };

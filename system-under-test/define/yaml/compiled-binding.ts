@@ -65,10 +65,9 @@ export function compileBinding(yaml: LocatedYaml, binding: Binding, compiler: Co
     compiler.request(field, given, known, binding.headers);
   const { status, start, clock } = binding;
   const { 'feed-watch': watch, ...operations } = binding.operations;
-  const { request = { method: 'GET' as const, path: '/' }, ready = true, leads, term } = status ?? {};
-  const statusFields = { ready, ...(leads === undefined ? {} : { leads }), ...(term === undefined ? {} : { term }) };
-  const statusSources = Object.entries(statusFields).map(
-    ([name, given]) => `"${name}": ${compiler.source(['status', name], given, responseNames)}`,
+  const { request = { method: 'GET' as const, path: '/' }, ready = true, leads, term, applied, digest } = status ?? {};
+  const statusSources = Object.entries({ ready, leads, term, applied, digest }).flatMap(([name, given]) =>
+    given === undefined ? [] : `"${name}": ${compiler.source(['status', name], given, responseNames)}`,
   );
   return {
     hooks: Object.fromEntries(

@@ -255,7 +255,16 @@ export const bindingSchema = fields({
       .default(false)
       .describe('only the leader serves requests, so clients search for it; needs leads'),
     term: expression.optional().describe('a number that increases with every new leader'),
+    applied: expression
+      .optional()
+      .describe(
+        'the index of the last log entry that the node has applied; after the faults, every node must catch up',
+      ),
+    digest: expression
+      .optional()
+      .describe('a hash of the state at exactly that index; equal indexes with different digests are a violation'),
   })
+    .refine((given) => given.digest === undefined || given.applied !== undefined, 'digest needs applied')
     .refine((given) => !given.onlyLeaderServes || given.leads !== undefined, 'onlyLeaderServes needs leads')
     .optional()
     .describe('how to find out whether a node is ready, and which node is the leader'),

@@ -15,5 +15,5 @@ function inDoubt(statuses: Statuses): string | undefined {
 export const commitHealth = {
   status,
   unrecovered: inDoubt,
-  progress: { withinMs: () => 5000, needsAllNodes: true },
+  progress: { withinMs: () => 5000, needs: 'all' },
 } satisfies Health;

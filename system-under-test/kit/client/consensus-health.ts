@@ -27,9 +27,10 @@ function nonVoters(statuses: Statuses): string | undefined {
   return without.length === 0 ? undefined : `${without.join(', ')} had no vote`;
 }
 
-function lagging(statuses: Statuses): string | undefined {
+/** Describes the nodes that have not applied everything that some node had applied in `target`. */
+function lagging(statuses: Statuses, target = statuses): string | undefined {
   const applied = [...statuses].map(([node, status]) => ({ node, applied: status!.applied ?? 0 }));
-  const highest = Math.max(...applied.map((one) => one.applied));
+  const highest = Math.max(...Array.from(target.values(), (status) => status?.applied ?? 0));
   const late = applied.filter((one) => one.applied < highest);
   if (late.length === 0) return undefined;
   return `${late.map((one) => `${one.node} had applied ${one.applied} of ${highest}`).join(', ')}`;
@@ -62,6 +63,14 @@ export const leaderRole: NonNullable<Health['roles']> = {
     return leader === undefined ? [] : [leader.id];
   },
 };
+
+/** The checks of a user's system. Its log may grow without clients, so nodes must only reach an earlier index. */
+export const replicaHealth = {
+  unready: withoutLeader,
+  unrecovered: (statuses, earlier) => withoutLeader(statuses) ?? lagging(statuses, earlier),
+  divergence,
+  roles: leaderRole,
+} satisfies Partial<Health>;
 
 /**
  * A rejoining node must not depose a leader that a majority follows (pre-vote, section 9.6 of Ongaro's dissertation,

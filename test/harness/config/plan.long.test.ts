@@ -76,8 +76,8 @@ describe('a campaign', () => {
   test('the default one is every workload of raft-kv with every kind of fault', () => {
     const plans = expandCampaign(defaultCampaign(), 100);
     const cells = new Set(plans.map(({ workload, nemesis }) => `${workload.name} ${nemesis}`));
-    expect(cells.size).toBe(5 * 6 + 2);
-    expect(new Set(plans.map(({ seed }) => seed)).size).toBe(32);
+    expect(cells.size).toBe(5 * 6 + 3);
+    expect(new Set(plans.map(({ seed }) => seed)).size).toBe(33);
     // The seeds of the first 30 runs are released.
     expect(plans.filter(({ nemesis }) => nemesis === 'skewed-leader').map(({ seed }) => seed)).toEqual([130, 131]);
   });
@@ -85,7 +85,11 @@ describe('a campaign', () => {
   test.each([
     ['paxos', 'write-once', ['all', 'none', 'partition', 'kill', 'pause', 'clock']],
     ['redlock', 'unfenced-lock', ['all', 'none', 'partition', 'kill', 'pause']], // it has no guarantees under clock jumps
-    ['etcd', 'register', ['all', 'none', 'partition', 'kill', 'pause', 'stale-leader', 'skewed-leader', 'clock']],
+    [
+      'etcd',
+      'register',
+      ['all', 'none', 'partition', 'kill', 'pause', 'stale-leader', 'skewed-leader', 'clock', 'kill:leader=30s'],
+    ],
     ['galera', 'register', ['all', 'none', 'kill', 'pause', 'clock']], // it has no leader, and its links need containers
   ])('the default one of %s has its workloads, and the faults that it should tolerate', (system, workload, nemeses) => {
     const plans = expandCampaign(defaultCampaign({ system }), 1);

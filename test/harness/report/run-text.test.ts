@@ -71,7 +71,7 @@ read       10       2        1
 write       5       0        3
 21 operations, 481 per second under load
 
-latency   median      p99      max  during faults: median     p99     max
+latency   median      p99      max  around faults: median     p99     max
 read     2.10 ms  8.25 ms  31.0 ms                4.00 ms  1.01 s  2.00 s
 
 partition  1 of 2 injections proven; not at 6.500 s: the link still carries
@@ -84,8 +84,12 @@ repeat  faultline run --system raft-kv --workload register --seed 42
 
   test('a pass shows its evidence', () => {
     const findings = [{ checker: 'linearizable kv', verdict: 'pass' as const, why: '', operations: [] }];
-    const text = runSummary({ run, verdict: sampleVerdict({ latencies, findings }) });
-    expect(text).toMatch(/^pass\n15 operations succeeded, 5 of them during faults\./);
+    const write = { fromNs: 1e9, toNs: 3e9, healthy: ['n2', 'n3'], unsuccessful: 3, isOpen: true as const };
+    const faults = [{ fault: 'kill', healthyMs: 2000, outages: { write }, recovery: { ms: 250 }, leaderChanges: 1 }];
+    const availability = { nodes: 3, faults, okDuringFaults: 2 };
+    const text = runSummary({ run, verdict: sampleVerdict({ latencies, findings, availability }) });
+    expect(text).toMatch(/^pass\n15 operations succeeded, 2 of them during faults\./);
+    expect(text).toMatch(/^availability +no write for +recovery +leader changes\nkill +> 2\.00 s +0\.25 s +1$/m);
     expect(text.replaceAll('\n', ' ')).toContain('No violation found by linearizable kv.');
   });
 

@@ -1,4 +1,5 @@
 import { duration } from '../../../support/format.ts';
+import { Availability } from '../../page/availability.tsx';
 import { Command } from '../../page/command.tsx';
 import { SkippedFaults } from '../../page/skipped-faults.tsx';
 import type { RunDot } from '../overview.ts';
@@ -58,6 +59,7 @@ export function Campaign({ state, id }: { readonly state: OverviewState; readonl
       )}
       <Undecided runs={ended} />
       <Repeated runs={repeated} />
+      <Availability table={campaign?.availability} />
       <SkippedFaults skipped={campaign?.skippedFaults} />
       {campaign && (
         <section aria-label="Repeat the campaign">

@@ -1,0 +1,150 @@
+/** Searches the nodes' logs for the system's `logErrors`, or else for the usual signs of a failed assertion. */
+import { closeSync, openSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { StringDecoder } from 'node:string_decoder';
+import { stripVTControlCharacters } from 'node:util';
+import { withoutPasswords } from '../../system-under-test/contract/service.ts';
+import type { System } from '../../system-under-test/contract/system.ts';
+import { files } from '../store/names.ts';
+import { sleep, type Time } from '../support/time.ts';
+import { chunksOf, gapMarker, logLimit } from './log-limit.ts';
+
+/** The first line of a node that matches, and the number of all that do. */
+export interface LogMatch {
+  readonly node: string;
+  /** When the line was first seen. */
+  readonly atNs: number;
+  readonly lineNumber: number;
+  readonly line: string;
+  readonly count: number;
+}
+
+export interface LogSearch {
+  readonly matches: readonly LogMatch[];
+  /** By node. A node is missing if its log could not be read. */
+  readonly logs: ReadonlyMap<string, 'read' | 'empty' | 'cut'>;
+}
+
+const usualErrors = [
+  // Go
+  /^(panic|fatal error): |\bhttp: panic serving /,
+  // Rust
+  /\bthread '.*'( \(\d+\))? panicked at /,
+  // The JVM
+  /\bException in thread "|\bjava\.lang\.(AssertionError|OutOfMemoryError|StackOverflowError)\b/,
+  // C
+  /\bAssertion [`'].*' failed|\bAssertion failed: |\bERROR: AddressSanitizer\b/,
+  // Erlang
+  /=CRASH REPORT====|\bcrasher:|\*\* (Generic server|State machine) .* terminating/,
+];
+
+/** Only the start of a longer line is searched. */
+const maxLineLength = 10_000;
+const maxQuotedLength = 300;
+const gapLine = gapMarker(logLimit.maxBytes).trim();
+
+/** Searches the output of one node, which arrives in pieces. */
+export class LogScanner {
+  readonly #node: string;
+  readonly #system: System;
+  readonly #patterns: readonly RegExp[];
+  #partialLine = '';
+  #lineNumber = 0;
+  #lastNs = 0;
+  #isCut = false;
+  #match: LogMatch | undefined;
+
+  constructor(node: string, system: System) {
+    this.#node = node;
+    this.#system = system;
+    this.#patterns = system.logErrors?.map((pattern) => new RegExp(pattern)) ?? usualErrors;
+  }
+
+  write(text: string, atNs: number): void {
+    const lines = (this.#partialLine + text).split('\n');
+    this.#partialLine = lines.pop()!.slice(0, maxLineLength);
+    this.#lastNs = atNs;
+    for (const line of lines) this.#search(line);
+  }
+
+  #search(raw: string): void {
+    const line = stripVTControlCharacters(raw.slice(0, maxLineLength)).replace(/\r$/, '');
+    this.#lineNumber++;
+    if (line === gapLine) this.#isCut = true;
+    else if (this.#patterns.some((pattern) => pattern.test(line))) {
+      const first = this.#match ?? this.#firstMatch(line);
+      this.#match = { ...first, count: first.count + 1 };
+    }
+  }
+
+  #firstMatch(line: string): LogMatch {
+    const redacted = withoutPasswords(this.#system.redact?.(line) ?? line).trim();
+    const quoted = redacted.length > maxQuotedLength ? `${redacted.slice(0, maxQuotedLength)}…` : redacted;
+    return { node: this.#node, atNs: Math.round(this.#lastNs), lineNumber: this.#lineNumber, line: quoted, count: 0 };
+  }
+
+  /** Ends the output of these nodes. */
+  static finish(scanners: readonly LogScanner[]): LogSearch {
+    for (const scanner of scanners) if (scanner.#partialLine !== '') scanner.write('\n', scanner.#lastNs);
+    return {
+      matches: scanners.flatMap((scanner) => scanner.#match ?? []).sort((a, b) => a.atNs - b.atNs),
+      logs: new Map(scanners.map((one) => [one.#node, one.#isCut ? 'cut' : one.#lineNumber === 0 ? 'empty' : 'read'])),
+    };
+  }
+}
+
+const sampleEveryMs = 250;
+
+interface LogSize {
+  readonly bytes: number;
+  readonly atNs: number;
+}
+
+/**
+ * Records how the logs grow, and searches them when the returned function is called, after the nodes have stopped. A search
+ * during the run would delay the event loop that orders the history.
+ */
+export function watchLogFiles(
+  directory: string,
+  system: System,
+  nodes: readonly string[],
+  time: Time,
+): () => LogSearch {
+  const logs = nodes.map((node) => ({ node, path: join(directory, files.nodeLog(node)), sizes: [] as LogSize[] }));
+  const stop = new AbortController();
+  const sample = async (): Promise<void> => {
+    for (; !stop.signal.aborted; await sleep(time, sampleEveryMs, stop.signal))
+      for (const { path, sizes } of logs) {
+        const bytes = sizeOf(path) ?? 0;
+        if (bytes > (sizes.at(-1)?.bytes ?? 0)) sizes.push({ bytes, atNs: time.nowNs() });
+      }
+  };
+  void sample();
+  return () => {
+    stop.abort();
+    const scanners = logs.flatMap(({ node, path, sizes }) => {
+      const bytes = sizeOf(path);
+      if (bytes === undefined) return [];
+      return scanFile(new LogScanner(node, system), path, [...sizes, { bytes, atNs: time.nowNs() }]);
+    });
+    return LogScanner.finish(scanners);
+  };
+}
+
+const sizeOf = (path: string): number | undefined => statSync(path, { throwIfNoEntry: false })?.size;
+
+function scanFile(scanner: LogScanner, path: string, sizes: readonly LogSize[]): LogScanner {
+  const file = openSync(path, 'r');
+  const decoder = new StringDecoder();
+  let offset = 0;
+  try {
+    for (const { bytes, atNs } of sizes)
+      for (const chunk of chunksOf(file, offset, bytes - offset)) {
+        offset += chunk.length;
+        scanner.write(decoder.write(chunk), atNs);
+      }
+  } finally {
+    closeSync(file);
+  }
+  return scanner;
+}

@@ -1,0 +1,81 @@
+/** Which nodes a system needs in order to serve, and how soon it must. */
+import { smallestMajority } from '../../../nemesis/faults/targets.ts';
+import type { Needs } from '../../../system-under-test/contract/health.ts';
+import type { System } from '../../../system-under-test/contract/system.ts';
+import { clientNodes, servingRole, unmanagedNodes } from '../../../system-under-test/contract/topology.ts';
+import { UsageError } from '../../support/errors.ts';
+import { durationMs } from '../../support/units.ts';
+
+/** The system with the value of `--progress-within`, if any, in place of its own bound. @throws UsageError */
+export function withProgressBound(system: System, given: string | undefined): System {
+  if (given === undefined) return system;
+  const withinMs = durationMs(given, '--progress-within');
+  const progress = { ...system.health.progress, withinMs: () => withinMs, isDeclared: true } as const;
+  return { ...system, health: { ...system.health, progress } };
+}
+
+/** How long a fault on the leader must last, so that clients can fail repeatedly after the bound. */
+export const failoverSeconds = (withinMs: number): number => Math.ceil(withinMs / 1000) + 5;
+
+/** Nothing is known about how an application or a special role tolerates the loss of a node. */
+function needsOf({ health, topology }: System): Needs {
+  const { progress, servedBy = 'leader', hasLeader } = health;
+  const mayNeedAll = servedBy !== 'leader' || (servingRole(topology) !== undefined && !hasLeader);
+  return progress?.needs ?? (mayNeedAll ? 'all' : 'majority');
+}
+
+/** True if the system must serve whichever minority of its nodes is lost. */
+export const toleratesAnyMinority = (system: System): boolean =>
+  servingRole(system.topology) === undefined && (needsOf(system) === 'majority' || needsOf(system) === 'any');
+
+export interface Requirement {
+  /** The nodes that clients use. */
+  readonly serving: readonly string[];
+  /** The nodes that must all be healthy and connected. */
+  readonly required: readonly string[];
+  /** What is needed among `serving`, in addition. */
+  readonly quorum: 'majority' | 'leader' | 'any';
+}
+
+/** @throws UsageError if `progress.needs` lists an unknown name */
+export function requirementOf(system: System, started: readonly string[]): Requirement {
+  const { topology } = system;
+  const needs = needsOf(system);
+  const nodes = [...started, ...unmanagedNodes(topology)];
+  const serving = clientNodes(topology, started);
+  if (needs === 'all') return { serving, required: nodes, quorum: 'any' };
+  if (typeof needs === 'string')
+    return { serving, required: nodes.filter((node) => !serving.includes(node)), quorum: needs };
+  const roles = topology?.roles ?? [];
+  const required = needs.flatMap((name) => {
+    const found = nodes.includes(name) ? [name] : roles.find((role) => role.name === name)?.nodes;
+    if (found !== undefined) return found;
+    const known = [...roles.map((role) => role.name), ...nodes].join(', ');
+    throw new UsageError(`${system.placeOf?.(['progress', 'needs'])}: expected one of ${known}, found '${name}'`);
+  });
+  return { serving, required, quorum: 'any' };
+}
+
+export interface Impairment {
+  readonly nodes: ReadonlySet<string>;
+  /** Whether the link between two nodes has no fault in either direction. */
+  areConnected(one: string, other: string): boolean;
+  readonly leader: string | undefined;
+}
+
+/** The nodes that must serve clients despite the faults. Empty if the system lacks what it needs. */
+export function healthyNodes({ serving, required, quorum }: Requirement, impairment: Impairment): readonly string[] {
+  const { nodes: impaired, areConnected, leader } = impairment;
+  const isUsable = (node: string): boolean => !impaired.has(node) && required.every((one) => areConnected(node, one));
+  if (!required.every(isUsable)) return [];
+  const usable = serving.filter(isUsable);
+  if (quorum === 'any') return usable;
+  if (quorum === 'leader') return usable.filter((node) => node === leader);
+  // The search is greedy, so it can miss a majority but never invents one.
+  for (const first of usable) {
+    const group = [first];
+    for (const node of usable) if (node !== first && group.every((one) => areConnected(node, one))) group.push(node);
+    if (group.length >= smallestMajority(serving.length)) return usable.filter((node) => group.includes(node));
+  }
+  return [];
+}

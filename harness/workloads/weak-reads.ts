@@ -1,0 +1,82 @@
+/** Adapts the built-in workloads to a system whose reads may be stale. */
+import type { Checker } from '../../checkers/checker.ts';
+import { FAILED, type History, OK } from '../../checkers/history/history.ts';
+import { causalReverse, monotonicReads, readYourWrites, setFull } from '../../checkers/index.ts';
+import { orderedReads, writtenValues } from '../../checkers/properties/sessions/stale-registers.ts';
+import type { ReadGuarantee } from '../../system-under-test/contract/system.ts';
+import { UsageError } from '../support/errors.ts';
+import { convergenceMs } from './lost-keys.ts';
+import type { Workload } from './workload.ts';
+
+type WeakReads = Exclude<ReadGuarantee, 'linearizable'>;
+
+const areWeak = (reads: ReadGuarantee | undefined): reads is WeakReads =>
+  reads !== undefined && reads !== 'linearizable';
+
+const finalOnly = (workload: Workload, reads: WeakReads): Checker[] =>
+  workload.checkers().map((checker) => withoutLoadReads(checker, reads));
+
+const ofRegisters = (workload: Workload, reads: WeakReads): Checker[] => [
+  ...finalOnly(workload, reads),
+  writtenValues(),
+  ...(reads === 'sequential' ? [orderedReads()] : []),
+];
+
+const weakerCheckers: Readonly<Record<string, (workload: Workload, reads: WeakReads) => Checker[]>> = {
+  register: ofRegisters,
+  archive: ofRegisters,
+  counter: finalOnly,
+  'write-once': finalOnly,
+  set: (_, reads) => [
+    setFull({ linearizable: false }),
+    ...(reads === 'sequential' ? [readYourWrites(), monotonicReads(), causalReverse()] : []),
+  ],
+};
+
+/** The workloads that can check nothing without stronger reads. The others allow stale reads, or use transactions. */
+const unsuitable: Readonly<Record<WeakReads, readonly string[]>> = {
+  sequential: ['fenced-lock', 'unfenced-lock'],
+  eventual: ['fenced-lock', 'unfenced-lock', 'sessions'],
+};
+
+/** Why the workload cannot test a system with these reads; undefined if it can. */
+export const whyUnsuitable = ({ name, isOwn }: Workload, reads: ReadGuarantee | undefined): string | undefined =>
+  areWeak(reads) && !isOwn && unsuitable[reads].includes(name)
+    ? `workload '${name}' needs stronger reads than the system's 'reads: ${reads}'`
+    : undefined;
+
+/**
+ * The workload with the checkers that hold for these reads. The replicas get `settleMs` to converge before the final
+ * reads, which must be current. @throws UsageError if no checker holds
+ */
+export function atReads(workload: Workload, reads: ReadGuarantee | undefined, settleMs = convergenceMs): Workload {
+  const why = whyUnsuitable(workload, reads);
+  if (why !== undefined) throw new UsageError(why);
+  const isBuiltIn = !workload.isOwn && workload.maelstrom === undefined;
+  if (!areWeak(reads) || !isBuiltIn || !Object.hasOwn(weakerCheckers, workload.name)) return workload;
+  return {
+    ...workload,
+    settleMs,
+    alwaysSettles: true,
+    checkers: () => weakerCheckers[workload.name]!(workload, reads),
+  };
+}
+
+function withoutLoadReads(checker: Checker, reads: WeakReads): Checker {
+  const notes = [`only writes and final reads were checked, because the system has 'reads: ${reads}'`];
+  return {
+    name: checker.name,
+    check(history, limits) {
+      const finding = checker.check(withLoadReadsFailed(history), limits);
+      return { ...finding, details: { ...finding.details, notes } };
+    },
+  };
+}
+
+function withLoadReadsFailed(history: History): History {
+  const reads = ['read', 'get'].map((name) => history.names.find(name));
+  const outcome = history.outcome.map((own, op) =>
+    own === OK && reads.includes(history.f[op]!) && history.phase(op) !== 'final' ? FAILED : own,
+  );
+  return Object.create(history, { outcome: { value: outcome } });
+}

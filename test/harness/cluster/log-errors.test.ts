@@ -1,0 +1,28 @@
+import { expect, test } from 'vitest';
+import { LogScanner } from '../../../harness/cluster/log-errors.ts';
+import type { System } from '../../../system-under-test/contract/system.ts';
+
+function search(system: Partial<System>, ...pieces: string[]) {
+  const scanner = new LogScanner('n1', system as System);
+  for (const [atNs, text] of pieces.entries()) scanner.write(text, atNs);
+  return LogScanner.finish([scanner]).matches;
+}
+
+test('a line matches in pieces, in colour, with CRLF and without its line break, and secrets are hidden', () => {
+  const system = { logErrors: ['^wal failed: \\w+$'], redact: (text: string) => text.replace('hunter2', '***') };
+  expect(search(system, 'ready\r\n\x1b[31mwal fai', 'led: hunter2\x1b[0m\r\n', 'wal failed: again')).toEqual([
+    { node: 'n1', atNs: 1, lineNumber: 2, line: 'wal failed: ***', count: 2 },
+  ]);
+});
+
+test.each([
+  ['panic: runtime error: index out of range [3] with length 3', 1],
+  ["thread 'main' (71) panicked at src/main.rs:2:5:", 1],
+  ['Exception in thread "sync" java.lang.IllegalStateException', 1],
+  ["server: wal.c:12: append: Assertion `size > 0' failed.", 1],
+  ['=CRASH REPORT==== 1-Jan-2026::10:00:00 ===', 1],
+  ['error: no leader; no need to panic: retrying', 0],
+])('without patterns, %s matches %i times', (line, count) => {
+  expect(search({}, `${line}\n`)).toHaveLength(count);
+  expect(search({ logErrors: [] }, `${line}\n`)).toEqual([]);
+});
