@@ -6,7 +6,7 @@ import type { Failure } from '../failure.ts';
 import { buildFailure, formatValue, inFigures } from './build-failure.ts';
 import type { Evidence } from './evidence.ts';
 import { MajorityCrashes } from './majority-crashes.ts';
-import { findOverwrite, findSourceSwap, valueRead } from './overwrite.ts';
+import { findOverwrite, findOverwrittenSwap, findSourceSwap, valueRead } from './overwrite.ts';
 import { failedWritesTookEffect, lostWrites, phantomHeadline, staleReadsHeadline } from './sets.ts';
 
 /** Explains a linearizability violation in which one operation on a register contradicts another. */
@@ -36,9 +36,11 @@ function lostInCrash(evidence: Evidence): Failure | undefined {
   const { history } = evidence;
   const crashes = new MajorityCrashes(history);
   if (!crashes.any) return undefined;
-  const losses = [...Map.groupBy(evidence.affected('stale'), (op) => history.key[op]).values()].flatMap((stale) => {
+  const wrong = [...evidence.affected('stale'), ...evidence.affected('unexplained')];
+  const losses = [...Map.groupBy(wrong, (op) => history.key[op]).values()].flatMap((stale) => {
     const read = stale[0]!;
-    const overwrite = findOverwrite(history, read);
+    const involved = evidence.explained().find(({ operation }) => operation === read)?.involved ?? [];
+    const overwrite = findOverwrite(history, read) ?? findOverwrittenSwap(history, read, involved);
     if (overwrite?.write === undefined) return [];
     const restartNs = crashes.restartBetween(overwrite.cause, read);
     const isMajority = 2 * new Set(stale.map((op) => history.node(op))).size > crashes.nodes.length;
