@@ -14,6 +14,7 @@ import { EnvironmentError } from '../support/errors.ts';
 import { seconds } from '../support/format.ts';
 import { randomFrom } from '../support/random.ts';
 import { nsPerMs, sleep } from '../support/time.ts';
+import { rejectNeedOfLeader } from './availability/needs.ts';
 import { Clients } from './clients.ts';
 import { type CrashScript, CrashStage } from './crash/crash-stage.ts';
 import { Observation } from './crash/observation.ts';
@@ -111,6 +112,7 @@ async function runPhases(options: RunOptions): Promise<RunState> {
       state.invariants = invariantChecks(state, started);
       await state.invariants?.beforeLoad();
       const leader = leaderIn(plan.system.health, statuses);
+      if (leader === undefined) rejectNeedOfLeader(plan.system);
       const { faults, skipped } = leader === undefined ? withoutLeader(plan, selection) : selection;
       state.skippedFaults = skipped;
       state.statusLog.record(plan.system.health, statuses, state.nowNs);

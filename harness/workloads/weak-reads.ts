@@ -63,7 +63,7 @@ export function atReads(workload: Workload, reads: ReadGuarantee | undefined, se
 }
 
 function withoutLoadReads(checker: Checker, reads: WeakReads): Checker {
-  const notes = [`only writes and final reads were checked, because the system has 'reads: ${reads}'`];
+  const notes = [`this check covers only writes and final reads, because the system has 'reads: ${reads}'`];
   return {
     name: checker.name,
     check(history, limits) {

@@ -56,6 +56,15 @@ export function requirementOf(system: System, started: readonly string[]): Requi
   return { serving, required, quorum: 'any' };
 }
 
+/** @throws UsageError if the system needs its leader, because no node would ever count as healthy */
+export function rejectNeedOfLeader(system: System): void {
+  if (needsOf(system) !== 'leader') return;
+  const place = system.placeOf?.(['progress', 'needs']);
+  throw new UsageError(
+    `${place}: no node reports that it leads; add 'leads' to the status, or list the nodes, as in [n1]`,
+  );
+}
+
 export interface Impairment {
   readonly nodes: ReadonlySet<string>;
   /** Whether the link between two nodes has no fault in either direction. */

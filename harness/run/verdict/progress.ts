@@ -125,7 +125,7 @@ function untestedBound(periods: readonly Period[], withinMs: number, hasFaults: 
   const bound = `the progress bound of ${withinMs / 1000} s`;
   return [
     hasFaults
-      ? `${bound} was not tested during a fault, because none left enough nodes healthy for that long; set a duration, as in --nemesis kill:leader=${failoverSeconds(withinMs)}s`
+      ? `${bound} was not tested during a fault, because none spared the nodes that the system needs for that long; give such a fault a duration, as in --nemesis kill:one=${failoverSeconds(withinMs)}s`
       : `${bound} was not tested, because the nodes that the system needs were not known to be healthy for that long`,
   ];
 }

@@ -23,7 +23,7 @@ afterEach(() => {
 test('no engine: prints one line with the install command, and exits with 3', async () => {
   const { code, stdout, stderr } = await start(['docker', 'build']).ended;
   expect({ code, stdout }).toEqual({ code: 3, stdout: '' });
-  expect(stderr).toMatch(/^faultline: no Docker engine is running at .*docker\.sock: .*sudo docker\/engine\.sh\n$/);
+  expect(stderr).toMatch(/^faultline: no Docker engine is running at .*docker\.sock: .*sudo docker\/engine\.sh .*\n$/);
 });
 
 test('no permission: prints the command that grants it', async () => {

@@ -125,6 +125,12 @@ describe('followers that read locally', () => {
   });
 });
 
+test('a system that needs its leader must report one', async () => {
+  const path = variant({ top: 'progress: { needs: leader }' });
+  writeFileSync(path, readFileSync(path, 'utf8').replace('  leads: body.leads\n', ''));
+  await expect(run(path, '--time-limit 1s')).rejects.toThrow(/\.yaml:\d+:\d+: no node reports that it leads/);
+});
+
 test('a status whose index is missing is reported', async () => {
   const path = variant({ hasReplicas: false, status: 'applied: body.aplied' });
   const { verdict, why } = await run(path, '--time-limit 1s');
