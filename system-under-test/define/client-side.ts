@@ -6,6 +6,7 @@ import { adaptWatch } from './defined-watch.ts';
 import type { Status, SystemDefinition } from './definition.ts';
 import type { OperationName } from './operation-forms.ts';
 import { replicaStatus } from './replica-status.ts';
+import { warnOnce } from './warn-once.ts';
 
 /** The client part of a system definition, for any protocol. */
 export type ClientDefinition<Client> = Pick<
@@ -52,10 +53,20 @@ export function clientSide<Client>(
           id: node,
           ...(!isLeaderless && { role: leads ? 'leader' : 'follower' }),
           ...(term === undefined ? {} : { term }),
-          ...replicaStatus(reported),
+          ...validReplicaStatus(reported),
         };
       },
       ...replicaHealth,
     },
   };
+}
+
+/** A status may pass on a server's own fields, which only share these names. */
+function validReplicaStatus(reported: object): ReturnType<typeof replicaStatus> {
+  try {
+    return replicaStatus(reported);
+  } catch (error) {
+    warnOnce(`${(error as Error).message}; such a replica is not compared`);
+    return {};
+  }
 }

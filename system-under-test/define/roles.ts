@@ -191,7 +191,7 @@ export function healthWithRoles(health: Health, topology: Topology): Health {
   return {
     ...health,
     unready: (statuses) => health.unready?.(ofServed(statuses)),
-    unrecovered: (statuses, earlier) => health.unrecovered?.(ofServed(statuses), earlier),
+    ...(health.unrecovered && { unrecovered: (statuses, earlier) => health.unrecovered!(ofServed(statuses), earlier) }),
     roles: { ...health.roles, ...Object.fromEntries(managed.map(({ name, nodes }) => [name, () => nodes])) },
   };
 }

@@ -29,7 +29,10 @@ function nonVoters(statuses: Statuses): string | undefined {
 
 /** Describes the nodes that have not applied everything that some node had applied in `target`. */
 function lagging(statuses: Statuses, target = statuses): string | undefined {
-  const applied = [...statuses].map(([node, status]) => ({ node, applied: status!.applied ?? 0 }));
+  const applied = [...statuses].map(([node, status]) => ({
+    node,
+    applied: status!.applied ?? Number.POSITIVE_INFINITY,
+  }));
   const highest = Math.max(...Array.from(target.values(), (status) => status?.applied ?? 0));
   const late = applied.filter((one) => one.applied < highest);
   if (late.length === 0) return undefined;

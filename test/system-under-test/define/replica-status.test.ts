@@ -1,0 +1,22 @@
+import { expect, test, vi } from 'vitest';
+import type { System } from '../../../system-under-test/contract/system.ts';
+import { defineSystem } from '../../../system-under-test/define/define-system.ts';
+
+async function statusOf(reported: object) {
+  const definition = { name: 'it', start: () => ['it'], connect: () => ({}), status: () => reported, operations: {} };
+  const system = defineSystem(definition as never) as unknown as System;
+  const slot = await system.connections!.open({ node: 'n1', host: '127.0.0.1', port: 1 }, new AbortController().signal);
+  return system.health.status({ node: 'n1', connection: async () => slot } as never);
+}
+
+test('a status in TypeScript may have an index and a digest, with or without a leader', async () => {
+  expect(await statusOf({ applied: '7', digest: 'ab' })).toEqual({ id: 'n1', applied: 7, digest: 'ab' });
+  expect(await statusOf({ leads: true, applied: 0 })).toEqual({ id: 'n1', role: 'leader', applied: 0 });
+});
+
+test('an unusable index causes a warning, and the node is still ready', async () => {
+  const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+  expect(await statusOf({ leads: false, applied: 'soon' })).toEqual({ id: 'n1', role: 'follower' });
+  expect(write).toHaveBeenCalledWith(expect.stringContaining('status.applied: expected a whole number'));
+  write.mockRestore();
+});
