@@ -12,12 +12,11 @@ afterEach(async () => {
 });
 
 /** The remote node: records what it receives and replies to `ping` with `pong`. */
-async function farNode(greeting = '') {
+async function farNode() {
   const state = { received: '', connections: 0, sockets: new Set<Socket>() };
   const server = net.createServer((socket) => {
     state.connections++;
     state.sockets.add(socket);
-    socket.write(greeting);
     socket.on('data', (bytes) => {
       state.received += bytes.toString();
       if (bytes.toString().includes('ping')) socket.write('pong');
@@ -81,14 +80,14 @@ describe('a link', () => {
   });
 
   test('does not let a greeting overtake a delayed request', async () => {
-    const { proxy } = await link();
-    const far = await farNode('hello');
-    proxy.setTarget(far.address);
+    const { proxy, far } = await link();
     proxy.shape({ delayMs: 300 });
-    proxy.cut(true);
     const { socket, seen } = await dial(proxy);
-    await new Promise((resolve) => socket.write('who?', resolve));
-    proxy.cut(false);
+    socket.write('who?');
+    // The proxy cannot order a request that it has not read yet.
+    const hasRequest = () => proxy.counters.bufferedBytes + proxy.counters.forwardedBytes === 4;
+    await until(() => hasRequest() && far.sockets.size === 1, 'the request');
+    for (const server of far.sockets) server.write('hello');
     await until(() => seen.answers === 'hello', 'the greeting');
     expect(proxy.counters.forwardedBytes).toBe(4);
   });
