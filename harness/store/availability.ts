@@ -18,7 +18,7 @@ const faultAvailability = z.object({
   fault: z.string(),
   /** For how long the system had the nodes that it needs while the fault was active. */
   healthyMs: z.number(),
-  /** The longest outage of `write` and of `read`, or of `operation` if the workload does not tell them apart. */
+  /** The longest outage of `write` and of `read`, or of `operation` if the workload does not distinguish them. */
   outages: z.record(z.string(), outage),
   /** The longest time from healing until every node served again. Absent if clients had no time to show it. */
   recovery: z.object({ ms: z.number(), isOpen: z.literal(true).exactOptional() }).exactOptional(),

@@ -31,7 +31,7 @@ const blocking = ['completed', 'ready', 'understood'];
 const longer = 'Run longer, or with more load: --time-limit, --rate, --concurrency.';
 
 export const failoverAdvice =
-  'To tell a slow failover from none, hold the fault longer, as in --nemesis kill:leader=30s --time-limit 35s.';
+  'To see whether the system fails over at all, hold the fault longer, as in --nemesis kill:leader=30s --time-limit 35s.';
 
 const outageAdvice = `${failoverAdvice} With a bound such as --progress-within 10s, a longer outage is a violation.`;
 

@@ -1,6 +1,8 @@
 /** Finds the times in which clients tried and nothing succeeded. */
+
 import { FAILED, type History, OK } from '../../../checkers/history/history.ts';
 import { isHttpError } from '../../../system-under-test/contract/application.ts';
+import { firstWhere } from '../../diagnosis/operation-index.ts';
 import type { Outage } from '../../store/availability.ts';
 import type { Workload } from '../../workloads/workload.ts';
 import type { Interval, Period } from './periods.ts';
@@ -45,14 +47,14 @@ export class Attempts {
   isDue(op: number): boolean {
     if (this.seeksServer) return true;
     const periods = this.#periods;
-    const period = periods[firstIndex(periods.length, (at) => periods[at]!.toNs > this.history.invokedNs[op]!)];
+    const period = periods[firstWhere(periods.length, (at) => periods[at]!.toNs > this.history.invokedNs[op]!)];
     return period?.healthy.includes(this.history.node(op)!) === true;
   }
 
   /** The operations that started in the interval. */
   *invokedIn({ fromNs, toNs }: Interval): Generator<number> {
     const { length, invokedNs } = this.history;
-    for (let op = firstIndex(length, (at) => invokedNs[at]! >= fromNs); op < length && invokedNs[op]! < toNs; op++)
+    for (let op = firstWhere(length, (at) => invokedNs[at]! >= fromNs); op < length && invokedNs[op]! < toNs; op++)
       yield op;
   }
 }
@@ -110,7 +112,7 @@ export class AttemptsOfKind {
   }
 
   #firstEndingAfter(ns: number): number {
-    return firstIndex(this.#operations.length, (at) => this.#attempts.endedNs[this.#operations[at]!]! > ns);
+    return firstWhere(this.#operations.length, (at) => this.#attempts.endedNs[this.#operations[at]!]! > ns);
   }
 }
 
@@ -124,15 +126,4 @@ function isRead({ names, f, input, values }: History, op: number): boolean {
   if (name !== 'txn' || input[op]! < 0) return readNames.includes(name);
   const steps = values.get(input[op]!);
   return Array.isArray(steps) && steps.every((step) => Array.isArray(step) && step[0] === 'r');
-}
-
-/** Binary search for the first index that satisfies a monotonic condition; `length` if none does. */
-function firstIndex(length: number, isReached: (at: number) => boolean): number {
-  let [low, high] = [0, length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (isReached(middle)) high = middle;
-    else low = middle + 1;
-  }
-  return low;
 }
