@@ -62,7 +62,7 @@ export class LogScanner {
 
   write(text: string, atNs: number): void {
     const lines = (this.#partialLine + text).split('\n');
-    this.#partialLine = lines.pop()!.slice(0, maxLineLength);
+    this.#partialLine = lines.pop()!.slice(0, maxLineLength + 1);
     this.#lastNs = atNs;
     for (const line of lines) this.#search(line);
   }
@@ -70,8 +70,8 @@ export class LogScanner {
   #search(raw: string): void {
     const line = stripVTControlCharacters(raw.slice(0, maxLineLength)).replace(/\r$/, '');
     this.#lineNumber++;
-    if (line === gapLine) this.#isCut = true;
-    else if (this.#patterns.some((pattern) => pattern.test(line))) {
+    if (line === gapLine || raw.length > maxLineLength) this.#isCut = true;
+    if (line !== gapLine && this.#patterns.some((pattern) => pattern.test(line))) {
       const first = this.#match ?? this.#firstMatch(line);
       this.#match = { ...first, count: first.count + 1 };
     }

@@ -33,6 +33,9 @@ const weakerCheckers: Readonly<Record<string, (workload: Workload, reads: WeakRe
   ],
 };
 
+const isAdaptable = ({ name, isOwn, maelstrom }: Workload): boolean =>
+  !isOwn && maelstrom === undefined && Object.hasOwn(weakerCheckers, name);
+
 /** The workloads that can check nothing without stronger reads. The others allow stale reads, or use transactions. */
 const unsuitable: Readonly<Record<WeakReads, readonly string[]>> = {
   sequential: ['fenced-lock', 'unfenced-lock'],
@@ -52,8 +55,7 @@ export const whyUnsuitable = ({ name, isOwn }: Workload, reads: ReadGuarantee | 
 export function atReads(workload: Workload, reads: ReadGuarantee | undefined, settleMs = convergenceMs): Workload {
   const why = whyUnsuitable(workload, reads);
   if (why !== undefined) throw new UsageError(why);
-  const isBuiltIn = !workload.isOwn && workload.maelstrom === undefined;
-  if (!areWeak(reads) || !isBuiltIn || !Object.hasOwn(weakerCheckers, workload.name)) return workload;
+  if (!areWeak(reads) || !isAdaptable(workload)) return workload;
   return {
     ...workload,
     settleMs,
@@ -61,6 +63,14 @@ export function atReads(workload: Workload, reads: ReadGuarantee | undefined, se
     checkers: () => weakerCheckers[workload.name]!(workload, reads),
   };
 }
+
+/** What a pass leaves open. */
+export const weakReadNotes = (workload: Workload, reads: ReadGuarantee | undefined): string[] =>
+  reads === 'sequential' && isAdaptable(workload)
+    ? [
+        "'reads: sequential' was checked only in part: clients may have seen concurrent writes, or writes to different keys, in different orders",
+      ]
+    : [];
 
 function withoutLoadReads(checker: Checker, reads: WeakReads): Checker {
   const notes = [`this check covers only writes and final reads, because the system has 'reads: ${reads}'`];

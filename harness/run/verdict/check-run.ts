@@ -11,6 +11,7 @@ import type { Diagnosis } from '../../store/diagnosis.ts';
 import { type CoverageCheck, findingRecord, type VerdictRecord } from '../../store/run-record.ts';
 import { exceededLimit } from '../../workloads/known-limits.ts';
 import { isOwnChecker } from '../../workloads/own-checkers.ts';
+import { weakReadNotes } from '../../workloads/weak-reads.ts';
 import { unconfirmedLoop } from '../endless-loop.ts';
 import { defaults } from '../plan.ts';
 import { faultsIn, opsPerSecond, recordOf, skippedFaultsIn } from '../record-run.ts';
@@ -143,12 +144,14 @@ export function checkRun(state: RunState): VerdictRecord {
   const { version, verdict: kind, why, ...rest } = verdict;
   const listed = errors.length > 0 && { errors: listedErrors(errors) };
   const ofClocks = kind === 'violation' ? clockSkewNotes(state) : [];
-  const ofPass = kind === 'pass' ? [...progress.notes, ...uncomparedReplicas(state.statuses)] : [];
+  const ofPass =
+    kind === 'pass' ? [...uncomparedReplicas(state.statuses), ...weakReadNotes(plan.workload, plan.system.reads)] : [];
   const lines = [
     ...ofClocks,
     ...state.environmentNotes,
     ...timeoutNotes(verdict, errors, plan),
     ...logNotes(state),
+    ...(kind === 'pass' || progress.failure !== undefined ? progress.notes : []),
     ...ofPass,
   ];
   const notes = lines.length > 0 && { notes: lines };

@@ -23,11 +23,15 @@ export function logCheckers({ options: { plan }, logSearch }: RunState): Checker
       return { verdict: undecided(`the system has 'logErrors', but the run has no log of ${unread.join(', ')}`) };
     const states = [...logs!];
     const cut = states.filter(([, state]) => state === 'cut').map(([node]) => node);
+    const missing = plan.nodes.filter((node) => !logs!.has(node));
     const notes = [
       ...(states.every(([, state]) => state === 'empty')
         ? ['no node wrote to stdout or stderr, and other log files are not searched']
         : []),
-      ...(cut.length > 0 ? [`the log of ${cut.join(', ')} exceeded its size limit, so a part was not searched`] : []),
+      ...(cut.length > 0
+        ? [`the log of ${cut.join(', ')} was searched only in part, because it or one of its lines was too long`]
+        : []),
+      ...(missing.length > 0 ? [`the run has no log of ${missing.join(', ')}`] : []),
     ];
     return { verdict: pass, ...(notes.length > 0 && { details: { notes } }) };
   };

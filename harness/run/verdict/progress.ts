@@ -1,7 +1,10 @@
 /** Measures the availability of a run, and checks it against the system's bound. */
+
 import type { Checker } from '../../../checkers/checker.ts';
 import type { History } from '../../../checkers/history/history.ts';
+import { isOwnFault } from '../../../nemesis/nemeses.ts';
 import type { RunFacts } from '../../diagnosis/run-facts.ts';
+import { outlivesRun } from '../../environments/catalogue.ts';
 import type { FaultWindow } from '../../schedule/fault-windows.ts';
 import type { Availability } from '../../store/availability.ts';
 import { type CoverageCheck, rateCheck } from '../../store/run-record.ts';
@@ -25,6 +28,7 @@ export interface ProgressResult {
   readonly checkers: readonly Checker[];
   /** Unmet if the bound was missed during an overload. */
   readonly checks: readonly CoverageCheck[];
+  /** What the failure assumes, or without one, what a pass did not test. */
   readonly notes: readonly string[];
 }
 
@@ -51,13 +55,29 @@ export function checkProgress(
   const [excused] = failure === undefined ? suspicions : [];
   if (excused === undefined) {
     const checkers = progressWithinMs === undefined ? [] : [makesProgress(failure)];
-    return { availability, failure, checkers, checks: [], notes: failure === undefined ? notes : [] };
+    return {
+      availability,
+      failure,
+      checkers,
+      checks: [],
+      notes: failure === undefined ? notes : assumptionsOf(failure, state),
+    };
   }
   const checks: CoverageCheck[] = [
     { name: 'progress', ok: false, what: `${excused.failure.why}, but ${overloadOf(excused)}`, cause: 'busy' },
     { name: rateCheck, ok: true, weak: true, what: 'the machine was overloaded during an outage', cause: 'overload' },
   ];
   return { availability, failure, checkers: [], checks, notes: [] };
+}
+
+function assumptionsOf({ missed }: LivenessFailure, { options }: RunState): string[] {
+  const ownFaults = missed?.fault.split(',').filter(isOwnFault) ?? [];
+  return [
+    ...ownFaults.map((fault) => `a node counted as healthy unless the fault '${fault}' acted on it through 'cluster'`),
+    ...(outlivesRun(options.plan.environment)
+      ? ['only this machine was checked for an overload; if the nodes run on other hosts, check their load']
+      : []),
+  ];
 }
 
 interface Measurement {

@@ -15,6 +15,12 @@ test('a line matches in pieces, in colour, with CRLF and without its line break,
   ]);
 });
 
+test('a line that is too long to search is reported, also if it arrives in pieces', () => {
+  const scanner = new LogScanner('n1', { logErrors: ['failed'] } as unknown as System);
+  for (const text of ['x'.repeat(10_000), 'failed', '\n']) scanner.write(text, 0);
+  expect(LogScanner.finish([scanner])).toEqual({ matches: [], logs: new Map([['n1', 'cut']]) });
+});
+
 test.each([
   ['panic: runtime error: index out of range [3] with length 3', 1],
   ["thread 'main' (71) panicked at src/main.rs:2:5:", 1],

@@ -112,7 +112,8 @@ describe('followers that read locally', () => {
   });
 
   test.each(['sequential', 'eventual'])('pass with reads: %s, also in a later check', async (reads) => {
-    const { verdict, why, dir } = await run(variant({ top: `reads: ${reads}` }), flags);
+    const { verdict, why, dir, notes = [] } = await run(variant({ top: `reads: ${reads}` }), flags);
+    expect(notes.join().includes('checked only in part')).toBe(reads === 'sequential');
     expect(verdict, why).toBe('pass');
     expect((await faultline('check', dir)).code).toBe(0);
   });
