@@ -1,57 +1,52 @@
-import { defineConfig } from 'vitest/config';
+import { availableParallelism } from 'node:os';
+import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
 import { LongestFirst } from './test/support/longest-first.ts';
 import { StuckFiles } from './test/support/stuck-files.ts';
 
-const slow = 'test/**/*.slow.test.ts';
 const long = 'test/**/*.long.test.ts';
-/** These measure memory, or change state that a process has only once. */
-const isolated = ['test/**/*.isolated.test.ts', 'examples/**/*.test.ts'];
+const isolated = 'test/**/*.isolated.test.ts';
+/** These need Vite's loader, as `vi.mock` does. */
+const vite = 'test/**/*.vite.test.ts';
+const slow = 'test/**/*.slow.test.ts';
 
+const seeded = 'test/support/seed-properties.ts';
+const globalSetup = 'test/support/slow-setup.ts';
 /** Node's own loader runs the sources about a quarter faster than Vite's, which wraps every import in a getter. */
-const nodeLoader = { experimental: { viteModuleRunner: false } };
+const experimental = { viteModuleRunner: false };
 /** Sharing processes saves the startup, imports and compilation for each file. */
-const sharing = { isolate: false, ...nodeLoader };
+const sharedProcess = { isolate: false, setupFiles: seeded, experimental };
+const ownProcess = { globalSetup, setupFiles: ['test/support/direct-imports.ts', seeded], experimental };
+
+const project = (test: NonNullable<TestProjectInlineConfiguration['test']>): TestProjectInlineConfiguration => ({
+  extends: true,
+  test,
+});
 
 export default defineConfig({
   // The examples import faultline by its name.
   resolve: { tsconfigPaths: true },
   test: {
-    // The file name chooses the project. `npm test` runs the first two, and `npm run test:slow` the others.
+    // The file name chooses the project. `npm test` runs the first, and `npm run test:slow` the others.
     projects: [
-      { extends: true, test: { name: 'isolated', include: isolated } },
-      {
-        extends: true,
-        test: {
-          name: 'shared',
-          include: ['test/**/*.test.ts'],
-          exclude: [slow, long, ...isolated, '**/node_modules/**'],
-          ...sharing,
-        },
-      },
-      {
-        extends: true,
-        test: {
-          name: 'slow',
-          include: [slow],
-          exclude: ['**/node_modules/**'],
-          ...(process.env.FAULTLINE_CI_SET && { runner: 'test/support/ci-runner.ts' }),
-          globalSetup: 'test/support/slow-setup.ts',
-          setupFiles: 'test/support/direct-imports.ts',
-          ...nodeLoader,
-        },
-      },
-      { extends: true, test: { name: 'slow-shared', include: [long], ...sharing } },
+      project({
+        name: 'quick',
+        include: ['test/**/*.test.ts'],
+        exclude: [long, isolated, vite, slow],
+        ...sharedProcess,
+      }),
+      project({ name: 'long', include: [long], ...sharedProcess }),
+      project({ name: 'isolated', include: [isolated], ...ownProcess }),
+      project({ name: 'vite', include: [vite, 'examples/**/*.test.ts'] }),
+      project({ name: 'slow', include: [slow], ...ownProcess }),
     ],
+    exclude: ['**/node_modules/**'],
     // Only catches hangs: on a busy machine a real cluster can take ten times as long as usual.
-    testTimeout: 240_000,
-    hookTimeout: 240_000,
-    // One more than the two cores of usual machines, since tests of real clusters wait for much of their time.
-    maxWorkers: 3,
-    // Only tests that wait for other processes are marked concurrent.
-    maxConcurrency: 3,
+    testTimeout: 300_000,
+    hookTimeout: 300_000,
+    maxWorkers: availableParallelism(),
     sequence: { sequencer: LongestFirst },
-    reporters: ['default', 'json', new StuckFiles()],
-    outputFile: 'node_modules/.cache/test-results.json',
+    reporters: ['minimal', 'json', new StuckFiles()],
+    outputFile: 'node_modules/.cache/test-results/quick.json',
     coverage: {
       include: ['{checkers,harness,nemesis,system-under-test}/**/*.{ts,tsx}'],
       reporter: ['text-summary', 'html', 'json-summary'],

@@ -9,26 +9,37 @@ permissions:
   contents: read
 
 jobs:
-  # Includes what .ci/run skips.
   all:
+    uses: ./.github/workflows/suite.yml
+    with:
+      sanitize: true
+      seed: ${{ github.run_number }}
+
+  checkers:
     runs-on: ubuntu-latest
     timeout-minutes: 240
-    container:
-      image: node:24-bookworm
-      options: --privileged --init --volume /var/lib/docker
     steps:
       - uses: actions/checkout@v5
-      # For MongoDB, Valkey, a current Compose and the other versions of Node.
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: actions/setup-node@v5
         with:
-          micromamba-binary-path: /usr/local/bin/micromamba
-          init-shell: none
-      - run: git config --global --add safe.directory "$PWD"
-      - name: Run all tests
-        shell: bash {0}
-        run: |
-          source .ci/prepare
-          npm run test:all
+          node-version: 24
+          cache: npm
+      - run: npm ci
+      - run: npx vitest run test/checkers --testTimeout 0
+        env:
+          FAULTLINE_SWEEP: 20000
+
+  campaign:
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 24
+          cache: npm
+      - run: npm ci
+      - run: npm run campaign
 
   swarm:
     strategy:

@@ -31,18 +31,5 @@ jobs:
       - run: npm ci
       - run: npm test
 
-  # The released systems are tested in the versions of Debian 12.
   all:
-    runs-on: ubuntu-latest
-    timeout-minutes: 45
-    container:
-      image: node:24-bookworm
-      options: --privileged --init --volume /var/lib/docker
-    steps:
-      - uses: actions/checkout@v5
-      # The package is tested on the oldest Node 20 on the PATH.
-      - uses: actions/setup-node@v5
-        with:
-          node-version: "20.19"
-      - run: git config --global --add safe.directory "$PWD"
-      - run: .ci/run
+    uses: ./.github/workflows/suite.yml

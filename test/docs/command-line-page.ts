@@ -82,7 +82,7 @@ export async function commandSection(entry: CommandEntry): Promise<string> {
   const positionals = [...entry.usage.matchAll(/([<[])(\w+)/g)].map(([, bracket, name]) =>
     row(code(name!), { ...declared.positionals.get(name!), demandOption: bracket === '<' }),
   );
-  // Without npx, commands.slow.test.ts does not execute a line.
+  // Without npx, commands.isolated.test.ts does not execute a line.
   const examples = entry.examples.map((example) => `faultline ${example}`);
   return [
     `## ${nameOf(entry)}`,

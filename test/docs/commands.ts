@@ -66,3 +66,13 @@ export function commandsOfManual(): readonly Command[] {
   }
   return [...found.values()];
 }
+
+/** Options that end a command soon after it has validated its other arguments, and what it has printed by then. */
+export const validation: Readonly<Record<string, readonly [more: string, message: string]>> = {
+  crash: ['--store /dev/null', '--store: cannot write'],
+  race: ['--store /dev/null', '--store: cannot write'],
+  run: ['--store /dev/null', '--store: cannot write'],
+  simulate: ['--jobs 0 --no-shrink', 'faultline: --jobs'],
+  system: ['', 'ok  every operation'],
+  scorecard: ['--seeds 0', '--seeds and --catches:'],
+};

@@ -63,7 +63,9 @@ const userPages = pages.filter((page) => !/^(?:ARCHITECTURE|CONTRIBUTING|docs\/i
 
 test('documents and files that are cited exist', () => {
   const pattern = 'docs/[[:alnum:]/_-]+\\.md|[[:alnum:]/_-]*[A-Z]{4,}\\.md';
-  const cited = execFileSync('git', ['grep', '-IhoE', pattern, '--', ':!*.md'], { cwd: root, encoding: 'utf8' });
+  // The search is many times slower in a UTF-8 locale.
+  const env = { ...process.env, LC_ALL: 'C' };
+  const cited = execFileSync('git', ['grep', '-IhoE', pattern, '--', ':!*.md'], { cwd: root, env, encoding: 'utf8' });
   const named = new Set([...cited.trim().split('\n'), ...pages.flatMap((page) => pathsIn(read(page)))]);
   const exists = (file: string) => existsSync(join(root, file)) || pages.some((page) => page.endsWith(file));
   expect([...named].filter((file) => !exists(file))).toEqual([]);

@@ -6,7 +6,6 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { pack, userPath } from '../harness/package/tarball.ts';
 import { temporaryStore } from '../support/command-line.ts';
-import { retryInconclusive } from '../support/retry.ts';
 import { blocksOf, pages, promisedExitCode } from './commands.ts';
 
 const project = temporaryStore();
@@ -27,7 +26,6 @@ function shortened(line: string): string {
   return / campaign campaign\.yaml /.test(line) ? `${command} --jobs 2` : line;
 }
 
-/** A retry runs the command as it is written. */
 async function run(line: string, isOutputShown: boolean): Promise<string> {
   const env = {
     PATH: [dirname(process.execPath), userPath].join(delimiter),
@@ -36,10 +34,8 @@ async function run(line: string, isOutputShown: boolean): Promise<string> {
     npm_config_audit: 'false',
     npm_config_prefer_offline: 'true',
   };
-  const first = isOutputShown || process.env.FAULTLINE_ALL ? line : shortened(line);
-  const attempt = (isRetry: boolean) =>
-    execa('sh', ['-c', isRetry ? line : first], { cwd: project.path, env, all: true, reject: false });
-  const result = await retryInconclusive(attempt, { expected: promisedExitCode(line), attempts: 3 });
+  const command = isOutputShown ? line : shortened(line);
+  const result = await execa('sh', ['-c', command], { cwd: project.path, env, all: true, reject: false });
   expect(result.exitCode, `${line}\n${result.all}`).toBe(promisedExitCode(line));
   executed.push(line.replace(/\s+#.*/, ''));
   return result.all;

@@ -3,6 +3,7 @@
  * and replies with a `CommandResult`.
  */
 import type { CommandRequest, CommandResult } from './command-host.ts';
+import { bundledMain } from './command-line.ts';
 
 const output = { stdout: '', stderr: '' };
 for (const name of ['stdout', 'stderr'] as const) {
@@ -21,6 +22,6 @@ process.on('message', async ({ directory, words }: CommandRequest) => {
   process.chdir(directory);
   process.argv.splice(2, Number.POSITIVE_INFINITY, ...words);
   // A new URL makes the module run again.
-  await import(`../../harness/cli/main.ts?${++commands}`);
+  await import(`${bundledMain ?? '../../harness/cli/main.ts'}?${++commands}`);
   process.send!({ code: Number(process.exitCode), ...output } satisfies CommandResult);
 });

@@ -3,9 +3,11 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { RunSummary } from '../../harness/store/run-summary.ts';
-import { retryInconclusive } from './retry.ts';
 
 export const launcher = join(import.meta.dirname, '../../harness/cli/faultline.js');
+
+/** The bundle that the launcher would run. Finding it takes a tenth of a short command, so `slow-setup.ts` does that once. */
+export const bundledMain = process.env.FAULTLINE_TEST_MAIN;
 
 export interface ExitedCommand {
   readonly code: number | null;
@@ -31,7 +33,7 @@ interface StartOptions {
 /** Runs `faultline` in a separate process, as a user would. */
 export function start(
   args: readonly string[],
-  { script = launcher, ownGroup = false, cwd }: StartOptions = {},
+  { script = bundledMain ?? launcher, ownGroup = false, cwd }: StartOptions = {},
 ): RunningCommand {
   const began = performance.now();
   const child = spawn(process.execPath, [script, ...args], {
@@ -69,17 +71,11 @@ export function start(
 
 export const faultline = (...args: string[]): Promise<ExitedCommand> => start(args).ended;
 
-/**
- * Returns the JSON output of `faultline run`. If the host was too busy for a conclusive run, retries once with more
- * time.
- */
+/** Returns the JSON output of `faultline run`. */
 export async function summaryOfRun(...args: string[]): Promise<RunSummary> {
-  const run = async (...more: string[]): Promise<RunSummary> => {
-    const { stdout, stderr } = await faultline('run', '--json', ...args, ...more);
-    if (stdout === '') throw new Error(stderr);
-    return JSON.parse(stdout) as RunSummary;
-  };
-  return retryInconclusive((isRetry) => (isRetry ? run('--time-limit', '20s') : run()));
+  const { stdout, stderr } = await faultline('run', '--json', ...args);
+  if (stdout === '') throw new Error(stderr);
+  return JSON.parse(stdout) as RunSummary;
 }
 
 /** Creates a temporary store, which `remove` deletes. */

@@ -1,30 +1,30 @@
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
-/** Files that take minutes. Those that compute alternate with those that mostly wait, so that they do not starve each other. */
+/** Files that take minutes. Those that compute alternate with those that mostly wait. */
 const longest = [
-  'docs/tutorial',
-  'compose/project',
-  'ssh/restore',
   'package/applications',
-  'environments/docker',
-  'cli/exit-and-heal',
+  'jobs/suite',
+  'compose/project',
+  'docs/tutorial',
+  'ssh/restore',
   'race/suite',
   'hits/hits',
   'package/package',
-  'plug-in/leases',
+  'environments/docker',
+  'tests/own-tests',
+  'derive/command',
   'plug-in/etcd',
-  'docs/commands',
+  'crash/command',
   'plug-in/databases',
-  'plug-in/ready-to-run',
-  'docs/first-example',
-  'race/invariance',
+  'race/reduction',
+  'cli/exit-and-heal',
 ];
 
 /** A clean clone has no recorded durations, and Vitest then starts the largest files first, which are not the longest. */
 export class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const isNamed = (name: string, { moduleId }: TestSpecification): boolean =>
-      ['slow', 'long'].some((tier) => moduleId.endsWith(`/${name}.${tier}.test.ts`));
+      moduleId.endsWith(`/${name}.slow.test.ts`);
     const first = longest.flatMap((name) => files.filter((file) => isNamed(name, file)));
     return [...new Set([...first, ...(await super.sort(files))])];
   }

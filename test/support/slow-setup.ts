@@ -10,7 +10,8 @@ export default async function setUp(): Promise<() => void> {
   // The launcher enables the cache only for its main thread.
   process.env.NODE_COMPILE_CACHE = compileCache;
   // After an edit, the first commands would otherwise all build it at once.
-  await currentBundle();
+  const bundle = await currentBundle();
+  if (bundle !== undefined) process.env.FAULTLINE_TEST_MAIN = join(bundle, 'main.js');
   const shared = mkdtempSync(join(tmpdir(), 'faultline-test-'));
   process.env.FAULTLINE_TEST_SHARED = shared;
   return () => rmSync(shared, { recursive: true, force: true });

@@ -98,7 +98,7 @@ test.each([
   'merge HOSTILE --store merged --json',
 ])('%s', expectNoLeak);
 
-test.concurrent.each([
+test.each([
   `run --system crash.yaml ${local}`,
   `run --system answers.yaml ${local}`,
   `run --system no-start.yaml ${local}`,

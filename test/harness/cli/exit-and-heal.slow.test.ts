@@ -20,7 +20,7 @@ import { launcher } from '../../support/command-line.ts';
 const root = join(import.meta.dirname, '../../..');
 const until = (condition: () => boolean) => vi.waitUntil(condition, { timeout: 120_000, interval: 20 });
 
-/** Each test has its own directory and processes, so that tests can wait concurrently. */
+/** Each test has its own directory and processes. */
 function createProject() {
   const directory = mkdtempSync(join(tmpdir(), 'faultline-test-'));
   const children: ChildProcess[] = [];
@@ -150,7 +150,7 @@ describe('the exit code', () => {
   });
 });
 
-describe.concurrent('faults on an external node', () => {
+describe('faults on an external node', () => {
   /** Files represent the node's state: `frozen` silences it, `marked` is the effect of a user-defined fault. */
   const system = (port: number, more = '', resume = 'rm frozen') => `
     const system = defineSystem({ name: 'outside', connect: () => ({}),
@@ -236,7 +236,7 @@ describe.concurrent('faults on an external node', () => {
   });
 });
 
-describe.concurrent('a client process', () => {
+describe('a client process', () => {
   const runWith = ({ at, config, start }: Project, script: string, timeLimit = '1s') => {
     writeFileSync(at('client.sh'), `echo '{"type":"ready"}'\nread line\n${script}\n`);
     config(`const listen = (port) => 'require("net").createServer((c) => c.on("error", () => {})).listen(' + port + ', "127.0.0.1")';

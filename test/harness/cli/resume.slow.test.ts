@@ -17,7 +17,7 @@ function finishedIn(store: string): number {
 const untilFinished = (store: string): Promise<void> =>
   vi.waitFor(() => expect(finishedIn(store)).toBeGreaterThan(0), { timeout: 60_000 });
 
-describe.concurrent('--resume', () => {
+describe('--resume', () => {
   it('continues a simulation that was killed, to the same digest', async () => {
     const store = join(folder.path, 'seeds');
     const args = ['simulate', '--system', 'snowflake', '--workload', 'unique-ids', '--jobs', '1', '--store', store];

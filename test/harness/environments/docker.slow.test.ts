@@ -15,7 +15,7 @@ import { allLinks } from '../../../nemesis/faults/partition-shapes.ts';
 import { systems } from '../../../system-under-test/catalogue.ts';
 import type { System } from '../../../system-under-test/contract/system.ts';
 import { engineFor } from './engine/need-engine.ts';
-import { faultsOfDisks, faultsOnProcesses, injectUntilProven, whileWriting } from './inject-once.ts';
+import { faultsOfDisks, faultsOnProcesses, injectOnce, whileWriting } from './inject-once.ts';
 
 let engine: Docker;
 let directory: string;
@@ -104,7 +104,7 @@ describe('a cluster in containers', () => {
     const before = await inside('iptables-save');
     await whileWriting(running, async () => {
       for (const name of [...faultsOnProcesses, ...faultsOfDisks, 'stuck-disk:all', 'slow-cpu:all', 'power:all']) {
-        const { evidence, healed } = await injectUntilProven(name, running.cluster);
+        const { evidence, healed } = await injectOnce(name, running.cluster);
         expect(evidence, `${name}: ${evidence.what}`).toMatchObject({ proven: true });
         expect(healed, `${name}: ${healed.what}`).toMatchObject({ proven: true });
       }
@@ -117,7 +117,7 @@ describe('a cluster in containers', () => {
 
 test('nodes recover from data-loss', async () => {
   const running = await start({ system: systems['vr-kv']! });
-  const { evidence, healed } = await whileWriting(running, () => injectUntilProven('data-loss', running.cluster));
+  const { evidence, healed } = await whileWriting(running, () => injectOnce('data-loss', running.cluster));
   expect(evidence).toMatchObject({ proven: true });
   expect(healed).toMatchObject({ proven: true });
 });
@@ -279,7 +279,7 @@ test('the syncs of any program can be slowed', async () => {
     () => running.cluster.leader(),
     (node) => node !== undefined,
   );
-  const { evidence, healed } = await whileWriting(running, () => injectUntilProven('slow-disk', running.cluster));
+  const { evidence, healed } = await whileWriting(running, () => injectOnce('slow-disk', running.cluster));
   expect(evidence, evidence.what).toMatchObject({ proven: true });
   expect(healed, healed.what).toMatchObject({ proven: true });
 });

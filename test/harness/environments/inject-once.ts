@@ -7,7 +7,6 @@ import type { Evidence, Json } from '../../../nemesis/fault.ts';
 import { parseNemesis } from '../../../nemesis/nemeses.ts';
 import { stream } from '../../../nemesis/random.ts';
 import { targetingContext } from '../../nemesis/targeting-context.ts';
-import { retryLogger } from '../../support/retry.ts';
 
 /** The faults on running processes that do not need a write workload. */
 export const faultsOnProcesses = [
@@ -34,18 +33,6 @@ export async function injectOnce(
   const target = fault.aim(targetingContext(cluster, stream(11, fault.name))) as Json;
   const evidence = await fault.inject(stage, target);
   return { evidence, healed: await fault.heal(stage, target) };
-}
-
-/** On a busy host a fault may go unobserved once, but rarely three times. Nothing can be measured during a spike of load. */
-export async function injectUntilProven(name: string, cluster: Cluster): ReturnType<typeof injectOnce> {
-  const logRetry = retryLogger();
-  for (let attempt = 1; ; attempt++) {
-    const seen = await injectOnce(name, cluster);
-    const isHostBusy = seen.evidence.unmeasurable || seen.healed.unmeasurable;
-    if (attempt >= (isHostBusy ? 10 : 3) || (seen.evidence.proven && seen.healed.proven)) return seen;
-    logRetry(`attempt ${attempt} did not prove ${name}`);
-    if (isHostBusy) await wait(1000 * attempt);
-  }
 }
 
 /** Disk faults are visible only while there are writes. */

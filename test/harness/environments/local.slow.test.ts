@@ -28,7 +28,7 @@ import { stream } from '../../../nemesis/random.ts';
 import { schedule } from '../../../nemesis/schedule.ts';
 import { systems } from '../../../system-under-test/catalogue.ts';
 import { fakeSystem, readOnce, reference } from './fake-system.ts';
-import { faultsOfDisks, faultsOnProcesses, injectOnce, injectUntilProven, whileWriting } from './inject-once.ts';
+import { faultsOfDisks, faultsOnProcesses, injectOnce, whileWriting } from './inject-once.ts';
 
 const systemTmpdir = tmpdir();
 let directory: string;
@@ -320,7 +320,7 @@ describe('every fault takes effect on real processes, is proven, and heals', () 
   test('one after the other', async () => {
     const { cluster } = await start({ clientProcesses: 2 });
     for (const name of faultsOnProcesses) {
-      const { evidence, healed } = await injectUntilProven(name, cluster);
+      const { evidence, healed } = await injectOnce(name, cluster);
       expect(evidence, name).toMatchObject({ proven: true });
       expect(healed, name).toMatchObject({ proven: true });
     }
@@ -330,7 +330,7 @@ describe('every fault takes effect on real processes, is proven, and heals', () 
     const running = await start({ system: systems['raft-kv']! });
     await whileWriting(running, async () => {
       for (const name of faultsOfDisks) {
-        const { evidence, healed } = await injectUntilProven(name, running.cluster);
+        const { evidence, healed } = await injectOnce(name, running.cluster);
         expect(evidence, name).toMatchObject({ proven: true });
         expect(healed, name).toMatchObject({ proven: true });
       }
@@ -340,7 +340,7 @@ describe('every fault takes effect on real processes, is proven, and heals', () 
 
   test('data-loss, from which nodes recover', async () => {
     const running = await start({ system: systems['vr-kv']! });
-    const { evidence, healed } = await whileWriting(running, () => injectUntilProven('data-loss', running.cluster));
+    const { evidence, healed } = await whileWriting(running, () => injectOnce('data-loss', running.cluster));
     expect(evidence).toMatchObject({ proven: true });
     expect(healed).toMatchObject({ proven: true });
     expect(running.crashes()).toEqual([]);

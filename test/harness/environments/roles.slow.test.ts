@@ -11,7 +11,6 @@ import { acceptsConnections } from '../../../harness/processes/node-process.ts';
 import type { RunRecord } from '../../../harness/store/run-record.ts';
 import { defineSystem } from '../../../system-under-test/define/define-system.ts';
 import { temporaryStore } from '../../support/command-line.ts';
-import { retryInconclusive } from '../../support/retry.ts';
 import { engineFor } from './engine/need-engine.ts';
 import { counters } from './roles/counters.ts';
 
@@ -19,12 +18,8 @@ const store = temporaryStore();
 afterAll(store.remove);
 
 type Options = Pick<RunOptions, 'system'> & Partial<RunOptions>;
-const runOnce = (options: Options) =>
+const runWith = (options: Options) =>
   run({ workload: 'counter', rate: 40, timeLimit: '6s', store: store.path, ...options });
-
-/** A busy machine may prove too little, so an undecided run gets a second chance with more time. */
-const decided = (options: Options) =>
-  retryInconclusive((isRetry) => runOnce(isRetry ? { ...options, timeLimit: '15s' } : options));
 
 const stored = (directory: string, file: string) => JSON.parse(readFileSync(join(directory, file), 'utf8'));
 const targetsOf = ({ dir }: { dir: string }, name: string): unknown[] => {
@@ -34,7 +29,7 @@ const targetsOf = ({ dir }: { dir: string }, name: string): unknown[] => {
 
 describe('on local processes', () => {
   test('a correct app passes while its only database is killed and partitioned', async () => {
-    const result = await decided({ system: counters(), nemesis: 'kill:db,partition:app-db,pause:worker1' });
+    const result = await runWith({ system: counters(), nemesis: 'kill:db,partition:app-db,pause:worker1' });
     expect(result.verdict, result.why).toBe('pass');
     expect(stored(result.dir, 'run.json').nodes).toEqual(['db1', 'app1', 'app2', 'worker1']);
     for (const target of targetsOf(result, 'kill')) expect(target).toMatchObject({ nodes: ['db1'] });
@@ -44,13 +39,13 @@ describe('on local processes', () => {
   });
 
   test('lost replies reveal a retry that adds twice, and the schedule records them', async () => {
-    const result = await decided({ system: counters('retry'), nemesis: 'lost-reply:app-db:reset' });
+    const result = await runWith({ system: counters('retry'), nemesis: 'lost-reply:app-db:reset' });
     expect(result.verdict, result.why).toBe('violation');
     expect(stored(result.dir, 'schedule.json').deeds[0]).toMatchObject({ kind: 'lose-replies', outcome: 'reset' });
   });
 
   test('an app that does not recover is reported as staying down', async () => {
-    const { verdict, why } = await runOnce({
+    const { verdict, why } = await runWith({
       system: counters('give-up'),
       nemesis: 'kill:db',
       timeLimit: '4s',
@@ -67,14 +62,14 @@ describe('on local processes', () => {
     try {
       await vi.waitUntil(() => acceptsConnections({ host: '127.0.0.1', port: port! }), { timeout: 60_000 });
       const system = counters('correct', { address: async () => `127.0.0.1:${port}` });
-      await expect(runOnce({ system, nemesis: 'kill:db' })).rejects.toThrow(/no variant "db"/);
-      const result = await decided({ system, nemesis: 'link:delay:db:200ms,connection-reset:clients,kill' });
+      await expect(runWith({ system, nemesis: 'kill:db' })).rejects.toThrow(/no variant "db"/);
+      const result = await runWith({ system, nemesis: 'link:delay:db:200ms,connection-reset:clients,kill' });
       expect(result.verdict, result.why).toBe('pass');
       expect(targetsOf(result, 'link')[0]).toMatchObject({ delayMs: 200 });
       expect(db.exitCode ?? db.signalCode).toBeNull();
       db.kill();
       await once(db, 'exit');
-      await expect(runOnce({ system })).rejects.toThrow(/role 'db' to accept connections/);
+      await expect(runWith({ system })).rejects.toThrow(/role 'db' to accept connections/);
     } finally {
       db.kill();
     }
@@ -119,7 +114,7 @@ describe('on local processes', () => {
       connect: ({ node }) => node,
       operations: { 'counter-add': () => 0, 'counter-read': () => 0 },
     });
-    await runOnce({ system, timeLimit: '100ms' });
+    await runWith({ system, timeLimit: '100ms' });
     expect(events).toEqual(['start db1', 'form db1', 'form db1', 'ready', 'ready', 'start app1']);
   });
 });
@@ -146,7 +141,7 @@ describe('roles that run once', () => {
 
   test('finish before the load, and are not nodes of the cluster', async () => {
     const script = "setTimeout(() => fetch(process.argv[1] + '/seats/50', { method: 'POST' }), 500)";
-    const { verdict, why, dir } = await retryInconclusive(() => runSeeded(script));
+    const { verdict, why, dir } = await runSeeded(script);
     expect(verdict, why).toBe('pass');
     expect(stored(dir, 'run.json').nodes).toEqual(['db1', 'app1']);
     await expect(runSeeded(script, { nemesis: 'kill:seed' })).rejects.toThrow(/no variant "seed"/);
@@ -173,13 +168,13 @@ test('a node can reach its own address as soon as it listens', async () => {
     connect: () => 0,
     operations: { 'counter-add': () => 0, 'counter-read': () => 0 },
   });
-  const { dir } = await runOnce({ system, timeLimit: '3s' });
+  const { dir } = await runWith({ system, timeLimit: '3s' });
   expect(readFileSync(join(dir, 'n1.log'), 'utf8')).toContain('reached me');
 });
 
 test('roles work in containers', async (context) => {
   await engineFor(context);
-  const result = await decided({
+  const result = await runWith({
     system: counters(),
     environment: 'docker',
     nemesis: 'kill:db,partition:db,lost-reply:db',

@@ -6,10 +6,8 @@ import { delimiter, dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { exitCodes } from '../../../harness/support/exit-codes.ts';
-import { blocksOf, pages, promisedExitCode, root } from '../../docs/commands.ts';
+import { blocksOf, pages, promisedExitCode, root, validation } from '../../docs/commands.ts';
 import { temporaryStore } from '../../support/command-line.ts';
-import { retryInconclusive } from '../../support/retry.ts';
-import { selectedTests } from '../../support/share.ts';
 import { needs } from '../../system-under-test/plug-in/need-program.ts';
 import { pack, userPath } from './tarball.ts';
 
@@ -41,19 +39,32 @@ test('the tutorial, which has its own test, runs the commands of tickets', () =>
   expect(runs).toEqual(commandsOf(read('tickets', 'README.md')));
 });
 
+/**
+ * Every planted bug is executed once, and so is a correct application on PostgreSQL, on Redis and in simulation.
+ * These commands repeat one of those, and are only validated.
+ */
+const repeats = [
+  /simulate --system (orders|shop) /,
+  /run --system (outbox.yaml|payouts) .*bug=(no-idempotency-key|not-idempotent)/,
+  /--system (orders|shop|invoices.yaml|wallets.yaml|mongodb|yjs) .*# pass/,
+  /run --system payouts .*kill:redis/,
+  /race .*--nemesis kill/,
+];
+
+/** If an option is given twice, the last value counts. An election of MongoDB needs the whole time limit. */
+function shortening(line: string): string {
+  if (line.includes(' simulate ')) return '--no-shrink';
+  return line.includes(' run ') && !/mongodb|payouts/.test(line) ? '--time-limit 10s' : '';
+}
+
 describe('the commands of a README exit as they promise', { timeout: 600_000 }, () => {
-  const verdictsTest = 'has a pass and a violation';
   const project = temporaryStore();
   const env = { PATH: [dirname(process.execPath), userPath].join(delimiter) };
 
-  // biome-ignore lint/correctness/noEmptyPattern: Vitest requires a pattern for the fixtures
-  beforeAll(async ({}, suite) => {
-    const commands = selectedTests(suite).filter(({ name }) => name !== verdictsTest);
-    const used = npmExamples.filter((example) => commands.some((command) => command.suite?.name === example));
-    const needed = Object.assign({}, ...used.map(dependenciesOf));
+  beforeAll(async () => {
     pack(project.path);
     const [tarball] = globSync(join(project.path, '*.tgz'));
-    writeFileSync(join(project.path, 'package.json'), JSON.stringify({ dependencies: needed }));
+    writeFileSync(join(project.path, 'package.json'), JSON.stringify({ dependencies }));
     const install = ['install', '--ignore-scripts', '--no-audit', '--prefer-offline', tarball!];
     await execa('npm', install, { cwd: project.path, env });
   }, 600_000);
@@ -64,29 +75,28 @@ describe('the commands of a README exit as they promise', { timeout: 600_000 }, 
     const lines = commandsOf(read(example, 'README.md'));
     const run = (command: string) => execa('sh', ['-c', command], { cwd, env, all: true, reject: false });
 
-    test(verdictsTest, () => {
+    test('has a pass and a violation', () => {
       expect(new Set(lines.map(promisedExitCode))).toEqual(new Set([exitCodes.pass, exitCodes.violation]));
     });
 
     for (const line of lines)
-      test(line, { concurrent: false }, async () => {
+      test(line, async () => {
         if (!existsSync(cwd)) {
           cpSync(join(project.path, 'node_modules/faultline/examples', example), cwd, { recursive: true });
           symlinkSync('../node_modules', join(cwd, 'node_modules'));
         }
-        const promised = promisedExitCode(line);
-        const short = line.includes(' simulate ')
-          ? `${line.replace(/#.*/, '')} --no-shrink`
-          : line.replace(/--time-limit \S+/, '--time-limit 10s');
-        const result = await retryInconclusive((isRetry) => run(isRetry ? line : short), {
-          expected: promised,
-          attempts: 3,
-        });
-        expect(result.exitCode, result.all).toBe(promised);
+        const command = line.replace(/#.*/, '');
+        if (repeats.some((pattern) => pattern.test(line))) {
+          const [options, message] = validation[/faultline (\w+)/.exec(line)![1]!]!;
+          expect((await run(`${command} ${options}`)).all).toContain(message);
+          return;
+        }
+        const { exitCode, all } = await run(`${command} ${shortening(line)}`);
+        expect(exitCode, all).toBe(promisedExitCode(line));
       });
   }
 
-  describe.concurrent.for([
+  describe.for([
     ['dbos', 'pg_ctlcluster'],
     ['outbox', 'pg_ctlcluster'],
     ['shop', 'pg_ctlcluster'],
@@ -100,7 +110,6 @@ describe('the commands of a README exit as they promise', { timeout: 600_000 }, 
     followReadme(example);
   });
 
-  // Three MongoDB servers need the machine to themselves.
   describe('mongodb', () => {
     beforeEach((context) => {
       if (spawnSync('mongod', ['--version']).status === 0) return;

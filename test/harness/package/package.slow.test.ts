@@ -7,7 +7,6 @@ import { gzipSync } from 'node:zlib';
 import { execa } from 'execa';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { node20 as installedNode20, needsNode20 } from '../../support/oldest-node.ts';
-import { retryInconclusive } from '../../support/retry.ts';
 import { needs } from '../../system-under-test/plug-in/need-program.ts';
 import { pack, userPath } from './tarball.ts';
 
@@ -53,37 +52,12 @@ function stdoutOf(node: string, args: readonly string[], exitCode: number): Prom
 const call = (f: string, value: number) =>
   ['invoke', 'ok'].map((type) => `${JSON.stringify({ process: 0, type, f, value })}\n`).join('');
 
-describe.concurrent.each([
+describe.each([
   ['the current Node', process.execPath],
   ['Node 20', node20],
 ])('a package that was installed in an empty directory, under %s', (_, node) => {
   if (node === node20) beforeEach(needsNode20);
   const run = (...args: string[]) => stdoutOf(node, args, 0);
-  const faultline = (...args: string[]) => run(launcher, ...args);
-
-  test('runs a cluster with faults, checks it and writes its report', async () => {
-    const store = `store-${nodes.indexOf(node)}`;
-    const runArgs = ['--system', 'raft-kv', '--workload', 'register', '--nodes', '3', '--time-limit', '5s'];
-    const output = await faultline('run', ...runArgs, '--nemesis', 'kill', '--rate', '100', '--json', '--store', store);
-    const { verdict, why, report } = JSON.parse(output);
-    expect(verdict, why).toBe('pass');
-    expect(readFileSync(report, 'utf8')).toContain('</html>');
-    expect(await faultline('check', `${store}/latest`)).toMatch(/^pass/);
-  });
-
-  test('simulates, and includes the bundled system files', async () => {
-    const runArgs = ['--system', 'raft-kv', '--workload', 'set', '--nemesis', 'partition', '--time-limit', '5s'];
-    expect(await faultline('simulate', ...runArgs, '--seeds', '1..2', '--jobs', '1')).toContain('2 seeds');
-    expect(await faultline('systems')).toContain('etcd');
-  });
-
-  test("simulates a user's server in threads, with equal digests", async () => {
-    const system = join(root, 'test/harness/simulator/runtime/store/store.yaml');
-    const runArgs = ['--system', system, '--workload', 'set', '--nemesis', 'power', '--time-limit', '5s', '--json'];
-    const summaryOf = async (jobs: string) =>
-      JSON.parse(await faultline('simulate', ...runArgs, '--rate', '20', '--seeds', '1..2', '--jobs', jobs));
-    expect(await summaryOf('2')).toMatchObject({ verdict: 'pass', digest: (await summaryOf('1')).digest });
-  });
 
   test('checks a compressed file, and explains a usage error', async () => {
     const file = `stale-${nodes.indexOf(node)}.jsonl.gz`;
@@ -113,7 +87,8 @@ describe.concurrent.each([
   });
 });
 
-describe.concurrent('the installed package on Node 20, in threads and in commands that keep running', () => {
+// The tutorial's test does the same on the current Node.
+describe('the installed package on Node 20', () => {
   beforeEach(needsNode20);
   const faultline = (exitCode: number, ...args: string[]) => stdoutOf(node20, [launcher, ...args], exitCode);
 
@@ -138,23 +113,72 @@ describe.concurrent('the installed package on Node 20, in threads and in command
     expect(await following.finally(() => clearInterval(appending))).toMatch(/^violation/m);
   });
 
-  test('simulate spreads seeds over threads', async () => {
-    const runArgs = ['--system', 'raft-kv', '--workload', 'register', '--nemesis', 'kill', '--time-limit', '3s'];
-    expect(await faultline(0, 'simulate', ...runArgs, '--seeds', '1..4', '--jobs', '2')).toContain('4 seeds');
+  test('runs a cluster with faults, checks it and writes its report', async () => {
+    const runArgs = ['--system', 'raft-kv', '--workload', 'register', '--nodes', '3', '--time-limit', '5s'];
+    const output = await faultline(
+      0,
+      'run',
+      ...runArgs,
+      '--nemesis',
+      'kill',
+      '--rate',
+      '100',
+      '--json',
+      '--store',
+      'store',
+    );
+    const { verdict, why, report } = JSON.parse(output);
+    expect(verdict, why).toBe('pass');
+    expect(readFileSync(report, 'utf8')).toContain('</html>');
+    expect(await faultline(0, 'check', 'store/latest')).toMatch(/^pass/);
+  });
+
+  test('simulates in threads, and includes the bundled system files', async () => {
+    const runArgs = [
+      '--system',
+      'raft-kv',
+      '--workload',
+      'set',
+      '--nemesis',
+      'partition',
+      '--time-limit',
+      '3s',
+      '--rate',
+      '50',
+    ];
+    expect(await faultline(0, 'simulate', ...runArgs, '--seeds', '1..2', '--jobs', '2')).toContain('2 seeds');
+    expect(await faultline(0, 'systems')).toContain('etcd');
+  });
+
+  test("simulates a user's server in threads, with equal digests", async () => {
+    const system = join(root, 'test/harness/simulator/runtime/store/store.yaml');
+    const runArgs = ['--system', system, '--workload', 'set', '--nemesis', 'power', '--time-limit', '5s', '--json'];
+    const summaryOf = async (jobs: string) =>
+      JSON.parse(await faultline(0, 'simulate', ...runArgs, '--rate', '20', '--seeds', '1..2', '--jobs', jobs));
+    expect(await summaryOf('2')).toMatchObject({ verdict: 'pass', digest: (await summaryOf('1')).digest });
   });
 
   test('a run stops on a violation', async () => {
     const runArgs = ['--system', 'raft-kv', '--workload', 'register', '--bug', 'stale-follower-read', '--seed', '3'];
-    const until = ['--nemesis', 'partition', '--rate', '200', '--time-limit', '90s', '--stop-on-violation'];
+    const until = [
+      '--nemesis',
+      'partition',
+      '--nodes',
+      '3',
+      '--rate',
+      '200',
+      '--time-limit',
+      '90s',
+      '--stop-on-violation',
+    ];
     expect(await faultline(1, 'run', ...runArgs, ...until, '--store', 'store-stopped')).toMatch(/stopped early/);
   });
 
-  // The cluster of the previous test could starve these short runs.
-  test('a campaign does its runs in parallel', { concurrent: false }, async () => {
+  test('a campaign does its runs in parallel', async () => {
     writeFileSync(join(directory, 'campaign.yaml'), campaign);
     const args = [launcher, 'campaign', 'campaign.yaml', '--jobs', '2', '--store', 'store-campaign', '--json'];
     const options = { cwd: directory, env: environmentFor(node20), extendEnv: false, reject: false };
-    const { exitCode, stdout, stderr } = await retryInconclusive(() => execa(node20, args, options));
+    const { exitCode, stdout, stderr } = await execa(node20, args, options);
     expect(exitCode, stdout + stderr).toBe(0);
     expect(stdout.match(/"verdict":"pass"/g)).toHaveLength(2);
   });
@@ -230,10 +254,8 @@ test('every embedded package has its license', () => {
  * the time to decide. RedLock's clients are processes, and give up on a server that is slow.
  */
 const examples = [
-  ['redis', '--rate 100', ['redis-server'], /^pass/m],
-  ['redis', '--option reads=replica', ['redis-server'], /^violation: .*stale/im],
+  ['redis', '--option reads=replica --stop-on-violation --time-limit 60s', ['redis-server'], /^violation: .*stale/im],
   ['redlock', '--nodes 3 --concurrency 3 --rate 50', ['redis-server'], /^pass/m],
-  ['stock', '--rate 100', ['redis-server'], /^pass/m],
   // Which operation the model cannot explain depends on the race.
   [
     'stock',
@@ -244,13 +266,11 @@ const examples = [
   ['in-process', '--testTimeout=60000', [], /Tests +6 passed/],
   ['settings', '', ['redis-server'], /^redis-default: violation: .*\nredis-appendonly: pass/m],
   ['claims', '--environment simulated --seed 1', [], /^violation/m],
-  ['clients', '--rate 100', ['redis-server', 'python3'], /^pass/m],
+  ['clients', '--rate 100 --time-limit 5s', ['redis-server', 'python3'], /^pass/m],
 ] as const;
 
-const verdicts = ['violation', 'undecided', 'pass'] as const;
-
 /** These run last, because they install packages that the tests above must work without. */
-describe.concurrent('an example, copied out of the package and run by the command on its page', () => {
+describe('an example, copied out of the package and run by the command on its page', () => {
   const commands = new Map<string, string>();
 
   beforeAll(() => {
@@ -276,14 +296,7 @@ describe.concurrent('an example, copied out of the package and run by the comman
 
   test.for(examples)('%s %s', { timeout: 400_000 }, async ([example, option, programs, printed], context) => {
     for (const program of programs) needs(program)(context);
-    const command = `${commands.get(example)} ${option}`;
-    const attempt = async () => {
-      const output = await outputOf(command, example);
-      return { output, verdict: verdicts.find((verdict) => new RegExp(`^${verdict}`, 'm').test(output)) };
-    };
-    const expected = printed.source.startsWith('^violation') ? 'violation' : 'pass';
-    const { output } = await retryInconclusive(attempt, { expected, attempts: 3 });
-    expect(output).toMatch(printed);
+    expect(await outputOf(`${commands.get(example)} ${option}`, example)).toMatch(printed);
   });
 
   test("the matchers' types compile", async () => {

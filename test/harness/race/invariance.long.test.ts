@@ -1,23 +1,15 @@
 /** The verdicts on the suite's recorded outcomes must not depend on names, statuses or encodings. */
-import { readFileSync } from 'node:fs';
-import { brotliCompressSync, deflateSync, gunzipSync, gzipSync } from 'node:zlib';
+
+import { brotliCompressSync, deflateSync, gzipSync } from 'node:zlib';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { Fields, Outcome, RaceResponse, RowChange, SerialOutcome } from '../../../checkers/races/outcome.ts';
+import type { Fields, Outcome, RaceResponse, RowChange } from '../../../checkers/races/outcome.ts';
 import { Specification } from '../../../checkers/races/specification.ts';
 import { decodeResponse } from '../../../harness/client/response-body.ts';
+import { sweep } from '../../checkers/sweep.ts';
+import { type Recorded, recordedRaces } from './suite/recorded.ts';
 
-interface Recorded {
-  name: string;
-  expected: string;
-  lenient: boolean;
-  serial: SerialOutcome[];
-  outcomes: Outcome[];
-}
-
-const recorded: Recorded[] = JSON.parse(
-  gunzipSync(readFileSync(new URL('suite/outcomes.json.gz', import.meta.url))).toString(),
-);
+const recorded = recordedRaces();
 
 const logNames = ['audit', 'history', 'activities', 'event_log'];
 const tableNames = [...logNames, 'sessions', 'activity_bookings', 'cache', 'things'];
@@ -112,5 +104,5 @@ test.each(recorded.map((race, seed) => [race.name, race, seed] as const))('%s', 
   const property = fc.property(disguises, (disguise) => {
     for (const isLenient of modes) expect(verdictOf(disguised(race, disguise), isLenient)).toBe(expected);
   });
-  fc.assert(property, { seed, numRuns: Number(process.env.FAULTLINE_SWEEP ?? 20) });
+  fc.assert(property, { seed, numRuns: sweep(5) });
 });

@@ -6,7 +6,6 @@ import { SearchCounts, search } from '../../../harness/race/search.ts';
 import { Testbed } from '../../../harness/race/testbed.ts';
 import { clusterOf } from '../../../harness/run/plan.ts';
 import { temporaryStore } from '../../support/command-line.ts';
-import { isInShare } from '../../support/share.ts';
 import { canRun } from './suite/installed.ts';
 import { randomRaces } from './suite/random-programs.ts';
 import { all, type Group, groups, pair, systemOf } from './suite/suite.ts';
@@ -29,14 +28,11 @@ const redis = [
   all('deposit', 'book'),
   all('set?batch=pipeline&to=1', 'set?batch=pipeline&to=2'),
 ];
-const services = [
+/** MySQL gets random programs only. */
+const cases = [
   { ...groups['postgres-isolation']!, races: sql },
-  { ...groups['mysql-isolation']!, races: sql },
   { ...groups.redis!, races: redis },
 ];
-const cases = services.flatMap((group) =>
-  [1, 2].map((half) => ({ ...group, half, races: group.races.filter((_, at) => at % 2 === half % 2) })),
-);
 
 const withoutIds = (value: unknown) => JSON.stringify(value).replaceAll(/\d{5,}/g, 'ID');
 
@@ -92,19 +88,16 @@ async function compareSearches(group: Group, given: readonly object[], maxPreemp
   return totals.reduced / totals.all;
 }
 
-test.for(cases)(
-  'on $service, the reduced search finds the outcomes of all orders (half $half)',
-  async (group, context) => {
-    context.skip(!isInShare(cases.indexOf(group), cases.length) || !canRun(group));
-    expect(await compareSearches({ ...group, count: 2 }, group.races, 100)).toBeLessThan(1);
-  },
-);
+test.for(cases)('on $service, the reduced search finds the outcomes of all orders', async (group, context) => {
+  context.skip(!canRun(group));
+  expect(await compareSearches({ ...group, count: 2 }, group.races, 100)).toBeLessThan(1);
+});
 
-const sweep = Number(process.env.FAULTLINE_SWEEP ?? 10);
+const sweep = Number(process.env.FAULTLINE_SWEEP ?? 5);
 
 test.for(['postgres', 'mysql'] as const)(
   'so it does for random programs on %s',
-  { timeout: sweep * 24_000 },
+  { timeout: sweep * 48_000 },
   async (service, context) => {
     const group = { service, program: 'programs.mjs', count: 1, cases: {} } as const;
     context.skip(!canRun(group));

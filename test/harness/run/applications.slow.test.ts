@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { faultline } from '../../support/command-line.ts';
 import { writeProject } from '../../support/project.ts';
-import { retryInconclusive } from '../../support/retry.ts';
 
 const server = `import http from 'node:http';
 const seats = [];
@@ -54,7 +53,7 @@ test.each([
   ['stuck', 1, 'paid'],
   ['breaks', 2, 'the pool is closed'],
 ])('bug %s gives exit code %i, also when the stored run is checked', async (bug, expected, reason) => {
-  const { code, why, history } = await retryInconclusive(() => run(bug), { expected });
+  const { code, why, history } = await run(bug);
   expect({ code, why }).toEqual({ code: expected, why: expect.stringContaining(reason) });
   expect((await faultline('check', history)).code).toBe(expected);
   expect(readFileSync(history, 'utf8')).not.toContain('issued-credential');

@@ -4,7 +4,6 @@ import { afterAll, describe, expect, test, vi } from 'vitest';
 import { readLive } from '../../../harness/processes/live-registry.ts';
 import type { RunSummary } from '../../../harness/store/run-summary.ts';
 import { faultline, isAlive, start, temporaryStore } from '../../support/command-line.ts';
-import { retryInconclusive } from '../../support/retry.ts';
 
 /** End-to-end tests through the CLI, with real servers and real faults. */
 const store = temporaryStore();
@@ -15,14 +14,15 @@ afterAll(() => {
   store.remove();
 });
 
-const run = (...args: string[]) => ['run', '--system', 'raft-kv', '--store', store.path, '--rate', '200', ...args];
+const common = ['--system', 'raft-kv', '--nodes', '3', '--rate', '200', '--store', store.path];
+const run = (...args: string[]) => ['run', ...common, ...args];
 const summaryOf = (stdout: string) => JSON.parse(stdout) as RunSummary;
 const live = () => readLive(join(store.path, '.live')).flatMap((file) => (file.kind === 'run' ? [file.run] : []));
 
 describe('a run', () => {
   test('passes on the correct build, is stored, and can be checked again from its file', async () => {
     const args = run('--workload', 'set', '--nemesis', 'kill', '--time-limit', '6s', '--seed', '11', '--json');
-    const { code, stdout, stderr } = await retryInconclusive(() => faultline(...args));
+    const { code, stdout, stderr } = await faultline(...args);
     expect(stderr).toBe('');
     const summary = summaryOf(stdout);
     expect(summary).toMatchObject({ verdict: 'pass', system: 'raft-kv', workload: 'set', nemesis: 'kill', seed: 11 });
@@ -49,7 +49,8 @@ describe('a run', () => {
       '--bug',
       'stale-follower-read',
       '--time-limit',
-      '8s',
+      '60s',
+      '--stop-on-violation',
       '--seed',
       '3',
       '--json',
@@ -74,7 +75,7 @@ describe('a harness that stops early', () => {
     await new Promise((resolve) => setTimeout(resolve, 2500)); // wait for the first pause: stopped processes must exit too
     const [before] = live();
     const pids = [...before!.processes.map(({ pid }) => pid), before!.keeper.pid];
-    expect(pids.filter(isAlive).length).toBeGreaterThanOrEqual(6);
+    expect(pids.filter(isAlive).length).toBeGreaterThanOrEqual(4);
     child.kill('SIGKILL');
     const { stderr } = await ended;
     for (let waited = 0; pids.some(isAlive) && waited < 5000; waited += 50)

@@ -5,7 +5,6 @@ import { files } from '../../../harness/store/names.ts';
 import { parseRunRecord, parseVerdictRecord } from '../../../harness/store/run-record.ts';
 import type { RunSummary } from '../../../harness/store/run-summary.ts';
 import { faultline, temporaryStore } from '../../support/command-line.ts';
-import { retryInconclusive } from '../../support/retry.ts';
 
 /** End-to-end tests through the CLI, with real servers and real faults. */
 const store = temporaryStore();
@@ -14,7 +13,7 @@ afterAll(() => store.remove());
 const run = (...args: string[]) =>
   faultline(
     ...['run', '--system', 'raft-kv', '--store', store.path, '--rate', '200', '--nemesis', 'partition'],
-    ...['--seed', '3', '--stop-on-violation', ...args],
+    ...['--nodes', '3', '--seed', '3', '--stop-on-violation', ...args],
   );
 
 test('a run stops early at a violation and is checked and reported as usual', async () => {
@@ -40,7 +39,7 @@ test('a run stops early at a violation and is checked and reported as usual', as
 });
 
 test('a run without a violation runs to completion', async () => {
-  const { code, stdout } = await retryInconclusive(() => run('--workload', 'register', '--time-limit', '6s', '--json'));
+  const { code, stdout } = await run('--workload', 'register', '--time-limit', '6s', '--json');
   expect({ code, verdict: (JSON.parse(stdout) as RunSummary).verdict }).toEqual({ code: 0, verdict: 'pass' });
 });
 

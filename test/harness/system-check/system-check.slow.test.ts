@@ -9,7 +9,6 @@ import { untilReady } from '../../../harness/run/readiness.ts';
 import type { Time } from '../../../harness/support/time.ts';
 import { checkRunningCluster, type Finding } from '../../../harness/system-check/check-system.ts';
 import { faultline } from '../../support/command-line.ts';
-import { retryInconclusive } from '../../support/retry.ts';
 import { has, needs } from '../../system-under-test/plug-in/need-program.ts';
 
 const whole = readFileSync(join(import.meta.dirname, '../../../system-under-test/plug-in/etcd.yaml'), 'utf8');
@@ -122,12 +121,7 @@ describe('errors planted in copies of etcd.yaml are reported with their line', (
     ],
   ])('%s', async (_, right, wrong, message, offset) => {
     const line = seed(right, wrong) + offset;
-    // Some errors show only if the leader stays in office, or if clients overlap.
-    const attempt = async () => {
-      const found = await mistakesFound(message);
-      return { found, verdict: found.some((one) => message.test(one)) ? ('violation' as const) : ('pass' as const) };
-    };
-    const { found } = await retryInconclusive(attempt, { expected: 'violation', attempts: 4 });
+    const found = await mistakesFound(message);
     const reported = found.find((mistake) => message.test(mistake));
     expect(reported, found.join('\n')).toBeDefined();
     expect(reported).toMatch(new RegExp(`^${path}:${line}:\\d+: `));

@@ -31,7 +31,7 @@ function wrapped(name: string, wrapper: readonly string[], nemesis = 'all'): str
 const after = (script: string): string[] => ['sh', '-c', `${script}; exec "$@"`, 'sh'];
 const refusal = after(`${isUntraced} || { echo already traced; exit 3; }`);
 
-describe.runIf(platformObstacle() === undefined).concurrent('an optional tracer', () => {
+describe.runIf(platformObstacle() === undefined)('an optional tracer', () => {
   test.for(['local', 'docker'])('is dropped for a node that exits under it: %s', async (environment, context) => {
     if (environment === 'docker') await engineFor(context);
     const { stdout } = await faultline('run', ...wrapped(environment, refusal), '--environment', environment, '--json');

@@ -5,23 +5,20 @@ import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { defaultCampaign, expandCampaign } from '../../../harness/campaign/campaign-file.ts';
 import { runInChildProcess } from '../../../harness/campaign/work/child-run.ts';
 import type { RunSummary } from '../../../harness/store/run-summary.ts';
-import { faultline } from '../../support/command-line.ts';
-import { retryInconclusive } from '../../support/retry.ts';
+import { summaryOfRun } from '../../support/command-line.ts';
 import { canTrace, scratchDirectory } from './traced.ts';
 
 const system = join(import.meta.dirname, 'servers/system.yaml');
 const missing = ['go', 'javac', 'python3'].filter((tool) => spawnSync('sh', ['-c', `command -v ${tool}`]).status !== 0);
 if (missing.length > 0) console.warn(`the tests of traced servers need ${missing.join(', ')}`);
 
-async function run(nemesis: string, timeLimit: string, ...options: string[]): Promise<RunSummary> {
-  const { stdout, stderr } = await faultline(
-    ...`run --json --workload set --rate 50 --seed 1 --nemesis ${nemesis} --time-limit ${timeLimit}`.split(' '),
+function run(nemesis: string, timeLimit: string, ...options: string[]): Promise<RunSummary> {
+  return summaryOfRun(
+    ...`--workload set --rate 50 --seed 1 --nemesis ${nemesis} --time-limit ${timeLimit}`.split(' '),
     `--system=${system}`,
     `--store=${scratchDirectory()}`,
     ...options.flatMap((option) => ['--option', option]),
   );
-  if (stdout === '') throw new Error(stderr);
-  return JSON.parse(stdout) as RunSummary;
 }
 
 describe.skipIf(!canTrace || (missing.length > 0 && !process.env.CI))(
@@ -38,10 +35,7 @@ describe.skipIf(!canTrace || (missing.length > 0 && !process.env.CI))(
       ['go', 'ack-before-sync', 'power=200ms+500ms'],
       ['java', 'ignored-sync-error', 'disk:error'],
     ])('in %s with the bug %s loses writes under %s', async (language, bug, nemesis) => {
-      const summary = await retryInconclusive(
-        (isRetry) => run(nemesis, isRetry ? '15s' : '3s', `language=${language}`, `bug=${bug}`),
-        { expected: 'violation' },
-      );
+      const summary = await run(nemesis, '6s', `language=${language}`, `bug=${bug}`);
       expect(summary.verdict, summary.why).toBe('violation');
       expect(summary.why).toMatch(/was acknowledged.* misses/);
     });
@@ -51,7 +45,7 @@ describe.skipIf(!canTrace || (missing.length > 0 && !process.env.CI))(
       ['clock,power,disk:error,pause', '10s'],
       ['disk:full', '4s'],
     ])('without a bug passes under %s', async (nemesis, timeLimit) => {
-      const summary = await retryInconclusive((isRetry) => run(nemesis, isRetry ? '30s' : timeLimit, 'language=go'));
+      const summary = await run(nemesis, timeLimit, 'language=go');
       expect(summary.verdict, summary.why).toBe('pass');
       expect(JSON.stringify(summary)).toMatch(/n1 terminated with exit code \d+ during a disk fault/);
     });

@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { afterAll, expect, test, vi } from 'vitest';
 import { canTrace } from '../../harness/tracer/traced.ts';
 import { summaryOfRun, temporaryStore } from '../../support/command-line.ts';
-import { retryInconclusive } from '../../support/retry.ts';
 
 vi.setConfig({ testTimeout: 400_000 });
 
@@ -15,10 +14,7 @@ const canRun = canTrace && spawnSync('sh', ['-c', 'command -v consul']).status =
 if (!canRun) console.warn('skipped: Consul needs Linux on x86-64, and consul on the PATH (conda-forge package consul)');
 
 async function expectPass(settings: string) {
-  // On a busy machine, Consul sometimes serves no final read in time, so it gets more attempts than other systems.
-  const summary = await retryInconclusive(() =>
-    summaryOfRun('--system', 'consul', '--store', store.path, ...settings.split(' ')),
-  );
+  const summary = await summaryOfRun('--system', 'consul', '--store', store.path, ...settings.split(' '));
   expect(summary.verdict, summary.why).toBe('pass');
   return summary;
 }

@@ -1,5 +1,5 @@
 import { afterAll, afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { faultline, temporaryStore } from '../../support/command-line.ts';
+import { summaryOfRun, temporaryStore } from '../../support/command-line.ts';
 import { filesWithSecrets } from './leaked-secrets.ts';
 import { needs } from './need-program.ts';
 
@@ -7,11 +7,8 @@ const store = temporaryStore();
 afterAll(() => store.remove());
 afterEach(() => expect(filesWithSecrets(store.path)).toEqual([]));
 
-async function run(system: string, workload: string, ...more: readonly string[]) {
-  const asked = ['--system', system, '--workload', workload, '--rate', '100', '--store', store.path];
-  const { stdout, stderr } = await faultline('run', '--json', ...asked, ...more);
-  return stdout === '' ? { verdict: 'none', why: stderr } : JSON.parse(stdout);
-}
+const run = (system: string, workload: string, ...more: readonly string[]) =>
+  summaryOfRun('--system', system, '--workload', workload, '--rate', '100', '--store', store.path, ...more);
 
 describe('Redis with Sentinel', () => {
   beforeEach((context) => {

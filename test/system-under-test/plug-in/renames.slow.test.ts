@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { afterAll, beforeEach, expect, test } from 'vitest';
 import { engineFor } from '../../harness/environments/engine/need-engine.ts';
-import { faultline, temporaryStore } from '../../support/command-line.ts';
+import { summaryOfRun, temporaryStore } from '../../support/command-line.ts';
 
 const store = temporaryStore();
 afterAll(() => store.remove());
@@ -11,11 +11,10 @@ test.each([
   ['yes', 'pass', '--time-limit=10s'],
   ['no', 'violation', '--stop-on-violation'],
 ])('directory synced after a rename: %s; after power losses: %s', async (syncs, expected, until) => {
-  const { stdout, stderr } = await faultline(
-    ...(['run', '--json', '--system', join(import.meta.dirname, 'renames/renames.yaml'), '--nodes', '1'] as const),
+  const { verdict, why } = await summaryOfRun(
+    ...(['--system', join(import.meta.dirname, 'renames/renames.yaml'), '--nodes', '1'] as const),
     ...(['--workload', 'register', '--nemesis', 'power', '--environment', 'docker', '--rate', '50'] as const),
     ...([until, '--seed', '1', '--option', `syncs-folder=${syncs}`, '--store', store.path] as const),
   );
-  const { verdict, why } = stdout === '' ? { verdict: 'none', why: stderr } : JSON.parse(stdout);
   expect(verdict, why).toBe(expected);
 });

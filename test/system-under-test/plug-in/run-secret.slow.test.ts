@@ -32,8 +32,10 @@ test('clients in their own processes get the secret of the run', async () => {
     'lock',
     '--nodes',
     '1',
+    '--concurrency',
+    '2',
     '--time-limit',
-    '3s',
+    '1s',
     '--store',
     store,
   );

@@ -12,7 +12,7 @@ const baseArgs = ['--system', system, '--workload', 'register', '--nodes', '1', 
 const upgrade = (versions: string, ...more: readonly string[]) =>
   summaryOfRun(...baseArgs, '--nemesis', 'upgrade', '--time-limit', '6s', '--option', `version=${versions}`, ...more);
 
-describe.concurrent('an upgrade', () => {
+describe('an upgrade', () => {
   test.for(['local', 'docker'])('stops a node gracefully and starts the other version: %s', async (where, context) => {
     if (where === 'docker') await engineFor(context);
     const { verdict, why, dir } = await upgrade('1..2', '--environment', where);

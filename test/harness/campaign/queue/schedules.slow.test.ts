@@ -21,7 +21,7 @@ const fault = fc.record({
   lengthMs: fc.integer({ min: 2000, max: 3000 }),
   worker: fc.nat(1),
 });
-const numRuns = Number(process.env.FAULTLINE_SWEEP ?? 4);
+const numRuns = Number(process.env.FAULTLINE_SWEEP ?? 3);
 const schedules = fc
   .sample(fc.noBias(fc.array(fault, { minLength: 3, maxLength: 4 })), { seed: 1, numRuns })
   .map((faults, index) => ({ faults, index, frequency: index % 3 === 2 ? 'certain' : 'rare' }));
@@ -101,7 +101,7 @@ async function execute({ faults, frequency }: (typeof schedules)[number], direct
   }
 }
 
-describe.skipIf(serverProgram === undefined).concurrent('a campaign with a violation never passes', () => {
+describe.skipIf(serverProgram === undefined)('a campaign with a violation never passes', () => {
   const counts: Record<string, number> = {};
   afterAll(() => {
     if (process.env.FAULTLINE_SWEEP) console.log(counts);

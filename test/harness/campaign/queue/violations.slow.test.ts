@@ -103,7 +103,7 @@ async function startFleet() {
 const hasHistory = (run: string | undefined): boolean => existsSync(join(run!, 'history.jsonl'));
 const violation = { result: { summary: { verdict: 'violation' } } };
 
-describe.skipIf(serverProgram === undefined).concurrent('a violation', () => {
+describe.skipIf(serverProgram === undefined)('a violation', () => {
   test('replaces the pass of the last run, and the worker deletes its copy only then', async () => {
     await using fleet = await startFleet();
     await fleet.worker();
@@ -208,7 +208,7 @@ describe.skipIf(serverProgram === undefined).concurrent('a violation', () => {
   });
 });
 
-describe.skipIf(serverProgram === undefined).concurrent('a server', () => {
+describe.skipIf(serverProgram === undefined)('a server', () => {
   test('that stays full fails the command, and every command of a pipeline reports its refusal', async () => {
     await using fleet = await startFleet();
     await fleet.redis.config('SET', 'maxmemory', 1);

@@ -4,7 +4,6 @@ import type { Trial } from '../../../../harness/campaign/scorecard/score.ts';
 import { reportOf } from '../../../../harness/campaign/simulate/one-run.ts';
 import { durationMs } from '../../../../harness/support/units.ts';
 import { systems } from '../../../../system-under-test/catalogue.ts';
-import { isInShare } from '../../../support/share.ts';
 
 /** A bug that needs more seeds than this needs a scenario. */
 const maxSeeds = 20;
@@ -29,19 +28,19 @@ const knownFailingSeeds: Readonly<Record<string, number>> = {
 const shortTimeLimit = '5s';
 
 /**
- * Runs the correct build with the seed that exposed the bug, once per workload. `faultline scorecard` runs it with all
+ * Runs the correct build with the seed and time limit that exposed the bug, once per workload. `faultline scorecard` runs it with all
  * seeds, which takes longer.
  */
 function inThisThread(): TrialRunner {
   const met = new Set<string>();
-  let last = 1;
+  let last = { seed: 1, timeLimit: shortTimeLimit };
   return async (request, { caught }) => {
     const [bug] = request.bugs;
     if (bug === undefined) {
       const promise = `${request.system} ${request.workload}`;
       if (met.has(promise)) return [];
       met.add(promise);
-      return [await reportOf({ ...request, seed: last })];
+      return [await reportOf({ ...request, ...last })];
     }
     const first = knownFailingSeeds[bug] ?? 1;
     const others = Array.from({ length: maxSeeds }, (_, index) => index + 1).filter((seed) => seed !== first);
@@ -49,7 +48,7 @@ function inThisThread(): TrialRunner {
     const isLong = durationMs(request.timeLimit, 'timeLimit') > durationMs(shortTimeLimit, 'briefly');
     const trials: Trial[] = [];
     for (const attempt of isLong ? [{ ...whole[0]!, timeLimit: shortTimeLimit }, ...whole] : whole) {
-      last = attempt.seed;
+      last = { seed: attempt.seed, timeLimit: attempt.timeLimit };
       trials.push(await reportOf(attempt));
       if (caught(trials.at(-1)!)) break;
     }
@@ -76,11 +75,10 @@ export function everyBugIsCaught(group: keyof typeof groups | 'other systems'): 
     const rare = 'learn-by-value';
     const planted = Object.values(systems)
       .filter(({ name }) => isOurs(name))
-      .flatMap(({ name: system, bugs }) => bugs.map((bug, at) => ({ system, bug, at })))
+      .flatMap(({ name: system, bugs }) => bugs.map((bug) => ({ system, bug })))
       .filter(({ bug }) => bug.name !== rare);
     const runTrials = inThisThread();
-    test.for(planted)('$system: $bug.name', async ({ system, bug, at }, { skip }) => {
-      skip(group !== 'Raft' && !isInShare(at, 2));
+    test.for(planted)('$system: $bug.name', async ({ system, bug }) => {
       const score = await measureBug(bug, { system, environment: 'simulated', maxSeeds, enough: 1, runTrials });
       expect(score.caught, `in ${score.seeds} seeds; ${score.whiteBoxOnly} showed it white-box only`).toBe(1);
       expect(score.falseAlarms, 'alarms on the correct build').toBe(0);

@@ -104,7 +104,7 @@ const dialects = {
   },
 } as const;
 
-describe.concurrent('a service', () => {
+describe('a service', () => {
   test.for(['postgres', 'mysql'] as const)('%s serves, survives a kill and is only read', async (service, context) => {
     const { program, execute, setting, privileged, values, hiddenWrite, databases } = dialects[service];
     needs(program)(context);

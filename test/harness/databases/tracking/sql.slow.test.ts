@@ -2,6 +2,7 @@ import { afterAll, describe, expect, type TestContext, test, vi } from 'vitest';
 import type { ProxiedConnection } from '../../../../harness/databases/statements/exchange.ts';
 import { EnvironmentError } from '../../../../harness/support/errors.ts';
 import { intBetween, pick, stream } from '../../../../nemesis/random.ts';
+import { sweep } from '../../../checkers/sweep.ts';
 import { realMysqlPath } from '../../../support/real-mysql.ts';
 import { needs } from '../../../system-under-test/plug-in/need-program.ts';
 import { schemas } from './schemas.ts';
@@ -9,7 +10,7 @@ import { connectSql, type Defer, startServer } from './start-server.ts';
 
 type Dump = readonly { readonly label: string; readonly exact: string }[];
 
-const rounds = process.env.FAULTLINE_ALL ? 300 : 30;
+const rounds = sweep(30);
 const slowly = { timeout: 30_000 };
 const insert = 'insert into TABLE (a, b) values (#, #)';
 const templates = [

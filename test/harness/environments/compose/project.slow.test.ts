@@ -13,7 +13,6 @@ import { baseImage } from '../../../../harness/environments/engine/base-image.ts
 import { plan } from '../../../../harness/run/plan.ts';
 import { root } from '../../../../harness/support/installation.ts';
 import { choose, parseNemesis } from '../../../../nemesis/nemeses.ts';
-import { eachInShare } from '../../../support/share.ts';
 import { engineFor } from '../engine/need-engine.ts';
 
 const image = `faultline-test-no-shell-${randomBytes(4).toString('hex')}`;
@@ -114,10 +113,11 @@ function request(running: RunningCluster, name: string, what: string): Promise<u
 }
 
 const composes = standalone.length > 0 ? standalone : [''];
-/** `.ci/run` tests only the last, which is the newest there. */
-const withEachCompose = eachInShare(composes.toReversed(), composes.length);
+const withEachCompose = test.each(composes);
+/** `.ci/prepare` appends the newest to the PATH. */
+const withLastCompose = test.each(composes.slice(-1));
 
-describe('with each Compose', () => {
+describe('Compose', () => {
   withEachCompose('starts a project, controls its nodes, and removes only what it created: %s', async (directory) => {
     if (directory !== '') vi.stubEnv('PATH', `${directory}${delimiter}${path}`);
     await engine.createVolume({ Name: own });
@@ -161,7 +161,7 @@ describe('with each Compose', () => {
     expect(stateFiles()).toEqual([]);
   });
 
-  withEachCompose(
+  withLastCompose(
     'waits for retries and undeclared one-shot services, and disrupts a link that was idle: %s',
     async (directory) => {
       if (directory !== '') vi.stubEnv('PATH', `${directory}${delimiter}${path}`);
@@ -198,7 +198,7 @@ describe('with each Compose', () => {
     },
   );
 
-  withEachCompose(
+  withLastCompose(
     'tests the named files and current sources, and leaves the images of the user as they were: %s',
     async (directory) => {
       if (directory !== '') vi.stubEnv('PATH', `${directory}${delimiter}${path}`);

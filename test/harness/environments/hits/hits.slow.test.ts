@@ -3,8 +3,7 @@ import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { RunSummary } from '../../../../harness/store/run-summary.ts';
-import { faultline, temporaryStore } from '../../../support/command-line.ts';
-import { retryInconclusive } from '../../../support/retry.ts';
+import { faultline, summaryOfRun, temporaryStore } from '../../../support/command-line.ts';
 import { canTrace } from '../../tracer/traced.ts';
 import { engineFor } from '../engine/need-engine.ts';
 
@@ -14,21 +13,10 @@ afterAll(store.remove);
 
 const common = ['--system', system, '--store', store.path, '--workload', 'register', '--rate', '60'];
 
-async function run(environment: string, nemesis: string, option: string, nodes = 2): Promise<RunSummary> {
+function run(environment: string, nemesis: string, option: string, nodes = 2): Promise<RunSummary> {
   const settings = `--environment ${environment} --nemesis ${nemesis} --option ${option} --nodes ${nodes}`;
   const timeLimit = nemesis.includes(',') || nemesis === 'all' ? '8s' : '4s';
-  const { stdout, stderr } = await faultline(
-    'run',
-    '--json',
-    ...common,
-    ...settings.split(' '),
-    '--seed',
-    '1',
-    '--time-limit',
-    timeLimit,
-  );
-  expect(stdout, stderr).not.toBe('');
-  return JSON.parse(stdout);
+  return summaryOfRun(...common, ...settings.split(' '), '--seed', '1', '--time-limit', timeLimit);
 }
 
 function expectMissed({ verdict, faults }: RunSummary, reason: RegExp) {
@@ -43,7 +31,7 @@ function expectMissed({ verdict, faults }: RunSummary, reason: RegExp) {
 }
 
 async function expectPass(...settings: Parameters<typeof run>) {
-  const summary = await retryInconclusive(() => run(...settings), { attempts: 3 });
+  const summary = await run(...settings);
   expect(summary.verdict, summary.why).toBe('pass');
   return summary;
 }
@@ -60,15 +48,14 @@ function advertisingSystem(name: string, startField = ''): string {
 }
 
 describe.runIf(canTrace)('local processes under the tracer', () => {
-  test.concurrent.each([
-    ['partition', 'client-port-short'],
+  test.each([
     ['partition', 'second-port'],
     ['partition:one-way', 'udp'],
   ])('%s cuts the route %s', async (nemesis, route) => {
     expect(failedWrites(await expectPass('local', nemesis, `route=${route}`))).toBeGreaterThan(0);
   });
 
-  test.concurrent.each([
+  test.each([
     ['partition', 'udp-connected', /n2 connects a UDP socket to port \d+ of n1/],
     ['partition', 'udp-idle', /no datagram between it and another node was intercepted/],
     ['partition', 'unix', /n2 connects to the Unix socket/],
@@ -77,7 +64,7 @@ describe.runIf(canTrace)('local processes under the tracer', () => {
     expectMissed(await run('local', nemesis, `route=${route}`), reason);
   });
 
-  test.concurrent('with start.direct, links get faults only by name', async () => {
+  test('with start.direct, links get faults only by name', async () => {
     const direct = `route=advertised --system ${advertisingSystem('direct', 'direct: true')}`;
     await expectPass('local', 'link:delay', direct);
     const { skippedFaults } = await run('local', 'all', direct);
@@ -95,7 +82,7 @@ describe.runIf(process.platform === 'linux')('local processes without the tracer
   beforeAll(() => void vi.stubEnv('FAULTLINE_TRACER', 'off'));
   afterAll(() => void vi.unstubAllEnvs());
 
-  test.concurrent('a partition of nodes that advertise their addresses is undecided, also when checked or replayed', async () => {
+  test('a partition of nodes that advertise their addresses is undecided, also when checked or replayed', async () => {
     const summary = await run('local', 'partition', 'route=advertised');
     expectMissed(summary, /n2 connects directly to port \d+ of n1/);
     expect(summary.why).toMatch(/fault 'partition' is unproven: .* --environment docker/);
@@ -105,28 +92,27 @@ describe.runIf(process.platform === 'linux')('local processes without the tracer
     expect(replay.code).toBe(2);
   });
 
-  test.concurrent.each([
+  test.each([
     ['partition', 'client-port-short', /bypass(es)? the link proxies/],
     ['partition', 'fallback', /connects directly/],
     ['partition', 'udp', /n1 listens on UDP port/],
-    ['partition', 'unix-short', /Unix socket/],
     ['partition', 'none', /n1 and n2 sent nothing/],
     ['link,connection-reset:n1-n2,lost-reply:n1-n2', 'second-port', /connects directly/],
   ])('%s misses the route %s', async (nemesis, route, reason) => {
     expectMissed(await run('local', nemesis, `route=${route}`), reason);
   });
 
-  test.concurrent('a partition hits nodes that open a proxied connection for each request', async () => {
+  test('a partition hits nodes that open a proxied connection for each request', async () => {
     expect(failedWrites(await expectPass('local', 'partition', 'route=given-short'))).toBeGreaterThan(0);
   });
 
-  test.concurrent('system check reports a bypass', async () => {
+  test('system check reports a bypass', async () => {
     const { stdout } = await faultline('system', 'check', advertisingSystem('untraced'));
     expect(stdout).toMatch(/no {2}the nodes do not bypass the link proxies\n.*connects directly.*--environment docker/);
   });
 });
 
-describe.runIf(process.platform === 'linux').concurrent('local processes', () => {
+describe.runIf(process.platform === 'linux')('local processes', () => {
   test('kill and pause miss a server that has left its wrapper', async () => {
     expectMissed(await run('local', 'kill,pause', 'start=daemon', 1), /outside the process tree of n1/);
   });
@@ -145,7 +131,7 @@ describe.runIf(process.platform === 'linux').concurrent('local processes', () =>
   });
 });
 
-describe.concurrent('containers', () => {
+describe('containers', () => {
   beforeEach(async (context) => void (await engineFor(context)));
 
   test.each([

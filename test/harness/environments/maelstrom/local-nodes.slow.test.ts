@@ -12,7 +12,7 @@ const run = (mistake: string, folder: string, ...more: string[]) => [
   ...['--workload', 'echo', '--rate', '50', '--store', join(store.path, folder), ...more],
 ];
 
-describe.concurrent('Maelstrom nodes as processes', () => {
+describe('Maelstrom nodes as processes', () => {
   it('are partitioned, killed and paused, and serve again', async () => {
     const faults = ['--nemesis', 'partition,kill,pause', '--nodes', '2', '--time-limit', '5s'];
     const summary = await summaryOfRun(...run('none', 'faults', ...faults).slice(1));

@@ -5,7 +5,6 @@ import { race } from '../../../../harness/api/index.ts';
 import { shellCommand } from '../../../../harness/support/format.ts';
 import { identify } from '../../../../harness/support/process-table.ts';
 import { faultline, temporaryStore } from '../../../support/command-line.ts';
-import { eachInShare } from '../../../support/share.ts';
 import { canRun } from '../suite/installed.ts';
 import { all, evidence, groups, post, sequentially, systemOf } from '../suite/suite.ts';
 
@@ -176,5 +175,5 @@ describe.runIf(canRun(groups.traps!))('races from a recording', () => {
       });
   });
 
-  eachInShare(Object.entries(cases), 4)('%s', ([, run]) => run());
+  test.each(Object.entries(cases))('%s', (_, run) => run());
 });

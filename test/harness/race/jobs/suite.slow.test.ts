@@ -4,7 +4,6 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { type RaceResult, race } from '../../../../harness/api/index.ts';
 import { shellCommand } from '../../../../harness/support/format.ts';
 import { temporaryStore } from '../../../support/command-line.ts';
-import { selectedTests } from '../../../support/share.ts';
 import { canRun } from '../suite/installed.ts';
 import { evidence } from '../suite/suite.ts';
 import { groups, systemOf } from './suite.ts';
@@ -30,11 +29,9 @@ for (const [title, group] of Object.entries(groups))
   describe.runIf(isInstalled(group.queue))(`jobs, ${title}:`, () => {
     let result: RaceResult;
 
-    // biome-ignore lint/correctness/noEmptyPattern: Vitest requires a pattern for the fixtures
-    beforeAll(async ({}, suite) => {
-      const races = selectedTests(suite).map(({ name }) => name);
+    beforeAll(async () => {
       const { nemesis = [] } = group;
-      result = await race({ system: systemOf(group), races, nemesis, preemptions: 1, store: store.path });
+      result = await race({ system: systemOf(group), nemesis, preemptions: 1, store: store.path });
     }, 600_000);
 
     for (const [name, [expected]] of Object.entries(group.cases))

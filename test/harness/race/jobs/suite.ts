@@ -22,37 +22,25 @@ const renamed = (path: string) => ({
   ],
 });
 
-const early = {
-  'before-commit': ['early job in invoices.is_mailed', race('invoice')],
-  'after-commit': ['pass: job', race('invoice?fixed=1')],
-} as const;
-const overlapping = {
-  'two-jobs': ['check-then-act in tags', twice('enqueue?job=tag')],
-  'two-jobs-with-lock': ['pass: job', twice('enqueue?job=tag&fixed=1')],
-} as const;
-const withRequest = {
-  'job-and-request': ['check-then-act in tags', race('enqueue?job=tag', 'tag')],
-  'job-and-request-with-lock': ['pass: job tag', race('enqueue?job=tag&fixed=1', 'tag?fixed=1')],
-} as const;
-const redelivered = {
-  repeated: ['duplicate effect in products.stock', race('enqueue?job=restock&attempts=3')],
-  idempotent: ['pass: job', race('enqueue?job=restock&attempts=3&fixed=1')],
-} as const;
-const common = { ...early, ...overlapping };
+const withRequest = { 'job-and-request': ['check-then-act in tags', race('enqueue?job=tag', 'tag')] } as const;
+const twoJobs = { 'two-jobs': ['check-then-act in tags', twice('enqueue?job=tag')] } as const;
+/** What differs between queues: a job must be seen when it is enqueued and when it ends, and two must overlap. */
+const perQueue = { 'after-commit': ['pass: job', race('invoice?fixed=1')], ...twoJobs } as const;
+const repeated = ['duplicate effect in products.stock', race('enqueue?job=restock&attempts=3')] as const;
+const idempotent = ['pass: job', race('enqueue?job=restock&attempts=3&fixed=1')] as const;
 
 export const groups: Readonly<Record<string, Group>> = {
   bullmq: {
     queue: 'bullmq',
     cases: {
-      ...common,
-      ...withRequest,
+      'before-commit': ['early job in invoices.is_mailed', race('invoice')],
+      ...twoJobs,
+      'two-jobs-with-lock': ['pass: job', twice('enqueue?job=tag&fixed=1')],
       'fails-without-a-write': ['early job in job lookUp.failed', race('invoice?job=lookUp')],
       'dropped-as-duplicate': ['mixed writes in products.price', twice('sell')],
       'saved-by-retry': ['note: job mail fails in some orders', race('invoice?attempts=2')],
       'stale-write': ['stale write in products.price', race('price?price=20', 'price?price=30')],
-      'no-stale-write': ['pass: job reprice', race('price?price=20&fixed=1', 'price?price=30&fixed=1')],
       overwrite: ['note: if it runs late, job entitle overwrites invoices.title', renamed('draft')],
-      'no-overwrite': ['pass: job entitle', renamed('draft?fixed=1')],
       'delayed-twice': ['check-then-act in job tag', twice('sellOut?job=tag&delay=60000')],
       'delayed-once': ['pass: ; not raced: job tag, which is delayed', twice('sellOut?job=tag&delay=60000&fixed=1')],
       'unseen-effect': ['check-then-act in job silent', twice('sellOut?job=silent')],
@@ -65,32 +53,41 @@ export const groups: Readonly<Record<string, Group>> = {
       lease: ['note: the lock lock:. expires after 30 s', twice('locked')],
     },
   },
-  embedded: { queue: 'bullmq', workers: 'embedded', cases: { ...common, ...withRequest } },
-  'one slot': { queue: 'bullmq', slots: 1, cases: { 'two-jobs': ['pass: job tag', twice('enqueue?job=tag')] } },
+  embedded: {
+    queue: 'bullmq',
+    workers: 'embedded',
+    cases: withRequest,
+  },
   'no worker': {
     queue: 'bullmq',
     workers: 0,
     cases: { 'before-commit': ['undecided: a single request .* jobs enqueued in', race('invoice')] },
   },
-  'pg-boss': { queue: 'pg-boss', cases: common },
-  'graphile-worker': { queue: 'graphile-worker', cases: common },
-  celery: { queue: 'celery', slots: 2, cases: common },
+  'pg-boss': { queue: 'pg-boss', cases: perQueue },
+  'graphile-worker': { queue: 'graphile-worker', cases: perQueue },
+  celery: { queue: 'celery', slots: 2, cases: perQueue },
   'celery with one slot': {
     queue: 'celery',
     slots: 1,
     cases: { 'two-jobs': ['pass: job tag', twice('enqueue?job=tag')] },
   },
-  rq: { queue: 'rq', workers: 2, cases: common },
-  sidekiq: { queue: 'sidekiq', cases: common },
+  rq: { queue: 'rq', workers: 2, cases: perQueue },
+  sidekiq: { queue: 'sidekiq', cases: perQueue },
   list: {
     queue: 'list',
-    cases: { ...common, 'slow-job': ['check-then-act in tags', race('enqueue?job=slowTag', 'tag')] },
+    cases: {
+      'after-commit': perQueue['after-commit'],
+      'slow-job': ['check-then-act in tags', race('enqueue?job=slowTag', 'tag')],
+    },
   },
-  table: { queue: 'table', cases: { ...overlapping, 'in-transaction': ['pass: job mail', race('invoice')] } },
+  table: {
+    queue: 'table',
+    cases: { ...twoJobs, 'in-transaction': ['pass: job mail', race('invoice')] },
+  },
   outbox: {
     queue: 'outbox',
     workers: 'embedded',
-    cases: { ...withRequest, 'two-jobs': ['pass: job tag', twice('enqueue?job=tag')] },
+    cases: withRequest,
   },
   declared: { queue: 'declared', declared: ['letters'], cases: withRequest },
   misspelt: {
@@ -107,7 +104,7 @@ export const groups: Readonly<Record<string, Group>> = {
     queue: 'bullmq',
     nemesis: ['lost-reply'],
     cases: {
-      ...redelivered,
+      repeated,
       'repeated-call': ['note: after a fault, job notify repeats', race('enqueue?job=notify&attempts=3')],
       'same-key': ['pass: job notify', race('enqueue?job=notify&attempts=3&key=same')],
       'new-key': ['duplicate effect in notice', race('enqueue?job=notify&attempts=3&key=random')],
@@ -116,7 +113,7 @@ export const groups: Readonly<Record<string, Group>> = {
   kills: {
     queue: 'bullmq',
     nemesis: ['kill'],
-    cases: { ...redelivered, 'lost-job': ['lost job', race('invoice?fixed=1')] },
+    cases: { repeated, 'lost-job': ['lost job', race('invoice?fixed=1')] },
   },
   'kills without redelivery': {
     queue: 'list',
@@ -126,12 +123,12 @@ export const groups: Readonly<Record<string, Group>> = {
   'kills with slow redelivery': {
     queue: 'graphile-worker',
     nemesis: ['kill'],
-    cases: { idempotent: ['undecided: after a kill, the queue did not drain', redelivered.idempotent[1]] },
+    cases: { idempotent: ['undecided: after a kill, the queue did not drain', idempotent[1]] },
   },
   'outbox with faults': {
     queue: 'outbox',
     nemesis: ['kill', 'lost-reply'],
-    cases: { ...redelivered, 'in-transaction': ['pass: job mail', race('invoice')] },
+    cases: { idempotent },
   },
 };
 

@@ -12,7 +12,6 @@ import { faultlineVersion } from '../../../../harness/support/version.ts';
 import { systems } from '../../../../system-under-test/catalogue.ts';
 import type { System } from '../../../../system-under-test/contract/system.ts';
 import { temporaryStore } from '../../../support/command-line.ts';
-import { retryInconclusive } from '../../../support/retry.ts';
 
 /** Vacuous runs on real processes, each with one essential part disabled. */
 const store = temporaryStore();
@@ -95,9 +94,7 @@ test('a partition that has no effect is undecided and reported as such', async (
 });
 
 test('the same run with proxies that do cut passes', async () => {
-  const verdict = await retryInconclusive(
-    async () => (await execute(planned('partition'), localEnvironment())).verdict,
-  );
+  const { verdict } = await execute(planned('partition'), localEnvironment());
   expect(verdict).toMatchObject({ verdict: 'pass' });
 });
 

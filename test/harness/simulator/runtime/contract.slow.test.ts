@@ -7,7 +7,7 @@ import { runOnRealNode, simulateProgram } from './run-program.ts';
 const directory = join(import.meta.dirname, 'programs');
 const programs = readdirSync(directory).filter((name) => /\.[cm]?[jt]s$/.test(name));
 
-test.concurrent.each(programs)('%s behaves as on real Node', async (name) => {
+test.each(programs)('%s behaves as on real Node', async (name) => {
   const file = join(directory, name);
   const real = await runOnRealNode(file);
   expect(real.lines.length).toBeGreaterThan(0);

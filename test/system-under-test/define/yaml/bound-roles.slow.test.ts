@@ -15,15 +15,13 @@ function check(source: string) {
   return faultline('system', 'check', path);
 }
 
-test.concurrent.each([
-  ['correct', 'pass'],
-  ['retry', 'violation'],
-])('with lost replies, the behaviour %s is a %s', async (behaviour, expected) => {
+// environments/roles.slow.test.ts runs the correct behaviour.
+test('with lost replies, a retry is a violation', async () => {
   const { verdict } = await summaryOfRun(
-    ...['--system', file, '--option', `behaviour=${behaviour}`, '--workload', 'counter'],
+    ...['--system', file, '--option', 'behaviour=retry', '--workload', 'counter'],
     ...['--nemesis', 'lost-reply:db', '--time-limit', '8s', '--store', store.path],
   );
-  expect(verdict).toBe(expected);
+  expect(verdict).toBe('violation');
 });
 
 test('systems lists the roles and their nodes', async () => {

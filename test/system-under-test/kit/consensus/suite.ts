@@ -39,7 +39,7 @@ const firstSeed = Number(process.env.FAULTLINE_SEED ?? 1);
 const maxRuns = 400 * sweep;
 const timeout = 600_000 * sweep;
 
-/** The tests of one protocol: `test/system-under-test/kit/consensus/raft/adversary.slow.test.ts` is an example. */
+/** The tests of one protocol: `test/system-under-test/kit/consensus/raft/adversary.isolated.test.ts` is an example. */
 export function testConsensusContract<Rules>(candidate: Candidate<Rules>): void {
   const { rules, wrongRules, rare = new Set(), unseen = new Set() } = candidate;
 

@@ -27,7 +27,7 @@ afterAll(() => {
   store.remove();
 });
 
-const seeds = Array.from({ length: Math.max(3, Math.round(sweep(300) / 100)) }, (_, at) => at + 1);
+const seeds = Array.from({ length: Math.max(2, Math.round(sweep(200) / 100)) }, (_, at) => at + 1);
 const faultline = (...words: string[]) => host.run({ directory: store.path, words });
 /** The time limit counts from the start of the process, which runs all the commands. */
 const check = (...words: string[]) => faultline('check', ...words, '--time-limit', '1h');

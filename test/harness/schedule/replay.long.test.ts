@@ -7,7 +7,7 @@ import type { RunRequest } from '../../../harness/run/plan.ts';
 import { parseSchedule, type Schedule, serialiseSchedule } from '../../../harness/schedule/schedule.ts';
 import { withLeader } from '../../../harness/schedule/swap-leader.ts';
 import { systems } from '../../../system-under-test/catalogue.ts';
-import { eachInShare } from '../../support/share.ts';
+import { sweep } from '../../checkers/sweep.ts';
 
 /** The client events and their times. A replay measures no faults, so its nemesis notes and event indexes differ. */
 const clientHistory = (history: string): string[] =>
@@ -30,7 +30,7 @@ async function replay(request: RunRequest, hasLeaders = true): Promise<void> {
 }
 
 describe('replaying a recorded schedule reproduces the client history and its times:', () => {
-  eachInShare([...Array(16).keys()], 4)('seed %i of a swarm', (seed) =>
+  test.each([...Array(sweep(4)).keys()])('seed %i of a swarm', (seed) =>
     replay(swarmRequest({ system: 'raft-kv' }, seed)),
   );
 

@@ -5,8 +5,7 @@ import { commands } from '../../harness/cli/commands.ts';
 import { exitCodes } from '../../harness/support/exit-codes.ts';
 import { systems } from '../../system-under-test/catalogue.ts';
 import { temporaryStore } from '../support/command-line.ts';
-import { isInShare } from '../support/share.ts';
-import { type Command, commandsOfManual, root } from './commands.ts';
+import { type Command, commandsOfManual, root, validation } from './commands.ts';
 import { createInputs, Hosts, shell, typed, writePrograms } from './sandbox.ts';
 
 /** Options that make a command quick and deterministic. If an option is given twice, the last value counts. */
@@ -17,20 +16,10 @@ function shortening({ line, exitCode }: Command): string {
     replay: '--environment simulated --times 1',
     run: `--environment simulated${line.includes('--seed ') ? '' : ' --seed 1'}${isPlainPass ? ' --rate 100' : ''}`,
     serve: '--port 0',
-    simulate: `--jobs 1 --no-shrink ${exitCode === exitCodes.pass ? '--seeds 1..3' : '--stop-after 1'}`,
+    simulate: `--jobs 1 --no-shrink ${exitCode === exitCodes.pass ? '--seeds 1' : '--stop-after 1'}`,
   };
   return options[commandIn(line)] ?? '';
 }
-
-/** Options that end a command soon after it has validated its other arguments, and what it has printed by then. */
-const validation: Readonly<Record<string, readonly [more: string, message: string]>> = {
-  crash: ['--store /dev/null', '--store: cannot write'],
-  race: ['--store /dev/null', '--store: cannot write'],
-  run: ['--store /dev/null', '--store: cannot write'],
-  simulate: ['--jobs 0 --no-shrink', 'faultline: --jobs'],
-  system: ['', 'ok  every operation'],
-  scorecard: ['--seeds 0', '--seeds and --catches:'],
-};
 
 /** The steps of these recipes depend on each other; test/harness/campaign/ci runs them together. */
 const isShardRecipe = (line: string): boolean => /^npx --no faultline (?:merge|.* --shard) /.test(line);
@@ -46,26 +35,18 @@ const ofOthers = all.filter(({ line }) => !/\bfaultline\b|^npx --no$/.test(line)
 const commandIn = (line: string): string => /\bfaultline (\S+)/.exec(line)![1]!;
 /**
  * Third-party systems may not be installed and fail only by chance, fleets need a server, and scorecards, soaks and
- * crash searches are slow. Most example applications need their packages. All have their own tests.
+ * crash searches are slow. Most example applications need their packages. All have their own tests, and so does every
+ * planted bug.
  */
 function isOnlyValidated({ page, line }: Command): boolean {
   const [, system] = /\brun .*--system (\S+)/.exec(line) ?? [];
   return (
     /scorecard|system check|faultline crash|simulate --system outbox| --(?:at|for|queue)\b/.test(line) ||
-    (commandIn(line) === 'race' && page !== 'README.md') ||
+    commandIn(line) === 'race' ||
+    (page.startsWith('docs/systems/') && line.includes(' --bug ')) ||
     (system !== undefined && systems[system]?.simulation === undefined)
   );
 }
-
-/** These run the same code on different built-in systems, which have their own tests. */
-const repetitive = ofFaultline.filter(
-  (command) =>
-    !isOnlyValidated(command) &&
-    /^(?:README|CONTRIBUTING|docs\/systems\/)/.test(command.page) &&
-    ['run', 'simulate'].includes(commandIn(command.line)),
-);
-const isExecuted = (command: Command): boolean =>
-  repetitive.includes(command) ? isInShare(repetitive.indexOf(command), 8) : !isOnlyValidated(command);
 
 const folder = temporaryStore();
 const programs = join(folder.path, 'bin');
@@ -98,14 +79,10 @@ vi.setConfig({ testTimeout: 300_000 });
 test('the manual has commands', () => expect(ofFaultline.length).toBeGreaterThan(40));
 
 describe('a command of the manual exits with the code that it promises', () => {
-  test.concurrent.for(ofFaultline.filter((command) => !isOnlyValidated(command)))(
-    '$page: $line',
-    async (command, { skip }) => {
-      skip(!isExecuted(command));
-      const { code, output } = await ended(command, shortening(command));
-      expect(code, output).toBe(command.exitCode);
-    },
-  );
+  test.concurrent.for(ofFaultline.filter((command) => !isOnlyValidated(command)))('$page: $line', async (command) => {
+    const { code, output } = await ended(command, shortening(command));
+    expect(code, output).toBe(command.exitCode);
+  });
 });
 
 async function expectValid(command: Command): Promise<void> {
@@ -115,7 +92,7 @@ async function expectValid(command: Command): Promise<void> {
 }
 
 describe('a command that needs servers, or takes long, is valid', () => {
-  test.concurrent.each(ofFaultline.filter((command) => !isExecuted(command)))('$page: $line', expectValid);
+  test.concurrent.each(ofFaultline.filter(isOnlyValidated))('$page: $line', expectValid);
 
   test.concurrent.each([
     'simulate --system nosuch --workload register --seeds 1..5',

@@ -10,7 +10,6 @@ import { keysOf } from '../../../harness/run/used-keys.ts';
 import type { Schedule } from '../../../harness/schedule/schedule.ts';
 import { workloads, workloadsFor } from '../../../harness/workloads/catalogue.ts';
 import { systems } from '../../../system-under-test/catalogue.ts';
-import { eachInShare } from '../../support/share.ts';
 import { simulate } from '../environments/simulation.ts';
 
 const limits = { stages, maxRuns: 3000, parallelRuns: 1, signal: new AbortController().signal };
@@ -96,8 +95,8 @@ describe('the search for the smallest schedule that fails', async () => {
 
 describe('a correct system stays correct, under any reduction', () => {
   const names = workloadsFor(systems['raft-kv']!).map(({ name }) => name);
-  eachInShare(names, 3)('%s', async (workload) => {
-    const { schedule } = await simulate({ workload, nemesis: 'all', timeLimit: '6s', seed: 4 });
+  test.each(names)('%s', async (workload) => {
+    const { schedule } = await simulate({ workload, nemesis: 'all', timeLimit: '6s', rate: 50, seed: 4 });
     const whole = {
       ...schedule!,
       request: { ...schedule!.request, concurrency: `${plan(schedule!.request).concurrency}` },
@@ -135,7 +134,7 @@ describe('a planted bug shrinks to a story of a few lines', () => {
     ['lease-without-fencing', '20s'],
     ['lease-wall-clock', '15s'],
   ] as const;
-  eachInShare(bugs, 3)('%s, from a run of %s', async ([name, timeLimit]) => {
+  test.each(bugs)('%s, from a run of %s', async (name, timeLimit) => {
     const bug = systems['raft-kv']!.bugs.find((bug) => bug.name === name)!;
     const request = { ...requestForBug('raft-kv', bug, 'simulated'), timeLimit, seed: 1 };
     const failure = (await shrinkFailure(request, limits))!;

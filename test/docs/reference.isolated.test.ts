@@ -19,7 +19,7 @@ test('every section has an example', () => {
   expect(without.map((section) => section.split('\n')[0])).toEqual([]);
 });
 
-/** Starts a cluster, or belongs into a test file: only its types are checked (`test/harness/config/docs.slow.test.ts`). */
+/** Starts a cluster, or belongs into a test file: only its types are checked (`test/harness/config/docs.isolated.test.ts`). */
 const takesMore = /await run\(|from 'vitest'/;
 const sources: Readonly<Record<string, string>> = Object.assign({}, ...pages.map(({ modules }) => modules));
 

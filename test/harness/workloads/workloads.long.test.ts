@@ -14,6 +14,7 @@ import { stagger, until } from '../../../harness/workloads/generator/combinators
 import type { ClientOperation } from '../../../harness/workloads/generator/generator.ts';
 import { atIsolation } from '../../../harness/workloads/isolation.ts';
 import type { Workload } from '../../../harness/workloads/workload.ts';
+import { sweep } from '../../checkers/sweep.ts';
 import { VirtualTime } from '../../support/virtual-time.ts';
 
 const workers = 6;
@@ -406,8 +407,10 @@ test.each(['append', 'wr', 'multi-register'])('%s detects a lost key at weaker i
   }
 });
 
+const seeds = Array.from({ length: sweep(1) }, (_, at) => at + 1);
+
 describe.each(requestBased.map((workload) => [workload.name, workload] as const))('workload %s', (name, workload) => {
-  test.each([1, 2, 3])('passes on a single-copy object (seed %i)', async (seed) => {
+  test.each(seeds)('passes on a single-copy object (seed %i)', async (seed) => {
     expect(await verdictOf(workload, 'none', seed)).toEqual(pass);
   });
 

@@ -1,0 +1,42 @@
+name: suite
+
+on:
+  workflow_call:
+    inputs:
+      sanitize:
+        description: Builds the C code with sanitizers.
+        type: boolean
+        default: false
+      seed:
+        description: The seed of properties that have none of their own.
+        type: string
+        default: "1"
+
+permissions:
+  contents: read
+
+jobs:
+  # The released systems are tested in the versions of Debian 12.
+  shard:
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: [1, 2, 3, 4, 5, 6]
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    container:
+      image: node:24-bookworm
+      options: --privileged --init --volume /var/lib/docker
+    steps:
+      - uses: actions/checkout@v5
+      # .ci/prepare needs it for MySQL, MongoDB, Valkey, Consul, a current Compose and the other versions of Node.
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+      - run: git config --global --add safe.directory "$PWD"
+      - run: .ci/run "$SHARD"
+        env:
+          SHARD: ${{ matrix.shard }}/${{ strategy.job-total }}
+          FAULTLINE_SANITIZE: ${{ inputs.sanitize && '1' || '' }}
+          FAULTLINE_SEED: ${{ inputs.seed }}
