@@ -63,3 +63,9 @@ test.each([
   expect(tracedCallsOf({ plan: { ...plan, nodes: ['n1'] } }).network).toBe(false);
   expect(tracedCallsOf({ plan: { ...plan, system: systems['raft-kv']! } }).network).toBe(false);
 });
+
+test("the default campaign's own choice of clock faults spares a lock without fencing tokens", () => {
+  const request = { ...etcd.request, hasDrawnFaults: true };
+  const drawn = { ...etcd, request, nemesis: 'clock', workload: workloadNamed('unfenced-lock') };
+  expect(tracedCallsOf({ plan: drawn }).clock).toBe(false);
+});

@@ -24,3 +24,15 @@ test.each<[string, Short[][], RegExp]>([
 ])('%s', (_, steps, verdict) => {
   expect(JSON.stringify(checkShorts(deletedKeys(), steps.flat()).verdict)).toMatch(verdict);
 });
+
+test('a node that did not answer its final read is noted', () => {
+  const fields = { key: 'k', node: 'n3', phase: 'final' };
+  const unanswered: Short[] = [
+    [1, 'invoke', 'read', fields],
+    [1, 'fail', 'read', fields],
+  ];
+  const resultOf = (...more: Short[]) =>
+    JSON.stringify(checkShorts(deletedKeys(), [...write, ...read, ...remove, ...final(null), ...more]));
+  expect(resultOf(...unanswered)).toContain('did not answer its final read');
+  expect(resultOf()).not.toContain('did not answer');
+});

@@ -74,3 +74,7 @@ test('the only error of a rare operation is listed beside frequent ones', () => 
   const listed = listedErrors([...reads, { f: 'audit', outcome: 'failed', count: 1, example: 'z' }]);
   expect(listed.map(({ example }) => example).join('')).toBe('abcdz');
 });
+
+test('an application may refuse a final request, also in a stored run, whose workload lacks their names', () => {
+  expect(failedFinalOperations(historyFrom([['fail', 'book']]), workloadNamed('requests'))).toBeUndefined();
+});
