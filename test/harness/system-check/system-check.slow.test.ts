@@ -99,13 +99,6 @@ describe('errors planted in copies of etcd.yaml are reported with their line', (
       1,
     ],
     [
-      'a timeout of the server that counts as failed',
-      'status in [400, 404, 412]',
-      'status in [400, 404, 412, 503]',
-      /did not reach a majority counts as failed/,
-      1,
-    ],
-    [
       'a number that becomes text',
       'ok: $parse($base64decode(body.kvs[0].value))',
       'ok: $base64decode(body.kvs[0].value)',
@@ -118,6 +111,14 @@ describe('errors planted in copies of etcd.yaml are reported with their line', (
       'compare: >-\n            {{options.transactions = "guarded"',
       /list-txn .*: clients concurrently applied \["append", key, N\] to both keys/,
       -2,
+    ],
+    // Last, because it pauses the followers. The election after that could hide another error.
+    [
+      'a timeout of the server that counts as failed',
+      'status in [400, 404, 412]',
+      'status in [400, 404, 412, 503]',
+      /did not reach a majority counts as failed/,
+      1,
     ],
   ])('%s', async (_, right, wrong, message, offset) => {
     const line = seed(right, wrong) + offset;
