@@ -65,7 +65,7 @@ test.each([
 });
 
 test("the default campaign's own choice of clock faults spares a lock without fencing tokens", () => {
-  const request = { ...etcd.request, hasDrawnFaults: true };
+  const request = { ...etcd.request, hasDrawnFaults: true as const };
   const drawn = { ...etcd, request, nemesis: 'clock', workload: workloadNamed('unfenced-lock') };
   expect(tracedCallsOf({ plan: drawn }).clock).toBe(false);
 });
