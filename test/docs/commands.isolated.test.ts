@@ -1,6 +1,6 @@
 import { existsSync, mkdtempSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { commands } from '../../harness/cli/commands.ts';
 import { exitCodes } from '../../harness/support/exit-codes.ts';
 import { systems } from '../../system-under-test/catalogue.ts';
@@ -73,8 +73,6 @@ afterAll(() => {
   hosts.end();
   folder.remove();
 });
-
-vi.setConfig({ testTimeout: 300_000 });
 
 test('the manual has commands', () => expect(ofFaultline.length).toBeGreaterThan(40));
 

@@ -1,6 +1,6 @@
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
-/** Files that take minutes. Those that compute alternate with those that mostly wait. */
+/** Files in real time that take minutes. */
 const longest = [
   'package/applications',
   'jobs/suite',

@@ -51,7 +51,7 @@ const repeats = [
   /race .*--nemesis kill/,
 ];
 
-/** If an option is given twice, the last value counts. An election of MongoDB needs the whole time limit. */
+/** If an option is given twice, the last value counts. Under their faults, MongoDB and BullMQ need the whole time limit. */
 function shortening(line: string): string {
   if (line.includes(' simulate ')) return '--no-shrink';
   return line.includes(' run ') && !/mongodb|payouts/.test(line) ? '--time-limit 10s' : '';
@@ -79,14 +79,15 @@ describe('the commands of a README exit as they promise', { timeout: 600_000 }, 
       expect(new Set(lines.map(promisedExitCode))).toEqual(new Set([exitCodes.pass, exitCodes.violation]));
     });
 
-    for (const line of lines)
-      test(line, async () => {
+    for (const line of lines) {
+      const isRepeat = repeats.some((pattern) => pattern.test(line));
+      test(isRepeat ? `only validated: ${line}` : line, async () => {
         if (!existsSync(cwd)) {
           cpSync(join(project.path, 'node_modules/faultline/examples', example), cwd, { recursive: true });
           symlinkSync('../node_modules', join(cwd, 'node_modules'));
         }
         const command = line.replace(/#.*/, '');
-        if (repeats.some((pattern) => pattern.test(line))) {
+        if (isRepeat) {
           const [options, message] = validation[/faultline (\w+)/.exec(line)![1]!]!;
           expect((await run(`${command} ${options}`)).all).toContain(message);
           return;
@@ -94,6 +95,7 @@ describe('the commands of a README exit as they promise', { timeout: 600_000 }, 
         const { exitCode, all } = await run(`${command} ${shortening(line)}`);
         expect(exitCode, all).toBe(promisedExitCode(line));
       });
+    }
   }
 
   describe.for([
