@@ -23,7 +23,16 @@ interface ClientSlot {
 }
 
 type Counts = Map<string, number>;
-type Watched = { readonly [What in 'active' | 'served']: Counts };
+/** What has happened since `watch`. */
+class Watched {
+  /** Invocations plus completions, by operation name. */
+  readonly active: Counts = new Map();
+  /** Operations that were both invoked and successful, by name. */
+  readonly served: Counts = new Map();
+  /** Completions without success. */
+  failed = 0;
+}
+
 export interface ResponseCounts {
   readonly completed: number;
   readonly missing: number;
@@ -75,11 +84,7 @@ export class Clients {
   readonly #serving = new Map<number, string>();
   /** Round-robin counter for roaming workloads. */
   #nextNodeIndex = 0;
-  /**
-   * Per operation name since `watch`: invocations plus completions (`active`), and operations both invoked and
-   * successful (`served`).
-   */
-  #watched: Watched = { active: new Map(), served: new Map() };
+  #watched = new Watched();
   /** Counts since `watchResponses`. */
   #responses: { -readonly [Count in keyof ResponseCounts]: number } = { completed: 0, missing: 0 };
   /** Nanoseconds that clients spent in indeterminate operations, by phase. */
@@ -166,6 +171,7 @@ export class Clients {
     if (phase === 'final') this.#countFinal(result);
     increment(this.#watched.active, operation.f);
     if (result.type === 'ok') increment(watched.served, operation.f);
+    else this.#watched.failed++;
     if (!this.avoided.includes(directed.node)) {
       responses.completed++;
       if (result.type === 'info') responses.missing++;
@@ -179,7 +185,7 @@ export class Clients {
    * previous one.
    */
   watch(minOk: number): Watch {
-    const watched: Watched = { active: new Map(), served: new Map() };
+    const watched = new Watched();
     this.#watched = watched;
     return () => {
       const unserved = this.#options.plan.workload.operations.filter((f) => (watched.served.get(f) ?? 0) < minOk);
@@ -190,6 +196,11 @@ export class Clients {
   /** The invocations and completions since `watch`. */
   get eventsSinceWatch(): number {
     return [...this.#watched.active.values()].reduce((sum, events) => sum + events, 0);
+  }
+
+  /** The operations that have completed without success since `watch`. */
+  get failuresSinceWatch(): number {
+    return this.#watched.failed;
   }
 
   /**

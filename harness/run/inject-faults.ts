@@ -49,8 +49,10 @@ export function injectFaults(
       const attempts = minCountsOf(plan)?.duringFault;
       if (attempts !== undefined) return () => clients!.eventsSinceWatch > 2 * attempts;
       if (servingRole(plan.system.topology) === undefined) return () => unserved().size === 0;
-      // While a dependency is down, nothing can succeed, so attempts count too. Each has an invocation and a completion.
-      return () => [...unserved().values()].every((events) => events >= 2 * minOkDuringFault);
+      // While a dependency is down, nothing can succeed, so the verdict accepts failures instead. Slow successes are
+      // not such an outage. Each attempt has an invocation and a completion.
+      const isEveryKindTried = () => [...unserved().values()].every((events) => events >= 2 * minOkDuringFault);
+      return () => unserved().size === 0 || (clients!.failuresSinceWatch >= minOkDuringFault && isEveryKindTried());
     },
     faults,
     schedule: turns,

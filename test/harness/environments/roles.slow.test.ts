@@ -119,6 +119,12 @@ describe('on local processes', () => {
   });
 });
 
+test.each([1, 2, 3])('a short delay is held until enough slow operations have succeeded: seed %i', async (seed) => {
+  const nemesis = 'link:delay:db:200ms=200ms';
+  const result = await runWith({ system: counters(), environment: 'simulated', nemesis, timeLimit: '4s', seed });
+  expect(result.verdict, result.why).toBe('pass');
+});
+
 describe('roles that run once', () => {
   const seeded = (script: string) =>
     defineSystem({
