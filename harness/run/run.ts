@@ -35,10 +35,10 @@ import { tracedCallsOf, tracingNotes } from './tracing.ts';
 import { checkRun } from './verdict/check-run.ts';
 
 /**
- * The final phase is abandoned after this long without a success. Each final operation reads one key on one node, so
- * there may be many.
+ * The final phase is abandoned after this long without a success, unless the system may take longer to recover. Each
+ * final operation reads one key on one node, so there may be many.
  */
-const finalIdleTimeoutMs = 15_000;
+const minFinalIdleTimeoutMs = 15_000;
 /**
  * Clients that get wrong responses may continue indefinitely. This limit restarts with each key that is read back, so that a
  * slow system has time for all of them.
@@ -335,7 +335,9 @@ async function finalOperations(state: RunState, clients: Clients, lost: readonly
   const { time } = environment;
   const late = new AbortController();
   const { settleMs, finalDeadlineMs } = plan.workload;
-  const limitMs = finalLimitMs + (finalDeadlineMs ?? 0);
+  // A node may report that it is ready before it serves again.
+  const idleTimeoutMs = Math.max(minFinalIdleTimeoutMs, plan.system.processes?.readyWithinMs ?? 0);
+  const limitMs = Math.max(finalLimitMs, idleTimeoutMs) + (finalDeadlineMs ?? 0);
   // A deadline counts from the end of the faults, so the history must show if they have not ended.
   if (finalDeadlineMs !== undefined && state.notRecovered?.startsWith('healing failed'))
     state.recorder.note('heal-failed', state.notRecovered);
@@ -346,11 +348,11 @@ async function finalOperations(state: RunState, clients: Clients, lost: readonly
   const startNs = state.nowNs;
   const remainingMs = (): number => limitMs - (state.nowNs - Math.max(startNs, state.keys.progressNs)) / nsPerMs;
   const scheduleCheck = (ms: number) => time.after(ms, checkDeadline);
-  let timer = scheduleCheck(finalIdleTimeoutMs);
+  let timer = scheduleCheck(idleTimeoutMs);
   function checkDeadline(): void {
     const idleMs = (state.nowNs - Math.max(startNs, state.succeededNs)) / nsPerMs;
     const leftMs = remainingMs();
-    if (idleMs < finalIdleTimeoutMs && leftMs > 0) timer = scheduleCheck(Math.min(finalIdleTimeoutMs - idleMs, leftMs));
+    if (idleMs < idleTimeoutMs && leftMs > 0) timer = scheduleCheck(Math.min(idleTimeoutMs - idleMs, leftMs));
     else late.abort();
   }
   const keys = plan.workload.finalSample ? state.keys.sample(randomFrom(plan.seed, 'final sample')) : state.keys.all;
@@ -369,7 +371,7 @@ async function finalOperations(state: RunState, clients: Clients, lost: readonly
   const isOver = remainingMs() <= 0;
   state.finalTimeout = isOver
     ? `the final operations did not finish within ${limitMs / 1000} s`
-    : `no final operation succeeded for ${finalIdleTimeoutMs / 1000} s`;
+    : `no final operation succeeded for ${idleTimeoutMs / 1000} s`;
   state.notRecovered ??= state.finalTimeout;
 }
 

@@ -1,4 +1,5 @@
 /** Servers that lose old data, or are only slow, on virtual time. */
+
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
@@ -10,6 +11,7 @@ import { each } from '../../../harness/workloads/generator/combinators.ts';
 import { parseWorkload } from '../../../harness/workloads/workload-file.ts';
 import { maelstromSystemName } from '../../../system-under-test/contract/maelstrom.ts';
 import { temporaryStore } from '../../support/command-line.ts';
+import { notesProject, notesServer, writeProject } from '../../support/project.ts';
 import { simulate } from '../environments/simulation.ts';
 
 const forgetful = 'test/testdata/systems/forgetful';
@@ -49,6 +51,20 @@ test('a slow store passes, although its final reads take more than a minute', as
   });
   expect(record.operations.final?.read?.ok).toBeGreaterThan(60);
   expect([verdict.verdict, verdict.notes], verdict.why).toEqual(['pass', undefined]);
+});
+
+test.each([
+  ['15s', 'undecided'],
+  ['40s', 'pass'],
+])('a ready node that serves again only after 25 s, with readyWithin %s, is %s', async (readyWithin, expected) => {
+  const files = notesProject();
+  const system = files['notes.yaml']!.replace('nodes: 1', `nodes: 1, readyWithin: ${readyWithin}`);
+  const silence = `const age = Date.now() - started;
+    if (url !== '/up' && age > 4000 && age < 30_000) return;`;
+  const server = `const started = Date.now();\n${notesServer().replace('const [, key', `${silence}\n$&`)}`;
+  const directory = writeProject({ ...files, 'notes.yaml': system, 'dist/notes.mjs': server });
+  const { verdict } = await simulate({ system: join(directory, 'notes.yaml'), nodes: 1, rate: 50, timeLimit: '5s' });
+  expect(verdict.verdict, verdict.why).toBe(expected);
 });
 
 test('the summary and the JSON output state the size of a sample', async () => {
