@@ -1,17 +1,20 @@
 /**
- * `npm run test:slow [-- OPTIONS OF VITEST]`. Tests in real time wait for about half of their time, and fail if they
- * are starved. So they get a fixed number of workers, and tests that only compute run beside them at a lower priority.
+ * `npm run test:slow [-- OPTIONS OF VITEST]`. Tests in real time fail if they are starved, so each has a core. They wait
+ * for about a third of their time, which the tests that only compute use at a lower priority.
  */
+import { existsSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { execa } from 'execa';
 import { currentBundle } from '../../harness/support/clone-bundle.ts';
 
-function vitest(name: string, projects: readonly string[], workers: number): string[] {
+const niceness = '8';
+
+function vitest(name: string, projects: readonly string[]): string[] {
   return [
     'vitest',
     'run',
     ...projects.map((project) => `--project=${project}`),
-    `--maxWorkers=${workers}`,
+    `--maxWorkers=${availableParallelism()}`,
     `--outputFile=node_modules/.cache/test-results/${name}.json`,
     ...process.argv.slice(2),
   ];
@@ -20,9 +23,19 @@ function vitest(name: string, projects: readonly string[], workers: number): str
 // Otherwise both would build it at once.
 await currentBundle();
 
-const cores = availableParallelism();
-const realTime = vitest('real-time', ['slow'], cores + 1);
-const computing = vitest('computing', ['long', 'isolated', 'vite'], Math.ceil(cores / 2));
 const run = execa({ stdio: 'inherit', preferLocal: true, reject: false });
-const results = await Promise.all([run`${realTime}`, run`nice -n 5 ${computing}`]);
+const realTime = run`${vitest('real-time', ['slow'])}`;
+
+// Linux divides the CPU among sessions first (see "autogroup" in sched(7)), and nodes have their own. So a low priority
+// must be that of a whole session, which the terminal's signals do not reach.
+const computing = run({ detached: true })`nice -n ${niceness} ${vitest('computing', ['long', 'isolated', 'vite'])}`;
+const autogroup = `/proc/${computing.pid}/autogroup`;
+if (existsSync(autogroup)) writeFileSync(autogroup, niceness);
+for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
+  process.once(signal, () => {
+    realTime.kill(signal);
+    if (computing.exitCode === null) process.kill(-computing.pid!, signal);
+  });
+
+const results = await Promise.all([realTime, computing]);
 if (results.some(({ failed }) => failed)) process.exitCode = 1;
