@@ -37,7 +37,7 @@ export default defineConfig({
       project({ name: 'long', include: [long], ...sharedProcess }),
       project({ name: 'isolated', include: [isolated], ...ownProcess }),
       project({ name: 'vite', include: [vite, 'examples/**/*.test.ts'] }),
-      project({ name: 'slow', include: [slow], ...ownProcess }),
+      project({ name: 'slow', include: [slow], maxConcurrency: 2, ...ownProcess }),
     ],
     exclude: ['**/node_modules/**'],
     // Only catches hangs: on a busy machine a real cluster can take ten times as long as usual.

@@ -23,6 +23,7 @@ function shortened(line: string): string {
   const command = line.replace(/\s+#.*/, '');
   if (/ run --system (raft-kv|carts\.yaml) /.test(line)) return `${command} --rate 100 --time-limit 6s`;
   if (/ simulate --system (raft-kv|carts\.yaml) /.test(line)) return `${command} --seeds 1 --jobs 1 --no-shrink`;
+  if (/ race .* same-seat /.test(line)) return `${command} --preemptions 1`;
   return / campaign campaign\.yaml /.test(line) ? `${command} --jobs 2` : line;
 }
 

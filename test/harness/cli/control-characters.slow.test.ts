@@ -1,4 +1,5 @@
 /** Feeds control characters and CI commands through every command that prints users' data. */
+
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -6,6 +7,7 @@ import { pathToFileURL } from 'node:url';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { launcher } from '../../support/command-line.ts';
+import { inBackground } from '../../support/in-background.ts';
 import { leaksIn } from '../report/leaks.ts';
 
 const root = join(import.meta.dirname, '../../..');
@@ -72,6 +74,9 @@ afterAll(() => rmSync(directory, { recursive: true }));
 const simulated = '--system raft-kv --workload workload.mjs --nemesis none --nodes 1 --rate 50 --time-limit 1s';
 const local = '--workload register --nodes 1 --rate 50 --time-limit 1s';
 
+// It waits for a node that stays down.
+const withCrash = inBackground(() => expectNoLeak(`run --system crash.yaml ${local} --store crash`));
+
 // In this order: later commands read the runs that earlier ones stored.
 test.each([
   'check HOSTILE.jsonl --model kv --per-key',
@@ -88,7 +93,7 @@ test.each([
   'runs',
   'runs --json',
   'runs --workload other',
-  `simulate ${simulated} --seeds 1..1 --jobs 1`,
+  `simulate ${simulated} --seeds 1..1 --jobs 1 --shrink-runs 10`,
   `simulate ${simulated} --seeds 1..1 --jobs 1 --json --no-shrink`,
   'campaign field.yaml',
   'campaign campaign.yaml --store HOSTILE',
@@ -99,12 +104,13 @@ test.each([
 ])('%s', expectNoLeak);
 
 test.each([
-  `run --system crash.yaml ${local}`,
   `run --system answers.yaml ${local}`,
   `run --system no-start.yaml ${local}`,
   'system check answers.yaml',
   'system check no-start.yaml',
 ])('%s', expectNoLeak);
+
+test('a run with a crash', withCrash);
 
 async function expectNoLeak(command: string): Promise<void> {
   const args = command.split(' ').map((word) => word.replace('HOSTILE', hostile));

@@ -150,7 +150,8 @@ describe('the exit code', () => {
   });
 });
 
-describe('faults on an external node', () => {
+// Two of these tests wait for timeouts.
+describe.concurrent('faults on an external node', () => {
   /** Files represent the node's state: `frozen` silences it, `marked` is the effect of a user-defined fault. */
   const system = (port: number, more = '', resume = 'rm frozen') => `
     const system = defineSystem({ name: 'outside', connect: () => ({}),
@@ -236,7 +237,7 @@ describe('faults on an external node', () => {
   });
 });
 
-describe('a client process', () => {
+describe.concurrent('a client process', () => {
   const runWith = ({ at, config, start }: Project, script: string, timeLimit = '1s') => {
     writeFileSync(at('client.sh'), `echo '{"type":"ready"}'\nread line\n${script}\n`);
     config(`const listen = (port) => 'require("net").createServer((c) => c.on("error", () => {})).listen(' + port + ', "127.0.0.1")';

@@ -21,6 +21,7 @@ describe('--resume', () => {
   it('continues a simulation that was killed, to the same digest', async () => {
     const store = join(folder.path, 'seeds');
     const args = ['simulate', '--system', 'snowflake', '--workload', 'unique-ids', '--jobs', '1', '--store', store];
+    args.push('--time-limit', '2s');
     const killed = start([...args, '--seeds', '1..1000000']);
     await untilFinished(store);
     killed.child.kill('SIGKILL');

@@ -1,8 +1,8 @@
 /** Whole runs of a system with requests and invariants. The examples cover databases, mocks and faults. */
-import { readFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
-import { faultline } from '../../support/command-line.ts';
+import { afterAll, expect, test } from 'vitest';
+import { faultline, temporaryStore } from '../../support/command-line.ts';
 import { writeProject } from '../../support/project.ts';
 
 const server = `import http from 'node:http';
@@ -37,8 +37,14 @@ invariants:
   paid: { request: { path: /seats }, none: 'body[paid = false]', within: 2s }
 `;
 
+const projects = temporaryStore();
+afterAll(projects.remove);
+
 async function run(bug: string, text = file, timeLimit = '2s') {
-  const directory = writeProject({ 'server.mjs': server, 'seats.yaml': text });
+  const directory = writeProject(
+    { 'server.mjs': server, 'seats.yaml': text },
+    mkdtempSync(join(projects.path, 'seats-')),
+  );
   const { code, stdout, stderr } = await faultline(
     ...['run', '--system', join(directory, 'seats.yaml'), '--store', directory, '--json'],
     ...['--option', `bug=${bug}`, '--time-limit', timeLimit],
@@ -47,7 +53,8 @@ async function run(bug: string, text = file, timeLimit = '2s') {
   return { code, why, history: join(dir, 'history.jsonl') };
 }
 
-test.each([
+// These runs mostly wait.
+test.concurrent.each([
   ['none', 0, 'no violation'],
   ['race', 1, 'sold once'],
   ['stuck', 1, 'paid'],
@@ -59,7 +66,7 @@ test.each([
   expect(readFileSync(history, 'utf8')).not.toContain('issued-credential');
 });
 
-test.each([
+test.concurrent.each([
   ['a wrong path', "'/seats/{{", "'/seat/{{", 2, /seats\.yaml:8.* never succeeded.* POST \/seat\/\d+: HTTP 404/],
   ['a wrong path of an invariant', '/seats }, unique', '/sets }, unique', 3, /"sold once" cannot be evaluated.* 404/],
   [

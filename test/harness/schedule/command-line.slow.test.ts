@@ -9,7 +9,7 @@ const size = ['--rate', '100', '--time-limit', '8s'];
 const kept = ['--store', store.path];
 
 test('a failing seed is shrunk, explained, stored, and replayed on virtual time and on real processes', async () => {
-  const simulated = await faultline('simulate', ...choice, ...size, ...kept, '--seeds', '1..50', '--json');
+  const simulated = await faultline('simulate', ...choice, ...size, ...kept, '--seeds', '1', '--jobs', '1', '--json');
   expect(simulated.code).toBe(1);
   const { shrunk } = JSON.parse(simulated.stdout);
   expect(shrunk.from.operations).toBeGreaterThan(200);

@@ -1,8 +1,8 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { faultline } from '../../support/command-line.ts';
+import { start } from '../../support/command-line.ts';
 import { filesWithSecrets } from './leaked-secrets.ts';
 
 const server = `import { createServer } from 'node:http';
@@ -24,23 +24,15 @@ test('clients in their own processes get the secret of the run', async () => {
   const [file, store] = [join(folder, 'guarded.yaml'), join(folder, 'store')];
   writeFileSync(join(folder, 'server.mjs'), server);
   writeFileSync(file, system);
-  await faultline(
-    'run',
-    '--system',
-    file,
-    '--workload',
-    'lock',
-    '--nodes',
-    '1',
-    '--concurrency',
-    '2',
-    '--time-limit',
-    '1s',
-    '--store',
-    store,
-  );
-  const log = readFileSync(join(store, 'latest/n1.log'), 'utf8');
-  expect(log).toContain('/v1/acquire accepted');
-  expect(log).not.toContain('denied');
+  const load = '--workload lock --nodes 1 --concurrency 2 --time-limit 5m'.split(' ');
+  const { child, ended } = start(['run', '--system', file, ...load, '--store', store]);
+  const log = () => globSync(join(store, '*/*/n1.log')).map((path) => readFileSync(path, 'utf8'));
+  try {
+    await expect.poll(() => log().join(), { timeout: 120_000 }).toContain('/v1/acquire accepted');
+  } finally {
+    child.kill('SIGINT');
+    await ended;
+  }
+  expect(log().join()).not.toContain('denied');
   expect(filesWithSecrets(store)).toEqual([]);
 });

@@ -21,10 +21,10 @@ const fault = fc.record({
   lengthMs: fc.integer({ min: 2000, max: 3000 }),
   worker: fc.nat(1),
 });
-const numRuns = Number(process.env.FAULTLINE_SWEEP ?? 3);
+const numRuns = Number(process.env.FAULTLINE_SWEEP ?? 2);
 const schedules = fc
   .sample(fc.noBias(fc.array(fault, { minLength: 3, maxLength: 4 })), { seed: 1, numRuns })
-  .map((faults, index) => ({ faults, index, frequency: index % 3 === 2 ? 'certain' : 'rare' }));
+  .map((faults, index) => ({ faults, index, frequency: index % 3 === 1 ? 'certain' : 'rare' }));
 
 const campaign = {
   ...{ workloads: 'register', nemeses: 'partition', environment: 'simulated', bugs: ['stale-follower-read'] },

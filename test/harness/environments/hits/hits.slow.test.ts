@@ -1,9 +1,11 @@
 /** Negative controls on real programs: a fault that misses the system is never proven, and one that hits it is. */
+
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { RunSummary } from '../../../../harness/store/run-summary.ts';
 import { faultline, summaryOfRun, temporaryStore } from '../../../support/command-line.ts';
+import { inBackground } from '../../../support/in-background.ts';
 import { canTrace } from '../../tracer/traced.ts';
 import { engineFor } from '../engine/need-engine.ts';
 
@@ -46,6 +48,9 @@ function advertisingSystem(name: string, startField = ''): string {
   copyFileSync(join(import.meta.dirname, 'server.mjs'), join(store.path, 'server.mjs'));
   return copy;
 }
+
+// The node cannot restart, since its first server keeps the port. So the run waits for its timeouts.
+const outsideWrapper = inBackground(() => run('local', 'kill,pause', 'start=daemon', 1));
 
 describe.runIf(canTrace)('local processes under the tracer', () => {
   test.each([
@@ -114,7 +119,7 @@ describe.runIf(process.platform === 'linux')('local processes without the tracer
 
 describe.runIf(process.platform === 'linux')('local processes', () => {
   test('kill and pause miss a server that has left its wrapper', async () => {
-    expectMissed(await run('local', 'kill,pause', 'start=daemon', 1), /outside the process tree of n1/);
+    expectMissed(await outsideWrapper(), /outside the process tree of n1/);
   });
 
   test('an upgrade misses nodes that do not get the option', async () => {

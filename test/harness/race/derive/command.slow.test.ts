@@ -5,6 +5,7 @@ import { race } from '../../../../harness/api/index.ts';
 import { shellCommand } from '../../../../harness/support/format.ts';
 import { identify } from '../../../../harness/support/process-table.ts';
 import { faultline, temporaryStore } from '../../../support/command-line.ts';
+import { inBackground } from '../../../support/in-background.ts';
 import { canRun } from '../suite/installed.ts';
 import { all, evidence, groups, post, sequentially, systemOf } from '../suite/suite.ts';
 
@@ -15,12 +16,12 @@ const system = join(example, 'system.yaml');
 const record = shellCommand([process.execPath, join(example, 'test.js')]);
 const title = 'lost update in cards.balance';
 
-function misleading(...paths: string[]) {
-  const app = join(import.meta.dirname, 'misleading-app.mjs');
-  const file = join(store.path, 'misleading.yaml');
-  writeFileSync(file, readFileSync(system, 'utf8').replace('server.js', app));
-  return race({ system: file, record: shellCommand([process.execPath, app, ...paths]), store: store.path });
-}
+const misleadingApp = join(import.meta.dirname, 'misleading-app.mjs');
+const misleadingSystem = join(store.path, 'misleading.yaml');
+writeFileSync(misleadingSystem, readFileSync(system, 'utf8').replace('server.js', misleadingApp));
+const sending = (...paths: string[]) => shellCommand([process.execPath, misleadingApp, ...paths]);
+const misleading = (...paths: string[]) =>
+  race({ system: misleadingSystem, record: sending(...paths), store: store.path });
 
 const cases = {
   async 'a HAR file from another database is explored, and what is accepted does not fail'() {
@@ -113,10 +114,6 @@ const cases = {
     const { races, explanation } = await misleading('/once');
     expect(races[0]!.why, explanation).toMatch(/ in counter.signed$/);
   },
-  async 'a lost update long after the response is found'() {
-    const { races, explanation } = await misleading('/late', '/add/1-locked');
-    expect(races[0]!.why, explanation).toBe('lost update in counter.n');
-  },
   async 'a command that sends nothing is an error'() {
     await expect(race({ system, record: 'true', store: store.path })).rejects.toThrow(
       'sent no request to the URL in BASE_URL',
@@ -130,6 +127,12 @@ const cases = {
 };
 
 describe.runIf(canRun(groups.traps!))('races from a recording', () => {
+  // Each execution waits for the late write.
+  const withLateWrite = inBackground(() => {
+    const options = ['--record', sending('/late', '/add/1-locked'), '--store', join(store.path, 'late')];
+    return faultline('race', '--system', misleadingSystem, ...options);
+  });
+
   test('a cause is reported once, without the credential, and its saved entry is a regression test', async () => {
     const { code, stdout, stderr } = await faultline(
       'race',
@@ -176,4 +179,11 @@ describe.runIf(canRun(groups.traps!))('races from a recording', () => {
   });
 
   test.each(Object.entries(cases))('%s', (_, run) => run());
+
+  test('a lost update long after the response is found', async () => {
+    expect(await withLateWrite()).toMatchObject({
+      code: 1,
+      stdout: expect.stringContaining('lost update in counter.n'),
+    });
+  });
 });

@@ -55,6 +55,10 @@ const routes = {
     await (fixed ? transaction(newInvoice).then(enqueue) : transaction(() => newInvoice().then(enqueue)));
   },
   tag: jobs.tag,
+  async twoTags() {
+    await queue.add('tag', {});
+    await queue.add('tag', {});
+  },
   async sell() {
     await query('update products set stock = stock - 1');
     await queue.add('copy', {}, { jobId: 'only', removeOnComplete: true });

@@ -1,4 +1,4 @@
-# The routes `invoice` and `enqueue` of app.mjs, with Sidekiq.
+# The routes `invoice` and `twoTags` of app.mjs, with Sidekiq.
 require 'pg'
 require 'sidekiq'
 require 'webrick'
@@ -45,7 +45,7 @@ if ENV['PORT']
   server.mount_proc('/') do |request|
     fixed = request.query_string.to_s.include?('fixed')
     invoice(fixed) if request.path == '/invoice'
-    TagJob.perform_async(fixed) if request.path == '/enqueue'
+    2.times { TagJob.perform_async(fixed) } if request.path == '/twoTags'
   end
   server.start
 end

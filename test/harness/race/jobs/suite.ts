@@ -24,8 +24,10 @@ const renamed = (path: string) => ({
 
 const withRequest = { 'job-and-request': ['check-then-act in tags', race('enqueue?job=tag', 'tag')] } as const;
 const twoJobs = { 'two-jobs': ['check-then-act in tags', twice('enqueue?job=tag')] } as const;
+/** This has fewer orders than two requests. */
+const jobsOfOneRequest = { 'two-jobs': ['check-then-act in tags', race('twoTags')] } as const;
 /** What differs between queues: a job must be seen when it is enqueued and when it ends, and two must overlap. */
-const perQueue = { 'after-commit': ['pass: job', race('invoice?fixed=1')], ...twoJobs } as const;
+const perQueue = { 'after-commit': ['pass: job', race('invoice?fixed=1')], ...jobsOfOneRequest } as const;
 const repeated = ['duplicate effect in products.stock', race('enqueue?job=restock&attempts=3')] as const;
 const idempotent = ['pass: job', race('enqueue?job=restock&attempts=3&fixed=1')] as const;
 
@@ -69,7 +71,7 @@ export const groups: Readonly<Record<string, Group>> = {
   'celery with one slot': {
     queue: 'celery',
     slots: 1,
-    cases: { 'two-jobs': ['pass: job tag', twice('enqueue?job=tag')] },
+    cases: { 'two-jobs': ['pass: job tag', race('twoTags')] },
   },
   rq: { queue: 'rq', workers: 2, cases: perQueue },
   sidekiq: { queue: 'sidekiq', cases: perQueue },
@@ -82,7 +84,7 @@ export const groups: Readonly<Record<string, Group>> = {
   },
   table: {
     queue: 'table',
-    cases: { ...twoJobs, 'in-transaction': ['pass: job mail', race('invoice')] },
+    cases: { ...jobsOfOneRequest, 'in-transaction': ['pass: job mail', race('invoice')] },
   },
   outbox: {
     queue: 'outbox',

@@ -1,4 +1,4 @@
-"""The routes `invoice` and `enqueue` of app.mjs, with Celery or RQ."""
+"""The routes `invoice` and `twoTags` of app.mjs, with Celery or RQ."""
 import os
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from urllib.parse import parse_qs, urlparse
@@ -66,6 +66,7 @@ class Handler(BaseHTTPRequestHandler):
         if url.path == "/invoice":
             invoice(fixed)
         else:
+            enqueue("tag", fixed)
             enqueue("tag", fixed)
         self.do_GET()
 

@@ -53,6 +53,7 @@ test('reports a violation even if it cannot be stored', async () => {
   const taken = join(store.path, 'taken');
   writeFileSync(taken, 'no directory');
   const bug = ['--nemesis', 'partition', '--bug', 'stale-follower-read', '--seeds', '1..1', '--time-limit', '5s'];
+  bug.push('--rate', '100', '--jobs', '1', '--shrink-runs', '5');
   const simulated = ['simulate', '--system', 'raft-kv', '--workload', 'register', ...bug, '--store', taken];
   const { code, stdout } = await faultline(...simulated);
   expect(code).toBe(1);

@@ -28,7 +28,7 @@ test('a soak finds a planted bug, and stores its shrunk example', async () => {
   expect(readFileSync(junit, 'utf8')).toContain('name="set kill ack-before-fsync: lost write (set, set-full)"');
   expect(await readSoakRecord(directory.path, id)).toMatchObject({ workers: [{ slots: 1, finished: summary.seeds }] });
   expect(existsSync(join(directory.path, '.resume'))).toBe(false);
-}, 180_000);
+});
 
 test.each([
   ['--swarm', 'simulate needs --seeds with a range such as 1..1000, or --for'],
