@@ -67,3 +67,12 @@ test('a value that is older after a crash is a lost write, although a later writ
   expect(story).toContain('writes 2');
   expect(diagnosisOf('register', ...before, operation('read', 2), ...after).headline).toBe('Stale read at n1');
 });
+
+test('so is a write that overlapped a swap, whose expected value shows that the write came second', () => {
+  const [swapStart, swapEnd] = operation('cas', [1, 2]).map((event) => ({ ...event, process: 1 }));
+  const overlap = [swapStart!, ...operation('write', 3), swapEnd!];
+  const after = [operation('read', 2), operation('write', 4), operation('read', 4, 'ok', 'final')];
+  const { headline, story } = diagnosisOf('register', operation('write', 1), overlap, crash, ...after);
+  expect(headline).toBe('An acknowledged write of k was lost');
+  expect(story).toContain('writes 3');
+});

@@ -47,6 +47,17 @@ test.each([1, 2, 3, 4, 5, 6])(
   },
 );
 
+test('a quarter of the flips hit the last tenth of a log, whose records are still current', async () => {
+  const { files, at } = setUp();
+  await files.markBaseline();
+  const log = 'key 12345\n'.repeat(10_000);
+  fs.writeFileSync(at('wal.log'), log);
+  await files.markLiveData();
+  const [damaged] = await files.damageFiles({ how: 'flip', bits: 600, seed: 1 });
+  const offsets = damaged!.offsets!;
+  expect(offsets.filter((offset) => offset >= 0.9 * log.length).length / offsets.length).toBeGreaterThan(0.23);
+});
+
 test('logs, pid files, zeros and unchanged files are not live data', async () => {
   const { files, at } = setUp();
   fs.writeFileSync(at('config'), records);

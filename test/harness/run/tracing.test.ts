@@ -1,8 +1,11 @@
+import { tmpdir } from 'node:os';
 import { expect, test } from 'vitest';
 import { obstacleAtStart } from '../../../harness/cluster/tracing.ts';
+import { TracedNodes } from '../../../harness/environments/local/traced-nodes.ts';
 import { defaults, plan } from '../../../harness/run/plan.ts';
 import { repeatUntraced, tracedCallsOf } from '../../../harness/run/tracing.ts';
 import type { Schedule } from '../../../harness/schedule/schedule.ts';
+import { realTime } from '../../../harness/support/real-time.ts';
 import { workloadNamed } from '../../../harness/workloads/catalogue.ts';
 import { systems } from '../../../system-under-test/catalogue.ts';
 
@@ -68,4 +71,15 @@ test("the default campaign's own choice of clock faults spares a lock without fe
   const request = { ...etcd.request, hasDrawnFaults: true as const };
   const drawn = { ...etcd, request, nemesis: 'clock', workload: workloadNamed('unfenced-lock') };
   expect(tracedCallsOf({ plan: drawn }).clock).toBe(false);
+});
+
+test('the final heal can reset the clock of a mock, which no fault sets', async () => {
+  const topology = { roles: [{ nodes: ['app1'] }, { nodes: ['mail1'], recordedCalls: [] }] };
+  const { clocks } = new TracedNodes({
+    plan: { system: { topology }, nodes: ['app1', 'mail1'], traced: { clock: true } },
+    time: realTime(),
+    dataDirectory: tmpdir(),
+  } as never).capabilities;
+  expect(['app1', 'mail1'].map((node) => clocks!.canSet!(node))).toEqual([true, false]);
+  await expect(clocks!.reset('mail1')).resolves.toBeUndefined();
 });

@@ -127,6 +127,10 @@ describe.for(['postgres', 'mariadb', 'mysql'] as const)('%s', { timeout: 600_000
     const { url, track } = await startServer(kind, defer, (await sharedServer(context)).adminUrl);
     const sessions = [await connectSql(url, defer), await connectSql(url, defer)];
     for (const table of ['a0', 'b0', 'a1', 'b1']) await sessions[0]!(`create table ${table} (id serial, n int)`);
+    await sessions[0]!('create table parent (id int primary key)');
+    await sessions[0]!(
+      'create table child (id int primary key, foreign key (id) references parent (id) on delete cascade)',
+    );
     async function observe(round: string): Promise<unknown[]> {
       const results = [];
       for (const [session, sql] of schema.unaffected)
@@ -138,7 +142,10 @@ describe.for(['postgres', 'mariadb', 'mysql'] as const)('%s', { timeout: 600_000
     expect(await observe('1')).toEqual(untracked);
     expect(database.limits!()).toEqual([]);
     database.accessOf({ text: 'replace into a1 values (1, 1)', parameters: [] });
-    if (kind === 'mysql') expect(database.limits!()).toEqual([expect.stringContaining('2 affected rows')]);
+    if (kind !== 'mysql') return;
+    const isAffected = JSON.stringify(await sessions[0]!('select version()')).includes('"9.6.');
+    const limits = ['2 affected rows', ...(isAffected ? ['a REPLACE that cascades'] : [])];
+    expect(database.limits!()).toEqual(limits.map((limit) => expect.stringContaining(limit)));
   });
 
   test("other databases are tracked if they are the run's, and a reset drops new tables", async (context) => {
