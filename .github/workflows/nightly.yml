@@ -28,6 +28,10 @@ jobs:
       - run: npx vitest run test/checkers --testTimeout 0
         env:
           FAULTLINE_SWEEP: 20000
+      - run: npx vitest run test/system-under-test/kit/consensus
+        if: ${{ !cancelled() }}
+        env:
+          FAULTLINE_SWEEP: 10
 
   campaign:
     runs-on: ubuntu-latest
