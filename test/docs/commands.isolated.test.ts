@@ -10,11 +10,12 @@ import { createInputs, Hosts, shell, typed, writePrograms } from './sandbox.ts';
 
 /** Options that make a command quick and deterministic. If an option is given twice, the last value counts. */
 function shortening({ line, exitCode }: Command): string {
-  const isPlainPass = exitCode === exitCodes.pass && line.includes('--system raft-kv');
+  // At a lower rate, too few of RedLock's attempts succeed.
+  const isPlainPass = exitCode === exitCodes.pass && !/--rate |--system redlock /.test(line);
   const options: Readonly<Record<string, string>> = {
     campaign: '--environment simulated --seed 1 --shard 1/1000',
     replay: '--environment simulated --times 1',
-    run: `--environment simulated${line.includes('--seed ') ? '' : ' --seed 1'}${isPlainPass ? ' --rate 100' : ''}`,
+    run: `--environment simulated${line.includes('--seed ') ? '' : ' --seed 1'}${isPlainPass ? ' --rate 150' : ''}`,
     serve: '--port 0',
     simulate: `--jobs 1 --no-shrink ${exitCode === exitCodes.pass ? '--seeds 1' : '--stop-after 1'}`,
   };

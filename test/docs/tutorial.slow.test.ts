@@ -18,12 +18,13 @@ const executed: string[] = [];
 const hasPostgres =
   globSync(['/usr/lib/postgresql/*/bin', ...userPath.split(delimiter)].map((bin) => join(bin, 'initdb'))).length > 0;
 
-/** A cheaper form of a command whose output the page does not show. If an option is given twice, the last one counts. */
-function shortened(line: string): string {
+/** A cheaper form of a command that prints what the page shows of it. If an option is given twice, the last one counts. */
+function shortened(line: string, isOutputShown: boolean): string {
   const command = line.replace(/\s+#.*/, '');
+  if (/ race .* same-seat /.test(line)) return `${command} --preemptions 1`;
+  if (isOutputShown) return line;
   if (/ run --system (raft-kv|carts\.yaml) /.test(line)) return `${command} --rate 100 --time-limit 6s`;
   if (/ simulate --system (raft-kv|carts\.yaml) /.test(line)) return `${command} --seeds 1 --jobs 1 --no-shrink`;
-  if (/ race .* same-seat /.test(line)) return `${command} --preemptions 1`;
   return / campaign campaign\.yaml /.test(line) ? `${command} --jobs 2` : line;
 }
 
@@ -35,7 +36,7 @@ async function run(line: string, isOutputShown: boolean): Promise<string> {
     npm_config_audit: 'false',
     npm_config_prefer_offline: 'true',
   };
-  const command = isOutputShown ? line : shortened(line);
+  const command = shortened(line, isOutputShown);
   const result = await execa('sh', ['-c', command], { cwd: project.path, env, all: true, reject: false });
   expect(result.exitCode, `${line}\n${result.all}`).toBe(promisedExitCode(line));
   executed.push(line.replace(/\s+#.*/, ''));

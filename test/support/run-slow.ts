@@ -9,12 +9,12 @@ import { currentBundle } from '../../harness/support/clone-bundle.ts';
 
 const niceness = '8';
 
-function vitest(name: string, projects: readonly string[]): string[] {
+function vitest(name: string, projects: readonly string[], workers: number): string[] {
   return [
     'vitest',
     'run',
     ...projects.map((project) => `--project=${project}`),
-    `--maxWorkers=${availableParallelism()}`,
+    `--maxWorkers=${workers}`,
     `--outputFile=node_modules/.cache/test-results/${name}.json`,
     ...process.argv.slice(2),
   ];
@@ -23,12 +23,14 @@ function vitest(name: string, projects: readonly string[]): string[] {
 // Otherwise both would build it at once.
 await currentBundle();
 
+const cores = availableParallelism();
 const run = execa({ stdio: 'inherit', preferLocal: true, reject: false });
-const realTime = run`${vitest('real-time', ['slow'])}`;
+const realTime = run`${vitest('real-time', ['slow'], cores)}`;
 
 // Linux divides the CPU among sessions first (see "autogroup" in sched(7)), and nodes have their own. So a low priority
 // must be that of a whole session, which the terminal's signals do not reach.
-const computing = run({ detached: true })`nice -n ${niceness} ${vitest('computing', ['long', 'isolated', 'vite'])}`;
+const command = vitest('computing', ['long', 'isolated', 'vite'], Math.ceil(cores / 2));
+const computing = run({ detached: true })`nice -n ${niceness} ${command}`;
 const autogroup = `/proc/${computing.pid}/autogroup`;
 if (existsSync(autogroup)) writeFileSync(autogroup, niceness);
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)

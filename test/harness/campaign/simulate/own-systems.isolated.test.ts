@@ -10,11 +10,11 @@ const store = temporaryStore();
 afterAll(() => store.remove());
 
 const config = join(import.meta.dirname, 'own/faultline.config.mjs');
-const common = ['--config', config, '--store', store.path, '--time-limit', '3s'];
+const common = ['--config', config, '--store', store.path, '--time-limit', '3s', '--rate', '100'];
 const simulateCommand = (system: string, ...more: string[]) =>
   faultline('simulate', ...common, '--system', system, '--workload', 'register', ...more);
 
-describe('faultline simulate with a system from the config', { timeout: 120_000 }, () => {
+describe('faultline simulate with a system from the config', () => {
   test('has the same digest on one thread and on two', async () => {
     const on = async (jobs: string) =>
       JSON.parse((await simulateCommand('correct', '--seeds', '1..4', '--jobs', jobs, '--json')).stdout);
@@ -62,8 +62,8 @@ describe('faultline simulate with a system from the config', { timeout: 120_000 
   });
 });
 
-describe('simulate()', { timeout: 120_000 }, () => {
-  const options = { workload: 'register', timeLimit: '3s', store: store.path };
+describe('simulate()', () => {
+  const options = { workload: 'register', timeLimit: '3s', rate: 100, store: store.path };
 
   test('gives an inline system the digest that the named one has in threads', async () => {
     const named = await simulate({ ...options, system: 'correct', config, seeds: '1..3', jobs: 2 });

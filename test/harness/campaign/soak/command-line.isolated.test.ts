@@ -14,7 +14,7 @@ const simulate = (options: string, ...more: string[]) =>
 test('a soak finds a planted bug, and stores its shrunk example', async () => {
   const junit = join(directory.path, 'junit.xml');
   const { code, stdout } = await simulate(
-    '--workload set --nemesis kill --nodes 3 --time-limit 2s --bug ack-before-fsync --for 1h --seeds 296319447 --stop-after 1 --jobs 1 --json',
+    '--workload set --nemesis kill --nodes 3 --time-limit 2s --rate 200 --bug ack-before-fsync --for 1h --seeds 296319447 --stop-after 1 --jobs 1 --json',
     ...['--junit', junit],
   );
   const { id, groups, ...summary } = JSON.parse(stdout);
@@ -33,10 +33,6 @@ test('a soak finds a planted bug, and stores its shrunk example', async () => {
 test.each([
   ['--swarm', 'simulate needs --seeds with a range such as 1..1000, or --for'],
   ['--swarm --for 1m --seeds 1..5', '--seeds: with --for, expected only the first seed'],
-])(
-  'refuses %s',
-  async (options, message) => {
-    expect((await simulate(options)).stderr).toContain(message);
-  },
-  60_000,
-);
+])('refuses %s', async (options, message) => {
+  expect((await simulate(options)).stderr).toContain(message);
+});
