@@ -25,6 +25,7 @@ import type { MaelstromProtocol } from '../workloads/maelstrom/rpc.ts';
 import type { AssertionReport } from './assertions/tally.ts';
 import type { CrashControl } from './crash-control.ts';
 import type { LogSearch } from './log-errors.ts';
+import type { NodeLog } from './node-log.ts';
 import type { SkipReason } from './tracing.ts';
 
 export interface ClusterPlan {
@@ -117,6 +118,8 @@ export interface RunningCluster {
   connect?(role: Role, endpoint: Endpoint): Promise<Database>;
   /** Unexpected node exits so far: crashes and failed invariants. A run must report them. */
   crashes(): readonly Crash[];
+  /** The end of a node's output. Present if the harness collects it. */
+  logOf?(node: string): NodeLog | Promise<NodeLog>;
   /** The minority that does not serve because of damaged files, and need not recover. */
   lostToDamage?(): readonly string[];
   /** Present if the harness can observe them: the links over which a connection has been opened. */

@@ -1,19 +1,43 @@
 /** Reads a node's log: its stderr and, for third-party systems, its stdout. */
-import { closeSync, fstatSync, openSync } from 'node:fs';
+import { closeSync, fstatSync, openSync, statSync } from 'node:fs';
 import { stripVTControlCharacters } from 'node:util';
 import { withoutPasswords } from '../../system-under-test/contract/service.ts';
 import { oneLine } from '../support/terminal.ts';
+import { crashReportIn, withoutStackDumps } from './crash-reports.ts';
 import { chunksOf } from './log-limit.ts';
+import { messageOfLine, type Severity, severityOf } from './log-lines.ts';
 
 const maxTailLength = 2000;
 /** Enough to find the start of a long last line, which is where its message is. */
 const searchedBytes = 256 * 1024;
 
-/** The last lines of a log, or the start of a last line that is too long; empty if there is no log. */
-export const logTail = (path: string): string => tailOf(withoutPasswords(endOfFile(path)));
+/** The end of a node's output, without secrets. */
+export interface NodeLog {
+  /** Absent for output that is not in a file yet. */
+  readonly path?: string;
+  readonly text: string;
+}
 
+interface ReadOptions {
+  /** Where the output of the latest incarnation starts. */
+  readonly offset?: number | undefined;
+  readonly redact?: ((text: string) => string) | undefined;
+}
+
+/** Redacts before any line is shortened, because a part of a secret is not recognized. A missing log is empty. */
+export function readLog(path: string, { offset = 0, redact }: ReadOptions = {}): NodeLog {
+  const text = withoutPasswords(endOfFile(path, offset));
+  return { path, text: redact?.(text) ?? text };
+}
+
+/** The offset of the next output. */
+export const logSize = (path: string): number => statSync(path, { throwIfNoEntry: false })?.size ?? 0;
+
+export const logTail = (path: string, options?: ReadOptions): string => tailOf(readLog(path, options).text);
+
+/** The last lines, or the start of a last line that is too long. A stack dump does not displace the message above it. */
 export function tailOf(log: string): string {
-  const text = log.trimEnd();
+  const text = (log.length > maxTailLength ? withoutStackDumps(log) : log).trimEnd();
   if (text.length <= maxTailLength) return text;
   const lineBreak = text.indexOf('\n', text.length - maxTailLength);
   if (lineBreak >= 0) return text.slice(lineBreak + 1);
@@ -23,11 +47,13 @@ export function tailOf(log: string): string {
   return isFlood ? text.slice(-maxTailLength) : text.slice(start, start + maxTailLength);
 }
 
-function endOfFile(path: string, offset = 0): string {
+function endOfFile(path: string, offset: number): string {
   let file: number | undefined;
   try {
     file = openSync(path, 'r');
-    const start = Math.max(offset, fstatSync(file).size - searchedBytes);
+    const { size } = fstatSync(file);
+    // A log that has reached its size limit shrinks.
+    const start = Math.max(offset > size ? 0 : offset, size - searchedBytes);
     return Buffer.concat([...chunksOf(file, start, searchedBytes)]).toString();
   } catch {
     return '';
@@ -56,15 +82,9 @@ const asDisplayed = (log: string): string =>
     .join('\n');
 
 const linesOf = (log: string): string[] =>
-  withoutErrorProperties(asDisplayed(log))
+  withoutStackDumps(withoutErrorProperties(asDisplayed(log)))
     .split('\n')
     .filter((line) => line.trim() !== '' && !isScriptTrailer(line));
-
-/** Matches the usual formats of error lines. An indented line continues the previous one. */
-const isErrorLine = (line: string): boolean =>
-  !/^\s/.test(line) &&
-  /\b(fatal|panic|emerg|crit(ical)?|err(or)?|exception)\b|\w(Error|Exception)\b/i.test(line) &&
-  !/\b(no|0|without) errors?\b/i.test(line);
 
 /** Programs log cleanup steps after an error, so related errors can be this many lines apart. */
 const maxLinesBetweenErrors = 5;
@@ -80,32 +100,39 @@ const joined = (lines: readonly string[]): string =>
         .slice(0, maxMessageLength);
 
 /**
- * Extracts the likely reason for an exit: the message of an uncaught Node or Python error, otherwise the first error in
- * the final group of errors, otherwise the last non-empty line, otherwise ''.
+ * Extracts the likely reason for an exit, with its root cause: the message of an uncaught error or a runtime's crash
+ * report, otherwise the first fatal line or else the first error among the last lines, otherwise the last line or ''.
  */
 export function exitMessage(log: string): string {
-  const lines = linesOf(log);
-  if (/^Node\.js v\d/.test(lines.at(-1) ?? '')) return uncaughtNodeError(lines.slice(0, -1));
-  const last = lines.filter((line) => !isFrame(line)).slice(-2 * maxLinesBetweenErrors);
-  return (
-    pythonError(last) ?? redisSetting(last) ?? invalidVariables(last) ?? firstOfLastErrors(last) ?? last.at(-1) ?? ''
-  );
+  const message = reasonIn(linesOf(log));
+  const cause = rootCauseOf(message, log);
+  return cause === undefined ? message : `${message}: ${cause}`;
 }
 
-/**
- * Like `exitMessage`, for the output of one process, which starts at `offset`. It finds a Go panic above its long stack,
- * and adds the cause of a Node error.
- */
-export function exitMessageSince(path: string, offset: number): string {
-  const log = withoutPasswords(endOfFile(path, offset));
-  const message = /^(panic|fatal error): .*/m.exec(log)?.[0] ?? exitMessage(log);
-  const cause = /^ {2}\[?cause\]?: (.*?)(?: \{)?$/m.exec(log)?.[1];
-  const parts = cause === undefined ? [message] : [message, cause];
-  return parts
-    .map((part) => part.replace(/^\[(\w*Error\b.*)\]$/, '$1'))
-    .join(': ')
-    .slice(0, maxMessageLength);
+function reasonIn(all: readonly string[]): string {
+  if (/^Node\.js v\d/.test(all.at(-1) ?? '')) return uncaughtNodeError(all.slice(0, -1));
+  const lines = all.filter((line) => !isFrame(line));
+  const report = crashReportIn(lines);
+  if (report !== undefined) return joined(report);
+  const last = lines.slice(-2 * maxLinesBetweenErrors);
+  const specific = pythonError(last) ?? redisSetting(last) ?? invalidVariables(last);
+  return specific ?? messageOfLine(firstOfLastErrors(last) ?? last.at(-1) ?? '');
 }
+
+/** The JVM and Node print the causes of an error below its stack. */
+function rootCauseOf(message: string, log: string): string | undefined {
+  const at = log.lastIndexOf(message);
+  const causes = at < 0 ? [] : [...log.slice(at + 1).matchAll(/^(?:Caused by| {2}\[?cause\]?): (.*?)(?: \{)?$/gm)];
+  const cause = causes.at(-1)?.[1]?.replace(bracketedError, '$1');
+  return cause === undefined || message.includes(cause) ? undefined : cause;
+}
+
+/** How Node prints an error that has no stack. */
+const bracketedError = /^\[(\w*Error\b.*)\]$/;
+
+/** Like `exitMessage`, for the output of one process, which starts at `offset`. */
+export const exitMessageSince = (path: string, offset: number): string =>
+  exitMessage(readLog(path, { offset }).text).replace(bracketedError, '$1').slice(0, maxMessageLength);
 
 /** Node prints the location, the source line, a caret, the message and the stack. */
 function uncaughtNodeError(lines: readonly string[]): string {
@@ -139,11 +166,31 @@ function invalidVariables(lines: readonly string[]): string | undefined {
   return joined(lines.slice(heading, end < 0 ? undefined : end));
 }
 
-/** Names a log and the likely reason for an exit. It searches more than `logTail`, which a long stack trace can fill. */
-export function describeLog(path: string): string {
-  const message = exitMessage(endOfFile(path));
-  const shown = message.length > maxTailLength ? exitMessage(logTail(path)) : message;
-  return `its log ${path} ${shown === '' ? 'is empty' : `ends with: ${oneLine(shown)}`}`;
+function describe({ path }: NodeLog, subject: string, verb: string, message: string): string {
+  const quote = message === '' ? 'is empty' : `${verb}: ${oneLine(message)}`;
+  return path === undefined ? `${subject} ${quote}` : `${subject} ${path} ${quote}`;
+}
+
+/** Names a log and the likely reason for an exit. It searches more than the tail, which a long error can fill. */
+export function describeExitLog(log: NodeLog): string {
+  const message = exitMessage(log.text);
+  return describe(
+    log,
+    'its log',
+    'ends with',
+    message.length > maxTailLength ? exitMessage(tailOf(log.text)) : message,
+  );
+}
+
+export const hasError = ({ text }: NodeLog): boolean => linesOf(text).some((line) => severityOf(line) !== 'other');
+
+/** For a node that still runs. It may have logged the reason long before its last lines. */
+export function describeWaitingLog(log: NodeLog, subject = 'its log'): string {
+  const lines = linesOf(log.text);
+  const error = lines.findLastIndex((line) => severityOf(line) !== 'other');
+  // The next line may continue a crash report.
+  const message = reasonIn(error < 0 ? lines : lines.slice(0, error + 2));
+  return describe(log, subject, error < 0 ? 'ends with' : 'reports', message.slice(0, maxMessageLength));
 }
 
 const maxExcerptLines = 12;
@@ -155,24 +202,25 @@ export const databaseError = (path: string): string | undefined =>
     ?.map(oneLine)
     .at(-1);
 
-/** Like `describeLog`, with the last lines, since the error of a migration may span several. Stacks are left out. */
-export function quoteLog(path: string): string {
-  const log = endOfFile(path).replaceAll(/^ {2}File ".*", line \d+.*\n(?: {4}.*\n)*/gm, '');
-  const lines = linesOf(log)
+/** Like `describeExitLog`, with the last lines, since the error of a migration may span several. Stacks are left out. */
+export function quoteLog(log: NodeLog): string {
+  const lines = linesOf(log.text.replaceAll(/^ {2}File ".*", line \d+.*\n(?: {4}.*\n)*/gm, ''))
     .filter((line) => !isFrame(line))
     .slice(-maxExcerptLines);
-  if (lines.length <= 1) return describeLog(path);
-  return [`its log ${path} ends with:`, ...lines.map((line) => oneLine(line.slice(0, maxMessageLength)))].join('\n  ');
+  if (lines.length <= 1) return describeExitLog(log);
+  const quoted = lines.map((line) => oneLine(line.slice(0, maxMessageLength)));
+  return [`its log ${log.path} ends with:`, ...quoted].join('\n  ');
 }
 
-/** Like `describeLog`, for a log in memory. */
-export function describeTail(tail: string): string {
-  const last = oneLine(exitMessage(tail));
-  return last === '' ? 'its log is empty' : `its log ends with: ${last}`;
-}
+/** For a log in memory. */
+export const describeTail = (text: string): string => describeExitLog({ text });
 
 function firstOfLastErrors(lines: readonly string[]): string | undefined {
-  let found = lines.findLastIndex(isErrorLine);
-  for (let at = found; at >= 0 && found - at <= maxLinesBetweenErrors; at--) if (isErrorLine(lines[at]!)) found = at;
-  return lines[found];
+  const severities: Severity[] = lines.map(severityOf);
+  const last = severities.findLastIndex((severity) => severity !== 'other');
+  let first = last;
+  for (let at = last; at >= 0 && first - at <= maxLinesBetweenErrors; at--) if (severities[at] !== 'other') first = at;
+  if (first < 0) return undefined;
+  const fatal = severities.indexOf('fatal', first);
+  return lines[fatal < 0 ? first : fatal];
 }

@@ -7,10 +7,10 @@ import { sendOnce } from '../client/send-once.ts';
 import { whyNotReady } from '../client/why-not-ready.ts';
 import { files } from '../store/names.ts';
 import { EnvironmentError } from '../support/errors.ts';
-import { oneLine } from '../support/terminal.ts';
 import { nsPerMs, sleep, type Time } from '../support/time.ts';
 import { type ClusterPlan, defaultReadyTimeoutMs } from './environment.ts';
-import { describeLog, exitMessage } from './node-log.ts';
+import { describeExitLog, describeWaitingLog, type NodeLog, readLog } from './node-log.ts';
+import { slowStartAdvice } from './ready-within.ts';
 
 const pollMs = 100;
 /** A service creates its database on its first start, which takes MySQL ten seconds or more on a busy host. */
@@ -97,18 +97,18 @@ async function retry(
     roleOf(plan.system.topology, nodes[0]!)?.service ? minServiceTimeoutMs : 0,
   );
   const endNs = time.nowNs() + limitMs * nsPerMs;
-  const logOf = (node: NodeName): string => join(plan.runDirectory, files.nodeLog(node));
-  const lastWords = (node: NodeName): string =>
+  const logOf = (node: NodeName): NodeLog =>
     tailInMemory === undefined
-      ? describeLog(logOf(node))
-      : `its log ends with: ${oneLine(exitMessage(tailInMemory(node)))}`;
+      ? readLog(join(plan.runDirectory, files.nodeLog(node)), plan.system)
+      : { text: tailInMemory(node) };
   const finished = new AbortController();
   const timedOut = sleep(time, limitMs, AbortSignal.any([signal, finished.signal])).then(() => false);
   let reason = 'it did not return';
   try {
     while (!signal.aborted && time.nowNs() < endNs) {
       const dead = nodes.find((node) => state(node) === 'gone');
-      if (dead !== undefined) throw new EnvironmentError(`node ${dead} did not start: it exited; ${lastWords(dead)}`);
+      if (dead !== undefined)
+        throw new EnvironmentError(`node ${dead} did not start: it exited; ${describeExitLog(logOf(dead))}`);
       try {
         if (await Promise.race([attempt().then(() => true), timedOut])) return;
       } catch (error) {
@@ -121,6 +121,7 @@ async function retry(
   }
   if (signal.aborted) throw new EnvironmentError('interrupted while the nodes were starting');
   reason = (await explain?.()) ?? reason;
-  const log = tailInMemory === undefined ? `see ${logOf(nodes[0]!)}` : lastWords(nodes[0]!);
-  throw new EnvironmentError(`${failure} after ${limitMs / 1000} s: ${reason}; ${log}`);
+  const log = describeWaitingLog(logOf(nodes[0]!), `${nodes[0]}'s log`);
+  const advice = slowStartAdvice(plan.system, plan.compose && 'compose');
+  throw new EnvironmentError(`${failure} after ${limitMs / 1000} s: ${reason}; ${log}${advice}`);
 }

@@ -10,7 +10,7 @@ import type { NodeName, ProcessState } from '../../nemesis/cluster.ts';
 import type { Announcement, Command } from '../../system-under-test/contract/nodes.ts';
 import type { Address } from '../client/http-transport.ts';
 import { watchLogSize } from '../cluster/log-limit.ts';
-import { describeLog } from '../cluster/node-log.ts';
+import { describeExitLog, logSize, type NodeLog, readLog } from '../cluster/node-log.ts';
 import { allPortsOf, type Ports } from '../cluster/ports.ts';
 import type { OwnedProcess } from '../support/process-scan.ts';
 import { killOrphans, processState, send, signal } from '../support/process-table.ts';
@@ -41,6 +41,8 @@ export interface NodeProcessOptions {
   readonly name: NodeName;
   readonly host: string;
   readonly logPath: string;
+  /** Removes secrets from the log where it is quoted. */
+  readonly redact?: ((text: string) => string) | undefined;
   /** `incarnation` counts starts from 0. `generation` counts data directories from 1. */
   command(incarnation: number, generation: number): Command | Promise<Command>;
   /** Fixed ports, for a node that does not announce its own. */
@@ -83,6 +85,7 @@ export class NodeProcess {
   #command: Command | undefined;
   #incarnation = 0;
   #generation = 1;
+  #logOffset = 0;
   #clientAddress: Address | undefined;
   /** The child whose exit is expected, because it is being killed or is allowed to exit. */
   #expectedToExit: ChildProcess | undefined;
@@ -111,6 +114,11 @@ export class NodeProcess {
     return this.#command;
   }
 
+  /** The output of the latest process. */
+  get log(): NodeLog {
+    return readLog(this.#options.logPath, { offset: this.#logOffset, redact: this.#options.redact });
+  }
+
   /** For disk faults. Belongs to the latest process, and does not apply to the next one. */
   get exitExcuse(): ExitExcuse {
     return this.#exitExcuse;
@@ -121,7 +129,7 @@ export class NodeProcess {
     return child?.pid === undefined || hasExited(child) ? 'gone' : processState(child.pid);
   }
 
-  /** @throws with the last log line if the node exits or times out before announcing itself. */
+  /** @throws with the reason from its log if the node exits or times out before announcing itself. */
   start(): Promise<void> {
     return this.exclusively(async () => {
       if (this.#halted || this.state !== 'gone') return;
@@ -254,6 +262,7 @@ export class NodeProcess {
 
   #spawn(command: Command): ChildProcess {
     const { spawn, logPath, onExit, onAddressChange } = this.#options;
+    this.#logOffset = logSize(logPath);
     const child = spawn(command, logPath);
     this.#child = child;
     this.#command = command;
@@ -328,7 +337,7 @@ export class NodeProcess {
   }
 
   #startError(why: string): Error {
-    return new Error(`node ${this.name} did not start: ${why}; ${describeLog(this.#options.logPath)}`);
+    return new Error(`node ${this.name} did not start: ${why}; ${describeExitLog(this.log)}`);
   }
 
   #announcement(child: ChildProcess): Promise<Announcement> {

@@ -3,7 +3,8 @@ import { join } from 'node:path';
 import type { Link } from '../../nemesis/cluster.ts';
 import { type Role, serviceRoles, type Topology } from '../../system-under-test/contract/topology.ts';
 import type { ClusterPlan } from '../cluster/environment.ts';
-import { databaseError, describeTail, quoteLog } from '../cluster/node-log.ts';
+import { databaseError, describeTail, quoteLog, readLog } from '../cluster/node-log.ts';
+import { readyWithinField } from '../cluster/ready-within.ts';
 import { files } from '../store/names.ts';
 import { EnvironmentError } from '../support/errors.ts';
 import { sleep, type Time } from '../support/time.ts';
@@ -47,7 +48,7 @@ export async function runOnceRole(
   );
   const timedOut = sleep(time, limitMs, finished.signal).then(
     () =>
-      `it did not exit within ${limitMs / 1000} s (a script must close its connections, and a server cannot have 'once'; for more time, raise readyWithin)`,
+      `it did not exit within ${limitMs / 1000} s (a script must close its connections, and a server cannot have 'once'; for more time, raise ${readyWithinField(plan.system) ?? 'readyWithin'})`,
   );
   const failure = await Promise.race([node.runToCompletion(), timedOut]).finally(() => {
     reminder.cancel();
@@ -59,6 +60,6 @@ export async function runOnceRole(
     const error = databaseError(join(plan.runDirectory, files.nodeLog(database!)));
     return error === undefined ? [] : [`\n  ${database} last logged ${error}`];
   });
-  const log = logTail === undefined ? quoteLog(logPath) : describeTail(logTail());
+  const log = logTail === undefined ? quoteLog(readLog(logPath, plan.system)) : describeTail(logTail());
   throw new EnvironmentError(`role '${name}' failed: ${failure}; ${log}${causes.join('')}`);
 }

@@ -478,6 +478,6 @@ export class Testbed {
     const cause =
       crash &&
       `${crash.node} terminated with ${crash.how} before it answered the readiness check (by default, GET /): ${exitMessage(crash.logTail)}`;
-    throw new EnvironmentError(`${cause ?? missing}; see the logs in ${runDirectory}`);
+    throw new EnvironmentError(cause === undefined ? missing : `${cause}; see the logs in ${runDirectory}`);
   }
 }

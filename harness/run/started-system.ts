@@ -1,5 +1,6 @@
 import type { ClusterPlan, Environment, RunningCluster } from '../cluster/environment.ts';
 import { readyTimeoutMs } from '../environments/catalogue.ts';
+import { explainFailedStart } from './failed-start.ts';
 import { untilReady, untilRecovered, type WaitOptions, type WaitResult } from './readiness.ts';
 import { applyRowSecurity } from './row-security.ts';
 import { type OpenReaders, openReaders } from './state-readers.ts';
@@ -8,6 +9,7 @@ import { type OpenReaders, openReaders } from './state-readers.ts';
 export class StartedSystem {
   readonly running: RunningCluster;
   readonly #wait: WaitOptions & Pick<ClusterPlan, 'system'>;
+  readonly #environment: string;
   #securityNotes: readonly string[] = [];
 
   constructor(
@@ -17,10 +19,20 @@ export class StartedSystem {
     signal: AbortSignal,
   ) {
     this.running = running;
+    this.#environment = name;
     this.#wait = { running, system, health: system.health, nodes, time, limitMs: readyTimeoutMs(system, name), signal };
   }
 
-  untilReady(options: Partial<WaitOptions> = {}): Promise<WaitResult> {
+  /** If the nodes do not become ready, `missing` quotes a log and names the field that allows more time. */
+  async untilReady(options: Partial<WaitOptions> = {}): Promise<WaitResult> {
+    const { running, system, signal } = this.#wait;
+    const result = await untilReady({ ...this.#wait, ...options });
+    if (result.missing === undefined || signal.aborted || running.infrastructureError() !== undefined) return result;
+    return { ...result, missing: await explainFailedStart(result, running, system, this.#environment) };
+  }
+
+  /** Like `untilReady`, without the advice for a first start. */
+  untilRestarted(options: Partial<WaitOptions>): Promise<WaitResult> {
     return untilReady({ ...this.#wait, ...options });
   }
 

@@ -1,4 +1,3 @@
-import { join } from 'node:path';
 import type { System } from '../../system-under-test/contract/system.ts';
 import { clientNodes, managedNodes, type Role, roleOf } from '../../system-under-test/contract/topology.ts';
 import { sendOnce } from '../client/send-once.ts';
@@ -9,7 +8,6 @@ import { tracedCallsFor } from '../config/traced-calls.ts';
 import { environmentNamed, outlivesRun } from '../environments/catalogue.ts';
 import { setUp } from '../run/set-up.ts';
 import { StartedSystem } from '../run/started-system.ts';
-import { files } from '../store/names.ts';
 import { EnvironmentError } from '../support/errors.ts';
 import type { Time } from '../support/time.ts';
 import { knownWorkloads, operationNames, requiredOperations, workloads } from '../workloads/catalogue.ts';
@@ -91,7 +89,7 @@ export async function checkSystem({
     const started: RunningCluster = running;
     const elects = system.health.hasLeader && served.length > 1 ? ' and one is the leader' : '';
     const isReady = await check(nodes.length === 1 ? 'the node becomes ready' : `the nodes become ready${elects}`, () =>
-      becomesReady(system, started, environment, where.runDirectory, signal),
+      becomesReady(system, started, environment, signal),
     );
     // The compose and ssh environments send their own probes.
     const tryProbe = isReady && !isExisting ? linkProbeCheck(system, started.cluster) : undefined;
@@ -224,7 +222,6 @@ async function becomesReady(
   system: System,
   running: RunningCluster,
   environment: Environment,
-  runDirectory: string,
   signal: AbortSignal,
 ): Promise<void> {
   const { nodes } = running.cluster;
@@ -240,7 +237,7 @@ async function becomesReady(
   }
   const allResponded = [...statuses.values()].every((status) => status !== undefined);
   if (allResponded)
-    throw new SystemFileError(placeIn(system, 'status', 'leads'), `${missing}, according to this expression`);
+    throw new SystemFileError(placeIn(system, 'status', 'leads'), `according to this expression, ${missing}`);
   // Dependencies come first, so this is the most likely cause.
   const node = nodes.find((one) => statuses.get(one) === undefined)!;
   const role = roleOf(system.topology, node);
@@ -248,11 +245,10 @@ async function becomesReady(
     role !== undefined &&
     (role.name !== system.topology!.clientsUse || (await failsRoleCheck(role, node, running, time)))
   )
-    throw new SystemFileError(
-      placeIn(system, 'roles', role.name, 'ready'),
-      `${missing}; see ${join(runDirectory, files.nodeLog(node))}`,
-    );
-  throw new SystemFileError(placeIn(system, 'status'), `${missing} (see 'ready')`);
+    throw new SystemFileError(placeIn(system, 'roles', role.name, 'ready'), missing);
+  // A status request that got a response is reported as "did not become ready".
+  const isSilent = missing.includes('did not respond') && role === undefined && !outlivesRun(environment.name);
+  throw new SystemFileError(isSilent ? placeIn(system, 'start', 'command') : placeIn(system, 'status'), missing);
 }
 
 /** Whether a node that clients use fails the `ready` check of its role, which precedes `status`. */

@@ -109,6 +109,8 @@ export interface System<Connection = unknown> {
   configured?(options: Readonly<Record<string, string>>, scope?: string, bugs?: readonly string[]): System<Connection>;
   /** The location of a field in the plug-in file: file, line and column. */
   placeOf?(field: readonly string[]): string;
+  /** For advice: the name and location of a field of a system file, or of its counterpart in TypeScript. */
+  readonly describeField?: (field: readonly string[]) => string;
 }
 
 export interface LinkProbeBytes {

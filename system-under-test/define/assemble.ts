@@ -77,6 +77,7 @@ export function assemble(
       ...(compose && { compose: { ...compose, ...inFolder } }),
       ...(ssh && { ssh: { ...ssh, ...inFolder } }),
       placeOf: (field) => source.placeOf(field),
+      describeField: (field) => source.describeField?.(field) ?? `'${field.join('.')}' (${source.placeOf(field)})`,
       configured: (given, scope = '') => systemOf({ options: { ...setting.options, ...given }, scope }),
     };
     return system;

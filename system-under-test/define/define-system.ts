@@ -44,6 +44,7 @@ export function defineSystem<Client, Role extends string = string>(
 
 const sourceOf = (name: string): Source => ({
   placeOf: (field) => [name, ...definitionFieldOf(field)].join('.'),
+  describeField: (field) => `'${definitionFieldOf(field).join('.')}' in the definition of system '${name}'`,
   error: (field, what, options) => new TypeError(`defineSystem, '${name}': ${field.join('.')}: ${what}`, options),
 });
 
@@ -77,6 +78,9 @@ function clientsOf<Client>(definition: SystemDefinition<Client>, setting: Settin
  */
 const definitionFieldOf = (field: Field): Field => {
   const [part, operation] = field;
+  if (field.at(-1) === 'readyWithin' && (field.length === 1 || part === 'start')) return ['readyWithinMs'];
+  if (part === 'start' && operation === 'nodes') return ['nodes'];
+  if (operation === 'readyWithinSeconds' && (part === 'compose' || part === 'ssh')) return field;
   if (
     ['roles', 'requests', 'invariants', 'races', 'members', 'admin', 'progress'].includes(String(part)) ||
     (part === 'setup' && operation !== undefined)

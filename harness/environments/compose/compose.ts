@@ -14,6 +14,7 @@ import { type Address, HttpTransport } from '../../client/http-transport.ts';
 import type { Performer } from '../../client/performer.ts';
 import type { Transport } from '../../client/transport.ts';
 import type { ClusterPlan, Crash, Environment, RunningCluster } from '../../cluster/environment.ts';
+import type { NodeLog } from '../../cluster/node-log.ts';
 import { redactLogs } from '../../cluster/redact-logs.ts';
 import { startOrStop } from '../../cluster/start-or-stop.ts';
 import { startInOrder } from '../../cluster/start-order.ts';
@@ -278,6 +279,10 @@ class ComposeCluster implements RunningCluster {
 
   status(node: NodeName, timeoutMs: number): Promise<NodeStatus | undefined> {
     return this.#nodes.hasCompleted(node) ? Promise.resolve({ id: node }) : this.#control.status(node, timeoutMs);
+  }
+
+  logOf(node: NodeName): NodeLog {
+    return this.#nodes.logOf(node);
   }
 
   crashes(): readonly Crash[] {

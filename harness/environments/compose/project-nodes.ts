@@ -7,13 +7,12 @@ import type Docker from 'dockerode';
 import type { NodeName, ProcessState } from '../../../nemesis/cluster.ts';
 import { roleOf, type StartedNode } from '../../../system-under-test/contract/topology.ts';
 import type { ClusterPlan, Crash } from '../../cluster/environment.ts';
-import { exitMessage, logTail } from '../../cluster/node-log.ts';
+import { describeExitLog, type NodeLog, readLog } from '../../cluster/node-log.ts';
 import type { ResolvedCompose } from '../../config/compose-project.ts';
 import { composeLabels, tcpPorts } from '../../config/compose-services.ts';
 import { acceptsConnections } from '../../processes/node-process.ts';
 import { files } from '../../store/names.ts';
 import { EnvironmentError, UsageError } from '../../support/errors.ts';
-import { oneLine } from '../../support/terminal.ts';
 import type { Time } from '../../support/time.ts';
 import { routeTo } from './client-route.ts';
 import { NodeContainer } from './node-container.ts';
@@ -197,14 +196,17 @@ export class ProjectNodes {
     }
   }
 
+  logOf(node: NodeName): NodeLog {
+    return readLog(this.#logOf(node), this.#options.plan.system);
+  }
+
   async #startError({ name }: PlannedNode): Promise<EnvironmentError> {
     const container = this.get(name);
     await container.close();
     const { State, RestartCount } = container.inspection;
-    const log = this.#logOf(name);
     const restarts = RestartCount > 0 ? ` after ${RestartCount} restarts` : '';
     return new EnvironmentError(
-      `node ${name} did not start: it terminated with exit code ${State.ExitCode}${restarts}; its log ${log} ends with: ${oneLine(exitMessage(logTail(log)))}`,
+      `node ${name} did not start: it terminated with exit code ${State.ExitCode}${restarts}; ${describeExitLog(this.logOf(name))}`,
     );
   }
 

@@ -35,7 +35,7 @@ import { type Address, HttpTransport } from '../../client/http-transport.ts';
 import type { Performer } from '../../client/performer.ts';
 import type { Transport } from '../../client/transport.ts';
 import type { ClusterPlan, Crash, Environment, RunningCluster, UpgradePlan } from '../../cluster/environment.ts';
-import { logTail } from '../../cluster/node-log.ts';
+import { type NodeLog, readLog, tailOf } from '../../cluster/node-log.ts';
 import { assignPorts, type Ports } from '../../cluster/ports.ts';
 import { redactLogs } from '../../cluster/redact-logs.ts';
 import { startOrStop } from '../../cluster/start-or-stop.ts';
@@ -513,8 +513,12 @@ class DockerCluster implements RunningCluster {
     return this.#damaged?.lost ?? [];
   }
 
+  logOf(node: NodeName): NodeLog {
+    return readLog(this.#logOf(node), this.#options.plan.system);
+  }
+
   crashes(): readonly Crash[] {
-    return this.#crashes.map((end) => ({ ...end, logTail: logTail(this.#logOf(end.node)) }));
+    return this.#crashes.map((end) => ({ ...end, logTail: tailOf(this.logOf(end.node).text) }));
   }
 
   infrastructureError(): string | undefined {

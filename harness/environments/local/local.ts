@@ -28,7 +28,7 @@ import type { Performer } from '../../client/performer.ts';
 import type { Transport } from '../../client/transport.ts';
 import type { AssertionReport } from '../../cluster/assertions/tally.ts';
 import type { ClusterPlan, Crash, Environment, RunningCluster } from '../../cluster/environment.ts';
-import { logTail } from '../../cluster/node-log.ts';
+import { type NodeLog, readLog, tailOf } from '../../cluster/node-log.ts';
 import { nodeSeed } from '../../cluster/node-seed.ts';
 import { allPortsOf, peerPortsOf } from '../../cluster/ports.ts';
 import { redactLogs } from '../../cluster/redact-logs.ts';
@@ -417,6 +417,12 @@ export class LocalCluster implements RunningCluster {
     return [...this.#crashes];
   }
 
+  logOf(name: NodeName): NodeLog {
+    const { runDirectory, system } = this.#plan;
+    const node = this.#nodeOf(name);
+    return node instanceof NodeProcess ? node.log : readLog(join(runDirectory, files.nodeLog(name)), system);
+  }
+
   assertions(): AssertionReport {
     return this.#assertions.report;
   }
@@ -529,12 +535,12 @@ export class LocalCluster implements RunningCluster {
     const logPath = join(runDirectory, files.nodeLog(name));
     const dataDirectory = join(this.dataDirectory, name);
     const role = roleOf(system.topology, name);
-    const { redact = (text) => text } = system;
     let launcher: readonly string[] | undefined;
     const node: NodeProcessOptions = {
       name,
       host,
       logPath,
+      redact: system.redact,
       listens: role?.listens,
       spawn: (command, path) => {
         const user = userIdsOf(role?.user);
@@ -619,7 +625,7 @@ export class LocalCluster implements RunningCluster {
         if (isExpected || this.#stopped !== undefined) return;
         if (excused) this.#excusedExits.add(excusedExitNote(name, how));
         else if (!this.#damaged?.excusesExit(name, how))
-          this.#crashes.push({ node: name, atNs: this.#time.nowNs(), how, logTail: redact(logTail(logPath)) });
+          this.#crashes.push({ node: name, atNs: this.#time.nowNs(), how, logTail: tailOf(this.logOf(name).text) });
       },
     };
     const { service } = role ?? {};

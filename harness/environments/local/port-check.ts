@@ -4,7 +4,8 @@ import type { NodeName } from '../../../nemesis/cluster.ts';
 import type { Command } from '../../../system-under-test/contract/nodes.ts';
 import { type Endpoint, type Role, roleOf } from '../../../system-under-test/contract/topology.ts';
 import { type ClusterPlan, type Crash, defaultReadyTimeoutMs } from '../../cluster/environment.ts';
-import { describeLog } from '../../cluster/node-log.ts';
+import { describeExitLog, describeWaitingLog, type NodeLog, readLog } from '../../cluster/node-log.ts';
+import { slowStartAdvice } from '../../cluster/ready-within.ts';
 import type { Listener } from '../../network/socket-owners.ts';
 import { files } from '../../store/names.ts';
 import { EnvironmentError } from '../../support/errors.ts';
@@ -75,7 +76,7 @@ export class PortCheck {
     const { plan, time, signal, responds, listenersOf, firstCrash } = this.#options;
     const { host, port } = this.#options.endpointOf(node);
     const limitMs = plan.system.processes?.readyWithinMs ?? defaultReadyTimeoutMs;
-    const logOf = (one: NodeName): string => describeLog(join(plan.runDirectory, files.nodeLog(one)));
+    const logOf = (one: NodeName): NodeLog => readLog(join(plan.runDirectory, files.nodeLog(one)), plan.system);
     const startNs = time.nowNs();
     let otherHostSinceMs: number | undefined;
     let otherPortSinceMs: number | undefined;
@@ -89,7 +90,7 @@ export class PortCheck {
         throw new EnvironmentError(
           this.explainExit(
             crash.node,
-            `node ${crash.node} did not start: it terminated with ${crash.how}; ${logOf(crash.node)}`,
+            `node ${crash.node} did not start: it terminated with ${crash.how}; ${describeExitLog(logOf(crash.node))}`,
           ),
         );
       if (poll % pollsPerScan === 0 || waitedMs >= limitMs) {
@@ -105,11 +106,9 @@ export class PortCheck {
           const others = listeners.filter((one) => one.port !== port);
           const found = others.length === 0 ? '' : `, but on ${describePorts(others)}`;
           const worker =
-            others.length === 0
-              ? ' If it is a worker, set ports: 0.'
-              : ` If it cannot, set fixedPort: ${others[0]!.port}.`;
+            others.length === 0 ? 'If it is a worker, set ports: 0' : `If it cannot, set fixedPort: ${others[0]!.port}`;
           throw new EnvironmentError(
-            `node ${node} did not listen on port ${port} within ${limitMs / 1000} s${found}. ${this.#advice(node)}.${worker} If it starts slowly, raise readyWithin; ${logOf(node)}`,
+            `node ${node} did not listen on port ${port} within ${limitMs / 1000} s${found}; ${describeWaitingLog(logOf(node))}. ${this.#advice(node)}. ${worker}${slowStartAdvice(plan.system)}`,
           );
         }
         const others = own ? [] : listeners.filter((one) => !auxiliaryPorts.includes(one.port));

@@ -11,6 +11,7 @@ import type { Transport } from '../../client/transport.ts';
 import type { ClusterPlan, Crash, RunningCluster } from '../../cluster/environment.ts';
 import { LogScanner, type LogSearch } from '../../cluster/log-errors.ts';
 import { noFailedWrite, unlessUsed, untilCountRises } from '../../cluster/misses.ts';
+import type { NodeLog } from '../../cluster/node-log.ts';
 import { startInOrder } from '../../cluster/start-order.ts';
 import { linksOfTopology, peerAddressOf, routesBetween } from '../../cluster/topology-links.ts';
 import { StatementRecorder } from '../../databases/statements/recorder.ts';
@@ -141,6 +142,11 @@ export class ProgramCluster implements RunningCluster {
     if (status !== undefined) this.node(node).hasServed = true;
     if (status?.role !== undefined) this.#statuses.start();
     return status;
+  }
+
+  logOf(node: NodeName): NodeLog {
+    const text = this.node(node).logTail;
+    return { text: this.#plan.system.redact?.(text) ?? text };
   }
 
   crashes(): readonly Crash[] {

@@ -7,12 +7,13 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Clocks, Cluster, HitCheck, NodeName } from '../../../nemesis/cluster.ts';
 import type { NodeStatus } from '../../../system-under-test/contract/health.ts';
+import { withoutPasswords } from '../../../system-under-test/contract/service.ts';
 import { type Address, HttpTransport } from '../../client/http-transport.ts';
 import type { Performer } from '../../client/performer.ts';
 import type { Transport } from '../../client/transport.ts';
 import type { ClusterPlan, Crash, Environment, RunningCluster } from '../../cluster/environment.ts';
 import { gapMarker, logLimit } from '../../cluster/log-limit.ts';
-import { tailOf } from '../../cluster/node-log.ts';
+import { type NodeLog, tailOf } from '../../cluster/node-log.ts';
 import { startOrStop } from '../../cluster/start-or-stop.ts';
 import { connectionCapability } from '../../network/proxy-control.ts';
 import { SupervisedClients } from '../../processes/supervised-clients.ts';
@@ -201,12 +202,18 @@ class SshCluster implements RunningCluster {
     return this.#crashes;
   }
 
+  async logOf(node: NodeName): Promise<NodeLog> {
+    const host = this.#inUse.find((one) => one.node === node)!;
+    const text = withoutPasswords(String(await host.log(crashLogBytes).catch(() => '')));
+    return { text: this.#plan.system.redact?.(text) ?? text };
+  }
+
   async #recordCrash(host: Host): Promise<void> {
     if (this.#stopped !== undefined) return;
     // Only a process's parent learns its exit code.
     const crash = { node: host.node, atNs: this.#time.nowNs(), how: 'an unknown exit status', logTail: '' };
     this.#crashes.push(crash);
-    crash.logTail = tailOf(String(await host.log(crashLogBytes).catch(() => '')));
+    crash.logTail = tailOf((await this.logOf(host.node)).text);
   }
 
   infrastructureError(): string | undefined {

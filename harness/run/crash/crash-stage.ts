@@ -7,6 +7,7 @@ import { admin } from '../../../nemesis/faults/admin.ts';
 import { evidenceAsJson, type Injection, type NemesisReport, reportOfFault } from '../../../nemesis/nemesis.ts';
 import type { CrashControl } from '../../cluster/crash-control.ts';
 import type { RunningCluster } from '../../cluster/environment.ts';
+import { readyWithinField } from '../../cluster/ready-within.ts';
 import { readyTimeoutMs } from '../../environments/catalogue.ts';
 import type { CrashRecord } from '../../store/crash-record.ts';
 import { nowMs, nsPerMs, sleep, type Time } from '../../support/time.ts';
@@ -127,7 +128,11 @@ export class CrashStage {
   /** Returns false, and ends the run, if the nodes do not become ready. `interrupt` ends only the wait. */
   async untilReady(node: string, interrupt?: AbortSignal): Promise<boolean> {
     const signal = AbortSignal.any([this.stop, interrupt ?? this.stop]);
-    const { missing, statuses } = await this.started.untilReady({ signal, stopsAtCrash: true, limitMs: this.#limitMs });
+    const { missing, statuses } = await this.started.untilRestarted({
+      signal,
+      stopsAtCrash: true,
+      limitMs: this.#limitMs,
+    });
     if (missing === undefined || interrupt?.aborted) return true;
     const silent = [node, ...statuses.keys()].find((one) => statuses.get(one) === undefined);
     await this.#fail(silent ?? node, missing);
@@ -185,7 +190,8 @@ export class CrashStage {
     }
     if (this.stop.aborted) return 'the wait was cut short';
     if (this.control.startError !== undefined) return `the start was not completed: ${this.control.startError}`;
-    return 2 * busy > busySamples ? `${node} was still busy; raise readyWithin, or lower --jobs` : undefined;
+    const field = readyWithinField(this.plan.system, this.plan.environment) ?? 'readyWithin';
+    return 2 * busy > busySamples ? `${node} was still busy; raise ${field}, or lower --jobs` : undefined;
   }
 }
 

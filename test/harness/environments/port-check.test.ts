@@ -31,7 +31,7 @@ const on = (port: number, host = '127.0.0.1'): Listener[] => [{ host, port }];
 
 test('a server on another port is named at once, and fails at the deadline', async () => {
   const { wait, warnings } = checkOf(() => on(3000), { PORT: '20001' });
-  await expect(wait()).rejects.toThrow(/not listen on port 20001 within 15 s, but on port 3000\. .* variable PORT/);
+  await expect(wait()).rejects.toThrow(/not listen on port 20001 within 15 s, but on port 3000; .* variable PORT/);
   expect(warnings).toEqual([expect.stringContaining('so far it listens only on port 3000')]);
 });
 

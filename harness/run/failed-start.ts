@@ -1,0 +1,27 @@
+/** Explains a cluster that did not become ready, with the log of the node that is most likely at fault. */
+import type { System } from '../../system-under-test/contract/system.ts';
+import type { RunningCluster } from '../cluster/environment.ts';
+import { describeExitLog, describeWaitingLog, hasError } from '../cluster/node-log.ts';
+import { slowStartAdvice } from '../cluster/ready-within.ts';
+import type { WaitResult } from './readiness.ts';
+
+/** Continues `missing`. `environment` is the environment's name. */
+export async function explainFailedStart(
+  { missing, statuses }: WaitResult,
+  running: RunningCluster,
+  system: System,
+  environment: string,
+): Promise<string> {
+  const nodes = [...statuses.keys()];
+  const silent = nodes.filter((node) => statuses.get(node) === undefined);
+  const crash = running.crashes().findLast(({ node }) => silent.includes(node));
+  if (crash !== undefined && (await running.cluster.processes?.state(crash.node)) === 'gone') {
+    const log = (await running.logOf?.(crash.node)) ?? { text: crash.logTail };
+    return `${missing}; ${crash.node} terminated with ${crash.how}; ${describeExitLog(log)}`;
+  }
+  const suspects = silent.length > 0 ? silent : nodes;
+  const logs = await Promise.all(suspects.map(async (node) => ({ node, log: await running.logOf?.(node) })));
+  const { node, log } = logs.find((one) => one.log !== undefined && hasError(one.log)) ?? logs[0] ?? {};
+  const quoted = log === undefined ? '' : `; ${describeWaitingLog(log, `${node}'s log`)}`;
+  return `${missing}${quoted}${slowStartAdvice(system, environment)}`;
+}
