@@ -16,16 +16,17 @@ import { realTime } from '../support/real-time.ts';
 
 const { system, nodes, headers } = JSON.parse(process.argv[2]!) as ClientProcessConfig;
 let addresses: ClientProcessRequest['addresses'] = {};
+let addressBook: ClientProcessRequest['addressBook'] = {};
 const addressOf = (node: string): Address | undefined => addresses[node];
 const resolvedSystem = await load(system);
-const transport = new HttpTransport(addressOf, headers, resolvedSystem.connections);
+const transport = new HttpTransport(addressOf, headers, resolvedSystem.connections, () => addressBook);
 const time = realTime();
 const limit = new TimeLimit(time);
 const performer = new DirectPerformer({ system: resolvedSystem, nodes, transport, time, pause, limit });
 
 process.on('disconnect', () => process.exit(0));
 process.on('message', (request: ClientProcessRequest) => {
-  addresses = request.addresses;
+  ({ addresses, addressBook } = request);
   void performer
     .perform(request.attempt)
     .then((outcome) => process.send?.({ id: request.id, outcome } satisfies ClientProcessResponse));

@@ -5,7 +5,10 @@ import type { Attempt, Outcome, Performer } from './performer.ts';
 import type { ResponseShape } from './response-shapes.ts';
 
 /** The completion of a client operation, as recorded in the history. */
-export type ClientResult =
+export type ClientResult = {
+  /** The node that the client chose, if it redirected the client to `node`. */
+  readonly redirectedBy?: string;
+} & (
   | {
       readonly type: 'ok';
       readonly value?: Value;
@@ -16,7 +19,8 @@ export type ClientResult =
       readonly rule?: string;
     }
   | { readonly type: 'fail'; readonly error: string; readonly node: string }
-  | { readonly type: 'info'; readonly error: string; readonly node: string };
+  | { readonly type: 'info'; readonly error: string; readonly node: string }
+);
 
 /** A response that violates the system's own contract. `f` is absent for a message that answers no operation. */
 export interface ProtocolError {
@@ -67,22 +71,23 @@ export class Client {
     }
     const named = (object === undefined ? operation : { ...operation, object }) as Operation;
     const session = this.#client === undefined ? undefined : { client: this.#client, sequence: ++this.#sequence };
-    let indefinite: { readonly error: string; readonly node: string } | undefined;
+    let indefinite: Omit<Extract<ClientResult, { type: 'info' }>, 'type'> | undefined;
     for (let attempt = 0; ; attempt++) {
       const target = nodes[(first + attempt) % nodes.length]!;
       // Think time applies only once, not to retries that look for the serving node.
       const thinkMs = seeksServer && attempt > 0 ? undefined : operation.thinkMs;
       const outcome = await this.#attempt({ node: target, operation: named, session, thinkMs });
       const node = outcome.servedBy ?? target;
-      if (outcome.kind === 'ok') return okResult(outcome, node);
+      const redirect = outcome.wasRedirected ? { redirectedBy: target } : undefined;
+      if (outcome.kind === 'ok') return Object.assign(okResult(outcome, node), redirect);
       // A node that rejects a later attempt is not the one that may have executed the operation.
-      if (outcome.kind === 'info') indefinite = { error: indefinite?.error ?? outcome.error, node };
+      if (outcome.kind === 'info') indefinite = { error: indefinite?.error ?? outcome.error, node, ...redirect };
       else if (outcome.sessionOver) this.#client = undefined; // the next operation opens another
       const maxAttempts = seeksServer && outcome.kind === 'fail' ? Math.max(attempts, nodes.length) : attempts;
       if (attempt + 1 < maxAttempts && (indefinite === undefined || session !== undefined)) continue;
       // The operation definitely failed only if every attempt did.
       if (indefinite !== undefined) return { type: 'info', ...indefinite };
-      return { type: 'fail', error: outcome.error, node };
+      return { type: 'fail', error: outcome.error, node, ...redirect };
     }
   }
 

@@ -2,11 +2,13 @@ import { Client, errors } from 'undici';
 import type {
   HttpRequest,
   HttpResponse,
+  RequestTarget,
   StreamRequest,
   StreamResponse,
   Tls,
 } from '../../system-under-test/contract/http.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
+import { type AddressBook, locate } from './address-book.ts';
 import { OpenConnections, refusalDelay } from './open-connections.ts';
 import { openStream } from './open-stream.ts';
 import { type Content, decodeResponse, maxResponseBytes, tooLarge, UnreadableBody } from './response-body.ts';
@@ -43,16 +45,23 @@ export class HttpTransport implements Transport {
   readonly #untypedHeaders: Readonly<Record<string, string>>;
   readonly #clients = new Map<string, Client>();
   readonly #connections: OpenConnections | undefined;
+  readonly #addressBook: () => AddressBook;
 
   constructor(
     addressOf: (node: string) => Address | undefined,
     headers: Readonly<Record<string, string>> = {},
     connections?: System['connections'],
+    addressBook: () => AddressBook = () => ({}),
   ) {
+    this.#addressBook = addressBook;
     this.#addressOf = addressOf;
     this.#headers = { 'content-type': 'application/json', ...headers };
     this.#untypedHeaders = headers;
     if (connections !== undefined) this.#connections = new OpenConnections(connections, addressOf);
+  }
+
+  locate(location: string, from: RequestTarget): RequestTarget | undefined {
+    return locate(location, from, this.#addressBook(), this.#addressOf);
   }
 
   async connect(node: string, { timeoutMs }: SendOptions): Promise<unknown> {

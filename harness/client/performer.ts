@@ -32,6 +32,8 @@ export interface Attempt {
 export type Outcome = {
   /** The node that served the attempt, if it differs from the node it was sent to. */
   readonly servedBy?: string;
+  /** True if a redirect led to that node. */
+  readonly wasRedirected?: boolean;
 } & (
   | ({ readonly kind: 'ok'; readonly look?: ResponseShape } & Seen)
   /** `sessionOver`: every later operation of this session will fail too. */
@@ -120,7 +122,8 @@ export class DirectPerformer implements Performer {
   }
 }
 
-const redirected = ({ node, servedBy }: RequestContext) => (servedBy === node ? undefined : { servedBy });
+const redirected = ({ node, servedBy, wasRedirected }: RequestContext) =>
+  servedBy === node ? undefined : { servedBy, ...(wasRedirected && { wasRedirected }) };
 
 async function performOpenSession({ openSession }: PerformerOptions['system'], context: RequestContext): Promise<Seen> {
   if (openSession === undefined)

@@ -1,6 +1,7 @@
 import type {
   HttpRequest,
   HttpResponse,
+  RequestTarget,
   StreamRequest,
   StreamResponse,
 } from '../../system-under-test/contract/http.ts';
@@ -35,6 +36,8 @@ export class RequestContext implements OperationContext {
   #mayHaveChanged = false;
   /** The last response received. */
   lastResponse: HttpResponse | undefined;
+  /** True once a request has followed a redirect. */
+  wasRedirected = false;
   /** The number of in-flight requests that may change state. An operation may send several concurrently. */
   #inFlight = 0;
   /** The node of each request or connection attempt that has not ended. */
@@ -77,6 +80,7 @@ export class RequestContext implements OperationContext {
     const isHarmless = request.harmless === true;
     const weight = isHarmless ? 0 : 1;
     this.#inFlight += weight;
+    this.wasRedirected ||= request.isRedirected === true;
     this.#startRequest(node);
     const reply = await this.#options.transport.send(node, request, { timeoutMs });
     this.#endRequest(node);
@@ -92,6 +96,9 @@ export class RequestContext implements OperationContext {
     this.#mayHaveChanged ||= !notSent && !isHarmless;
     throw error;
   };
+
+  readonly locate = (location: string, from: RequestTarget): RequestTarget | undefined =>
+    this.#options.transport.locate?.(location, from);
 
   readonly stream = async (request: StreamRequest, node = this.node): Promise<StreamResponse> => {
     const { transport } = this.#options;

@@ -20,7 +20,7 @@ export const timeoutOfAtLeast = (minMs: number, system: System | undefined): num
 
 /** Matches the client's own errors, and not a timeout that a server reports. */
 export const isTimeout = (error: string): boolean =>
-  /^(no session: )?timeout(: no reply within [\d.]+ ms)?$/.test(error);
+  /^(no session: )?timeout(: no reply within [\d.]+ ms)?(, after a redirect from \S+)?$/.test(error);
 
 export const timeoutSetting = "--request-timeout or the system's requestTimeout";
 

@@ -2,6 +2,7 @@ import { type ErrorCode, isDefinite } from '../../system-under-test/contract/cli
 import type {
   HttpRequest,
   HttpResponse,
+  RequestTarget,
   StreamRequest,
   StreamResponse,
 } from '../../system-under-test/contract/http.ts';
@@ -27,6 +28,8 @@ export interface StreamOptions extends SendOptions {
 /** Sends one client's requests to nodes by name. Never retries. */
 export interface Transport {
   send(node: string, request: HttpRequest, options: SendOptions): Promise<Reply>;
+  /** See `NodeContext.locate`. */
+  locate?(location: string, from: RequestTarget): RequestTarget | undefined;
   /** Opens a stream, which only its signal or its reader closes. Rejects if there is no response in time. */
   stream?(node: string, request: StreamRequest, options: StreamOptions): Promise<StreamResponse>;
   /** Returns the connection to a node of a non-HTTP system. Rejects if none exists or can be opened in time. */

@@ -1,7 +1,9 @@
 /** Clients that run in separate processes. */
+
 import type { ChildProcess } from 'node:child_process';
 import { setTimeout as wait } from 'node:timers/promises';
 import type { ProcessState } from '../../nemesis/cluster.ts';
+import type { AddressBook } from '../client/address-book.ts';
 import type { Address } from '../client/http-transport.ts';
 import type { Attempt, Outcome, Performer } from '../client/performer.ts';
 import { processState, signal } from '../support/process-table.ts';
@@ -100,8 +102,15 @@ export class ProcessPerformer implements Performer {
   readonly #client: ClientProcess;
   readonly #nodes: readonly string[];
   readonly #addressOf: (node: string) => Address | undefined;
+  readonly #addressBook: () => AddressBook;
 
-  constructor(client: ClientProcess, nodes: readonly string[], addressOf: (node: string) => Address | undefined) {
+  constructor(
+    client: ClientProcess,
+    nodes: readonly string[],
+    addressOf: (node: string) => Address | undefined,
+    addressBook: () => AddressBook,
+  ) {
+    this.#addressBook = addressBook;
     this.#client = client;
     this.#nodes = nodes;
     this.#addressOf = addressOf;
@@ -110,7 +119,11 @@ export class ProcessPerformer implements Performer {
   perform(attempt: Attempt): Promise<Outcome> {
     const known = this.#nodes.map((node) => [node, this.#addressOf(node)] as const);
     const addresses = Object.fromEntries(known.filter(([, address]) => address !== undefined));
-    return this.#client.perform({ attempt, addresses: addresses as ClientProcessRequest['addresses'] });
+    return this.#client.perform({
+      attempt,
+      addresses: addresses as ClientProcessRequest['addresses'],
+      addressBook: this.#addressBook(),
+    });
   }
 
   async close(): Promise<void> {}

@@ -1,4 +1,5 @@
 /** The IPC messages between the harness and a client process. */
+import type { AddressBook } from '../client/address-book.ts';
 import type { Address } from '../client/http-transport.ts';
 import type { Attempt, Outcome } from '../client/performer.ts';
 import type { SystemReference } from '../config/systems.ts';
@@ -14,6 +15,7 @@ export interface ClientProcessRequest {
   readonly attempt: Attempt;
   /** The current client address of each running node. */
   readonly addresses: Readonly<Record<string, Address>>;
+  readonly addressBook: AddressBook;
 }
 
 export interface ClientProcessResponse {

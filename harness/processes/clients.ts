@@ -3,6 +3,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import type { Cluster } from '../../nemesis/cluster.ts';
 import { clientNodes } from '../../system-under-test/contract/topology.ts';
+import type { AddressBook } from '../client/address-book.ts';
 import { type Address, HttpTransport } from '../client/http-transport.ts';
 import { DirectPerformer, type Performer } from '../client/performer.ts';
 import { TimeLimit } from '../client/time-limit.ts';
@@ -20,6 +21,7 @@ export interface ClientsContext {
   readonly headers: Readonly<Record<string, string>>;
   /** Where clients reach a node; undefined while it is not running. */
   readonly addressOf: (node: string) => Address | undefined;
+  readonly addressBook: () => AddressBook;
 }
 
 /** The clients of a run. They run inside the harness, or in separate processes so that they can be paused. */
@@ -49,11 +51,11 @@ export class LocalClients {
   }
 
   client(worker: number): Performer {
-    const { plan, time, headers } = this.#context;
+    const { plan, time, headers, addressBook } = this.#context;
     const [{ system }, nodes, { addressOf }] = [plan, this.#nodes, this.proxies];
     const process = this.processes[worker % Math.max(1, this.processes.length)];
-    if (process !== undefined) return new ProcessPerformer(process, nodes, addressOf);
-    const transport = new HttpTransport(addressOf, headers, system.connections);
+    if (process !== undefined) return new ProcessPerformer(process, nodes, addressOf, addressBook);
+    const transport = new HttpTransport(addressOf, headers, system.connections, addressBook);
     return new DirectPerformer({ system, nodes, transport, time, pause, limit: new TimeLimit(time) });
   }
 

@@ -69,6 +69,8 @@ export class Clients {
   readonly finalAttempts = new Map<string, NodeAttempts>();
   /** The node that the workload chose for a final operation, by the index of its invocation. */
   readonly finalTargets = new Map<number, string>();
+  /** For each redirected operation, by the index of its invocation: the node that its client chose. */
+  readonly redirectedBy = new Map<number, string>();
   /** The process number of each worker's current client. Numbers are never reused. */
   readonly #processes: number[];
   readonly #slots = new Map<number, ClientSlot>();
@@ -164,6 +166,7 @@ export class Clients {
     if (result.type === 'info')
       this.indeterminateNs[phase] = (this.indeterminateNs[phase] ?? 0) + time.nowNs() - startNs;
     recorder.complete(process, recorded, result);
+    if (result.redirectedBy !== undefined) this.redirectedBy.set(index, result.redirectedBy);
     if (result.type === 'ok' && result.look !== undefined && workload.object !== 'request')
       this.understood.note({ f: operation.f, rule: result.rule }, result.look, index);
     if (watcher === undefined) this.#updateServingNode(worker, result);
@@ -267,7 +270,7 @@ export class Clients {
   }
 
   #countFinal(result: ClientResult): void {
-    const { node, type } = result;
+    const { type, redirectedBy: node = result.node } = result;
     const works = this.#options.plan.workload.object === 'request' ? isAnswered(result) : type === 'ok';
     const { tried, ok } = this.finalAttempts.get(node) ?? { tried: 0, ok: 0 };
     this.finalAttempts.set(node, { tried: tried + 1, ok: ok + Number(works) });

@@ -1,11 +1,11 @@
-import type { HttpRequest, HttpResponse } from '../../system-under-test/contract/http.ts';
+import type { HttpRequest, HttpResponse, RequestTarget } from '../../system-under-test/contract/http.ts';
 import type { Reply, SendOptions, Transport } from '../client/transport.ts';
 
 /** Records the last reply and can replace responses. */
 export class InterceptingTransport implements Transport {
   readonly #transport: Transport;
   readonly #override: (request: number) => HttpResponse | undefined;
-  /** Number of requests so far. */
+  /** Number of requests so far, without those that follow a redirect. */
   count = 0;
   last: Reply | undefined;
 
@@ -16,9 +16,13 @@ export class InterceptingTransport implements Transport {
   }
 
   async send(node: string, request: HttpRequest, options: SendOptions): Promise<Reply> {
-    const made = this.#override(++this.count);
+    const made = request.isRedirected ? undefined : this.#override(++this.count);
     this.last = await this.#transport.send(node, request, options);
     return made === undefined || this.last.kind !== 'response' ? this.last : { kind: 'response', ...made };
+  }
+
+  locate(location: string, from: RequestTarget): RequestTarget | undefined {
+    return this.#transport.locate?.(location, from);
   }
 
   async connect(node: string, options: SendOptions): Promise<unknown> {

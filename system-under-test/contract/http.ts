@@ -19,6 +19,14 @@ export interface HttpRequest {
   readonly withoutDefaultType?: boolean;
   /** Returns an `unframed` body too. */
   readonly acceptsUnframed?: boolean;
+  /** The request follows a redirect. */
+  readonly isRedirected?: boolean;
+}
+
+export interface RequestTarget {
+  readonly node: string;
+  /** As in `HttpRequest`. */
+  readonly path: string;
 }
 
 export interface HttpResponse {

@@ -2,7 +2,7 @@
  * An operation is a single async function that receives a context for reaching the system and returns what it observed.
  * The same function runs against real sockets, in client processes that can be paused, and on virtual time.
  */
-import type { HttpRequest, HttpResponse, StreamRequest, StreamResponse } from './http.ts';
+import type { HttpRequest, HttpResponse, RequestTarget, StreamRequest, StreamResponse } from './http.ts';
 import type { Json } from './json.ts';
 
 /** An operation as a client invokes it; `f`, `key` and `value` are as in the history. */
@@ -32,11 +32,13 @@ export interface NodeContext<Connection = unknown> {
   /** All nodes, this one first. */
   readonly nodes: readonly string[];
   /**
-   * Sends a request to `node`, by default the context's. Returns any response, including error responses.
+   * Sends a request to `node`, by default the context's. Returns any response, including errors and redirects.
    *
    * @throws NoResponse, which records whether the operation may have happened
    */
   http(request: HttpRequest, node?: string): Promise<HttpResponse>;
+  /** Where the `Location` of a response to `from` points. Undefined unless that is a node that serves clients. */
+  readonly locate?: (location: string, from: RequestTarget) => RequestTarget | undefined;
   /** The connection to `node`, by default the context's, for systems that define `connections`. */
   connection(node?: string): Promise<Connection>;
   /** Aborted when the caller stops waiting for the response. */

@@ -1,8 +1,10 @@
 /** How the harness reaches a port of a container: at the container's address if possible, else at a published port. */
+
 import { BlockList, connect } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import type { ContainerInspectInfo } from 'dockerode';
 import type { Endpoint } from '../../../system-under-test/contract/topology.ts';
+import { combinations } from '../../client/address-book.ts';
 
 /** Addresses and ephemeral ports change when a container restarts, so a route is applied to each inspection. */
 export type Route = (container: ContainerInspectInfo) => Endpoint | undefined;
@@ -27,6 +29,19 @@ export async function routeTo(container: ContainerInspectInfo, port: number): Pr
     return binding && { host: binding.HostIp.replace(/^(0\.0\.0\.0)?$/, loopback), port: Number(binding.HostPort) };
   };
   return published(container) && published;
+}
+
+/** Every `host:port` that leads to a port of the container, from other containers or from this host. */
+export function addressesOfContainer({ Name, Config, NetworkSettings }: ContainerInspectInfo, port: number): string[] {
+  const onNetworks = Object.values(NetworkSettings.Networks).flatMap(({ IPAddress, Aliases }) => [
+    IPAddress,
+    ...((Aliases ?? []) as readonly string[]),
+  ]);
+  const hosts = [Name.replace(/^\//, ''), Config.Hostname, ...onNetworks].filter(Boolean);
+  const published = (NetworkSettings.Ports?.[`${port}/tcp`] ?? []).flatMap(({ HostIp, HostPort }) =>
+    combinations([HostIp || loopback], [Number(HostPort)]),
+  );
+  return [...combinations(hosts, [port]), ...published];
 }
 
 /** If the engine runs in a VM, a container's address may belong to an unrelated host, which must not be contacted. */

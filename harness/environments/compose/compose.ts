@@ -10,6 +10,7 @@ import type { Cluster, NodeName } from '../../../nemesis/cluster.ts';
 import type { NodeStatus } from '../../../system-under-test/contract/health.ts';
 import type { Database } from '../../../system-under-test/contract/role-state.ts';
 import { type Endpoint, type Role, routesOf, serviceRoles } from '../../../system-under-test/contract/topology.ts';
+import { addressBookOf } from '../../client/address-book.ts';
 import { type Address, HttpTransport } from '../../client/http-transport.ts';
 import type { Performer } from '../../client/performer.ts';
 import type { Transport } from '../../client/transport.ts';
@@ -100,7 +101,10 @@ class ComposeCluster implements RunningCluster {
       restarted: async (...at) => this.#network?.reattach(...at),
     });
     const addressOf = (node: NodeName) => this.#addressOf(node);
-    this.#clients = new SupervisedClients({ plan, time, headers: {}, addressOf }, this.#clusterId);
+    this.#clients = new SupervisedClients(
+      { plan, time, headers: {}, addressOf, addressBook: this.#addressBook },
+      this.#clusterId,
+    );
     this.#control = new NodeControl({
       ...{ system: plan.system, cluster: this.#clusterId, nodes: plan.nodes, time, wallMs: Date.now, samples: 3 },
       transport: () => this.transport(),
@@ -274,8 +278,10 @@ class ComposeCluster implements RunningCluster {
   }
 
   transport(): Transport {
-    return new HttpTransport((node) => this.#addressOf(node), {}, this.#plan.system.connections);
+    return new HttpTransport((node) => this.#addressOf(node), {}, this.#plan.system.connections, this.#addressBook);
   }
+
+  readonly #addressBook = () => addressBookOf(this.#plan, (node) => this.#nodes.addressesOf(node));
 
   status(node: NodeName, timeoutMs: number): Promise<NodeStatus | undefined> {
     return this.#nodes.hasCompleted(node) ? Promise.resolve({ id: node }) : this.#control.status(node, timeoutMs);

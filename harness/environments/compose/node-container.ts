@@ -32,10 +32,13 @@ export class NodeContainer {
   #onExpectedExit: (() => void) | undefined;
   #isClosed = false;
   route: Route | undefined;
+  /** The last inspection that had the container's addresses. */
+  lastRunning: Docker.ContainerInspectInfo;
 
   constructor(options: NodeContainerOptions, inspection: Docker.ContainerInspectInfo) {
     this.#options = options;
     this.#inspection = inspection;
+    this.lastRunning = inspection;
     this.#log = new ContainerLog(options.container, options.logPath, options.since);
     void this.followLog();
   }
@@ -144,6 +147,7 @@ export class NodeContainer {
     const { StartedAt } = this.#inspection.State;
     this.#inspection = await this.#options.container.inspect();
     this.#hasExited = false;
+    if (this.state !== 'gone') this.lastRunning = this.#inspection;
     if (this.#inspection.State.StartedAt === StartedAt) return;
     void this.followLog();
     if (this.state !== 'gone') await this.#options.restarted();

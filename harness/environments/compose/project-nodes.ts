@@ -14,7 +14,7 @@ import { acceptsConnections } from '../../processes/node-process.ts';
 import { files } from '../../store/names.ts';
 import { EnvironmentError, UsageError } from '../../support/errors.ts';
 import type { Time } from '../../support/time.ts';
-import { routeTo } from './client-route.ts';
+import { addressesOfContainer, routeTo } from './client-route.ts';
 import { NodeContainer } from './node-container.ts';
 import { containerOf, type Project } from './project.ts';
 import { jobWaitMs, requiredUptimeMs } from './settling.ts';
@@ -242,6 +242,12 @@ export class ProjectNodes {
         ? `expected the service '${node.service}' to publish or expose one TCP port for its 'ready' or 'bootstrap', found ${exposed.join(', ') || 'none'}`
         : `cannot reach ${node.name}: its container has no address that is reachable from this host, and the service '${node.service}' does not publish port ${port}; add ports: ['127.0.0.1::${port}'] to it`,
     );
+  }
+
+  /** See `AddressBook`. */
+  addressesOf(node: NodeName): readonly string[] {
+    const port = this.#ports.get(node);
+    return port === undefined ? [] : addressesOfContainer(this.get(node).lastRunning, port);
   }
 
   async #watch(): Promise<void> {

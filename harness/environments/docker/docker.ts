@@ -31,12 +31,13 @@ import {
   roleOf,
   unmanagedNodes,
 } from '../../../system-under-test/contract/topology.ts';
+import { addressBookOf, combinations } from '../../client/address-book.ts';
 import { type Address, HttpTransport } from '../../client/http-transport.ts';
 import type { Performer } from '../../client/performer.ts';
 import type { Transport } from '../../client/transport.ts';
 import type { ClusterPlan, Crash, Environment, RunningCluster, UpgradePlan } from '../../cluster/environment.ts';
 import { type NodeLog, readLog, tailOf } from '../../cluster/node-log.ts';
-import { assignPorts, type Ports } from '../../cluster/ports.ts';
+import { allPortsOf, assignPorts, type Ports } from '../../cluster/ports.ts';
 import { redactLogs } from '../../cluster/redact-logs.ts';
 import { startOrStop } from '../../cluster/start-or-stop.ts';
 import { startInOrder } from '../../cluster/start-order.ts';
@@ -163,6 +164,7 @@ class DockerCluster implements RunningCluster {
       {
         ...options,
         headers: this.#headers,
+        addressBook: this.#addressBook,
         addressOf: (node) => (this.#damaged?.isQuarantined(node) ? undefined : this.#addressOf(node)),
       },
       this.#clusterId,
@@ -502,8 +504,19 @@ class DockerCluster implements RunningCluster {
   }
 
   transport(): Transport {
-    return new HttpTransport((node) => this.#addressOf(node), this.#headers, this.#options.plan.system.connections);
+    return new HttpTransport(
+      (node) => this.#addressOf(node),
+      this.#headers,
+      this.#options.plan.system.connections,
+      this.#addressBook,
+    );
   }
+
+  /** A node's name is also the host name of its container. */
+  readonly #addressBook = () =>
+    addressBookOf(this.#options.plan, (node) =>
+      combinations([node, this.#peers[node]!.split(':')[0]!], allPortsOf(this.#ports)),
+    );
 
   status(node: NodeName, timeoutMs: number): Promise<NodeStatus | undefined> {
     return this.#control.status(node, timeoutMs);

@@ -2,6 +2,7 @@
  * The external environment: nodes that were started outside faultline. It owns only the clients. Faults are injected by
  * the shell hooks in the system file, and count only if their effect can be observed from here.
  */
+
 import { randomUUID } from 'node:crypto';
 import { closeSync, mkdirSync, openSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -18,6 +19,7 @@ import type {
 import type { External, HookName } from '../../../system-under-test/contract/external.ts';
 import type { NodeStatus } from '../../../system-under-test/contract/health.ts';
 import { NoResponse } from '../../../system-under-test/contract/operation.ts';
+import { addressBookOf } from '../../client/address-book.ts';
 import { type Address, HttpTransport } from '../../client/http-transport.ts';
 import type { Performer } from '../../client/performer.ts';
 import { RequestContext } from '../../client/request-context.ts';
@@ -78,7 +80,10 @@ class ExternalCluster implements RunningCluster {
     const { system, nodes } = plan;
     this.#addresses = new Map(nodes.map((node, at) => [node, addressIn(external.urls[at]!, system.tls)]));
     const addressOf = (node: string): Address | undefined => this.#addresses.get(node);
-    this.#clients = new SupervisedClients({ plan, time, headers: {}, addressOf }, this.#clusterId);
+    this.#clients = new SupervisedClients(
+      { plan, time, headers: {}, addressOf, addressBook: this.#addressBook },
+      this.#clusterId,
+    );
     this.#statusTransport = this.transport();
     this.#control = new NodeControl({
       system,
@@ -117,8 +122,11 @@ class ExternalCluster implements RunningCluster {
   }
 
   transport(): Transport {
-    return new HttpTransport((node) => this.#addresses.get(node), {}, this.#plan.system.connections);
+    return new HttpTransport((node) => this.#addresses.get(node), {}, this.#plan.system.connections, this.#addressBook);
   }
+
+  /** Only the URLs are known, and clients already use those. */
+  readonly #addressBook = () => addressBookOf(this.#plan, () => []);
 
   status(node: NodeName, timeoutMs: number): Promise<NodeStatus | undefined> {
     return this.#control.status(node, timeoutMs);

@@ -2,7 +2,7 @@
 import type { Link, NodeName } from '../../../nemesis/cluster.ts';
 import type { NodeLaunch } from '../../../system-under-test/contract/nodes.ts';
 import type { ClusterPlan } from '../../cluster/environment.ts';
-import { allPortsOf, assignPorts, type Ports, portsPerNode } from '../../cluster/ports.ts';
+import { allPortsOf, assignPorts, type Ports, peerPortsOf, portsPerNode } from '../../cluster/ports.ts';
 import { freePorts } from '../../network/free-ports.ts';
 import type { SupervisorHandle } from '../../processes/supervisor-handle.ts';
 import type { InterceptedRoutes } from './intercepted-routes.ts';
@@ -52,6 +52,14 @@ export class LocalAddresses {
     const gates = (ports: Ports['ports']): Record<string, string> =>
       Object.fromEntries(Object.entries(ports).map(([name, port]) => [name, this.#gateTo(port)]));
     return Object.fromEntries([...this.ports].map(([node, { ports }]) => [node, gates(ports)]));
+  }
+
+  /** The addresses at which a node listens, and those that its peers are given. */
+  allOf(node: NodeName): string[] {
+    const ports = this.ports.get(node);
+    if (ports === undefined) return [];
+    const gates = peerPortsOf(ports).map((port) => this.#gateTo(port));
+    return [...allPortsOf(ports).map((port) => `${host}:${port}`), ...gates];
   }
 
   privateAddress(link: Link): string {

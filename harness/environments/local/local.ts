@@ -23,6 +23,7 @@ import {
 } from '../../../system-under-test/contract/topology.ts';
 import { readJournal } from '../../../system-under-test/define/mock/journal.ts';
 import { mockNotes } from '../../../system-under-test/define/mock/notes.ts';
+import { addressBookOf } from '../../client/address-book.ts';
 import { type Address, HttpTransport } from '../../client/http-transport.ts';
 import type { Performer } from '../../client/performer.ts';
 import type { Transport } from '../../client/transport.ts';
@@ -302,6 +303,7 @@ export class LocalCluster implements RunningCluster {
       plan: this.#plan,
       time: this.#time,
       headers: this.#headers,
+      addressBook: this.#addressBook,
       addressOf: (node) => (this.#damaged?.isQuarantined(node) ? undefined : this.address(node)),
     });
     const supervisor = this.#supervisor;
@@ -402,8 +404,15 @@ export class LocalCluster implements RunningCluster {
   }
 
   transport(): Transport {
-    return new HttpTransport((node) => this.address(node), this.#headers, this.#plan.system.connections);
+    return new HttpTransport(
+      (node) => this.address(node),
+      this.#headers,
+      this.#plan.system.connections,
+      this.#addressBook,
+    );
   }
+
+  readonly #addressBook = () => addressBookOf(this.#plan, (node) => this.#addresses.allOf(node));
 
   status(node: NodeName, timeoutMs: number): Promise<NodeStatus | undefined> {
     return this.#control.status(node, timeoutMs);

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { type Cluster, clientsEnd, type HitObserver, type Link, type NodeName } from '../../../nemesis/cluster.ts';
 import type { NodeStatus } from '../../../system-under-test/contract/health.ts';
 import { clientNodes, roleOf } from '../../../system-under-test/contract/topology.ts';
+import { addressBookOf, combinations } from '../../client/address-book.ts';
 import { type Address, HttpTransport } from '../../client/http-transport.ts';
 import { DirectPerformer, type Performer } from '../../client/performer.ts';
 import { TimeLimit } from '../../client/time-limit.ts';
@@ -12,6 +13,7 @@ import type { ClusterPlan, Crash, RunningCluster } from '../../cluster/environme
 import { LogScanner, type LogSearch } from '../../cluster/log-errors.ts';
 import { noFailedWrite, unlessUsed, untilCountRises } from '../../cluster/misses.ts';
 import type { NodeLog } from '../../cluster/node-log.ts';
+import { allPortsOf } from '../../cluster/ports.ts';
 import { startInOrder } from '../../cluster/start-order.ts';
 import { linksOfTopology, peerAddressOf, routesBetween } from '../../cluster/topology-links.ts';
 import { StatementRecorder } from '../../databases/statements/recorder.ts';
@@ -134,8 +136,11 @@ export class ProgramCluster implements RunningCluster {
   }
 
   transport(): Transport {
-    return new HttpTransport(this.#addressOf, {}, this.#plan.system.connections);
+    return new HttpTransport(this.#addressOf, {}, this.#plan.system.connections, this.#addressBook);
   }
+
+  readonly #addressBook = () =>
+    addressBookOf(this.#plan, (node) => combinations([host], allPortsOf(this.#launches.get(node)!.launch)));
 
   async status(node: NodeName, timeoutMs: number): Promise<NodeStatus | undefined> {
     const status = await this.#control.status(node, timeoutMs);

@@ -52,6 +52,11 @@ export class Host {
     this.session = new Session(this.destination);
   }
 
+  /** The names and addresses by which other hosts may know it. */
+  get names(): readonly string[] {
+    return [this.address, this.destination.ssh.replace(/^.*@/, ''), ...this.addresses];
+  }
+
   /** Resolves to what an earlier run had left, and is now undone. @throws EnvironmentError */
   async open(): Promise<string[]> {
     const { session } = this;

@@ -2,12 +2,14 @@
  * The ssh environment: nodes that are already running on Linux hosts. A script on each host injects the faults, and
  * undoes them when its connection ends.
  */
+
 import { randomUUID } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Clocks, Cluster, HitCheck, NodeName } from '../../../nemesis/cluster.ts';
 import type { NodeStatus } from '../../../system-under-test/contract/health.ts';
 import { withoutPasswords } from '../../../system-under-test/contract/service.ts';
+import { addressBookOf, combinations } from '../../client/address-book.ts';
 import { type Address, HttpTransport } from '../../client/http-transport.ts';
 import type { Performer } from '../../client/performer.ts';
 import type { Transport } from '../../client/transport.ts';
@@ -59,7 +61,10 @@ class SshCluster implements RunningCluster {
     this.#time = time;
     this.#notify = notify;
     const cluster = `run-${randomUUID()}`;
-    this.#clients = new SupervisedClients({ plan, time, headers: {}, addressOf: this.#addressOf }, cluster);
+    this.#clients = new SupervisedClients(
+      { plan, time, headers: {}, addressOf: this.#addressOf, addressBook: this.#addressBook },
+      cluster,
+    );
     this.#control = new NodeControl({
       ...{ system: plan.system, cluster, nodes: plan.nodes, time, wallMs: () => Date.now(), samples: 3 },
       transport: () => this.transport(),
@@ -191,8 +196,13 @@ class SshCluster implements RunningCluster {
   }
 
   transport(): Transport {
-    return new HttpTransport(this.#addressOf, {}, this.#plan.system.connections);
+    return new HttpTransport(this.#addressOf, {}, this.#plan.system.connections, this.#addressBook);
   }
+
+  readonly #addressBook = () =>
+    addressBookOf(this.#plan, (node) =>
+      combinations(this.#hosts.get(node)?.names ?? [], [this.#plan.system.ssh!.port]),
+    );
 
   status(node: NodeName, timeoutMs: number): Promise<NodeStatus | undefined> {
     return this.#control.status(node, timeoutMs);

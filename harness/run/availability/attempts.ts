@@ -18,8 +18,17 @@ export class Attempts {
   readonly seeksServer: boolean;
   readonly #periods: readonly Period[];
   readonly #countsRefusals: boolean;
+  /** See `Clients.redirectedBy`. */
+  readonly #redirectedBy: ReadonlyMap<number, string>;
 
-  constructor(history: History, workload: Workload, periods: readonly Period[], seeksServer: boolean) {
+  constructor(
+    history: History,
+    workload: Workload,
+    periods: readonly Period[],
+    seeksServer: boolean,
+    redirectedBy: ReadonlyMap<number, string> = new Map(),
+  ) {
+    this.#redirectedBy = redirectedBy;
     this.history = history;
     this.seeksServer = seeksServer;
     this.#periods = periods;
@@ -43,12 +52,21 @@ export class Attempts {
     return outcome === OK || (this.#countsRefusals && outcome === FAILED && isHttpError(history.error(op)));
   }
 
-  /** Whether the operation went to a node that had to serve it. */
+  /** The node that the client chose. The history names another one after a redirect. */
+  chosenNode(op: number): string | undefined {
+    return this.#redirectedBy.get(this.history.index(op)) ?? this.history.node(op);
+  }
+
+  /**
+   * Whether the operation went to a node that had to serve it. A healthy node must not keep redirecting clients to a
+   * failed one, but it cannot know that clients have a faulty link to the leader.
+   */
   isDue(op: number): boolean {
     if (this.seeksServer) return true;
     const periods = this.#periods;
     const period = periods[firstWhere(periods.length, (at) => periods[at]!.toNs > this.history.invokedNs[op]!)];
-    return period?.healthy.includes(this.history.node(op)!) === true;
+    if (period === undefined || period.withBadClientLinks?.includes(this.history.node(op)!)) return false;
+    return period.healthy.includes(this.chosenNode(op)!);
   }
 
   /** The operations that started in the interval. */

@@ -88,7 +88,7 @@ function recoveriesIn(attempts: Attempts, period: Period): Recovery[] {
   const servedNs = new Map<string | undefined, number>();
   for (const op of attempts.invokedIn(period)) {
     if (!attempts.isDue(op) || attempts.endedNs[op]! > period.toNs) continue;
-    const server = attempts.seeksServer ? undefined : attempts.history.node(op);
+    const server = attempts.seeksServer ? undefined : attempts.chosenNode(op);
     const ns = attempts.isServed(op) ? attempts.endedNs[op]! : Number.POSITIVE_INFINITY;
     servedNs.set(server, Math.min(ns, servedNs.get(server) ?? ns));
   }

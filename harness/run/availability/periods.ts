@@ -17,6 +17,8 @@ export interface Period extends Interval {
   readonly faults: readonly string[];
   /** The nodes that must serve. Empty if the system lacks the nodes that it needs, or if that is unknown. */
   readonly healthy: readonly string[];
+  /** The nodes whose links to the clients have a fault, if any. */
+  readonly withBadClientLinks?: readonly string[];
 }
 
 /** The effect of a fault or a crash. */
@@ -69,15 +71,20 @@ export function periodsOf(load: Interval, { facts, requirement, crashes, leaders
       areConnected: (one, other) => !apart.has(`${one},${other}`) && !apart.has(`${other},${one}`),
       leader: leaders.findLast(({ atNs }) => atNs <= fromNs)?.node,
     });
-    return { fromNs, toNs, faults: [...new Set(active.flatMap(({ fault }) => fault ?? []))], healthy };
+    const faults = [...new Set(active.flatMap(({ fault }) => fault ?? []))];
+    const withBadClientLinks = endsOfClientLinks(active.flatMap(({ links }) => links));
+    return { fromNs, toNs, faults, healthy, ...(withBadClientLinks.length > 0 && { withBadClientLinks }) };
   });
 }
+
+const endsOfClientLinks = (links: Disturbance['links']): string[] =>
+  links.filter((link) => link.includes(clientsEnd)).flat();
 
 function disturbancesOf({ fault, actions, firstNs, lastNs }: FaultEpisode, all: readonly string[]): Disturbance[] {
   const { kind } = actions[0]!;
   const links = actions.flatMap((action) => ('links' in action ? action.links : []));
   const targets = actions.flatMap((action) => ('node' in action ? action.node : []));
-  const withBadClientLinks = links.filter((link) => link.includes(clientsEnd)).flat();
+  const withBadClientLinks = endsOfClientLinks(links);
   // The failures of a paused client say nothing about any node.
   const nodes = kind === 'pause-client' ? all : harmlessKinds.includes(kind) ? [] : [...targets, ...withBadClientLinks];
   const damage = { fromNs: firstNs, toNs: Number.POSITIVE_INFINITY, nodes, links: [] };

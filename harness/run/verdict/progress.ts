@@ -98,7 +98,8 @@ function measure(
   const requirement = requirementOf(system, nodes);
   const leaders = leadersOf(state, facts);
   const periods = periodsOf(load, { facts, requirement, leaders, crashes: state.crashes });
-  const attempts = new Attempts(history, workload, periods, system.health.servedBy !== undefined);
+  const seeksServer = system.health.servedBy !== undefined;
+  const attempts = new Attempts(history, workload, periods, seeksServer, state.clients?.redirectedBy);
   const withinMs = system.health.progress?.isDeclared ? state.progressWithinMs : undefined;
   const hasFaults = periods.some(({ faults }) => faults.length > 0);
   const recoveryNs = recover && hasFaults && state.recoveredNs !== undefined && state.recoveredNs - recover.fromNs;

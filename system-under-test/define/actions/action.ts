@@ -3,10 +3,11 @@ import type { HttpResponse } from '../../contract/http.ts';
 import type { Json } from '../../contract/json.ts';
 import type { OperatorContext } from '../../contract/operator.ts';
 import { type ClientSlot, messageOf, withTimeout } from '../client-slot.ts';
-import { type Compiler, type Context, responseNames, responseVariables } from '../compiler.ts';
+import { type Compiler, type Context, type Program, responseNames, responseVariables } from '../compiler.ts';
 import { rejectReturnedFailure } from '../defined-operation.ts';
 import type { Globals } from '../defined-processes.ts';
 import { describeResponse, excerpt } from '../excerpt.ts';
+import { hasRuleFor, Redirects } from '../redirects.ts';
 import type { Field } from '../source.ts';
 import { userCall } from '../uncaught-errors.ts';
 import type { Action, ActionFunction, Step } from './fields.ts';
@@ -18,6 +19,7 @@ export interface ActionScope {
   readonly headers: Readonly<Record<string, string>> | undefined;
   readonly directory: string | undefined;
   readonly timeoutMs: number;
+  readonly followsRedirects: boolean;
 }
 
 /** The parts that depend on the options of a run. */
@@ -94,8 +96,8 @@ function sequence(field: Field, given: Step | Step[], scope: ActionScope): (call
 
 function checkedStep(field: Field, { succeeds, ...step }: Step, scope: ActionScope): Send {
   const { compile, success, expected } = step.command ? stepKinds.command : stepKinds.request;
-  const send = compile(field, step, scope);
   const isSuccess = scope.compiler.onResponse([...field, 'succeeds'], succeeds ?? success);
+  const send = compile(field, step, scope, isSuccess);
   return async (call, variables) => {
     const result = await send(call, variables);
     if ((await isSuccess({ ...responseVariables(result.response), ...call.globals })) === true) return result;
@@ -108,11 +110,15 @@ const stepKinds = {
   command: { compile: commandStep, success: 'status = 0', expected: 'exit code 0' },
 };
 
-function requestStep(field: Field, step: Step, { compiler, names, headers }: ActionScope): Send {
+function requestStep(field: Field, step: Step, scope: ActionScope, isSuccess: Program<unknown>): Send {
+  const { compiler, names, headers, followsRedirects } = scope;
   const build = compiler.request(field, { ...step, method: step.method ?? 'GET', path: step.path! }, names, headers);
-  return async ({ context, redact }, variables) => {
-    const response = await context.http(await build(variables));
-    return { response, description: describeResponse(response, redact) };
+  return async ({ context, redact, globals }, variables) => {
+    const handles = async (redirect: HttpResponse) =>
+      !followsRedirects || hasRuleFor(redirect, [isSuccess], { ...globals });
+    const redirects = new Redirects(context, handles);
+    const response = await redirects.send(await build(variables));
+    return { response, description: redirects.describe(describeResponse(response, redact)) };
   };
 }
 

@@ -1,16 +1,18 @@
 import type { AdminCommand } from '../../contract/admin.ts';
 import { parseDurationMs } from '../../contract/duration.ts';
 import type { Topology } from '../../contract/topology.ts';
+import { isApplication } from '../application/fields.ts';
 import type { Compiler } from '../compiler.ts';
 import type { Definition } from '../validate-definition.ts';
 import { type ActionSetting, compileAction } from './action.ts';
 
 /** @throws the source's error for the first invalid role or template */
 export function compileAdmin(
-  { admin, headers, directory, roles }: Definition,
+  definition: Definition,
   topology: Topology | undefined,
   compiler: Compiler,
 ): ((setting: ActionSetting) => Record<string, AdminCommand>) | undefined {
+  const { admin, headers, directory, roles } = definition;
   if (admin === undefined) return undefined;
 
   function nodesOf(role: string, action: string): readonly string[] {
@@ -31,6 +33,7 @@ export function compileAdmin(
       directory,
       timeoutMs,
       names: ['node'],
+      followsRedirects: !isApplication(definition) && role === topology?.clientsUse,
       // The top-level headers may hold credentials that are not meant for another role.
       headers: role === topology?.clientsUse ? headers : undefined,
     });

@@ -13,7 +13,7 @@ export function compileMembers(
 ): ((setting: ActionSetting) => Members) | undefined {
   if (members === undefined) return undefined;
   const timeoutMs = parseDurationMs(members.timeout)!;
-  const scope = { compiler, headers, directory, timeoutMs, names: [] };
+  const scope = { compiler, headers, directory, timeoutMs, names: [], followsRedirects: true };
   const list = members.list
     ? compileAction(['members', 'list'], members.list, scope)
     : compileAction(['members', 'request'], { ...members.request, succeeds: true }, scope);

@@ -4,7 +4,8 @@ import { fieldsIn } from '../../contract/json.ts';
 import { type Operation, operationName, type Perform } from '../../contract/operation.ts';
 import type { System } from '../../contract/system.ts';
 import type { Compiler } from '../compiler.ts';
-import type { ValidApplication } from './fields.ts';
+import { Redirects } from '../redirects.ts';
+import { isApplication, type ValidApplication } from './fields.ts';
 import { HttpSession } from './http-session.ts';
 import { compileInvariant, type ReadableRoles } from './invariants.ts';
 import { raceClient } from './race-client.ts';
@@ -65,7 +66,10 @@ export function compileApplication(
     ]);
     return {
       operations: Object.fromEntries(operations),
-      ...(setup.length > 0 && { setUp: ({ http }) => setUp(scope, http) }),
+      ...(setup.length > 0 && {
+        setUp: (context) =>
+          setUp(scope, isApplication(definition) ? context.http : (request) => new Redirects(context).send(request)),
+      }),
       ...(races && { races: compiledRaces.map((inRun) => inRun(newScope)) }),
       raceClient: () => raceClient(shared, compiledRequests, newScope),
       ...(load.size > 0 && {

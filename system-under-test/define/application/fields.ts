@@ -183,3 +183,7 @@ export type ValidRequest = z.output<typeof templatedRequest | typeof functionReq
 export type ValidInvariant = z.output<typeof declaredInvariant | typeof functionInvariant>;
 export type DeclaredInvariant = z.output<typeof declaredInvariant>;
 export type TemplatedRequest = Omit<z.output<typeof raceSetupRequest>, 'name' | 'status'>;
+
+/** The redirects of an application are results, such as that of a login, so they are never followed. */
+export const isApplication = ({ requests, races, setup }: ValidApplication): boolean =>
+  requests !== undefined || races !== undefined || setup.some(({ client }) => client !== undefined);

@@ -14,6 +14,7 @@ import {
 import { type Context, MissingValueError, responseVariables } from '../compiler.ts';
 import { excerpt } from '../excerpt.ts';
 import { argumentsOf, formOf, type OperationName, parseResult } from '../operation-forms.ts';
+import { type Exchange, Redirects } from '../redirects.ts';
 import type { CompiledStep, Reading } from './compiled-binding.ts';
 import type { NumericStrings } from './numeric-strings.ts';
 
@@ -70,16 +71,22 @@ export class BoundOperation {
     for (let at = 0; ; ) {
       const step = this.#steps[at]!;
       const known = names === noNames ? args : { ...args, ...names };
-      const response = await this.#send(step, known, context, hadNoEffect);
-      const reading = await this.#read(step, known, response);
+      const redirects = new Redirects(context, (redirect) =>
+        step.rules.handle(redirect, { ...known, ...this.#globals }),
+      );
+      const exchange = await this.#send(step, known, context, redirects, hadNoEffect);
+      const { response } = exchange;
+      hadNoEffect &&= step.harmless || !redirects.mayHaveHappened;
+      const reading = await this.#interpret(step, known, exchange);
       const origin = originOf(step, response, reading.place);
       switch (reading.outcome) {
         case 'ok':
           return { ...this.#resultOf(operation, response, reading, origin), origin };
         case 'failed':
         case 'unknown': {
-          const text = `HTTP ${response.status}: ${excerpt(reading.value)}`;
-          throw new OperationError(text, { didNotHappen: reading.outcome === 'failed' && hadNoEffect, origin });
+          const text = exchange.unfollowed?.message ?? `HTTP ${response.status}: ${excerpt(reading.value)}`;
+          const didNotHappen = reading.outcome === 'failed' && hadNoEffect;
+          throw new OperationError(redirects.describe(text), { didNotHappen, origin });
         }
         case 'next':
           names = { ...names, ...reading.value };
@@ -98,8 +105,9 @@ export class BoundOperation {
     step: CompiledStep,
     known: Context,
     context: OperationContext,
+    redirects: Redirects,
     hadNoEffect: boolean,
-  ): Promise<HttpResponse> {
+  ): Promise<Exchange<HttpResponse>> {
     let request: HttpRequest;
     try {
       request = await step.request({ ...known, ...this.#globals });
@@ -113,11 +121,29 @@ export class BoundOperation {
       });
     }
     try {
-      return await context.http(request);
+      return await redirects.follow(request, (hop, node) => context.http(hop, node));
     } catch (error) {
       const { notSent, message } = error as NoResponse;
-      throw new OperationError(message, { didNotHappen: hadNoEffect && (notSent || step.harmless), cause: error });
+      const didNotHappen = hadNoEffect && (step.harmless || (notSent && !redirects.mayHaveHappened));
+      throw new OperationError(redirects.describe(message), { didNotHappen, cause: error });
     }
+  }
+
+  /**
+   * Only a catch-all can match a redirect that was not followed. It may take the redirect for a success, unless that
+   * asks for the request to be repeated.
+   */
+  async #interpret(
+    step: CompiledStep,
+    known: Context,
+    { response, unfollowed }: Exchange<HttpResponse>,
+  ): Promise<NonNullable<Reading>> {
+    if (unfollowed === undefined) return this.#read(step, known, response);
+    const reading = await this.#read(step, known, response).catch(() => undefined);
+    const isSuccess = reading?.outcome === 'next' || (reading?.outcome === 'ok' && !reading.needsFields);
+    if (isSuccess && !unfollowed.asksToRepeat) return reading;
+    const outcome = unfollowed.asksToRepeat && reading?.outcome !== 'unknown' ? 'failed' : 'unknown';
+    return { outcome, place: step.places.path, needsFields: false, hangsOnBody: false };
   }
 
   async #read(step: CompiledStep, known: Context, response: HttpResponse): Promise<NonNullable<Reading>> {

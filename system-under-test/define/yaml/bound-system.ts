@@ -5,7 +5,7 @@ import type { Health } from '../../contract/health.ts';
 import type { Tls } from '../../contract/http.ts';
 import { fieldsIn, type Json } from '../../contract/json.ts';
 import type { NodeProcesses } from '../../contract/nodes.ts';
-import type { OperationContext, Perform } from '../../contract/operation.ts';
+import { NoResponse, type OperationContext, OperationError, type Perform } from '../../contract/operation.ts';
 import type { System } from '../../contract/system.ts';
 import { perform as performOverApi } from '../../kit/client/api-client.ts';
 import { replicaHealth } from '../../kit/client/consensus-health.ts';
@@ -17,6 +17,7 @@ import type { Setting } from '../defined-operation.ts';
 import { describeResponse, excerpt } from '../excerpt.ts';
 import { type OperationName, parseResult } from '../operation-forms.ts';
 import { redactOperations } from '../redact-operations.ts';
+import { Redirects } from '../redirects.ts';
 import { replicaStatus } from '../replica-status.ts';
 import { scoped, unscoped } from '../scoped.ts';
 import { SecretValues } from '../secret-values.ts';
@@ -190,12 +191,20 @@ function operationsOf({ binding, compiled, secrets }: BoundFile, { scope }: Sett
       const headers = await compiled.headers(globals);
       // The shared client decodes only the fields that the reference systems return.
       let returned: Json | undefined;
+      const redirects = new Redirects(context);
       const http: OperationContext['http'] = async (request) => {
-        const response = await context.http(request);
+        const response = await redirects.send(request);
         returned = fieldsIn(response.body).value;
         return response;
       };
-      const seen = await performOverApi(scoped(operation, scope), { ...context, http }, headers);
+      const seen = await performOverApi(scoped(operation, scope), { ...context, http }, headers).catch(
+        (error: OperationError) => {
+          if (!redirects.wasFollowed) throw error;
+          const isDefinite = error instanceof NoResponse ? error.notSent : error.didNotHappen;
+          const didNotHappen = isDefinite && !redirects.mayHaveHappened;
+          throw new OperationError(redirects.describe(error.message), { ...error, didNotHappen, cause: error });
+        },
+      );
       return parseResult(name, operation, returned ?? null) ?? seen;
     };
     return [name, perform] as const;

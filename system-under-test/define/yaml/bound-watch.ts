@@ -5,6 +5,7 @@ import { OperationError, type Perform } from '../../contract/operation.ts';
 import { type Context, responseVariables } from '../compiler.ts';
 import { excerpt } from '../excerpt.ts';
 import { argumentsOf } from '../operation-forms.ts';
+import { hasRuleFor, Redirects } from '../redirects.ts';
 import { scoped, unscopedMessage } from '../scoped.ts';
 import type { CompiledWatch, WatchRule } from './compiled-watch.ts';
 
@@ -14,7 +15,8 @@ import type { CompiledWatch, WatchRule } from './compiled-watch.ts';
  */
 export const boundWatch =
   (watch: CompiledWatch, globals: Context, scope: string): Perform =>
-  async (operation, { stream, emit }) => {
+  async (operation, subscription) => {
+    const { stream, emit } = subscription;
     if (stream === undefined || emit === undefined) throw new Error('feed-watch needs the context of a subscription');
     const known = { ...argumentsOf(scoped(operation, scope)), ...globals };
 
@@ -35,7 +37,10 @@ export const boundWatch =
       return undefined;
     };
 
-    const response = await stream(await watch.request(known));
+    const conditions = watch.answers.map(({ when }) => when);
+    const redirects = new Redirects(subscription, (redirect) => hasRuleFor(redirect, conditions, known));
+    const { response, unfollowed } = await redirects.follow(await watch.request(known), stream);
+    if (unfollowed !== undefined) throw new OperationError(unfollowed.message);
     const variables = responseVariables(response);
     if ((await apply(watch.answers, variables))?.outcome === 'cancelled') return {};
     if (response.messages === undefined)

@@ -1,10 +1,19 @@
 import type { HookName } from '../../contract/external.ts';
-import type { HttpRequest } from '../../contract/http.ts';
+import type { HttpRequest, HttpResponse } from '../../contract/http.ts';
 import type { Json } from '../../contract/json.ts';
 import type { Origin } from '../../contract/operation.ts';
 import type { Expression, RequestTemplate } from '../common-fields.ts';
-import { type Compiler, EvaluationError, type Program, program, readsFieldsOf, responseNames } from '../compiler.ts';
+import {
+  type Compiler,
+  type Context,
+  EvaluationError,
+  type Program,
+  program,
+  readsFieldsOf,
+  responseNames,
+} from '../compiler.ts';
 import { formOf, type OperationName, ownArguments } from '../operation-forms.ts';
+import { hasRuleFor } from '../redirects.ts';
 import type { Field } from '../source.ts';
 import { type CompiledWatch, compileWatch } from './compiled-watch.ts';
 import type { Binding, Rule, Step } from './format.ts';
@@ -19,6 +28,8 @@ export interface CompiledStep {
 
 interface Rules {
   readonly read: Program<Reading>;
+  /** Whether the first matching rule is about this response, rather than a catch-all. */
+  handle(response: HttpResponse, known: Context): Promise<boolean>;
   /** Returns the location of the rule whose evaluation failed. */
   blame(error: unknown): string | undefined;
 }
@@ -136,7 +147,16 @@ export function compileBinding(yaml: LocatedYaml, binding: Binding, compiler: Co
     const claims = rules.map(({ rule, field, known }, at) =>
       ruleAt(field, rule, known, (firstOnBody !== -1 && at >= firstOnBody) || passesBodyOn(rule)),
     );
+    const conditions = rules.map(({ rule: { when = true }, field, known }) =>
+      compiler.source([...field, 'when'], when, known),
+    );
+    // Most systems never redirect, so these are compiled on demand.
+    let programs: readonly Program<unknown>[] | undefined;
     return {
+      async handle(response, variables) {
+        programs ??= conditions.map((source) => program(`$boolean(${source})`));
+        return hasRuleFor(response, programs, variables);
+      },
       read: program(`${claims.join(' ')} null`) as Program<Reading>,
       blame(error) {
         if (!(error instanceof EvaluationError)) return undefined;

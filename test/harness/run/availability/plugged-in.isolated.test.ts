@@ -82,6 +82,22 @@ describe('without a bound', () => {
   });
 });
 
+describe('followers that redirect', () => {
+  const flags = `--option followers=redirect ${failover}`;
+
+  test('pass, and each is measured as recovered although only the leader responds', async () => {
+    const { verdict, why, availability } = await run(bounded, flags.replace('8s', '12s'));
+    expect(verdict, why).toBe('pass');
+    const { recovery } = availability.faults.find(({ fault }: { fault: string }) => fault === 'kill');
+    expect(recovery).toEqual({ ms: expect.any(Number) });
+  });
+
+  test('miss the bound if they keep pointing to a dead leader', async () => {
+    const { diagnosis } = await run(bounded, `--option bug=no-failover ${flags}`);
+    expect(diagnosis.headline).toMatch(/^No write succeeded for \d\.\d s with 2 of 3 nodes healthy$/);
+  });
+});
+
 test('replicas with equal indexes and different digests are a violation', async () => {
   const { diagnosis } = await run(variant(), '--option bug=diverges --time-limit 2s');
   expect(diagnosis.headline).toBe('n1 and n3 hold different states after the same entries');

@@ -140,6 +140,7 @@ const routes = {
     if (followers === 'read-locally' && !('value' in command)) return { value: store.get(command.key) ?? null };
     if (leader === name) return { value: await propose(command) };
     if (leader === null || followers === 'refuse') return { refused: true };
+    if (followers === 'redirect') return { location: `http://${addresses.get(leader)}/command` };
     return (await call(leader, '/command', command, 1000)) ?? { timedOut: true };
   },
 };
@@ -153,6 +154,7 @@ setInterval(() => {
 createServer(async (incoming, response) => {
   const body = await json(incoming).catch(() => undefined);
   const reply = body === undefined ? {} : await routes[incoming.url]?.(body);
+  if (reply?.location) return void response.writeHead(307, { location: reply.location, 'content-length': 0 }).end();
   response.statusCode = reply?.timedOut ? 504 : 200;
   response.setHeader('content-type', 'application/json');
   response.end(JSON.stringify(reply ?? {}));

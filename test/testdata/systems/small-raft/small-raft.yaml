@@ -8,7 +8,7 @@ options:
   followers:
     summary: what followers do with the requests of clients
     default: forward
-    values: [forward, refuse, read-locally]
+    values: [forward, refuse, read-locally, redirect]
 start:
   command:
     - node
