@@ -26,7 +26,7 @@ import type { AssertionReport } from './assertions/tally.ts';
 import type { CrashControl } from './crash-control.ts';
 import type { LogSearch } from './log-errors.ts';
 import type { NodeLog } from './node-log.ts';
-import type { SkipReason } from './tracing.ts';
+import type { OptionalTracer, SkipReason, TracerSuspicion } from './tracing.ts';
 
 export interface ClusterPlan {
   readonly system: System;
@@ -124,6 +124,8 @@ export interface RunningCluster {
   lostToDamage?(): readonly string[];
   /** Present if the harness can observe them: the links over which a connection has been opened. */
   usedLinks?(): Promise<readonly Link[]>;
+  /** Whether the nodes have sockets over which they could communicate without `usedLinks` showing it. */
+  mayBypassLinks?(): Promise<boolean>;
   /** Whether a thread of the node is running or waiting for a CPU. Undefined if the harness cannot observe it. */
   isBusy?(node: string): boolean | undefined;
   /** Present if the harness routes the nodes' messages. */
@@ -144,8 +146,10 @@ export interface RunningCluster {
   assertions?(): AssertionReport;
   /** Describes a failure of the environment itself, such as dead link proxies. Undefined while it is healthy. */
   infrastructureError(): string | undefined;
-  /** Defined if the nodes are traced and the run could do without. `obstacle` describes a failure of the tracer. */
-  optionalTracer?(): { readonly obstacle: string | undefined } | undefined;
+  /** Defined if the nodes are traced and the run could do without. */
+  optionalTracer?(): OptionalTracer | undefined;
+  /** Defined if the run needs the tracer, and the nodes may be started again without it. Also after `stop`. */
+  requiredTracer?(): TracerSuspicion | undefined;
   /** Explains why the cluster lacks a fault, where the environment knows more than the fault does. */
   whySkipped?(fault: string): SkipReason | undefined;
   /** Stops everything that `start` created. Idempotent. Nothing is left behind once it resolves. */

@@ -1,5 +1,11 @@
 import { EnvironmentError, UsageError } from '../support/errors.ts';
-import { type MaybeTraced, obstacleAtStart, TracedStartError } from './tracing.ts';
+import {
+  type MaybeTraced,
+  obstacleAtStart,
+  SuspectedTracerError,
+  suspicionAtStart,
+  TracedStartError,
+} from './tracing.ts';
 
 /** Starts the whole cluster, or stops all of it on failure or if `signal` aborts first. @throws EnvironmentError */
 export async function startOrStop<Cluster extends MaybeTraced & { start(): Promise<void>; stop(): Promise<void> }>(
@@ -17,6 +23,8 @@ export async function startOrStop<Cluster extends MaybeTraced & { start(): Promi
     await cluster.stop();
     const obstacle = obstacleAtStart(cluster);
     if (obstacle !== undefined) throw new TracedStartError(obstacle, { cause: error });
+    const suspicion = signal.aborted || error instanceof UsageError ? undefined : suspicionAtStart(cluster);
+    if (suspicion !== undefined && error instanceof Error) throw new SuspectedTracerError(suspicion, { cause: error });
     if (error instanceof EnvironmentError || error instanceof UsageError) throw error;
     throw new EnvironmentError(error instanceof Error ? error.message : String(error), { cause: error });
   } finally {

@@ -18,9 +18,30 @@ export class TracedStartError extends EnvironmentError {
   }
 }
 
+export interface TracerSuspicion {
+  /** The facilities that the tracer has denied the nodes, such as io_uring. */
+  readonly denied: readonly string[];
+}
+
+export interface OptionalTracer extends Partial<TracerSuspicion> {
+  /** Describes a failure of the tracer. */
+  readonly obstacle: string | undefined;
+}
+
+/** A failed start under a tracer that the run needs. */
+export class SuspectedTracerError extends EnvironmentError {
+  readonly suspicion: TracerSuspicion;
+
+  constructor(suspicion: TracerSuspicion, options: { readonly cause: Error }) {
+    super(options.cause.message, options);
+    this.suspicion = suspicion;
+  }
+}
+
 /** See `RunningCluster`. */
 export interface MaybeTraced {
-  optionalTracer?(): { readonly obstacle: string | undefined } | undefined;
+  optionalTracer?(): OptionalTracer | undefined;
+  requiredTracer?(): TracerSuspicion | undefined;
   crashes?(): readonly Record<'node' | 'how' | 'logTail', string>[];
 }
 
@@ -32,7 +53,13 @@ export function obstacleAtStart(cluster: MaybeTraced): string | undefined {
   const tracer = cluster.optionalTracer?.();
   if (tracer === undefined) return undefined;
   const [crash] = cluster.crashes?.() ?? [];
-  return (
-    tracer.obstacle ?? (crash && `${crash.node} terminated under it with ${crash.how}; ${describeTail(crash.logTail)}`)
-  );
+  if (tracer.obstacle !== undefined || crash === undefined) return tracer.obstacle;
+  const denial = tracer.denied?.length ? `, after the tracer had denied ${tracer.denied.join(' and ')}` : '';
+  return `${crash.node} terminated under it with ${crash.how}${denial}; ${describeTail(crash.logTail)}`;
+}
+
+/** Defined if a start has failed in a way that a required tracer could explain. As above, a timeout alone is not enough. */
+export function suspicionAtStart(cluster: MaybeTraced): TracerSuspicion | undefined {
+  const tracer = cluster.requiredTracer?.();
+  return tracer?.denied.length || cluster.crashes?.().length ? tracer : undefined;
 }

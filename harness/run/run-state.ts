@@ -138,6 +138,8 @@ export class RunState {
   tracerObstacle: string | undefined;
   securityNotes: readonly string[] = [];
   environmentNotes: readonly string[] = [];
+  /** Shown only if the run does not pass, since a pass suggests that the nodes share their data in another way. */
+  copiesNote: string | undefined;
   messages: MessageCounts | undefined;
   assertions: AssertionReport | undefined;
   /** Not redacted, so they must not be stored. */

@@ -2,7 +2,7 @@ import type { Statuses } from '../../system-under-test/contract/health.ts';
 import { clientNodes } from '../../system-under-test/contract/topology.ts';
 import type { ClusterPlan, Crash, RunningCluster } from '../cluster/environment.ts';
 import { exitMessage } from '../cluster/node-log.ts';
-import { obstacleAtStart, TracedStartError } from '../cluster/tracing.ts';
+import { obstacleAtStart, SuspectedTracerError, suspicionAtStart, TracedStartError } from '../cluster/tracing.ts';
 import { capabilitiesUsedBy, damagesFiles, disruptsClients, shapesLinks } from '../config/fault-settings.ts';
 import { withConfig } from '../config/in-use.ts';
 import { environmentNamed, outlivesRun } from '../environments/catalogue.ts';
@@ -28,10 +28,12 @@ import { recordOf } from './record-run.ts';
 import { reloadedPlan } from './reloaded-plan.ts';
 import { type RunOptions, RunState } from './run-state.ts';
 import { noFaults, selectFaults, withoutLeader } from './select-faults.ts';
+import { separateCopiesNote } from './separate-copies.ts';
 import { setUp } from './set-up.ts';
 import { StartedSystem } from './started-system.ts';
 import { stayedDown } from './stayed-down.ts';
 import { tracedCallsOf, tracingNotes } from './tracing.ts';
+import { blameOfTracer } from './untraced-start.ts';
 import { checkRun } from './verdict/check-run.ts';
 
 /**
@@ -135,6 +137,7 @@ async function runPhases(options: RunOptions): Promise<RunState> {
         state.notRecovered = stayedDown(topology, state.statuses, clients.finalAttempts) ?? state.notRecovered;
       if (!endsEarly(state)) await checkInvariantsAfterLoad(state);
       await clients.close();
+      state.copiesNote = await separateCopiesNote(plan.system, plan.nodes, running);
     }
     state.infrastructureError =
       unhealed ??
@@ -143,6 +146,8 @@ async function runPhases(options: RunOptions): Promise<RunState> {
       neverStarted(state, running.crashes());
     state.tracerObstacle = running.optionalTracer?.()?.obstacle;
   } catch (error) {
+    if (error instanceof SuspectedTracerError)
+      error.message += await blameOfTracer(error.suspicion, environment, clusterPlan(options), options.signal);
     const mayRestart = state.clients === undefined && !options.signal.aborted;
     const obstacle = running && mayRestart ? obstacleAtStart(running) : undefined;
     if (obstacle !== undefined) throw new TracedStartError(obstacle, { cause: error });
@@ -182,7 +187,18 @@ async function runPhases(options: RunOptions): Promise<RunState> {
     ];
     state.end();
   }
+  if (running !== undefined && state.notReady !== undefined) await addBlameOfTracer(state, running);
   return state;
+}
+
+/** For nodes that were started, but never became ready. They must have been stopped. */
+async function addBlameOfTracer(state: RunState, running: RunningCluster): Promise<void> {
+  const { options } = state;
+  const suspicion = suspicionAtStart(running);
+  if (suspicion === undefined || options.signal.aborted) return;
+  const blame = await blameOfTracer(suspicion, options.environment, clusterPlan(options), options.signal);
+  if (state.infrastructureError === undefined) state.notReady += blame;
+  else state.infrastructureError += blame;
 }
 
 function crashScriptOf(state: RunState, started: StartedSystem): CrashScript | undefined {

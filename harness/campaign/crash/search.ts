@@ -96,7 +96,10 @@ export class CrashSearch {
     // The bug that kept a follower from catching up may show as lost data at a point.
     const hasPoints = summary?.crash?.points.some(({ phase }) => phase === 'load');
     if (run.verdict === 'undecided' && hasPoints) this.#obstacle = `the observation was undecided: ${run.headline}`;
-    else if (run.verdict !== 'pass') return this.#giveUp(`no crash point was tested: ${run.headline}`);
+    else if (run.verdict !== 'pass') {
+      this.#notes = [...(summary?.notes ?? [])];
+      return this.#giveUp(`no crash point was tested: ${run.headline}`);
+    }
     const { points: observed, failedAction } = summary!.crash!;
     if (failedAction !== undefined && !/^(start|load|catch-up|recovery)\b/.test(filter ?? ''))
       this.#obstacle = `admin action '${failedAction}' failed, so its points are unknown`;

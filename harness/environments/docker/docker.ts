@@ -36,7 +36,7 @@ import { type Address, HttpTransport } from '../../client/http-transport.ts';
 import type { Performer } from '../../client/performer.ts';
 import type { Transport } from '../../client/transport.ts';
 import type { ClusterPlan, Crash, Environment, RunningCluster, UpgradePlan } from '../../cluster/environment.ts';
-import { type NodeLog, readLog, tailOf } from '../../cluster/node-log.ts';
+import { type NodeLog, readLog } from '../../cluster/node-log.ts';
 import { allPortsOf, assignPorts, type Ports } from '../../cluster/ports.ts';
 import { redactLogs } from '../../cluster/redact-logs.ts';
 import { startOrStop } from '../../cluster/start-or-stop.ts';
@@ -133,7 +133,7 @@ class DockerCluster implements RunningCluster {
   #peers: Readonly<Record<NodeName, string>> = {};
   #extraAddresses: NodeLaunch['addresses'] = {};
   readonly #excusedExits = new Set<string>();
-  readonly #crashes: Omit<Crash, 'logTail'>[] = [];
+  readonly #crashes: Crash[] = [];
   readonly #tracers: ContainerTracers;
   readonly #control: NodeControl;
   readonly #upgraded = new Set<NodeName>();
@@ -531,7 +531,7 @@ class DockerCluster implements RunningCluster {
   }
 
   crashes(): readonly Crash[] {
-    return this.#crashes.map((end) => ({ ...end, logTail: tailOf(this.logOf(end.node).text) }));
+    return [...this.#crashes];
   }
 
   infrastructureError(): string | undefined {
@@ -590,7 +590,8 @@ class DockerCluster implements RunningCluster {
     return this.#hostOf(node).rpc;
   }
 
-  #onNodeExit(node: NodeName, { how, expected, excused, oomKilled, tracerProblem }: NodeExit): void {
+  #onNodeExit(node: NodeName, exit: NodeExit): void {
+    const { how, expected, excused, oomKilled, tracerProblem } = exit;
     if (tracerProblem !== undefined) this.#tracers.failure ??= `tracing ${node} failed: ${tracerProblem}`;
     if (expected || this.#control.isRemoved(node) || this.#stopped !== undefined) return;
     if (excused) {
@@ -598,7 +599,8 @@ class DockerCluster implements RunningCluster {
       return;
     }
     if (this.#damaged?.excusesExit(node, how)) return;
-    if (!oomKilled) this.#crashes.push({ node, atNs: this.#options.time.nowNs(), how });
+    const logTail = this.#options.plan.system.redact?.(exit.logTail) ?? exit.logTail;
+    if (!oomKilled) this.#crashes.push({ node, atNs: this.#options.time.nowNs(), how, logTail });
     const limit = Math.round(memoryOf(this.#options.plan.system) / 2 ** 20);
     if (oomKilled)
       this.#oomError ??= `${node} ran out of memory and was killed (container limit: ${limit} MiB): set start.memory in the system file`;

@@ -36,7 +36,7 @@ import { redactLogs } from '../../cluster/redact-logs.ts';
 import { startOrStop } from '../../cluster/start-or-stop.ts';
 import { startInOrder } from '../../cluster/start-order.ts';
 import { linksOfTopology, peerAddressOf, routesBetween } from '../../cluster/topology-links.ts';
-import type { SkipReason } from '../../cluster/tracing.ts';
+import type { SkipReason, TracerSuspicion } from '../../cluster/tracing.ts';
 import { imageOf } from '../../databases/services/server-command.ts';
 import { decodableRoutes } from '../../databases/statements/protocols.ts';
 import type { RecordedStatement } from '../../diagnosis/statements.ts';
@@ -78,6 +78,7 @@ import { host, LocalAddresses } from './local-addresses.ts';
 import { localFiles } from './local-files.ts';
 import { LocalHits } from './local-hits.ts';
 import { OutsideServers } from './outside-servers.ts';
+import { havePeerSockets } from './peer-sockets.ts';
 import { PortCheck } from './port-check.ts';
 import { SocketTracers } from './socket-tracers.ts';
 import { TracedNodes } from './traced-nodes.ts';
@@ -462,6 +463,10 @@ export class LocalCluster implements RunningCluster {
     return [...(await this.#requireSupervisor().control({ do: 'report' })).used, ...this.#intercepted.used];
   }
 
+  mayBypassLinks(): Promise<boolean> {
+    return havePeerSockets(this.#plan.nodes.map((node) => this.#processesOf(node).map(({ pid }) => pid)));
+  }
+
   isBusy(name: NodeName): boolean | undefined {
     const pid = this.#groupLeaders.get(name);
     return pid === undefined ? undefined : this.#cpuActivity.isBusy({ name, pid });
@@ -477,6 +482,12 @@ export class LocalCluster implements RunningCluster {
   optionalTracer(): TracedNodes | undefined {
     // A node that has reached a database outside the run must not be started again.
     return this.#plan.traced?.isOptional && this.#trespass === undefined ? this.#traced : undefined;
+  }
+
+  requiredTracer(): TracerSuspicion | undefined {
+    // A failure of the tracer itself has its own message.
+    const isSuspect = !this.#plan.traced?.isOptional && (this.#trespass ?? this.#traced?.failure) === undefined;
+    return isSuspect ? this.#traced : undefined;
   }
 
   whySkipped(fault: string): SkipReason | undefined {

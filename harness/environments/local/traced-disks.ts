@@ -108,9 +108,12 @@ export class TracedDisks {
     return { power: observe, fullDisk: observe, slowDisk: observe, stuckDisk: observe };
   }
 
+  get denied(): string[] {
+    return [...new Set([...this.#disks.values()].flatMap(({ refused }) => [...refused]))];
+  }
+
   get notes(): string[] {
     const disks = [...this.#disks];
-    const refused = new Set(disks.flatMap(([, disk]) => [...disk.refused]));
     const outside = disks.flatMap(([node]) => this.#outsideFilesOf(node).map(([path]) => outsideFileNote(node, path)));
     const limits = new Set(disks.flatMap(([, disk]) => [...disk.cache.limits]));
     const mapping = disks.find(([, disk]) => disk.hasMappedFile && disk.failedCalls.size > 0);
@@ -122,8 +125,7 @@ export class TracedDisks {
     return [
       ...(this.#hasLostPower ? [`${model}; ${loss}`] : []),
       ...(this.#hasKilledAfterError ? ['nodes were killed and restarted at the end of each disk error'] : []),
-      ...Array.from(
-        refused,
+      ...this.denied.map(
         (name) => `the nodes were denied ${name}, which cannot be traced, so their use of it was not tested`,
       ),
       ...outside.slice(0, 1),

@@ -75,6 +75,10 @@ export class TracedNodes {
     return tracer && `tracing ${node} failed: ${tracer.problem}`;
   }
 
+  get denied(): string[] {
+    return this.disks?.denied ?? [];
+  }
+
   get failure(): string | undefined {
     if (this.obstacle !== undefined) return `${this.obstacle}; use --environment docker, or choose other faults`;
     return this.disks?.failure;

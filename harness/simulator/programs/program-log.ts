@@ -27,6 +27,11 @@ export class ProgramLog {
     return tailOf(this.#recent);
   }
 
+  /** The tail must not show the output of an earlier process. */
+  beginIncarnation(): void {
+    this.#recent = '';
+  }
+
   write(text: string): void {
     this.onText?.(text);
     this.#recent += text;

@@ -169,6 +169,7 @@ export class ProgramNode {
 
   #spawn(): SimulatedProcess {
     const { runtime, network, volume, log, command, directory, onMessages } = this.#context;
+    log.beginIncarnation();
     const spawned = runtime.spawn(this.name, ++this.#incarnations, (text) => log.write(text));
     this.#process = spawned;
     this.#mayExit = false;

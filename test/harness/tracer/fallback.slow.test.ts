@@ -51,7 +51,20 @@ describe.runIf(platformObstacle() === undefined)('an optional tracer', () => {
 
   test('is kept if clock is named', async () => {
     const { stderr } = await faultline('run', ...wrapped('named', refusal, 'clock'));
-    expect(stderr).toMatch(/n1 did not start: .*exit code 3/);
+    expect(stderr).toMatch(/n1 did not start: .*exit code 3.*already traced\. A second start succeeded without the/);
+  });
+
+  test('is named, with the call that it denied, if a node starts only without it', async () => {
+    // io_setup with invalid arguments fails with another error than ENOSYS, which is 38.
+    const needsAio = after("perl -e 'syscall(206, 0, 0); exit($! == 38)' || exit 4");
+    const { stderr, code } = await faultline('run', ...wrapped('aio', needsAio, 'power'));
+    expect(stderr).toMatch(/exit code 4.* succeeded without the tracer.* denied the program Linux AIO/);
+    expect(code).toBe(3);
+  });
+
+  test('is not blamed for a node that exits in any case', async () => {
+    const { stderr } = await faultline('run', ...wrapped('broken', after('echo no key; exit 5'), 'power'));
+    expect(stderr).toMatch(/exit code 5; its log \S+ ends with: no key\n/);
   });
 
   test('does not change the error of a missing program', async () => {

@@ -17,6 +17,7 @@ import type { Command } from '../../../../system-under-test/contract/nodes.ts';
 import type { System } from '../../../../system-under-test/contract/system.ts';
 import { loadReferenceSystem } from '../../../../system-under-test/load-one.ts';
 import type { Reply } from '../../../client/transport.ts';
+import { tailOf } from '../../../cluster/node-log.ts';
 import { nodeSeed } from '../../../cluster/node-seed.ts';
 import { peerPortsOf } from '../../../cluster/ports.ts';
 import type { DirectTraffic } from '../../../network/direct-traffic.ts';
@@ -374,7 +375,8 @@ export class ContainerHost implements Host {
         this.#log.relay();
         if (how !== 'SIGKILL' && this.#disk?.leftBytes === 0) this.#exitsOnFullDisk++;
         const oomKilled = oomKillCount() > this.#oomKillsAtStart;
-        const exit = { how, expected: expected || this.#flipped.size > 0, excused, oomKilled };
+        const logTail = tailOf(this.#node!.log.text);
+        const exit = { how, expected: expected || this.#flipped.size > 0, excused, oomKilled, logTail };
         if (this.#traced === undefined) this.#ended(exit);
         else void this.#traced.end().then((tracerProblem) => this.#ended({ ...exit, tracerProblem }));
       },

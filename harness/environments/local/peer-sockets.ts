@@ -1,0 +1,15 @@
+import { canIdentifySocketOwners, socketsOf } from '../../network/socket-owners.ts';
+import { readSocketTable } from '../../network/socket-table.ts';
+
+/** Whether a node has a UDP socket, or a TCP connection to another node. `pids` has the processes of each node. */
+export async function havePeerSockets(pids: readonly (readonly number[])[]): Promise<boolean> {
+  if (!canIdentifySocketOwners) return false;
+  const owners = new Map(pids.flatMap((own, node) => own.flatMap(socketsOf).map((inode) => [inode, node] as const)));
+  const [udp, tcp] = await Promise.all([readSocketTable('udp'), readSocketTable('tcp')]);
+  if (udp.some(({ inode }) => owners.has(inode))) return true;
+  const own = tcp.filter(({ inode }) => owners.has(inode));
+  const listeners = own.filter(({ state }) => state === 'listening');
+  return own.some(({ remote, inode }) =>
+    listeners.some((one) => one.local.port === remote.port && owners.get(one.inode) !== owners.get(inode)),
+  );
+}

@@ -1,0 +1,17 @@
+import type { System } from '../../system-under-test/contract/system.ts';
+import type { RunningCluster } from '../cluster/environment.ts';
+
+/** A note if the nodes of a user's system seem to be copies of a standalone server. Call it while they still run. */
+export async function separateCopiesNote(
+  { describeField, topology, bootstrap, processes }: System,
+  nodes: readonly string[],
+  running: Pick<RunningCluster, 'usedLinks' | 'outsideServers' | 'mayBypassLinks'>,
+): Promise<string | undefined> {
+  const isDeclaredCluster = (topology ?? bootstrap ?? processes?.maxNodes) !== undefined || processes?.direct === true;
+  if (describeField === undefined || nodes.length < 2 || isDeclaredCluster) return undefined;
+  const links = await running.usedLinks?.().catch(() => undefined);
+  if (links === undefined || links.some(({ from, to }) => from !== to)) return undefined;
+  // The nodes may also share their state through another server.
+  if (running.outsideServers?.().length || (await running.mayBypassLinks?.())) return undefined;
+  return `no connection between the ${nodes.length} nodes was seen, so each may have its own data. For a cluster, pass each node its peers. For a single server, set nodes: 1; see ${describeField(['start', 'nodes'])}`;
+}
