@@ -113,11 +113,26 @@ function systemIn(path: string, runSecret = freshSecret()): System {
 
 const required = ['name', 'summary', 'operations', 'options', 'bugs', 'health'] as const satisfies (keyof System)[];
 
+/** Whether the path names a config, and not a module that exports a system. */
+export function isConfigFile(path: string): boolean {
+  if (!isModulePath(path) || path.startsWith(maelstromPrefix)) return false;
+  if (/\.config\.\w+$/.test(path)) return true;
+  try {
+    return !required.some((part) => part in Object(defaultExportOf(path, 'system file')));
+  } catch (error) {
+    // Only the loader of configs provides 'faultline' outside a project. It reports any other error again.
+    if (error instanceof UsageError) return true;
+    throw error;
+  }
+}
+
 /** Loads a system from a module's default export. */
 function systemOfModule(path: string): System {
   const system = defaultExportOf(path, 'system file') as Partial<System> | null | undefined;
   if (typeof system !== 'object' || system === null)
     throw new UsageError(`system file ${path}: expected a system as its default export`);
+  if ('systems' in system)
+    throw new UsageError(`${path} is a config, not a system file: pass it as --config, and name one of its systems`);
   const missing = required.filter((part) => system[part] === undefined);
   if (missing.length === 0) return system as System;
   throw new UsageError(`system file ${path}: its default export is not a system: it lacks ${missing.join(', ')}`);

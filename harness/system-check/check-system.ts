@@ -6,6 +6,7 @@ import type { ClusterPlan, Environment, RunningCluster } from '../cluster/enviro
 import { TracedStartError } from '../cluster/tracing.ts';
 import { tracedCallsFor } from '../config/traced-calls.ts';
 import { environmentNamed, outlivesRun } from '../environments/catalogue.ts';
+import { tracerFor, whySkipped } from '../environments/local/tracer-choice.ts';
 import { setUp } from '../run/set-up.ts';
 import { StartedSystem } from '../run/started-system.ts';
 import { EnvironmentError } from '../support/errors.ts';
@@ -13,13 +14,17 @@ import type { Time } from '../support/time.ts';
 import { knownWorkloads, operationNames, requiredOperations, workloads } from '../workloads/catalogue.ts';
 import type { Workload } from '../workloads/workload.ts';
 import { checkInvariants, hasOnlyRequests } from './application.ts';
-import { deadAndPausedNodes, experiments, lostMajorityIsUnknown, timeoutsAreUnknown } from './experiments.ts';
+import { experiments } from './experiments.ts';
+import { observeFollowers } from './followers.ts';
+import { faultGaps, type Gap, guaranteeGaps } from './gaps.ts';
+import { deadAndPausedNodes, lostMajorityIsUnknown, timeoutsAreUnknown } from './indefinite-outcomes.ts';
+import { checkFollowers, servedEverywhere } from './leader-advice.ts';
 import { linkProbeCheck } from './link-probe.ts';
 import { observeLinkTraffic } from './link-traffic.ts';
 import { checkLostResponses } from './lost-responses.ts';
 import { checkAdmin, checkClock, checkMembership } from './members-and-clock.ts';
 import { isOwnOperation, offersOperation, tryWorkload } from './own-operations.ts';
-import { placeIn, SystemFileError, Trial, type TrialOptions } from './trial.ts';
+import { NotTried, placeIn, SystemFileError, Trial, type TrialOptions } from './trial.ts';
 
 /** The result of one check. `mistake` is undefined if the check passed. */
 export interface Finding {
@@ -27,6 +32,8 @@ export interface Finding {
   readonly mistake: SystemFileError | undefined;
   /** A remark that is not an error in the system file. */
   readonly note?: string;
+  /** Why the check could not be completed. */
+  readonly notTried?: string;
 }
 
 export interface ClusterCheckOptions extends TrialOptions {
@@ -49,7 +56,7 @@ export interface SystemCheck {
 
 /**
  * Starts all roles or up to three nodes, or connects to the system's hosts, and checks that the system behaves as its
- * system file describes.
+ * system file describes. Resolves to what cannot be tried on this system.
  */
 export async function checkSystem({
   system,
@@ -60,7 +67,7 @@ export async function checkSystem({
   signal,
   series,
   onFinding,
-}: SystemCheck): Promise<void> {
+}: SystemCheck): Promise<Gap[]> {
   const check = reportingCheck(onFinding);
   await check('every operation is used by a workload', async () => serveWorkloads(system, workload));
   const { topology } = system;
@@ -74,10 +81,10 @@ export async function checkSystem({
     : topology
       ? `all roles start (${nodes.join(', ')})`
       : ['one node starts', 'two nodes start', 'three nodes start'][nodes.length - 1]!;
+  const plan = { system, nodes, options: {}, bugs: [], seed: 1, clientProcesses: 0, compose, ...where };
   let running: RunningCluster | undefined;
   try {
     await check(starts, async () => {
-      const plan = { system, nodes, options: {}, bugs: [], seed: 1, clientProcesses: 0, compose, ...where };
       running = await startMaybeTraced(environment, plan, signal).catch((error: unknown) => {
         if (!(error instanceof EnvironmentError)) throw error;
         const message = system.redact?.(error.message) ?? error.message;
@@ -85,7 +92,7 @@ export async function checkSystem({
         throw new SystemFileError(place, message, { cause: error });
       });
     });
-    if (running === undefined) return;
+    if (running === undefined) return guaranteeGaps(system);
     const started: RunningCluster = running;
     const elects = system.health.hasLeader && served.length > 1 ? ' and one is the leader' : '';
     const isReady = await check(nodes.length === 1 ? 'the node becomes ready' : `the nodes become ready${elects}`, () =>
@@ -94,6 +101,7 @@ export async function checkSystem({
     // The compose and ssh environments send their own probes.
     const tryProbe = isReady && !isExisting ? linkProbeCheck(system, started.cluster) : undefined;
     if (tryProbe !== undefined) await check('the probe that measures network faults gets a reply', tryProbe);
+    const gaps = isReady ? await faultGapsIn(environment, plan, started) : [];
     const isSetUp =
       isReady &&
       (await check('the setup, if any, succeeds', async () => {
@@ -113,6 +121,7 @@ export async function checkSystem({
         await check(`the admin action ${name} succeeds`, () => checkAdmin(system, started, name));
     if (isSetUp)
       await checkRunningCluster({ system, workload, running: started, series, time: environment.time, onFinding });
+    return [...guaranteeGaps(system), ...gaps];
   } finally {
     await running?.stop();
   }
@@ -122,9 +131,23 @@ export async function checkSystem({
 function startMaybeTraced(environment: Environment, plan: ClusterPlan, signal: AbortSignal): Promise<RunningCluster> {
   const traced = tracedCallsFor('partition', plan.system, plan.nodes);
   return environment.start({ ...plan, traced }, signal).catch((error: unknown) => {
-    if (error instanceof TracedStartError) return environment.start(plan, signal);
+    if (error instanceof TracedStartError)
+      return environment.start({ ...plan, traced: { ...traced, obstacle: error.obstacle } }, signal);
     throw error;
   });
+}
+
+async function faultGapsIn({ name }: Environment, plan: ClusterPlan, running: RunningCluster): Promise<Gap[]> {
+  const { system, nodes } = plan;
+  // A `status` function does not declare whether it reports a leader.
+  const hasLeader = system.health.hasLeader ?? (await running.cluster.leader()) !== undefined;
+  const setting = { system, running, environment: name, hasLeader };
+  if (name !== 'local') return faultGaps(setting);
+  // The cluster knows whether the tracer can be built only if it has needed the tracer.
+  const tracer = await tracerFor({ ...plan, traced: tracedCallsFor('all', system, nodes) });
+  const explain = (fault: string) =>
+    tracer.obstacle === undefined ? running.whySkipped?.(fault) : whySkipped(fault, system, tracer);
+  return faultGaps({ ...setting, whySkipped: explain });
 }
 
 /** With roles, the location of the first role that the error names, by itself or by one of its nodes. */
@@ -147,9 +170,16 @@ export async function checkRunningCluster({ onFinding, workload, ...options }: C
   const trial = new Trial(options);
   await trial.untilServed();
   const checkLinks = await observeLinkTraffic(trial, running);
+  const followers = await observeFollowers(trial, running.cluster);
+  if (followers !== undefined) {
+    const isRight = await check('clients find the leader when followers reject their requests', () =>
+      checkFollowers(trial, followers),
+    );
+    if (!isRight || system.health.servedBy === undefined) trial.useOnly(followers.leader, servedEverywhere(followers));
+  }
   if (system.connections === undefined && !hasOnlyRequests(system))
     await check('a write that gets HTTP 504 (timeout) counts as unknown, not as ok or failed', () =>
-      timeoutsAreUnknown(trial, system),
+      timeoutsAreUnknown(trial),
     );
   for (const { needs, shows, perform } of experiments) if (offers(needs)) await check(shows, () => perform(trial));
   if (trial.stale !== undefined) onFinding({ shows: 'replicas catch up', mistake: undefined, note: trial.stale });
@@ -166,7 +196,7 @@ export async function checkRunningCluster({ onFinding, workload, ...options }: C
     );
   if (!offers(['write']) || running.cluster.processes === undefined) return;
   await check('a write to a dead node fails, and one to a paused node is unknown', () =>
-    deadAndPausedNodes(trial, running, system, options.time),
+    deadAndPausedNodes(trial, running, options.time),
   );
   if (system.topology === undefined && trial.nodes.length > 1)
     await check('a write without a majority is unknown', () => lostMajorityIsUnknown(trial, running));
@@ -177,7 +207,12 @@ const reportingCheck =
   (onFinding: SystemCheck['onFinding']) =>
   async (shows: string, work: () => Promise<unknown>): Promise<boolean> => {
     const finding = await work().then(
-      (note) => ({ shows, mistake: undefined, ...(typeof note === 'string' && { note }) }),
+      (result) => ({
+        shows,
+        mistake: undefined,
+        ...(typeof result === 'string' && { note: result }),
+        ...(result instanceof NotTried && { notTried: result.reason }),
+      }),
       (error: unknown) => ({ shows, mistake: asMistake(error) }),
     );
     onFinding(finding);

@@ -1,27 +1,24 @@
 import { fieldsIn, type Json } from '../../system-under-test/contract/json.ts';
-import type { System } from '../../system-under-test/contract/system.ts';
-import { noConnection } from '../../system-under-test/define/client-slot.ts';
-import type { RunningCluster } from '../cluster/environment.ts';
-import { untilReady } from '../run/readiness.ts';
-import type { Time } from '../support/time.ts';
 import { applicationExperiments } from './applications.ts';
 import { feedExperiments } from './feeds.ts';
-import { offersOperation } from './own-operations.ts';
 import { queueAndLogExperiments } from './queues-and-logs.ts';
 import { transactionExperiments } from './transactions.ts';
-import {
-  type Expected,
-  type Experiment,
-  operationNamed,
-  outcomeLabels,
-  type Step,
-  SystemFileError,
-  type Trial,
-} from './trial.ts';
+import { type Expected, type Experiment, type Step, SystemFileError, type Trial } from './trial.ts';
 
-const numbers: readonly Json[] = [7, 2 ** 53 - 1];
-/** Many systems store only numbers and reject these values. */
-const others: readonly Json[] = ['7', 'žluťoučký 🐎', 'x'.repeat(20_000), { n: 1, by: 'p0' }];
+/** Only custom workloads write these, so a system need not support them. */
+const unusualValues: readonly (readonly [kind: string, value: Json])[] = [
+  ['large numbers', 2 ** 53 - 1],
+  ['strings', '7'],
+  ['non-ASCII strings', 'žluťoučký 🐎'],
+  ['long strings', 'x'.repeat(20_000)],
+  ['objects', { n: 1, by: 'p0' }],
+];
+
+async function writeAndRead(trial: Trial, value: Json): Promise<void> {
+  await trial.expect(['write', trial.key('x'), value], {}, 'a write returns nothing');
+  const why = `another client has just written ${JSON.stringify(value).slice(0, 60)}`;
+  await trial.expectElsewhere(['read', trial.key('x')], { value }, why);
+}
 
 const tokenIn = ({ result }: Expected): number => result as number;
 const isGranted = ({ result }: Expected): boolean => typeof result === 'number';
@@ -40,16 +37,16 @@ export const experiments: readonly Experiment[] = [
   },
   {
     needs: ['read', 'write'],
-    shows: 'a written value of any type can be read by another client on another node',
+    shows: 'a written value can be read by another client on another node',
     async perform(trial) {
-      for (const value of [...numbers, ...others]) {
-        const write: Step = ['write', trial.key('x'), value];
-        if (others.includes(value) && (await trial.isRefused(write))) continue;
-        await trial.expect(write, {}, 'a write returns nothing');
-        if (value === '7' && (await trial.reads(trial.key('x'))) === 7)
-          return 'the string "7" was read as the number 7, so use this system only for numbers, as the workload register does';
-        const why = `another client has just written ${JSON.stringify(value).slice(0, 60)}`;
-        await trial.expectElsewhere(['read', trial.key('x')], { value }, why);
+      for (const value of [7, 1000]) await writeAndRead(trial, value);
+      for (const [kind, value] of unusualValues) {
+        try {
+          await writeAndRead(trial, value);
+        } catch (error) {
+          if (!(error instanceof SystemFileError)) throw error;
+          return `${kind} do not work, but no built-in workload writes them: ${error.message}`;
+        }
       }
       return undefined;
     },
@@ -239,92 +236,3 @@ export const experiments: readonly Experiment[] = [
     },
   },
 ];
-
-/** One call of each mutating operation. */
-const changes: readonly (readonly [name: string, value: Json])[] = [
-  ['write', 1],
-  ['cas', [null, 1]],
-  ['delete', null],
-  ['set-add', 1],
-  ['counter-add', 1],
-  ['txn', [['w', 'x', 1]]],
-  ['list-txn', [['append', 'x', 1]]],
-  ['counter-txn', [['add', 'x', 1]]],
-  ['fenced-write', { token: 1, value: 1 }],
-  ['lease-write', 1],
-  ['idempotent-request', 1],
-  ['job-submit', null],
-  ['feed-put', 1],
-];
-
-/** Replaces the last response of each operation with HTTP 504. A gateway timeout leaves the outcome indeterminate. */
-export async function timeoutsAreUnknown(trial: Trial, system: System): Promise<void> {
-  for (const [name, value] of changes.filter(([name]) => offersOperation(system, name))) {
-    const operation = { ...operationNamed(name), value };
-    const requests = await trial.performWithResponses(
-      { ...operation, key: trial.key(`counted-${name}`) },
-      () => undefined,
-    );
-    if (requests.count === 0) continue; // not an HTTP operation
-    const { outcome } = await trial.performWithResponses({ ...operation, key: trial.key(`late-${name}`) }, (at) =>
-      at === requests.count ? { status: 504, body: { message: 'timeout' } } : undefined,
-    );
-    if (outcome.kind !== 'info')
-      throw new SystemFileError(
-        outcome.origin?.rule ?? trial.placeOf(name),
-        `HTTP 504 to a ${name} counts as ${outcomeLabels[outcome.kind]}, but a request that timed out may have happened`,
-      );
-  }
-}
-
-/** Longer than servers wait for a majority before they give up. */
-const giveUpMs = 12_000;
-
-/** Writes to one node while the others are paused. A timeout there must not be classified as a definite failure. */
-export async function lostMajorityIsUnknown(trial: Trial, { cluster }: RunningCluster): Promise<string | undefined> {
-  const target = (await cluster.leader()) ?? trial.nodes[0]!;
-  const others = trial.nodes.filter((node) => node !== target);
-  const each = (act: (node: string) => Promise<void>) => Promise.all(others.map(act));
-  await each((node) => cluster.processes!.pause(node));
-  const results = await trial
-    .perform(['write', trial.key('alone'), 1], target, giveUpMs)
-    .finally(() => each((node) => cluster.processes!.resume(node)));
-  const { outcome, origin } = results;
-  if (outcome.kind !== 'fail') return undefined;
-  if (origin.status === 0 || !/time|deadline/i.test(outcome.error))
-    return `not tested, because ${target} rejected the write without a timeout: ${outcome.error}`;
-  const what = `a write that did not reach a majority counts as failed, but it may still take effect: ${outcome.error}`;
-  throw new SystemFileError(origin.rule, what);
-}
-
-/** A refused connection is a definite failure. A missing response is indeterminate. */
-export async function deadAndPausedNodes(
-  trial: Trial,
-  running: RunningCluster,
-  { health }: System,
-  time: Time,
-): Promise<void> {
-  const { nodes } = trial;
-  const node = nodes.at(-1)!;
-  const { kill, start, pause, resume } = running.cluster.processes!;
-  const write: Step = ['write', trial.key('dead'), 1];
-  await kill(node);
-  const dead = await trial.perform(write, node).finally(() => start(node));
-  if (dead.outcome.kind !== 'fail')
-    throw new SystemFileError(
-      dead.origin.path,
-      `a write to a dead node must fail, but its outcome is ${outcomeLabels[dead.outcome.kind]}`,
-    );
-  // Wait for the restart: a node that is not listening yet refuses connections, paused or not.
-  await untilReady({ running, health, nodes, time, limitMs: 10_000, signal: new AbortController().signal });
-  await pause(node);
-  const paused = await trial.perform(write, node, 1000).finally(() => resume(node));
-  const { kind } = paused.outcome;
-  // If the protocol starts with a handshake, the client never gets a connection.
-  const isUnconnected = kind === 'fail' && paused.outcome.error.startsWith(noConnection);
-  if (kind !== 'info' && !isUnconnected)
-    throw new SystemFileError(
-      paused.origin.rule,
-      `a write to a paused node must be unknown, but its outcome is ${outcomeLabels[kind]}`,
-    );
-}

@@ -14,7 +14,7 @@ export const feedExperiments: readonly Experiment[] = [
     needs: ['feed-put', 'feed-watch'],
     shows: 'a watcher gets the changes of its prefix, with the positions of their writes',
     async perform(trial) {
-      const prefix = trial.key('feed/');
+      const prefix = `${trial.key('feed')}/`;
       const [a, b] = [`${prefix}a`, `${prefix}b`];
       const offers = (name: string): boolean => Object.hasOwn(trial.system.operations, name);
       const write = async (...step: Step): Promise<{ readonly position?: number }> => {
@@ -59,6 +59,7 @@ async function watching<Result>(
 ): Promise<Result> {
   const { duplicates, withinMs = defaultWatchWithinMs } = trial.system.watch ?? {};
   const subject = `a watch of ${prefix}${after === null ? '' : ` after ${after}`}`;
+  const node = await trial.server();
   const client = trial.client();
   const events: WatchEvent[] = [];
   const seen = new Set<string>();
@@ -66,7 +67,7 @@ async function watching<Result>(
   const until = async (isDone: () => boolean, limitMs: number): Promise<void> => {
     for (let waitedMs = 0; !isDone() && waitedMs < limitMs; waitedMs += pollMs) {
       await trial.sleep(pollMs);
-      const outcome = await client.ask(['feed-watch', prefix, { watcher: 0 }], trial.nodes[0]!);
+      const outcome = await client.ask(['feed-watch', prefix, { watcher: 0 }], node);
       for (const message of (outcome.kind === 'ok' ? outcome.result : []) as readonly WatcherMessage[]) {
         if ('ended' in message) throw mistake(trial, `${subject} ended: ${message.ended}`);
         if ('cancelled' in message) throw mistake(trial, `${subject} was cancelled: ${message.cancelled}`);
@@ -79,7 +80,7 @@ async function watching<Result>(
     }
   };
   try {
-    await client.ask(['feed-subscribe', prefix, { watcher: 0, after }], trial.nodes[0]!);
+    await client.ask(['feed-subscribe', prefix, { watcher: 0, after }], node);
     await until(() => isCreated, connectMs);
     return await work(async (...changes) => {
       await until(() => events.length >= changes.length, withinMs);

@@ -15,10 +15,16 @@ export class InterceptingTransport implements Transport {
     this.#override = override;
   }
 
+  /** The last reply, if it was a response. */
+  get response(): HttpResponse | undefined {
+    return this.last?.kind === 'response' ? this.last : undefined;
+  }
+
   async send(node: string, request: HttpRequest, options: SendOptions): Promise<Reply> {
     const made = request.isRedirected ? undefined : this.#override(++this.count);
-    this.last = await this.#transport.send(node, request, options);
-    return made === undefined || this.last.kind !== 'response' ? this.last : { kind: 'response', ...made };
+    const reply = await this.#transport.send(node, request, options);
+    this.last = made === undefined || reply.kind !== 'response' ? reply : { kind: 'response', ...made };
+    return this.last;
   }
 
   locate(location: string, from: RequestTarget): RequestTarget | undefined {

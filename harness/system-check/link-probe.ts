@@ -4,7 +4,7 @@ import { allLinks } from '../../nemesis/faults/partition-shapes.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
 import { httpProbe } from '../../system-under-test/kit/client/http-probe.ts';
 import { sendProbe } from '../network/link-probe.ts';
-import { placeIn, SystemFileError } from './trial.ts';
+import { NotTried, placeIn, SystemFileError } from './trial.ts';
 
 /** A node that has just become ready may be slow to reply. */
 const maxAttempts = 3;
@@ -14,7 +14,10 @@ const timeoutMs = 1000;
 type Attempt = () => Promise<string | undefined>;
 
 /** Returns the check, which resolves to an optional note, or undefined if the system has no probe to try. */
-export function linkProbeCheck(system: System, cluster: Cluster): (() => Promise<string | undefined>) | undefined {
+export function linkProbeCheck(
+  system: System,
+  cluster: Cluster,
+): (() => Promise<NotTried | string | undefined>) | undefined {
   const bytes = system.linkProbe?.('check');
   if (bytes === undefined || system.probesEcho) return undefined;
   const isDefault = bytes.request === httpProbe('check');
@@ -22,7 +25,7 @@ export function linkProbeCheck(system: System, cluster: Cluster): (() => Promise
   if (overLinks === undefined && isDefault) return undefined;
   const attempt = overLinks ?? attemptAtClientPort(system, cluster);
   return async () => {
-    if (attempt === undefined) return 'not tried: there is no proxied link to a peer port in this environment';
+    if (attempt === undefined) return new NotTried('there is no proxied link to a peer port in this environment');
     let failure: string | undefined;
     for (let count = 0; count < maxAttempts; count++) {
       failure = await attempt();

@@ -22,7 +22,7 @@ export async function observeLinkTraffic(
     // Most experiments use only the first node, which may need no peer to respond.
     const writers = Object.hasOwn(system.operations, 'write') ? trial.nodes : [];
     for (let round = 0; round < rounds; round++) {
-      await Promise.all(writers.map((node) => trial.perform(['write', trial.key(`links.${node}`), round], node)));
+      await Promise.all(writers.map((node) => trial.performOn(node, ['write', trial.key(`links-${node}`), round])));
       await trial.sleep(roundGapMs);
     }
     const miss = await check();

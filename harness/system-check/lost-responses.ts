@@ -50,7 +50,7 @@ export async function checkLostResponses(
   const change = changes.find(({ name, read }) => offers(name) && offers(read));
   const addressOf = cluster.addressOf?.bind(cluster);
   if (change === undefined || addressOf === undefined) return undefined;
-  const node = (await cluster.leader()) ?? trial.nodes[0]!;
+  const node = (await cluster.leader()) ?? (await trial.server());
 
   async function lose(loss: Loss): Promise<string | undefined> {
     const { name, first, second, result, read, leaves } = change!;

@@ -55,7 +55,15 @@ export async function tryWorkload(trial: Trial, workload: Workload, time: Time):
         for (const key of keysOf(operation)) keys.add(key);
         const performer = trial.performer();
         const seeksServer = system.health.servedBy !== undefined;
-        const client = new Client({ performer, nodes, timeoutMs, attempts, object, seeksServer, sessions: false });
+        const client = new Client({
+          performer,
+          nodes: trial.servers,
+          timeoutMs,
+          attempts,
+          object,
+          seeksServer,
+          sessions: false,
+        });
         const result = await client.perform(operation).finally(() => performer.close());
         const mayFail = phase === 'final' ? finalRequirement(workload, f) === 'none' : workload.occasional?.includes(f);
         if (result.type === 'ok') succeeded.add(f);
@@ -63,7 +71,7 @@ export async function tryWorkload(trial: Trial, workload: Workload, time: Time):
         return result;
       },
     });
-  await work('load', workload.load(trial.key(''), nodes));
+  await work('load', workload.load(trial.key('load'), nodes));
   await work('final', workload.final(nodes, [...keys]));
   for (const [f, error] of errors) {
     if (succeeded.has(f)) continue;

@@ -7,6 +7,7 @@ import type { System } from '../../system-under-test/contract/system.ts';
 import { clientNodes } from '../../system-under-test/contract/topology.ts';
 import { type Address, HttpTransport } from '../client/http-transport.ts';
 import { DirectPerformer, type Outcome } from '../client/performer.ts';
+import { RequestContext } from '../client/request-context.ts';
 import { explainTimeout } from '../client/request-timeout.ts';
 import { TimeLimit } from '../client/time-limit.ts';
 import type { Transport } from '../client/transport.ts';
@@ -21,6 +22,15 @@ export class SystemFileError extends Error {
   constructor(place: string, what: string, options?: ErrorOptions) {
     super(what, options);
     this.place = place;
+  }
+}
+
+/** The result of an experiment that could not create its situation. */
+export class NotTried {
+  readonly reason: string;
+
+  constructor(reason: string) {
+    this.reason = reason;
   }
 }
 
@@ -41,6 +51,19 @@ export interface StepResult {
   readonly node: string;
   /** The status is 0 if there was no response. */
   readonly origin: Origin;
+}
+
+export interface Exchange extends StepResult {
+  /** The last HTTP response. */
+  readonly response: HttpResponse | undefined;
+  /** The number of HTTP requests. */
+  readonly count: number;
+}
+
+interface ExchangeOptions {
+  /** May replace the response to a request, identified by its number. */
+  readonly instead?: (request: number) => HttpResponse | undefined;
+  readonly withinMs?: number;
 }
 
 const defaultTimeoutMs = 3000;
@@ -70,6 +93,10 @@ export class Trial {
   readonly #series: string;
   readonly #time: Time;
   readonly #timeoutMs: number;
+  readonly #keys = new Map<string, string>();
+  #onlyServer: string | undefined;
+  /** The operations to which `#onlyServer` does not apply. */
+  #servedEverywhere: readonly string[] = [];
   /** A description of the first stale read. */
   stale: string | undefined;
 
@@ -82,11 +109,16 @@ export class Trial {
   }
 
   /**
-   * Keys contain dots, which no base64 alphabet has, so a key that wrongly was not encoded cannot pass for an encoded
-   * one.
+   * The key for this name. Like those of the workloads, it is short and has only lowercase letters and digits. No base64
+   * text has a length of 4n + 1, so a key that wrongly was not encoded cannot pass for an encoded one.
    */
   key(name: string): string {
-    return `check.${this.#series}.${name}`;
+    if (!this.#keys.has(name)) {
+      const [prefix, number] = [`k${this.#series}x`, String(this.#keys.size)];
+      const zeros = (4 - ((prefix.length + number.length - 1) % 4)) % 4;
+      this.#keys.set(name, `${prefix}${'0'.repeat(zeros)}${number}`);
+    }
+    return this.#keys.get(name)!;
   }
 
   /** The location of an operation in the system file. */
@@ -107,18 +139,46 @@ export class Trial {
     return clientNodes(this.#system.topology, this.#running.cluster.nodes);
   }
 
-  /** Performs one operation with a new client. */
-  async perform(step: Step, node = this.nodes[0]!, withinMs = this.#timeoutMs): Promise<StepResult> {
-    const [name] = step;
-    const place = this.#system.placeOf?.(['operations', name, 'request']) ?? this.#system.name;
-    const operation = operationOf(step);
-    const client = this.#client(this.#running.transport());
-    try {
-      const outcome = await client.perform({ node, operation, timeoutMs: withinMs });
-      return { outcome, node, origin: outcome.origin ?? { status: 0, path: place, body: place, rule: place } };
-    } finally {
-      await client.close();
+  /** The nodes that get the operations of the experiments. */
+  get servers(): readonly string[] {
+    return this.#onlyServer === undefined ? this.nodes : [this.#onlyServer];
+  }
+
+  /** For a system whose other nodes reject requests, so that each experiment does not report that again. */
+  useOnly(node: string, exceptFor: readonly string[]): void {
+    this.#servedEverywhere = exceptFor;
+    this.#onlyServer = node;
+  }
+
+  /** A node that serves requests. */
+  async server(): Promise<string> {
+    const leader = this.#seeksLeader ? await this.#running.cluster.leader() : undefined;
+    return leader ?? this.servers[0]!;
+  }
+
+  get #seeksLeader(): boolean {
+    return this.#onlyServer === undefined && this.#system.health.servedBy !== undefined;
+  }
+
+  /** Performs one operation with a new client. As in a run, it searches for the leader if only the leader serves. */
+  async perform(step: Step, node = this.nodes[0]!): Promise<StepResult> {
+    const target = this.#servedEverywhere.includes(step[0]) ? node : (this.#onlyServer ?? node);
+    const first = await this.performOn(target, step);
+    if (first.outcome.kind !== 'fail' || !this.#seeksLeader) return first;
+    const failures = [first];
+    for (const other of this.nodes.filter((one) => one !== node)) {
+      const result = await this.performOn(other, step);
+      if (result.outcome.kind !== 'fail') return result;
+      failures.push(result);
     }
+    const leader = await this.server();
+    return failures.find((one) => one.node === leader) ?? first;
+  }
+
+  /** Performs one operation with a new client that contacts only this node. */
+  async performOn(node: string, step: Step, withinMs?: number): Promise<StepResult> {
+    const client = this.client();
+    return client.perform(step, node, withinMs).finally(client.close);
   }
 
   /** The value of a key; undefined when the read failed. */
@@ -138,28 +198,41 @@ export class Trial {
   }
 
   /** Returns a client for several operations. */
-  client(transport = this.#running.transport()) {
+  client(transport: Transport = this.#running.transport()) {
     const client = this.#client(transport);
+    const perform = async (step: Step, node: string, timeoutMs = this.#timeoutMs): Promise<StepResult> => {
+      const place = placeIn(this.#system, 'operations', step[0], 'request');
+      const outcome = await client.perform({ node, operation: operationOf(step), timeoutMs });
+      return { outcome, node, origin: outcome.origin ?? { status: 0, path: place, body: place, rule: place } };
+    };
     return {
-      ask: (step: Step, node: string): Promise<Outcome> =>
-        client.perform({ node, operation: operationOf(step), timeoutMs: this.#timeoutMs }),
+      perform,
+      ask: async (step: Step, node: string): Promise<Outcome> => (await perform(step, node)).outcome,
       close: () => client.close(),
     };
   }
 
-  /** Performs an operation once. `instead` may replace the response to a request, identified by its number. */
-  async performWithResponses(
-    operation: Operation,
-    instead: (request: number) => HttpResponse | undefined,
-  ): Promise<{ readonly outcome: Outcome; readonly count: number }> {
+  /** Like `performOn`, but records the HTTP exchange. */
+  async exchange(step: Step, node: string, { instead, withinMs }: ExchangeOptions = {}): Promise<Exchange> {
     const transport = new InterceptingTransport(this.#running.transport(), instead);
-    const client = this.#client(transport);
-    try {
-      const outcome = await client.perform({ node: this.nodes[0]!, operation, timeoutMs: this.#timeoutMs });
-      return { outcome, count: transport.count };
-    } finally {
-      await client.close();
-    }
+    const client = this.client(transport);
+    const result = await client.perform(step, node, withinMs).finally(client.close);
+    return { ...result, response: transport.response, count: transport.count };
+  }
+
+  /** The HTTP response from which the system derives the node's status. */
+  async statusResponse(node: string): Promise<HttpResponse | undefined> {
+    const transport = new InterceptingTransport(this.#running.transport());
+    const context = new RequestContext({
+      node,
+      nodes: this.nodes,
+      transport,
+      time: this.#time,
+      timeoutMs: this.#timeoutMs,
+    });
+    await this.#system.health.status(context).catch(() => undefined);
+    await transport.close();
+    return transport.response;
   }
 
   /** Uses the system definition under check, which may differ from the one that started the cluster. */
@@ -178,12 +251,6 @@ export class Trial {
       if (results.every(({ outcome }) => outcome.kind === 'ok')) return;
       await sleep(this.#time, retryMs);
     }
-  }
-
-  /** Whether the system rejects the step with a response that means definite failure. */
-  async isRefused(step: Step): Promise<boolean> {
-    const { outcome, origin } = await this.perform(step);
-    return outcome.kind === 'fail' && origin.status > 0;
   }
 
   /** Distributes the steps over the nodes round-robin. */
@@ -282,7 +349,7 @@ const pick = (name: 'value' | 'result', value: Json | undefined): Expected =>
   value === undefined ? {} : { [name]: value };
 
 /** The inverse of `operationName`. */
-export function operationNamed(name: string): Operation {
+function operationNamed(name: string): Operation {
   const [, object, f] = /^(set|counter|list|lease|feed)-(.*)$/.exec(name) ?? [];
   return f === undefined ? { f: name } : { f, object: object as NonNullable<Operation['object']> };
 }

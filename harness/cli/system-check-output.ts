@@ -1,0 +1,52 @@
+/** The output of `faultline system check`, as text and as JSON. */
+import type { Finding } from '../system-check/check-system.ts';
+import type { Gap } from '../system-check/gaps.ts';
+
+export interface CheckedSystem {
+  readonly name: string;
+  readonly findings: readonly Finding[];
+  readonly gaps: readonly Gap[];
+}
+
+const marks = { ok: 'ok', mistake: 'no', 'not-tried': '--' };
+
+function resultOf({ mistake, notTried }: Finding): keyof typeof marks {
+  if (mistake !== undefined) return 'mistake';
+  return notTried === undefined ? 'ok' : 'not-tried';
+}
+
+export const mistakesIn = (systems: readonly CheckedSystem[]): number =>
+  systems.flatMap(({ findings }) => findings).filter(({ mistake }) => mistake !== undefined).length;
+
+export function findingText(finding: Finding): string {
+  const { shows, mistake, note, notTried } = finding;
+  const detail = (mistake && `${mistake.place}: ${mistake.message}`) ?? (notTried && `not tried: ${notTried}`) ?? note;
+  const lines = detail?.split('\n').map((line) => `    ${line}\n`) ?? [];
+  return `${marks[resultOf(finding)]}  ${shows}\n${lines.join('')}`;
+}
+
+export function gapsText(gaps: readonly Gap[]): string {
+  const lines = gaps.map(({ names, reason, remedy }) => `    ${names.join(', ')}: ${reason}; ${remedy}\n`);
+  return gaps.length === 0 ? '' : `--  not tried, and not possible in a run:\n${lines.join('')}`;
+}
+
+export function totalText(systems: readonly CheckedSystem[], isInterrupted: boolean): string {
+  if (isInterrupted) return 'interrupted: the check is incomplete\n';
+  const mistakes = mistakesIn(systems);
+  return mistakes === 0 ? 'no mistakes\n' : `${mistakes} ${mistakes === 1 ? 'mistake' : 'mistakes'}\n`;
+}
+
+export const jsonOf = (systems: readonly CheckedSystem[], isInterrupted: boolean) => ({
+  mistakes: mistakesIn(systems),
+  interrupted: isInterrupted,
+  systems: systems.map(({ name, findings, gaps }) => ({
+    name,
+    checks: findings.map((finding) => ({
+      check: finding.shows,
+      result: resultOf(finding),
+      place: finding.mistake?.place,
+      message: finding.mistake?.message ?? finding.notTried ?? finding.note,
+    })),
+    notTried: gaps,
+  })),
+});
