@@ -38,6 +38,8 @@ const withoutExeca = [
 /** The files that may use real time, randomness, files and sockets. All others receive them as arguments. */
 const impureFiles: readonly RegExp[] = [
   /^system-under-test\/kit\/(world\/|node\/(run|http)\.ts$)/,
+  // Reads the certificates that a definition names.
+  /^system-under-test\/define\/define-system\.ts$/,
   // The process of a mock.
   /^system-under-test\/define\/mock\/(journal|main|server|webhooks)\.ts$/,
   // A non-blocking check with resource limits needs the clock, memory gauges and threads. The algorithms in the rest of

@@ -18,6 +18,7 @@ export type {
   ActionTarget,
   AdminDefinition,
   MembersDefinition,
+  StartStep,
 } from '../../system-under-test/define/actions/definition.ts';
 export type {
   AppRequest,
@@ -38,6 +39,7 @@ export type {
   ClientTarget,
   ExternalNodes,
   Launch,
+  LaunchResources,
   RoleDefinition,
   RoleLaunch,
   ServiceAddress,

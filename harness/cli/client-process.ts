@@ -27,6 +27,7 @@ const performer = new DirectPerformer({ system: resolvedSystem, nodes, transport
 process.on('disconnect', () => process.exit(0));
 process.on('message', (request: ClientProcessRequest) => {
   ({ addresses, addressBook } = request);
+  resolvedSystem.savedSecrets?.save(request.secrets ?? {});
   void performer
     .perform(request.attempt)
     .then((outcome) => process.send?.({ id: request.id, outcome } satisfies ClientProcessResponse));

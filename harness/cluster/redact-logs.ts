@@ -5,8 +5,10 @@ import { namesIn } from '../support/process-scan.ts';
 import type { ClusterPlan } from './environment.ts';
 
 /** Applications often log their database's URL. Nodes write to their logs directly, so this must wait until they stop. */
-export function redactLogs({ system: { topology, redact, application }, runDirectory }: ClusterPlan): void {
-  if (redact === undefined || (application === undefined && serviceRoles(topology).length === 0)) return;
+export function redactLogs({ system, runDirectory }: ClusterPlan): void {
+  const { topology, redact, application, savedSecrets } = system;
+  if (redact === undefined || ((application ?? savedSecrets) === undefined && serviceRoles(topology).length === 0))
+    return;
   for (const name of namesIn(runDirectory).filter((file) => file.endsWith('.log'))) {
     const text = readFileSync(join(runDirectory, name), 'utf8');
     const redacted = redact(text);

@@ -1,6 +1,8 @@
 /** Starts the nodes of a cluster role by role, each after its dependencies are ready. */
+
 import { join } from 'node:path';
 import type { NodeName, ProcessState } from '../../nemesis/cluster.ts';
+import { type StartSteps, type StepContext, StepMistake } from '../../system-under-test/contract/start-steps.ts';
 import { type Role, roleOf, type StartedNode } from '../../system-under-test/contract/topology.ts';
 import { HttpTransport } from '../client/http-transport.ts';
 import { sendOnce } from '../client/send-once.ts';
@@ -16,7 +18,18 @@ const pollMs = 100;
 /** A service creates its database on its first start, which takes MySQL ten seconds or more on a busy host. */
 const minServiceTimeoutMs = 90_000;
 
+export interface StepRunner {
+  /** Makes one attempt, with its own connections. */
+  attempt(steps: (context: StepContext) => Promise<void>, completed: Set<string>): Promise<void>;
+  /** The `afterStart` of these nodes waits until they are released. */
+  hold(nodes: readonly NodeName[]): void;
+  release(nodes: readonly StartedNode[]): void;
+  /** Why the node's `afterStart` has not succeeded yet. Undefined once it has. */
+  failureOf(node: NodeName): Error | undefined;
+}
+
 export interface StartOrderOptions {
+  readonly steps: StepRunner;
   readonly plan: ClusterPlan;
   readonly time: Time;
   start(nodes: readonly NodeName[]): Promise<unknown>;
@@ -33,14 +46,13 @@ export interface StartOrderOptions {
   readonly signal: AbortSignal;
 }
 
-type Member = Pick<Role, 'nodes' | 'bootstrap'> & { readonly isNeeded: boolean };
+type Member = Pick<Role, 'nodes' | keyof StartSteps> & { readonly isNeeded: boolean };
 
 /** @throws EnvironmentError if a bootstrap keeps failing, or a dependency does not become ready */
 export async function startInOrder(options: StartOrderOptions): Promise<void> {
   const { system, nodes } = options.plan;
-  const { topology, bootstrap } = system;
-  if (topology === undefined)
-    return startTogether(options, [{ nodes, isNeeded: false, ...(bootstrap && { bootstrap }) }]);
+  const { topology } = system;
+  if (topology === undefined) return startTogether(options, [{ ...system, nodes, isNeeded: false }]);
   const { roles, onceRoles = [], startOrder = roles.map(({ name }) => [name]) } = topology;
   for (const [at, names] of startOrder.entries()) {
     const once = onceRoles.find(({ name }) => names.includes(name));
@@ -56,15 +68,29 @@ export async function startInOrder(options: StartOrderOptions): Promise<void> {
 }
 
 async function startTogether(options: StartOrderOptions, members: readonly Member[]): Promise<void> {
-  await options.start(members.flatMap(({ nodes }) => nodes));
-  for (const { nodes, bootstrap } of members)
-    if (bootstrap !== undefined)
-      await retry(options, nodes, `the bootstrap of ${nodes.join(', ')} failed`, () =>
-        bootstrap(nodes.map(options.describe)),
-      );
+  const all = members.flatMap(({ nodes }) => nodes);
+  options.steps.hold(all);
+  await options.start(all);
+  for (const member of members) await runSteps(options, member);
   const needed = members.flatMap(({ nodes, isNeeded }) => (isNeeded ? nodes : []));
   await options.untilListening?.(needed);
   for (const node of needed) await untilNodeReady(options, node);
+}
+
+async function runSteps(options: StartOrderOptions, { nodes, bootstrap, afterStart }: Member): Promise<void> {
+  const { steps, describe } = options;
+  const completed = new Set<string>();
+  if (bootstrap !== undefined)
+    await retry(options, nodes, `the bootstrap of ${nodes.join(', ')} failed`, () =>
+      steps.attempt((context) => bootstrap(nodes.map(describe), context), completed),
+    );
+  if (afterStart === undefined) return;
+  steps.release(nodes.map(describe));
+  for (const node of nodes)
+    await retry(options, [node], `afterStart failed on ${node}`, async () => {
+      const failure = steps.failureOf(node);
+      if (failure !== undefined) throw failure;
+    });
 }
 
 function untilNodeReady(options: StartOrderOptions, node: NodeName): Promise<void> {
@@ -112,6 +138,7 @@ async function retry(
       try {
         if (await Promise.race([attempt().then(() => true), timedOut])) return;
       } catch (error) {
+        if (error instanceof StepMistake) throw new EnvironmentError(error.message, { cause: error });
         reason = error instanceof Error ? error.message : String(error);
       }
       await sleep(time, pollMs, signal);

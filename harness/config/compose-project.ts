@@ -203,7 +203,7 @@ function clientPort({ name, published }: Service): number {
 const ownRole = ({ topology }: System, name: string): Role | undefined =>
   topology?.roles.find((role) => role.name === name) ?? topology?.roles.find((role) => role.name === lettersOf(name));
 
-/** Replaces the system's roles. Those of the same name keep their readiness check, bootstrap and `service`. @throws UsageError */
+/** Replaces the system's roles. Those of the same name keep their readiness check, start steps and `service`. @throws UsageError */
 export function withComposeRoles(system: System, { roles, clientsUse }: ResolvedCompose): System {
   const own = system.topology?.roles ?? [];
   const names = roles.map(({ name }) => name);
@@ -219,6 +219,7 @@ export function withComposeRoles(system: System, { roles, clientsUse }: Resolved
     roles: roles.map(({ name, nodes, dependsOn }): Role => {
       const same = ownRole(system, name);
       const bootstrap = same?.bootstrap ?? (name === clientsUse ? system.bootstrap : undefined);
+      const afterStart = same?.afterStart ?? (name === clientsUse ? system.afterStart : undefined);
       return {
         ...{ name, nodes: nodes.map((node) => node.name), dependsOn },
         ...{
@@ -229,6 +230,7 @@ export function withComposeRoles(system: System, { roles, clientsUse }: Resolved
         ...(same?.service && { service: same.service }),
         ...(same?.isReady && { isReady: same.isReady }),
         ...(bootstrap && { bootstrap }),
+        ...(afterStart && { afterStart }),
       };
     }),
   };

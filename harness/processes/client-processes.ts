@@ -101,6 +101,7 @@ const gone = (why: string): Outcome => ({ kind: 'info', error: `client-gone: ${w
 export class ProcessPerformer implements Performer {
   readonly #client: ClientProcess;
   readonly #nodes: readonly string[];
+  readonly #secrets: ClientProcessRequest['secrets'];
   readonly #addressOf: (node: string) => Address | undefined;
   readonly #addressBook: () => AddressBook;
 
@@ -109,8 +110,10 @@ export class ProcessPerformer implements Performer {
     nodes: readonly string[],
     addressOf: (node: string) => Address | undefined,
     addressBook: () => AddressBook,
+    secrets?: ClientProcessRequest['secrets'],
   ) {
     this.#addressBook = addressBook;
+    this.#secrets = secrets;
     this.#client = client;
     this.#nodes = nodes;
     this.#addressOf = addressOf;
@@ -123,6 +126,7 @@ export class ProcessPerformer implements Performer {
       attempt,
       addresses: addresses as ClientProcessRequest['addresses'],
       addressBook: this.#addressBook(),
+      secrets: this.#secrets,
     });
   }
 

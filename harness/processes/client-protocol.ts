@@ -1,4 +1,6 @@
 /** The IPC messages between the harness and a client process. */
+
+import type { SavedSecrets } from '../../system-under-test/contract/start-steps.ts';
 import type { AddressBook } from '../client/address-book.ts';
 import type { Address } from '../client/http-transport.ts';
 import type { Attempt, Outcome } from '../client/performer.ts';
@@ -16,6 +18,7 @@ export interface ClientProcessRequest {
   /** The current client address of each running node. */
   readonly addresses: Readonly<Record<string, Address>>;
   readonly addressBook: AddressBook;
+  readonly secrets?: SavedSecrets['saved'] | undefined;
 }
 
 export interface ClientProcessResponse {

@@ -54,7 +54,8 @@ export class LocalClients {
     const { plan, time, headers, addressBook } = this.#context;
     const [{ system }, nodes, { addressOf }] = [plan, this.#nodes, this.proxies];
     const process = this.processes[worker % Math.max(1, this.processes.length)];
-    if (process !== undefined) return new ProcessPerformer(process, nodes, addressOf, addressBook);
+    if (process !== undefined)
+      return new ProcessPerformer(process, nodes, addressOf, addressBook, system.savedSecrets?.saved);
     const transport = new HttpTransport(addressOf, headers, system.connections, addressBook);
     return new DirectPerformer({ system, nodes, transport, time, pause, limit: new TimeLimit(time) });
   }

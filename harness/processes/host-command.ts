@@ -1,5 +1,11 @@
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { execa } from 'execa';
+import { tlsFilesIn, tlsPathsIn } from '../../system-under-test/contract/config-files.ts';
+import type { Tls } from '../../system-under-test/contract/http.ts';
 import type { CommandResult, HostCommand } from '../../system-under-test/contract/operator.ts';
+import { ConfigFiles } from './config-files.ts';
 
 /**
  * Executes its arguments unchanged, and kills their process group when stdin closes. That happens when the command exits,
@@ -27,4 +33,14 @@ export async function runHostCommand(
   const { exitCode = -1, stdout = '', stderr = '' } = await child;
   signal.removeEventListener('abort', abort);
   return { exitCode, stdout, stderr };
+}
+
+export async function withTlsFiles<Result>(tls: Tls, use: (paths: Tls) => Promise<Result>): Promise<Result> {
+  const directory = await mkdtemp(join(tmpdir(), 'faultline-tls-'));
+  try {
+    new ConfigFiles().write({ files: tlsFilesIn(directory, tls) });
+    return await use(tlsPathsIn(directory));
+  } finally {
+    await rm(directory, { recursive: true, force: true });
+  }
 }

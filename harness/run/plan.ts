@@ -231,6 +231,10 @@ function checkEnvironment(environment: EnvironmentDescriptor, system: System): v
     throw new UsageError(
       `${system.placeOf!(['roles', routed.name, 'hosts'])}: with --environment ${name}, the nodes would call the real ${routed.hosts!.join(', ')}; use --environment simulated, or remove 'hosts' and pass them {{urls.${routed.name}}}`,
     );
+  if (system.generatedTls !== undefined && !['processes', 'containers'].includes(environment.nodes))
+    throw new UsageError(
+      `${system.placeOf!(['tls', 'generate'])}: with --environment ${name}, nodes cannot get generated certificates; use --environment local or docker, or name your own with 'tls.ca'`,
+    );
   if (field !== undefined || system.processes !== undefined) return;
   const other = environments.find((one) => one.field !== undefined && system[one.field] !== undefined);
   const instead = other === undefined ? '' : `, or run it with --environment ${other.name}`;

@@ -45,6 +45,8 @@ export interface Command {
   readonly arguments: readonly string[];
   /** Added to the default environment variables. */
   readonly environment?: Readonly<Record<string, string>>;
+  /** Text to write before the start, by absolute path. */
+  readonly files?: Readonly<Record<string, string>>;
 }
 
 /** A command as the operating system receives it. */

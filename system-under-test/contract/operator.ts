@@ -1,3 +1,4 @@
+import type { Tls } from './http.ts';
 import type { NodeContext } from './operation.ts';
 import type { Endpoint } from './topology.ts';
 
@@ -17,7 +18,9 @@ export interface CommandResult {
 
 /** What an operator can do on the harness's machine, besides sending requests. */
 export interface Operator {
-  addressOf(node: string): Endpoint | undefined;
+  addressOf(node: string): (Endpoint & { readonly tls?: Tls }) | undefined;
+  /** Calls `use` with the paths of temporary copies of the certificates. */
+  withTlsFiles<Result>(tls: Tls, use: (paths: Tls) => Promise<Result>): Promise<Result>;
   /** `signal` kills the command. */
   run(command: HostCommand, signal: AbortSignal): Promise<CommandResult>;
   /** Aborted when the cluster is stopped. */

@@ -15,7 +15,8 @@ import type { OptionDeclaration } from './options.ts';
 import type { PlantedBug } from './planted-bug.ts';
 import type { Race, RaceClient } from './race.ts';
 import type { Simulation } from './simulation.ts';
-import type { Endpoint, StartedNode, Topology } from './topology.ts';
+import type { SavedSecrets, StartSteps } from './start-steps.ts';
+import type { Endpoint, Topology } from './topology.ts';
 import type { WatchGuarantees } from './watch.ts';
 
 export const readGuarantees = ['linearizable', 'sequential', 'eventual'] as const;
@@ -25,7 +26,7 @@ export type ReadGuarantee = (typeof readGuarantees)[number];
  * The harness's whole interface to a system: operations, health checks and optional capabilities. Omitting a capability
  * only makes the faults or environments that need it unavailable.
  */
-export interface System<Connection = unknown> {
+export interface System<Connection = unknown> extends StartSteps {
   readonly name: string;
   readonly summary: string;
   /** Keyed by `operationName`. */
@@ -57,8 +58,6 @@ export interface System<Connection = unknown> {
   readonly processes?: NodeProcesses;
   /** Present if its nodes run different programs. It then fixes the names and the number of nodes. */
   readonly topology?: Topology;
-  /** Forms the cluster after the nodes have started and before it is ready. Retried until it succeeds. */
-  bootstrap?(nodes: readonly StartedNode[]): Promise<void>;
   /** Absent for systems that run as processes only. */
   readonly simulation?: Simulation;
   /** Present if its nodes speak Maelstrom's protocol. The workload then defines the requests, not `operations`. */
@@ -97,6 +96,10 @@ export interface System<Connection = unknown> {
   readonly probesEcho?: true;
   /** Present if clients use HTTPS. */
   readonly tls?: Tls;
+  /** The environment issues certificates for each run, with these additional host names, and may then set `tls`. */
+  readonly generatedTls?: { readonly names: readonly string[]; readonly forClients: boolean };
+  /** Present if it has start steps. */
+  readonly savedSecrets?: SavedSecrets;
   /** The password that was generated for this run; client processes need the same one. */
   readonly runSecret?: string;
   /** Removes secrets from a response that is recorded verbatim. */
@@ -123,6 +126,6 @@ export interface LinkProbeBytes {
 
 /** Connects the clients of a non-HTTP system. Each client has its own connection to each node. */
 export interface Connections<Connection> {
-  open(address: Endpoint & { readonly node: string }, signal: AbortSignal): Promise<Connection>;
+  open(address: Endpoint & { readonly node: string; readonly tls?: Tls }, signal: AbortSignal): Promise<Connection>;
   close(connection: Connection): void | Promise<void>;
 }

@@ -1,7 +1,9 @@
 /** Systems whose nodes run different programs, such as app servers and their database. */
+
 import type { HttpRequest, HttpResponse } from './http.ts';
 import type { Database, MockCall } from './role-state.ts';
 import type { GuardedDatabase, Service } from './service.ts';
+import type { StartSteps } from './start-steps.ts';
 
 export interface Endpoint {
   readonly host: string;
@@ -17,10 +19,12 @@ export interface StartedNode extends Endpoint {
   readonly name: string;
   /** `host:port` for peers. */
   readonly address: string;
+  /** `host:port` of its additional ports, by name. */
+  readonly addresses?: Readonly<Record<string, string>> | undefined;
 }
 
 /** A role whose members are fixed. `Health.roles` lists it too, beside roles that move, such as `leader`. */
-export interface Role {
+export interface Role extends StartSteps {
   readonly name: string;
   readonly nodes: readonly string[];
   /** The roles that its nodes connect to. */
@@ -39,7 +43,6 @@ export interface Role {
   endpoint?(): Promise<Endpoint>;
   /** Replaces the default readiness check, which is that the port accepts connections. */
   isReady?(node: string, endpoint: Endpoint, send: Send): Promise<boolean>;
-  bootstrap?(nodes: readonly StartedNode[]): Promise<void>;
   readonly service?: Service;
   /** Present for a `service`, in the system of a run's plan, which has the run's password. */
   connect?(endpoint: Endpoint): Promise<Database>;

@@ -2,38 +2,54 @@
 
 import { parseDurationMs } from '../contract/duration.ts';
 import type { Progress } from '../contract/health.ts';
-import type { NodeProcesses } from '../contract/nodes.ts';
+import type { StartSteps } from '../contract/start-steps.ts';
 import type { System } from '../contract/system.ts';
 import { compileAdmin } from './actions/admin.ts';
 import { compileMembers } from './actions/members.ts';
+import { compileStartSteps, hasStartSteps, savedSecretNames } from './actions/start-steps.ts';
 import { compileApplication } from './application/application.ts';
 import { Compiler } from './compiler.ts';
 import type { Setting } from './defined-operation.ts';
-import { compileProcesses, type Globals, withOptions } from './defined-processes.ts';
+import { compileProcesses, type Globals, withStartSettings } from './defined-processes.ts';
+import { type Redact, redactOperations } from './redact-operations.ts';
 import { echoProbe, healthWithRoles } from './roles.ts';
+import { RunSecrets } from './run-secrets.ts';
 import { hidingPasswords } from './services.ts';
 import type { Source } from './source.ts';
 import { type Definition, declaredTopology } from './validate-definition.ts';
 
 /** The parts of a system that work through its clients, which are functions in TypeScript and requests in YAML. */
-export type ClientParts = Pick<System, 'operations' | 'health'> &
-  Partial<Omit<System, 'processes'>> & { readonly processes?: Partial<NodeProcesses> };
+export type ClientParts = Pick<System, 'operations' | 'health'> & Partial<Omit<System, 'processes'>>;
+
+/** What a definition takes from its surroundings. */
+export interface Surroundings {
+  readonly secrets: Readonly<Record<string, string>>;
+  /** Reads a file by its path relative to the definition's directory. */
+  readonly textOf: (path: string) => string;
+}
 
 /** @throws the source's error for the first invalid role or template */
 export function assemble(
-  definition: Definition,
+  given: Definition,
   source: Source,
-  secrets: Readonly<Record<string, string>>,
-  compileClients: (compiler: Compiler) => (setting: Setting, globals: Globals) => ClientParts,
+  { secrets: givenSecrets, textOf }: Surroundings,
+  compileClients: (compiler: Compiler) => (setting: Setting, globals: Globals, redact: Redact) => ClientParts,
 ): System {
-  const { name, summary, options = {}, isolation, jobs, watch, compose, ssh, bootstrap, directory } = definition;
+  const definition = withStartSettings(given);
+  const { name, summary, options = {}, isolation, jobs, watch, compose, ssh, directory } = definition;
   // Roles come first, so that a misspelt dependency is not reported as an unknown name in a template.
   const declared = declaredTopology(definition, source);
-  const compiler = new Compiler(source, [
-    ...Object.keys(options).map((option) => `options.${option}`),
-    ...Object.keys(secrets).map((secret) => `secrets.${secret}`),
-  ]);
-  const processesFor = compileProcesses(definition, declared, compiler);
+  const compilerWith = (secrets: readonly string[]): Compiler =>
+    new Compiler(source, [
+      ...Object.keys(options).map((option) => `options.${option}`),
+      ...secrets.map((secret) => `secrets.${secret}`),
+    ]);
+  const beforeSteps = compilerWith(Object.keys(givenSecrets));
+  const compiler = compilerWith([...Object.keys(givenSecrets), ...savedSecretNames(definition)]);
+  const processesFor = compileProcesses(definition, declared, beforeSteps);
+  const stepsFor = compileStartSteps(definition, declared?.roles.map((role) => role.name) ?? [], beforeSteps);
+  const hasSteps = hasStartSteps(definition);
+  const tls = tlsOf(definition, source, textOf);
   const clientsFor = compileClients(compiler);
   const applicationFor = compileApplication(definition, compiler);
   const membersFor = compileMembers(definition, compiler);
@@ -44,10 +60,19 @@ export function assemble(
   const inFolder = directory === undefined ? {} : { folder: directory };
 
   function systemOf(setting: Setting): System {
-    const globals = { options: setting.options, secrets };
-    const { processes, topology } = processesFor(globals);
-    const { processes: more, ...clients } = hidingPasswords(clientsFor(setting, globals), definition.roles, secrets);
+    const secrets = new RunSecrets(givenSecrets);
+    const globals = { options: setting.options, secrets: secrets.values };
     const redact = (text: string): string => system.redact?.(text) ?? text;
+    const stepsOf = (role?: string): StartSteps => stepsFor.get(role)!({ globals, redact, secrets });
+    const { processes, topology: roles } = processesFor(globals);
+    const topology = roles && { ...roles, roles: roles.roles.map((role) => ({ ...role, ...stepsOf(role.name) })) };
+    const own = clientsFor({ ...setting, secrets: secrets.values }, globals, secrets.redact);
+    const hasSecrets = hasSteps || Object.keys(givenSecrets).length > 0;
+    const hiding = hasSecrets && {
+      operations: redactOperations(own.operations, secrets.redact),
+      redact: secrets.redact,
+    };
+    const clients = hidingPasswords({ ...own, ...hiding }, definition.roles, givenSecrets);
     const { operations, setUp, ...application } = applicationFor(globals, setting.scope, redact);
     const health = topology === undefined ? clients.health : healthWithRoles(clients.health, topology);
     const system: System = {
@@ -61,12 +86,14 @@ export function assemble(
           await setUp(context);
         },
       }),
-      ...(processes && { processes: { ...processes, ...more } }),
+      ...(processes && { processes }),
       health: { ...health, ...(progress && { progress }) },
       ...(topology && { topology, ...echoProbe }),
       ...(reads && { reads }),
       ...(logErrors && { logErrors }),
-      ...(bootstrap && { bootstrap: withOptions(bootstrap, globals) }),
+      ...stepsOf(),
+      ...(hasSteps && { savedSecrets: secrets }),
+      ...tls,
       ...(isolation && { isolation: typeof isolation === 'function' ? isolation(setting.options) : isolation }),
       ...(requestTimeoutMs !== undefined && { requestTimeoutMs }),
       ...(membersFor && { members: membersFor({ globals, redact }) }),
@@ -85,6 +112,24 @@ export function assemble(
 
   const defaults = Object.entries(options).map(([option, declaration]) => [option, declaration.default]);
   return systemOf({ options: Object.fromEntries(defaults), scope: '' });
+}
+
+function tlsOf(
+  { tls }: Definition,
+  source: Source,
+  textOf: Surroundings['textOf'],
+): Pick<System, 'tls' | 'generatedTls'> {
+  if (tls === undefined) return {};
+  const { generate, names = [], ...paths } = tls;
+  if (generate !== undefined) return { generatedTls: { names, forClients: generate === true } };
+  const texts = Object.entries(paths).map(([name, path]) => {
+    try {
+      return [name, textOf(path!)];
+    } catch (error) {
+      throw source.error(['tls', name], (error as Error).message, { cause: error });
+    }
+  });
+  return { tls: Object.fromEntries(texts) };
 }
 
 function progressOf({ progress }: Definition): Progress | undefined {

@@ -22,6 +22,7 @@ export function clientSide<Client>(
   setting: Setting,
 ): Pick<System<ClientSlot<Client>>, 'operations' | 'connections' | 'health' | 'clientCommand'> {
   const { operations, ownOperations = {} } = definition;
+  const { options, secrets } = setting;
   const calls = Object.entries(operations) as [OperationName, AnyCall<Client>][];
   // `clientProgram` puts its command on `connect`, because users spread its result into their definitions.
   const { clientCommand } = definition.connect as Pick<System, 'clientCommand'>;
@@ -35,7 +36,8 @@ export function clientSide<Client>(
       ...Object.entries(ownOperations).map(([name, call]) => [name, adaptCustomOperation(name, call, setting)]),
     ]),
     connections: {
-      open: async ({ node, host, port }) => new ClientSlot(definition, { node, host, port, options: setting.options }),
+      open: async ({ node, host, port, tls }) =>
+        new ClientSlot(definition, { node, host, port, options, ...(secrets && { secrets }), ...(tls && { tls }) }),
       close: (slot) => slot.close(),
     },
     health: {

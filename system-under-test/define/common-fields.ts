@@ -39,6 +39,19 @@ export const nodeCommand = z
   .min(1)
   .describe('program and arguments of one node; an expression may return a list of arguments, or none');
 
+export const fileName = /^(?!tls\/)\w[\w.-]*(\/\w[\w.-]*)*$/;
+export const expectedFileName =
+  'expected a relative path that is not under tls/, as in server.conf or conf/server.json';
+
+export const files = z
+  .record(z.string(), z.union([template, z.record(z.string(), z.json())], 'expected text or a mapping'))
+  .superRefine((given, context) => {
+    for (const name of Object.keys(given).filter((one) => !fileName.test(one)))
+      context.addIssue({ code: 'custom', path: [name], message: expectedFileName });
+  })
+  .optional()
+  .describe('configuration files in {{configDirectory}}, by name, with templates; a mapping is written as JSON');
+
 export const install = z.string().optional().describe('shell command that installs the program in a Debian container');
 
 const mockRoute = fields({
@@ -94,6 +107,7 @@ export const roleFields = {
     .optional()
     .describe('with service, for races: tables or Redis lists that are job queues; false excludes all jobs from races'),
   environment: templates.optional().describe('environment variables of the node'),
+  files,
   count: z.int().min(1).optional().describe('number of nodes, named after the role, as in app1 and app2; default: 1'),
   dependsOn: z
     .array(z.string())

@@ -1,3 +1,5 @@
+import { readFileSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { type External, type HookName, hookNames } from '../contract/external.ts';
 import type { System } from '../contract/system.ts';
 import { assemble, type ClientParts } from './assemble.ts';
@@ -39,7 +41,13 @@ export function defineSystem<Client, Role extends string = string>(
   const definition = given as SystemDefinition<Client>;
   const source = sourceOf(definition?.name);
   const clients = () => (setting: Setting) => clientsOf(definition, setting);
-  return assemble(validDefinition(definition, source), source, {}, clients) as unknown as DefinedSystem;
+  const textOf = (path: string): string => readFileSync(resolve(definition.directory ?? '', path), 'utf8');
+  return assemble(
+    validDefinition(definition, source),
+    source,
+    { secrets: {}, textOf },
+    clients,
+  ) as unknown as DefinedSystem;
 }
 
 const sourceOf = (name: string): Source => ({
@@ -82,7 +90,18 @@ const definitionFieldOf = (field: Field): Field => {
   if (part === 'start' && operation === 'nodes') return ['nodes'];
   if (operation === 'readyWithinSeconds' && (part === 'compose' || part === 'ssh')) return field;
   if (
-    ['roles', 'requests', 'invariants', 'races', 'members', 'admin', 'progress'].includes(String(part)) ||
+    [
+      'roles',
+      'requests',
+      'invariants',
+      'races',
+      'members',
+      'admin',
+      'progress',
+      'bootstrap',
+      'afterStart',
+      'tls',
+    ].includes(String(part)) ||
     (part === 'setup' && operation !== undefined)
   )
     return field;

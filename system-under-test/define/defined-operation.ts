@@ -11,6 +11,7 @@ import { scoped, unscoped } from './scoped.ts';
 export interface Setting {
   readonly options: Readonly<Record<string, string>>;
   readonly scope: string;
+  readonly secrets?: Readonly<Record<string, Json>>;
 }
 
 export type AnyCall<Client> = (client: Client, args: never, context: CallContext<Client>) => unknown;

@@ -1,34 +1,50 @@
 /** The parts of a definition that start its nodes. A function and a template can take each other's place. */
+import { configDirectoryOf, tlsPathsIn } from '../contract/config-files.ts';
+import { parseDurationMs } from '../contract/duration.ts';
 import type { Json } from '../contract/json.ts';
 import type { Command, NodeLaunch, NodeProcesses } from '../contract/nodes.ts';
-import { peerPortName, type Role, roleOf, type StartedNode, type Topology } from '../contract/topology.ts';
+import { peerPortName, type Role, roleOf, type Topology } from '../contract/topology.ts';
+import { expectedFileName, fileName } from './common-fields.ts';
 import { type Compiler, type Context, responseVariables } from './compiler.ts';
-import type { Bootstrap, Launch, RoleLaunch, StartCommand } from './definition.ts';
+import type { Launch, LaunchResources, RoleLaunch, StartCommand } from './definition.ts';
 import { mockStarter } from './mock/mock-role.ts';
 import { callsReader } from './mock/recorded-calls.ts';
 import { launchInRole, parseEndpoint } from './roles.ts';
 import { compileService, dependencyNames, dependencyVariables } from './services.ts';
 import type { Field } from './source.ts';
+import { tlsNames } from './start-fields.ts';
 import { userCall } from './uncaught-errors.ts';
 import type { Definition, ValidRole } from './validate-definition.ts';
 
 /** The variables that every template can use. */
 export interface Globals extends Context {
   readonly options: Readonly<Record<string, string>>;
+  readonly secrets: Readonly<Record<string, Json>>;
 }
 
 /** A launch with the URLs of the node's dependencies. */
 type FullLaunch = NodeLaunch & Partial<Pick<RoleLaunch, 'urls' | 'services'>>;
 type Starter = (launch: FullLaunch, globals: Globals) => Promise<Command>;
-type RoleHooks = Pick<Role, 'endpoint' | 'isReady' | 'bootstrap' | 'service' | 'recordedCalls'>;
+type RoleHooks = Pick<Role, 'endpoint' | 'isReady' | 'service' | 'recordedCalls'>;
 
-export const withOptions =
-  (bootstrap: Bootstrap, { options }: Globals) =>
-  async (nodes: readonly StartedNode[]): Promise<void> => {
-    await userCall(() => bootstrap({ nodes: nodes as [StartedNode], options }));
+const launchNames = 'node nodes peer joins host address clientPort peerPort directory configDirectory cluster'.split(
+  ' ',
+);
+
+/** Gives the fields of a `start` with templates the names that they have beside a `start` function. */
+export function withStartSettings(definition: Definition): Definition {
+  const { start } = definition;
+  if (typeof start !== 'object') return definition;
+  const { nodes = definition.nodes, install = definition.install, direct, readyWithin } = start;
+  return {
+    ...definition,
+    ...(nodes !== undefined && { nodes }),
+    ...(install !== undefined && { install }),
+    ...(direct && { direct }),
+    ...(readyWithin && { readyWithinMs: parseDurationMs(readyWithin)! }),
+    ports: /\bpeerPort\b/.test(JSON.stringify(start)) ? 2 : 1,
   };
-
-const launchNames = 'node nodes joins host address clientPort peerPort directory cluster'.split(' ');
+}
 
 /** Compiles the templates once. The result applies the options of a run. */
 export function compileProcesses(
@@ -36,23 +52,38 @@ export function compileProcesses(
   declared: Topology | undefined,
   compiler: Compiler,
 ): (globals: Globals) => { readonly processes?: NodeProcesses; readonly topology?: Topology } {
-  const { start, roles = {}, ports = 1, readyWithinMs, nodes, directory, install } = definition;
+  const { start, roles = {}, ports = 1, direct, readyWithinMs, nodes, directory, install, tls } = definition;
+  const {
+    ports: portNames = typeof ports === 'number' ? [] : ports,
+    memory,
+    npm,
+  } = typeof start === 'object' ? start : {};
+  const furtherPorts = declared?.roles.some(({ hasPeerPort }) => hasPeerPort) ? [peerPortName] : portNames;
   const common = {
     fixedPorts: ports === 1 ? ('one' as const) : ('two' as const),
-    ...(declared?.roles.some(({ hasPeerPort }) => hasPeerPort) && { furtherPorts: [peerPortName] }),
+    ...(furtherPorts.length > 0 && { furtherPorts }),
+    ...(direct && { direct }),
+    ...(memory && { memoryBytes: Number.parseInt(memory, 10) * (memory.endsWith('G') ? 2 ** 30 : 2 ** 20) }),
     ...(readyWithinMs === undefined ? {} : { readyWithinMs }),
     ...(nodes === undefined ? {} : { maxNodes: nodes }),
     ...(directory === undefined ? {} : { folder: directory }),
     ...(install === undefined ? {} : { install }),
   };
+  const certificates = tls?.generate === undefined ? [] : tlsNames;
   if (declared === undefined) {
     if (start === undefined) return () => ({});
-    const named = typeof start === 'function' ? [] : start.ports.map((name) => `ports.${name}`);
-    const given = typeof start === 'function' ? { start } : start;
-    const command = starterOf(['start'], given, ['package', ...named], compiler);
-    return (globals) => ({ processes: { ...common, command: (launch) => command(launch, globals) } });
+    const names = ['package', ...portNames.map((name) => `ports.${name}`), ...certificates];
+    const command = starterOf(['start'], typeof start === 'function' ? { start } : start, names, compiler);
+    const npmSpec = npm === undefined ? undefined : compiler.template(['start', 'npm'], npm, []);
+    return (globals) => ({
+      processes: {
+        ...common,
+        command: (launch) => command(launch, globals),
+        ...(npmSpec && { npmPackage: async () => String(await npmSpec(globals)) }),
+      },
+    });
   }
-  const compiled = new Map(Object.keys(roles).map((name) => [name, compileRole(name, roles, compiler)]));
+  const compiled = new Map(Object.keys(roles).map((name) => [name, compileRole(name, roles, certificates, compiler)]));
   return (globals) => ({
     topology: {
       ...declared,
@@ -73,14 +104,15 @@ export function compileProcesses(
 function compileRole(
   name: string,
   roles: Readonly<Record<string, ValidRole>>,
+  certificates: readonly string[],
   compiler: Compiler,
 ): { readonly start: Starter; readonly hooks: (globals: Globals) => RoleHooks } {
   const field = ['roles', name];
   const role = roles[name]!;
-  const { dependsOn = [], address, bootstrap } = role;
+  const { dependsOn = [], address } = role;
   const start = role.mock
     ? mockStarter([...field, 'mock'], role.mock, compiler)
-    : starterOf(field, role, dependencyNames(dependsOn, roles), compiler);
+    : starterOf(field, role, [...dependencyNames(dependsOn, roles), ...certificates], compiler);
   const service = compileService(name, role, compiler);
   const addressIn = typeof address === 'string' ? compiler.template([...field, 'address'], address, []) : address;
   const isReady = readyCheckOf([...field, 'ready'], role, compiler);
@@ -98,7 +130,6 @@ function compileRole(
     // A reader caches calls, and cannot distinguish simulated runs, so each plan gets its own.
     ...(role.mock && { recordedCalls: callsReader(name) }),
     ...(isReady && { isReady: isReady(globals) }),
-    ...(bootstrap && { bootstrap: withOptions(bootstrap, globals) }),
   });
   return { start, hooks };
 }
@@ -127,39 +158,64 @@ export const placeholder = 'FILL-IN';
 
 function starterOf(
   field: Field,
-  { start, command = [], environment = {} }: Pick<ValidRole, 'start' | 'command' | 'environment'>,
+  { start, command = [], environment = {}, files = {} }: Pick<ValidRole, 'start' | 'command' | 'environment' | 'files'>,
   names: readonly string[],
   compiler: Compiler,
 ): Starter {
-  if (start !== undefined) return async (launch, { options }) => commandOf(await start(launchOf(launch, options)));
+  if (start !== undefined)
+    return async (launch, { options }) => commandOf(await start(launchOf(launch, options)), launch);
   const known = [...launchNames, ...names];
   const words = compiler.template([...field, 'command'], command, known);
   const variables = compiler.template([...field, 'environment'], environment, known);
+  // Every value is required: a server may replace an empty setting with a default that is outside the run.
+  const contents = compiler.template([...field, 'files'], files, known, []);
   return async (launch, globals) => {
     const context = { ...variablesOf(launch), ...globals };
     // A template that is a single expression keeps the type of its value, which may be a list or absent.
     const command = ((await words(context)) as readonly Json[]).flat().filter((word) => word !== null);
     if (command[0] === placeholder)
       throw compiler.error([...field, 'command'], `replace ${placeholder} with the program and its arguments`);
-    return commandOf({
+    const started = {
       command: command.map(String),
       environment: (await variables(context)) as Record<string, string>,
-    });
+      files: (await contents(context)) as Record<string, Json>,
+    };
+    return commandOf(started, launch);
   };
 }
 
-function commandOf(given: StartCommand): Command {
-  const { command, environment = {} } = 'command' in given ? given : { command: given };
+function commandOf(given: StartCommand, { dataDirectory }: NodeLaunch): Command {
+  const { command, environment = {}, files = {} } = 'command' in given ? given : { command: given };
   const [program, ...args] = command.map(String);
   const variables = Object.entries(environment).map(([name, value]) => [name, String(value)]);
-  return { program: program!, arguments: args, environment: Object.fromEntries(variables) };
+  const written = Object.entries(files).map(([name, content]) => {
+    if (!fileName.test(name)) throw new TypeError(`the file '${name}' of 'start': ${expectedFileName}`);
+    const text = typeof content === 'string' ? content : `${JSON.stringify(content, null, 2)}\n`;
+    return [`${configDirectoryOf(dataDirectory)}/${name}`, text];
+  });
+  return {
+    program: program!,
+    arguments: args,
+    environment: Object.fromEntries(variables),
+    ...(written.length > 0 && { files: Object.fromEntries(written) }),
+  };
 }
 
-function launchOf(launch: FullLaunch, options: Globals['options']): RoleLaunch {
+function resourcesOf({ dataDirectory, ports }: NodeLaunch): LaunchResources {
+  const configDirectory = configDirectoryOf(dataDirectory);
+  return { configDirectory, tls: tlsPathsIn(configDirectory), ports };
+}
+
+function launchOf(launch: FullLaunch, options: Globals['options']): RoleLaunch & LaunchResources {
   const { id, host, clientPort, peerPort, dataDirectory, members, peers, cluster, dependencies = {} } = launch;
-  const nodes = members.map((name) => ({ name, address: peers[name]! })) as unknown as Launch['nodes'];
+  const nodes = members.map((name) => ({
+    name,
+    address: peers[name]!,
+    addresses: launch.addresses[name] ?? {},
+  })) as unknown as Launch['nodes'];
   return {
     ...{ node: id, host, port: clientPort, peerPort, directory: dataDirectory, cluster, options, nodes },
+    ...resourcesOf(launch),
     address: peers[id]!,
     joins: launch.generation > 1,
     peers: nodes.filter(({ name }) => name !== id).map(({ address }) => address),
@@ -169,9 +225,11 @@ function launchOf(launch: FullLaunch, options: Globals['options']): RoleLaunch {
 }
 
 function variablesOf(launch: FullLaunch): Context {
-  const { id, generation, members, peers, host, clientPort, peerPort, ports, addresses } = launch;
+  const { id, generation, members, peers, host, clientPort, peerPort, addresses } = launch;
   return {
-    ...{ node: id, host, clientPort, peerPort, ports, cluster: launch.cluster, directory: launch.dataDirectory },
+    ...{ node: id, host, clientPort, peerPort, cluster: launch.cluster, directory: launch.dataDirectory },
+    ...resourcesOf(launch),
+    peer: peers[id]!,
     address: peers[id]!.replace(/:\d+$/, ''),
     nodes: members.map((name) => ({ name, peer: peers[name]!, addresses: addresses[name] ?? {} })),
     joins: generation > 1,

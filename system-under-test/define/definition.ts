@@ -1,9 +1,11 @@
 import type { ComposeProject, SshHosts } from '../contract/existing-cluster.ts';
+import type { Tls } from '../contract/http.ts';
 import type { JobGuarantees } from '../contract/jobs.ts';
+import type { Json } from '../contract/json.ts';
 import type { OptionDeclaration } from '../contract/options.ts';
 import type { StartedNode } from '../contract/topology.ts';
 import type { WatchGuarantees } from '../contract/watch.ts';
-import type { AdminDefinition, MembersDefinition } from './actions/definition.ts';
+import type { ActionTarget, AdminDefinition, MembersDefinition, StartStep } from './actions/definition.ts';
 import type { InvariantDefinition, RaceDefinition, RequestDefinition, SetupRequest } from './application/definition.ts';
 import type { MockRouteDefinition } from './mock/definition.ts';
 import type { DefinedOperations, OwnOperation } from './operations.ts';
@@ -34,6 +36,23 @@ export interface Launch {
   readonly cluster: string;
   /** The values of the system's options. */
   readonly options: Readonly<Record<string, string>>;
+}
+
+/**
+ * More fields of the argument of `start`.
+ *
+ * @example
+ * import type { LaunchResources } from 'faultline';
+ *
+ * export const flags = ({ configDirectory, tls }: LaunchResources) => ['--config', `${configDirectory}/app.conf`, '--key', tls.key];
+ */
+export interface LaunchResources {
+  /** The directory of the `files` that `start` returns. */
+  readonly configDirectory: string;
+  /** With `tls.generate`: the paths of the run's authority, and of this node's certificate and key. */
+  readonly tls: { readonly ca: string; readonly certificate: string; readonly key: string };
+  /** The additional ports to listen on, if `ports` is a list of names. */
+  readonly ports: Readonly<Record<string, number>>;
 }
 
 /** The argument of a role's `start`. `nodes`, `peers` and `address` concern the nodes of the same role. */
@@ -77,7 +96,30 @@ export interface ServiceAddress {
 export type Bootstrap = (cluster: {
   readonly nodes: readonly [StartedNode, ...StartedNode[]];
   readonly options: Readonly<Record<string, string>>;
+  /** With the field `tls`: the client's certificates, as PEM text. */
+  readonly tls?: Tls;
+  /** Passes values such as a token to `connect` and `afterStart`, and redacts them from the run's records. */
+  readonly saveSecrets: (secrets: Readonly<Record<string, Json>>) => void;
 }) => unknown;
+
+type Files = Readonly<Record<string, unknown>>;
+type AfterStart<Client> =
+  | readonly (StartStep & { readonly for?: never })[]
+  | ((target: ActionTarget<Client>) => unknown);
+
+/** The field `start` of a system file. */
+interface StartTemplates {
+  readonly command: readonly string[];
+  readonly environment?: Readonly<Record<string, string>>;
+  readonly files?: Files;
+  readonly nodes?: number;
+  readonly ports?: readonly string[];
+  readonly direct?: boolean;
+  readonly readyWithin?: string;
+  readonly npm?: string;
+  readonly memory?: string;
+  readonly install?: string;
+}
 
 /**
  * One kind of node in a system, such as its database. It has one of `start`, `command`, `service`, `mock` and `address`.
@@ -94,11 +136,13 @@ export type Bootstrap = (cluster: {
  */
 export interface RoleDefinition<Role extends string = string> {
   /** Returns the command that starts one node of this role. */
-  readonly start?: (launch: RoleLaunch<Role>) => Awaitable<StartCommand>;
+  readonly start?: (launch: RoleLaunch<Role> & LaunchResources) => Awaitable<StartCommand>;
   /** In place of `start`: the program and its arguments, with `{{templates}}` as in a system file. */
   readonly command?: readonly string[];
   /** With `command`: environment variables, with `{{templates}}`. */
   readonly environment?: Readonly<Record<string, string>>;
+  /** With `command`: configuration files in `{{configDirectory}}`, by name, with `{{templates}}`. */
+  readonly files?: Files;
   /**
    * `host:port` of a service that is already running, or a function that returns it. faultline injects faults into the
    * links to it, and never starts, stops or changes it.
@@ -135,7 +179,9 @@ export interface RoleDefinition<Role extends string = string> {
   /** Returns whether a node is ready; throwing counts as false. By default, it is once its port accepts connections. */
   readonly ready?: (node: ClientTarget) => Awaitable<boolean>;
   /** Forms a cluster of this role's nodes. */
-  readonly bootstrap?: Bootstrap;
+  readonly bootstrap?: Bootstrap | readonly StartStep[];
+  /** Runs after every start of one of this role's nodes. */
+  readonly afterStart?: AfterStart<unknown>;
 }
 
 /** A node and its address. */
@@ -143,14 +189,20 @@ export interface NodeAddress {
   readonly name: string;
   /** `host:port` for peers. */
   readonly address: string;
+  /** `host:port` of its additional ports, if `ports` is a list of names. */
+  readonly addresses?: Readonly<Record<string, string>>;
 }
 
-/** A program and its arguments, with `environment` for environment variables. */
+/**
+ * A program and its arguments, with `environment` for environment variables. `files` are written to `configDirectory`,
+ * by name: text as it is, and other values as JSON.
+ */
 export type StartCommand =
   | readonly (string | number)[]
   | {
       readonly command: readonly (string | number)[];
       readonly environment?: Readonly<Record<string, string | number>>;
+      readonly files?: Files;
     };
 
 /** The argument of `connect`, `status` and `ready`. */
@@ -167,6 +219,10 @@ export interface ClientAddress {
   readonly port: number;
   /** The values of the system's options. */
   readonly options: Readonly<Record<string, string>>;
+  /** The values that `bootstrap` and `afterStart` have saved. */
+  readonly secrets?: Readonly<Record<string, Json>>;
+  /** With the field `tls`: the client's certificates, as PEM text. */
+  readonly tls?: Tls;
 }
 
 /**
@@ -252,14 +308,28 @@ interface SystemParts<Client, Role extends string> {
   readonly name: string;
   /** A one-line description for `faultline systems`. */
   readonly summary?: string;
-  /** Returns the command that starts a node. The process must stay in the foreground; faultline stops it. */
-  readonly start?: (launch: Launch) => Awaitable<StartCommand>;
+  /**
+   * Returns the command that starts a node. The process must stay in the foreground; faultline stops it. It may also be
+   * the field `start` of a system file, with `{{templates}}`.
+   */
+  readonly start?: ((launch: Launch & LaunchResources) => Awaitable<StartCommand>) | StartTemplates;
+  /** True if nodes advertise their listen addresses to each other. Network faults then need the tracer or containers. */
+  readonly direct?: boolean;
   /** In place of `start`, for nodes that run different programs, such as app servers and their database. */
   readonly roles?: { readonly [Name in Role]: RoleDefinition<NoInfer<Role>> };
   /** With `roles`: the role that `connect`, `status`, `setUp` and the operations concern. */
   readonly clientsUse?: NoInfer<Role>;
   /** Without `roles`: forms the cluster before its readiness is checked. */
-  readonly bootstrap?: Bootstrap;
+  readonly bootstrap?: Bootstrap | readonly StartStep[];
+  /** Without `roles`: runs after every start of a node, and is repeated until it succeeds. The first time, it follows `bootstrap`. */
+  readonly afterStart?: AfterStart<Client>;
+  /**
+   * `generate` creates an authority and certificates for each run; with `'peers'`, only for the nodes. `names` are more
+   * host names for them. Otherwise, the paths of the client's PEM files, relative to `directory`.
+   */
+  readonly tls?:
+    | { readonly generate: true | 'peers'; readonly names?: readonly string[] }
+    | { readonly ca?: string; readonly certificate?: string; readonly key?: string };
   /** The working directory of the nodes, such as `import.meta.dirname`. Containers mount it read-only. */
   readonly directory?: string;
   /** A shell command that installs the system's programs in a Debian container. */
@@ -274,8 +344,8 @@ interface SystemParts<Client, Role extends string> {
   readonly external?: ExternalNodes;
   /** The maximum cluster size, which caps `--nodes`. Use 1 for a standalone server. */
   readonly nodes?: number;
-  /** `2` if nodes use a second port for peer traffic. Default: 1. */
-  readonly ports?: 1 | 2;
+  /** `2` if nodes use a second port for peer traffic, or the names of more ports besides those two. Default: 1. */
+  readonly ports?: 1 | 2 | readonly string[];
   /** How long a new cluster may take to become ready, in milliseconds. Default: 15 000. */
   readonly readyWithinMs?: number;
   /** How long a client waits for a response, as in `'5s'`. Default: set by the workload. */

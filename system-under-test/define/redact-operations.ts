@@ -1,7 +1,7 @@
 import { type ErrorDetails, type OperationContext, OperationError, type Perform } from '../contract/operation.ts';
 import type { System } from '../contract/system.ts';
 
-type Redact = (text: string) => string;
+export type Redact = (text: string) => string;
 
 /** Redacts results, watch messages and errors, because a server may echo a secret in its response. */
 export function redactOperations(operations: System['operations'], redact: Redact): System['operations'] {

@@ -23,6 +23,7 @@ interface DeclaredRole {
   readonly hosts?: readonly string[] | undefined;
   readonly ready?: unknown;
   readonly bootstrap?: unknown;
+  readonly afterStart?: unknown;
 }
 
 /** `field` is the path of the invalid field in the definition. */
@@ -37,7 +38,7 @@ export class RoleError extends TypeError {
 
 const maxNodes = 9;
 const withMock = ['mock', 'hosts', 'dependsOn'];
-const notWithOnce = ['address', 'count', 'peers', 'ready', 'bootstrap'] as const;
+const notWithOnce = ['address', 'count', 'peers', 'ready', 'bootstrap', 'afterStart'] as const;
 /** These have a meaning of their own after the name of a fault. `c1` is a client process. */
 const reservedNames = 'one minority majority leader all clients halves bridge delay hang reset c'.split(' ');
 

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import type { Topology } from '../contract/topology.ts';
 import { actionFieldsWithFunctions, type ValidActions } from './actions/fields.ts';
+import { startStepFieldsWithFunctions, type ValidStartSteps } from './actions/step-fields.ts';
 import { applicationFieldsWithFunctions, type ValidApplication } from './application/fields.ts';
 import { commonFields, roleFields } from './common-fields.ts';
 import type { ClientField, ExternalNodes, RoleDefinition, SystemDefinition } from './definition.ts';
@@ -8,6 +9,7 @@ import { operationForms } from './operation-forms.ts';
 import { parseEndpoint, RoleError, topologyOf } from './roles.ts';
 import { requireService } from './services.ts';
 import { fields as mapping, parse, type Source } from './source.ts';
+import { portNames, startSchema, tlsSchema, type ValidStart, type ValidTls } from './start-fields.ts';
 import { warnOnce } from './warn-once.ts';
 
 const code = <Name extends keyof RoleDefinition>() =>
@@ -21,13 +23,18 @@ const role = mapping({
   ...roleFields,
   address: z.union([roleFields.address, code<'address'>()]).optional(),
   ready: z.union([roleFields.ready, code<'ready'>()]).optional(),
-  bootstrap: code<'bootstrap'>().optional(),
+  ...startStepFieldsWithFunctions,
 });
 
 const definitionSchema = z.object({
   ...commonFields,
   ...applicationFieldsWithFunctions,
   ...actionFieldsWithFunctions,
+  ...startStepFieldsWithFunctions,
+  start: z.union([startSchema, code<'start'>()]).optional(),
+  ports: z.union([portNames, z.number()]).optional(),
+  direct: z.boolean().optional(),
+  tls: tlsSchema,
   roles: z.record(z.string(), role).optional(),
 });
 
@@ -36,15 +43,23 @@ export type ValidRole = z.output<typeof role>;
 /** A valid definition without its clients. A system file compiles to this too. */
 export type Definition = Omit<
   SystemDefinition<unknown>,
-  ClientField | keyof ValidApplication | keyof ValidActions | 'summary' | 'start' | 'roles' | 'external'
+  | ClientField
+  | keyof ValidApplication
+  | keyof ValidActions
+  | keyof ValidStartSteps
+  | 'summary'
+  | 'start'
+  | 'roles'
+  | 'external'
+  | 'tls'
 > &
   ValidActions &
+  ValidStartSteps &
   ValidApplication & {
     readonly ownOperations?: Readonly<Record<string, unknown>>;
     readonly summary: string;
-    readonly start?:
-      | SystemDefinition<unknown>['start']
-      | (Pick<ValidRole, 'command' | 'environment'> & { readonly ports: readonly string[] });
+    readonly start?: Extract<SystemDefinition<unknown>['start'], CallableFunction> | ValidStart;
+    readonly tls?: ValidTls;
     readonly roles?: Readonly<Record<string, ValidRole>>;
   };
 
@@ -69,7 +84,12 @@ const optionalFields = {
   logErrors: true,
   members: true,
   admin: true,
+  direct: true,
+  afterStart: true,
+  tls: true,
 } satisfies Record<Exclude<keyof SystemDefinition<unknown>, keyof typeof fields>, boolean>;
+
+export const definitionFields = Object.keys({ ...fields, ...optionalFields });
 
 export const hasOwnClient = <Client>({
   connect,
@@ -89,6 +109,7 @@ export function validDefinition<Client>(definition: SystemDefinition<Client>, so
   for (const field of Object.keys(fields) as (keyof typeof fields)[]) {
     if (field === 'start' && given?.start === undefined && withoutStart.some((other) => given?.[other] !== undefined))
       continue;
+    if (field === 'start' && typeof given?.start === 'object' && 'command' in (given.start ?? {})) continue;
     // An application needs no client of its own.
     if (
       (field === 'connect' || field === 'operations') &&
@@ -100,11 +121,12 @@ export function validDefinition<Client>(definition: SystemDefinition<Client>, so
       throw new TypeError(`${system}: '${field}' must be ${fields[field]}`);
   }
   if (typeof given.setup === 'function') throw new TypeError(`${system}: unknown field 'setup': did you mean 'setUp'?`);
-  const known = Object.keys({ ...fields, ...optionalFields });
-  for (const field of Object.keys(given).filter((name) => !known.includes(name))) {
-    const meant = known.find((name) => name.toLowerCase() === field.toLowerCase() && !Object.hasOwn(given, name));
+  for (const field of Object.keys(given).filter((name) => !definitionFields.includes(name))) {
+    const meant = definitionFields.find(
+      (name) => name.toLowerCase() === field.toLowerCase() && !Object.hasOwn(given, name),
+    );
     if (meant !== undefined) throw new TypeError(`${system}: unknown field '${field}': did you mean '${meant}'?`);
-    warnOnce(`${system}: the unknown field '${field}' is ignored; known: ${known.join(', ')}`);
+    warnOnce(`${system}: the unknown field '${field}' is ignored; known: ${definitionFields.join(', ')}`);
   }
   if (!/^[a-z0-9][a-z0-9-]*$/.test(definition.name))
     throw new TypeError(`${system}: 'name' must contain only lower-case letters, digits and hyphens`);
@@ -125,7 +147,18 @@ export function validDefinition<Client>(definition: SystemDefinition<Client>, so
   return { ...definition, summary, ...parse(source, definitionSchema, definition) } as Definition;
 }
 
-const notWithRoles = ['start', 'nodes', 'ports', 'bootstrap', 'external', 'ssh', 'probe', 'members'];
+const notWithRoles = [
+  'start',
+  'nodes',
+  'ports',
+  'direct',
+  'bootstrap',
+  'afterStart',
+  'external',
+  'ssh',
+  'probe',
+  'members',
+];
 
 /** The roles, without the parts that depend on the options of a run. @throws the source's error */
 export function declaredTopology(definition: Definition, source: Source): Topology | undefined {
@@ -151,7 +184,9 @@ export function declaredTopology(definition: Definition, source: Source): Topolo
 /** @throws RoleError */
 function requireStart(name: string, role: ValidRole): void {
   const { start, address, ready, ports } = role;
-  const [first, second] = (['start', 'command', 'environment'] as const).filter((field) => role[field] !== undefined);
+  const [first, second] = (['start', 'command', 'environment', 'files'] as const).filter(
+    (field) => role[field] !== undefined,
+  );
   const invalid = (field: string, message: string): RoleError => new RoleError(['roles', name, field], message);
   if (address !== undefined && first !== undefined)
     throw invalid(first, "faultline does not start a role with an 'address'; remove one of the two");
@@ -159,6 +194,9 @@ function requireStart(name: string, role: ValidRole): void {
     throw invalid(second, "this field cannot be combined with 'start', which returns the command and its environment");
   if ((address ?? start ?? role.command) === undefined)
     throw new RoleError(['roles', name], "expected either 'command' or 'address' (or in TypeScript, 'start')");
+  const steps = (['bootstrap', 'afterStart'] as const).find((field) => typeof role[field] === 'object');
+  if (address !== undefined && (steps ?? role.afterStart) !== undefined)
+    throw invalid(steps ?? 'afterStart', "faultline does not start a role with an 'address'; remove one of the two");
   if (typeof ready === 'object' && ports === 0)
     throw invalid('ready', 'a node without a port cannot receive a request');
   if (typeof address === 'string' && !address.includes('{{')) parseEndpoint(address, name);

@@ -94,10 +94,19 @@ test.each(userPages.filter(runsFaultline))('%s has commands, so it links to the 
   expect(linksOf(page).map((link) => join(dirname(page), link))).toContain('docs/guide/install.md');
 });
 
+const skill = 'docs/skills/faultline/SKILL.md';
+
 test('the index links to every page of the manual, and file names match titles', () => {
   const manual = pages.filter((page) => /^docs\/\w+\//.test(page));
   const indexed = linksOf('docs/README.md').map((link) => join('docs', link));
   expect(manual.filter((page) => !indexed.includes(page))).toEqual([]);
-  const title = (page: string) => /^# (.*)/.exec(read(page))![1]!;
-  expect(manual.filter((page) => basename(page, '.md') !== anchor(title(page)))).toEqual([]);
+  const title = (page: string) => /^# (.*)/m.exec(read(page))![1]!;
+  const misnamed = manual.filter((page) => basename(page, '.md') !== anchor(title(page)));
+  expect(misnamed).toEqual([skill]);
+});
+
+test('the page for coding agents has the front matter of a skill, with the name of its directory', () => {
+  expect(read(skill)).toMatch(
+    new RegExp(`^---\\nname: ${basename(dirname(skill))}\\ndescription: [^\\n:]{1,1024}\\n---\\n`),
+  );
 });

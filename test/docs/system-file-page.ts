@@ -34,6 +34,8 @@ const titles: Readonly<Record<string, string>> = {
   'requests.NAME.answers': 'Application response rule',
   'races.NAME.concurrent': 'Race request',
   'members.add': 'Action step',
+  bootstrap: 'Bootstrap step',
+  afterStart: 'Start step',
 };
 
 const titleOf = ({ paths }: Shape): string => paths.map((path) => titles[path]).find(Boolean) ?? paths[0]!;

@@ -20,9 +20,8 @@ const hasPostgres =
 
 /** A cheaper form of a command that prints what the page shows of it. If an option is given twice, the last one counts. */
 function shortened(line: string, isOutputShown: boolean): string {
-  const command = line.replace(/\s+#.*/, '');
-  if (/ race .* same-seat /.test(line)) return `${command} --preemptions 1`;
   if (isOutputShown) return line;
+  const command = line.replace(/\s+#.*/, '');
   if (/ run --system (raft-kv|carts\.yaml) /.test(line)) return `${command} --rate 100 --time-limit 6s`;
   if (/ simulate --system (raft-kv|carts\.yaml) /.test(line)) return `${command} --seeds 1 --jobs 1 --no-shrink`;
   return / campaign campaign\.yaml /.test(line) ? `${command} --jobs 2` : line;

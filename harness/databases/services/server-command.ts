@@ -62,7 +62,7 @@ export interface ServerLaunch {
 }
 
 /** The password is in the environment, because every user of the machine can read command lines. */
-export function serverCommand(server: Server, launch: ServerLaunch): Required<Command> {
+export function serverCommand(server: Server, launch: ServerLaunch): Required<Omit<Command, 'files'>> {
   const { program, host, port, directory, password, config } = launch;
   const lookUp = server.programs.map((name) => `command -v ${name}`).join(' || ');
   const prelude =

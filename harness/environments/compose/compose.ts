@@ -98,7 +98,10 @@ class ComposeCluster implements RunningCluster {
         limitMs: descriptor.readyTimeoutMs!(plan.system),
         signal: this.#stopping.signal,
       },
-      restarted: async (...at) => this.#network?.reattach(...at),
+      restarted: async (node, ...rest) => {
+        this.#control.steps.started(node);
+        await this.#network?.reattach(node, ...rest);
+      },
     });
     const addressOf = (node: NodeName) => this.#addressOf(node);
     this.#clients = new SupervisedClients(
@@ -193,7 +196,11 @@ class ComposeCluster implements RunningCluster {
   }
 
   notes(): readonly string[] {
-    return [...this.#notes, ...unwatchedNotes(this.#plan.system.topology, 'in containers')];
+    return [
+      ...this.#notes,
+      ...this.#control.steps.notes,
+      ...unwatchedNotes(this.#plan.system.topology, 'in containers'),
+    ];
   }
 
   tested(): readonly { readonly name: string; readonly digest: string }[] {
@@ -209,6 +216,7 @@ class ComposeCluster implements RunningCluster {
   #startInOrder(system: ClusterPlan['system'], stopped: readonly NodeName[]): Promise<void> {
     const processes = { ...system.processes!, readyWithinMs: descriptor.readyTimeoutMs!(system) };
     return startInOrder({
+      steps: this.#control.steps,
       plan: { ...this.#plan, system: { ...system, processes } },
       time: this.#time,
       start: (nodes) => Promise.all(nodes.map((node) => stopped.includes(node) && this.#nodes.get(node).start())),

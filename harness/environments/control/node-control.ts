@@ -1,4 +1,5 @@
 /** The harness's own requests to nodes, as opposed to the clients': status, clock readings and test hooks. */
+
 import type {
   Administration,
   ClockReading,
@@ -12,19 +13,21 @@ import type {
 } from '../../../nemesis/cluster.ts';
 import type { NodeStatus, Statuses } from '../../../system-under-test/contract/health.ts';
 import { NoResponse } from '../../../system-under-test/contract/operation.ts';
+import type { Operator } from '../../../system-under-test/contract/operator.ts';
 import type { System } from '../../../system-under-test/contract/system.ts';
 import { type Endpoint, type Role, roleOf } from '../../../system-under-test/contract/topology.ts';
 import { RequestContext } from '../../client/request-context.ts';
 import { sendOnce } from '../../client/send-once.ts';
 import { TimeLimit } from '../../client/time-limit.ts';
 import type { Transport } from '../../client/transport.ts';
-import { runHostCommand } from '../../processes/host-command.ts';
+import { runHostCommand, withTlsFiles } from '../../processes/host-command.ts';
 import { acceptsConnections } from '../../processes/node-process.ts';
 import { nsPerMs, type Time } from '../../support/time.ts';
 import { administrationOf } from './administration.ts';
 import { DataLossTracker } from './data-loss.ts';
 import { type Hosts, MemberListManager } from './member-list.ts';
 import { selfIdentifyingMembership } from './self-identifying-membership.ts';
+import { StartStepRunner } from './start-steps.ts';
 
 const hookTimeoutMs = 2000;
 const readTimeoutMs = 1000;
@@ -45,6 +48,8 @@ export interface NodeControlContext {
   addressOf?(node: NodeName): Endpoint | undefined;
   /** For test hooks when the harness is on another host: a node accepts them only over loopback. */
   hookTransport?(): Transport;
+  /** Replaces the execution of commands on this machine. */
+  readonly runCommand?: Operator['run'];
   state(node: NodeName): ProcessState;
   /** Kills the node's process, if it is running, and restarts it without its data. */
   restartWithoutData(node: NodeName): Promise<void>;
@@ -63,6 +68,8 @@ export class NodeControl {
   readonly #closed = new AbortController();
   readonly #memberList: MemberListManager | undefined;
   readonly dataLoss: DataLossTracker | undefined;
+  /** The environment must report every start of a node to it. */
+  readonly steps: StartStepRunner;
 
   constructor(env: NodeControlContext) {
     this.#env = env;
@@ -75,6 +82,7 @@ export class NodeControl {
     if (members !== undefined && members.nameOf === undefined && hosts !== undefined)
       this.#memberList = new MemberListManager({ ...this.#adminContext, members, hosts: { ...hosts, wipe } });
     this.dataLoss = this.#dataLoss;
+    this.steps = new StartStepRunner({ ...this.#adminContext, system, state: env.state, stopped: this.#closed.signal });
   }
 
   get #dataLoss(): DataLossTracker | undefined {
@@ -92,7 +100,8 @@ export class NodeControl {
       leaderStatus: () => this.#leaderStatus(),
       operator: {
         addressOf: (node: NodeName) => this.#env.addressOf?.(node),
-        run: runHostCommand,
+        run: this.#env.runCommand ?? runHostCommand,
+        withTlsFiles,
         stopped: this.#closed.signal,
       },
     };

@@ -43,6 +43,7 @@ import { startOrStop } from '../../cluster/start-or-stop.ts';
 import { startInOrder } from '../../cluster/start-order.ts';
 import { linksOfTopology, peerAddressOf, routesBetween } from '../../cluster/topology-links.ts';
 import type { SkipReason } from '../../cluster/tracing.ts';
+import { withCertificates } from '../../cluster/with-certificates.ts';
 import { unwatchedNotes } from '../../databases/services/unwatched.ts';
 import { assertPortsAvailable } from '../../network/free-ports.ts';
 import { type LinkCapabilities, type Links, linkCapabilities } from '../../network/link-capabilities.ts';
@@ -103,7 +104,7 @@ export function dockerEnvironment(notify: (line: string) => void): Environment {
           `role '${once.name}' has 'once', which needs --environment local; in containers, use a Compose project`,
         );
       await assertPortsAvailable(requested);
-      const plan = await withPackage(requested, notify, signal);
+      const plan = await withPackage(await withCertificates(requested), notify, signal);
       const engine = await reachEngine();
       const capabilities = await engineCapabilities(engine);
       const image = await ensureImage(engine, notify, plan.system.processes?.install);
@@ -183,13 +184,13 @@ class DockerCluster implements RunningCluster {
         close: async () => undefined,
       }),
       state: (node) => this.#hostOf(node).nodeState.state,
-      restartWithoutData: (node) => this.#rpcOf(node).restartWithoutData(),
+      restartWithoutData: (node) => this.#startWith(node, (host) => host.restartWithoutData()),
       wipe: (node) => this.#rpcOf(node).wipe(),
       hosts: {
         peers: () => this.#peers,
         join: async (node, members) => {
           this.#joinStates.set(node, { generation: 2, members });
-          await this.#rpcOf(node).join(await this.#commandOf(node));
+          await this.#startWith(node, async (host) => host.join(await this.#commandOf(node)));
         },
       },
     });
@@ -283,6 +284,7 @@ class DockerCluster implements RunningCluster {
         this.#addresses.set(node, direct ? { host: address, port: clientPort } : { host: loopback, port: published });
     };
     await startInOrder({
+      steps: this.#control.steps,
       plan,
       time: this.#options.time,
       start: async (group) => {
@@ -293,6 +295,7 @@ class DockerCluster implements RunningCluster {
       isReady: async (node) => (await this.status(node, readyCheckTimeoutMs)) !== undefined,
       describe: (name) => ({
         ...{ name, ...this.#addresses.get(name)! },
+        addresses: this.#extraAddresses[name],
         address: peerAddressOf(system, name, { peers: this.#peers, addresses: this.#extraAddresses }),
       }),
       signal: this.#stopping.signal,
@@ -444,8 +447,10 @@ class DockerCluster implements RunningCluster {
       upgraded: this.#upgraded,
       state: (node) => this.#hostOf(node).nodeState.state,
       status: (node, timeoutMs) => this.status(node, timeoutMs),
-      restart: async (node) =>
-        this.#rpcOf(node).restart(this.#versionOf(node).options, (await this.#programOf(node)).program?.command),
+      restart: async (node) => {
+        const { program } = await this.#programOf(node);
+        await this.#startWith(node, (host) => host.restart(this.#versionOf(node).options, program?.command));
+      },
     });
     return { upgrades };
   }
@@ -495,6 +500,7 @@ class DockerCluster implements RunningCluster {
 
   notes(): readonly string[] {
     return [
+      ...this.#control.steps.notes,
       ...this.#hits.notes,
       ...this.#tracers.notes,
       ...(this.#damaged?.notes ?? []),
@@ -573,7 +579,15 @@ class DockerCluster implements RunningCluster {
   }
 
   async #startMember(node: NodeName): Promise<void> {
-    if (!this.#control.isRemoved(node)) await this.#rpcOf(node).start();
+    if (this.#control.isRemoved(node)) return;
+    // Healing also starts the nodes that are running.
+    if (this.#hostOf(node).nodeState.state === 'gone') await this.#startWith(node, (host) => host.start());
+    else await this.#rpcOf(node).start();
+  }
+
+  async #startWith(node: NodeName, start: (host: Host) => Promise<void>): Promise<void> {
+    await start(this.#rpcOf(node));
+    this.#control.steps.started(node);
   }
 
   #logOf(node: NodeName): string {

@@ -93,6 +93,7 @@ class ExternalCluster implements RunningCluster {
       wallMs: () => Date.now(),
       samples: 3,
       transport: () => this.transport(),
+      addressOf,
       state: () => 'running',
       restartWithoutData: rejectDataAccess,
       wipe: rejectDataAccess,
@@ -138,8 +139,12 @@ class ExternalCluster implements RunningCluster {
   }
 
   notes(): readonly string[] {
-    if (!this.#hasCutLinks) return [];
-    return ["the traffic of external nodes cannot be observed, so only the hook 'probe' shows that links were cut"];
+    const { notes } = this.#control.steps;
+    if (!this.#hasCutLinks) return notes;
+    return [
+      ...notes,
+      "the traffic of external nodes cannot be observed, so only the hook 'probe' shows that links were cut",
+    ];
   }
 
   infrastructureError(): undefined {}
@@ -159,6 +164,7 @@ class ExternalCluster implements RunningCluster {
       if (expected(await this.#state(node))) return true;
       before?.();
       await this.#perform(name, { node, host: this.#hostOf(node) });
+      if (name === 'start') this.#control.steps.started(node);
       return this.#until(async () => expected(await this.#state(node)));
     };
     const inject = (kind: 'kill' | 'pause', expected: StatePredicate) => async (node: NodeName) => {

@@ -37,6 +37,7 @@ import { startOrStop } from '../../cluster/start-or-stop.ts';
 import { startInOrder } from '../../cluster/start-order.ts';
 import { linksOfTopology, peerAddressOf, routesBetween } from '../../cluster/topology-links.ts';
 import type { SkipReason, TracerSuspicion } from '../../cluster/tracing.ts';
+import { withCertificates } from '../../cluster/with-certificates.ts';
 import { imageOf } from '../../databases/services/server-command.ts';
 import { decodableRoutes } from '../../databases/statements/protocols.ts';
 import type { RecordedStatement } from '../../diagnosis/statements.ts';
@@ -45,6 +46,7 @@ import { linkCapabilities, linkName } from '../../network/link-capabilities.ts';
 import { connectionCapability } from '../../network/proxy-control.ts';
 import { canIdentifySocketOwners, listenersOf } from '../../network/socket-owners.ts';
 import { LocalClients } from '../../processes/clients.ts';
+import { ConfigFiles } from '../../processes/config-files.ts';
 import { localDiskDamage } from '../../processes/disk-damage.ts';
 import { excusedExitNote } from '../../processes/exit-excuse.ts';
 import { liveDirectoryOf, livePath, markData, removeData } from '../../processes/live-registry.ts';
@@ -111,7 +113,7 @@ async function start(
     return startLocalNodes(plan, time, signal);
   }
   await assertPortsAvailable(plan);
-  const withProgram = await withPackage(plan, options.notify ?? (() => undefined), signal);
+  const withProgram = await withPackage(await withCertificates(plan), options.notify ?? (() => undefined), signal);
   const tracer = await tracerFor(plan);
   return startOrStop(new LocalCluster(withProgram, time, options, tracer), signal).catch((error: Error) => {
     // It may quote a node's log.
@@ -324,6 +326,7 @@ export class LocalCluster implements RunningCluster {
     const { crashPoints } = this;
     const tolerate: CrashPoints['tolerate'] = (work, part) => crashPoints?.tolerate(work, part) ?? work;
     const starting = startInOrder({
+      steps: this.#control.steps,
       plan: this.#plan,
       time: this.#time,
       start: (group) => Promise.all(group.map((node) => tolerate(startExplained(node), 'node'))),
@@ -337,6 +340,7 @@ export class LocalCluster implements RunningCluster {
       isReady: async (node) => (await this.status(node, readyCheckTimeoutMs)) !== undefined,
       describe: (name) => ({
         ...{ name, host, port: portOf(name) },
+        addresses: this.#addresses.furtherAddresses()[name],
         address: peerAddressOf(system, name, {
           peers: this.#addresses.peersOf(name),
           addresses: this.#addresses.furtherAddresses(),
@@ -440,6 +444,7 @@ export class LocalCluster implements RunningCluster {
   notes(): readonly string[] {
     const ofGuards = [...this.#guarded.values()].flatMap(({ notes }) => [...notes]);
     return [
+      ...this.#control.steps.notes,
       ...this.#mockNotes,
       ...(this.#hits?.notes ?? []),
       ...this.#outside.notes,
@@ -555,6 +560,7 @@ export class LocalCluster implements RunningCluster {
     const logPath = join(runDirectory, files.nodeLog(name));
     const dataDirectory = join(this.dataDirectory, name);
     const role = roleOf(system.topology, name);
+    const configFiles = new ConfigFiles();
     let launcher: readonly string[] | undefined;
     const node: NodeProcessOptions = {
       name,
@@ -569,6 +575,7 @@ export class LocalCluster implements RunningCluster {
           chmodSync(this.dataDirectory, 0o711);
           chownSync(dataDirectory, user.uid, user.gid);
         }
+        configFiles.write(command, user);
         return startNode(command, path, system.processes?.folder, user, launcher);
       },
       afterExit: () => this.#traced?.end(name),
@@ -580,6 +587,7 @@ export class LocalCluster implements RunningCluster {
           }),
       wipe: () => {
         this.#flipped.delete(name);
+        configFiles.reset();
         rmSync(dataDirectory, { recursive: true, force: true });
         mkdirSync(dataDirectory, { recursive: true, mode: 0o700 });
       },
@@ -636,6 +644,7 @@ export class LocalCluster implements RunningCluster {
             allPortsOf(ports),
           );
         await this.#requireSupervisor().setTarget(name, peerAddress);
+        if (peerAddress !== undefined) this.#control.steps.started(name);
       },
       onExit: (pid, how, expected, excused) => {
         this.#requireSupervisor()

@@ -92,6 +92,7 @@ export class ProgramCluster implements RunningCluster {
       wallMs: () => epochMs + simulation.nowMs(),
       transport: () => this.transport(),
       addressOf: this.#addressOf,
+      runCommand: () => Promise.reject(new Error('a simulation cannot run a command; send a request instead')),
       state: (node) => this.node(node).state,
       restartWithoutData: keepsItsData,
       wipe: keepsItsData,
@@ -105,6 +106,7 @@ export class ProgramCluster implements RunningCluster {
       throw new EnvironmentError(error.message, { cause: error });
     };
     await startInOrder({
+      steps: this.#control.steps,
       plan: this.#plan,
       time: this.#simulation,
       start: (group) => Promise.all(group.map((node) => this.node(node).start().catch(asEnvironmentError))),
@@ -118,7 +120,13 @@ export class ProgramCluster implements RunningCluster {
       isReady: async (node) => (await this.status(node, readyCheckTimeoutMs)) !== undefined,
       describe: (name) => {
         const { launch } = this.#launches.get(name)!;
-        return { name, host, port: launch.clientPort, address: peerAddressOf(this.#plan.system, name, launch) };
+        return {
+          name,
+          host,
+          port: launch.clientPort,
+          addresses: launch.addresses[name],
+          address: peerAddressOf(this.#plan.system, name, launch),
+        };
       },
       logTail: (node) => this.node(node).logTail,
       signal,
@@ -175,7 +183,7 @@ export class ProgramCluster implements RunningCluster {
   }
 
   notes(): readonly string[] {
-    return [...this.#runtime.notes, ...this.#mocks.flatMap((mock) => mock.notes())];
+    return [...this.#runtime.notes, ...this.#control.steps.notes, ...this.#mocks.flatMap((mock) => mock.notes())];
   }
 
   infrastructureError(): undefined {
@@ -230,7 +238,13 @@ export class ProgramCluster implements RunningCluster {
       connections: this.#network.connections([...routes, ...fromClients]),
       processes: {
         kill: (node) => act(node, (it) => it.kill()),
-        start: (node) => act(node, (it) => it.start()),
+        start: (node) =>
+          act(node, (it) => {
+            const wasDown = it.state === 'gone';
+            const starting = it.start();
+            if (wasDown) this.#control.steps.started(node);
+            return starting;
+          }),
         pause: (node) => act(node, (it) => it.process?.pause()),
         resume: (node) => act(node, (it) => it.process?.resume()),
         state: async (node) => state(node),

@@ -68,6 +68,7 @@ class SshCluster implements RunningCluster {
     this.#control = new NodeControl({
       ...{ system: plan.system, cluster, nodes: plan.nodes, time, wallMs: () => Date.now(), samples: 3 },
       transport: () => this.transport(),
+      addressOf: this.#addressOf,
       state: (node) => this.#hostOf(node).state,
       restartWithoutData: rejectDataAccess,
       wipe: rejectDataAccess,
@@ -167,6 +168,11 @@ class SshCluster implements RunningCluster {
     const { proxies, capabilities } = this.#clients;
     const act = (operation: Parameters<Host['act']>[0]) => async (node: NodeName) =>
       void (await this.#hostOf(node).act(operation));
+    const start = async (node: NodeName): Promise<void> => {
+      const wasDown = this.#hostOf(node).state === 'gone';
+      await act('start')(node);
+      if (wasDown) this.#control.steps.started(node);
+    };
     return {
       nodes: this.#plan.nodes,
       ...capabilities,
@@ -174,7 +180,7 @@ class SshCluster implements RunningCluster {
       addressOf: this.#addressOf,
       ...this.#control.roles,
       processes: {
-        ...{ kill: act('kill'), start: act('start'), pause: act('pause'), resume: act('resume') },
+        ...{ kill: act('kill'), start, pause: act('pause'), resume: act('resume') },
         state: (node) => this.#hostOf(node).act('state'),
       },
       ...this.#capabilities,
@@ -193,6 +199,10 @@ class SshCluster implements RunningCluster {
 
   client(worker: number): Performer {
     return this.#clients.client(worker);
+  }
+
+  notes(): readonly string[] {
+    return this.#control.steps.notes;
   }
 
   transport(): Transport {

@@ -68,6 +68,8 @@ export async function programLaunches(plan: ClusterPlan, signal: AbortSignal): P
     } catch (error) {
       throw error instanceof FileError ? new UsageError(error.message, { cause: error }) : error;
     }
+    if (given.files !== undefined)
+      throw new Refusal(who, "has 'files'", 'pass the settings as arguments or environment variables');
     const command = serverCommandOf(role, given, launch, directory) ?? parseNodeCommand(who, given, directory);
     launches.set(id, { launch, command });
   }

@@ -1,14 +1,23 @@
 /** Runs a user's action on a node: HTTP requests, commands or a function. */
+
 import type { HttpResponse } from '../../contract/http.ts';
 import type { Json } from '../../contract/json.ts';
 import type { OperatorContext } from '../../contract/operator.ts';
 import { type ClientSlot, messageOf, withTimeout } from '../client-slot.ts';
-import { type Compiler, type Context, type Program, responseNames, responseVariables } from '../compiler.ts';
+import {
+  type Compiler,
+  type Context,
+  namesInTemplates,
+  type Program,
+  responseNames,
+  responseVariables,
+} from '../compiler.ts';
 import { rejectReturnedFailure } from '../defined-operation.ts';
 import type { Globals } from '../defined-processes.ts';
 import { describeResponse, excerpt } from '../excerpt.ts';
 import { hasRuleFor, Redirects } from '../redirects.ts';
 import type { Field } from '../source.ts';
+import { tlsNames, type ValidTls } from '../start-fields.ts';
 import { userCall } from '../uncaught-errors.ts';
 import type { Action, ActionFunction, Step } from './fields.ts';
 
@@ -20,6 +29,7 @@ export interface ActionScope {
   readonly directory: string | undefined;
   readonly timeoutMs: number;
   readonly followsRedirects: boolean;
+  readonly tls: ValidTls;
 }
 
 /** The parts that depend on the options of a run. */
@@ -71,7 +81,8 @@ const functionCall =
     const address = context.operator?.addressOf(node);
     if (address === undefined) throw new Error('the node is down');
     const client = async () => ((await context.connection()) as ClientSlot<unknown>).client(timeoutMs);
-    const body = await userCall(() => action({ ...address, node, options: globals.options, signal, client }, subject));
+    const { options, secrets } = globals;
+    const body = await userCall(() => action({ ...address, node, options, secrets, signal, client }, subject));
     rejectReturnedFailure(body);
     if (body === false) throw new Error('the function returned false');
     return { response: { status: 0, body: body as Json }, description: 'the function returned' };
@@ -122,11 +133,13 @@ function requestStep(field: Field, step: Step, scope: ActionScope, isSuccess: Pr
   };
 }
 
-function commandStep(field: Field, step: Step, { compiler, names, directory }: ActionScope): Send {
+function commandStep(field: Field, step: Step, scope: ActionScope): Send {
+  const { compiler, directory, tls } = scope;
+  const names = tls === undefined || tls.generate === 'peers' ? scope.names : [...scope.names, ...tlsNames];
   // Every value is required: without its port, a tool would contact a server outside the run.
   const buildWords = compiler.template([...field, 'command'], step.command!, names, []);
   const buildEnvironment = compiler.template([...field, 'environment'], step.environment ?? {}, names, []);
-  return async ({ context, redact, signal }, variables) => {
+  const send: Send = async ({ context, redact, signal }, variables) => {
     const words = ((await buildWords(variables)) as readonly Json[])
       .flat()
       .filter((word) => word !== null)
@@ -140,6 +153,9 @@ function commandStep(field: Field, step: Step, { compiler, names, directory }: A
       description: `exit code ${exitCode}${output && `: ${output}`}`,
     };
   };
+  if (!namesInTemplates([step.command, step.environment]).some((name) => name.startsWith('tls'))) return send;
+  return (call, variables) =>
+    call.context.operator!.withTlsFiles(variables.tls ?? {}, (paths) => send(call, { ...variables, tls: paths }));
 }
 
 /** Integers that a number would round become text, because member ids often have 64 bits. */

@@ -32,6 +32,7 @@ export function compileAdmin(
       compiler,
       directory,
       timeoutMs,
+      tls: definition.tls,
       names: ['node'],
       followsRedirects: !isApplication(definition) && role === topology?.clientsUse,
       // The top-level headers may hold credentials that are not meant for another role.

@@ -1,4 +1,4 @@
-import type { HttpRequest } from '../../contract/http.ts';
+import type { HttpRequest, Tls } from '../../contract/http.ts';
 import type { Json } from '../../contract/json.ts';
 
 /**
@@ -18,6 +18,10 @@ export interface ActionTarget<Client = unknown> {
   readonly port: number;
   /** The values of the system's options. */
   readonly options: Readonly<Record<string, string>>;
+  /** The values that `bootstrap` has saved. */
+  readonly secrets?: Readonly<Record<string, Json>>;
+  /** With the field `tls`: the client's certificates, as PEM text. */
+  readonly tls?: Tls;
   /** Aborted when the action has ended or timed out. */
   readonly signal: AbortSignal;
   /** Connects to the node with the system's `connect`. faultline closes the client. */
@@ -53,6 +57,23 @@ export type ActionDefinition<Client = unknown, Subject = unknown> =
   | CommandStep
   | readonly (RequestStep | CommandStep)[]
   | ((target: ActionTarget<Client>, subject: Subject) => unknown);
+
+/**
+ * A step of `bootstrap` or `afterStart`: an HTTP request or a command, as in a system file.
+ *
+ * @example
+ * import type { StartStep } from 'faultline';
+ *
+ * export const init: StartStep = { method: 'POST', path: '/init', secrets: { token: 'body.token' } };
+ */
+export type StartStep = (RequestStep | CommandStep) & {
+  /** In `bootstrap`: the nodes for which the step runs, one after the other. Default: `'first'`. */
+  readonly for?: 'first' | 'others' | 'all';
+  /** Runs the step on the first node instead. `node` and `peer` still describe the other node. */
+  readonly on?: 'first';
+  /** JSONata expressions on the response. Later steps and operations use their values as `secrets.NAME`. */
+  readonly secrets?: Readonly<Record<string, string>>;
+};
 
 /**
  * An action for `--nemesis admin`, such as a snapshot or a compaction.

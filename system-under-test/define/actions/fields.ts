@@ -4,8 +4,7 @@ import { duration, expression, request, requestFields, template, templates } fro
 import { fields } from '../source.ts';
 import type { ActionTarget } from './definition.ts';
 
-/** One mapping rather than a union, so that an error names the wrong field and not the other alternative. */
-const step = fields({
+export const stepFields = {
   ...requestFields,
   method: requestFields.method.unwrap().optional().describe('HTTP method; default: GET'),
   path: requestFields.path.optional(),
@@ -16,7 +15,12 @@ const step = fields({
     .describe('instead of a request: a program and its arguments, which can use host and port'),
   environment: templates.optional().describe('with command: its environment variables'),
   succeeds: expression.optional().describe('condition on status, headers and body; default: HTTP 2xx, or exit code 0'),
-}).superRefine((given, context) => {
+};
+
+export function requireRequestOrCommand(
+  given: z.output<z.ZodObject<typeof stepFields>>,
+  context: z.RefinementCtx,
+): void {
   const reject = (field: string, message: string): void => context.addIssue({ code: 'custom', path: [field], message });
   const ofRequest = Object.keys(requestFields).find((name) => name in given);
   if (given.command !== undefined) {
@@ -25,7 +29,10 @@ const step = fields({
   else if (given.environment !== undefined) reject('environment', "this field needs 'command'");
   else if (given.body !== undefined && given.text !== undefined)
     reject('text', 'expected either body or text, not both');
-});
+}
+
+/** One mapping rather than a union, so that an error names the wrong field and not the other alternative. */
+const step = fields(stepFields).superRefine(requireRequestOrCommand);
 
 const steps = z.union([step, z.array(step).min(1)]);
 

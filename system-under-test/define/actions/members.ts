@@ -8,12 +8,12 @@ import { type ActionSetting, compileAction } from './action.ts';
 
 /** @throws the source's error for the first invalid template */
 export function compileMembers(
-  { members, headers, directory }: Definition,
+  { members, headers, directory, tls }: Definition,
   compiler: Compiler,
 ): ((setting: ActionSetting) => Members) | undefined {
   if (members === undefined) return undefined;
   const timeoutMs = parseDurationMs(members.timeout)!;
-  const scope = { compiler, headers, directory, timeoutMs, names: [], followsRedirects: true };
+  const scope = { compiler, headers, directory, timeoutMs, tls, names: [], followsRedirects: true };
   const list = members.list
     ? compileAction(['members', 'list'], members.list, scope)
     : compileAction(['members', 'request'], { ...members.request, succeeds: true }, scope);

@@ -2,9 +2,7 @@ import type { NodeClocks } from '../../contract/clocks-and-disks.ts';
 import { parseDurationMs } from '../../contract/duration.ts';
 import type { External, HookName } from '../../contract/external.ts';
 import type { Health } from '../../contract/health.ts';
-import type { Tls } from '../../contract/http.ts';
 import { fieldsIn, type Json } from '../../contract/json.ts';
-import type { NodeProcesses } from '../../contract/nodes.ts';
 import { NoResponse, type OperationContext, OperationError, type Perform } from '../../contract/operation.ts';
 import type { System } from '../../contract/system.ts';
 import { perform as performOverApi } from '../../kit/client/api-client.ts';
@@ -12,15 +10,14 @@ import { replicaHealth } from '../../kit/client/consensus-health.ts';
 import { httpProbe } from '../../kit/client/http-probe.ts';
 import { assemble, type ClientParts } from '../assemble.ts';
 import { type ClientDefinition, clientSide } from '../client-side.ts';
-import { type Context, responseVariables } from '../compiler.ts';
+import { type Context, MissingValueError, responseVariables } from '../compiler.ts';
 import type { Setting } from '../defined-operation.ts';
 import { describeResponse, excerpt } from '../excerpt.ts';
 import { type OperationName, parseResult } from '../operation-forms.ts';
-import { redactOperations } from '../redact-operations.ts';
+import type { Redact } from '../redact-operations.ts';
 import { Redirects } from '../redirects.ts';
 import { replicaStatus } from '../replica-status.ts';
 import { scoped, unscoped } from '../scoped.ts';
-import { SecretValues } from '../secret-values.ts';
 import type { Definition } from '../validate-definition.ts';
 import { BoundOperation, customSignature, signatureOf } from './bound-operation.ts';
 import { boundWatch } from './bound-watch.ts';
@@ -65,33 +62,25 @@ export function boundSystem(yaml: LocatedYaml, fileContext: SystemFileContext): 
     }),
   );
   if (usesRunSecret(binding)) secrets.run = runSecret;
-  const tls = Object.entries(binding.tls ?? {}).map(([name, path]) => {
-    try {
-      return [name, textOf(path!)];
-    } catch (error) {
-      throw yaml.error(['tls', name], (error as Error).message, { cause: error });
-    }
-  });
-  const file = { binding, folder, secrets, clientsOf, tls: binding.tls && Object.fromEntries(tls) };
-  return assemble(definitionOf(yaml, binding, folder), yaml, secrets, (compiler) => {
+  const file = { binding, folder, secrets, clientsOf };
+  return assemble(definitionOf(yaml, binding, folder), yaml, { secrets, textOf }, (compiler) => {
     const compiled = compileBinding(yaml, binding, compiler);
-    return (setting, globals) => partsOf({ ...file, compiled }, setting, globals);
+    return (setting, globals, redact) => partsOf({ ...file, compiled }, setting, globals, redact);
   });
 }
 
 /** Fields with the same name and meaning as in TypeScript pass through. @throws FileError */
 function definitionOf(yaml: LocatedYaml, binding: Binding, directory: string): Definition {
-  const { start, roles } = binding;
+  const { roles } = binding;
   const misplaced = (['install', 'readyWithin'] as const).find((name) => binding[name] !== undefined);
   if (roles === undefined && misplaced !== undefined)
     throw yaml.error([misplaced], `this field needs 'roles'; without roles, use 'start.${misplaced}'`);
   if (roles && binding.clock)
     throw yaml.error(['clock'], "this field cannot be combined with 'roles'; remove one of the two");
-  const { install = '', readyWithin } = start ?? binding;
+  const { install = '', readyWithin } = binding;
   return {
     ...binding,
     ...{ directory, install },
-    ...(start && { nodes: start.nodes, ports: /\bpeerPort\b/.test(JSON.stringify(start)) ? 2 : 1 }),
     ...(readyWithin && { readyWithinMs: parseDurationMs(readyWithin) }),
   } as Definition;
 }
@@ -101,7 +90,6 @@ interface BoundFile {
   readonly compiled: CompiledBinding;
   readonly folder: string;
   readonly secrets: Readonly<Record<string, string>>;
-  readonly tls: Tls | undefined;
   readonly clientsOf: SystemFileContext['clientsOf'];
 }
 
@@ -130,15 +118,11 @@ function rejectHttpFields(yaml: LocatedYaml): void {
     );
 }
 
-type Redact = (text: string) => string;
-
-function partsOf(file: BoundFile, setting: Setting, globals: Context): ClientParts {
-  const { binding, compiled, tls } = file;
+function partsOf(file: BoundFile, setting: Setting, globals: Context, redact: Redact): ClientParts {
+  const { binding, compiled } = file;
   const { clock } = compiled;
-  const redact = redactorOf(file.secrets);
   return {
     ...clientsIn(file, setting, globals),
-    processes: processesOf(file, globals),
     ...(binding.external === undefined ? {} : { external: externalOf(file, binding.external.urls, globals) }),
     ...(clock === undefined ? {} : { clocks: clocksOf(clock, globals, redact) }),
     linkProbe(nonce) {
@@ -147,7 +131,6 @@ function partsOf(file: BoundFile, setting: Setting, globals: Context): ClientPar
       const reply = binding.clients === undefined ? 'HTTP/1.' : '';
       return { request: httpProbe(nonce), reply };
     },
-    ...(tls === undefined ? {} : { tls }),
     ...(usesRunSecret(binding) ? { runSecret: file.secrets.run! } : {}),
     redact,
   };
@@ -158,7 +141,7 @@ function clientsIn(
   setting: Setting,
   globals: Context,
 ): Pick<System, 'operations' | 'health' | 'connections' | 'clientCommand'> {
-  const { binding, compiled, folder: directory, clientsOf, secrets } = file;
+  const { binding, compiled, folder: directory, clientsOf } = file;
   const { clients } = compiled;
   if (clients === undefined)
     return { operations: operationsOf(file, setting, globals), health: healthOf(file, globals) };
@@ -167,14 +150,10 @@ function clientsIn(
       .flat()
       .filter((word) => word !== null)
       .map(String);
-  const side = clientSide(
-    clientsOf({ command, operations: binding.clients!.operations, directory }),
-    setting,
-  ) as System;
-  return { ...side, operations: hidingSecrets(side.operations, secrets) };
+  return clientSide(clientsOf({ command, operations: binding.clients!.operations, directory }), setting) as System;
 }
 
-function operationsOf({ binding, compiled, secrets }: BoundFile, { scope }: Setting, globals: Context) {
+function operationsOf({ binding, compiled }: BoundFile, { scope }: Setting, globals: Context) {
   const texts = new NumericStrings();
   const all = [
     ...Array.from(compiled.operations, ([name, steps]) => [name, steps, signatureOf(name)] as const),
@@ -210,13 +189,8 @@ function operationsOf({ binding, compiled, secrets }: BoundFile, { scope }: Sett
     return [name, perform] as const;
   });
   const watch = compiled.watch && { 'feed-watch': boundWatch(compiled.watch, globals, scope) };
-  return hidingSecrets({ ...Object.fromEntries([...served, ...own]), ...watch }, secrets);
+  return { ...Object.fromEntries([...served, ...own]), ...watch };
 }
-
-const hidingSecrets = (operations: System['operations'], secrets: BoundFile['secrets']): System['operations'] =>
-  Object.keys(secrets).length === 0 ? operations : redactOperations(operations, redactorOf(secrets));
-
-const redactorOf = (secrets: BoundFile['secrets']): Redact => new SecretValues(Object.values(secrets)).redact;
 
 function healthOf({ binding, compiled }: BoundFile, globals: Context): Health {
   const knowsLeaders = binding.status?.leads !== undefined;
@@ -224,7 +198,12 @@ function healthOf({ binding, compiled }: BoundFile, globals: Context): Health {
   const declared = (['applied', 'digest'] as const).filter((name) => binding.status?.[name] !== undefined);
   return {
     async status(context) {
-      const response = await context.http(await request(globals));
+      const built = await request(globals).catch((error: unknown) => {
+        if (!(error instanceof MissingValueError)) throw error;
+        // A header may need a secret that no step has saved yet.
+        throw new NoResponse(error.message, { notSent: true, didNotHappen: true, detail: error.message });
+      });
+      const response = await context.http(built);
       const { ready, leads, term, ...replica } = (await read({
         ...responseVariables(response),
         ...globals,
@@ -240,16 +219,6 @@ function healthOf({ binding, compiled }: BoundFile, globals: Context): Health {
     ...replicaHealth,
     ...(knowsLeaders ? { hasLeader: true } : {}),
     ...(binding.status?.onlyLeaderServes ? { servedBy: 'leader' } : {}),
-  };
-}
-
-function processesOf({ binding, compiled: { npm } }: BoundFile, globals: Context): Partial<NodeProcesses> {
-  const { memory, ports = [], direct } = binding.start ?? {};
-  return {
-    ...(ports.length === 0 ? {} : { furtherPorts: ports }),
-    ...(direct ? { direct } : {}),
-    ...(memory && { memoryBytes: Number.parseInt(memory, 10) * (memory.endsWith('G') ? 2 ** 30 : 2 ** 20) }),
-    ...(npm && { npmPackage: async () => String(await npm(globals)) }),
   };
 }
 

@@ -59,7 +59,6 @@ export type Reading =
 /** The compiled expressions of the fields that only system files have. */
 export interface CompiledBinding {
   readonly hooks: Readonly<Partial<Record<HookName, Program<Json>>>>;
-  readonly npm: Program<Json> | undefined;
   /** Program and arguments of a client. */
   readonly clients: Program<Json> | undefined;
   readonly headers: Program<Readonly<Record<string, string>>>;
@@ -74,7 +73,7 @@ export interface CompiledBinding {
 export function compileBinding(yaml: LocatedYaml, binding: Binding, compiler: Compiler): CompiledBinding {
   const requestAt = (field: Field, given: RequestTemplate, known: readonly string[]): Program<HttpRequest> =>
     compiler.request(field, given, known, binding.headers);
-  const { status, start, clock } = binding;
+  const { status, clock } = binding;
   const { 'feed-watch': watch, ...operations } = binding.operations;
   const { request = { method: 'GET' as const, path: '/' }, ready = true, leads, term, applied, digest } = status ?? {};
   const statusSources = Object.entries({ ready, leads, term, applied, digest }).flatMap(([name, given]) =>
@@ -90,7 +89,6 @@ export function compileBinding(yaml: LocatedYaml, binding: Binding, compiler: Co
         return command === undefined ? [] : [[hook, compiler.template(['external', 'hooks', name], command, known)]];
       }),
     ),
-    npm: start?.npm === undefined ? undefined : compiler.template(['start', 'npm'], start.npm, []),
     clients: binding.clients && compiler.template(['clients', 'command'], binding.clients.command, []),
     headers: compiler.template(['headers'], binding.headers, []) as Program<unknown> as CompiledBinding['headers'],
     status: { request: requestAt(['status', 'request'], request, []), read: program(`{${statusSources.join(', ')}}`) },

@@ -8,20 +8,12 @@ import type { HookName } from '../../contract/external.ts';
 import { streamFormats } from '../../contract/http.ts';
 import type { Json } from '../../contract/json.ts';
 import { actionFields } from '../actions/fields.ts';
+import { startStepFields } from '../actions/step-fields.ts';
 import { applicationFields } from '../application/fields.ts';
-import {
-  commonFields,
-  duration,
-  expression,
-  install,
-  nodeCommand,
-  request,
-  roleFields,
-  template,
-  templates,
-} from '../common-fields.ts';
+import { commonFields, expression, request, roleFields, template } from '../common-fields.ts';
 import { type OperationName, operationForms } from '../operation-forms.ts';
 import { fields } from '../source.ts';
+import { readyWithin, startSchema, tlsSchema } from '../start-fields.ts';
 
 const outcomes = ['ok', 'failed', 'unknown', 'next', 'again'] as const;
 
@@ -130,10 +122,6 @@ const option = fields({
   values: z.array(z.string()).min(1).optional().describe('allowed values; default: any whole number of at least 1'),
 });
 
-const readyWithin = duration
-  .optional()
-  .describe('how long a cluster may take to start, and to recover from faults, such as 90s; default: 15s');
-
 export const bindingSchema = fields({
   $schema: z.string().optional().describe('path of the JSON Schema, for editors'),
   name: z
@@ -159,51 +147,10 @@ export const bindingSchema = fields({
     .describe(
       'environment variables that must not appear in the records of a run, used as secrets.NAME; secrets.run needs no variable and is random for each run',
     ),
-  start: fields({
-    command: nodeCommand,
-    environment: templates.default({}).describe('environment variables of the node'),
-    nodes: z
-      .int()
-      .min(1)
-      .optional()
-      .describe('max number of nodes, regardless of --nodes; 1 for a server without replicas'),
-    ports: z
-      .array(
-        z
-          .string()
-          .regex(
-            /^[a-z][a-zA-Z0-9]*$/,
-            'a port name must start with a lower-case letter and contain only letters and digits, as in raft',
-          ),
-      )
-      .refine((names) => new Set(names).size === names.length, 'port names must be unique')
-      .default([])
-      .describe(
-        'names of additional TCP ports between nodes: this node listens on {{ports.NAME}}, and the first node is reached at {{nodes[0].addresses.NAME}}',
-      ),
-    direct: z
-      .boolean()
-      .default(false)
-      .describe(
-        'nodes advertise their listen addresses to each other, so network faults need the tracer or containers',
-      ),
-    readyWithin,
-    npm: template
-      .optional()
-      .describe(
-        'npm package with the program, such as name@1.2.3; fetched before the first run; {{package}} is its directory',
-      ),
-    memory: z
-      .string()
-      .regex(/^\d+[MG]$/, 'expected a size in megabytes or gigabytes, as in 2G')
-      .optional()
-      .describe('memory limit of a node in a container, such as 2G; default: 1G'),
-    install,
-  })
-    .optional()
-    .describe('how to start a node, if all nodes run the same program'),
+  start: startSchema.optional().describe('how to start a node, if all nodes run the same program'),
+  ...startStepFields,
   roles: z
-    .record(z.string(), fields(roleFields))
+    .record(z.string(), fields({ ...roleFields, ...startStepFields }))
     .optional()
     .describe('instead of start, for nodes that run different programs, such as app servers and their database'),
   readyWithin: readyWithin.describe(
@@ -238,13 +185,7 @@ export const bindingSchema = fields({
     .describe(
       'nodes that are already running, and the shell commands that inject faults, run in the directory of this file',
     ),
-  tls: fields({
-    ca: z.string().optional().describe('certificate authority that clients trust'),
-    certificate: z.string().optional().describe('client certificate'),
-    key: z.string().optional().describe('private key of the client certificate'),
-  })
-    .optional()
-    .describe('for HTTPS: paths of PEM files, relative to this file'),
+  tls: tlsSchema,
   ...applicationFields,
   status: fields({
     request: request.describe('the status request, sent to each node'),

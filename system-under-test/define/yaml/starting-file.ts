@@ -20,6 +20,15 @@ ${'compose' in nodes ? ['compose:', ...nodes.compose].join('\n  ') : startSectio
 status:
   request: { method: GET, path: / }
   ready: status = 200
+  # applied: body.appliedIndex # compares the replicas; with it, \`digest\` is a hash of the state at that index
+
+# Optional; see node_modules/faultline/docs/reference/system-file-rules.md. Clients follow redirects to other nodes.
+${'compose' in nodes ? ownCertificates : generatedCertificates}
+# bootstrap: [{ method: POST, path: /init, secrets: { token: body.token } }] # forms the cluster, once
+# afterStart: [{ method: POST, path: /unseal }] # runs after every start of a node
+# headers: { authorization: 'Bearer {{secrets.token}}' }
+# progress: { within: 10s } # a longer outage of the healthy nodes is a violation
+# logErrors: ['panic: '] # so is a line of a node's log that matches
 
 operations:
 ${operations.map(section).join('\n')}
@@ -32,11 +41,18 @@ answers:
 }
 
 const startSection = (command: readonly string[]): string => `start:
-  # Starts one node, in this file's directory. It can use node, nodes (each with name and peer, its address for the
+  # Starts one node, in this file's directory. It can use node, peer, nodes (each with name and peer, its address for the
   # others), host, address, clientPort, peerPort, directory (its own, empty at first) and cluster. \`ports: [raft]\` adds
   # another port between nodes: this one listens on {{ports.raft}}, the first one is reached at {{nodes[0].addresses.raft}}.
   command:
-${command.map((word) => `    - ${JSON.stringify(word)}`).join('\n')}`;
+${command.map((word) => `    - ${JSON.stringify(word)}`).join('\n')}
+  # files: { server.conf: 'port {{clientPort}}' } # configuration files, written to {{configDirectory}}
+  # direct: true # if nodes must advertise the addresses that they listen on, instead of peer
+  # nodes: 1 # for a server without replicas`;
+
+const generatedCertificates =
+  '# tls: { generate: true } # clients use HTTPS; each node gets the paths tls.ca, tls.certificate and tls.key';
+const ownCertificates = '# tls: { ca: ca.pem } # clients use HTTPS, and trust this authority';
 
 const watchSection = `  feed-watch:
     request:

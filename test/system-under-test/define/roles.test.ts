@@ -76,7 +76,14 @@ test.each([
 
 test('a role can start from templates, as in a system file', async () => {
   const app = { dependsOn: ['db'], command: ['app', '{{clientPort}}'], environment: { DB: '{{addresses.db[0]}}' } };
-  const launch = { id: 'app1', clientPort: 80, peers: { app1: 'h:80' }, addresses: {}, dependencies: { db: ['h:5'] } };
+  const launch = {
+    id: 'app1',
+    dataDirectory: '/data',
+    clientPort: 80,
+    peers: { app1: 'h:80' },
+    addresses: {},
+    dependencies: { db: ['h:5'] },
+  };
   expect(await define({ roles: { app, db: { start } } }).processes!.command(launch as never)).toEqual({
     program: 'app',
     arguments: ['80'],

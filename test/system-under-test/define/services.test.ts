@@ -31,6 +31,7 @@ test.each([
 test('templates and start functions get the URL of each dependency, and the parts of a service', async () => {
   const launch = {
     ...{ id: 'app1', peers: { app1: 'h:80' }, addresses: {}, dependencies: { db: ['h:5'], api: ['h:6', 'h:7'] } },
+    dataDirectory: '/data',
     logins: { db: { user: 'me', password: 'a@b', database: 'shop', search: '?schema=s' } },
   };
   const command = ['app', '{{urls.db}}', '{{urls.api}}', '{{services.db.port}}', '{{services.db.password}}'];

@@ -8,7 +8,7 @@ const manual = ['guide/http-systems.md', 'reference/system-file-rules.md']
   .join('\n');
 const examples = [...manual.matchAll(/```yaml\n([\s\S]*?)```/g)].map((match) => match[1]!);
 
-test('there are examples', () => expect(examples).toHaveLength(5));
+test('there are examples', () => expect(examples).toHaveLength(7));
 
 test.each(examples)('this example is a whole file without mistakes:\n%s', (example) => {
   expect(Object.keys(bound(example, { LAB_TOKEN: 'sesame' }).operations).length).toBeGreaterThan(1);

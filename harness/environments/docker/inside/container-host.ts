@@ -1,4 +1,5 @@
 // Not execa: this runs in a container without node_modules.
+
 import { type ChildProcess, spawn } from 'node:child_process';
 import { chownSync, closeSync, existsSync, mkdirSync, openSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -32,6 +33,7 @@ import {
   type ProxyReport,
   type ProxyRequest,
 } from '../../../network/proxy-control.ts';
+import { ConfigFiles } from '../../../processes/config-files.ts';
 import { DataFiles } from '../../../processes/data-files/data-files.ts';
 import { localDiskDamage } from '../../../processes/disk-damage.ts';
 import { NodeProcess } from '../../../processes/node-process.ts';
@@ -343,6 +345,7 @@ export class ContainerHost implements Host {
 
   #nodeOf(role: NodeAssignment): NodeProcess {
     const { name, program } = role;
+    const configFiles = new ConfigFiles();
     return new NodeProcess({
       name,
       host: loopback,
@@ -355,10 +358,12 @@ export class ContainerHost implements Host {
         this.#clock.reset();
         void this.#tracer.reset();
         this.#oomKillsAtStart = oomKillCount();
+        configFiles.write(command, user);
         return this.#spawn(command);
       },
       wipe: () => {
         this.#flipped.clear();
+        configFiles.reset();
         this.#resetDataDirectory();
       },
       ...(program === undefined

@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execaSync } from 'execa';
 import { afterAll, expect, test } from 'vitest';
-import { runHostCommand } from '../../../../harness/processes/host-command.ts';
+import { runHostCommand, withTlsFiles } from '../../../../harness/processes/host-command.ts';
 import type { OperatorContext } from '../../../../system-under-test/contract/operator.ts';
 import type { System } from '../../../../system-under-test/contract/system.ts';
 import type { ActionDefinition } from '../../../../system-under-test/define/actions/definition.ts';
@@ -21,7 +21,7 @@ const contextUntil = (stopped = new AbortController().signal): OperatorContext =
   signal: stopped,
   http: async ({ path }) => ({ status: path === '/missing' ? 404 : 202, body: { path } }),
   connection: async () => ({ client: async () => 'client' }),
-  operator: { addressOf: () => ({ host: '127.0.0.1', port: 7 }), run: runHostCommand, stopped },
+  operator: { addressOf: () => ({ host: '127.0.0.1', port: 7 }), run: runHostCommand, withTlsFiles, stopped },
 });
 
 const perform = (run: ActionDefinition, timeout = '30s', context = contextUntil()) =>

@@ -1,0 +1,91 @@
+/** Runs a system's `bootstrap`, and its `afterStart` whenever a node has started. */
+import type { NodeName, ProcessState } from '../../../nemesis/cluster.ts';
+import { type StartSteps, type StepContext, StepMistake } from '../../../system-under-test/contract/start-steps.ts';
+import type { System } from '../../../system-under-test/contract/system.ts';
+import { roleOf, type StartedNode } from '../../../system-under-test/contract/topology.ts';
+import { defaultReadyTimeoutMs } from '../../cluster/environment.ts';
+import type { StepRunner } from '../../cluster/start-order.ts';
+import { sleep } from '../../support/time.ts';
+import { type CommandContext, withConnections } from './leader-commands.ts';
+
+const retryDelayMs = 100;
+
+interface StepRunnerContext extends CommandContext {
+  readonly system: System;
+  state(node: NodeName): ProcessState;
+  /** Aborted when the cluster is stopped. */
+  readonly stopped: AbortSignal;
+}
+
+/** The `afterStart` of one incarnation of a node. */
+interface Pending {
+  failure?: Error;
+}
+
+export class StartStepRunner implements StepRunner {
+  readonly #context: StepRunnerContext;
+  /** The nodes whose first start must wait for the bootstrap. */
+  readonly #held = new Set<NodeName>();
+  readonly #groups = new Map<NodeName, readonly StartedNode[]>();
+  readonly #pending = new Map<NodeName, Pending>();
+
+  constructor(context: StepRunnerContext) {
+    this.#context = context;
+  }
+
+  attempt(steps: (context: StepContext) => Promise<void>, completed: Set<string>): Promise<void> {
+    const timeoutMs = this.#context.system.processes?.readyWithinMs ?? defaultReadyTimeoutMs;
+    return withConnections(this.#context, (on) => steps({ on, completed }), timeoutMs);
+  }
+
+  hold(nodes: readonly NodeName[]): void {
+    for (const node of nodes) this.#held.add(node);
+  }
+
+  release(group: readonly StartedNode[]): void {
+    for (const { name } of group) {
+      this.#held.delete(name);
+      this.#groups.set(name, group);
+      this.started(name);
+    }
+  }
+
+  /** Does not wait, because a fault may block the steps. They are repeated until they succeed or the node exits. */
+  started(node: NodeName): void {
+    const { system } = this.#context;
+    const { afterStart } = roleOf(system.topology, node) ?? system;
+    if (afterStart === undefined || this.#held.has(node)) return;
+    const pending = {};
+    this.#pending.set(node, pending);
+    void this.#repeat(node, afterStart, pending);
+  }
+
+  failureOf(node: NodeName): Error | undefined {
+    const pending = this.#pending.get(node);
+    return pending && (pending.failure ?? new Error('it did not return'));
+  }
+
+  /** Otherwise a wrong step would look like a node that does not recover. */
+  get notes(): string[] {
+    return [...this.#pending].flatMap(([node, { failure }]) =>
+      failure === undefined ? [] : `afterStart never succeeded after the last start of ${node}: ${failure.message}`,
+    );
+  }
+
+  async #repeat(node: NodeName, afterStart: NonNullable<StartSteps['afterStart']>, pending: Pending): Promise<void> {
+    const { time, state, stopped } = this.#context;
+    const completed = new Set<string>();
+    const isCurrent = (): boolean => this.#pending.get(node) === pending && !stopped.aborted;
+    while (isCurrent()) {
+      try {
+        if (state(node) !== 'gone')
+          await this.attempt((context) => afterStart(node, this.#groups.get(node) ?? [], context), completed);
+        if (isCurrent()) this.#pending.delete(node);
+      } catch (error) {
+        if (isCurrent()) pending.failure = error as Error;
+        if (error instanceof StepMistake) return;
+        await sleep(time, retryDelayMs, stopped);
+      }
+    }
+  }
+}

@@ -1,0 +1,84 @@
+/** The schemas of `start` and `tls`, which YAML and TypeScript share. */
+import { z } from 'zod';
+import { duration, files, install, nodeCommand, template, templates } from './common-fields.ts';
+import { fields } from './source.ts';
+
+export const readyWithin = duration
+  .optional()
+  .describe('how long a cluster may take to start, and to recover from faults, such as 90s; default: 15s');
+
+export const portNames = z
+  .array(
+    z
+      .string()
+      .regex(
+        /^[a-z][a-zA-Z0-9]*$/,
+        'a port name must start with a lower-case letter and contain only letters and digits, as in raft',
+      ),
+  )
+  .refine((names) => new Set(names).size === names.length, 'port names must be unique');
+
+export const startSchema = fields({
+  command: nodeCommand,
+  environment: templates.default({}).describe('environment variables of the node'),
+  files,
+  nodes: z
+    .int()
+    .min(1)
+    .optional()
+    .describe('max number of nodes, regardless of --nodes; 1 for a server without replicas'),
+  ports: portNames
+    .default([])
+    .describe(
+      'names of additional TCP ports between nodes: this node listens on {{ports.NAME}}, and the first node is reached at {{nodes[0].addresses.NAME}}',
+    ),
+  direct: z
+    .boolean()
+    .default(false)
+    .describe('nodes advertise their listen addresses to each other, so network faults need the tracer or containers'),
+  readyWithin,
+  npm: template
+    .optional()
+    .describe(
+      'npm package with the program, such as name@1.2.3; fetched before the first run; {{package}} is its directory',
+    ),
+  memory: z
+    .string()
+    .regex(/^\d+[MG]$/, 'expected a size in megabytes or gigabytes, as in 2G')
+    .optional()
+    .describe('memory limit of a node in a container, such as 2G; default: 1G'),
+  install,
+});
+
+export type ValidStart = z.output<typeof startSchema>;
+
+export const tlsSchema = fields({
+  generate: z
+    .literal([true, 'peers'], 'expected true, or peers if clients do not use TLS')
+    .optional()
+    .describe(
+      'creates an authority and certificates for each run, at {{tls.ca}}, {{tls.certificate}} and {{tls.key}}; with peers, clients do not use TLS',
+    ),
+  names: z
+    .array(z.string().regex(/^(\*\.)?[\w.-]+$/, 'expected a host name, as in server.global.example'))
+    .optional()
+    .describe("with generate: more host names for the nodes' certificates"),
+  ca: z.string().optional().describe('instead of generate: certificate authority that clients trust'),
+  certificate: z.string().optional().describe('instead of generate: client certificate'),
+  key: z.string().optional().describe('private key of the client certificate'),
+})
+  .superRefine(({ generate, names, ...paths }, context) => {
+    const reject = (field: string, message: string): void =>
+      context.addIssue({ code: 'custom', path: [field], message });
+    const [path] = Object.keys(paths);
+    if (generate !== undefined && path !== undefined)
+      reject(path, "this field cannot be combined with 'generate'; remove one of the two");
+    if (generate === undefined && names !== undefined) reject('names', "this field needs 'generate'");
+  })
+  .optional()
+  .describe('for HTTPS: generated certificates, or the paths of PEM files, relative to this file');
+
+export type ValidTls = z.output<typeof tlsSchema>;
+
+/** The names under which templates find the paths of certificates. */
+export const tlsNames = ['tls.ca', 'tls.certificate', 'tls.key'];

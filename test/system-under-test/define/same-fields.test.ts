@@ -1,0 +1,85 @@
+import { expect, expectTypeOf, test } from 'vitest';
+import type { z } from 'zod';
+import type { System } from '../../../system-under-test/contract/system.ts';
+import type { StartStep } from '../../../system-under-test/define/actions/definition.ts';
+import type { BootstrapStep } from '../../../system-under-test/define/actions/step-fields.ts';
+import { defineSystem } from '../../../system-under-test/define/define-system.ts';
+import type { RoleDefinition, SystemDefinition } from '../../../system-under-test/define/definition.ts';
+import type { startSchema, ValidTls } from '../../../system-under-test/define/start-fields.ts';
+import { definitionFields } from '../../../system-under-test/define/validate-definition.ts';
+import { type Binding, bindingSchema } from '../../../system-under-test/define/yaml/format.ts';
+import { bound } from '../plug-in/bound.ts';
+
+/** A field that only one language has needs an entry here, with what the other language uses in its place. */
+const onlyInYaml = {
+  $schema: 'types',
+  answers: 'the operations, which throw didNotHappen',
+  clients: 'clientProgram()',
+  clock: 'nothing: clock faults need the tracer',
+  readyWithin: 'readyWithinMs',
+  secrets: 'process.env, and saveSecrets to redact them',
+  serves: 'the operations',
+};
+const onlyInTypeScript = {
+  close: 'HTTP',
+  connect: 'HTTP',
+  direct: 'start.direct',
+  directory: 'the directory of the file',
+  nodes: 'start.nodes',
+  onlyLeaderServes: 'status.onlyLeaderServes',
+  ports: 'start.ports',
+  readyWithinMs: 'start.readyWithin',
+  setUp: 'setup',
+};
+
+test('YAML and TypeScript have the same top-level fields', () => {
+  const yaml = Object.keys(bindingSchema.shape);
+  expect(yaml.filter((name) => !definitionFields.includes(name)).sort()).toEqual(Object.keys(onlyInYaml));
+  expect(definitionFields.filter((name) => !yaml.includes(name)).sort()).toEqual(Object.keys(onlyInTypeScript));
+});
+
+type Keys<Union> = Union extends unknown ? keyof Union : never;
+type Declared = SystemDefinition<unknown>;
+
+// The type check enforces these.
+expectTypeOf<Keys<NonNullable<Declared['start']>>>().toEqualTypeOf<keyof z.input<typeof startSchema>>();
+expectTypeOf<Keys<NonNullable<Declared['tls']>>>().toEqualTypeOf<keyof NonNullable<ValidTls>>();
+expectTypeOf<Keys<StartStep>>().toEqualTypeOf<keyof BootstrapStep>();
+expectTypeOf<keyof RoleDefinition>().toEqualTypeOf<keyof NonNullable<Binding['roles']>[string] | 'start'>();
+
+const described = ({ processes, generatedTls, bootstrap, afterStart }: System) => ({
+  ...processes,
+  generatedTls,
+  steps: [typeof bootstrap, typeof afterStart],
+  command: undefined,
+  npmPackage: undefined,
+});
+const inTypeScript = (fields: object) =>
+  defineSystem({
+    name: 'it',
+    directory: '/',
+    connect: () => 0,
+    operations: {},
+    ...fields,
+  } as never) as unknown as System;
+
+test('the same fields give the same system', () => {
+  const fields = {
+    start: {
+      command: ['server', '{{peerPort}}', '{{ports.raft}}', '{{tls.key}}'],
+      files: { 'a.conf': '{{node}}' },
+      ...{ nodes: 3, ports: ['raft'], direct: true, readyWithin: '1m', memory: '2G', install: 'true' },
+    },
+    tls: { generate: 'peers', names: ['a.test'] },
+    bootstrap: [{ path: '/init' }],
+    afterStart: [{ command: ['unseal'] }],
+  };
+  const yaml = bound(JSON.stringify({ name: 'it', summary: '', ...fields }));
+  expect(described(inTypeScript(fields))).toEqual(described(yaml));
+  expect(yaml.processes).toMatchObject({ direct: true, furtherPorts: ['raft'], readyWithinMs: 60_000, maxNodes: 3 });
+});
+
+test('a start function can have direct and named ports', () => {
+  const { processes } = inTypeScript({ start: () => ['server'], direct: true, ports: ['raft'] });
+  expect(processes).toMatchObject({ direct: true, fixedPorts: 'two', furtherPorts: ['raft'] });
+});
