@@ -46,6 +46,8 @@ export interface Stage {
 export interface TargetingContext {
   readonly cluster: Cluster;
   readonly leader: NodeName | undefined;
+  /** The cluster has had a leader, but has none now. */
+  readonly isBetweenLeaders?: boolean;
   /** The nodes in the fault's role, if it targets one. */
   readonly inRole: readonly NodeName[];
   /** The nodes that are currently running: neither killed nor paused by another fault. */

@@ -172,6 +172,7 @@ interface FaultTrack {
   skipped: number;
   /** The fault took effect on its own, and enough operations overlapped with it. */
   isExercised: boolean;
+  hasSeenLeader?: true;
 }
 
 async function takeTurn(track: FaultTrack, { atMs, forMs, gentle }: Turn): Promise<void> {
@@ -183,7 +184,7 @@ async function takeTurn(track: FaultTrack, { atMs, forMs, gentle }: Turn): Promi
   const fromMs = waits ? Math.max(dueMs, context.time.nowMs() + restMs) : dueMs;
   await sleepUntil(context, fromMs);
   const untilMs = Math.min(context.end.atMs, fromMs + forMs);
-  const target = await findTarget(fault, { ...context, gentle }, untilMs);
+  const target = await findTarget(track, gentle, untilMs);
   if (target === undefined) track.skipped++;
   else track.evidence.push(await injectAndHold(track, target, { untilMs, gentle }));
 }
@@ -199,20 +200,20 @@ async function runSolo(track: FaultTrack, turn: Turn): Promise<void> {
 }
 
 /** Returns undefined if no target appears before the turn ends or the run is aborted. */
-async function findTarget(
-  fault: Fault,
-  context: TrackContext & { gentle: boolean },
-  untilMs: number,
-): Promise<Json | undefined> {
+async function findTarget(track: FaultTrack, gentle: boolean, untilMs: number): Promise<Json | undefined> {
+  const { fault, context } = track;
   while (!context.signal.aborted && context.time.nowMs() < untilMs) {
+    const leader = await context.cluster.leader().catch(() => undefined);
+    if (leader !== undefined) track.hasSeenLeader = true;
     const target = fault.aim({
       cluster: context.cluster,
-      leader: await context.cluster.leader().catch(() => undefined),
+      leader,
+      isBetweenLeaders: leader === undefined && track.hasSeenLeader === true,
       inRole: fault.role === undefined ? [] : await nodesIn(fault.role, context.cluster),
       running: await runningNodes(context.cluster),
       random: context.random,
       draw: context.draw,
-      gentle: context.gentle,
+      gentle,
     });
     if (target !== undefined) return target;
     await context.time.sleep(targetRetryMs, context.signal);

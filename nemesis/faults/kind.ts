@@ -73,12 +73,18 @@ export interface FaultKind<Target extends Json = Json, Variant extends string = 
   variantForProgram?(drawn: Variant | undefined, hasTopology: boolean): Variant | undefined;
 }
 
+/** Otherwise a follower would be hit during an election, and the operations that then succeed would prove a failover. */
+const waitingForLeader = <Target extends NodeSetTarget>(fault: Fault<Target>): Fault<Target> => ({
+  ...fault,
+  aim: (context) => (context.isBetweenLeaders ? undefined : fault.aim(context)),
+});
+
 /** For a fault whose variants are the target sets, and which can therefore target a role. */
 export const byTargetSet = <Target extends NodeSetTarget>(
   make: (only?: TargetSet) => Fault<Target>,
 ): Omit<FaultFactory<Target, TargetSet>, 'name'> => ({
   variants: targetSets,
-  make,
+  make: (only) => (only === 'leader' ? waitingForLeader(make(only)) : make(only)),
   atRole: (role) => atRole(make, role),
 });
 

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Cluster, Link, LinkProbe } from '../../nemesis/cluster.ts';
 import type { Evidence, Fault, Json, Stage } from '../../nemesis/fault.ts';
-import { kill } from '../../nemesis/faults/kill.ts';
+import { kill, killKind } from '../../nemesis/faults/kill.ts';
 import { link } from '../../nemesis/faults/link.ts';
 import { streamDefects } from '../../nemesis/faults/link-target.ts';
 import { membership } from '../../nemesis/faults/membership.ts';
@@ -469,4 +469,17 @@ describe('a very long run', () => {
     expect(planned.atMs).toBeLessThan(105_000);
     expect(named(report, 'pause').evidence.at(-1)!.startedAtMs).toBeGreaterThan(108_000);
   });
+});
+
+test('a fault on the leader waits during an election, and does not hit a follower instead', async () => {
+  const { report } = await trial({
+    faults: [killKind.make('leader')],
+    prepare: (cluster, _, time) => {
+      cluster.leader = async () => (time.nowMs() < 4000 || time.nowMs() > 12_000 ? 'n1' : undefined);
+    },
+  });
+  const { evidence, skipped } = named(report, 'kill');
+  expect(evidence.map(({ target }) => target)).toEqual(evidence.map(() => ({ crowd: 'leader', nodes: ['n1'] })));
+  expect(evidence.at(-1)!.startedAtMs).toBeGreaterThan(12_000);
+  expect(skipped).toBeGreaterThan(0);
 });
