@@ -131,7 +131,7 @@ async function check(
       series: randomUUID().slice(0, 8),
       onFinding(finding) {
         findings.push(finding);
-        if (finding.mistake?.message.includes(directory)) namesLog = true;
+        if ((finding.mistake?.message ?? finding.note)?.includes(directory)) namesLog = true;
         onFinding(finding);
       },
     });

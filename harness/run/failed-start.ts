@@ -1,8 +1,10 @@
-/** Explains a cluster that did not become ready, with the log of the node that is most likely at fault. */
+/** Explains a cluster that did not start to serve, with the log of the node that is most likely at fault. */
 import type { System } from '../../system-under-test/contract/system.ts';
 import type { RunningCluster } from '../cluster/environment.ts';
 import { describeExitLog, describeWaitingLog, hasError } from '../cluster/node-log.ts';
 import { slowStartAdvice } from '../cluster/ready-within.ts';
+import { findEnvironment } from '../environments/catalogue.ts';
+import { acceptsConnections } from '../processes/node-process.ts';
 import type { WaitResult } from './readiness.ts';
 
 /** Continues `missing`. `environment` is the environment's name. */
@@ -24,4 +26,23 @@ export async function explainFailedStart(
   const { node, log } = logs.find((one) => one.log !== undefined && hasError(one.log)) ?? logs[0] ?? {};
   const quoted = log === undefined ? '' : `; ${describeWaitingLog(log, `${node}'s log`)}`;
   return `${missing}${quoted}${slowStartAdvice(system, environment)}`;
+}
+
+/** A client that connects lazily makes a node look ready although it does not listen. */
+export async function notListeningNote(
+  running: RunningCluster,
+  system: System,
+  environment: string,
+): Promise<string | undefined> {
+  // The ports of roles are checked when they start.
+  if (findEnvironment(environment)?.nodes !== 'processes' || system.topology !== undefined) return undefined;
+  const { cluster } = running;
+  for (const node of cluster.nodes) {
+    const endpoint = cluster.addressOf?.(node);
+    if (endpoint === undefined || (await acceptsConnections(endpoint))) continue;
+    const log = await running.logOf?.(node);
+    if (log !== undefined)
+      return `${node} counted as ready, but does not listen on its port ${endpoint.port}; ${describeWaitingLog(log)}`;
+  }
+  return undefined;
 }

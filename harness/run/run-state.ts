@@ -138,8 +138,8 @@ export class RunState {
   tracerObstacle: string | undefined;
   securityNotes: readonly string[] = [];
   environmentNotes: readonly string[] = [];
-  /** Shown only if the run does not pass, since a pass suggests that the nodes share their data in another way. */
-  copiesNote: string | undefined;
+  /** A sign that the nodes were not started as intended. A pass refutes it, and does not show it. */
+  startNote: string | undefined;
   messages: MessageCounts | undefined;
   assertions: AssertionReport | undefined;
   /** Not redacted, so they must not be stored. */

@@ -19,6 +19,7 @@ import { Clients } from './clients.ts';
 import { type CrashScript, CrashStage } from './crash/crash-stage.ts';
 import { Observation } from './crash/observation.ts';
 import { PointTest } from './crash/point-test.ts';
+import { notListeningNote } from './failed-start.ts';
 import { healJournal } from './heal-journal.ts';
 import { InvariantChecks } from './invariant-checks.ts';
 import { forLaterPhase, loadWithFaults } from './load-with-faults.ts';
@@ -137,7 +138,7 @@ async function runPhases(options: RunOptions): Promise<RunState> {
         state.notRecovered = stayedDown(topology, state.statuses, clients.finalAttempts) ?? state.notRecovered;
       if (!endsEarly(state)) await checkInvariantsAfterLoad(state);
       await clients.close();
-      state.copiesNote = await separateCopiesNote(plan.system, plan.nodes, running);
+      state.startNote = await startNoteOf(state, running);
     }
     state.infrastructureError =
       unhealed ??
@@ -189,6 +190,11 @@ async function runPhases(options: RunOptions): Promise<RunState> {
   }
   if (running !== undefined && state.notReady !== undefined) await addBlameOfTracer(state, running);
   return state;
+}
+
+function startNoteOf({ options, succeededNs }: RunState, running: RunningCluster): Promise<string | undefined> {
+  const { system, nodes, environment } = options.plan;
+  return succeededNs > 0 ? separateCopiesNote(system, nodes, running) : notListeningNote(running, system, environment);
 }
 
 /** For nodes that were started, but never became ready. They must have been stopped. */

@@ -7,6 +7,7 @@ import { TracedStartError } from '../cluster/tracing.ts';
 import { tracedCallsFor } from '../config/traced-calls.ts';
 import { environmentNamed, outlivesRun } from '../environments/catalogue.ts';
 import { tracerFor, whySkipped } from '../environments/local/tracer-choice.ts';
+import { notListeningNote } from '../run/failed-start.ts';
 import { setUp } from '../run/set-up.ts';
 import { StartedSystem } from '../run/started-system.ts';
 import { EnvironmentError } from '../support/errors.ts';
@@ -258,13 +259,13 @@ async function becomesReady(
   running: RunningCluster,
   environment: Environment,
   signal: AbortSignal,
-): Promise<void> {
+): Promise<string | undefined> {
   const { nodes } = running.cluster;
   const { time } = environment;
   const { missing, statuses } = await new StartedSystem(running, environment, { system, nodes }, signal).untilReady();
   if (missing === undefined) {
     const leaders = [...statuses.values()].filter((status) => status?.role === 'leader').map((status) => status!.id);
-    if (leaders.length <= 1) return;
+    if (leaders.length <= 1) return notListeningNote(running, system, environment.name);
     throw new SystemFileError(
       placeIn(system, 'status', 'leads'),
       `${leaders.join(' and ')} are all leaders according to this expression`,

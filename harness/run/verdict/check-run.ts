@@ -147,7 +147,7 @@ export function checkRun(state: RunState): VerdictRecord {
   const ofPass =
     kind === 'pass' ? [...uncomparedReplicas(state.statuses), ...weakReadNotes(plan.workload, plan.system.reads)] : [];
   const lines = [
-    ...(kind === 'pass' || state.copiesNote === undefined ? [] : [state.copiesNote]),
+    ...(kind === 'pass' || state.startNote === undefined ? [] : [state.startNote]),
     ...ofClocks,
     ...state.environmentNotes,
     ...timeoutNotes(verdict, errors, plan),

@@ -1,7 +1,9 @@
+import { once } from 'node:events';
+import { type AddressInfo, createServer } from 'node:net';
 import { expect, test } from 'vitest';
 import type { RunningCluster } from '../../../harness/cluster/environment.ts';
 import { readyWithinField } from '../../../harness/cluster/ready-within.ts';
-import { explainFailedStart } from '../../../harness/run/failed-start.ts';
+import { explainFailedStart, notListeningNote } from '../../../harness/run/failed-start.ts';
 import { separateCopiesNote } from '../../../harness/run/separate-copies.ts';
 import { systems } from '../../../system-under-test/catalogue.ts';
 import type { System } from '../../../system-under-test/contract/system.ts';
@@ -54,6 +56,22 @@ test('quotes an unready node that has logged an error', async () => {
 test('does not suggest more time for a node that has exited', async () => {
   expect(await explain({ n2: 'error: no peers', n3: 'panic: no key' }, 'n3')).toBe(
     'not ready; n3 terminated with SIGABRT; its log n3.log ends with: panic: no key',
+  );
+});
+
+test('quotes the log of a node that counted as ready, but does not listen', async () => {
+  const server = createServer((socket) => socket.end()).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const { port } = server.address() as AddressInfo;
+  const running = {
+    cluster: { nodes: ['n1'], addressOf: () => ({ host: '127.0.0.1', port }) },
+    logOf: () => ({ text: 'error: no key' }),
+  } as unknown as RunningCluster;
+  const whileListening = await notListeningNote(running, plain, 'local');
+  await once(server.close(), 'close');
+  expect(whileListening).toBeUndefined();
+  expect(await notListeningNote(running, plain, 'local')).toMatch(
+    /^n1 .* does not listen .* its log reports: error: no key$/,
   );
 });
 
