@@ -44,6 +44,8 @@ const isHttp = ({ origin }: Attempt): boolean => origin.status > 0;
 const matchesNoRule = (attempt: Attempt): boolean => isHttp(attempt) && attempt.origin.rule === attempt.origin.path;
 
 function replyOf({ response, outcome }: Attempt, { system }: Trial): string {
+  // The error explains why a redirect was not followed.
+  if (outcome.kind !== 'ok' && response?.headers?.location !== undefined) return outcome.error;
   if (response !== undefined) return describeResponse(response, system.redact);
   return outcome.kind === 'ok' ? 'no error' : excerpt(outcome.error);
 }
@@ -51,9 +53,10 @@ function replyOf({ response, outcome }: Attempt, { system }: Trial): string {
 function describeEvidence(example: Attempt, { leader }: FollowerEvidence, trial: Trial): string {
   const { sample, node, outcome } = example;
   const server = trial.system.health.hasLeader ? `the leader, ${leader},` : leader;
-  const reading = matchesNoRule(example)
-    ? ', which matches no rule'
-    : { ok: ', which counts as ok', info: ', which counts as unknown', fail: '' }[outcome.kind];
+  const reading =
+    matchesNoRule(example) && example.response?.headers?.location === undefined
+      ? ', which matches no rule'
+      : { ok: ', which counts as ok', info: ', which counts as unknown', fail: '' }[outcome.kind];
   return `only ${server} serves ${sample.name}; ${node} replies with ${replyOf(example, trial)}${reading}.`;
 }
 
