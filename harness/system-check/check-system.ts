@@ -143,7 +143,7 @@ async function faultGapsIn({ name }: Environment, plan: ClusterPlan, running: Ru
   // A `status` function does not declare whether it reports a leader.
   const hasLeader = system.health.hasLeader ?? (await running.cluster.leader()) !== undefined;
   const setting = { system, running, environment: name, hasLeader };
-  if (name !== 'local') return faultGaps(setting);
+  if (environmentNamed(name).nodes !== 'processes') return faultGaps(setting);
   // The cluster knows whether the tracer can be built only if it has needed the tracer.
   const tracer = await tracerFor({ ...plan, traced: tracedCallsFor('all', system, nodes) });
   const explain = (fault: string) =>
