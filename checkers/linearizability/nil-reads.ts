@@ -30,7 +30,7 @@ export function nilReadsIn(model: AnyModel, history: History): ((op: number) => 
 /** Appended to a violation that depends on reads of nil. */
 export const nilReadNote =
   'this depends on a read of nil, taken as "there was no value"; if nil means "unknown", there is no violation ' +
-  '(--nil-reads unknown)';
+  '(faultline check FILE --model NAME --nil-reads unknown)';
 
 /** Budget for `restsOnNilReads`. */
 const maxSteps = 2_000_000;

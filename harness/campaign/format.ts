@@ -1,7 +1,6 @@
 import type { Cell, FailureGroup, Overview, RunDot } from '../report/overview/overview.ts';
 import { seedOrRaces, summarizeCell } from '../report/overview/summaries.ts';
 import { wrapText, wrapWithPrefix } from '../report/wrap.ts';
-import type { SkippedFault } from '../store/run-record.ts';
 import { counted, shellCommand } from '../support/format.ts';
 import { oneLine, type Paint } from '../support/terminal.ts';
 
@@ -105,19 +104,6 @@ export function repeatedLines(runs: readonly RunDot[]): string[] {
     const text = `${name}: ${run.verdict} when alone; undecided at first, when ${run.firstAttempt.overload}`;
     return wrapWithPrefix('repeated  ', oneLine(text), width);
   });
-}
-
-/** Names as many faults as fit into one line. */
-export function skippedLine(skipped: readonly SkippedFault[]): string[] {
-  const names = [...new Set(skipped.map(({ name }) => oneLine(name)))];
-  if (names.length === 0) return [];
-  const lineWith = (shown: number): string => {
-    const more = shown < names.length ? ` and ${names.length - shown} more` : '';
-    return `skipped   ${names.slice(0, shown).join(', ')}${more} (reasons on the page)`;
-  };
-  let shown = names.length;
-  while (shown > 1 && lineWith(shown).length > width) shown--;
-  return [lineWith(shown)];
 }
 
 /** Wraps between arguments with shell line continuations. An option and its value stay on one line. */

@@ -1,14 +1,14 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Overview } from '../report/overview/overview.ts';
-import { skippedFaultLines } from '../report/skipped-text.ts';
+import { skippedFaultLines, skippedLine } from '../report/skipped-text.ts';
 import { files } from '../store/names.ts';
 import { type ExitOutcome, mostSevere } from '../support/exit-codes.ts';
 import { oneLine, type Paint, painter, type TextOptions, verdictStyle } from '../support/terminal.ts';
 import { tally } from './ci/results.ts';
 import { searchSections } from './crash/output.ts';
 import { resultOfSearch } from './crash/result.ts';
-import { failureLines, matrixLines, repeatedLines, skippedLine, undecidedLines } from './format.ts';
+import { failureLines, matrixLines, repeatedLines, undecidedLines } from './format.ts';
 import { gapsOf } from './gaps.ts';
 import type { CampaignRecord } from './record.ts';
 import { endedAs, outcomesOf } from './results.ts';
@@ -65,7 +65,7 @@ function matrixSections({ store, record, overview }: FinishedCampaign, paint: Pa
 /** The reasons are on the page, if there is one. */
 function skippedLines({ record, page }: FinishedCampaign): string[] {
   const skipped = skippedInCampaign(record.runs);
-  return page === undefined ? skippedFaultLines(skipped) : skippedLine(skipped);
+  return page === undefined ? skippedFaultLines(skipped) : skippedLine(skipped, 'on the page');
 }
 
 function verdictLine(record: CampaignRecord, options: SummaryOptions, paint: Paint): string {

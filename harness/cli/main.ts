@@ -5,6 +5,7 @@ import { isSimulated } from '../environments/simulated/is-simulated.ts';
 import { describeDiskError } from '../support/disk-errors.ts';
 import { EnvironmentError, UsageError } from '../support/errors.ts';
 import { exitCodes } from '../support/exit-codes.ts';
+import { adviseFor } from '../support/settings.ts';
 import { faultlineVersion } from '../support/version.ts';
 import { type Args, logToStderr, text, warnIgnored } from './command.ts';
 import { type CommandEntry, commands } from './commands.ts';
@@ -28,7 +29,7 @@ try {
   exit.fail(isParseError ? await (await import('./advice.ts')).explainUsageError(given, error.message) : error);
 }
 
-async function execute({ hasVerdict, ignoresConfig, load }: CommandEntry, args: Args): Promise<number> {
+async function execute({ usage, hasVerdict, ignoresConfig, load }: CommandEntry, args: Args): Promise<number> {
   exit.exitCodeIsVerdict = hasVerdict === true;
   const { run, simulates } = await load();
   const settled = resolveRepeatedOptions(args, given, (line) => logToStderr(`faultline: ${line}`));
@@ -36,12 +37,13 @@ async function execute({ hasVerdict, ignoresConfig, load }: CommandEntry, args: 
   const config = text(settled, 'config');
   const usesConfig = (config ?? configIn(process.cwd())) !== undefined;
   const [system, environment] = [text(settled, 'system'), text(settled, 'environment')];
+  using _ = adviseFor({ command: usage.split(' ')[0]!, system, workload: text(settled, 'workload') });
   const hasSystem = usesConfig || system !== undefined || existsSync(defaultSystemFile);
   if ((environment === undefined ? simulates : isSimulated(environment)) && hasSystem)
     await (await import('../campaign/simulate/prepare.ts')).patchNodeFor(system);
   // Imported only when needed, because it slows down the start.
   if (usesConfig) await (await import('../api/use-config.ts')).useConfig(config);
-  return run(settled);
+  return await run(settled);
 }
 
 async function runCommand(): Promise<number> {
@@ -88,7 +90,8 @@ function isMaelstromRun(): boolean {
 
 async function runMaelstrom(): Promise<number> {
   exit.exitCodeIsVerdict = given[1] === 'test';
-  return (await import('./maelstrom/maelstrom.ts')).runMaelstrom(given.slice(1));
+  using _ = adviseFor({ command: 'maelstrom' });
+  return await (await import('./maelstrom/maelstrom.ts')).runMaelstrom(given.slice(1));
 }
 
 function versionLine(): string {

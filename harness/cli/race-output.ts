@@ -13,7 +13,7 @@ const maxWidth = 160;
 
 export function formatRace(result: RaceVerdict): string {
   const width = Math.min(process.stdout.columns || 120, maxWidth);
-  return `${raceLines(result, { width, paint: painter(wantsColour(process.stdout)) }).join('\n')}\n`;
+  return `${raceLines(result, { width, isBrief: true, paint: painter(wantsColour(process.stdout)) }).join('\n')}\n`;
 }
 
 export function formatRaceTotals({ record: { results, replay }, report, saved }: StoredRaces): string {

@@ -17,6 +17,7 @@ import { UsageError } from '../support/errors.ts';
 import { exitCodes, mostSevere } from '../support/exit-codes.ts';
 import { clustersThatFit, now } from '../support/host.ts';
 import { onInterrupt } from '../support/interrupt.ts';
+import { adviseFor } from '../support/settings.ts';
 import { StatusLine } from '../support/status-line.ts';
 import { printable } from '../support/terminal.ts';
 import { CiReporter, ciOptions } from './ci-reporter.ts';
@@ -169,6 +170,7 @@ async function execute(
 ): Promise<number> {
   if ((plan.cluster.system.requestTimeoutMs ?? minHangMs) < minHangMs)
     warnIgnored(args, ['request-timeout'], `a race holds requests, so it waits at least ${minHangMs / 1000} s`);
+  using _ = adviseFor({ system: plan.settings.system });
   const reporter = new CiReporter(args);
   const json = flag(args, 'json');
   const status = new StatusLine(process.stderr);

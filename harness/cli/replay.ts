@@ -5,7 +5,7 @@ import { historyDigest, simulatedRun } from '../campaign/simulate/one-run.ts';
 import { atLeastOne } from '../campaign/simulate/seeds.ts';
 import { defaultRate } from '../campaign/simulate/sweep.ts';
 import { isSimulated } from '../environments/simulated/is-simulated.ts';
-import { outcomeLines } from '../report/run-text.ts';
+import { noteLines, outcomeLines } from '../report/run-text.ts';
 import { plan } from '../run/plan.ts';
 import { runAndStore, type StoredRun } from '../run/stored-run.ts';
 import type { Schedule } from '../schedule/schedule.ts';
@@ -149,9 +149,9 @@ function formatReplay(replay: Replay): string {
         ? ', the same history each time'
         : ', with different histories';
   return [
-    ...outcomeLines(record, verdict, painter(wantsColour(process.stdout))),
+    ...outcomeLines({ run: record, verdict, reportPath }, painter(wantsColour(process.stdout))),
     '',
-    ...(verdict.notes ?? []).map((note) => printable(`note: ${note}`)),
+    ...noteLines({ verdict, reportPath }),
     `a violation in ${failures(replay)} of ${tries}${same}`,
     ...(digest === undefined ? [] : [`digest  ${digest.slice(0, 16)}`]),
     ...(reportPath === undefined ? [] : [`report  ${reportPath}`]),

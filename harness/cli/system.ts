@@ -1,5 +1,6 @@
 import { defaultSystemFile } from '../config/find.ts';
 import { UsageError } from '../support/errors.ts';
+import { adviseFor } from '../support/settings.ts';
 import { type Command, flag, text, warnIgnored } from './command.ts';
 import { clusterOptions, initCluster } from './init/cluster.ts';
 import { checkable, checkSystems } from './system-check.ts';
@@ -40,7 +41,8 @@ export const system: Command = {
       return initCluster(args, file ?? (fromCompose ? 'system.yaml' : defaultSystemFile));
     }
     warnIgnored(args, ['command'], 'it applies only to init');
-    return checkSystems(file, {
+    using _ = adviseFor({ system: file });
+    return await checkSystems(file, {
       environment: text(args, 'environment') ?? 'local',
       workload,
       requestTimeout: text(args, 'request-timeout'),

@@ -1,5 +1,6 @@
 /** The checks for missed faults that several environments share. See `HitObserver`. */
 import type { HitCheck, Link, Miss, NodeName } from '../../nemesis/cluster.ts';
+import { setting } from '../support/settings.ts';
 
 /** Whether one of the links joins the same two nodes as `link`, in either direction. */
 export const joinsSameNodes = (links: readonly Link[], link: Link): boolean =>
@@ -32,7 +33,7 @@ export const noTraffic = (links: readonly Link[], remedy: string): Miss => ({
 export const noFailedWrite = (nodes: readonly NodeName[]): Miss => ({
   kind: 'inapplicable',
   what: `no write of ${nodes.join(', ')} met the full disk`,
-  remedy: 'keep the data in {{directory}}; a node that preallocates its files needs a longer fault or a higher --rate',
+  remedy: `keep the data in {{directory}}; if a node preallocates its files, hold the fault longer or raise ${setting('rate')}`,
 });
 
 const useDirectory = 'keep all files in {{directory}}, the only disk that gets faults';

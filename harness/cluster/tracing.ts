@@ -1,12 +1,13 @@
 /** How a run does without a tracer that it does not need. */
 import type { SkippedFault } from '../store/run-record.ts';
 import { EnvironmentError } from '../support/errors.ts';
+import { setting } from '../support/settings.ts';
 import { describeTail } from './node-log.ts';
 
 export type SkipReason = Omit<SkippedFault, 'name'>;
 
-export const byName = 'name it in --nemesis';
-export const notInAll: SkipReason = { reason: "it is not part of 'all' for this system", remedy: byName };
+export const byName = (): string => `name it in ${setting('nemesis')}`;
+export const notInAll = (): SkipReason => ({ reason: "it is not part of 'all' for this system", remedy: byName() });
 
 /** A failed start that may succeed without the tracer. */
 export class TracedStartError extends EnvironmentError {

@@ -7,6 +7,7 @@ import type { System } from '../../system-under-test/contract/system.ts';
 import { mockRoles, type Role, serviceRoles } from '../../system-under-test/contract/topology.ts';
 import { healthWithRoles } from '../../system-under-test/define/roles.ts';
 import { UsageError, unknownName } from '../support/errors.ts';
+import { setting } from '../support/settings.ts';
 import type { Build } from './compose-builds.ts';
 import { type ComposeCall, findCompose, optionVariable } from './compose-command.ts';
 import { type ComposeNode, type ComposeRole, isReserved, lettersOf, rolesOf, stemOf } from './compose-roles.ts';
@@ -208,7 +209,8 @@ export function withComposeRoles(system: System, { roles, clientsUse }: Resolved
   const own = system.topology?.roles ?? [];
   const names = roles.map(({ name }) => name);
   const [mock] = mockRoles(system.topology);
-  if (mock !== undefined) throw new UsageError(`role '${mock.name}' is a mock, which needs --environment local`);
+  if (mock !== undefined)
+    throw new UsageError(`role '${mock.name}' is a mock, which needs ${setting('environment', 'local')}`);
   const unmatched = serviceRoles(system.topology).find(({ name }) => !names.includes(name));
   if (unmatched !== undefined && (system.application?.invariants.length ?? 0) > 0)
     throw new UsageError(

@@ -3,7 +3,7 @@ import { asList } from '../support/one-or-more.ts';
 import type { FaultDefinition } from './fault-definition.ts';
 
 const fields = {
-  name: ['string', "a name for --nemesis, as in 'read-only'"],
+  name: ['string', "the name of the fault, as in 'read-only'"],
   summary: ['string', "a one-line description for faultline faults, as in 'nodes refuse writes'"],
   inject: ['function', 'a function that injects the fault into a node, as in ({ host, port }) => lock(host, port)'],
   heal: ['function', 'a function that heals the fault, as in ({ host, port }) => unlock(host, port)'],

@@ -3,6 +3,7 @@ import { formatList } from '../diagnosis/grammar.ts';
 import type { RaceOrder, RaceSettings, RaceVerdict } from '../store/race-record.ts';
 import { EnvironmentError } from '../support/errors.ts';
 import { count, counted } from '../support/format.ts';
+import { setting } from '../support/settings.ts';
 import { nowMs } from '../support/time.ts';
 import { CutShort, Undecided, Undrained, Unrepeatable } from './errors.ts';
 import { Exploration, type ExplorationOptions } from './exploration.ts';
@@ -53,7 +54,7 @@ export async function decide(task: RaceTask, options: DecideOptions): Promise<De
     const { completed } = exploration.counts;
     const done = completed < 1 ? '' : `, after all orders with up to ${counted(completed, 'preemption')}`;
     throw new CutShort(
-      `the search was cut short${done}; raise --time-limit (${settings.timeLimitMs / 1000}s) or lower --preemptions`,
+      `the search was cut short${done}; raise ${setting('time-limit', undefined, 'race')} (${settings.timeLimitMs / 1000}s) or lower ${setting('preemptions', undefined, 'race')}`,
     );
   }
 

@@ -2,6 +2,7 @@
 
 import { idsOf } from '../../checkers/races/outcome.ts';
 import type { RaceFault, RaceFinding, RaceOrder, RaceSettings } from '../store/race-record.ts';
+import { setting } from '../support/settings.ts';
 import { CausedByIdRanges, Postponed, Undecided, Undrained, Unrepeatable } from './errors.ts';
 import { evidenceIn, lanesOf } from './evidence.ts';
 import { type Executed, Executor, type ExecutorOptions } from './executor.ts';
@@ -76,7 +77,7 @@ export class Exploration {
     const canRace = requests.length > 1 || this.work.raced.length > 0;
     if (!canRace && settings.faults.length === 0 && this.#options.enter === undefined)
       throw new Undecided(
-        'a single request cannot race by itself, and no job or webhook of it ran with success; check its worker, add another request, or test it with --nemesis kill,lost-reply',
+        `a single request cannot race by itself, and no job or webhook of it ran with success; check its worker, add another request, or test it with ${setting('nemesis', 'kill,lost-reply', 'race')}`,
       );
     this.#noteLeases();
     const overlap = this.#noteOverlap();

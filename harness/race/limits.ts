@@ -19,7 +19,7 @@ interface Explored extends OracleParts {
 
 const maxListed = 4;
 
-const heuristicTitle = 'left to --all-orders';
+const heuristicTitle = 'left to faultline race --all-orders';
 const trailingReadsText = `the conflicting reads after a request's last write, apart from the first ${maxTrailingReads}`;
 const untrackedTitle = 'limits of tracking';
 const unconfirmedTitle = "found with high ids, and could not be tried with the application's own";

@@ -111,7 +111,7 @@ function planOf(settings: RaceSettings, names: readonly string[], derived: reado
   const races = derived.length > 0 ? storedRaces(cluster.system, derived) : (cluster.system.races ?? []);
   if (races.length === 0)
     throw new UsageError(
-      `system '${name}' has no 'races'; derive them with --record, --har or --from-requests, or list them as in docs/guide/races.md`,
+      `system '${name}' has no 'races'; derive them with faultline race --record, --har or --from-requests, or list them as in docs/guide/races.md`,
     );
   requireRestorable(cluster);
   const known = races.map((race) => race.name);

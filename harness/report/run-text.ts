@@ -15,6 +15,7 @@ import { verdictLine } from '../store/run-summary.ts';
 import { totalOf } from '../store/stored-runs.ts';
 import { count, counted, seconds, shellCommand } from '../support/format.ts';
 import { oneLine, type Paint, painter, printable, type TextOptions, verdictStyle } from '../support/terminal.ts';
+import { briefLine } from './brief.ts';
 import { paragraphsOf } from './data/explanation.ts';
 import { checkersOf, describeSuccesses, formatOptions } from './data/header.ts';
 import { undecidedReasonsOf } from './data/undecided.ts';
@@ -22,7 +23,7 @@ import { describeUnusualResponse, unusualResponseQuestion } from './data/unusual
 import { notesOf, overloadOf } from './data/warnings.ts';
 import { describeIsolationLevels } from './levels.ts';
 import { availabilityLines, latencyTable, operationsTable } from './run-tables.ts';
-import { skippedFaultLines } from './skipped-text.ts';
+import { skippedFaultLines, skippedLine } from './skipped-text.ts';
 import { invariantLines, storyLines } from './story-text.ts';
 import { wrapText, wrapWithPrefix } from './wrap.ts';
 
@@ -39,12 +40,13 @@ export interface SummaryParts {
 /** The terminal summary of a run: the verdict, the setup, statistics, and the command that repeats it. */
 export function runSummary({ run, verdict, reportPath }: SummaryParts, { colour = false }: TextOptions = {}): string {
   const paint = painter(colour);
+  const place = placeOf(reportPath);
   const parts = [
-    outcomeLines(run, verdict, paint),
+    outcomeLines({ run, verdict, reportPath }, paint),
     (verdict?.diagnosis?.crashTrace ?? []).map(printable),
     run.crash?.at === listPoints ? run.crash.points.map(formatPoint) : [],
     invariantLines(invariantsIn(verdict?.findings ?? []), paint),
-    otherFindingLines(verdict),
+    [...otherFindingLines(verdict), ...noteLines({ verdict, reportPath })],
     verdict?.verdict === 'undecided'
       ? undecidedReasonsOf({ verdict }, run.crash).advice.flatMap((line) => wrapText(line, width))
       : [],
@@ -56,7 +58,7 @@ export function runSummary({ run, verdict, reportPath }: SummaryParts, { colour 
     verdict?.availability === undefined ? [] : availabilityLines(verdict.availability, paint),
     verdict?.figures === undefined ? [] : figureLines(verdict.figures),
     run.faults.length === 0 ? ['no faults were injected'] : faultLines(run.faults, paint),
-    skippedFaultLines(run.skippedFaults),
+    place === undefined ? skippedFaultLines(run.skippedFaults) : skippedLine(run.skippedFaults ?? [], 'in the report'),
     [
       ...(reportPath === undefined ? [] : [`report  ${oneLine(reportPath)}`]),
       `repeat  ${oneLine(shellCommand(run.command))}`,
@@ -69,8 +71,11 @@ export function runSummary({ run, verdict, reportPath }: SummaryParts, { colour 
 }
 
 /** The verdict with its evidence. */
-export function outcomeLines(run: RunRecord, verdict: VerdictRecord | undefined, paint: Paint): string[] {
-  const lines = headlines(verdict, paint);
+export function outcomeLines({ run, verdict, reportPath }: SummaryParts, paint: Paint): string[] {
+  const lines = [
+    ...headlines(verdict, paint),
+    ...overloadLines({ verdict, reportPath }).map((line) => paint('yellow', line)),
+  ];
   if (verdict?.verdict === 'pass') return [...lines, ...wrapText(oneLine(describePass(run, verdict)), width)];
   const { diagnosis } = verdict ?? {};
   return diagnosis === undefined
@@ -87,16 +92,26 @@ function headlines(verdict: VerdictRecord | undefined, paint: Paint): string[] {
     ...(diagnosis === undefined ? [] : wrapText(oneLine(diagnosis.sentence), width)),
     ...(diagnosis?.expected === undefined ? [] : wrapText(oneLine(describeExpected(diagnosis.expected)), width)),
     ...describeIsolationLevels(verdict?.findings ?? []).flatMap((levels) => wrapText(oneLine(levels), width)),
-    ...(verdict === undefined ? [] : overloadLines(verdict).map((line) => paint('yellow', line))),
   ];
 }
 
+const placeOf = (reportPath: string | undefined) => (reportPath === undefined ? undefined : 'report');
+
 /** The reason of a pass already has the measurement. */
-function overloadLines(verdict: VerdictRecord): string[] {
-  const overload = overloadOf(verdict);
+function overloadLines({ verdict, reportPath }: Omit<SummaryParts, 'run'>): string[] {
+  const overload = verdict && overloadOf(verdict);
   if (overload === undefined) return [];
   const { what, advice } = overload;
-  return wrapText(verdict.verdict === 'pass' ? advice : `Warning: ${oneLine(what)}. ${advice}`, width);
+  return [briefLine('', verdict?.verdict === 'pass' ? advice : `Warning: ${what}. ${advice}`, placeOf(reportPath))];
+}
+
+export function noteLines({ verdict, reportPath }: Omit<SummaryParts, 'run'>): string[] {
+  if (verdict === undefined) return [];
+  const oversized = verdict.vacuity.filter(
+    ({ name, what }) => name === responseSizeCheck && !verdict.why.includes(what),
+  );
+  const notes = [...oversized.map(({ what }) => what), ...notesOf(verdict)];
+  return notes.map((note) => briefLine('note       ', note, placeOf(reportPath)));
 }
 
 function errorLines(errors: readonly FrequentError[], paint: Paint): string[] {
@@ -141,16 +156,10 @@ function otherFindingLines(verdict: VerdictRecord | undefined): string[] {
   const unmet = verdict.vacuity.filter(({ ok, what }) => !ok && !verdict.why.includes(what));
   // A run stops at the first violated invariant, so its coverage is incomplete by design.
   const missing = verdict.diagnosis?.invariant === undefined ? unmet : [];
-  const oversized = verdict.vacuity.filter(
-    ({ name, what }) => name === responseSizeCheck && !verdict.why.includes(what),
-  );
   return [
     ...violations.flatMap(({ checker, why }) => wrapWithPrefix('also       ', oneLine(`${checker}: ${why}`), width)),
     ...undecided.flatMap(({ checker, why }) => wrapWithPrefix('undecided  ', oneLine(`${checker}: ${why}`), width)),
     ...missing.flatMap(({ what }) => wrapWithPrefix('not shown  ', oneLine(what), width)),
-    ...[...oversized.map(({ what }) => what), ...notesOf(verdict)].flatMap((note) =>
-      wrapWithPrefix('note       ', oneLine(note), width),
-    ),
   ];
 }
 

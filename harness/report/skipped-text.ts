@@ -17,3 +17,16 @@ export function skippedFaultLines(skipped: readonly SkippedFault[] = []): string
   }
   return lines;
 }
+
+/** Names as many faults as fit into one line. */
+export function skippedLine(skipped: readonly SkippedFault[], where: 'in the report' | 'on the page'): string[] {
+  const names = [...new Set(skipped.map(({ name }) => oneLine(name)))];
+  if (names.length === 0) return [];
+  const lineWith = (shown: number): string => {
+    const more = shown < names.length ? ` and ${names.length - shown} more` : '';
+    return `skipped   ${names.slice(0, shown).join(', ')}${more} (reasons ${where})`;
+  };
+  let shown = names.length;
+  while (shown > 1 && lineWith(shown).length > width) shown--;
+  return [lineWith(shown)];
+}

@@ -17,6 +17,7 @@ import { serviceProvider } from '../databases/services/provide.ts';
 import { environmentNamed, environments, requireField } from '../environments/catalogue.ts';
 import { isSimulated } from '../environments/simulated/is-simulated.ts';
 import { UsageError, unknownName } from '../support/errors.ts';
+import { givenSetting, setting } from '../support/settings.ts';
 import { concurrency, durationMs } from '../support/units.ts';
 import { workloadNamed, workloads } from '../workloads/catalogue.ts';
 import { fitToSystem } from '../workloads/fit-to-system.ts';
@@ -184,14 +185,18 @@ function checkNemesis(request: RunRequest, workload: Workload, system: System, n
   }
   const long = nemesis.faults.find((fault) => !fitsTimeLimit(fault, durationMs(timeLimit, '--time-limit')));
   if (long !== undefined && text.includes('='))
-    throw new UsageError(`--nemesis ${text}: ${long.name} does not fit into --time-limit ${timeLimit}`);
+    throw new UsageError(
+      `--nemesis ${text}: ${long.name} does not fit into ${givenSetting('time-limit')} ${timeLimit}`,
+    );
   const changing = changingOption(system, request);
   const upgrades = nemesis.faults.some(({ name }) => name === 'upgrade');
   if (changing !== undefined && !upgrades)
-    throw new UsageError(`--option ${changing.join('=')}: two values require an upgrade; add upgrade to --nemesis`);
+    throw new UsageError(
+      `--option ${changing.join('=')}: two values require an upgrade; add upgrade to ${setting('nemesis')}`,
+    );
   if (changing === undefined && upgrades && nemesis.kind === 'faults')
     throw new UsageError(
-      `--nemesis upgrade: specify the option to change, as in --option NAME=OLD..NEW; options of '${system.name}': ${optionNames(system).join(', ') || 'none'}`,
+      `--nemesis upgrade: specify the option to change, as in ${setting('option', 'NAME=OLD..NEW')}; options of '${system.name}': ${optionNames(system).join(', ') || 'none'}`,
     );
   const pauses = nemesis.kind === 'faults' && nemesis.faults.some(({ name }) => name === 'client-pause');
   if (pauses && workload.clients !== 'processes') {
@@ -214,7 +219,7 @@ function nodeNames({ topology, maelstrom }: System, size: number): readonly stri
   if (topology !== undefined) return managedNodes(topology);
   const given = maelstrom?.settings.nodeNames;
   if (given !== undefined && given.length < size)
-    throw new UsageError(`--option node-names: expected ${size} names, as many as --nodes, found ${given.length}`);
+    throw new UsageError(`--option node-names: expected ${size} names, one for each node, found ${given.length}`);
   return given?.slice(0, size) ?? Array.from({ length: size }, (_, i) => `n${maelstrom ? i : i + 1}`);
 }
 
@@ -229,7 +234,7 @@ function checkEnvironment(environment: EnvironmentDescriptor, system: System): v
   const routed = system.topology?.roles.find(({ hosts }) => hosts !== undefined);
   if (routed !== undefined && !isSimulated(name))
     throw new UsageError(
-      `${system.placeOf!(['roles', routed.name, 'hosts'])}: with --environment ${name}, the nodes would call the real ${routed.hosts!.join(', ')}; use --environment simulated, or remove 'hosts' and pass them {{urls.${routed.name}}}`,
+      `${system.placeOf!(['roles', routed.name, 'hosts'])}: in the environment ${name}, the nodes would call the real ${routed.hosts!.join(', ')}; use ${setting('environment', 'simulated')}, or remove 'hosts' and pass them {{urls.${routed.name}}}`,
     );
   if (system.generatedTls !== undefined && !['processes', 'containers'].includes(environment.nodes))
     throw new UsageError(
@@ -237,9 +242,9 @@ function checkEnvironment(environment: EnvironmentDescriptor, system: System): v
     );
   if (field !== undefined || system.processes !== undefined) return;
   const other = environments.find((one) => one.field !== undefined && system[one.field] !== undefined);
-  const instead = other === undefined ? '' : `, or run it with --environment ${other.name}`;
+  const instead = other === undefined ? '' : `, or run it with ${setting('environment', other.name)}`;
   throw new UsageError(
-    `${missingStartMessage(system)}, which --environment ${name} needs: add a field 'start'${instead}`,
+    `${missingStartMessage(system)}, which the environment ${name} needs: add a field 'start'${instead}`,
   );
 }
 

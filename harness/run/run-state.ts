@@ -118,10 +118,12 @@ export class RunState {
   missedRecovery: LivenessFailure | undefined;
   /** Describes the limit at which the final operations were abandoned. */
   finalTimeout: string | undefined;
-  /** The keys that the final operations left out. */
+  /** What the final operations left out, and how long they stalled. */
   finalNotes: readonly string[] = [];
   /** The time of the last successful client operation. */
   succeededNs = 0;
+  /** The longest wait for a success in the final phase. */
+  finalStallNs = 0;
   /** The statuses that the nodes reported after the faults. */
   statuses: Statuses = new Map();
   /** Describes replicas that disagree. */
@@ -151,9 +153,16 @@ export class RunState {
     this.options = options;
     this.recorder = new Recorder(options.environment.time, options.history, (event) => {
       options.onEvent?.(event);
-      if (event.type === 'ok') this.succeededNs = event.time;
+      if (event.type === 'ok') this.#succeed(event.time);
       this.keys.record(event);
     });
+  }
+
+  #succeed(atNs: number): void {
+    const phase = this.phases.at(-1);
+    if (phase?.name === 'final')
+      this.finalStallNs = Math.max(this.finalStallNs, atNs - Math.max(phase.startNs, this.succeededNs));
+    this.succeededNs = atNs;
   }
 
   get nowNs(): number {

@@ -389,6 +389,11 @@ async function finalOperations(state: RunState, clients: Clients, lost: readonly
       ...state.finalNotes,
       `the final operations omit ${lost.join(', ')}, which did not recover from damaged files`,
     ];
+  if (!late.signal.aborted && state.finalStallNs > minFinalIdleTimeoutMs * nsPerMs)
+    state.finalNotes = [
+      ...state.finalNotes,
+      `the final operations stalled for ${Math.round(state.finalStallNs / nsPerMs / 1000)} s, which the system's readyWithin of ${idleTimeoutMs / 1000} s allows`,
+    ];
   if (!late.signal.aborted) return;
   const isOver = remainingMs() <= 0;
   state.finalTimeout = isOver

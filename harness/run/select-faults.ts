@@ -12,6 +12,7 @@ import { faultSettingsFor } from '../config/fault-settings.ts';
 import { findEnvironment } from '../environments/catalogue.ts';
 import type { SkippedFault } from '../store/run-record.ts';
 import { UsageError } from '../support/errors.ts';
+import { givenSetting, setting } from '../support/settings.ts';
 import { exceededLimit } from '../workloads/known-limits.ts';
 import type { RunPlan } from './plan.ts';
 import { clockAssumptionOf } from './tracing.ts';
@@ -39,10 +40,17 @@ export function selectFaults(plan: RunPlan, cluster: Cluster, running: Explainer
     return without({ faults: nemesis.faults, skipped: [] }, skipped);
   }
   const choice = choose(nemesis, cluster);
-  if (choice.kind === 'impossible') throw new UsageError(`--nemesis ${text}: ${choice.why}`);
+  const given = `${givenSetting('nemesis')} ${text}`;
+  if (choice.kind === 'impossible') {
+    const obstacles = nemesis.faults.filter(
+      ({ name }) => nemesis.kind === 'faults' && faultKindNamed(name) !== undefined,
+    );
+    const remedies = new Set(obstacles.flatMap((fault) => impossible(fault, plan, cluster, {})?.remedy ?? []));
+    throw new UsageError([`${given}: ${choice.why}`, ...remedies].join('; '));
+  }
   if (cluster.fileDamage !== undefined && choice.faults.some(({ name }) => name === 'membership'))
     throw new UsageError(
-      `--nemesis ${text}: membership also deletes data, so with damaged files a majority could lose it; use separate runs`,
+      `${given}: membership also deletes data, so with damaged files a majority could lose it; use separate runs`,
     );
   if (nemesis.kind === 'faults') return { faults: choice.faults, skipped: [] };
   const skipped = faultKinds.flatMap(({ name, make, needs }) => {
@@ -51,7 +59,7 @@ export function selectFaults(plan: RunPlan, cluster: Cluster, running: Explainer
     // Clients get their proxies only in a run that names such a fault, so the cluster cannot show that it is possible.
     const obstacle =
       needs === 'connections' ? undefined : impossible(make(undefined, settings), plan, cluster, running);
-    return obstacle ?? { name, ...notInAll };
+    return obstacle ?? { name, ...notInAll() };
   });
   return without({ faults: choice.faults, skipped: [] }, skipped);
 }
@@ -67,9 +75,10 @@ function impossible(fault: Fault, plan: RunPlan, cluster: Cluster, running: Expl
   if (['partitioning', 'linkQualities'].includes(needs) && linkEndsIn(cluster).length < 2)
     return { name, reason: 'one node has no links', remedy: 'use two or more nodes' };
   const known = plan.system.maelstrom === undefined ? running.whySkipped?.(name) : skippedForMaelstrom(name);
-  const assumption = name === 'clock' && known === notInAll ? clockAssumptionOf(plan) : undefined;
+  const assumption = name === 'clock' && known?.reason === notInAll().reason ? clockAssumptionOf(plan) : undefined;
   if (known !== undefined) return { name, reason: assumption ?? known.reason, remedy: known.remedy };
-  return { name, reason, remedy: findEnvironment(plan.environment)?.remedies?.[name] ?? remedy };
+  const usual = typeof remedy === 'string' ? remedy : remedy(setting);
+  return { name, reason, remedy: findEnvironment(plan.environment)?.remedies?.[name] ?? usual };
 }
 
 /** These nodes are not traced, and do not run in containers. */
@@ -85,12 +94,12 @@ function unsuitable(
   { system, workload, options, timeLimitMs }: RunPlan,
 ): SkippedFault | undefined {
   const limit = exceededLimit(system, { workload: workload.name, options, faults: [name] });
-  if (limit !== undefined) return { name, reason: `a documented limit: ${limit.why}`, remedy: byName };
+  if (limit !== undefined) return { name, reason: `a documented limit: ${limit.why}`, remedy: byName() };
   if (!rhythm.exclusive || timeLimitMs >= minExclusiveRunMs) return undefined;
   return {
     name,
     reason: 'the run is too short',
-    remedy: `use a --time-limit of at least ${minExclusiveRunMs / 1000}s`,
+    remedy: `use at least ${setting('time-limit', `${minExclusiveRunMs / 1000}s`)}`,
   };
 }
 

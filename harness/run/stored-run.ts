@@ -16,6 +16,7 @@ import { files } from '../store/names.ts';
 import { describeDiskError } from '../support/disk-errors.ts';
 import { EnvironmentError, UsageError } from '../support/errors.ts';
 import { cpuTimes, monotonicMs, now, watchLoopLag } from '../support/host.ts';
+import { adviseFor } from '../support/settings.ts';
 import { oneLine } from '../support/terminal.ts';
 import { faultlineVersion } from '../support/version.ts';
 import { repeatAfterLoop } from './endless-loop.ts';
@@ -58,6 +59,10 @@ export interface StoredRun extends RunOutcome {
  * error in the store stops the run, but its history is still checked.
  */
 export async function runAndStore(work: StoredRunOptions): Promise<StoredRun> {
+  const { system, workload, at } = work.plan.request;
+  // The process of a campaign's run is started as `faultline run`.
+  const parent = work.campaign !== undefined && { command: at === undefined ? 'campaign' : 'crash' };
+  using _ = adviseFor({ system, workload, ...parent });
   const directory = await newDirectory(work.store, work.plan).catch(rethrowStoreError);
   let outcome: RunOutcome;
   try {

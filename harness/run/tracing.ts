@@ -4,6 +4,7 @@ import { clockKind } from '../../nemesis/faults/clock.ts';
 import type { RunningCluster } from '../cluster/environment.ts';
 import { TracedStartError } from '../cluster/tracing.ts';
 import { type TracedCalls, tracedCallsFor } from '../config/traced-calls.ts';
+import { setting } from '../support/settings.ts';
 import type { RunPlan } from './plan.ts';
 import type { RunOptions, RunState } from './run-state.ts';
 
@@ -62,6 +63,8 @@ export function clockSkewNotes({ options: { plan, environment }, nemesis }: RunS
   const isImplied = faultNameIn(plan.nemesis) === 'all' && plan.system.clocks?.hooks === undefined;
   const wasSkewed = nemesis?.faults.some(({ name, evidence }) => name === 'clock' && evidence.length > 0);
   return isImplied && wasSkewed && environment.drive === undefined
-    ? ["'all' also skewed the nodes' clocks; if the system assumes correct clocks, list the other faults in --nemesis"]
+    ? [
+        `'all' also skewed the nodes' clocks; if the system assumes correct clocks, name the other faults in ${setting('nemesis')}`,
+      ]
     : [];
 }

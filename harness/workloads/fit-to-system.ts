@@ -13,7 +13,7 @@ export function fitToSystem(
   options: Readonly<Record<string, string>> = {},
 ): Workload {
   if (workload.maelstrom !== undefined)
-    throw new UsageError(`workload '${workload.name}' is for Maelstrom nodes: expected --system maelstrom:PATH`);
+    throw new UsageError(`workload '${workload.name}' is for Maelstrom nodes: expected the system maelstrom:PATH`);
   if (workload === requestsWorkload) {
     if (system.application !== undefined) return withRequestsOf(workload, system.application);
     throw new UsageError(`system '${system.name}' has no field 'requests', which workload 'requests' requires`);

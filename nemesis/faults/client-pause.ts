@@ -43,7 +43,7 @@ export const clientPauseKind: FaultKind<ClientPauseTarget> = {
   make: (_, settings) => clientPause(settings),
   inAll: 'always',
   needs: 'clientProcesses',
-  remedy: 'use --workload fenced-lock, on processes or containers',
+  remedy: (setting) => `use ${setting('workload', 'fenced-lock')}, on processes or containers`,
   actions: ['pause-client'],
   actionsOf: ({ clients }) => perNode(clients, (client) => ({ kind: 'pause-client', client })),
 };

@@ -205,7 +205,7 @@ export const clockKind: FaultKind<ClockTarget, ClockChange['kind']> = {
   make: clock,
   inAll: 'always',
   needs: 'clocks',
-  remedy: 'use --environment local or docker',
+  remedy: (setting) => `use ${setting('environment', 'local')} or docker`,
   actions: ['step-clock', 'bend-clocks'],
   actionsOf: ({ nodes, change }) =>
     perNode(nodes, (node) =>

@@ -15,7 +15,7 @@ import {
   unmeasurable,
 } from '../fault.ts';
 import { between } from '../random.ts';
-import type { FaultKind } from './kind.ts';
+import type { FaultKind, NameSetting } from './kind.ts';
 import { accountsFor, scopeIn } from './link-arguments.ts';
 import { type LinkScope, noLinks, withClients } from './link-scope.ts';
 
@@ -74,7 +74,7 @@ function connectionFault(
   return {
     rhythm: defaultRhythm,
     possible(cluster) {
-      if (cluster.connections === undefined) return 'it needs TCP connections: use --environment local or docker';
+      if (cluster.connections === undefined) return 'it needs TCP connections';
       return scope === undefined || routesIn(cluster, scope).length > 0 || noLinks(scope);
     },
     observe({ hits }, { links }) {
@@ -106,7 +106,7 @@ function connectionFault(
 const traits = {
   inAll: 'topology',
   needs: 'connections',
-  remedy: 'use --environment local or docker',
+  remedy: (setting: NameSetting) => `use ${setting('environment', 'local')} or docker`,
   mayInterrupt: 'nodes',
 } as const;
 

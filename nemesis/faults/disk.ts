@@ -227,7 +227,7 @@ export const diskKind: FaultKind<DiskTarget | DamageTarget, Variant> = {
   make: makeVariant,
   inAll: 'always',
   needs: 'space',
-  remedy: 'name it in --nemesis, with --environment local or docker',
+  remedy: (setting) => `name it in ${setting('nemesis')}, with ${setting('environment', 'local')} or docker`,
   actions: ['flip-bit', 'tear-log', 'rot-data', 'forge-data', 'fill-disk', 'fail-disk', 'damage-files'],
   steps: ['kill'],
   actionsOf: (target) =>

@@ -82,7 +82,10 @@ async function inject({ cluster }: Stage, { nodes, damage }: DamageTarget): Prom
 
 const noLiveData = (nodes: readonly NodeName[]): Evidence => ({
   ...unmeasurable(`no live data to damage: ${nodes.join(', ')} did not keep writing data during the load`, {}),
-  miss: { kind: 'unconfirmed', remedy: 'keep the data in regular files in {{directory}}, or use a higher --rate' },
+  miss: {
+    kind: 'unconfirmed',
+    remedy: 'keep the data in regular files in {{directory}}, or raise the rate of operations',
+  },
 });
 
 async function heal({ cluster }: Stage, { nodes }: DamageTarget): Promise<Evidence> {

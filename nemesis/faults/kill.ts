@@ -57,7 +57,7 @@ export const killKind: FaultKind<KillTarget, TargetSet> = {
   ...byTargetSet(kill),
   inAll: 'always',
   needs: 'durability',
-  remedy: 'use --environment local or docker',
+  remedy: (setting) => `use ${setting('environment', 'local')} or docker`,
   actions: ['kill'],
   actionsOf: ({ nodes }) => perNode(nodes, (node) => ({ kind: 'kill', node })),
   stopsNodes: true,

@@ -6,6 +6,10 @@ import type { ActionKind, UntimedAction } from '../actions/action.ts';
 import type { CapabilityName } from '../actions/definition.ts';
 import type { Fault, Json } from '../fault.ts';
 import type { ArgumentSyntax } from './link-arguments.ts';
+
+/** Names a setting of the run as the user's command can change it. */
+export type NameSetting = (name: 'nemesis' | 'environment' | 'workload' | 'option', value?: string) => string;
+
 import type { NodeGroups } from './link-scope.ts';
 import { atRole, type NodeSetTarget } from './role.ts';
 import { type TargetSet, targetSets } from './targets.ts';
@@ -56,7 +60,7 @@ export interface FaultKind<Target extends Json = Json, Variant extends string = 
   /** Swarms and the default campaign choose their faults by this, because they have no cluster for `possible` yet. */
   readonly needs: Feature;
   /** What makes the fault possible, for a cluster that lacks what it needs. */
-  readonly remedy: string;
+  readonly remedy: string | ((setting: NameSetting) => string);
   /** The actions that the fault consists of. Empty if it combines any actions, as a scenario does. */
   readonly actions: readonly ActionKind[];
   /** Actions that are only intermediate steps. */

@@ -34,10 +34,7 @@ export const link = (only?: LinkDefect, { scope, delayMs }: LinkSettings = {}): 
 
   possible(cluster) {
     if (cluster.linkQualities === undefined)
-      return (
-        cluster.networkObstacle ??
-        'the environment cannot shape links between these nodes; containers can (--environment docker)'
-      );
+      return cluster.networkObstacle ?? 'the environment cannot shape links between these nodes; containers can';
     if (only !== undefined && !supportedDefects(cluster.linkQualities).includes(only))
       return `the links of this environment are byte streams, which cannot '${only}'; simulated links can`;
     if (scope !== undefined && !linksIn(cluster).some(scope.includes)) return noLinks(scope);
@@ -152,7 +149,7 @@ export const linkKind: FaultKind<LinkTarget, LinkDefect> = {
   },
   inAll: 'always',
   needs: 'linkQualities',
-  remedy: 'use --environment docker',
+  remedy: (setting) => `use ${setting('environment', 'docker')}`,
   actions: ['shape'],
   actionsOf: ({ links, trouble: _, ...quality }) => [{ kind: 'shape', links, quality }],
   // The links of a program are byte streams.

@@ -40,10 +40,7 @@ export const partition = (only?: ShapeName): Fault<PartitionTarget> => ({
 
   possible(cluster) {
     if (cluster.partitioning === undefined)
-      return (
-        cluster.networkObstacle ??
-        'the environment cannot cut links between these nodes; containers can (--environment docker)'
-      );
+      return cluster.networkObstacle ?? 'the environment cannot cut links between these nodes; containers can';
     const needed = only === undefined ? 2 : shapes[only].minNodes;
     const { length } = linkEndsIn(cluster);
     return length >= needed || `it needs ${needed} nodes, but there are ${length}`;
@@ -202,7 +199,7 @@ export const partitionKind: FaultKind<PartitionTarget, ShapeName> = {
   },
   inAll: 'always',
   needs: 'partitioning',
-  remedy: 'use --environment docker',
+  remedy: (setting) => `use ${setting('environment', 'docker')}`,
   actions: ['cut'],
   actionsOf: ({ cut }) => [{ kind: 'cut', links: cut }],
   inDefaultCampaign: true,

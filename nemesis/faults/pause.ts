@@ -67,7 +67,7 @@ export const pauseKind: FaultKind<PauseTarget, TargetSet> = {
   ...byTargetSet(pause),
   inAll: 'always',
   needs: 'processes',
-  remedy: 'use --environment local or docker',
+  remedy: (setting) => `use ${setting('environment', 'local')} or docker`,
   actions: ['pause'],
   actionsOf: ({ nodes }) => perNode(nodes, (node) => ({ kind: 'pause', node })),
   stopsNodes: true,

@@ -53,7 +53,7 @@ export const powerKind: FaultKind<KillTarget, TargetSet> = {
   ...byTargetSet(power),
   inAll: 'always',
   needs: 'power',
-  remedy: 'name it in --nemesis, with --environment local or docker',
+  remedy: (setting) => `name it in ${setting('nemesis')}, with ${setting('environment', 'local')} or docker`,
   actions: ['kill'],
   actionsOf: ({ nodes }) => perNode(nodes, (node) => ({ kind: 'kill', node })),
   stopsNodes: true,

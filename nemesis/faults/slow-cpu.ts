@@ -78,7 +78,7 @@ export const slowCpuKind: FaultKind<SlowCpuTarget, TargetSet> = {
   ...byTargetSet(slowCpu),
   inAll: 'always',
   needs: 'processors',
-  remedy: 'use --environment docker',
+  remedy: (setting) => `use ${setting('environment', 'docker')}`,
   actions: ['starve-cpu'],
   actionsOf: ({ nodes, share }) => perNode(nodes, (node) => ({ kind: 'starve-cpu', node, share })),
 };

@@ -102,7 +102,7 @@ export const slowDiskKind: FaultKind<SlowDiskTarget, TargetSet> = {
   ...byTargetSet(slowDisk),
   inAll: 'always',
   needs: 'disks',
-  remedy: 'name it in --nemesis, with --environment local or docker',
+  remedy: (setting) => `name it in ${setting('nemesis')}, with ${setting('environment', 'local')} or docker`,
   actions: ['slow-syncs'],
   actionsOf: ({ nodes, syncMs }) => perNode(nodes, (node) => ({ kind: 'slow-syncs', node, delayMs: syncMs })),
 };

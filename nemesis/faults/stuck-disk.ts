@@ -67,7 +67,7 @@ export const stuckDiskKind: FaultKind<StuckDiskTarget, TargetSet> = {
   ...byTargetSet(stuckDisk),
   inAll: 'plugged-in',
   needs: 'stalls',
-  remedy: 'name it in --nemesis, with --environment local or docker',
+  remedy: (setting) => `name it in ${setting('nemesis')}, with ${setting('environment', 'local')} or docker`,
   actions: ['stall-syncs'],
   actionsOf: ({ nodes }) => perNode(nodes, (node) => ({ kind: 'stall-syncs', node })),
   stopsNodes: true,

@@ -15,9 +15,7 @@ export const upgrade = (only?: TargetSet): Fault<UpgradeTarget> => ({
   summary: `restarts nodes one by one with other options or another version, and back: ${targetSets.join(', ')}`,
   // The restarts use up part of the gap.
   rhythm: { holdMs: [3000, 6000], gapMs: [2000, 4000] },
-  possible: ({ upgrades }) =>
-    upgrades !== undefined ||
-    'it needs processes or containers, and an option to change, such as --option NAME=OLD..NEW',
+  possible: ({ upgrades }) => upgrades !== undefined || 'it needs processes or containers, and an option to change',
 
   aim(context) {
     const target = chooseTargets(context, context.running, only);
@@ -59,7 +57,7 @@ export const upgradeKind: FaultKind<UpgradeTarget, TargetSet> = {
   ...byTargetSet(upgrade),
   inAll: 'plugged-in',
   needs: 'upgrades',
-  remedy: 'add --option NAME=OLD..NEW, with --environment local or docker',
+  remedy: (setting) => `add ${setting('option', 'NAME=OLD..NEW')}, with ${setting('environment', 'local')} or docker`,
   actions: ['upgrade'],
   actionsOf: ({ nodes }) => perNode(nodes, (node) => ({ kind: 'upgrade', node })),
 };

@@ -94,7 +94,8 @@ function requireRole(
     throw new RoleError(['roles', name, ...field], message);
   };
   if (!/^[a-z][a-zA-Z]*$/.test(name)) fail([], `expected a name of letters only, such as db, got '${name}'`);
-  if (reservedNames.includes(name)) fail([], `'${name}' has another meaning in --nemesis; choose another name`);
+  if (reservedNames.includes(name))
+    fail([], `'${name}' has another meaning as the target of a fault; choose another name`);
   if (ports === 0 && peers) fail(['peers'], 'nodes without a port cannot connect to each other');
   if (address !== undefined && (count > 1 || dependsOn.length > 0))
     fail([], 'a role with an address is one service that faultline does not start: remove count and dependsOn');

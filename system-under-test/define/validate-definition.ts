@@ -64,7 +64,7 @@ export type Definition = Omit<
   };
 
 const fields = {
-  name: "a name for --system, as in 'my-store'",
+  name: "the name of the system, as in 'my-store'",
   start: "a function that returns the command that starts a node, as in ({ port }) => ['./server', '--port', port]",
   connect: 'a function that returns a connected client, as in ({ host, port }) => Client.open(host, port)',
   operations: 'an object of functions, as in { read: (client, { key }) => client.get(key) }',

@@ -60,7 +60,9 @@ export function placeholderClause(reason: ValueReason | undefined): string[] {
   const { value } = reason;
   if (!(value === 0 || value === false || value === '' || (typeof value === 'string' && isPlaceholder(value))))
     return [];
-  return [`if ${show(value)} means "no value", record null instead, or make it the initial value (--initial)`];
+  return [
+    `if ${show(value)} means "no value", record null instead, or make it the initial value (faultline check FILE --model NAME --initial VALUE)`,
+  ];
 }
 
 /** Why a register cannot have held the value that was found. */

@@ -107,7 +107,8 @@ export class RegisterHistory {
   }
 
   private addUnwritten(row: number, failed: number | undefined): void {
-    const hint = 'which had not been written; if registers hold it from the start, add --initial VALUE';
+    const hint =
+      'which had not been written; if registers hold it from the start, use faultline check FILE --model NAME --initial VALUE';
     const explain = () =>
       failed === undefined
         ? { why: `${this.describe([row])}, ${hint}`, rows: [row] }

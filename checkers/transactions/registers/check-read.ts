@@ -29,7 +29,8 @@ export function checkRead(
 function unwritten(micro: MicroOperations, read: number, first: number): ReadAnomaly {
   const op = micro.op[read]!;
   const isEarly = first === ABSENT || micro.history.precedes(op, first);
-  const hint = ' before any transaction wrote it; if registers held it from the start, add --initial VALUE';
+  const hint =
+    ' before any transaction wrote it; if registers held it from the start, use faultline check FILE --model NAME --initial VALUE';
   return {
     anomaly: 'garbage-read',
     describe: (name) => `${name(op)} ${describeRead(micro, read)}${isEarly ? hint : ', but no transaction wrote that'}`,

@@ -1,4 +1,6 @@
 /** The result of a crash search for the terminal and for CI. */
+
+import { briefLine } from '../../report/brief.ts';
 import type { CrashFinding, CrashSearchResult, PointResult } from '../../report/overview/crash-search.ts';
 import { wrapWithPrefix } from '../../report/wrap.ts';
 import { count, shellCommand } from '../../support/format.ts';
@@ -9,10 +11,13 @@ import type { CampaignRecord } from '../record.ts';
 const width = 80;
 const maxListed = 10;
 
-function listed(label: string, lines: readonly string[]): string[] {
+function limited(lines: readonly string[]): string[] {
   const more = lines.length > maxListed ? [`and ${count(lines.length - maxListed)} more; see the page`] : [];
-  return [...lines.slice(0, maxListed), ...more].flatMap((line) => wrapWithPrefix(`${label}  `, oneLine(line), width));
+  return [...lines.slice(0, maxListed), ...more];
 }
+
+const listed = (label: string, lines: readonly string[]): string[] =>
+  limited(lines).flatMap((line) => wrapWithPrefix(`${label}  `, oneLine(line), width));
 
 /** The sections of the terminal summary. */
 export function searchSections(
@@ -31,7 +36,7 @@ export function searchSections(
       'undecided',
       gaps.filter((gap) => gap !== why),
     ),
-    listed('note', notes),
+    limited(notes).map((note) => briefLine('note  ', note, 'page')),
     wrapWithPrefix('', oneLine(`${verdict}: ${why}`), width).map((line) => paint(['bold', style], line)),
   ];
 }

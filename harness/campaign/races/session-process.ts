@@ -8,11 +8,13 @@ import { RaceSession, type Selection, type SessionOptions } from '../../race/ses
 import type { RaceVerdict } from '../../store/race-record.ts';
 import { EnvironmentError, UsageError } from '../../support/errors.ts';
 import { interruptAll, onInterrupt } from '../../support/interrupt.ts';
+import { adviseFor, currentInvocation, type Invocation } from '../../support/settings.ts';
 import { launcher } from '../work/child-run.ts';
 
 interface Setup extends Pick<SessionOptions, 'store' | 'directory'> {
   readonly request: RaceRequest;
   readonly names: readonly string[];
+  readonly invocation: Invocation;
 }
 
 /** Without a selection, the session stops. */
@@ -34,7 +36,7 @@ export class SessionProcess {
   constructor(request: RaceRequest, names: readonly string[], options: SessionOptions) {
     const { store, directory, signal } = options;
     this.#options = options;
-    this.#setup = { request, names, store, directory };
+    this.#setup = { request, names, store, directory, invocation: currentInvocation() };
     this.#child = execa(process.execPath, [launcher, 'race', '--session', ...configArguments()], spawning);
     this.#replies = this.#child.getEachMessage();
     const abort = (): void => {
@@ -95,7 +97,8 @@ export async function serveSession(): Promise<void> {
     if ('abort' in call) continue;
     if (call.selection === undefined) break;
     try {
-      const { request, names, ...where } = call.setup;
+      const { request, names, invocation, ...where } = call.setup;
+      using _ = adviseFor({ ...invocation, system: request.system });
       session ??= new RaceSession(planRaces(request, names), { ...where, signal, onProgress, onFinding });
       const value = await session.decide(call.selection);
       // The parent would take the race for finished.

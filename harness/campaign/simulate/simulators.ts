@@ -5,6 +5,7 @@ import { configPath } from '../../config/in-use.ts';
 import type { RunRequest } from '../../run/plan.ts';
 import { ownScratchDirectories } from '../../simulator/runtime/sqlite/scratch.ts';
 import { EnvironmentError, UsageError } from '../../support/errors.ts';
+import { adviseFor } from '../../support/settings.ts';
 import { type SeedJob, type SeedResult, simulateSeed } from './one-run.ts';
 import type { ShrunkFailure } from './shrink-failure.ts';
 import type { StoredShrunk } from './store-shrunk.ts';
@@ -21,10 +22,11 @@ type Job = SeedJob | TrialJob | StoreJob;
 type JobResult = SeedResult | Trial | StoredShrunk;
 
 export async function performJob(job: Job, signal?: AbortSignal): Promise<JobResult> {
-  if (!('kind' in job)) return simulateSeed(job, signal && { signal });
-  if (job.kind === 'trial') return runTrial(job, signal);
+  using _ = adviseFor({ command: 'simulate', system: job.request.system, workload: job.request.workload });
+  if (!('kind' in job)) return await simulateSeed(job, signal && { signal });
+  if (job.kind === 'trial') return await runTrial(job, signal);
   // Most threads never need the code of reports.
-  return (await import('./store-shrunk.ts')).storeShrunk(job.failure, job.store);
+  return await (await import('./store-shrunk.ts')).storeShrunk(job.failure, job.store);
 }
 
 export type ThreadJob = Job & {

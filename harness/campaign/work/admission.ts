@@ -166,7 +166,9 @@ function requireCode(code: string, own: readonly string[]): void {
 /** @throws UsageError if `plan` would treat the system or the workload as a file or a program */
 export function requireNoPaths({ system, workload }: Pick<RunRequest, 'system' | 'workload'>): void {
   if (system.startsWith(maelstromPrefix))
-    throw new UsageError(`workers do not run Maelstrom programs, found '${system}'; use --shard for several machines`);
+    throw new UsageError(
+      `workers do not run Maelstrom programs, found '${system}'; for several machines, use faultline campaign --shard or faultline simulate --shard`,
+    );
   if (/[/\\.]/.test(system))
     throw new UsageError(
       `expected the name of a system, found the path '${system}'; add it to 'systems' in faultline.config.ts, and use its name`,

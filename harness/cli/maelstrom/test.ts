@@ -11,6 +11,7 @@ import { UsageError } from '../../support/errors.ts';
 import { type ExitOutcome, exitCodes } from '../../support/exit-codes.ts';
 import { freshSeed, now, requireWritable } from '../../support/host.ts';
 import { onInterrupt } from '../../support/interrupt.ts';
+import { adviseFor } from '../../support/settings.ts';
 import { printable, wantsColour } from '../../support/terminal.ts';
 import { logToStderr, warn } from '../command.ts';
 import { prettyEdn } from './edn.ts';
@@ -31,6 +32,7 @@ const lastLines: Readonly<Record<ExitOutcome, string>> = {
 /** `faultline maelstrom test`. Resolves to one of faultline's exit codes. */
 export async function runTests(given: TestArguments): Promise<number> {
   const request = requestOf(given, freshSeed(), warn);
+  using _ = adviseFor({ system: request.system, workload: request.workload });
   for (const line of flagWarnings(given, request)) warn(line);
   const count = wholeNumber(given, 'test-count', 1)!;
   if (isSimulated(request.environment)) await patchNodeFor(request.system);

@@ -15,6 +15,7 @@ import { type ClusterPlan, defaultReadyTimeoutMs } from '../../cluster/environme
 import { notInAll, type SkipReason } from '../../cluster/tracing.ts';
 import { hasOpaqueFiles } from '../../config/fault-settings.ts';
 import type { NodeFiles } from '../../processes/data-files/data-files.ts';
+import { setting } from '../../support/settings.ts';
 import { nowMs, sleep, type Time } from '../../support/time.ts';
 
 const writeTimeoutMs = 2000;
@@ -207,7 +208,10 @@ export class DamagedNodes implements FileDamage {
 
 export function whyDamageSkipped(fault: string, { system }: ClusterPlan): SkipReason | undefined {
   if (fault !== 'data-loss' || !hasOpaqueFiles(system)) return undefined;
-  return { ...notInAll, remedy: 'name disk:flip in --nemesis, or with 3 or more nodes, data-loss or disk:truncate' };
+  return {
+    ...notInAll(),
+    remedy: `name disk:flip in ${setting('nemesis')}, or with 3 or more nodes, data-loss or disk:truncate`,
+  };
 }
 
 const assumptions: Readonly<Record<DamageKind, string>> = {

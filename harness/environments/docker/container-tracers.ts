@@ -4,6 +4,7 @@ import type { ClusterPlan } from '../../cluster/environment.ts';
 import { observeClockReads } from '../../cluster/misses.ts';
 import { notInAll, type SkipReason } from '../../cluster/tracing.ts';
 import { UsageError } from '../../support/errors.ts';
+import { givenSetting } from '../../support/settings.ts';
 import { nowMs, type Time } from '../../support/time.ts';
 import { settingObstacle } from '../../tracer/build.ts';
 import { tracedClockNote } from '../../tracer/traced-clock.ts';
@@ -37,7 +38,7 @@ export class ContainerTracers {
     // In containers, `all` includes full disks.
     if (this.#isActive) return { tracing: { watchesWrites: traced.storage || traced.isOptional } };
     if (this.#isOptional) return {};
-    throw new UsageError(`--nemesis: clock needs the tracer, but ${this.#obstacle}; ${remedy}`);
+    throw new UsageError(`${givenSetting('nemesis')}: clock needs the tracer, but ${this.#obstacle}; ${remedy}`);
   }
 
   get #isOptional(): boolean {
@@ -49,7 +50,7 @@ export class ContainerTracers {
   }
 
   get whySkipped(): SkipReason {
-    return this.#obstacle === undefined ? notInAll : { reason: `it needs the tracer, but ${this.#obstacle}`, remedy };
+    return this.#obstacle === undefined ? notInAll() : { reason: `it needs the tracer, but ${this.#obstacle}`, remedy };
   }
 
   get notes(): string[] {

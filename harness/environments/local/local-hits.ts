@@ -12,6 +12,7 @@ import { SourcePorts } from '../../network/source-ports.ts';
 import { acceptsConnections } from '../../processes/node-process.ts';
 import type { SupervisorHandle } from '../../processes/supervisor-handle.ts';
 import type { SessionLeader } from '../../support/process-scan.ts';
+import { setting } from '../../support/settings.ts';
 import { type DirectRoute, DirectRoutes } from './direct-routes.ts';
 import type { OutsideServers } from './outside-servers.ts';
 import type { TracedNetwork } from './traced-network.ts';
@@ -32,11 +33,11 @@ export interface LocalHitsOptions {
 /** A scan reads the host's whole socket table. */
 const minScanIntervalMs = 250;
 
-const remedies: Readonly<Record<DirectRoute['protocol'], string>> = {
-  tcp: 'make the nodes use and advertise only the peer addresses that they are given, or use --environment docker',
-  udp: 'use --environment docker, where partitions cut all UDP traffic',
+const remedies = (): Readonly<Record<DirectRoute['protocol'], string>> => ({
+  tcp: `make the nodes use and advertise only the peer addresses that they are given, or use ${setting('environment', 'docker')}`,
+  udp: `use ${setting('environment', 'docker')}, where partitions cut all UDP traffic`,
   unix: 'make the nodes use TCP, with the peer addresses that they are given',
-};
+});
 
 export class LocalHits {
   readonly #options: LocalHitsOptions;
@@ -89,7 +90,7 @@ export class LocalHits {
         return {
           kind: 'bypassed',
           what: `${route.what}, ${route.from === undefined ? 'so its peers may bypass' : 'which bypasses'} the link proxies`,
-          remedy: remedies[route.protocol],
+          remedy: remedies()[route.protocol],
         };
       }
       // The evidence of a disruption already consists of the nodes' own connections.
@@ -98,7 +99,7 @@ export class LocalHits {
       if (udpMiss !== undefined) return udpMiss;
       const used = usedSince(before, await usedLinksOf(controls));
       if (effect === 'cut') used.push(...usedSince(droppedBefore, network?.dropped ?? []));
-      return used.some((link) => joinsSameNodes(links, link)) ? undefined : noTraffic(links, remedies.tcp);
+      return used.some((link) => joinsSameNodes(links, link)) ? undefined : noTraffic(links, remedies().tcp);
     };
   };
 
@@ -130,7 +131,7 @@ export class LocalHits {
     return {
       kind: 'unconfirmed',
       what: `${unseen.what}, but no datagram between it and another node was intercepted`,
-      remedy: `turn that port off if the nodes do not need it, or ${remedies.udp}`,
+      remedy: `turn that port off if the nodes do not need it, or ${remedies().udp}`,
     };
   }
 

@@ -8,6 +8,7 @@ import { observeClockReads } from '../../cluster/misses.ts';
 import type { NodeProcess } from '../../processes/node-process.ts';
 import type { UserIds } from '../../processes/os-user.ts';
 import { EnvironmentError } from '../../support/errors.ts';
+import { setting } from '../../support/settings.ts';
 import type { Time } from '../../support/time.ts';
 import { TracedClock, tracedClockNote } from '../../tracer/traced-clock.ts';
 import { type Interceptor, Tracer } from '../../tracer/tracer.ts';
@@ -80,7 +81,8 @@ export class TracedNodes {
   }
 
   get failure(): string | undefined {
-    if (this.obstacle !== undefined) return `${this.obstacle}; use --environment docker, or choose other faults`;
+    if (this.obstacle !== undefined)
+      return `${this.obstacle}; use ${setting('environment', 'docker')}, or choose other faults`;
     return this.disks?.failure;
   }
 

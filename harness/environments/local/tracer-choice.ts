@@ -8,6 +8,7 @@ import { notInAll, type SkipReason } from '../../cluster/tracing.ts';
 import { linksNeedTracer, mayUseLinks } from '../../config/traced-calls.ts';
 import { imageOf } from '../../databases/services/server-command.ts';
 import { EnvironmentError, UsageError } from '../../support/errors.ts';
+import { givenSetting, setting } from '../../support/settings.ts';
 import { buildTracer, platformObstacle } from '../../tracer/build.ts';
 
 export interface TracerChoice {
@@ -18,7 +19,7 @@ export interface TracerChoice {
 }
 
 const tracedFaults = ['clock', 'power', 'slow-disk', 'stuck-disk', 'disk'];
-const alternative = 'use --environment docker';
+const alternative = (): string => `use ${setting('environment', 'docker')}`;
 
 const containedRoles = ({ topology }: System): Role[] =>
   serviceRoles(topology).filter(({ service }) => imageOf(service!) !== undefined);
@@ -53,7 +54,7 @@ export async function tracerFor(plan: ClusterPlan): Promise<TracerChoice> {
   if (choice.obstacle === undefined || traced.isOptional) return choice;
   if (plan.crash !== undefined) throw new UsageError(`crash points need the tracer, but ${choice.obstacle}`);
   throw new UsageError(
-    `--nemesis: on local processes, this fault needs the tracer, but ${choice.obstacle}; ${alternative}`,
+    `${givenSetting('nemesis')}: on local processes, this fault needs the tracer, but ${choice.obstacle}; ${alternative()}`,
   );
 }
 
@@ -61,9 +62,9 @@ export function whySkipped(fault: string, system: System, choice: TracerChoice):
   const isOnLinks = mayUseLinks(fault) && linksNeedTracer(system);
   if (!isOnLinks && !tracedFaults.includes(fault)) return undefined;
   const obstacle = choice.obstacle ?? (fault === 'clock' || isOnLinks ? undefined : containerObstacle(system));
-  if (obstacle === undefined) return notInAll;
+  if (obstacle === undefined) return notInAll();
   const remedy =
-    obstacle === containerObstacle(system) ? 'use a server that is installed on this machine' : alternative;
+    obstacle === containerObstacle(system) ? 'use a server that is installed on this machine' : alternative();
   return { reason: `it needs the tracer, but ${obstacle}`, remedy };
 }
 
@@ -72,5 +73,5 @@ export async function checkTracer(): Promise<DoctorCheck> {
   const faults = `${tracedFaults.join(', ')} in your own programs`;
   return obstacle === undefined
     ? { what: 'tracer', state: `shifted the clock of a process; enables ${faults}`, ok: true }
-    : { what: 'tracer', state: `${obstacle}; for ${faults}, ${alternative}`, ok: undefined };
+    : { what: 'tracer', state: `${obstacle}; for ${faults}, ${alternative()}`, ok: undefined };
 }

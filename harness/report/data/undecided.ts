@@ -1,6 +1,7 @@
 import { fieldsOf } from '../../diagnosis/failures/fields.ts';
 import type { CrashRecord } from '../../store/crash-record.ts';
 import type { CoverageCheck, Finding } from '../../store/run-record.ts';
+import { setting } from '../../support/settings.ts';
 import { keysNotPassed } from './explanation.ts';
 import type { Report } from './report.ts';
 
@@ -18,8 +19,8 @@ export function undecidedReasonsOf({ verdict }: Pick<Report, 'verdict'>, crash?:
   const withoutRemedy = unmet.filter(({ cause }) => cause !== 'missed' && !crash?.isMissed);
   const advice = new Set([...withoutRemedy.map(adviceFor), ...undecided.flatMap(adviceForChecker)]);
   // More load helps neither a run that did not get that far, nor operations that keep failing.
-  if (unmet.some(({ name, cause }) => cause === 'errors' || blocking.includes(name))) advice.delete(longer);
-  if (unmet.some(({ cause }) => cause === 'busy')) advice.delete(outageAdvice);
+  if (unmet.some(({ name, cause }) => cause === 'errors' || blocking.includes(name))) advice.delete(longer());
+  if (unmet.some(({ cause }) => cause === 'busy')) advice.delete(outageAdvice());
   return {
     missing: [...unmet.map(({ what }) => what), ...undecided.map(({ checker, why }) => `${checker}: ${why}`)],
     advice: [...advice],
@@ -28,15 +29,17 @@ export function undecidedReasonsOf({ verdict }: Pick<Report, 'verdict'>, crash?:
 
 const blocking = ['completed', 'ready', 'understood'];
 
-const longer = 'Run longer, or with more load: --time-limit, --rate, --concurrency.';
+const longer = (): string =>
+  `Run longer, or with more load: ${setting('time-limit')}, ${setting('rate')}, ${setting('concurrency')}.`;
 
-export const failoverAdvice =
-  'To see whether the system fails over at all, hold the fault longer, as in --nemesis kill:leader=30s --time-limit 35s.';
+export const failoverAdvice = (): string =>
+  `To see whether the system fails over at all, hold the fault longer, as in ${setting('nemesis', 'kill:leader=30s')} ${setting('time-limit', '35s')}.`;
 
-const outageAdvice = `${failoverAdvice} With a bound such as --progress-within 10s, a longer outage is a violation.`;
+const outageAdvice = (): string =>
+  `${failoverAdvice()} With a bound such as ${setting('progress-within', '10s')}, a longer outage is a violation.`;
 
 function adviceFor({ name, cause, what }: CoverageCheck): string {
-  if (cause === 'outage') return outageAdvice;
+  if (cause === 'outage') return outageAdvice();
   if (cause === 'busy') return 'Repeat the run on an idle machine.';
   if (name === 'completed' && what.includes('never connected to')) return "Correct the role's environment.";
   if (name === 'completed' && what.includes('the request never succeeded'))
@@ -49,17 +52,21 @@ function adviceFor({ name, cause, what }: CoverageCheck): string {
   if (cause === 'never invoked')
     return "Check that the workload's load generates each of its 'operations'. A rare one needs a longer run.";
   if (name.endsWith(' took hold'))
-    return 'Run longer (--time-limit); faultline doctor shows which faults work on this host.';
+    return `Run longer (${setting('time-limit')}); faultline doctor shows which faults work on this host.`;
   if (name === 'completed') return 'Repeat the run and let it finish.';
   if (name === 'ready' || name === 'recovered') return 'See the node logs for the cause.';
   if (name === 'understood') return 'Correct the system definition; faultline system check finds such mistakes.';
-  return longer;
+  return longer();
 }
 
 function adviceForChecker({ details }: Finding): string[] {
-  const { cause, isolation } = fieldsOf(details);
+  const { cause, isolation, isOwnWorkload } = fieldsOf(details);
   if (cause === 'final operation')
-    return ['Fix the cause of that error. If it is temporary, retry the operation with generators.insist.'];
+    return [
+      isOwnWorkload === true
+        ? 'Fix the cause of that error. If it is temporary, retry the operation with generators.insist.'
+        : 'Fix the cause of that error in the system or its definition; the node logs may show more.',
+    ];
   if (cause === 'invalid checker')
     return ['Fix the checker; faultline check RUN then checks the stored history again.'];
   const searches = keysNotPassed(details) > 0 || isolation !== undefined;

@@ -1,6 +1,7 @@
 /** Remarks that do not change the verdict, shared by the terminal summary and the report. */
 import { fieldsOf } from '../../diagnosis/failures/fields.ts';
 import type { VerdictRecord } from '../../store/run-record.ts';
+import { setting } from '../../support/settings.ts';
 
 const consequences = {
   pass: 'The run tested less than was requested.',
@@ -14,7 +15,7 @@ export function overloadOf({ verdict, vacuity }: VerdictRecord): { what: string;
   return (
     check && {
       what: check.what,
-      advice: `${consequences[verdict]} Repeat it with a lower --rate, or on an idle machine.`,
+      advice: `${consequences[verdict]} Lower ${setting('rate')}, or use an idle machine.`,
     }
   );
 }

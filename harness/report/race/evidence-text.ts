@@ -9,6 +9,8 @@ import { shortened } from './sql-outline.ts';
 export interface Layout {
   readonly width: number;
   readonly paint: Paint;
+  /** Each note is one line, and the report has the rest. */
+  readonly isBrief?: true;
 }
 
 const styles = { request: 'bold', statement: 'reset', wait: 'yellow', fault: 'red', response: 'bold' } as const;

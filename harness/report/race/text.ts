@@ -2,6 +2,7 @@
 import type { RaceFinding, RaceVerdict, RouteCoverage } from '../../store/race-record.ts';
 import { counted, shellCommand } from '../../support/format.ts';
 import { oneLine, painter, table, verdictStyle } from '../../support/terminal.ts';
+import { briefLine } from '../brief.ts';
 import { wrapWithPrefix } from '../wrap.ts';
 import { evidenceLines, type Layout } from './evidence-text.ts';
 import { plainNotesOf, warningsOf, warningTitle } from './problems.ts';
@@ -18,6 +19,9 @@ export const acceptHint = ({ title }: RaceFinding, { entry }: RaceVerdict) =>
     : { place: 'command', text: shellCommand(['--accept', title]) };
 
 const wrap = (head: string, text: string, { width }: Layout): string[] => wrapWithPrefix(head, oneLine(text), width);
+
+const plainNoteLines = (note: string, layout: Layout): string[] =>
+  layout.isBrief ? [briefLine('  note     ', note, 'report')] : wrap('  note     ', note, layout);
 
 export function raceLines(result: RaceVerdict, layout = plain): string[] {
   const { race, verdict, why } = result;
@@ -83,7 +87,7 @@ function summaryLines(result: RaceVerdict, layout: Layout): string[] {
   const { limits, routes = [] } = result;
   const notes = plainNotesOf(result);
   return [
-    ...notes.slice(0, maxNotes).flatMap((note) => wrap('  note     ', note, layout)),
+    ...notes.slice(0, maxNotes).flatMap((note) => plainNoteLines(note, layout)),
     ...(notes.length > maxNotes ? [`  the report has ${counted(notes.length - maxNotes, 'more note')}`] : []),
     ...(limits.length > 0 ? [layout.paint('dim', '  the report lists what was renamed or left out')] : []),
     ...(routes.length === 0 ? [] : ['', ...table(routeTable(routes), layout.paint)]),
@@ -94,7 +98,7 @@ function noteLines(result: RaceVerdict, layout: Layout): string[] {
   return [
     ...plainNotesOf(result).flatMap((note) => {
       const shown = result.noted?.find((one) => one.note === note);
-      return [...wrap('  note     ', note, layout), ...(shown ? evidenceLines(shown, shown.requests, layout) : [])];
+      return [...plainNoteLines(note, layout), ...(shown ? evidenceLines(shown, shown.requests, layout) : [])];
     }),
     ...result.limits.flatMap((limit) => wrap(' '.repeat(11), limit, layout)).map((line) => layout.paint('dim', line)),
   ];

@@ -191,7 +191,9 @@ export class CrashStage {
     if (this.stop.aborted) return 'the wait was cut short';
     if (this.control.startError !== undefined) return `the start was not completed: ${this.control.startError}`;
     const field = readyWithinField(this.plan.system, this.plan.environment) ?? 'readyWithin';
-    return 2 * busy > busySamples ? `${node} was still busy; raise ${field}, or lower --jobs` : undefined;
+    return 2 * busy > busySamples
+      ? `${node} was still busy; raise ${field}, or run fewer tests at once, as with faultline crash --jobs 1`
+      : undefined;
   }
 }
 

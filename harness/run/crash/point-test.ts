@@ -5,6 +5,7 @@ import { type Evidence, observeAll, proven, unmeasurable } from '../../../nemesi
 import type { ArmedCrash } from '../../cluster/crash-control.ts';
 import { adminActionOf, type CrashTarget, formatPoint } from '../../config/crash-point.ts';
 import type { CrashEvent } from '../../store/crash-record.ts';
+import { setting } from '../../support/settings.ts';
 import { backgroundMs, type CrashScript, type CrashStage } from './crash-stage.ts';
 import { pointsIn } from './points.ts';
 
@@ -115,7 +116,7 @@ export class PointTest implements CrashScript {
     if (event !== undefined) stage.record.crashes.push(event);
     else {
       const what = `no node reached the point '${formatPoint(target)}'${target.occurrence > 1 ? ` ${target.occurrence} times` : ''}`;
-      const remedy = 'faultline crash --list shows the points, and a rare one needs a longer --time-limit';
+      const remedy = `faultline crash --list shows the points; for a rare one, raise ${setting('time-limit')}`;
       await stage.inject([], { ...unmeasurable(what, {}), miss: { kind: 'unconfirmed', remedy } });
       if (stage.state.stoppedEarly === undefined && !stage.stop.aborted) stage.record.isMissed = true;
       stage.state.stopEarly(what);

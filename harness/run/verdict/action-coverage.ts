@@ -2,6 +2,7 @@
 import { fieldsIn } from '../../../system-under-test/contract/json.ts';
 import { type Injection, injectionsOf, type Note, noteOf } from '../../schedule/notes.ts';
 import type { CoverageCheck } from '../../store/run-record.ts';
+import { setting } from '../../support/settings.ts';
 
 /** The field of each fault's target that names the action. */
 const actionFields = { admin: 'order', membership: 'change' };
@@ -16,7 +17,7 @@ export function actionCoverage(notes: readonly Note[]): CoverageCheck[] {
       if (attempts.some(({ provenNs }) => provenNs !== undefined)) return [];
       const name = `${fault} action ${action}`;
       const failure = attempts.map(evidenceOf).findLast((evidence) => evidence !== undefined);
-      const what = `${fault} action '${action}' is unproven: ${failure?.what ?? 'it never ran; raise --time-limit'}`;
+      const what = `${fault} action '${action}' is unproven: ${failure?.what ?? `it never ran; raise ${setting('time-limit')}`}`;
       // Unlike `admin`, `membership` is part of `all`, where the only attempt at a change may find no majority.
       const isExcused = fault === 'membership' && attempts.every((attempt) => overlapsOther(attempt, all));
       return isExcused

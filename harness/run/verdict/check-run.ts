@@ -118,7 +118,10 @@ export function checkRun(state: RunState): VerdictRecord {
   const ofWorkload = plan.workload.checkers();
   const checkers = [
     // This comes first, because it usually explains why a checker could not decide.
-    ...finalCheckers(notRecovered === undefined && progress.failure === undefined ? whyFinalFailed : undefined),
+    ...finalCheckers(
+      notRecovered === undefined && progress.failure === undefined ? whyFinalFailed : undefined,
+      plan.workload,
+    ),
     ...ofWorkload,
     ...assertionCheckers(state.assertions?.results ?? []),
     ...(state.divergence !== undefined || hasComparableReplicas([...state.statuses.values()])

@@ -50,12 +50,16 @@ export function failedFinalOperations(
 }
 
 /** A finding instead of a coverage check, because other seeds cannot make up for a state that was never read. */
-export const finalCheckers = (failure: string | undefined): Checker[] =>
+export const finalCheckers = (failure: string | undefined, { isOwn }: Workload): Checker[] =>
   failure === undefined
     ? []
     : [
         {
           name: finalChecker,
-          check: () => ({ checker: finalChecker, verdict: undecided(failure), details: { cause: 'final operation' } }),
+          check: () => ({
+            checker: finalChecker,
+            verdict: undecided(failure),
+            details: { cause: 'final operation', ...(isOwn && { isOwnWorkload: true }) },
+          }),
         },
       ];

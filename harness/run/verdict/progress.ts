@@ -8,6 +8,7 @@ import { outlivesRun } from '../../environments/catalogue.ts';
 import type { FaultWindow } from '../../schedule/fault-windows.ts';
 import type { Availability } from '../../store/availability.ts';
 import { type CoverageCheck, rateCheck } from '../../store/run-record.ts';
+import { setting } from '../../support/settings.ts';
 import { nsPerMs } from '../../support/time.ts';
 import { Attempts, lengthOf } from '../availability/attempts.ts';
 import { availabilityByFault, toMs } from '../availability/measure.ts';
@@ -146,7 +147,7 @@ function untestedBound(periods: readonly Period[], withinMs: number, hasFaults: 
   const bound = `the progress bound of ${withinMs / 1000} s`;
   return [
     hasFaults
-      ? `${bound} was not tested during a fault, because none spared the nodes that the system needs for that long; give such a fault a duration, as in --nemesis kill:one=${failoverSeconds(withinMs)}s`
+      ? `${bound} was not tested during a fault, because none spared the nodes that the system needs for that long; give such a fault a duration, as in ${setting('nemesis', `kill:one=${failoverSeconds(withinMs)}s`)}`
       : `${bound} was not tested, because the nodes that the system needs were not known to be healthy for that long`,
   ];
 }

@@ -1,6 +1,7 @@
 import { dirname, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { UsageError } from '../../support/errors.ts';
+import { setting } from '../../support/settings.ts';
 
 /** In the package, this is the directory of the whole bundle. */
 const ownDirectory = dirname(fileURLToPath(import.meta.url));
@@ -9,7 +10,7 @@ const ownDirectory = dirname(fileURLToPath(import.meta.url));
 export class Refusal extends UsageError {
   /** `what` completes "n1 ...". `advice` is the smallest change that avoids the refusal, such as "use bcryptjs". */
   constructor(who: string, what: string, place: string | undefined = callingLine(), advice?: string) {
-    const remedy = `${advice ? `${advice}, or ` : ''}use --environment local`;
+    const remedy = `${advice ? `${advice}, or ` : ''}use ${setting('environment', 'local')}`;
     super(`cannot simulate: ${who} ${what}${place ? ` at ${place}` : ''}; ${remedy}`);
   }
 }

@@ -53,18 +53,41 @@ test('a slow store passes, although its final reads take more than a minute', as
   expect([verdict.verdict, verdict.notes], verdict.why).toEqual(['pass', undefined]);
 });
 
-test.each([
-  ['15s', 'undecided'],
-  ['40s', 'pass'],
-])('a ready node that serves again only after 25 s, with readyWithin %s, is %s', async (readyWithin, expected) => {
+/** The node reports that it is ready throughout, but serves nothing from its 4th second until `untilMs`. */
+async function stalledRun(readyWithin: string, untilMs: number, fields = '') {
   const files = notesProject();
   const system = files['notes.yaml']!.replace('nodes: 1', `nodes: 1, readyWithin: ${readyWithin}`);
   const silence = `const age = Date.now() - started;
-    if (url !== '/up' && age > 4000 && age < 30_000) return;`;
+    if (url !== '/up' && age > 4000 && age < ${untilMs}) return;`;
   const server = `const started = Date.now();\n${notesServer().replace('const [, key', `${silence}\n$&`)}`;
-  const directory = writeProject({ ...files, 'notes.yaml': system, 'dist/notes.mjs': server });
-  const { verdict } = await simulate({ system: join(directory, 'notes.yaml'), nodes: 1, rate: 50, timeLimit: '5s' });
-  expect(verdict.verdict, verdict.why).toBe(expected);
+  const directory = writeProject({ ...files, 'notes.yaml': `${system}\n${fields}`, 'dist/notes.mjs': server });
+  return simulate({ system: join(directory, 'notes.yaml'), nodes: 1, rate: 50, timeLimit: '5s' });
+}
+
+test('final operations that stall for longer than readyWithin leave the run undecided', async () => {
+  const { verdict } = await stalledRun('15s', 30_000);
+  expect(verdict.verdict, verdict.why).toBe('undecided');
+});
+
+test('a stall of more than 15 s that readyWithin allows passes with a note', async () => {
+  const { verdict, record } = await stalledRun('40s', 30_000);
+  expect(verdict.verdict, verdict.why).toBe('pass');
+  expect(runSummary({ run: record, verdict, reportPath: 'report.html' })).toMatch(
+    /^note +the final operations stalled for 2\d s, which the system's readyWithin of 40 s allows$/m,
+  );
+});
+
+test('a shorter stall has no note', async () => {
+  const { verdict } = await stalledRun('40s', 15_000);
+  expect([verdict.verdict, verdict.notes], verdict.why).toEqual(['pass', undefined]);
+});
+
+test('a stall that readyWithin allows still violates a shorter progress bound', async () => {
+  const { verdict } = await stalledRun('40s', 30_000, 'progress: { within: 10s }');
+  expect(
+    verdict.findings.filter((finding) => finding.verdict === 'violation'),
+    verdict.why,
+  ).toMatchObject([{ checker: 'makes progress' }]);
 });
 
 test('the summary and the JSON output state the size of a sample', async () => {

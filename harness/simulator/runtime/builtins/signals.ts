@@ -2,6 +2,7 @@
 import type { EventEmitter } from 'node:events';
 import { constants } from 'node:os';
 import { integer } from '../../../support/random.ts';
+import { setting } from '../../../support/settings.ts';
 import type { Simulation } from '../../core/simulation.ts';
 import type { SimulatedProcess } from '../simulated-process.ts';
 import { codedError } from './copies.ts';
@@ -50,6 +51,9 @@ function deliver(sender: SimulatedProcess, target: SimulatedProcess, name: strin
   if (!sender.isAlive) return;
   if (name !== 'SIGKILL' && process.listenerCount(name) > 0) target.request(() => process.emit(name, name, number));
   else if (unsupported.has(name))
-    sender.refuse(`sends ${name} (process.kill)`, name === 'SIGUSR1' ? 'use SIGUSR2' : 'use --nemesis pause');
+    sender.refuse(
+      `sends ${name} (process.kill)`,
+      name === 'SIGUSR1' ? 'use SIGUSR2' : `use ${setting('nemesis', 'pause')}`,
+    );
   else if (!ignored.has(name)) target.exit(name);
 }

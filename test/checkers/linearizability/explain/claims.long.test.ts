@@ -107,7 +107,9 @@ const claims: readonly [RegExp, (example: Case, ...text: string[]) => boolean][]
     },
   ],
   [
-    sentence('If VALUE means "no value", record null instead, or make it the initial value \\(--initial\\)'),
+    sentence(
+      'If VALUE means "no value", record null instead, or make it the initial value \\(faultline check [^)]+\\)',
+    ),
     ({ known }, value) => value === '0' && !known.some(writes(value)),
   ],
   [
