@@ -42,10 +42,9 @@ export function selectFaults(plan: RunPlan, cluster: Cluster, running: Explainer
   const choice = choose(nemesis, cluster);
   const given = `${givenSetting('nemesis')} ${text}`;
   if (choice.kind === 'impossible') {
-    const obstacles = nemesis.faults.filter(
-      ({ name }) => nemesis.kind === 'faults' && faultKindNamed(name) !== undefined,
+    const remedies = new Set(
+      nemesis.kind === 'faults' ? nemesis.faults.flatMap((fault) => remedyFor(fault, plan, cluster)) : [],
     );
-    const remedies = new Set(obstacles.flatMap((fault) => impossible(fault, plan, cluster, {})?.remedy ?? []));
     throw new UsageError([`${given}: ${choice.why}`, ...remedies].join('; '));
   }
   if (cluster.fileDamage !== undefined && choice.faults.some(({ name }) => name === 'membership'))
@@ -62,6 +61,13 @@ export function selectFaults(plan: RunPlan, cluster: Cluster, running: Explainer
     return obstacle ?? { name, ...notInAll() };
   });
   return without({ faults: choice.faults, skipped: [] }, skipped);
+}
+
+/** The remedy of a kind of fault does not help if only the requested variant or target is impossible. */
+function remedyFor(fault: Fault, plan: RunPlan, cluster: Cluster): string[] {
+  const plain = faultKindNamed(fault.name)?.make(undefined, faultSettingsFor(plan.system, plan.nodes));
+  const skipped = plain && impossible(plain, plan, cluster, {});
+  return skipped !== undefined && plain?.possible(cluster) === fault.possible(cluster) ? [skipped.remedy] : [];
 }
 
 function impossible(fault: Fault, plan: RunPlan, cluster: Cluster, running: Explainer): SkippedFault | undefined {

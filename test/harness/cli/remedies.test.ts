@@ -158,7 +158,7 @@ describe('fields', () => {
   };
 
   const fieldPattern =
-    /\b(?:fields?|hooks?|[Ss]et|add|raise|lower|see|declare|remove|use|list it as|in|to|system's) '([a-z][\w.]*)'|\b(?:raise|lower|set|system's) ([a-z]+[A-Z]\w*)|\b(generators\.\w+)/;
+    /\b(?:fields?|hooks?|[Ss]et|add|raise|lower|see|declare|remove|use|list it as|in|to|system's) '([a-z][\w.]*)'|\b(?:raise|lower|set|system's) ([a-z]+[A-Z]\w*|[a-z]+\.[a-z][\w.]*\w)|\b(generators\.\w+)/;
 
   function wrongFields({ file, text }: Message): string[] {
     return Array.from(text.matchAll(new RegExp(fieldPattern, 'g')), (match) => match[1] ?? match[2] ?? match[3]!)
