@@ -37,7 +37,7 @@ async function execute({ usage, hasVerdict, ignoresConfig, load }: CommandEntry,
   const config = text(settled, 'config');
   const usesConfig = (config ?? configIn(process.cwd())) !== undefined;
   const [system, environment] = [text(settled, 'system'), text(settled, 'environment')];
-  using _ = adviseFor({ command: usage.split(' ')[0]!, system, workload: text(settled, 'workload') });
+  using _ = adviseFor({ command: usage.split(' ')[0]!, config, system, workload: text(settled, 'workload') });
   const hasSystem = usesConfig || system !== undefined || existsSync(defaultSystemFile);
   if ((environment === undefined ? simulates : isSimulated(environment)) && hasSystem)
     await (await import('../campaign/simulate/prepare.ts')).patchNodeFor(system);

@@ -14,6 +14,7 @@ import { missingStartMessage } from '../run/plan.ts';
 import { UsageError } from '../support/errors.ts';
 import { exitCodes } from '../support/exit-codes.ts';
 import { onInterrupt } from '../support/interrupt.ts';
+import { adviseFor } from '../support/settings.ts';
 import { printable } from '../support/terminal.ts';
 import { checkSystem, type Finding, type SystemCheck } from '../system-check/check-system.ts';
 import { workloadNamed } from '../workloads/catalogue.ts';
@@ -50,6 +51,7 @@ export async function checkSystems(file: string | undefined, settings: CheckSett
         results.push({ name: names[at]!, findings: [finding], gaps: [] });
         continue;
       }
+      using _ = adviseFor({ system: names[at] });
       const result = await check(subject, settings, interrupt.signal, (finding) => print(findingText(finding)));
       if (!interrupt.signal.aborted) print(gapsText(result.gaps));
       results.push(result);

@@ -1,6 +1,5 @@
 import { defaultSystemFile } from '../config/find.ts';
 import { UsageError } from '../support/errors.ts';
-import { adviseFor } from '../support/settings.ts';
 import { type Command, flag, text, warnIgnored } from './command.ts';
 import { clusterOptions, initCluster } from './init/cluster.ts';
 import { checkable, checkSystems } from './system-check.ts';
@@ -41,8 +40,7 @@ export const system: Command = {
       return initCluster(args, file ?? (fromCompose ? 'system.yaml' : defaultSystemFile));
     }
     warnIgnored(args, ['command'], 'it applies only to init');
-    using _ = adviseFor({ system: file });
-    return await checkSystems(file, {
+    return checkSystems(file, {
       environment: text(args, 'environment') ?? 'local',
       workload,
       requestTimeout: text(args, 'request-timeout'),

@@ -238,7 +238,7 @@ function checkEnvironment(environment: EnvironmentDescriptor, system: System): v
     );
   if (system.generatedTls !== undefined && !['processes', 'containers'].includes(environment.nodes))
     throw new UsageError(
-      `${system.placeOf!(['tls', 'generate'])}: with --environment ${name}, nodes cannot get generated certificates; use --environment local or docker, or name your own with 'tls.ca'`,
+      `${system.placeOf!(['tls', 'generate'])}: in the environment ${name}, nodes cannot get generated certificates; use ${setting('environment', 'local')} or docker, or name your own with 'tls.ca'`,
     );
   if (field !== undefined || system.processes !== undefined) return;
   const other = environments.find((one) => one.field !== undefined && system[one.field] !== undefined);

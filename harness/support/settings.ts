@@ -51,6 +51,7 @@ export const flagsOf: Readonly<Record<string, readonly SettingName[]>> = {
 /** The command that the user typed, and what it is testing. */
 export interface Invocation {
   readonly command: string;
+  readonly config?: string | undefined;
   readonly system?: string | undefined;
   readonly workload?: string | undefined;
 }
@@ -73,7 +74,7 @@ export function adviseFor(invocation: Partial<Invocation>): Disposable {
 
 /** A flag of the current command, else a field of its campaign file, else a command line of `owner`. */
 export function setting(name: SettingName, value?: string, owner: 'run' | 'race' = 'run'): string {
-  const { command, system, workload } = current;
+  const { command, config, system, workload } = current;
   const { noun, placeholder, field }: Setting = settings[name];
   if (flagsOf[command]?.includes(name)) return value === undefined ? `--${name}` : `--${name} ${value}`;
   if (command === 'campaign' && field !== undefined) {
@@ -81,6 +82,7 @@ export function setting(name: SettingName, value?: string, owner: 'run' | 'race'
     return `'${field}: ${name === 'option' ? `{ ${value.replace('=', ': ')} }` : value}' in a campaign file`;
   }
   const words = ['faultline', owner];
+  if (config !== undefined) words.push('--config', config);
   if (system !== undefined) words.push('--system', system);
   if (owner === 'run' && name !== 'workload') words.push('--workload', workload ?? settings.workload.placeholder);
   const line = [shellCommand(words), `--${name}`, value ?? placeholder ?? []].flat().join(' ');

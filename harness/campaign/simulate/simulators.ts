@@ -1,7 +1,7 @@
 import { dirname } from 'node:path';
 import Tinypool from 'tinypool';
 import { compileCacheDir } from '../../../checkers/parallel/runtime.ts';
-import { configPath } from '../../config/in-use.ts';
+import { configArguments, configPath } from '../../config/in-use.ts';
 import type { RunRequest } from '../../run/plan.ts';
 import { ownScratchDirectories } from '../../simulator/runtime/sqlite/scratch.ts';
 import { EnvironmentError, UsageError } from '../../support/errors.ts';
@@ -22,7 +22,8 @@ type Job = SeedJob | TrialJob | StoreJob;
 type JobResult = SeedResult | Trial | StoredShrunk;
 
 export async function performJob(job: Job, signal?: AbortSignal): Promise<JobResult> {
-  using _ = adviseFor({ command: 'simulate', system: job.request.system, workload: job.request.workload });
+  const { system, workload } = job.request;
+  using _ = adviseFor({ command: 'simulate', config: configArguments()[1], system, workload });
   if (!('kind' in job)) return await simulateSeed(job, signal && { signal });
   if (job.kind === 'trial') return await runTrial(job, signal);
   // Most threads never need the code of reports.
