@@ -37,7 +37,7 @@ describe('faultline simulate with a system from the config', () => {
   test("keeps a refusal's message and exit code, and names the seed", async () => {
     const { code, stderr } = await simulateCommand('spawns', '--seeds', '3..8', '--jobs', '2');
     expect(stderr).toMatch(
-      /^faultline: seed 3: cannot simulate: n1 .*server\.mjs:\d+; .*use faultline run --system \S+ --workload \S+ --environment local\n$/,
+      /^faultline: seed 3: cannot simulate: n1 .*server\.mjs:\d+; .*use faultline run --config \S+ --system \S+ --workload \S+ --environment local\n$/,
     );
     expect(code).toBe(64);
   });
