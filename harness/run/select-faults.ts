@@ -74,7 +74,7 @@ function impossible(fault: Fault, plan: RunPlan, cluster: Cluster, running: Expl
   const { name } = fault;
   const reason = fault.possible(cluster);
   if (reason === true) return undefined;
-  const { needs, remedy, combines = [] } = faultKindNamed(name)!;
+  const { needs, combines = [] } = faultKindNamed(name)!;
   const parts = combines.map((part) => faultKindNamed(part)!.make(undefined, defaultFaultSettings));
   const missingPart = parts.find((part) => part.possible(cluster) === reason);
   if (missingPart !== undefined) return { ...impossible(missingPart, plan, cluster, running)!, name };
@@ -83,8 +83,13 @@ function impossible(fault: Fault, plan: RunPlan, cluster: Cluster, running: Expl
   const known = plan.system.maelstrom === undefined ? running.whySkipped?.(name) : skippedForMaelstrom(name);
   const assumption = name === 'clock' && known?.reason === notInAll().reason ? clockAssumptionOf(plan) : undefined;
   if (known !== undefined) return { name, reason: assumption ?? known.reason, remedy: known.remedy };
-  const usual = typeof remedy === 'string' ? remedy : remedy(setting);
-  return { name, reason, remedy: findEnvironment(plan.environment)?.remedies?.[name] ?? usual };
+  return { name, reason, remedy: usualRemedy(name, plan.environment) };
+}
+
+/** What makes a kind of fault possible, unless the running cluster knows better. */
+export function usualRemedy(name: string, environment: string): string {
+  const remedy = findEnvironment(environment)?.remedies?.[name] ?? faultKindNamed(name)!.remedy;
+  return typeof remedy === 'string' ? remedy : remedy(setting);
 }
 
 /** These nodes are not traced, and do not run in containers. */

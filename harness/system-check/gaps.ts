@@ -5,7 +5,7 @@ import { defaultFaultSettings } from '../../nemesis/nemeses.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
 import type { RunningCluster } from '../cluster/environment.ts';
 import { notInAll, type SkipReason } from '../cluster/tracing.ts';
-import { findEnvironment } from '../environments/catalogue.ts';
+import { usualRemedy } from '../run/select-faults.ts';
 import { offersOperation } from './own-operations.ts';
 
 export interface Gap extends SkipReason {
@@ -61,15 +61,15 @@ export function faultGaps(setting: FaultSetting): Gap[] {
 const oneNode: SkipReason = { reason: 'the system has one node', remedy: 'use three or more nodes' };
 
 function obstacleOf(name: string, { running, environment, whySkipped }: FaultSetting): SkipReason | undefined {
-  const { make, needs, remedy } = faultKindNamed(name)!;
+  const { make, needs } = faultKindNamed(name)!;
   const { cluster } = running;
   if (['partitioning', 'linkQualities'].includes(needs) && linkEndsIn(cluster).length < 2) return oneNode;
   const reason = make(undefined, defaultFaultSettings).possible(cluster);
   if (reason === true) return undefined;
   const known = whySkipped === undefined ? running.whySkipped?.(name) : whySkipped(name);
   // A run that names such a fault starts its nodes with what the fault needs.
-  if (known === notInAll) return undefined;
-  return known ?? { reason, remedy: findEnvironment(environment)?.remedies?.[name] ?? remedy };
+  if (known?.reason === notInAll().reason) return undefined;
+  return known ?? { reason, remedy: usualRemedy(name, environment) };
 }
 
 /** Roles usually have neither a leader nor members. */
