@@ -67,8 +67,9 @@ export class ProgramCluster implements RunningCluster {
     this.#launches = launches;
     this.#runtime = runtime;
     this.#network = network;
-    for (const [name, { launch, command }] of launches) {
+    for (const [name, { launch, command, files: configFiles }] of launches) {
       const volume = machine.createVolume(name, launch.dataDirectory);
+      for (const [path, text] of Object.entries(configFiles)) volume.provideFile(path, text);
       const log = new ProgramLog(simulation, runDirectory === '' ? undefined : join(runDirectory, files.nodeLog(name)));
       const scanner = new LogScanner(name, system);
       log.onText = (text) => scanner.write(text, simulation.nowNs());

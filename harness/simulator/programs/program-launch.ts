@@ -22,6 +22,7 @@ const portsApart = 1000;
 interface ProgramLaunch {
   readonly launch: NodeLaunch;
   readonly command: NodeCommand | ServerCommand;
+  readonly files: NonNullable<Command['files']>;
 }
 
 export type ProgramLaunches = ReadonlyMap<NodeName, ProgramLaunch>;
@@ -68,10 +69,8 @@ export async function programLaunches(plan: ClusterPlan, signal: AbortSignal): P
     } catch (error) {
       throw error instanceof FileError ? new UsageError(error.message, { cause: error }) : error;
     }
-    if (given.files !== undefined)
-      throw new Refusal(who, "has 'files'", 'pass the settings as arguments or environment variables');
     const command = serverCommandOf(role, given, launch, directory) ?? parseNodeCommand(who, given, directory);
-    launches.set(id, { launch, command });
+    launches.set(id, { launch, command, files: given.files ?? {} });
   }
   return launches;
 }

@@ -1,3 +1,4 @@
+import { posix } from 'node:path';
 import type { Remains } from '../../../../nemesis/cluster.ts';
 import { type Random, randomFrom } from '../../../support/random.ts';
 import { drawMs, type LatencyDistribution } from '../../core/latency-profile.ts';
@@ -60,6 +61,14 @@ export class Volume {
       this.#provide('/dev').install(name, Object.assign(new Device(this.nextIno(), 0o666), { name }));
     this.#provide('/faultline/tmp');
     this.#provide(directory);
+  }
+
+  /** Adds a file that has always been on the disk. */
+  provideFile(path: string, text: string): void {
+    const bytes = Buffer.from(text);
+    const file = new RegularFile(this.nextIno(), 0o600);
+    file.reset({ size: bytes.length, read: () => bytes });
+    this.#provide(posix.dirname(path)).install(posix.basename(path), file);
   }
 
   /** Median duration of the recent syncs; 0 if none has completed since `slowSync`. */

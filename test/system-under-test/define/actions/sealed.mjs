@@ -1,11 +1,10 @@
 // A store that must be initialized once, and unsealed after every start.
-// usage: node sealed.mjs CONFIG_FILE, or node sealed.mjs JSON
+// usage: node sealed.mjs CONFIG_FILE
 import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import http from 'node:http';
 import https from 'node:https';
 
-const [given] = process.argv.slice(2);
-const { port, directory, tls } = JSON.parse(given.startsWith('{') ? given : readFileSync(given, 'utf8'));
+const { port, directory, tls } = JSON.parse(readFileSync(process.argv[2], 'utf8'));
 const [keysPath, logPath] = [`${directory}/keys`, `${directory}/log`];
 const lines = existsSync(logPath) ? readFileSync(logPath, 'utf8').trim().split('\n') : [];
 const values = new Map(lines.map((line) => JSON.parse(line)));

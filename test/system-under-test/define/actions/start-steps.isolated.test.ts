@@ -11,14 +11,15 @@ copyFileSync(join(import.meta.dirname, 'sealed.mjs'), join(store.path, 'sealed.m
 
 const init = { method: 'POST', path: '/init', secrets: { token: 'body.token', key: 'body.key' } };
 const unseal = { method: 'POST', path: '/unseal', text: '{{secrets.key}}' };
-const command = ['node', 'sealed.mjs', '{{$json({"port": clientPort, "directory": directory})}}'];
+const command = ['node', 'sealed.mjs', '{{configDirectory}}/sealed.json'];
+const files = { 'sealed.json': { port: '{{clientPort}}', directory: '{{directory}}' } };
 
 function requestFor(fields: object) {
   const system = join(store.path, 'sealed.json');
   const file = {
     name: 'sealed',
     summary: 'a store with an init and an unseal',
-    start: { command, nodes: 1 },
+    start: { command, files, nodes: 1 },
     bootstrap: [init],
     afterStart: [unseal],
     headers: { authorization: '{{secrets.token}}' },
@@ -63,7 +64,6 @@ test.each([
     /sealed\.json:\d+.*'body\.root' has no value on n1; the body has the fields token, key$/,
   ],
   [{ bootstrap: [init, { command: ['true'] }] }, /a simulation cannot run a command/],
-  [{ start: { command, files: { 'a.conf': '' } } }, /has 'files'/],
 ])('%j fails the start', async (fields, message) => {
   await expect(run(fields)).rejects.toThrow(message);
 });
