@@ -79,6 +79,8 @@ export interface NodeProcesses {
    * require the tracer or containers.
    */
   readonly direct?: true;
+  /** The operating-system user of local processes, if the harness runs as root. A role has its own. */
+  readonly user?: string;
   /** Absolute path of the working directory. Containers mount it read-only. */
   readonly folder?: string;
   /** The npm package that provides the system, with its exact version. */

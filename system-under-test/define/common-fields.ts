@@ -52,6 +52,8 @@ export const files = z
   .optional()
   .describe('configuration files in {{configDirectory}}, by name, with templates; a mapping is written as JSON');
 
+export const user = z.string().optional().describe('operating-system user of local processes, if faultline runs as root');
+
 export const install = z.string().optional().describe('shell command that installs the program in a Debian container');
 
 const mockRoute = fields({
@@ -139,7 +141,7 @@ export const roleFields = {
     .optional()
     .describe('the port that the program always listens on; each local process gets its own instead (Linux)'),
   peers: z.boolean().optional().describe('these nodes connect to each other, so those links get faults too'),
-  user: z.string().optional().describe('operating-system user of local processes, if faultline runs as root'),
+  user,
   address: template
     .optional()
     .describe('instead of command: host:port of a service that is already running; it can use options and secrets'),

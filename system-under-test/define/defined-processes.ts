@@ -35,12 +35,13 @@ const launchNames = 'node nodes peer joins host address clientPort peerPort dire
 export function withStartSettings(definition: Definition): Definition {
   const { start } = definition;
   if (typeof start !== 'object') return definition;
-  const { nodes = definition.nodes, install = definition.install, direct, readyWithin } = start;
+  const { nodes = definition.nodes, install = definition.install, direct, user, readyWithin } = start;
   return {
     ...definition,
     ...(nodes !== undefined && { nodes }),
     ...(install !== undefined && { install }),
     ...(direct && { direct }),
+    ...(user && { user }),
     ...(readyWithin && { readyWithinMs: parseDurationMs(readyWithin)! }),
     ports: /\bpeerPort\b/.test(JSON.stringify(start)) ? 2 : 1,
   };
@@ -52,7 +53,7 @@ export function compileProcesses(
   declared: Topology | undefined,
   compiler: Compiler,
 ): (globals: Globals) => { readonly processes?: NodeProcesses; readonly topology?: Topology } {
-  const { start, roles = {}, ports = 1, direct, readyWithinMs, nodes, directory, install, tls } = definition;
+  const { start, roles = {}, ports = 1, direct, user, readyWithinMs, nodes, directory, install, tls } = definition;
   const {
     ports: portNames = typeof ports === 'number' ? [] : ports,
     memory,
@@ -63,6 +64,7 @@ export function compileProcesses(
     fixedPorts: ports === 1 ? ('one' as const) : ('two' as const),
     ...(furtherPorts.length > 0 && { furtherPorts }),
     ...(direct && { direct }),
+    ...(user && { user }),
     ...(memory && { memoryBytes: Number.parseInt(memory, 10) * (memory.endsWith('G') ? 2 ** 30 : 2 ** 20) }),
     ...(readyWithinMs === undefined ? {} : { readyWithinMs }),
     ...(nodes === undefined ? {} : { maxNodes: nodes }),

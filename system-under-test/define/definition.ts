@@ -119,6 +119,7 @@ interface StartTemplates {
   readonly npm?: string;
   readonly memory?: string;
   readonly install?: string;
+  readonly user?: string;
 }
 
 /**
@@ -315,6 +316,8 @@ interface SystemParts<Client, Role extends string> {
   readonly start?: ((launch: Launch & LaunchResources) => Awaitable<StartCommand>) | StartTemplates;
   /** True if nodes advertise their listen addresses to each other. Network faults then need the tracer or containers. */
   readonly direct?: boolean;
+  /** The operating-system user of local processes if faultline runs as root, for a server that refuses root. */
+  readonly user?: string;
   /** In place of `start`, for nodes that run different programs, such as app servers and their database. */
   readonly roles?: { readonly [Name in Role]: RoleDefinition<NoInfer<Role>> };
   /** With `roles`: the role that `connect`, `status`, `setUp` and the operations concern. */

@@ -1,6 +1,6 @@
 /** The schemas of `start` and `tls`, which YAML and TypeScript share. */
 import { z } from 'zod';
-import { duration, files, install, nodeCommand, template, templates } from './common-fields.ts';
+import { duration, files, install, nodeCommand, template, templates, user } from './common-fields.ts';
 import { fields } from './source.ts';
 
 export const readyWithin = duration
@@ -48,6 +48,7 @@ export const startSchema = fields({
     .optional()
     .describe('memory limit of a node in a container, such as 2G; default: 1G'),
   install,
+  user,
 });
 
 export type ValidStart = z.output<typeof startSchema>;

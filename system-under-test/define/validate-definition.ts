@@ -85,6 +85,7 @@ const optionalFields = {
   members: true,
   admin: true,
   direct: true,
+  user: true,
   afterStart: true,
   tls: true,
 } satisfies Record<Exclude<keyof SystemDefinition<unknown>, keyof typeof fields>, boolean>;
@@ -152,6 +153,7 @@ const notWithRoles = [
   'nodes',
   'ports',
   'direct',
+  'user',
   'bootstrap',
   'afterStart',
   'external',

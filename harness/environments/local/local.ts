@@ -569,7 +569,7 @@ export class LocalCluster implements RunningCluster {
       redact: system.redact,
       listens: role?.listens,
       spawn: (command, path) => {
-        const user = userIdsOf(role?.user);
+        const user = userIdsOf((role ?? system.processes)?.user);
         mkdirSync(dataDirectory, { recursive: true, mode: 0o700 });
         if (user !== undefined) {
           chmodSync(this.dataDirectory, 0o711);
@@ -621,7 +621,7 @@ export class LocalCluster implements RunningCluster {
         return { ...command, environment: { ...environment, ...environmentMarkerOf(this.#clusterId, name) } };
       },
       onStarting: async () => {
-        const user = userIdsOf(role?.user);
+        const user = userIdsOf((role ?? system.processes)?.user);
         launcher = await (this.#traced?.start(name, user, this.#sockets.interceptorsOf(name)) ??
           this.#sockets.start(name, user));
         await this.#requireSupervisor().setStarting(name, true);

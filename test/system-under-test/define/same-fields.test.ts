@@ -30,6 +30,7 @@ const onlyInTypeScript = {
   ports: 'start.ports',
   readyWithinMs: 'start.readyWithin',
   setUp: 'setup',
+  user: 'start.user',
 };
 
 test('YAML and TypeScript have the same top-level fields', () => {
@@ -68,7 +69,7 @@ test('the same fields give the same system', () => {
     start: {
       command: ['server', '{{peerPort}}', '{{ports.raft}}', '{{tls.key}}'],
       files: { 'a.conf': '{{node}}' },
-      ...{ nodes: 3, ports: ['raft'], direct: true, readyWithin: '1m', memory: '2G', install: 'true' },
+      ...{ nodes: 3, ports: ['raft'], direct: true, readyWithin: '1m', memory: '2G', install: 'true', user: 'nobody' },
     },
     tls: { generate: 'peers', names: ['a.test'] },
     bootstrap: [{ path: '/init' }],

@@ -95,7 +95,8 @@ export class LocalAssertions {
     mkdirSync(directory, { recursive: true, mode: 0o700 });
     const isGo = startsGo([program!, ...args], this.#workingDirectory, environment?.PATH ?? process.env.PATH ?? '');
     const isPipe = !isGo && (await makePipe(path));
-    const user = userIdsOf(roleOf(this.#plan.system.topology, node)?.user);
+    const { topology, processes } = this.#plan.system;
+    const user = userIdsOf((roleOf(topology, node) ?? processes)?.user);
     if (user !== undefined)
       for (const owned of [directory, path].filter((one) => existsSync(one))) chownSync(owned, user.uid, user.gid);
     return { path, isPipe, logOffset: 0 };
