@@ -3,7 +3,7 @@ summary: the key-value engine of Vault, on its Raft storage
 start:
   command: [vault, server, '-config={{configDirectory}}/vault.hcl']
   ports: [cluster]
-  readyWithin: 60s
+  readyWithin: 90s
   files:
     vault.hcl: |
       disable_mlock = true
@@ -27,6 +27,7 @@ bootstrap:
     secrets: { token: body.root_token, unsealKey: 'body.keys[0]' }
 afterStart:
   - { method: PUT, path: /v1/sys/unseal, body: { key: '{{secrets.unsealKey}}' }, succeeds: body.sealed = false }
+  - { path: /v1/sys/storage/raft/configuration, on: first, succeeds: 'status = 200 and $not(false in body.**.voter)' }
 headers: { x-vault-token: '{{secrets.token}}' }
 status:
   request: { path: '/v1/sys/health?standbyok=true' }
