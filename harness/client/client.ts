@@ -110,8 +110,8 @@ export class Client {
     const outcome = await performer.perform({ node, operation, session, thinkMs, timeoutMs, keepsAllFields });
     const f = operation === 'open-session' ? 'session' : operation.f;
     if (outcome.kind === 'info' && outcome.brokenContract) this.protocolErrors.push({ f, error: outcome.error });
-    const { status = 0 } = outcome.origin ?? {};
-    if (outcome.kind === 'info' && status >= 200 && status < 300) onMisread?.(f, outcome.error);
+    const { status = 0, isExpected } = outcome.origin ?? {};
+    if (outcome.kind === 'info' && status >= 200 && status < 300 && !isExpected) onMisread?.(f, outcome.error);
     return outcome;
   }
 }

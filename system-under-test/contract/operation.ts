@@ -88,6 +88,8 @@ export interface Origin {
   readonly path: string;
   readonly body: string;
   readonly rule: string;
+  /** The rule itself states that the outcome is unknown. */
+  readonly isExpected?: true;
 }
 
 /** Declared as a method for bivariance, so that a `System<Connection>` is assignable to `System`. */

@@ -52,7 +52,10 @@ export const files = z
   .optional()
   .describe('configuration files in {{configDirectory}}, by name, with templates; a mapping is written as JSON');
 
-export const user = z.string().optional().describe('operating-system user of local processes, if faultline runs as root');
+export const user = z
+  .string()
+  .optional()
+  .describe('operating-system user of local processes, if faultline runs as root');
 
 export const install = z.string().optional().describe('shell command that installs the program in a Debian container');
 

@@ -86,6 +86,7 @@ function clientsOf<Client>(definition: SystemDefinition<Client>, setting: Settin
  */
 const definitionFieldOf = (field: Field): Field => {
   const [part, operation] = field;
+  if (part === 'start' && operation === 'direct') return ['direct'];
   if (field.at(-1) === 'readyWithin' && (field.length === 1 || part === 'start')) return ['readyWithinMs'];
   if (part === 'start' && operation === 'nodes') return ['nodes'];
   if (operation === 'readyWithinSeconds' && (part === 'compose' || part === 'ssh')) return field;

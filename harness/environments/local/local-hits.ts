@@ -90,7 +90,7 @@ export class LocalHits {
         return {
           kind: 'bypassed',
           what: `${route.what}, ${route.from === undefined ? 'so its peers may bypass' : 'which bypasses'} the link proxies`,
-          remedy: remedies()[route.protocol],
+          remedy: route.protocol === 'tcp' ? this.#tcpRemedy : remedies()[route.protocol],
         };
       }
       // The evidence of a disruption already consists of the nodes' own connections.
@@ -99,7 +99,7 @@ export class LocalHits {
       if (udpMiss !== undefined) return udpMiss;
       const used = usedSince(before, await usedLinksOf(controls));
       if (effect === 'cut') used.push(...usedSince(droppedBefore, network?.dropped ?? []));
-      return used.some((link) => joinsSameNodes(links, link)) ? undefined : noTraffic(links, remedies().tcp);
+      return used.some((link) => joinsSameNodes(links, link)) ? undefined : noTraffic(links, this.#tcpRemedy);
     };
   };
 
@@ -113,6 +113,12 @@ export class LocalHits {
   close(): void {
     this.#sourcePorts?.close();
     this.#direct.close();
+  }
+
+  get #tcpRemedy(): string {
+    const { topology, processes, describeField } = this.#options.plan.system;
+    if (topology !== undefined || processes?.direct || describeField === undefined) return remedies().tcp;
+    return `${remedies().tcp}. If they must advertise their listen addresses, set direct: true; see ${describeField(['start', 'direct'])}`;
   }
 
   /** The tracer drops the datagrams to a UDP server, unless their sender has connected its socket. */

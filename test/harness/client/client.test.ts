@@ -2,10 +2,12 @@ import { describe, expect, test } from 'vitest';
 import { Client, type ClientOptions } from '../../../harness/client/client.ts';
 import { DirectPerformer } from '../../../harness/client/performer.ts';
 import { failedReply, type Reply, type SendOptions, type Transport } from '../../../harness/client/transport.ts';
+import { realTime } from '../../../harness/support/real-time.ts';
 import type { HttpRequest, HttpResponse } from '../../../system-under-test/contract/http.ts';
 import type { Json } from '../../../system-under-test/contract/json.ts';
 import { OperationError } from '../../../system-under-test/contract/operation.ts';
 import type { System } from '../../../system-under-test/contract/system.ts';
+import { bound, head } from '../../system-under-test/plug-in/bound.ts';
 
 interface Sent {
   readonly node: string;
@@ -160,4 +162,26 @@ describe('retries, all under one identity', () => {
     await client.perform({ f: 'write' });
     expect(transport.sent.at(-1)!.request.body).toEqual({ client: 'client-9', sequence: 2 });
   });
+});
+
+test.each([
+  ['no rule', '{ when: body = "done", ok: true }', ['write']],
+  ['an unknown rule', '{ when: body = "locked", unknown: body }', []],
+])('a response with status 200 is misread only if it matches no rule: %s', async (_, rule, expected) => {
+  const misread: string[] = [];
+  const file = bound(`${head}  write: { request: { method: PUT, path: / }, answers: [${rule}] }`);
+  const transport: Transport = {
+    send: async () => ({ kind: 'response', status: 200, body: 'locked' }),
+    close: async () => undefined,
+  };
+  const performer = new DirectPerformer({
+    system: file,
+    nodes,
+    transport,
+    time: realTime(),
+    pause: async () => undefined,
+  });
+  const client = clientOf(transport, { performer, sessions: false, onMisread: (f) => misread.push(f) });
+  expect(await client.perform({ f: 'write', key: 'k', value: 1 })).toMatchObject({ type: 'info' });
+  expect(misread).toEqual(expected);
 });
