@@ -1,10 +1,12 @@
 /** Repeats the readiness checks of a node, whose status alone does not show why it is not ready. */
+
 import type { HttpResponse } from '../../system-under-test/contract/http.ts';
 import { NoResponse } from '../../system-under-test/contract/operation.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
 import { type Endpoint, roleOf } from '../../system-under-test/contract/topology.ts';
 import { type ClientSlot, messageOf } from '../../system-under-test/define/client-slot.ts';
 import { describeResponse, excerpt } from '../../system-under-test/define/excerpt.ts';
+import { withTlsHint } from '../../system-under-test/define/tls-hint.ts';
 import { oneLine } from '../support/terminal.ts';
 import type { Time } from '../support/time.ts';
 import { RequestContext } from './request-context.ts';
@@ -73,7 +75,8 @@ async function statusFailure({ system, node, transport, time }: UnreadyNode): Pr
   } catch (error) {
     if (!(error instanceof NoResponse)) throw error;
     if (['refused', 'no-address'].includes(error.message)) return undefined;
-    return `the status request failed: ${explainTimeout(redactorOf(system)(error.message), timeoutMs)}`;
+    const usesTls = system.tls !== undefined || system.generatedTls?.forClients === true;
+    return `the status request failed: ${withTlsHint(explainTimeout(redactorOf(system)(error.message), timeoutMs), usesTls)}`;
   } finally {
     context.end();
   }

@@ -154,7 +154,9 @@ async function faultGapsIn({ name }: Environment, plan: ClusterPlan, running: Ru
 /** With roles, the location of the first role that the error names, by itself or by one of its nodes. */
 function placeOfStartError(system: System, { message }: Error): string {
   const { topology } = system;
-  if (topology === undefined) return placeIn(system, 'start', 'command');
+  const [, steps, at] = /\b(bootstrap|afterStart)\.(\d+) on /.exec(message) ?? [];
+  if (topology === undefined)
+    return steps === undefined ? placeIn(system, 'start', 'command') : placeIn(system, steps, at!);
   const [role] = (message.match(/'\w+'|\w+/g) ?? []).flatMap((word) =>
     [...topology.roles, ...(topology.onceRoles ?? [])].filter(
       ({ name, nodes }) => word === `'${name}'` || nodes.includes(word),

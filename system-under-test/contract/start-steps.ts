@@ -23,5 +23,5 @@ export interface SavedSecrets {
   save(secrets: Readonly<Record<string, Json>>): void;
 }
 
-/** A step has taken effect, but its definition is wrong, so another attempt would only hide the reason. */
+/** A step's definition is wrong, so another attempt would only delay or hide the reason. */
 export class StepMistake extends Error {}

@@ -47,10 +47,11 @@ export function assemble(
   const beforeSteps = compilerWith(Object.keys(givenSecrets));
   const compiler = compilerWith([...Object.keys(givenSecrets), ...savedSecretNames(definition)]);
   const processesFor = compileProcesses(definition, declared, beforeSteps);
+  // Steps use the top-level headers too, but an error in those should be reported at the headers.
+  const clientsFor = compileClients(compiler);
   const stepsFor = compileStartSteps(definition, declared?.roles.map((role) => role.name) ?? [], beforeSteps);
   const hasSteps = hasStartSteps(definition);
   const tls = tlsOf(definition, source, textOf);
-  const clientsFor = compileClients(compiler);
   const applicationFor = compileApplication(definition, compiler);
   const membersFor = compileMembers(definition, compiler);
   const adminFor = compileAdmin(definition, declared, compiler);

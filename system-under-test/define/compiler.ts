@@ -51,6 +51,11 @@ export class Compiler {
     const isKnown = (name: string): boolean =>
       names.some((one) => one === name || one.startsWith(`${name}.`) || name.startsWith(`${one}.`));
     const unknownName = referencedNames(tree).find((name) => !isKnown(name));
+    if (unknownName === 'tls')
+      throw this.#source.error(
+        field,
+        `'${given}': the paths of certificates need 'tls: { generate: true }', and exist only for commands and files`,
+      );
     if (unknownName !== undefined)
       throw this.#source.error(field, `'${given}': unknown name '${unknownName}'; available here: ${names.join(', ')}`);
     return `(${withHeadersInLowerCase(given)})`;

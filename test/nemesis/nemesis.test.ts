@@ -473,7 +473,7 @@ describe('a very long run', () => {
 
 test('a fault on the leader waits during an election, and does not hit a follower instead', async () => {
   const { report } = await trial({
-    faults: [killKind.make('leader', {})],
+    faults: [killKind.make('leader', { leaseMs: 0 })],
     prepare: (cluster, _, time) => {
       cluster.leader = async () => (time.nowMs() < 4000 || time.nowMs() > 12_000 ? 'n1' : undefined);
     },

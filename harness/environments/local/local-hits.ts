@@ -117,7 +117,9 @@ export class LocalHits {
 
   get #tcpRemedy(): string {
     const { topology, processes, describeField } = this.#options.plan.system;
-    if (topology !== undefined || processes?.direct || describeField === undefined) return remedies().tcp;
+    if (processes?.direct)
+      return `make each node listen only on the host that it is given, or use ${setting('environment', 'docker')}`;
+    if (topology !== undefined || describeField === undefined) return remedies().tcp;
     return `${remedies().tcp}. If they must advertise their listen addresses, set direct: true; see ${describeField(['start', 'direct'])}`;
   }
 

@@ -3,12 +3,14 @@
 import type { HttpResponse } from '../../contract/http.ts';
 import type { Json } from '../../contract/json.ts';
 import type { OperatorContext } from '../../contract/operator.ts';
+import { StepMistake } from '../../contract/start-steps.ts';
 import { type ClientSlot, messageOf, withTimeout } from '../client-slot.ts';
 import {
   type Compiler,
   type Context,
   namesInTemplates,
   type Program,
+  program,
   responseNames,
   responseVariables,
 } from '../compiler.ts';
@@ -18,6 +20,7 @@ import { describeResponse, excerpt } from '../excerpt.ts';
 import { hasRuleFor, Redirects } from '../redirects.ts';
 import type { Field } from '../source.ts';
 import { tlsNames, type ValidTls } from '../start-fields.ts';
+import { withTlsHint } from '../tls-hint.ts';
 import { userCall } from '../uncaught-errors.ts';
 import type { Action, ActionFunction, Step } from './fields.ts';
 
@@ -66,8 +69,10 @@ export function compileAction(field: Field, action: Action, scope: ActionScope) 
       const work = perform({ ...setting, context, subject, signal: ended.signal });
       return await withTimeout(scope.timeoutMs, Promise.race([work, interrupted]));
     } catch (error) {
+      const reason = withTlsHint(messageOf(error), context.operator?.addressOf(context.node)?.tls !== undefined);
+      const Failure = error instanceof StepMistake ? StepMistake : Error;
       // biome-ignore lint/style/useErrorCause: the cause may contain secrets
-      throw new Error(`${field.join('.')} on ${context.node}: ${setting.redact(messageOf(error))}`);
+      throw new Failure(`${field.join('.')} on ${context.node}: ${setting.redact(reason)}`);
     } finally {
       ended.abort();
     }
@@ -105,14 +110,22 @@ function sequence(field: Field, given: Step | Step[], scope: ActionScope): (call
   };
 }
 
+/** The exit code of a shell. */
+const programNotFound = 127;
+
 function checkedStep(field: Field, { succeeds, ...step }: Step, scope: ActionScope): Send {
   const { compile, success, expected } = step.command ? stepKinds.command : stepKinds.request;
-  const isSuccess = scope.compiler.onResponse([...field, 'succeeds'], succeeds ?? success);
+  const isSuccess = program(
+    scope.compiler.source([...field, 'succeeds'], succeeds ?? success, [
+      ...new Set([...responseNames, ...scope.names]),
+    ]),
+  );
   const send = compile(field, step, scope, isSuccess);
   return async (call, variables) => {
     const result = await send(call, variables);
-    if ((await isSuccess({ ...responseVariables(result.response), ...call.globals })) === true) return result;
-    throw new Error(`expected ${succeeds ?? expected}, got ${result.description}`);
+    if ((await isSuccess({ ...variables, ...responseVariables(result.response) })) === true) return result;
+    const Failure = step.command && result.response.status === programNotFound ? StepMistake : Error;
+    throw new Failure(`expected ${succeeds ?? expected}, got ${result.description}`);
   };
 }
 
@@ -124,9 +137,8 @@ const stepKinds = {
 function requestStep(field: Field, step: Step, scope: ActionScope, isSuccess: Program<unknown>): Send {
   const { compiler, names, headers, followsRedirects } = scope;
   const build = compiler.request(field, { ...step, method: step.method ?? 'GET', path: step.path! }, names, headers);
-  return async ({ context, redact, globals }, variables) => {
-    const handles = async (redirect: HttpResponse) =>
-      !followsRedirects || hasRuleFor(redirect, [isSuccess], { ...globals });
+  return async ({ context, redact }, variables) => {
+    const handles = async (redirect: HttpResponse) => !followsRedirects || hasRuleFor(redirect, [isSuccess], variables);
     const redirects = new Redirects(context, handles);
     const response = await redirects.send(await build(variables));
     return { response, description: redirects.describe(describeResponse(response, redact)) };

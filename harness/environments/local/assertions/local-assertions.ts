@@ -21,7 +21,7 @@ const unrecognizedGo =
 
 type Plan = Pick<ClusterPlan, 'runDirectory'> & {
   readonly system: Pick<ClusterPlan['system'], 'redact' | 'topology'> & {
-    readonly processes?: { readonly folder?: string };
+    readonly processes?: { readonly folder?: string; readonly user?: string };
   };
 };
 

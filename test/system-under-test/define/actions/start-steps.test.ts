@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import type { HttpRequest } from '../../../../system-under-test/contract/http.ts';
 import type { NodeLaunch } from '../../../../system-under-test/contract/nodes.ts';
 import type { OperatorContext } from '../../../../system-under-test/contract/operator.ts';
+import { StepMistake } from '../../../../system-under-test/contract/start-steps.ts';
 import { bound } from '../../plug-in/bound.ts';
 
 const head = 'name: it\nsummary: a system\n';
@@ -14,7 +15,7 @@ headers: { token: '{{secrets.token}}', app: test }
 bootstrap:
   - { path: /init, secrets: { token: body.token } }
   - { for: others, on: first, path: '/add/{{node}}/{{peer}}' }
-  - { for: all, path: '/leader/{{nodes[0].peer}}' }`);
+  - { for: all, path: '/leader/{{nodes[0].peer}}', succeeds: '$count(nodes) = 3' }`);
   const sent: string[] = [];
   const on = (node: string) =>
     ({
@@ -36,6 +37,18 @@ bootstrap:
   ]);
   expect(system.savedSecrets!.saved).toEqual({ token: 'the-token' });
   expect(system.configured!({}).savedSecrets!.saved).toEqual({});
+});
+
+test('a missing program is not retried, and a failed handshake mentions TLS', async () => {
+  const context = {
+    node: 'n1',
+    http: () => Promise.reject(new Error('connect-timeout')),
+    operator: { addressOf: () => ({ tls: {} }), run: async () => ({ exitCode: 127, stdout: '', stderr: 'not found' }) },
+  } as unknown as OperatorContext;
+  const attempt = (step: string) =>
+    bound(`${head}${start}bootstrap: [${step}]`).bootstrap!(nodes, { on: () => context, completed: new Set() });
+  await expect(attempt('{ command: [missing] }')).rejects.toBeInstanceOf(StepMistake);
+  await expect(attempt('{ path: / }')).rejects.toThrow("connect-timeout, with HTTPS because of the field 'tls'");
 });
 
 const launch = {
@@ -62,9 +75,10 @@ test('a file with a missing value is an error', async () => {
 
 test.each([
   ["start: { command: [server], files: { '../a': '' } }", 'expected a relative path'],
-  ["start: { command: [server, '{{tls.ca}}'] }", "unknown name 'tls'"],
+  ["start: { command: [server, '{{tls.ca}}'] }", "need 'tls: { generate: true }'"],
   ["start: { command: ['{{secrets.a}}'] }\nbootstrap: [{ path: /, secrets: { a: body } }]", "unknown name 'secrets.a'"],
   [`${start}bootstrap: [{ path: '/{{secrets.a}}' }, { path: /, secrets: { a: body } }]`, "unknown name 'secrets.a'"],
+  [`${start}headers: { a: '{{secrets.b}}' }\nbootstrap: [{ path: / }]`, "field 'headers.a'"],
   [`${start}bootstrap: [{ method: PUT }]`, "expected either 'path' or 'command'"],
   [`${start}afterStart: [{ path: /, for: all }]`, 'unknown field'],
   [`${start}tls: { generate: true, ca: ca.pem }`, "cannot be combined with 'generate'"],
