@@ -6,7 +6,7 @@ import type { RunningCluster } from '../cluster/environment.ts';
 import { EnvironmentError } from '../support/errors.ts';
 import { sleep, type Time } from '../support/time.ts';
 
-/** Timeout for each request. */
+/** Timeout for each request. A system that declares a slower start may also be slower to set up. */
 const minTimeoutMs = 10_000;
 /** Timeout for the whole set-up, which may be user code that never returns. */
 const limitMs = 300_000;
@@ -28,7 +28,7 @@ export async function setUp(
     return failure === undefined ? send.apply(transport, request) : Promise.reject(new Error(failure));
   };
   const nodes = clientNodes(system.topology, running.cluster.nodes);
-  const timeoutMs = timeoutOfAtLeast(minTimeoutMs, system);
+  const timeoutMs = timeoutOfAtLeast(Math.max(minTimeoutMs, system.processes?.readyWithinMs ?? 0), system);
   const over = new AbortController();
   const giveUp = async (): Promise<never> => {
     await sleep(time, limitMs, AbortSignal.any(signal === undefined ? [over.signal] : [over.signal, signal]));

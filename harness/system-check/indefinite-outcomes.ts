@@ -3,7 +3,7 @@ import type { System } from '../../system-under-test/contract/system.ts';
 import { noConnection } from '../../system-under-test/define/client-slot.ts';
 import { describeResponse } from '../../system-under-test/define/excerpt.ts';
 import type { Outcome } from '../client/performer.ts';
-import type { RunningCluster } from '../cluster/environment.ts';
+import { defaultReadyTimeoutMs, type RunningCluster } from '../cluster/environment.ts';
 import { untilReady } from '../run/readiness.ts';
 import type { Time } from '../support/time.ts';
 import { changesOf, stepOf } from './sample-operations.ts';
@@ -81,7 +81,8 @@ export async function deadAndPausedNodes(
   const dead = await trial.performOn(node, ['write', key, 1]).finally(() => start(node));
   // Wait for the restart: a node that is not listening yet refuses connections, paused or not.
   const { signal } = new AbortController();
-  await untilReady({ running, health: system.health, nodes, time, limitMs: 10_000, signal });
+  const limitMs = system.processes?.readyWithinMs ?? defaultReadyTimeoutMs;
+  await untilReady({ running, health: system.health, nodes, time, limitMs, signal });
   if (dead.outcome.kind === 'ok' && !(await wasServedElsewhere(trial, dead, key)))
     throw new SystemFileError(dead.origin.path, 'a write to a dead node must fail, but its outcome is ok');
   const untried = await pausedNode(trial, running, node);

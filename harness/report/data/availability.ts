@@ -35,7 +35,7 @@ export function availabilityTable(runs: readonly Availability[]): AvailabilityTa
       ...(hasRecovery ? [longest(rows.flatMap(({ recovery }) => recovery ?? []))] : []),
       ...(hasLeader ? [String(rows.reduce((sum, { leaderChanges = 0 }) => sum + leaderChanges, 0))] : []),
     ]),
-    remarks: [...(runs.length === 1 ? remarksOn(runs[0]!) : []), ...(all.some(isCutShort) ? [cutShort()] : [])],
+    remarks: [...(runs.length === 1 ? remarksOn(runs[0]!) : []), ...(all.some(isCutShort) ? [cutShort(runs)] : [])],
   };
 }
 
@@ -54,7 +54,7 @@ function longest(times: readonly { readonly ms: number; readonly isOpen?: true |
 const isCutShort = ({ fault, outages }: FaultAvailability): boolean =>
   fault !== 'none' && Object.values(outages).some(({ isOpen }) => isOpen);
 
-const cutShort = (): string => `">": the fault ended first. ${failoverAdvice()}`;
+const cutShort = (runs: readonly Availability[]): string => `">": the fault ended first. ${failoverAdvice(runs)}`;
 
 function remarksOn({ recoveryMs, withinMs, faults }: Availability): string[] {
   const unserved = faults.filter(({ fault, healthyMs }) => fault !== 'none' && healthyMs === 0).length;

@@ -1,4 +1,5 @@
 import { fieldsOf } from '../../diagnosis/failures/fields.ts';
+import type { Availability } from '../../store/availability.ts';
 import type { CrashRecord } from '../../store/crash-record.ts';
 import type { CoverageCheck, Finding } from '../../store/run-record.ts';
 import { setting } from '../../support/settings.ts';
@@ -17,10 +18,14 @@ export function undecidedReasonsOf({ verdict }: Pick<Report, 'verdict'>, crash?:
   const undecided = (verdict?.findings ?? []).filter((finding) => finding.verdict === 'undecided');
   // A run stops when it misses its crash point, and the miss has its own remedy.
   const withoutRemedy = unmet.filter(({ cause }) => cause !== 'missed' && !crash?.isMissed);
-  const advice = new Set([...withoutRemedy.map(adviceFor), ...undecided.flatMap(adviceForChecker)]);
+  const availability = verdict?.availability;
+  const advice = new Set([
+    ...withoutRemedy.map((check) => adviceFor(check, availability)),
+    ...undecided.flatMap(adviceForChecker),
+  ]);
   // More load helps neither a run that did not get that far, nor operations that keep failing.
   if (unmet.some(({ name, cause }) => cause === 'errors' || blocking.includes(name))) advice.delete(longer());
-  if (unmet.some(({ cause }) => cause === 'busy')) advice.delete(outageAdvice());
+  if (unmet.some(({ cause }) => cause === 'busy')) advice.delete(outageAdvice(availability));
   return {
     missing: [...unmet.map(({ what }) => what), ...undecided.map(({ checker, why }) => `${checker}: ${why}`)],
     advice: [...advice],
@@ -32,14 +37,23 @@ const blocking = ['completed', 'ready', 'understood'];
 const longer = (): string =>
   `Run longer, or with more load: ${setting('time-limit')}, ${setting('rate')}, ${setting('concurrency')}.`;
 
-export const failoverAdvice = (): string =>
-  `To see whether the system fails over at all, hold the fault longer, as in ${setting('nemesis', 'kill:leader=30s')} ${setting('time-limit', '35s')}.`;
+const minHoldSeconds = 30;
 
-const outageAdvice = (): string =>
-  `${failoverAdvice()} With a bound such as ${setting('progress-within', '10s')}, a longer outage is a violation.`;
+/** The suggested fault lasts at least twice as long as any outage that its end cut short. */
+export function failoverAdvice(runs: readonly Availability[]): string {
+  const faults = runs.flatMap((run) => run.faults);
+  const open = faults.flatMap(({ outages }) => Object.values(outages)).filter(({ isOpen }) => isOpen);
+  const longestSeconds = open.reduce((longest, { fromNs, toNs }) => Math.max(longest, (toNs - fromNs) / 1e9), 0);
+  const seconds = Math.max(minHoldSeconds, 10 * Math.ceil(longestSeconds / 5));
+  const target = faults.some(({ leaderChanges }) => leaderChanges !== undefined) ? 'leader' : 'one';
+  return `To see whether the system fails over at all, hold the fault longer, as in ${setting('nemesis', `kill:${target}=${seconds}s`)} ${setting('time-limit', `${seconds + 5}s`)}.`;
+}
 
-function adviceFor({ name, cause, what }: CoverageCheck): string {
-  if (cause === 'outage') return outageAdvice();
+const outageAdvice = (availability: Availability | undefined): string =>
+  `${failoverAdvice(availability ? [availability] : [])} With a bound such as ${setting('progress-within', '10s')}, a longer outage is a violation.`;
+
+function adviceFor({ name, cause, what }: CoverageCheck, availability: Availability | undefined): string {
+  if (cause === 'outage') return outageAdvice(availability);
   if (cause === 'busy') return 'Repeat the run on an idle machine.';
   if (name === 'completed' && what.includes('never connected to')) return "Correct the role's environment.";
   if (name === 'completed' && what.includes('the request never succeeded'))

@@ -198,7 +198,8 @@ function healthOf({ binding, compiled }: BoundFile, globals: Context): Health {
   const declared = (['applied', 'digest'] as const).filter((name) => binding.status?.[name] !== undefined);
   return {
     async status(context) {
-      const built = await request(globals).catch((error: unknown) => {
+      const variables = { node: context.node, ...globals };
+      const built = await request(variables).catch((error: unknown) => {
         if (!(error instanceof MissingValueError)) throw error;
         // A header may need a secret that no step has saved yet.
         throw new NoResponse(error.message, { notSent: true, didNotHappen: true, detail: error.message });
@@ -206,7 +207,7 @@ function healthOf({ binding, compiled }: BoundFile, globals: Context): Health {
       const response = await context.http(built);
       const { ready, leads, term, ...replica } = (await read({
         ...responseVariables(response),
-        ...globals,
+        ...variables,
       })) as Context;
       if (ready !== true) return undefined;
       return {

@@ -77,7 +77,7 @@ export function compileBinding(yaml: LocatedYaml, binding: Binding, compiler: Co
   const { 'feed-watch': watch, ...operations } = binding.operations;
   const { request = { method: 'GET' as const, path: '/' }, ready = true, leads, term, applied, digest } = status ?? {};
   const statusSources = Object.entries({ ready, leads, term, applied, digest }).flatMap(([name, given]) =>
-    given === undefined ? [] : `"${name}": ${compiler.source(['status', name], given, responseNames)}`,
+    given === undefined ? [] : `"${name}": ${compiler.source(['status', name], given, [...responseNames, 'node'])}`,
   );
   return {
     hooks: Object.fromEntries(
@@ -91,7 +91,10 @@ export function compileBinding(yaml: LocatedYaml, binding: Binding, compiler: Co
     ),
     clients: binding.clients && compiler.template(['clients', 'command'], binding.clients.command, []),
     headers: compiler.template(['headers'], binding.headers, []) as Program<unknown> as CompiledBinding['headers'],
-    status: { request: requestAt(['status', 'request'], request, []), read: program(`{${statusSources.join(', ')}}`) },
+    status: {
+      request: requestAt(['status', 'request'], request, ['node']),
+      read: program(`{${statusSources.join(', ')}}`),
+    },
     clock: clock && {
       request: requestAt(['clock', 'request'], clock.request, []),
       milliseconds: compiler.onResponse(['clock', 'milliseconds'], clock.milliseconds),

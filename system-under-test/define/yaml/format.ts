@@ -190,7 +190,7 @@ export const bindingSchema = fields({
   status: fields({
     request: request.describe('the status request, sent to each node'),
     ready: expression.default('status = 200').describe('whether the node serves clients'),
-    leads: expression.optional().describe('whether the node considers itself the leader'),
+    leads: expression.optional().describe('whether the node considers itself the leader; its name is node'),
     onlyLeaderServes: z
       .boolean()
       .default(false)

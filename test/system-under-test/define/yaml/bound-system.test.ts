@@ -433,3 +433,15 @@ ${head}
     expect(await outcomeOf(system, { f, key: 'k', value: 5 }, response)).toMatchObject({ kind: 'ok', ...seen });
   });
 });
+
+test('a status can compare the leader with the name of the node', async () => {
+  const { health } = bound(
+    "name: it\nsummary: s\nstatus: { request: { path: '/{{node}}' }, leads: body.leader = node }",
+  );
+  const http = async ({ path }: { path: string }) => ({
+    status: path.startsWith('/n') ? 200 : 404,
+    body: { leader: 'n2' },
+  });
+  const statuses = await Promise.all(['n1', 'n2'].map((node) => health.status({ node, http } as never)));
+  expect(statuses.map((status) => status?.role)).toEqual(['follower', 'leader']);
+});
