@@ -49,7 +49,7 @@ test.each([
 test.each<[object, string, object?]>([
   [{ system: 'store.yaml' }, 'system'],
   [{ system: './store' }, 'system'],
-  [{ system: 'maelstrom:node' }, 'use --shard'],
+  [{ system: 'maelstrom:node' }, 'use faultline campaign --shard'],
   [{ system: 'constructor' }, 'unknown system'],
   [{ workload: 'mine.ts' }, "add it to 'workloads'"],
   [{ environment: 'ssh' }, 'without --queue'],
