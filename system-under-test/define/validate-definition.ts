@@ -3,7 +3,7 @@ import type { Topology } from '../contract/topology.ts';
 import { actionFieldsWithFunctions, type ValidActions } from './actions/fields.ts';
 import { startStepFieldsWithFunctions, type ValidStartSteps } from './actions/step-fields.ts';
 import { applicationFieldsWithFunctions, type ValidApplication } from './application/fields.ts';
-import { commonFields, roleFields } from './common-fields.ts';
+import { commonFields, roleFields, user } from './common-fields.ts';
 import type { ClientField, ExternalNodes, RoleDefinition, SystemDefinition } from './definition.ts';
 import { operationForms } from './operation-forms.ts';
 import { parseEndpoint, RoleError, topologyOf } from './roles.ts';
@@ -34,6 +34,7 @@ const definitionSchema = z.object({
   start: z.union([startSchema, code<'start'>()]).optional(),
   ports: z.union([portNames, z.number()]).optional(),
   direct: z.boolean().optional(),
+  user,
   tls: tlsSchema,
   roles: z.record(z.string(), role).optional(),
 });
@@ -145,7 +146,26 @@ export function validDefinition<Client>(definition: SystemDefinition<Client>, so
       warnOnce(`${system}: '${name}' is in both 'operations' and 'ownOperations'; remove one of the two`);
   }
   const { summary = 'defined in TypeScript' } = definition;
-  return { ...definition, summary, ...parse(source, definitionSchema, definition) } as Definition;
+  const usable = withoutUnusable(given, source) as typeof definition;
+  return { ...usable, summary, ...parse(source, definitionSchema, usable) } as Definition;
+}
+
+/** Release 0.1.0 ignored these fields as unknown, with a warning, so a definition that misuses one must still load. */
+const formerlyUnknown = ['afterStart', 'direct', 'tls', 'user'] as const;
+
+function withoutUnusable(given: Readonly<Record<string, unknown>>, source: Source): object {
+  const usable = { ...given };
+  for (const field of formerlyUnknown.filter((name) => given[name] !== undefined)) {
+    try {
+      if (given.roles !== undefined && notWithRoles.includes(field))
+        throw source.error([field], "this field cannot be combined with 'roles'");
+      parse(source, z.object({ [field]: definitionSchema.shape[field] }), given);
+    } catch (error) {
+      warnOnce(`${(error as Error).message}; '${field}' is ignored`);
+      delete usable[field];
+    }
+  }
+  return usable;
 }
 
 const notWithRoles = [

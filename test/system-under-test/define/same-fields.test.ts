@@ -1,4 +1,4 @@
-import { expect, expectTypeOf, test } from 'vitest';
+import { expect, expectTypeOf, test, vi } from 'vitest';
 import type { z } from 'zod';
 import type { System } from '../../../system-under-test/contract/system.ts';
 import type { StartStep } from '../../../system-under-test/define/actions/definition.ts';
@@ -83,4 +83,21 @@ test('the same fields give the same system', () => {
 test('a start function can have direct and named ports', () => {
   const { processes } = inTypeScript({ start: () => ['server'], direct: true, ports: ['raft'] });
   expect(processes).toMatchObject({ direct: true, fixedPorts: 'two', furtherPorts: ['raft'] });
+});
+
+const start = () => ['server'];
+const withRoles = { roles: { app: { start } }, clientsUse: 'app' };
+
+test.each([
+  ['tls', { start, tls: { rejectUnauthorized: false } }],
+  ['user', { start, user: { name: 'admin' } }],
+  ['direct', { ...withRoles, direct: true }],
+  ['afterStart', { ...withRoles, afterStart: () => true }],
+])('a TypeScript definition with an unusable %s still loads, with a warning', (field, fields) => {
+  const warn = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+  const { tls, afterStart, processes } = inTypeScript(fields);
+  const warnings = warn.mock.calls.join();
+  warn.mockRestore();
+  expect([tls, afterStart, processes!.direct, processes!.user]).toEqual(Array(4).fill(undefined));
+  expect(warnings).toContain(`'${field}' is ignored`);
 });
