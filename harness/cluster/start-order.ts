@@ -20,7 +20,7 @@ const minServiceTimeoutMs = 90_000;
 
 export interface StepRunner {
   /** Makes one attempt, with its own connections. */
-  attempt(steps: (context: StepContext) => Promise<void>, completed: Set<string>): Promise<void>;
+  bootstrap(steps: (context: StepContext) => Promise<void>, completed: Set<string>): Promise<void>;
   /** The `afterStart` of these nodes waits until they are released. */
   hold(nodes: readonly NodeName[]): void;
   release(nodes: readonly StartedNode[]): void;
@@ -82,7 +82,7 @@ async function runSteps(options: StartOrderOptions, { nodes, bootstrap, afterSta
   const completed = new Set<string>();
   if (bootstrap !== undefined)
     await retry(options, nodes, `the bootstrap of ${nodes.join(', ')} failed`, () =>
-      steps.attempt((context) => bootstrap(nodes.map(describe), context), completed),
+      steps.bootstrap((context) => bootstrap(nodes.map(describe), context), completed),
     );
   if (afterStart === undefined) return;
   steps.release(nodes.map(describe));

@@ -28,12 +28,18 @@ export class StartStepRunner implements StepRunner {
   readonly #held = new Set<NodeName>();
   readonly #groups = new Map<NodeName, readonly StartedNode[]>();
   readonly #pending = new Map<NodeName, Pending>();
+  #hasRunBootstrap = false;
 
   constructor(context: StepRunnerContext) {
     this.#context = context;
   }
 
-  attempt(steps: (context: StepContext) => Promise<void>, completed: Set<string>): Promise<void> {
+  bootstrap(steps: (context: StepContext) => Promise<void>, completed: Set<string>): Promise<void> {
+    this.#hasRunBootstrap = true;
+    return this.#attempt(steps, completed);
+  }
+
+  #attempt(steps: (context: StepContext) => Promise<void>, completed: Set<string>): Promise<void> {
     const timeoutMs = this.#context.system.processes?.readyWithinMs ?? defaultReadyTimeoutMs;
     return withConnections(this.#context, (on) => steps({ on, completed }), timeoutMs);
   }
@@ -65,11 +71,15 @@ export class StartStepRunner implements StepRunner {
     return pending && (pending.failure ?? new Error('it did not return'));
   }
 
-  /** Otherwise a wrong step would look like a node that does not recover. */
+  /** Otherwise a wrong or skipped step would look like a node that does not recover. */
   get notes(): string[] {
-    return [...this.#pending].flatMap(([node, { failure }]) =>
-      failure === undefined ? [] : `afterStart never succeeded after the last start of ${node}: ${failure.message}`,
+    const { system } = this.#context;
+    const hasBootstrap = [system, ...(system.topology?.roles ?? [])].some(({ bootstrap }) => bootstrap !== undefined);
+    const unfinished = [...this.#pending.keys()].map(
+      (node) => `afterStart never succeeded after the last start of ${node}: ${this.failureOf(node)!.message}`,
     );
+    if (!hasBootstrap || this.#hasRunBootstrap) return unfinished;
+    return ['bootstrap was not run, so the cluster was tested as it was found', ...unfinished];
   }
 
   async #repeat(node: NodeName, afterStart: NonNullable<StartSteps['afterStart']>, pending: Pending): Promise<void> {
@@ -79,7 +89,7 @@ export class StartStepRunner implements StepRunner {
     while (isCurrent()) {
       try {
         if (state(node) !== 'gone')
-          await this.attempt((context) => afterStart(node, this.#groups.get(node) ?? [], context), completed);
+          await this.#attempt((context) => afterStart(node, this.#groups.get(node) ?? [], context), completed);
         if (isCurrent()) this.#pending.delete(node);
       } catch (error) {
         if (isCurrent()) pending.failure = error as Error;
