@@ -88,7 +88,7 @@ export interface Origin {
   readonly path: string;
   readonly body: string;
   readonly rule: string;
-  /** The rule itself states that the outcome is unknown. */
+  /** A rule with a condition states that the outcome is unknown. */
   readonly isExpected?: true;
 }
 

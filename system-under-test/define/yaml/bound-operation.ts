@@ -86,7 +86,8 @@ export class BoundOperation {
         case 'unknown': {
           const text = exchange.unfollowed?.message ?? `HTTP ${response.status}: ${excerpt(reading.value)}`;
           const didNotHappen = reading.outcome === 'failed' && hadNoEffect;
-          const stated = reading.outcome === 'unknown' ? ({ ...origin, isExpected: true } as const) : origin;
+          const stated =
+            reading.outcome === 'unknown' && reading.hasCondition ? ({ ...origin, isExpected: true } as const) : origin;
           throw new OperationError(redirects.describe(text), { didNotHappen, origin: stated });
         }
         case 'next':

@@ -42,6 +42,7 @@ export type Reading =
       readonly place: string;
       /** True if the result reads fields of the body, which a non-JSON body does not have. */
       readonly needsFields: boolean;
+      readonly hasCondition?: boolean;
       /**
        * True if this or an earlier condition, or a value passed to the next request, reads fields of the body. The
        * interpretation may then be wrong if the body is missing.
@@ -188,7 +189,7 @@ export function compileBinding(yaml: LocatedYaml, binding: Binding, compiler: Co
         : compiler.source(at, given as string, known);
     const needsFields = outcome === 'ok' && readsFieldsOf(given as Expression, 'body');
     const place = JSON.stringify(yaml.placeOf(at));
-    const reading = `{"outcome": "${outcome}", "value": ${value}, "place": ${place}, "needsFields": ${needsFields}, "hangsOnBody": ${hangsOnBody}}`;
+    const reading = `{"outcome": "${outcome}", "value": ${value}, "place": ${place}, "needsFields": ${needsFields}, "hasCondition": ${when !== true}, "hangsOnBody": ${hangsOnBody}}`;
     return `${compiler.source([...field, 'when'], when, known)} ? ${reading} :`;
   }
 }

@@ -166,8 +166,9 @@ describe('retries, all under one identity', () => {
 
 test.each([
   ['no rule', '{ when: body = "done", ok: true }', ['write']],
+  ['a rule without a condition', '{ unknown: body }', ['write']],
   ['an unknown rule', '{ when: body = "locked", unknown: body }', []],
-])('a response with status 200 is misread only if it matches no rule: %s', async (_, rule, expected) => {
+])('a response with status 200 is misread unless an unknown rule names it: %s', async (_, rule, expected) => {
   const misread: string[] = [];
   const file = bound(`${head}  write: { request: { method: PUT, path: / }, answers: [${rule}] }`);
   const transport: Transport = {
