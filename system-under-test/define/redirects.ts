@@ -47,7 +47,7 @@ type RedirectContext = Pick<NodeContext, 'node' | 'http' | 'locate'>;
 export class Redirects {
   readonly #context: RedirectContext;
   readonly #handles: Handles | undefined;
-  /** True once a node has redirected the request in a way that does not rule out that it executed it. */
+  /** True if the last response cannot rule out an effect: it is a redirect, or one may have pointed to the result. */
   mayHaveHappened = false;
   #hops = 0;
 
@@ -56,6 +56,10 @@ export class Redirects {
     this.#handles = handles;
   }
 
+  /**
+   * If true, a failure to connect proves nothing: a node may forward a request, lose the response, and redirect it too.
+   * Vault's standbys do.
+   */
   get wasFollowed(): boolean {
     return this.#hops > 0;
   }
@@ -69,7 +73,10 @@ export class Redirects {
     let response = await send(request, at.node);
     while (redirectStatuses.includes(response.status) && !(await this.#handles?.(response))) {
       const next = this.#next(request.method, at, response);
-      if ('message' in next) return { response, unfollowed: next };
+      if ('message' in next) {
+        this.mayHaveHappened = true;
+        return { response, unfollowed: next };
+      }
       at = next;
       this.#hops++;
       response = await send({ ...request, path: at.path, isRedirected: true }, at.node);

@@ -126,7 +126,7 @@ export class BoundOperation {
       return await redirects.follow(request, (hop, node) => context.http(hop, node));
     } catch (error) {
       const { notSent, message } = error as NoResponse;
-      const didNotHappen = hadNoEffect && (step.harmless || (notSent && !redirects.mayHaveHappened));
+      const didNotHappen = hadNoEffect && (step.harmless || (notSent && !redirects.wasFollowed));
       throw new OperationError(redirects.describe(message), { didNotHappen, cause: error });
     }
   }

@@ -179,8 +179,7 @@ function operationsOf({ binding, compiled }: BoundFile, { scope }: Setting, glob
       const seen = await performOverApi(scoped(operation, scope), { ...context, http }, headers).catch(
         (error: OperationError) => {
           if (!redirects.wasFollowed) throw error;
-          const isDefinite = error instanceof NoResponse ? error.notSent : error.didNotHappen;
-          const didNotHappen = isDefinite && !redirects.mayHaveHappened;
+          const didNotHappen = error.didNotHappen && !(error instanceof NoResponse || redirects.mayHaveHappened);
           throw new OperationError(redirects.describe(error.message), { ...error, didNotHappen, cause: error });
         },
       );

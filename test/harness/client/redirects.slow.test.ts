@@ -64,11 +64,11 @@ test.each([
 
     const elsewhere = `127.0.0.1:${(stranger.address() as AddressInfo).port}`;
     const error = expect.stringContaining(`redirects to ${elsewhere}, which is not the address of a node`);
-    expect(await read(elsewhere)).toMatchObject({ kind: 'fail', error });
+    expect(await read(elsewhere)).toMatchObject({ kind: 'info', error });
     expect(strayConnections).toBe(0);
 
     await processes!.kill('n2');
-    expect(await read('peer')).toMatchObject({ kind: 'fail', error: 'no-address, after a redirect from n1' });
+    expect(await read('peer')).toMatchObject({ kind: 'info', error: 'no-address, after a redirect from n1' });
   } finally {
     await client.close();
     await running.stop();

@@ -62,9 +62,10 @@ describe('an operation', () => {
   });
 
   test.each([
-    [307, 'fail', refused],
+    [307, 'info', refused],
     [308, 'fail', response(503)],
-    [301, 'fail', refused],
+    [301, 'info', refused],
+    [301, 'fail', response(503)],
     [302, 'info', refused],
     [302, 'info', response(503)],
     [307, 'info', failedReply('timeout', '')],
@@ -96,13 +97,10 @@ describe('an operation', () => {
     expect(await read(response(503))).toMatchObject({ type: 'info' });
   });
 
-  test.each([
-    [307, 'fail'],
-    [302, 'info'],
-  ])('that circles with %i ends as a %s', async (status, type) => {
+  test.each([307, 302])('that circles with %i is unknown', async (status) => {
     const circle = Array.from({ length: 20 }, (_, hop) => redirect(status, `http://${nodes[(hop + 1) % 2]}/kv/x`));
     const error = expect.stringContaining('8 redirects preceded it');
-    expect(await perform(store(), 'write', ...circle)).toMatchObject({ type, error, sent: { length: 9 } });
+    expect(await perform(store(), 'write', ...circle)).toMatchObject({ type: 'info', error, sent: { length: 9 } });
   });
 
   test.each([
@@ -110,7 +108,7 @@ describe('an operation', () => {
     [undefined, /^HTTP 307 has no single Location header/],
   ])('is not sent to %s, and no catch-all makes it a success', async (location, error) => {
     const result = await perform(store('{ ok: true }'), 'write', redirect(307, location));
-    expect(result).toMatchObject({ type: 'fail', error: expect.stringMatching(error), sent: { length: 1 } });
+    expect(result).toMatchObject({ type: 'info', error: expect.stringMatching(error), sent: { length: 1 } });
   });
 
   test('stays unknown if an earlier request had an effect', async () => {
@@ -124,7 +122,8 @@ describe('an operation', () => {
 
   test.each([
     [307, response(200, { ok: true, value: null }), 'ok'],
-    [307, refused, 'fail'],
+    [307, refused, 'info'],
+    [307, response(503, { ok: false, error: { definite: true } }), 'fail'],
     [302, response(503, { ok: false, error: { definite: true } }), 'info'],
   ])("of faultline's own contract follows a %i (%#)", async (status, last, type) => {
     const file = `serves: [write]\n${head}  read: { request: { path: / } }\n`;
