@@ -15,6 +15,8 @@ export const files = {
   verdict: 'verdict.json',
   schedule: 'schedule.json',
   report: 'report.html',
+  /** Only after replays have measured how often the run fails. */
+  reproduction: 'reproduction.json',
   /** In place of the first four, for `faultline race`. */
   races: 'races.json',
   /** The findings of a recording, as entries for the system's file. */
