@@ -15,11 +15,14 @@ export interface Loss {
  * Whether some node can still exchange messages with a majority, including itself. If none can, a correct system must
  * refuse requests.
  */
-export function hasQuorum(nodes: readonly NodeName[], { gone, cut }: Loss): boolean {
-  const alive = nodes.filter((node) => !gone.includes(node));
-  const apart = new Set(cut.flatMap(([from, to]) => [`${from} ${to}`, `${to} ${from}`]));
-  const followers = (node: NodeName): number => alive.filter((other) => !apart.has(`${node} ${other}`)).length;
-  return alive.some((node) => followers(node) >= smallestMajority(nodes.length));
+export const hasQuorum = (nodes: readonly NodeName[], loss: Loss): boolean =>
+  nodes.some((node) => reachesMajority(node, nodes, loss));
+
+/** Whether this node can still exchange messages with a majority, including itself. */
+export function reachesMajority(node: NodeName, nodes: readonly NodeName[], { gone, cut }: Loss): boolean {
+  const apart = cut.flatMap(([from, to]) => (from === node ? [to] : to === node ? [from] : []));
+  const reached = nodes.filter((other) => !gone.includes(other) && !apart.includes(other));
+  return !gone.includes(node) && reached.length >= smallestMajority(nodes.length);
 }
 
 /** Derives the nodes and links that a fault makes unavailable from the target recorded in the history. */

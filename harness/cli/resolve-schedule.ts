@@ -1,9 +1,12 @@
 import { existsSync, statSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import { operationName } from '../../system-under-test/contract/operation.ts';
 import { simulatedRun } from '../campaign/simulate/one-run.ts';
+import { isSimulated } from '../environments/simulated/is-simulated.ts';
 import { plan } from '../run/plan.ts';
+import { endingWithRun } from '../schedule/early-stop.ts';
 import { parseSchedule, type Schedule } from '../schedule/schedule.ts';
+import { readRunRecord } from '../store/layout.ts';
 import { files } from '../store/names.ts';
 import { EnvironmentError, UsageError, unknownName } from '../support/errors.ts';
 import { oneLine } from '../support/terminal.ts';
@@ -30,7 +33,10 @@ export async function resolveSchedule(given: string, args: Args): Promise<Schedu
   if ('problem' in read) throw new UsageError(`${file} is not a schedule: ${oneLine(read.problem)}`);
   const schedule = { ...read.schedule, request: replayRequest(read.schedule.request, given, args) };
   requireKnownOperations(schedule, file);
-  return schedule;
+  // A simulated replay must keep its history.
+  if (isSimulated(schedule.request.environment) || basename(file) !== files.schedule) return schedule;
+  const run = await readRunRecord(dirname(file));
+  return run.ok ? endingWithRun(schedule, run.record) : schedule;
 }
 
 /** An unknown operation would merely fail, so the replay could pass without executing the schedule. */

@@ -27,7 +27,7 @@ export function injectFaults(
   faults: readonly Fault[],
   { stop, overtime }: { readonly stop: AbortSignal; readonly overtime: Overtime | undefined },
 ): Promise<NemesisReport> {
-  const { options, recorder, clients, recording } = state;
+  const { options, recorder, clients, recording, roles } = state;
   const { plan, environment, schedule } = options;
   const { time } = environment;
   const stage = {
@@ -36,7 +36,8 @@ export function injectFaults(
     note: (f: string, value: Json) => recorder.note(f, value as Value),
     signal: stop,
   };
-  if (schedule !== undefined) return playActions(withLeader(schedule, recording!.leader), stage);
+  if (schedule !== undefined)
+    return playActions(roles === undefined ? withLeader(schedule, recording!.leader) : schedule, stage, roles);
   const turns = scheduleOf(faults, plan.timeLimitMs, plan.seed);
   state.plannedFaults = plannedFrom(state.nowNs, faults, turns);
   return runFaults({

@@ -1,8 +1,9 @@
 import type { Fault } from '../../nemesis/fault.ts';
 import { preparationMs } from '../../nemesis/minority.ts';
-import { clientNodes, serviceRoles } from '../../system-under-test/contract/topology.ts';
+import { clientNodes, roleOf, serviceRoles } from '../../system-under-test/contract/topology.ts';
 import type { RunningCluster } from '../cluster/environment.ts';
 import { asRecorded, playbackGenerator } from '../schedule/playback.ts';
+import { RoleTracker } from '../schedule/role-tracker.ts';
 import { withLeader } from '../schedule/swap-leader.ts';
 import { randomFrom } from '../support/random.ts';
 import { nsPerMs, sleep, type Time } from '../support/time.ts';
@@ -13,7 +14,7 @@ import type { Workload } from '../workloads/workload.ts';
 import { toleratesAnyMinority } from './availability/needs.ts';
 import type { CrashScript } from './crash/crash-stage.ts';
 import { HostLoadMonitor } from './host-load.ts';
-import { injectFaults, type Overtime } from './inject-faults.ts';
+import { faultTime, injectFaults, type Overtime } from './inject-faults.ts';
 import { testLiveness } from './liveness.ts';
 import { queryStatuses, untilReady } from './readiness.ts';
 import type { RunState } from './run-state.ts';
@@ -62,7 +63,7 @@ export async function loadWithFaults(
     onSoloPhaseEnd(lateMs) {
       const leftMs = lateMs + (endNs - time.nowNs()) / nsPerMs;
       void sleep(time, Math.max(0, leftMs), stopLoad).then(() => {
-        if (lateMs > 0 && !stopLoad.aborted) recording.loadEndedLate();
+        if (lateMs > 0 && !stopLoad.aborted) recording.loadEnded();
         loadOver.abort();
       });
     },
@@ -71,7 +72,17 @@ export async function loadWithFaults(
   const longestNs = allowsOvertime ? endNs + overtime.maxExtensionMs * nsPerMs : endNs;
   const checkMs = limits === undefined ? 0 : limits.healthyMs + preparationMs + limits.servedMs;
 
+  const recordStop = (): void => {
+    // A simulated replay stops at the same crash or invariant by itself, and its liveness test follows the time limit.
+    const keepsLimit = environment.drive !== undefined && (found.signal.aborted || time.nowNs() >= endNs);
+    // The time limit of a script is only how long it waits.
+    if (script === undefined && !keepsLimit) recording.loadStopped();
+  };
+  const over = new AbortController();
+  early.addEventListener('abort', recordStop, { signal: over.signal });
+
   state.phase('load');
+  state.roles = roleTrackerOf(state);
   const monitor = hostUsage && new HostLoadMonitor(time, hostUsage);
   const generator = generatorOf(state, longestNs, longestNs + checkMs * nsPerMs, monitor);
   const stopMeasuring = monitor?.start();
@@ -96,7 +107,6 @@ export async function loadWithFaults(
   const sampling = sampleClocks(running.cluster, time, state.clocks, Promise.allSettled([load, faultsAndProgress]));
 
   const all = [load, faultsAndProgress, sampling];
-  const over = new AbortController();
   if (script === undefined) sampleStatuses(state, running, over.signal);
   if (stopEarly !== undefined) void abortAtCrash(running, time, found, over.signal);
   if (environment.drive === undefined && serviceRoles(plan.system.topology).length > 0)
@@ -105,12 +115,25 @@ export async function loadWithFaults(
   void checking?.then((reason) => reason && found.abort(reason));
   await Promise.allSettled(all);
   over.abort();
+  const delayMs = state.roles?.clock.delayMs ?? 0;
+  if (delayMs > 0 && !early.aborted) recording.loadEnded(plan.timeLimitMs + delayMs);
   if (checking !== undefined) await checking;
   state.hostLoad = stopMeasuring?.();
   recording.end();
   await Promise.all(all);
   if (broken.signal.aborted) state.stopEarly(String(broken.signal.reason));
   if (stopEarly?.aborted) state.stopEarly(String(stopEarly.reason));
+}
+
+/** A simulated replay repeats the recorded elections, so it swaps only the first leader. */
+function roleTrackerOf({ options, recording }: RunState): RoleTracker | undefined {
+  const { plan, schedule, environment } = options;
+  if (schedule === undefined || environment.drive !== undefined) return undefined;
+  const { cluster, leader } = recording!;
+  const { topology } = plan.system;
+  const peersOf = (node: string): readonly string[] =>
+    topology === undefined && plan.nodes.includes(node) ? plan.nodes : (roleOf(topology, node)?.nodes ?? [node]);
+  return new RoleTracker({ schedule, cluster, leader, peersOf, time: faultTime(environment.time) });
 }
 
 /** Simulations are sampled only for the index of a user's system, because the requests change what a seed does. */
@@ -168,7 +191,7 @@ const idle: Generator = { next: () => ({ kind: 'wait', rest: idle }), update: ()
 
 /** Generates the load until `endNs`, and continues until `lastNs` if progress is checked under load. */
 function generatorOf(
-  { options, recording }: RunState,
+  { options, recording, roles }: RunState,
   endNs: number,
   lastNs: number,
   monitor: HostLoadMonitor | undefined,
@@ -181,10 +204,11 @@ function generatorOf(
     schedule === undefined
       ? until(endNs, rate === 0 ? idle : stagger(rate, observed(workload.load(undefined, nodes))))
       : playbackGenerator({
-          operations: withLeader(schedule, recording!.leader).operations,
+          operations: (roles === undefined ? withLeader(schedule, recording!.leader) : schedule).operations,
           adapt: workload.adapt ?? asRecorded,
           beganNs: environment.time.nowNs(),
           endNs,
+          roles,
         });
   if (lastNs === endNs) return load;
   const more = forLaterPhase(workload, workload.load('m', nodes));

@@ -7,6 +7,7 @@ import type { Crash, Environment } from '../cluster/environment.ts';
 import type { LogSearch } from '../cluster/log-errors.ts';
 import type { RecordedStatement } from '../diagnosis/statements.ts';
 import type { ScheduleRecording } from '../schedule/recording.ts';
+import type { RoleTracker } from '../schedule/role-tracker.ts';
 import type { Schedule } from '../schedule/schedule.ts';
 import type { CrashRecord } from '../store/crash-record.ts';
 import type { ClockSample, MessageCounts, RunRecord, ScheduleStep, SkippedFault, Tested } from '../store/run-record.ts';
@@ -93,6 +94,8 @@ export class RunState {
   invariants: InvariantChecks | undefined;
   /** Set when the load starts. */
   recording: ScheduleRecording | undefined;
+  /** Only for a replay on real processes. */
+  roles: RoleTracker | undefined;
   plannedFaults: PlannedFaults = { names: [], steps: [] };
   nemesis: NemesisReport | undefined;
   /** Only for a run with `--at`. */

@@ -183,6 +183,7 @@ async function runPhases(options: RunOptions): Promise<RunState> {
       ...tracingNotes(state, running),
       ...state.securityNotes,
       ...changedServers(state),
+      ...(state.roles?.notes ?? []),
       ...state.crashNotes,
       ...state.finalNotes,
     ];
@@ -318,7 +319,9 @@ async function checkInvariantsAfterLoad(state: RunState): Promise<void> {
 function startClients(state: RunState, running: RunningCluster, leader: string | undefined): Clients {
   const { plan, schedule, environment, signal } = state.options;
   const { time } = environment;
-  const recording = new ScheduleRecording({ plan, cluster: running.cluster, leader, time, after: schedule });
+  const { cluster } = running;
+  const recordsActionLeaders = environment.drive === undefined;
+  const recording = new ScheduleRecording({ plan, cluster, leader, time, recordsActionLeaders, after: schedule });
   const onInvoke: ScheduleRecording['operation'] = (worker, operation) => recording.operation(worker, operation);
   const clients = new Clients({ plan, running, recorder: state.recorder, time, signal, onInvoke });
   state.recording = recording;

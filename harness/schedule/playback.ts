@@ -9,6 +9,7 @@ import { nsPerMs } from '../support/time.ts';
 import type { Completed, Generator, Next } from '../workloads/generator/generator.ts';
 import type { Adapt } from '../workloads/workload.ts';
 import { replayedEvidence } from './replayed-faults.ts';
+import type { RoleTracker } from './role-tracker.ts';
 import type { Schedule, ScheduledOperation } from './schedule.ts';
 
 interface Client {
@@ -25,16 +26,18 @@ export interface PlaybackOptions {
   readonly beganNs: number;
   /** Operations due from this time on are dropped. Earlier ones still run, even if they are late. */
   readonly endNs: number;
+  /** On real processes: maps the nodes, and postpones the operations and the end while it waits for a leader. */
+  readonly roles?: RoleTracker | undefined;
 }
 
 /** Issues each client's operations at their recorded times, or as soon as the client is free. */
-export function playbackGenerator({ operations, adapt, beganNs, endNs }: PlaybackOptions): Generator {
+export function playbackGenerator({ operations, adapt, beganNs, endNs, roles }: PlaybackOptions): Generator {
   const dueNs = operations.map(({ atMs }) => beganNs + Math.round(atMs * nsPerMs));
   const generatorOf = (clients: ReadonlyMap<number, Client>): Generator => ({
     next(context): Next {
       const nextOf = (client: Client | undefined): number => client?.todo[client.done] ?? operations.length;
       const first = Math.min(...context.free.map((worker) => nextOf(clients.get(worker))));
-      const atNs = dueNs[first] ?? endNs;
+      const atNs = (dueNs[first] ?? endNs) + (roles?.clock.delayMs ?? 0) * nsPerMs;
       if (atNs > context.nowNs) return { kind: 'wait', untilNs: atNs, rest: this };
       if (first === operations.length) {
         const late = [...clients.values()].some((client) => nextOf(client) < operations.length);
@@ -43,7 +46,8 @@ export function playbackGenerator({ operations, adapt, beganNs, endNs }: Playbac
       const { client: worker, atMs: _, ...recorded } = operations[first]!;
       const client = clients.get(worker)!;
       const rest = generatorOf(new Map(clients).set(worker, { ...client, done: client.done + 1 }));
-      const operation = adapt(recorded, context.processOf(worker), client.seen);
+      const node = roles?.actualOf(recorded.node) ?? recorded.node;
+      const operation = adapt({ ...recorded, node }, context.processOf(worker), client.seen);
       return operation === undefined ? rest.next(context) : { kind: 'operation', worker, operation, rest };
     },
     update(completed) {
@@ -71,32 +75,50 @@ interface PlaybackContext {
 export async function playActions(
   { request, actions, endedMs }: Schedule,
   stage: PlaybackContext,
+  roles?: RoleTracker,
 ): Promise<NemesisReport> {
-  const { cluster, time, signal } = stage;
-  const observation = observeLinks(cluster, actions);
+  const { cluster, signal } = stage;
+  const time = roles?.clock ?? stage.time;
+  const observation = observeLinks(cluster, actions, roles);
   const check = observation && (await startObserving(observation));
   const beganAtMs = time.nowMs();
   const note = (action: Action, end: 'start' | 'stop'): void => {
-    const { kind, atMs: _, untilMs: __, ...target } = action;
+    const { kind, atMs: _, untilMs: __, leader: ___, ...target } = action;
     stage.note(`${kind}-${end}`, {
       target: target as Json,
       evidence: { what: isPossible(action, cluster) ? replayedEvidence : 'not possible here' },
     });
   };
-  await replayActions({ ...stage, actions, untilMs: endedMs, note });
+  const played = new AbortController();
+  void roles?.watch(played.signal);
+  try {
+    await replayActions({
+      ...stage,
+      time,
+      actions: roles?.actions ?? actions,
+      untilMs: endedMs,
+      retarget: roles && ((starting, active) => roles.retarget(starting, active, signal)),
+      note,
+    });
+  } finally {
+    played.abort('played');
+  }
   await time.sleep(Math.max(0, beganAtMs + endedMs - time.nowMs()), signal);
-  const endedAtMs = time.nowMs();
+  const endedAtMs = stage.time.nowMs();
   const miss = check && (await check());
   const healing = request.nemesis === 'none' ? { healed: true, troubles: [] } : await healAll(cluster);
   return { faults: [], faultProven: true, endedAtMs, healing, miss: miss?.kind === 'inapplicable' ? undefined : miss };
 }
 
-function observeLinks({ hits }: Cluster, actions: readonly Action[]): Promise<HitCheck> | undefined {
+function observeLinks(
+  { hits }: Cluster,
+  actions: readonly Action[],
+  roles?: RoleTracker,
+): Promise<HitCheck> | undefined {
   return observeAll(
     (['cut', 'shape'] as const).map((effect) => {
-      const links = actions
-        .flatMap((action) => (action.kind === effect ? action.links : []))
-        .map(([from, to]) => ({ from, to }));
+      const recorded = actions.flatMap((action) => (action.kind === effect ? action.links : []));
+      const links = (roles?.possibleLinks(recorded) ?? recorded).map(([from, to]) => ({ from, to }));
       return links.length === 0 ? undefined : hits?.links?.(links, effect);
     }),
   );

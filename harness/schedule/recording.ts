@@ -2,6 +2,7 @@ import { type Recording, record, toNanosecond } from '../../nemesis/actions/reco
 import type { Cluster } from '../../nemesis/cluster.ts';
 import type { RunPlan } from '../config/request.ts';
 import { nsPerMs, type Time } from '../support/time.ts';
+import { type Sighting, withSightedLeaders } from './action-leaders.ts';
 import type { Leadership, Schedule, ScheduledOperation } from './schedule.ts';
 
 type FinalPhases = Pick<Schedule, 'majority' | 'final' | 'stopsAtCrash'>;
@@ -13,24 +14,27 @@ export interface ScheduleRecordingOptions {
   /** The leader at the start of the load, if there is one. */
   readonly leader: string | undefined;
   readonly time: Time;
+  /** Whether each action gets its `leader`. */
+  readonly recordsActionLeaders: boolean;
   /** The phases that follow the load; by default all. */
   readonly after?: FinalPhases | undefined;
 }
 
 /** Records a run as a schedule, from the start of its load. */
 export class ScheduleRecording {
-  readonly #after: FinalPhases;
+  #after: FinalPhases;
   readonly leader: string | undefined;
   readonly #nowMs: () => number;
   readonly #actions: Recording;
   readonly #operations: ScheduledOperation[] = [];
   #leaders: readonly Leadership[];
+  readonly #sightings: Sighting[] | undefined;
   readonly #beganMs: number;
   #endedMs: number | undefined;
   #ended = false;
   #request: Schedule['request'];
 
-  constructor({ plan, cluster, leader, time, after = allFinalPhases }: ScheduleRecordingOptions) {
+  constructor({ plan, cluster, leader, time, recordsActionLeaders, after = allFinalPhases }: ScheduleRecordingOptions) {
     const beganNs = time.nowNs();
     this.#beganMs = beganNs / nsPerMs;
     this.#request = plan.request;
@@ -39,6 +43,7 @@ export class ScheduleRecording {
     this.#nowMs = () => (time.nowNs() - beganNs) / nsPerMs;
     this.#actions = record(cluster, this.#nowMs);
     this.#leaders = leader === undefined ? [] : [{ node: leader, atMs: 0, untilMs: 0 }];
+    this.#sightings = recordsActionLeaders ? [...this.#leaders] : undefined;
   }
 
   /** The cluster to inject faults through. It records all actions and the observed leaders. */
@@ -50,6 +55,7 @@ export class ScheduleRecording {
   #seen(node: string | undefined): string | undefined {
     const last = this.#leaders.at(-1);
     const nowMs = this.#nowMs();
+    this.#sightings?.push({ node, atMs: nowMs, untilMs: nowMs });
     if (node === undefined) return node;
     if (node === last?.node) this.#leaders = [...this.#leaders.slice(0, -1), { ...last, untilMs: nowMs }];
     else this.#leaders = [...this.#leaders, { node, atMs: nowMs, untilMs: nowMs }];
@@ -65,9 +71,15 @@ export class ScheduleRecording {
     this.#endedMs = toNanosecond(atMs - this.#beganMs);
   }
 
-  /** Extends the time limit until now, because a replay drops the operations after it. */
-  loadEndedLate(): void {
-    this.#request = { ...this.#request, timeLimit: `${toNanosecond(this.#nowMs())}ms` };
+  /** Moves the time limit, at which the load of a replay ends, to this time or to now. */
+  loadEnded(atMs = this.#nowMs()): void {
+    this.#request = { ...this.#request, timeLimit: `${Math.max(1, toNanosecond(atMs))}ms` };
+  }
+
+  /** Makes a replay end now too, without the liveness test. */
+  loadStopped(): void {
+    this.loadEnded();
+    this.#after = { ...this.#after, majority: false };
   }
 
   /** Stops recording operations. Those after the load are the same in every run. */
@@ -77,14 +89,15 @@ export class ScheduleRecording {
 
   get schedule(): Schedule {
     const endedMs = this.#endedMs ?? this.#nowMs();
+    // Healing re-adds every member, so those actions need not be replayed.
+    const actions = this.#actions.actions().filter(({ kind, atMs }) => kind !== 'add' || atMs < endedMs);
     return {
       version: 1,
       request: this.#request,
       leaders: this.#leaders,
       ...this.#after,
       endedMs,
-      // Healing re-adds every member, so those actions need not be replayed.
-      actions: this.#actions.actions().filter(({ kind, atMs }) => kind !== 'add' || atMs < endedMs),
+      actions: this.#sightings === undefined ? actions : withSightedLeaders(actions, this.#sightings),
       operations: this.#operations,
     };
   }

@@ -29,7 +29,8 @@ export interface Schedule {
   readonly request: RunRequest;
   /**
    * The observed leaders over time, starting with the leader at the start of the load. If a replay starts with another
-   * leader, the two nodes are swapped. Empty in leaderless systems.
+   * leader, the two nodes are swapped. Later leaders matter to a replay only if no action has its `leader`. Empty in
+   * leaderless systems.
    */
   readonly leaders: readonly Leadership[];
   /**
@@ -54,7 +55,7 @@ export interface Schedule {
 const action = z.discriminatedUnion(
   'kind',
   Object.entries(actionKinds).map(([kind, { fields }]) =>
-    z.strictObject({ kind: z.literal(kind), ...fields, atMs: ms, untilMs: ms }),
+    z.strictObject({ kind: z.literal(kind), ...fields, atMs: ms, untilMs: ms, leader: node.exactOptional() }),
   ) as never,
 ) as unknown as z.ZodType<Action>;
 

@@ -72,8 +72,14 @@ export interface Span {
   readonly untilMs: number;
 }
 
+/** The circumstances in which an action was recorded. */
+interface Recorded extends Span {
+  /** The leader when the action started. A replay on real processes maps it to the leader of that moment. */
+  readonly leader?: NodeName;
+}
+
 export type UntimedAction = { [Kind in ActionKind]: { readonly kind: Kind } & ActionKinds[Kind] }[ActionKind];
-export type ActionOf<Kind extends ActionKind> = { readonly kind: Kind } & ActionKinds[Kind] & Span;
+export type ActionOf<Kind extends ActionKind> = { readonly kind: Kind } & ActionKinds[Kind] & Recorded;
 export type Action = { [Kind in ActionKind]: ActionOf<Kind> }[ActionKind];
 
 /** The definition with its types erased, for code that handles all kinds uniformly. */

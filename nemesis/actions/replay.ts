@@ -10,6 +10,11 @@ export interface ReplayOptions {
   /** Starts and ends at or after this time are not replayed. */
   readonly untilMs: number;
   readonly time: Time;
+  /**
+   * Called before actions start. Resolves to the actions that replace them, in the same order. If it waits, `time` must
+   * stand still, or the following actions are late.
+   */
+  retarget?: ((starting: readonly Action[], active: readonly Action[]) => Promise<readonly Action[]>) | undefined;
   /** Called when an action starts and when it ends. */
   note(action: Action, end: 'start' | 'stop'): void;
   /** Aborts the replay: no further action starts or ends. */
@@ -17,19 +22,29 @@ export interface ReplayOptions {
 }
 
 /** Resolves when the replay has finished. Actions that are still active are left to `healAll`. */
-export async function replayActions({ cluster, actions, untilMs, time, note, signal }: ReplayOptions): Promise<void> {
+export async function replayActions(options: ReplayOptions): Promise<void> {
+  const { cluster, actions, untilMs, time, retarget, note, signal } = options;
   const startMs = time.nowMs();
   const work: Promise<void>[] = [];
   let active: readonly Action[] = [];
+  // An action ends on the nodes where it began.
+  const replacements = new Map<Action, Action>();
+  const replaced = (action: Action): Action => replacements.get(action) ?? action;
   const apply = (action: Action, end: 'begin' | 'end'): void => {
     note(action, end === 'begin' ? 'start' : 'stop');
     if (end === 'end' && isKilled(victimOf(action), active)) return;
     work.push(attempt(action, end, cluster, active));
   };
-  for (const { ms, ended, started, instants } of transitions(actions)) {
-    if (ms >= untilMs) break;
-    await time.sleep(Math.max(0, startMs + ms - time.nowMs()), signal);
+  for (const transition of transitions(actions)) {
+    if (transition.ms >= untilMs) break;
+    await time.sleep(Math.max(0, startMs + transition.ms - time.nowMs()), signal);
+    const starting = [...transition.started, ...transition.instants];
+    if (retarget !== undefined && starting.length > 0 && !signal.aborted)
+      for (const [at, action] of (await retarget(starting, active)).entries()) replacements.set(starting[at]!, action);
     if (signal.aborted) break;
+    const ended = transition.ended.map(replaced);
+    const started = transition.started.map(replaced);
+    const instants = transition.instants.map(replaced);
     // Apply simultaneous changes in one synchronous step, as in the original run, so that nothing runs in between.
     active = [...active.filter((action) => !ended.includes(action)), ...started];
     for (const action of ended) apply(action, 'end');

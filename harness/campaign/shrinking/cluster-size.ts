@@ -20,7 +20,8 @@ export function fewerNodes(schedule: Schedule, from: number, count: number): Sch
       'links' in action ? { ...action, links: action.links.filter((ends) => ends.every(stays)) } : action,
     )
     .filter((action) => !('links' in action) || action.links.length > 0)
-    .flatMap((action) => {
+    .flatMap(({ leader, ...rest }) => {
+      const action = leader !== undefined && stays(leader) ? { ...rest, leader } : rest;
       const nodes = all.filter((node) => JSON.stringify(action).includes(`"${node}"`));
       return nodes.every(stays) ? [renameNodes(action, (text) => (nodes.includes(text) ? name(text) : text))] : [];
     });

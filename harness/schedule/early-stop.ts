@@ -1,0 +1,22 @@
+import { toNanosecond } from '../../nemesis/actions/recording.ts';
+import type { RunRecord } from '../store/run-record.ts';
+import { nsPerMs } from '../support/time.ts';
+import { durationMs } from '../support/units.ts';
+import type { Schedule } from './schedule.ts';
+
+/**
+ * Ends the schedule of a run that stopped during its load at that point. Schedules of older versions, and those of a
+ * simulated crash, have the time limit that was requested.
+ */
+export function endingWithRun(schedule: Schedule, { phases }: Pick<RunRecord, 'phases'>): Schedule {
+  const { request, endedMs, operations } = schedule;
+  const at = phases.findIndex(({ name }) => name === 'load');
+  // The time limit of a run with `--at` is how long it waits for the crash point.
+  if (at < 0 || phases[at + 1]?.name !== 'stop' || request.at !== undefined) return schedule;
+  const { startNs, endNs = startNs } = phases[at]!;
+  // The phase also includes the heal and the pending operations, so it tells the end only if nothing else does.
+  const lastOperationMs = operations.at(-1)?.atMs ?? (endNs - startNs) / nsPerMs;
+  const stoppedMs = toNanosecond(Math.max(endedMs, lastOperationMs) + 1);
+  if (stoppedMs >= durationMs(request.timeLimit, 'timeLimit')) return schedule;
+  return { ...schedule, request: { ...request, timeLimit: `${stoppedMs}ms` } };
+}

@@ -1,0 +1,139 @@
+/** Gives the nodes of a replay on real processes the roles that they had in the schedule. */
+import { type Action, type DirectedLink, linkName } from '../../nemesis/actions/action.ts';
+import type { Cluster } from '../../nemesis/cluster.ts';
+import type { Time } from '../../nemesis/fault.ts';
+import { seconds } from '../support/format.ts';
+import { nsPerMs } from '../support/time.ts';
+import { withActionLeaders } from './action-leaders.ts';
+import { type Alignment, NodeMapping } from './node-mapping.ts';
+import { ReplayClock } from './replay-clock.ts';
+import type { Schedule } from './schedule.ts';
+
+/** Queries start this long before an action, because one takes its full timeout while a node is paused. */
+const lookaheadMs = 1000;
+const pollMs = 10;
+const electionTimeoutMs = 5000;
+/** The links of one partition are recorded as actions that start within this time. They need the same mapping. */
+const simultaneousMs = 20;
+const maxListed = 3;
+
+export interface RoleTrackerOptions {
+  readonly schedule: Schedule;
+  readonly cluster: Pick<Cluster, 'leader'>;
+  /** The leader at the start of the load. */
+  readonly leader: string | undefined;
+  /** The nodes that can replace a node, including itself. */
+  readonly peersOf: (node: string) => readonly string[];
+  readonly time: Time;
+}
+
+export class RoleTracker {
+  /** The schedule's actions, with their recorded leaders. */
+  readonly actions: readonly Action[];
+  readonly clock: ReplayClock;
+  readonly #cluster: Pick<Cluster, 'leader'>;
+  readonly #mapping: NodeMapping;
+  readonly #peersOf: (node: string) => readonly string[];
+  readonly #beganMs: number;
+  /** The latest response. Undefined if there was no leader, or the response is too old for the next action. */
+  #leader: string | undefined;
+  #last: { readonly recorded: string; readonly atMs: number; readonly alignment: Alignment } | undefined;
+  /** The time of the latest actions that have started. */
+  #startedMs = -1;
+  /** A wait has timed out, and no leader has been found since. Further waits would only prolong the replay. */
+  #hasTimedOut = false;
+  readonly #misses = new Set<string>();
+
+  constructor({ schedule, cluster, leader, peersOf, time }: RoleTrackerOptions) {
+    this.actions = withActionLeaders(schedule).actions;
+    this.clock = new ReplayClock(time);
+    this.#cluster = cluster;
+    this.#mapping = new NodeMapping(this.actions, peersOf);
+    this.#peersOf = schedule.leaders.length === 0 ? (node) => [node] : peersOf;
+    this.#beganMs = time.nowMs();
+    this.#leader = leader;
+    const recorded = schedule.leaders[0]?.node;
+    if (recorded !== undefined)
+      this.#mapping.align({ recorded, actual: leader, atMs: 0, active: [], acceptsIsolated: true });
+  }
+
+  /** The node that currently replaces a recorded one. */
+  actualOf(node: string): string {
+    return this.#mapping.actualOf(node);
+  }
+
+  /** Every link that may come to replace one of these. */
+  possibleLinks(recorded: readonly DirectedLink[]): DirectedLink[] {
+    const links = recorded.flatMap(([from, to]) =>
+      this.#peersOf(from).flatMap((one) => this.#peersOf(to).map((other): DirectedLink => [one, other])),
+    );
+    return [...new Map(links.filter(([from, to]) => from !== to).map((link) => [linkName(link), link])).values()];
+  }
+
+  /** Queries the leader ahead of each action, so that the action need not wait for a response. */
+  async watch(stop: AbortSignal): Promise<void> {
+    const times = this.actions.filter(({ leader }) => leader !== undefined).map(({ atMs }) => atMs);
+    const leftMs = (): number =>
+      Math.min(...times.filter((ms) => ms > this.#startedMs)) - (this.clock.nowMs() - this.#beganMs);
+    while (!stop.aborted && Number.isFinite(leftMs())) {
+      if (leftMs() > lookaheadMs + pollMs) {
+        this.#leader = undefined;
+        await this.clock.sleep(leftMs() - lookaheadMs, stop);
+      } else {
+        this.#leader = await this.#cluster.leader().catch(() => undefined);
+        // The queries become more frequent as the action approaches.
+        await this.clock.sleep(Math.max(pollMs, Math.min(leftMs(), lookaheadMs) / 2), stop);
+      }
+    }
+  }
+
+  /** Returns the actions that start now with their actual nodes. Waits if the leader has yet to be elected. */
+  async retarget(starting: readonly Action[], active: readonly Action[], signal: AbortSignal): Promise<Action[]> {
+    const { atMs } = starting[0]!;
+    const recorded = starting.find(({ leader }) => leader !== undefined)?.leader;
+    if (recorded !== undefined) {
+      if (this.#last?.recorded !== recorded || atMs - this.#last.atMs > simultaneousMs)
+        this.#last = { recorded, atMs, alignment: await this.#align(recorded, atMs, active, signal) };
+      if (!signal.aborted) this.#noteMisses(starting, recorded);
+    }
+    this.#startedMs = atMs;
+    return starting.map((action) => this.#mapping.apply(action));
+  }
+
+  async #align(recorded: string, atMs: number, active: readonly Action[], signal: AbortSignal): Promise<Alignment> {
+    const align = (acceptsIsolated: boolean): Alignment =>
+      this.#mapping.align({ recorded, actual: this.#leader, atMs, active, acceptsIsolated });
+    const hold = { stepMs: pollMs, limitMs: this.#hasTimedOut ? 0 : electionTimeoutMs, signal };
+    await this.clock.holdUntil(() => align(false) !== 'electing', hold);
+    const alignment = align(true);
+    if (alignment === 'electing' || alignment === 'found') this.#hasTimedOut = alignment === 'electing';
+    return alignment;
+  }
+
+  #noteMisses(starting: readonly Action[], recorded: string): void {
+    const { alignment, atMs } = this.#last!;
+    const actual = this.#leader;
+    // A fault that has deposed the leader leaves the cluster without one, in the recorded run too.
+    if (alignment === 'found' || (alignment === 'deposed' && actual === undefined)) return;
+    const expected = this.actualOf(recorded);
+    const reason = alignment === 'electing' ? 'no leader was elected' : `${actual} led instead of ${expected}`;
+    for (const action of starting) {
+      const nodes = nodesIn(this.#mapping.apply(action));
+      const isAffected = alignment === 'electing' || nodes.includes(expected) || nodes.includes(actual!);
+      if (nodes.length > 0 && isAffected) this.#misses.add(`${action.kind} at ${seconds(atMs * nsPerMs)} (${reason})`);
+    }
+  }
+
+  /** Reports the actions that may have hit a node in another role than in the recorded run. */
+  get notes(): string[] {
+    const misses = [...this.#misses];
+    if (misses.length === 0) return [];
+    const more = misses.length > maxListed ? ` and ${misses.length - maxListed} more` : '';
+    return [
+      `the replay could not give the nodes their recorded roles for ${misses.slice(0, maxListed).join(', ')}${more}`,
+    ];
+  }
+}
+
+const nodesIn = (action: Action): readonly string[] =>
+  'links' in action ? action.links.flat() : 'node' in action ? [action.node] : [];
