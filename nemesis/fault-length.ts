@@ -12,6 +12,13 @@ export function splitDuration(text: string): { readonly name: string; readonly l
   return at === -1 ? { name: text } : { name: text.slice(0, at).trim(), length: text.slice(at + 1).trim() };
 }
 
+/** Turns `pause:leader=10s,kill` into `pause:leader,kill`. */
+export const withoutDurations = (nemesis: string): string =>
+  nemesis
+    .split(',')
+    .map((fault) => splitDuration(fault).name)
+    .join(',');
+
 /**
  * Returns the fault with a fixed duration (`10s`) or a range (`5s..20s`), optionally followed by the gap before each
  * injection (`10s+30s`). Returns undefined if `text` is not a valid duration.

@@ -6,7 +6,7 @@ import { registerSystem } from '../config/in-use.ts';
 import { isSimulated } from '../environments/simulated/is-simulated.ts';
 import { runSummary } from '../report/run-text.ts';
 import { defaults, defaultsFor, plan, type RunRequest } from '../run/plan.ts';
-import { runAndStore } from '../run/stored-run.ts';
+import { runAndStore, shrinkCommand } from '../run/stored-run.ts';
 import { summarise } from '../store/run-summary.ts';
 import { EnvironmentError, UsageError } from '../support/errors.ts';
 import { freshSeed, requireWritable } from '../support/host.ts';
@@ -108,7 +108,10 @@ export async function run(runOptions: RunOptions): Promise<RunResult> {
   if (done.infrastructureError !== undefined && done.verdict.verdict !== 'violation')
     throw new EnvironmentError(done.infrastructureError);
   const { record, verdict, reportPath } = done;
-  return { ...summarise(done), explanation: runSummary({ run: record, verdict, reportPath }) };
+  return {
+    ...summarise(done),
+    explanation: runSummary({ run: record, verdict, reportPath, shrink: shrinkCommand(done) }),
+  };
 }
 
 /** The options that `run` and `simulate` share, without defaults. Registers a system that is given as an object. */

@@ -131,8 +131,12 @@ export const commandGroups: readonly CommandGroup[] = [
       },
       {
         usage: 'replay <what..>',
-        summary: 'replay a run, a schedule.json or a seed',
-        examples: ['replay latest', 'replay 7 --system raft-kv --workload register --nemesis partition'],
+        summary: 'replay or shrink a run, schedule or seed',
+        examples: [
+          'replay latest',
+          'replay latest --shrink',
+          'replay 7 --system raft-kv --workload register --nemesis partition',
+        ],
         hasVerdict: true,
         load: async () => (await import('./replay.ts')).replay,
       },

@@ -1,3 +1,4 @@
+import { realpathSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import type { Argv } from 'yargs';
@@ -10,6 +11,7 @@ import { plan } from '../run/plan.ts';
 import { runAndStore, type StoredRun } from '../run/stored-run.ts';
 import type { Schedule } from '../schedule/schedule.ts';
 import { files } from '../store/names.ts';
+import { readReproduction } from '../store/reproduction.ts';
 import { endOf, summarise } from '../store/run-summary.ts';
 import { findStored } from '../store/stored-directory.ts';
 import { UsageError } from '../support/errors.ts';
@@ -17,8 +19,10 @@ import { type ExitOutcome, exitCodes, mostSevere } from '../support/exit-codes.t
 import { requireWritable } from '../support/host.ts';
 import { onInterrupt } from '../support/interrupt.ts';
 import { painter, printable, wantsColour } from '../support/terminal.ts';
-import { type Command, flag, logToStderr, number, text, texts } from './command.ts';
+import { type Command, flag, logToStderr, number, text, texts, warnIgnored } from './command.ts';
+import { compareWithRate, type RateComparison, type ReplayedRun } from './replay-rate.ts';
 import { recordedFlags } from './replay-settings.ts';
+import { replayAndShrink, shrinkDefaults } from './replay-shrink.ts';
 import { resolveSchedule } from './resolve-schedule.ts';
 import { choiceOptions } from './run-options.ts';
 import { storeOption } from './store-option.ts';
@@ -37,9 +41,16 @@ export const replay: Command = {
       .group(recordedFlags, 'Only for seeds, as given to simulate:')
       .option('times', {
         type: 'number',
-        default: 1,
+        defaultDescription: `1, or ${shrinkDefaults.times} to measure the result of --shrink`,
         describe: 'number of attempts; runs on real processes are not deterministic',
       })
+      .option('shrink', { type: 'boolean', describe: 'remove faults, clients and time while the run still fails' })
+      .option('shrink-time', {
+        type: 'string',
+        defaultDescription: shrinkDefaults.time,
+        describe: 'with --shrink: time limit, including the final attempts',
+      })
+      .option('jobs', { type: 'number', defaultDescription: 'one per core', describe: 'with --shrink: runs at a time' })
       .option('swarm', { type: 'boolean', describe: 'the seeds come from simulate --swarm' })
       .option('json', {
         type: 'boolean',
@@ -48,22 +59,28 @@ export const replay: Command = {
   async run(args) {
     const store = resolve(text(args, 'store')!);
     requireWritable(store);
-    const times = atLeastOne(number(args, 'times')!, '--times');
+    const shrinks = flag(args, 'shrink');
+    const times = atLeastOne(number(args, 'times') ?? (shrinks ? shrinkDefaults.times : 1), '--times');
     const stored = texts(args, 'what').map((given) => findStored(given, store));
     const races = stored.find((one) => one?.kind === 'races');
+    if (!shrinks) warnIgnored(args, ['shrink-time', 'jobs'], 'it applies only with --shrink');
+    else if (stored.length > 1 || races !== undefined)
+      throw new UsageError('--shrink: expected one run or seed, not several runs or the directory of races');
     if (races !== undefined) {
       if (stored.length > 1 || times > 1)
         throw new UsageError('expected the directory of races alone, without --times: its orders are forced');
       return (await import('./race.ts')).replayRaces(join(races.directory, files.races), args);
     }
     const json = flag(args, 'json');
-    const environment = text(args, 'environment');
     const schedules = await Promise.all(texts(args, 'what').map((given) => resolveSchedule(given, args)));
+    // The links called `latest` move with each replay.
+    const directories = stored.map((one) => one && realpathSync(one.directory));
+    if (shrinks) return replayAndShrink({ schedule: schedules[0]!, directory: directories[0], store, times }, args);
     const interrupt = onInterrupt();
-    const options: ReplayOptions = { environment, times, store, signal: interrupt.signal, quiet: json };
+    const options: ReplayOptions = { times, store, signal: interrupt.signal, quiet: json };
     const replays: Replay[] = [];
-    for (const schedule of schedules) {
-      replays.push(await replaySchedule(schedule, options));
+    for (const [index, schedule] of schedules.entries()) {
+      replays.push(await replaySchedule(schedule, directories[index], options));
       if (interrupt.signal.aborted) break;
     }
     interrupt.done();
@@ -73,12 +90,11 @@ export const replay: Command = {
     const infrastructureErrors = new Set(replays.flatMap(({ shown }) => shown.infrastructureError ?? []));
     for (const message of infrastructureErrors) logToStderr(`faultline: ${message}`);
     const missing: ExitOutcome[] = interrupt.signal.aborted ? ['undecided'] : [];
-    return exitCodes[mostSevere([...replays.flatMap(({ verdicts }) => verdicts), ...missing])];
+    return exitCodes[mostSevere([...replays.flatMap(outcomesOf), ...missing])];
   },
 };
 
 interface ReplayOptions {
-  readonly environment: string | undefined;
   readonly times: number;
   readonly store: string;
   readonly signal: AbortSignal;
@@ -95,13 +111,17 @@ interface Replay {
   readonly identical: boolean | undefined;
   /** In simulation, the SHA-256 of the first attempt's history. */
   readonly digest?: string;
+  /** For a stored run on real processes. */
+  readonly rate?: RateComparison;
 }
 
 async function replaySchedule(
   schedule: Schedule,
-  { environment, times, store, signal, quiet }: ReplayOptions,
+  directory: string | undefined,
+  { times, store, signal, quiet }: ReplayOptions,
 ): Promise<Replay> {
-  const request = { ...schedule.request, environment: environment ?? schedule.request.environment };
+  const { request } = schedule;
+  const stored = directory === undefined ? undefined : await readReproduction(directory);
   // The recorded time of a crash would miss its point.
   const recorded = request.at === undefined && { schedule };
   const one = (): Promise<StoredRun> => runAndStore({ plan: plan(request), ...recorded, store, signal, quiet });
@@ -109,12 +129,15 @@ async function replaySchedule(
   const verdicts: ExitOutcome[] = [endOf(summarise(first))];
   if (!isSimulated(request.environment)) {
     let shown = first;
+    const runs = signal.aborted ? [] : [outcomeOf(first)];
     while (verdicts.length < times && !signal.aborted && shown.infrastructureError === undefined) {
       const next = await one();
+      if (!signal.aborted) runs.push(outcomeOf(next));
       verdicts.push(endOf(summarise(next)));
       if (next.verdict.verdict === 'violation' && shown.verdict.verdict !== 'violation') shown = next;
     }
-    return { schedule, verdicts, shown, identical: undefined };
+    const rate = directory !== undefined && { rate: await compareWithRate({ directory, stored, request, runs }) };
+    return { schedule, verdicts, shown, identical: undefined, ...rate };
   }
   const history = await readFile(join(first.directory, files.history), 'utf8');
   let identical = true;
@@ -128,6 +151,19 @@ async function replaySchedule(
   return { schedule, verdicts, shown: first, identical, digest: historyDigest(history) };
 }
 
+/** Without the history, which may be large. */
+const outcomeOf = ({ record, verdict, infrastructureError }: StoredRun): ReplayedRun => ({
+  record,
+  verdict,
+  infrastructureError,
+});
+
+/** A shrunk run may be too small for a pass. The rate at which it failed is the evidence then. */
+const isConfirmed = ({ rate, verdicts }: Replay): boolean =>
+  rate?.fix?.confirmed === true && rate.fix.clean === verdicts.length;
+
+const outcomesOf = (replay: Replay): readonly ExitOutcome[] => (isConfirmed(replay) ? ['pass'] : replay.verdicts);
+
 const failures = ({ verdicts }: Replay): number => verdicts.filter((verdict) => verdict === 'violation').length;
 
 const toJson = (replay: Replay) => ({
@@ -135,6 +171,7 @@ const toJson = (replay: Replay) => ({
   violations: failures(replay),
   ...(replay.identical === undefined ? {} : { identical: replay.identical }),
   ...(replay.digest === undefined ? {} : { digest: replay.digest }),
+  ...(replay.rate?.fix && { fix: replay.rate.fix }),
   run: summarise(replay.shown),
 });
 
@@ -149,10 +186,13 @@ function formatReplay(replay: Replay): string {
         ? ', the same history each time'
         : ', with different histories';
   return [
-    ...outcomeLines({ run: record, verdict, reportPath }, painter(wantsColour(process.stdout))),
+    ...(isConfirmed(replay)
+      ? ['pass: the violation is gone']
+      : outcomeLines({ run: record, verdict, reportPath }, painter(wantsColour(process.stdout)))),
     '',
     ...noteLines({ verdict, reportPath }),
     `a violation in ${failures(replay)} of ${tries}${same}`,
+    ...(replay.rate?.lines ?? []),
     ...(digest === undefined ? [] : [`digest  ${digest.slice(0, 16)}`]),
     ...(reportPath === undefined ? [] : [`report  ${reportPath}`]),
     '',

@@ -5,12 +5,11 @@ import { simulatedRun } from '../campaign/simulate/one-run.ts';
 import { isSimulated } from '../environments/simulated/is-simulated.ts';
 import { plan } from '../run/plan.ts';
 import { endingWithRun } from '../schedule/early-stop.ts';
-import { parseSchedule, type Schedule } from '../schedule/schedule.ts';
+import type { Schedule } from '../schedule/schedule.ts';
+import { readSchedule } from '../schedule/schedule-file.ts';
 import { readRunRecord } from '../store/layout.ts';
 import { files } from '../store/names.ts';
 import { EnvironmentError, UsageError, unknownName } from '../support/errors.ts';
-import { oneLine } from '../support/terminal.ts';
-import { readTextFile } from '../support/text-file.ts';
 import { type Args, text } from './command.ts';
 import { warnIgnoredForSeeds } from './ignored-settings.ts';
 import { replayRequest } from './replay-settings.ts';
@@ -24,14 +23,17 @@ import { seedRequests } from './simulate.ts';
  * @throws UsageError
  */
 export async function resolveSchedule(given: string, args: Args): Promise<Schedule> {
-  if (/^\d+$/.test(given) && !existsSync(given)) return scheduleOfSeed(Number(given), withSystem(args));
+  if (/^\d+$/.test(given) && !existsSync(given)) {
+    const seeded = await scheduleOfSeed(Number(given), withSystem(args));
+    const { environment } = seeded.request;
+    return { ...seeded, request: { ...seeded.request, environment: text(args, 'environment') ?? environment } };
+  }
   const path = [resolve(given), resolve(text(args, 'store')!, given)].find((path) => existsSync(path));
   if (path === undefined) throw new UsageError(`'${given}' is not a run, a schedule or a seed`);
   const file = statSync(path).isDirectory() ? join(path, files.schedule) : path;
   if (!existsSync(file)) throw new UsageError(`the run at '${given}' cannot be replayed: it has no ${files.schedule}`);
-  const read = parseSchedule(readTextFile(file, 'schedule'));
-  if ('problem' in read) throw new UsageError(`${file} is not a schedule: ${oneLine(read.problem)}`);
-  const schedule = { ...read.schedule, request: replayRequest(read.schedule.request, given, args) };
+  const stored = readSchedule(file);
+  const schedule = { ...stored, request: replayRequest(stored.request, given, args) };
   requireKnownOperations(schedule, file);
   // A simulated replay must keep its history.
   if (isSimulated(schedule.request.environment) || basename(file) !== files.schedule) return schedule;

@@ -1,9 +1,10 @@
 import { resolve } from 'node:path';
 import type { Argv } from 'yargs';
 import { resultsOfError } from '../campaign/ci/results.ts';
+import { runCandidate } from '../campaign/work/candidate.ts';
 import { runSummary } from '../report/run-text.ts';
 import { plan as planOf, type RunPlan } from '../run/plan.ts';
-import { runAndStore } from '../run/stored-run.ts';
+import { runAndStore, shrinkCommand } from '../run/stored-run.ts';
 import { endOf, type RunSummary, summarise } from '../store/run-summary.ts';
 import { UsageError } from '../support/errors.ts';
 import { exitCodes, mostSevere } from '../support/exit-codes.ts';
@@ -35,6 +36,7 @@ export const run: Command = {
       .option('json', { type: 'boolean', describe: 'print one JSON object' })
       .option('campaign', { type: 'string', hidden: true, describe: 'the campaign that the run belongs to' })
       .option('drawn-faults', { type: 'boolean', hidden: true, describe: 'skip the faults that do not apply' })
+      .option('candidate', { type: 'string', hidden: true, describe: 'replay this schedule for the shrinker' })
       .option('pool-member', { type: 'boolean', hidden: true, describe: 'execute the runs on standard input' })
       .option('end-with-stdin', { type: 'boolean', hidden: true, describe: 'stop when standard input closes' }),
   async run(args) {
@@ -42,6 +44,7 @@ export const run: Command = {
       await (await import('../campaign/work/run-pool.ts')).serveRuns(resolve(text(args, 'store')!));
       return exitCodes.undecided;
     }
+    if (args.candidate !== undefined) return printCandidate(text(args, 'candidate')!, resolve(text(args, 'store')!));
     // A campaign writes the job summary and annotations of its runs itself.
     const ci = new CiReporter(args, flag(args, 'end-with-stdin') ? {} : process.env);
     const startedAt = now();
@@ -57,6 +60,13 @@ export const run: Command = {
     }
   },
 };
+
+async function printCandidate(scheduleFile: string, store: string): Promise<number> {
+  const interrupt = onInterrupt({ endWithStdin: true });
+  const summary = summarise(await runCandidate(scheduleFile, store, interrupt.signal).finally(interrupt.done));
+  process.stdout.write(`${JSON.stringify(summary)}\n`);
+  return exitCodes[endOf(summary)];
+}
 
 async function runAndPrint(plan: RunPlan, args: Args): Promise<RunSummary> {
   const basePort = number(args, 'base-port');
@@ -80,11 +90,12 @@ async function runAndPrint(plan: RunPlan, args: Args): Promise<RunSummary> {
     const campaign = text(args, 'campaign');
     const done = await runAndStore({ plan, store, basePort, signal, stopOnViolation, campaign, quiet: json });
     const { record, verdict, reportPath } = done;
+    const parts = { run: record, verdict, reportPath, shrink: shrinkCommand(done) };
     const summary = summarise(done);
     process.stdout.write(
       json
         ? `${printable(JSON.stringify(summary))}\n`
-        : `\n${runSummary({ run: record, verdict, reportPath }, { colour: wantsColour(process.stdout) })}`,
+        : `\n${runSummary(parts, { colour: wantsColour(process.stdout) })}`,
     );
     if (done.infrastructureError !== undefined) logToStderr(`faultline: ${done.infrastructureError}`);
     return summary;

@@ -35,10 +35,15 @@ export interface SummaryParts {
   readonly verdict?: VerdictRecord | undefined;
   /** The path of the HTML report, if one was written. */
   readonly reportPath?: string | undefined;
+  /** The command that shrinks the run, if it has a violation. */
+  readonly shrink?: readonly string[] | undefined;
 }
 
 /** The terminal summary of a run: the verdict, the setup, statistics, and the command that repeats it. */
-export function runSummary({ run, verdict, reportPath }: SummaryParts, { colour = false }: TextOptions = {}): string {
+export function runSummary(
+  { run, verdict, reportPath, shrink }: SummaryParts,
+  { colour = false }: TextOptions = {},
+): string {
   const paint = painter(colour);
   const place = placeOf(reportPath);
   const parts = [
@@ -62,6 +67,7 @@ export function runSummary({ run, verdict, reportPath }: SummaryParts, { colour 
     [
       ...(reportPath === undefined ? [] : [`report  ${oneLine(reportPath)}`]),
       `repeat  ${oneLine(shellCommand(run.command))}`,
+      ...(shrink === undefined ? [] : [`shrink  ${oneLine(shellCommand(shrink))}`]),
     ],
   ];
   return `${parts

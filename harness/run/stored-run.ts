@@ -41,6 +41,8 @@ interface StoredRunOptions {
   /** See `RunRecord.campaign`. */
   readonly campaign?: string | undefined;
   readonly quiet: boolean;
+  /** Leaves `publish` to the caller. */
+  readonly isProvisional?: true;
 }
 
 interface Attempt extends StoredRunOptions {
@@ -79,7 +81,9 @@ export async function runAndStore(work: StoredRunOptions): Promise<StoredRun> {
     throw error;
   }
   try {
-    return { ...outcome, directory, reportPath: await publish(work.store, directory, outcome) };
+    await writeRecords(directory, outcome);
+    const reportPath = work.isProvisional ? undefined : await publish(work.store, directory);
+    return { ...outcome, directory, reportPath };
   } catch (error) {
     const infrastructureError = outcome.infrastructureError ?? storeErrorMessage(error);
     if (infrastructureError === undefined) throw error;
@@ -227,11 +231,20 @@ async function journalOf(
 /** The command that replays this run's schedule. */
 export const replayCommand = (directory: string): string[] => ['npx', 'faultline', 'replay', relative('', directory)];
 
-/** Writes the records, the schedule, the report and the `latest` links. Resolves to the report's path. */
-async function publish(store: string, directory: string, { record, verdict, schedule }: RunOutcome): Promise<string> {
+/** Undefined without a violation, and for a crash at one point, where nothing can be removed. */
+export function shrinkCommand({ directory, record, verdict, schedule }: StoredRun): string[] | undefined {
+  const isShrinkable = verdict.diagnosis !== undefined && schedule !== undefined && record.crash === undefined;
+  return isShrinkable ? [...replayCommand(directory), '--shrink'] : undefined;
+}
+
+async function writeRecords(directory: string, { record, verdict, schedule }: RunOutcome): Promise<void> {
   await writeRunRecord(directory, record);
   await writeVerdictRecord(directory, verdict);
   if (schedule !== undefined) await writeSchedule(directory, schedule);
+}
+
+/** Writes the report and the `latest` links. Resolves to the report's path. */
+export async function publish(store: string, directory: string): Promise<string> {
   const path = await writeReport(directory);
   await markLatest(store, directory);
   return path;

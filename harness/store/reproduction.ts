@@ -12,8 +12,6 @@ const schema = z
     failed: z.int().nonnegative(),
     replays: z.int().positive(),
     environment: z.string(),
-    /** The coverage checks that replays missed although they failed. A shrunk run is too small for some. */
-    unneededChecks: z.array(z.string()),
   })
   .refine(({ failed, replays }) => failed <= replays);
 

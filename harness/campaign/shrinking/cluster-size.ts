@@ -1,7 +1,14 @@
 import { maelstromPrefix } from '../../../system-under-test/contract/maelstrom.ts';
+import { outlivesRun } from '../../environments/catalogue.ts';
 import { plan } from '../../run/plan.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
 import { renameNodes } from '../../schedule/swap-leader.ts';
+
+/** False if the system or the environment decides which nodes there are. */
+export function hasNumberedNodes({ request }: Schedule): boolean {
+  const { system, nodes } = plan(request);
+  return system.topology === undefined && !outlivesRun(request.environment) && nodes.length === request.nodes;
+}
 
 /** Removes nodes. Operations that were sent to a removed node go to a remaining one. */
 export function fewerNodes(schedule: Schedule, from: number, count: number): Schedule | undefined {

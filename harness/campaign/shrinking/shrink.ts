@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { withoutDurations } from '../../../nemesis/fault-length.ts';
 import { plan } from '../../run/plan.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
 import { withoutReads } from './passes.ts';
@@ -9,8 +10,8 @@ export interface ShrinkOptions {
   /** The search starts from the first of these that fails. */
   readonly starts: readonly Schedule[];
   readonly stages: readonly ShrinkStage[];
-  /** Runs a schedule and returns whether it fails like the original. */
-  readonly fails: (schedule: Schedule) => Promise<boolean>;
+  /** Runs a schedule and returns whether it fails like the original. The signal says that the result is not needed. */
+  readonly fails: (schedule: Schedule, isObsolete: AbortSignal) => Promise<boolean>;
   readonly maxRuns: number;
   /** Gives up after this many runs in a row that removed no action and no operation. Default: no limit. */
   readonly maxRunsWithoutProgress?: number | undefined;
@@ -46,9 +47,10 @@ export async function shrink(options: ShrinkOptions): Promise<ShrinkResult> {
   const { starts, stages, maxRuns, maxRunsWithoutProgress = maxRuns, parallelRuns, signal } = options;
   const passed = new Set<string>();
   let candidates: Iterator<Candidate> = starts
-    .map((start) => ({ schedule: withFixedConcurrency(start), position: startOfStage(0) }))
+    .map((start) => ({ schedule: withShrinkableRequest(start), position: startOfStage(0) }))
     .values();
   let started: Attempt[] = [];
+  let obsolete = new AbortController();
   let schedule: Schedule | undefined;
   let [runs, runsAtProgress] = [0, 0];
 
@@ -65,7 +67,7 @@ export async function shrink(options: ShrinkOptions): Promise<ShrinkResult> {
     while (started.length < Math.min(parallelRuns, runsLeft)) {
       const next = nextUntried();
       if (next === undefined) break;
-      const fails = options.fails(next.candidate.schedule);
+      const fails = options.fails(next.candidate.schedule, obsolete.signal);
       fails.catch(() => undefined); // an error counts only if the result is used
       started.push({ ...next, fails });
     }
@@ -84,6 +86,8 @@ export async function shrink(options: ShrinkOptions): Promise<ShrinkResult> {
     options.onSmaller?.(schedule, runs);
     candidates = smallerSchedules(stages, schedule, candidate.position);
     started = [];
+    obsolete.abort();
+    obsolete = new AbortController();
   }
 }
 
@@ -119,8 +123,11 @@ export async function shrinkQuickly(options: ShrinkOptions): Promise<ShrinkResul
 
 const eventsIn = ({ actions, operations }: Schedule): number => actions.length + operations.length;
 
-/** Resolves the concurrency to a number, because `2n` would change when nodes are removed. */
-const withFixedConcurrency = (schedule: Schedule): Schedule => ({
-  ...schedule,
-  request: { ...schedule.request, concurrency: String(plan(schedule.request).concurrency) },
-});
+/**
+ * Resolves the concurrency to a number, because `2n` would change when nodes are removed. Drops the durations of the
+ * faults, which need not fit into a shorter time limit: the actions have their own.
+ */
+function withShrinkableRequest(schedule: Schedule): Schedule {
+  const request = { ...schedule.request, nemesis: withoutDurations(schedule.request.nemesis) };
+  return { ...schedule, request: { ...request, concurrency: String(plan(request).concurrency) } };
+}

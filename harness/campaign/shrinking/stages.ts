@@ -4,6 +4,7 @@ import {
   eventRemovals,
   prefixPasses,
   removals,
+  removalsOnProcesses,
   roundings,
   type ShrinkPass,
   simplifications,
@@ -31,6 +32,10 @@ export const stages: readonly ShrinkStage[] = [
   // With longer pauses, some events turn out to be unnecessary.
   { passes: removals, extraSeeds: 8, repeated: true },
   { passes: simplifications, extraSeeds: 0, repeated: false },
+];
+
+export const stagesOnProcesses: readonly ShrinkStage[] = [
+  { passes: removalsOnProcesses, extraSeeds: 0, repeated: false },
 ];
 
 /** A few dozen runs that are enough for most failures. */

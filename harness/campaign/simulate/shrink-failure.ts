@@ -39,6 +39,8 @@ export interface ShrunkFailure {
 export interface ShrinkFailureOptions {
   /** Replaces both default limits. */
   readonly maxRuns?: number | undefined;
+  /** A recorded run to start from, in place of the request's seed. */
+  readonly recorded?: Schedule;
   readonly runner?: TrialRunner;
   readonly signal: AbortSignal;
   /** The smaller runs must also have the same kind of diagnosis, not only violate the same checker. */
@@ -53,18 +55,20 @@ export async function shrinkFailure(
   request: RunRequest,
   options: ShrinkFailureOptions,
 ): Promise<ShrunkFailure | undefined> {
-  const { signal, maxRuns, runner = inThisThread } = options;
-  const first = await runner.trial({ kind: 'trial', request }, signal).catch((error: unknown) => {
+  const { signal, maxRuns, recorded, runner = inThisThread } = options;
+  const job: TrialJob = recorded === undefined ? { kind: 'trial', request } : jobOf(recorded);
+  const first = await runner.trial(job, signal).catch((error: unknown) => {
     if (!signal.aborted) throw error;
   });
-  if (signal.aborted || first?.schedule === undefined) return undefined;
+  const original = recorded ?? first?.schedule;
+  if (signal.aborted || first === undefined || original === undefined) return undefined;
   const checker = primaryChecker(first.violations);
   if (checker === undefined) return undefined;
   const violationIn = ({ violations }: Trial, name = checker) => violations.find((one) => one.checker === name);
   const kind = options.keepsKind ? first.diagnosis?.kind : undefined;
   const isProgram = runsPrograms(request);
   const stopsAtCrash = checker === crashChecker || (isProgram && violationIn(first, crashChecker) !== undefined);
-  const whole: Schedule = { ...first.schedule, ...(stopsAtCrash && { stopsAtCrash }) };
+  const whole: Schedule = { ...original, ...(stopsAtCrash && { stopsAtCrash }) };
   const cut = endingAt(whole, violationIn(first)!.atMs);
   const { schedule, ...search } = await (isProgram ? shrinkQuickly : shrink)({
     starts: cut === undefined ? [whole] : [{ ...cut, final: checker !== crashChecker }, whole],
@@ -110,7 +114,7 @@ export async function shrinkFailure(
 
 const jobOf = (schedule: Schedule): TrialJob => ({ kind: 'trial', request: schedule.request, schedule });
 
-const sizeOf = ({ actions, operations }: Schedule): ScheduleSize => ({
+export const sizeOf = ({ actions, operations }: Schedule): ScheduleSize => ({
   deeds: actions.length,
   operations: operations.length,
 });

@@ -18,18 +18,23 @@ export interface ShrunkSeed extends Omit<ShrunkFailure, 'schedule'>, Omit<Stored
 export const formatSize = ({ deeds, operations }: ShrunkFailure['to']): string =>
   `${counted(deeds, 'fault')}, ${counted(operations, 'operation')}`;
 
-const earlyStops: Record<EarlyStop, string> = {
+/** Only `replay --shrink` has a time limit. */
+export type ShrinkStop = EarlyStop | 'time-limit' | 'error';
+
+const earlyStops: Record<ShrinkStop, string> = {
+  'time-limit': 'Shrinking stopped early, at its time limit. To search longer, raise --shrink-time.',
+  error: 'Shrinking stopped early, because several replays in a row could not be run.',
   'run-limit': 'Shrinking stopped early, at its limit of runs. To search longer, raise --shrink-runs.',
   interrupted: 'Shrinking stopped early, because it was interrupted.',
 };
 
 /** The lines that introduce a shrunk run. Only the result of a complete search is called the smallest. */
-export const shrunkHeading = (details: string, stoppedEarly: EarlyStop | undefined): string[] =>
+export const shrunkHeading = (details: string, stoppedEarly: ShrinkStop | undefined): string[] =>
   stoppedEarly === undefined
     ? [`Smallest failing run: ${details}`]
     : [earlyStops[stoppedEarly], `Partly shrunk run: ${details}`];
 
-interface ShrinkSeedOptions extends Pick<ShrinkFailureOptions, 'maxRuns' | 'signal'> {
+interface ShrinkSeedOptions extends Pick<ShrinkFailureOptions, 'maxRuns' | 'signal' | 'recorded'> {
   readonly runner: Simulators;
   readonly store: string;
   readonly notify: (line: string) => void;
@@ -57,22 +62,20 @@ export async function shrinkSeed(
   return { seed: request.seed, ...details, replay, ...problems };
 }
 
-export const formatShrunkSeed = ({
-  seed,
-  from,
-  to,
-  runs,
-  stoppedEarly,
-  story,
-  headline,
-  sentence,
-  replay,
-  infrastructureError,
-  notReproduced,
-}: ShrunkSeed): string =>
+export interface ShrunkRun extends Omit<ShrunkSeed, 'seed' | 'checker' | 'digest' | 'stoppedEarly'> {
+  readonly stoppedEarly?: ShrinkStop;
+}
+
+export const formatShrunkSeed = (shrunk: ShrunkSeed): string => formatShrunk(shrunk, `seed ${shrunk.seed}`);
+
+/** `original` names the run that was shrunk. */
+export const formatShrunk = (
+  { from, to, runs, stoppedEarly, story, headline, sentence, replay, infrastructureError, notReproduced }: ShrunkRun,
+  original: string,
+): string =>
   [
     ...shrunkHeading(
-      `${formatSize(to)} (seed ${seed} had ${formatSize(from)}; shrunk in ${counted(runs, 'run')})`,
+      `${formatSize(to)} (${original} had ${formatSize(from)}; shrunk in ${counted(runs, 'run')})`,
       stoppedEarly,
     ),
     ...story.map((line) => `  ${line}`),

@@ -23,18 +23,19 @@ export const launcher =
  * the run to stop, which a hung process ignores; with `killAfterMs`, it is killed that much later.
  */
 export async function runInChildProcess(
-  { request, campaign: id }: RunUnit,
+  { request, campaign: id, scheduleFile }: RunUnit,
   store: string,
   signal: AbortSignal,
   killAfterMs?: number,
 ): Promise<RunResult> {
   const startedAt = now().toISOString();
   if (signal.aborted) return { startedAt, wallMs: 0, result: { kind: 'interrupted' } };
-  const campaign = id === undefined ? [] : ['--campaign', id];
-  if (request.hasDrawnFaults) campaign.push('--drawn-faults');
+  const hidden = id === undefined ? [] : ['--campaign', id];
+  if (request.hasDrawnFaults) hidden.push('--drawn-faults');
+  if (scheduleFile !== undefined) hidden.push('--candidate', scheduleFile);
   const child = execa(
     process.execPath,
-    [launcher, ...argumentsOf(request), '--store', store, ...campaign, '--json', '--end-with-stdin'],
+    [launcher, ...argumentsOf(request), '--store', store, ...hidden, '--json', '--end-with-stdin'],
     {
       stdin: 'pipe',
       stdout: 'pipe',

@@ -2,6 +2,7 @@
  * Child processes that each execute several runs in turn. Loading and compiling the code takes half of the CPU time of
  * a short run's process.
  */
+
 import { createInterface } from 'node:readline';
 import { execa } from 'execa';
 import { configPath } from '../../config/in-use.ts';
@@ -13,6 +14,7 @@ import { summarise } from '../../store/run-summary.ts';
 import { now } from '../../support/host.ts';
 import { onInterrupt, uncaughtErrorReason } from '../../support/interrupt.ts';
 import { isModulePath } from '../../support/module-file.ts';
+import { runCandidate } from './candidate.ts';
 import { failureOf, launcher, sigintDelayMs } from './child-run.ts';
 import type { RunResult, RunUnit } from './unit.ts';
 
@@ -86,8 +88,10 @@ export class RunPool {
 export async function serveRuns(store: string): Promise<void> {
   const { signal } = onInterrupt({ endWithStdin: true });
   for await (const line of createInterface({ input: process.stdin, signal })) {
-    const { request, campaign } = JSON.parse(line) as RunUnit;
-    const done = await runAndStore({ plan: plan(request), store, signal, campaign, quiet: true });
+    const { request, campaign, scheduleFile } = JSON.parse(line) as RunUnit;
+    const done = await (scheduleFile === undefined
+      ? runAndStore({ plan: plan(request), store, signal, campaign, quiet: true })
+      : runCandidate(scheduleFile, store, signal));
     // The parent reports an uncaught error, unless the run has proved a violation.
     if (signal.reason === uncaughtErrorReason && done.verdict.verdict !== 'violation') return;
     process.stdout.write(`${JSON.stringify(summarise(done))}\n`);

@@ -26,6 +26,8 @@ export interface RunUnit {
   readonly place: number;
   /** Gives the repetition of an overloaded run its own entry in a checkpoint. */
   readonly isRepetition?: true;
+  /** Makes the run a replay for the shrinker; see `runCandidate`. Not for a queue. */
+  readonly scheduleFile?: string;
 }
 
 /** The fields that select the code and the resources of any unit. */

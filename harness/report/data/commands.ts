@@ -19,7 +19,9 @@ export function commandsOf({ run, replay, verdict }: Pick<Report, 'run' | 'repla
   if (isSimulated(run.environment) && shrink !== undefined)
     return [repeat, { what: 'Shrink it to the smallest run that still fails', command: shrink }];
   if (replay === undefined) return [repeat];
-  return [repeat, { what: 'Replay the same faults, up to ten times', command: [...replay, '--times', '10'] }];
+  const again = { what: 'Replay the same faults, up to ten times', command: [...replay, '--times', '10'] };
+  if (run.crash !== undefined) return [repeat, again];
+  return [repeat, again, { what: 'Shrink it to the smallest run that still fails', command: [...replay, '--shrink'] }];
 }
 
 /** At a lower rate, a run needs minutes to gather enough operations for a pass. */

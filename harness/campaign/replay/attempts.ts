@@ -1,0 +1,78 @@
+/** Replays schedules on real processes for the shrinker, a limited number at a time. */
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { type Schedule, serialiseSchedule } from '../../schedule/schedule.ts';
+import { readVerdictRecord } from '../../store/layout.ts';
+import type { VerdictRecord } from '../../store/run-record.ts';
+import type { Executor } from '../work/unit.ts';
+
+export type Attempt =
+  | { readonly outcome: 'checked'; readonly run: CheckedRun; readonly wallMs: number }
+  | { readonly outcome: 'error'; readonly why: string }
+  | { readonly outcome: 'interrupted' };
+
+export interface CheckedRun {
+  readonly directory: string;
+  readonly verdict: VerdictRecord;
+}
+
+export interface Replayer {
+  /** The number of replays that can run at once. */
+  readonly slots: number;
+  replay(schedule: Schedule, signal: AbortSignal): Promise<Attempt>;
+  /** Removes a run from the store. */
+  discard(run: Pick<CheckedRun, 'directory'>): Promise<void>;
+}
+
+/** The runs are in the user's store, where `faultline clean` finds their faults if this process is killed. */
+export class ExecutorReplayer implements Replayer {
+  readonly slots: number;
+  readonly #executor: Executor;
+  readonly #running = new Set<Promise<Attempt>>();
+  #place = 0;
+
+  constructor(executor: Executor) {
+    this.#executor = executor;
+    this.slots = executor.slots;
+  }
+
+  async replay(schedule: Schedule, signal: AbortSignal): Promise<Attempt> {
+    while (this.#running.size >= this.slots) await Promise.race(this.#running);
+    const attempt: Promise<Attempt> = this.#execute(schedule, signal).finally(() => this.#running.delete(attempt));
+    this.#running.add(attempt);
+    return attempt;
+  }
+
+  discard({ directory }: Pick<CheckedRun, 'directory'>): Promise<void> {
+    return rm(directory, { recursive: true, force: true });
+  }
+
+  async #execute(schedule: Schedule, signal: AbortSignal): Promise<Attempt> {
+    if (signal.aborted) return { outcome: 'interrupted' };
+    const scratch = await mkdtemp(join(tmpdir(), 'faultline-shrink-'));
+    try {
+      const scheduleFile = join(scratch, 'schedule.json');
+      await writeFile(scheduleFile, serialiseSchedule(schedule));
+      const unit = { kind: 'run', request: schedule.request, place: this.#place++, scheduleFile } as const;
+      const { result, wallMs } = await this.#executor.run(unit, signal);
+      if (result.kind !== 'summary')
+        return result.kind === 'error' && !signal.aborted
+          ? { outcome: 'error', why: result.why }
+          : { outcome: 'interrupted' };
+      const { dir: directory, infrastructureError, verdict: kind } = result.summary;
+      const read = await readVerdictRecord(directory);
+      if (signal.aborted) {
+        // An error may mean that a fault is still active, and the run's journal says which.
+        if (infrastructureError === undefined) await this.discard({ directory });
+        return { outcome: 'interrupted' };
+      }
+      if (infrastructureError !== undefined && kind !== 'violation')
+        return { outcome: 'error', why: infrastructureError };
+      if (!read.ok) return { outcome: 'error', why: read.problem };
+      return { outcome: 'checked', run: { directory, verdict: read.record }, wallMs };
+    } finally {
+      await rm(scratch, { recursive: true, force: true });
+    }
+  }
+}

@@ -1,0 +1,133 @@
+/** Shrinks a stored run within a time limit, measures how often the result fails, and keeps it in the store. */
+import { join } from 'node:path';
+import { formatStory } from '../../diagnosis/story.ts';
+import { writeReport } from '../../report/write-report.ts';
+import { publish, replayCommand } from '../../run/stored-run.ts';
+import type { Schedule } from '../../schedule/schedule.ts';
+import { readSchedule } from '../../schedule/schedule-file.ts';
+import type { Diagnosis } from '../../store/diagnosis.ts';
+import { files } from '../../store/names.ts';
+import { writeReproduction } from '../../store/reproduction.ts';
+import type { VerdictRecord } from '../../store/run-record.ts';
+import { counted, shellCommand } from '../../support/format.ts';
+import { monotonicMs } from '../../support/host.ts';
+import { sizeOf } from '../simulate/shrink-failure.ts';
+import { formatSize, type ShrinkStop, type ShrunkRun } from '../simulate/shrink-seed.ts';
+import type { Replayer } from './attempts.ts';
+import { type Best, type SearchResult, searchSmaller, showsKind } from './search.ts';
+import { windowsOf } from './windows.ts';
+
+export interface FailedRun {
+  readonly schedule: Schedule;
+  readonly diagnosis: Diagnosis;
+  /** When the load began, on the clock of the diagnosis. */
+  readonly loadNs: number;
+}
+
+export interface ShrinkStoredOptions {
+  readonly replayer: Replayer;
+  readonly store: string;
+  /** For the search and the measurement together. */
+  readonly limitMs: number;
+  /** The number of replays that measure the rate. */
+  readonly times: number;
+  readonly signal: AbortSignal;
+  readonly progress: { show(line: string): void; log(line: string): void };
+}
+
+export interface ShrinkOutcome extends Pick<SearchResult, 'replays' | 'failed' | 'error'> {
+  /** Absent if no schedule failed often enough. */
+  readonly shrunk?: ShrunkRun & { readonly dir: string; readonly report: string };
+  readonly stoppedEarly?: ShrinkStop;
+  /** Measured on fresh replays of the result. Absent if none finished. */
+  readonly rate?: { readonly failed: number; readonly replays: number };
+  /** Runs that showed another kind of violation. */
+  readonly others: readonly { readonly dir: string; readonly headline: string }[];
+}
+
+/** A replay may be slower than the one that the estimate comes from. */
+const slack = 1.1;
+
+export async function shrinkStored(run: FailedRun, options: ShrinkStoredOptions): Promise<ShrinkOutcome> {
+  const { replayer, store, limitMs, times, signal, progress } = options;
+  const endMs = monotonicMs() + limitMs;
+  const { kind } = run.diagnosis;
+  const searchOver = new AbortController();
+  let timer = setTimeout(() => searchOver.abort(), limitMs);
+  let size = 'no smaller run yet';
+  const { best, replays, failed, others, error, ...search } = await searchSmaller({
+    starts: windowsOf(run.schedule, run.diagnosis, run.loadNs),
+    kind,
+    replayer,
+    signal: AbortSignal.any([signal, searchOver.signal]),
+    onReplay: (count) =>
+      progress.show(
+        `shrinking: ${size}, ${counted(count, 'run')}, ${Math.round((endMs - monotonicMs()) / 1000)} s left`,
+      ),
+    onSmaller({ schedule, wallMs }, count) {
+      size = formatSize(sizeOf(schedule));
+      progress.log(`shrinking: ${size} after ${counted(count, 'run')}`);
+      const reservedMs = Math.min(limitMs / 2, times * wallMs * slack);
+      clearTimeout(timer);
+      timer = setTimeout(() => searchOver.abort(), Math.max(0, endMs - reservedMs - monotonicMs()));
+    },
+  }).finally(() => clearTimeout(timer));
+  const cause: ShrinkStop = error === undefined ? (signal.aborted ? 'interrupted' : 'time-limit') : 'error';
+  const stoppedEarly = search.stoppedEarly && { stoppedEarly: cause };
+  for (const { directory } of others) await writeReport(directory);
+  const outcome = {
+    replays,
+    failed,
+    others: others.map(({ directory, verdict }) => ({ dir: directory, headline: headlineOf(verdict) })),
+    ...stoppedEarly,
+    ...(error !== undefined && { error }),
+  };
+  if (best === undefined) return outcome;
+
+  // The user replays the stored schedule, which differs a little from the one that the run was given.
+  const { directory, verdict } = best.run;
+  const schedule = readSchedule(join(directory, files.schedule));
+  const stop = AbortSignal.any([signal, AbortSignal.timeout(Math.ceil(Math.max(0, endMs - monotonicMs())))]);
+  const rate = error === undefined ? await measure(best, schedule, { ...options, signal: stop }) : undefined;
+  const { sentence, story } = verdict.diagnosis!;
+  const shrunk = {
+    why: verdict.why,
+    headline: headlineOf(verdict),
+    sentence,
+    from: sizeOf(run.schedule),
+    to: sizeOf(schedule),
+    runs: replays,
+    ...stoppedEarly,
+    story: formatStory(story),
+    replay: shellCommand(replayCommand(directory)),
+    dir: directory,
+    report: await publish(store, directory),
+  };
+  return { ...outcome, shrunk, ...(rate && { rate }) };
+}
+
+const headlineOf = ({ diagnosis, why }: VerdictRecord): string => diagnosis?.headline ?? why;
+
+/** The replays run one at a time, like those of `replay --times`, with which a fix is compared. */
+async function measure(
+  { run }: Best,
+  schedule: Schedule,
+  { replayer, times, signal, progress }: ShrinkStoredOptions,
+): Promise<ShrinkOutcome['rate']> {
+  let [failed, replays] = [0, 0];
+  if (!signal.aborted) progress.log(`measuring how often it fails, with ${counted(times, 'fresh replay')}`);
+  while (replays < times) {
+    const attempt = await replayer.replay(schedule, signal);
+    if (attempt.outcome === 'error') progress.log(`a replay could not be run: ${attempt.why}`);
+    if (attempt.outcome !== 'checked') break;
+    replays++;
+    if (showsKind(attempt.run.verdict, run.verdict.diagnosis!.kind)) failed++;
+    await replayer.discard(attempt.run);
+    progress.show(`measuring: ${failed} of ${replays} failed`);
+  }
+  if (replays === 0) return undefined;
+  const rate = { failed, replays };
+  const { environment } = schedule.request;
+  await writeReproduction(run.directory, { version: 1, ...rate, environment });
+  return rate;
+}

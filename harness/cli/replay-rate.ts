@@ -1,0 +1,114 @@
+/** Compares the replays of a run with the rate at which it is known to fail, or stores that rate. */
+import { join, relative } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { cleanReplaysNeeded, luckOf, maxLuck, whyNotClean } from '../campaign/replay/luck.ts';
+import { showsKind } from '../campaign/replay/search.ts';
+import { writeReport } from '../report/write-report.ts';
+import type { RunRequest } from '../run/plan.ts';
+import { readSchedule } from '../schedule/schedule-file.ts';
+import { readRunRecord, readVerdictRecord } from '../store/layout.ts';
+import { files } from '../store/names.ts';
+import { type Reproduction, writeReproduction } from '../store/reproduction.ts';
+import type { RunRecord, VerdictRecord } from '../store/run-record.ts';
+import { counted } from '../support/format.ts';
+import { oneLine } from '../support/terminal.ts';
+
+export interface ReplayedRun {
+  readonly record: RunRecord;
+  readonly verdict: VerdictRecord;
+  readonly infrastructureError?: string | undefined;
+}
+
+interface Replays {
+  /** The directory of the run that was replayed. */
+  readonly directory: string;
+  readonly stored: Reproduction | undefined;
+  /** The recorded request, as changed by the flags. */
+  readonly request: RunRequest;
+  /** Without those that were interrupted. */
+  readonly runs: readonly ReplayedRun[];
+}
+
+export interface RateComparison {
+  readonly lines: readonly string[];
+  /** Part of `replay --json`. */
+  readonly fix?: {
+    readonly confirmed: boolean;
+    readonly before: Pick<Reproduction, 'failed' | 'replays'>;
+    readonly clean: number;
+    readonly luck: number;
+    readonly moreNeeded: number;
+  };
+}
+
+export async function compareWithRate(replays: Replays): Promise<RateComparison> {
+  const { directory, stored, request, runs } = replays;
+  const [record, verdict] = await Promise.all([readRunRecord(directory), readVerdictRecord(directory)]);
+  if (!record.ok || !verdict.ok || verdict.record.verdict !== 'violation' || runs.length === 0) return { lines: [] };
+  const original = { record: record.record, verdict: verdict.record };
+  const rate = stored?.environment === request.environment && stored.failed > 0 ? stored : undefined;
+  if (runs.some((run) => run.verdict.verdict === 'violation'))
+    return { lines: rate === undefined ? await storeRate(replays, original) : [describeRate(rate)] };
+  if (rate !== undefined) return judgeFix(replays, rate, original);
+  return {
+    lines: [
+      'This may be luck: it is not known how often this run fails here.',
+      `To measure that before a fix, replay ${relative('', directory)} with --times 10.`,
+    ],
+  };
+}
+
+const describeRate = ({ failed, replays }: Reproduction): string =>
+  `Before, ${failed} of ${counted(replays, 'replay')} failed.`;
+
+function judgeFix(replays: Replays, rate: Reproduction, original: ReplayedRun): RateComparison {
+  const { directory, runs } = replays;
+  const doubts = runs.flatMap((run) => run.infrastructureError ?? whyNotClean(run, original) ?? []);
+  const clean = runs.length - doubts.length;
+  const luck = luckOf(rate, clean);
+  const needed = cleanReplaysNeeded(rate)!;
+  const moreNeeded = Math.max(0, needed - clean);
+  const isUnchanged = !hasOtherSettings(replays) && runs.some(({ record }) => testsSame(record, original.record));
+  const confirmed = luck < maxLuck && !isUnchanged;
+  const lines = [`${describeRate(rate)} The chance of ${counted(clean, 'clean replay')} by luck is ${percent(luck)}.`];
+  if (doubts.length > 0) lines.push(oneLine(`${counted(doubts.length, 'replay')} did not count: ${doubts[0]}`));
+  if (isUnchanged)
+    lines.push('No fix is confirmed: the program and its settings are those that failed. Is the build current?');
+  else if (confirmed) lines.push('The fix is confirmed for this run.');
+  else
+    lines.push(`Confirming a fix takes ${moreNeeded} more: replay ${relative('', directory)} with --times ${needed}.`);
+  const before = { failed: rate.failed, replays: rate.replays };
+  return { lines, fix: { confirmed, before, clean, luck, moreNeeded } };
+}
+
+const percent = (probability: number): string =>
+  probability < 0.0001 ? 'below 0.01%' : `${Number((100 * probability).toPrecision(2))}%`;
+
+/** The environment is stored with the rate, and no flag changes the faults or the time limit of a stored run. */
+function hasOtherSettings({ directory, request }: Replays): boolean {
+  const recorded = readSchedule(join(directory, files.schedule)).request;
+  const { environment, nemesis, timeLimit } = request;
+  return !isDeepStrictEqual({ ...recorded, environment, nemesis, timeLimit }, request);
+}
+
+/** False if the runs do not record their programs. */
+const testsSame = ({ tested = [] }: RunRecord, original: RunRecord): boolean =>
+  tested.length > 0 && isDeepStrictEqual(tested, original.tested);
+
+/** One replay is no measurement. A stored rate stays, because later replays may follow half of a fix. */
+async function storeRate(replays: Replays, original: ReplayedRun): Promise<string[]> {
+  const { directory, stored, request, runs } = replays;
+  const kind = original.verdict.diagnosis?.kind;
+  const checked = runs.filter(({ infrastructureError }) => infrastructureError === undefined);
+  const failed = checked.filter(({ verdict }) => kind !== undefined && showsKind(verdict, kind)).length;
+  if ((stored?.failed ?? 0) > 0 || hasOtherSettings(replays) || checked.length < 2 || failed === 0) return [];
+  const rate = { failed, replays: checked.length };
+  try {
+    await writeReproduction(directory, { version: 1, ...rate, environment: request.environment });
+    await writeReport(directory);
+  } catch (error) {
+    // The run may be in another user's store.
+    return [oneLine(`The rate could not be stored with the run: ${(error as Error).message}`)];
+  }
+  return [`To confirm a fix, replay ${relative('', directory)} with --times ${cleanReplaysNeeded(rate)}.`];
+}

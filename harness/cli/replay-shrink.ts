@@ -1,0 +1,149 @@
+/** `faultline replay RUN --shrink`, in simulation or on real processes. */
+import { availableParallelism } from 'node:os';
+import { relative } from 'node:path';
+import { threadProgram } from '../api/thread-program.ts';
+import { isExclusive } from '../campaign/campaign.ts';
+import { ExecutorReplayer } from '../campaign/replay/attempts.ts';
+import { cleanReplaysNeeded } from '../campaign/replay/luck.ts';
+import { type FailedRun, type ShrinkOutcome, shrinkStored } from '../campaign/replay/shrink-stored.ts';
+import { formatShrunk, shrinkSeed } from '../campaign/simulate/shrink-seed.ts';
+import { Simulators } from '../campaign/simulate/simulators.ts';
+import { commandCode } from '../campaign/work/command-code.ts';
+import { LocalExecutor, threadProgramFor } from '../campaign/work/local-executor.ts';
+import { watchingLocally } from '../campaign/work/watching-executor.ts';
+import { isSimulated } from '../environments/simulated/is-simulated.ts';
+import { readRunFiles } from '../report/run-files.ts';
+import { plan } from '../run/plan.ts';
+import type { Schedule } from '../schedule/schedule.ts';
+import { UsageError } from '../support/errors.ts';
+import { type ExitOutcome, exitCodes } from '../support/exit-codes.ts';
+import { counted, shellCommand } from '../support/format.ts';
+import { onInterrupt } from '../support/interrupt.ts';
+import { StatusLine } from '../support/status-line.ts';
+import { oneLine, printable } from '../support/terminal.ts';
+import { durationMs } from '../support/units.ts';
+import { type Args, flag, logToStderr, text } from './command.ts';
+import { parallelRuns } from './parallel-runs.ts';
+import { threadsOf } from './simulate.ts';
+
+export const shrinkDefaults = { time: '10m', times: 10 } as const;
+
+/** The longest delay that a timer accepts is 24.8 days. */
+const maxShrinkMs = 24 * 24 * 3_600_000;
+
+interface ShrinkRequest {
+  readonly schedule: Schedule;
+  /** Undefined for a seed or a schedule file. */
+  readonly directory: string | undefined;
+  readonly store: string;
+  readonly times: number;
+}
+
+interface Printed {
+  readonly outcome: ExitOutcome;
+  readonly json: object;
+  readonly text: string;
+}
+
+export async function replayAndShrink(request: ShrinkRequest, args: Args): Promise<number> {
+  const limitMs = durationMs(text(args, 'shrink-time') ?? shrinkDefaults.time, '--shrink-time');
+  if (limitMs > maxShrinkMs)
+    throw new UsageError(`--shrink-time: expected at most 24d, found '${args['shrink-time']}'`);
+  if (request.schedule.request.at !== undefined)
+    throw new UsageError(
+      '--shrink: this run crashes at one point, so there is nothing to remove; replay it with --times',
+    );
+  const interrupt = onInterrupt();
+  const shrink = isSimulated(request.schedule.request.environment) ? inSimulation : onProcesses;
+  const printed = await shrink(request, limitMs, interrupt.signal, args).finally(interrupt.done);
+  process.stdout.write(printable(flag(args, 'json') ? `${JSON.stringify(printed.json)}\n` : printed.text));
+  return exitCodes[printed.outcome];
+}
+
+async function inSimulation(
+  { schedule, store }: ShrinkRequest,
+  limitMs: number,
+  signal: AbortSignal,
+  args: Args,
+): Promise<Printed> {
+  const { request } = schedule;
+  await using runner = new Simulators(
+    threadsOf(args),
+    threadProgramFor(request.system, threadsOf(args), threadProgram),
+  );
+  const stop = AbortSignal.any([signal, AbortSignal.timeout(Math.ceil(limitMs))]);
+  const found = await shrinkSeed(request, { recorded: schedule, runner, store, signal: stop, notify: logToStderr });
+  if (found === undefined) {
+    const why = stop.aborted ? 'the first replay did not finish' : 'the simulated replay has no violation';
+    return { outcome: 'undecided', json: {}, text: `Not shrunk: ${why}.\n` };
+  }
+  const isOutOfTime = found.stoppedEarly === 'interrupted' && !signal.aborted;
+  const shrunk = isOutOfTime ? { ...found, stoppedEarly: 'time-limit' as const } : found;
+  return { outcome: 'violation', json: { shrunk }, text: formatShrunk(shrunk, 'the original') };
+}
+
+async function onProcesses(request: ShrinkRequest, limitMs: number, signal: AbortSignal, args: Args): Promise<Printed> {
+  const { schedule, store, times } = request;
+  const run = await failedRunOf(request);
+  const planned = plan(schedule.request);
+  const fitting = parallelRuns(args, availableParallelism(), [planned], Number.POSITIVE_INFINITY);
+  const local = new LocalExecutor({ jobs: isExclusive(planned) ? 1 : fitting, store });
+  const progress = new StatusLine(process.stderr);
+  const notify = (line: string): void => progress.log(line);
+  await using executor = watchingLocally(local, commandCode([schedule.request.system], notify).watch, notify);
+  notify(
+    oneLine(
+      `shrinking '${run.diagnosis.kind}' for up to ${text(args, 'shrink-time') ?? shrinkDefaults.time}; Ctrl-C keeps the best run so far`,
+    ),
+  );
+  const replayer = new ExecutorReplayer(executor);
+  const result = await shrinkStored(run, { replayer, store, limitMs, times, signal, progress });
+  progress.clear();
+  if (result.error !== undefined) notify(`faultline: ${result.error}`);
+  const hasViolation = result.failed > 0 || result.others.length > 0;
+  const withoutViolation = result.error === undefined ? 'undecided' : 'error';
+  return { outcome: hasViolation ? 'violation' : withoutViolation, json: result, text: formatOutcome(result) };
+}
+
+async function failedRunOf({ schedule, directory }: ShrinkRequest): Promise<FailedRun> {
+  if (directory === undefined)
+    throw new UsageError("--shrink: on real processes, give a run's directory, whose verdict says what to look for");
+  const { run, verdict } = await readRunFiles(directory);
+  if (verdict?.diagnosis === undefined)
+    throw new UsageError(`--shrink: ${relative('', directory)} has no violation; faultline runs lists the stored runs`);
+  const loadNs = run?.phases.find(({ name }) => name === 'load')?.startNs ?? 0;
+  return { schedule, diagnosis: verdict.diagnosis, loadNs };
+}
+
+function formatOutcome(outcome: ShrinkOutcome): string {
+  const { shrunk, rate, others } = outcome;
+  const otherLines = others.map(
+    ({ dir, headline }) => `A replay showed another violation, kept in ${relative('', dir)}: ${oneLine(headline)}`,
+  );
+  if (shrunk === undefined) return [...notShrunkLines(outcome), ...otherLines, ''].join('\n');
+  const path = relative('', shrunk.dir);
+  const needed = rate && cleanReplaysNeeded(rate);
+  return [
+    formatShrunk(shrunk, 'the original'),
+    rate === undefined
+      ? `How often it fails was not measured. To measure it: ${shrunk.replay} --times ${shrinkDefaults.times}`
+      : `It failed in ${rate.failed} of ${counted(rate.replays, 'fresh replay')}.`,
+    ...otherLines,
+    '',
+    `report   ${shrunk.report}`,
+    `share    ${shellCommand(['npx', 'faultline', 'export', path, '--format', 'issue'])}`,
+    ...(needed === undefined ? [] : [`try fix  ${shrunk.replay} --times ${needed}`]),
+    '',
+  ].join('\n');
+}
+
+function notShrunkLines({ failed, replays, stoppedEarly }: ShrinkOutcome): string[] {
+  const found = `Not shrunk: the violation appeared in ${failed} of ${counted(replays, 'replay')} of the run and its parts.`;
+  if (stoppedEarly === 'time-limit') return [found, 'The time ran out. To search longer, raise --shrink-time.'];
+  if (stoppedEarly !== undefined) return [found];
+  return [
+    found,
+    'That is too rare to tell which faults matter. Check that the program is the one that failed, or find the violation',
+    'again with only the faults that its report names.',
+  ];
+}

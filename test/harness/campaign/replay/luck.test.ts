@@ -1,0 +1,56 @@
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { cleanReplaysNeeded, luckOf, whyNotClean } from '../../../../harness/campaign/replay/luck.ts';
+
+const onesIn = (bits: number): number => bits.toString(2).replaceAll('0', '').length;
+
+test('the luck is the share of all placements of the failures that spare the later replays', () => {
+  const counts = fc.tuple(fc.integer({ min: 1, max: 7 }), fc.nat(7), fc.nat(5));
+  fc.assert(
+    fc.property(counts, ([replays, some, clean]) => {
+      const failed = Math.min(some, replays);
+      const placements = Array.from({ length: 2 ** (replays + clean) }, (_, bits) => bits).filter(
+        (bits) => onesIn(bits) === failed,
+      );
+      const lucky = placements.filter((bits) => bits < 2 ** replays);
+      expect(luckOf({ failed, replays }, clean)).toBeCloseTo(lucky.length / placements.length, 12);
+    }),
+    { seed: 1 },
+  );
+});
+
+test.each([
+  [10, 3],
+  [7, 7],
+  [3, 33],
+  [0, undefined],
+])('after %i failures in 10 replays, a fix needs %s clean ones', (failed, needed) => {
+  expect(cleanReplaysNeeded({ failed, replays: 10 })).toBe(needed);
+});
+
+const runWith = (unmet: object[], reads = 6, findings: object[] = []) =>
+  ({
+    record: { operations: { load: { read: { ok: reads } } } },
+    verdict: {
+      verdict: 'undecided',
+      findings,
+      vacuity: unmet.map((check) => ({ ok: false, what: 'unmet', ...check })),
+    },
+  }) as never;
+
+test('an undecided replay counts as clean only if it tested about as much as the run that failed', () => {
+  const small = [{ name: 'enough read' }, { name: 'pause took hold' }];
+  const why = (...parts: Parameters<typeof runWith>) =>
+    whyNotClean(runWith(...parts), runWith([...small, { name: 'recovered' }]));
+  expect(why(small)).toBeUndefined();
+  expect(why(small, 2)).toBe('2 read operations succeeded, but 6 in the run that failed');
+  expect(why(small, 6, [{ verdict: 'undecided', why: 'out of time' }])).toBe('out of time');
+  for (const check of [
+    { name: 'recovered' },
+    { name: 'ready' },
+    { name: 'kill took hold' },
+    { name: 'pause took hold', cause: 'missed' },
+    { name: 'replayed faults', cause: 'missed' },
+  ])
+    expect(why([check]), check.name).toBe('unmet');
+});
