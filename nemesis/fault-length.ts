@@ -1,13 +1,15 @@
 import type { Fault } from './fault.ts';
+import { splitTrigger } from './fault-list.ts';
 
 const units = { ms: 1, s: 1000, m: 60_000 } as const;
 const length = /^(\d+(?:\.\d+)?)(ms|s|m)$/;
 
-/** Extracts the fault name from a spec such as `pause:leader=10s`, without variant and duration. */
-export const faultNameIn = (text: string): string => text.trim().split(/[:=]/)[0]!.trim();
+/** Extracts the fault name from a spec such as `pause:leader=10s`, without variant, duration and trigger. */
+export const faultNameIn = (text: string): string => text.trim().split(/[:=@]/)[0]!.trim();
 
-/** Splits `pause:leader=10s` into the fault and its duration. */
-export function splitDuration(text: string): { readonly name: string; readonly length?: string } {
+/** Splits `pause:leader=10s` into the fault and its duration, and drops its trigger. */
+export function splitDuration(spec: string): { readonly name: string; readonly length?: string } {
+  const text = splitTrigger(spec).fault;
   const at = text.indexOf('=');
   return at === -1 ? { name: text } : { name: text.slice(0, at).trim(), length: text.slice(at + 1).trim() };
 }

@@ -7,6 +7,7 @@ import type { Cluster, HitCheck, Miss, NodeName } from './cluster.ts';
 import type { Journal } from './journal.ts';
 import type { RandomSource } from './random.ts';
 import type { Draw } from './shuffled-choices.ts';
+import type { Trigger } from './trigger.ts';
 
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [name: string]: Json };
 
@@ -57,6 +58,8 @@ export interface TargetingContext {
   readonly draw: Draw;
   /** Spare the leader and a majority. Does not apply to a fault restricted to one variant. */
   readonly gentle: boolean;
+  /** The node that logged a trigger's line, if the fault must hit that node. */
+  readonly logger?: NodeName | undefined;
 }
 
 /** The ranges from which a fault's duration and the gap between injections are drawn, in milliseconds. */
@@ -80,6 +83,8 @@ export interface Fault<Target extends Json = Json> {
   readonly rhythm: Rhythm;
   /** The role whose nodes the fault targets. */
   readonly role?: string;
+  /** The fault waits for a log line instead of following a schedule. */
+  readonly trigger?: Trigger;
   /** Returns `true`, or a description of what the cluster lacks. */
   possible(cluster: Cluster): true | string;
   /** Chooses the target, as JSON for the history. Returns undefined if there is currently none. */

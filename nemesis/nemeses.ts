@@ -2,16 +2,18 @@
  * Parses `--nemesis`: `none`, `all`, or a list of faults such as `partition,clock`, each with an optional variant:
  * `partition:bridge`, `kill:all`, `pause:leader`, `clock:drift`, `link:loss`, `disk:torn`. Faults that target whole
  * nodes also accept a role, as in `kill:metadata`; a variant with the same name takes precedence. A duration may follow:
- * `pause:leader=10s`, `all=5s..20s`. Scenarios and faults from the user's config are named like any other fault, and are
- * never part of `all`.
+ * `pause:leader=10s`, `all=5s..20s`. So may a log line to wait for: `pause=3s@/sending snapshot/`. Scenarios and faults from
+ * the user's config are named like any other fault, and are never part of `all`.
  */
 
 import type { Cluster } from './cluster.ts';
 import type { Fault } from './fault.ts';
 import { splitDuration, withDuration } from './fault-length.ts';
+import { compilePattern, splitFaults, splitTrigger } from './fault-list.ts';
 import { faultKindNamed, faultKinds } from './faults/catalogue.ts';
 import type { FaultFactory, FaultSettings } from './faults/kind.ts';
 import { shapeNames, shapes } from './faults/partition-shapes.ts';
+import { aimOfTrigger } from './faults/trigger-aim.ts';
 import { documentedScenarioName } from './scenario-aliases.ts';
 import { abdication } from './scenarios/abdication.ts';
 import { conflictingTail } from './scenarios/conflicting-tail.ts';
@@ -106,7 +108,8 @@ const factoryOf = (name: string): FaultFactory | undefined => {
   const own = ownFaults.find((known) => known.name === name);
   if (own !== undefined) return own;
   const scenario = scenarios.find((known) => known.name === name || documentedScenarioName(known.name) === name);
-  if (scenario !== undefined) return { name, variants: [], make: () => ({ ...faultOf(scenario), name }) };
+  if (scenario !== undefined)
+    return { name, variants: [], hasOwnTarget: true, make: () => ({ ...faultOf(scenario), name }) };
   return faultKindNamed(name);
 };
 
@@ -161,12 +164,15 @@ export const partitionShapes: readonly { readonly name: string; readonly summary
 
 /** Needs no cluster, so that a typo is reported before anything starts. */
 export function parseNemesis(text: string, settings: FaultSettings = defaultFaultSettings): Nemesis {
-  const names = [...new Set(text.split(',').map((name) => name.trim()))].filter((name) => name !== '');
+  const names = [...new Set(splitFaults(text).map((name) => name.trim()))].filter((name) => name !== '');
   if (names.length === 0) return { kind: 'unknown', why: `no fault given; ${expectedNames()}` };
   if (names.length === 1 && names[0] === 'none') return { kind: 'faults', faults: [] };
   const faults: Fault[] = [];
   for (const text of names) {
     const { name, length } = splitDuration(text);
+    const { pattern } = splitTrigger(text);
+    const problem = pattern === undefined ? undefined : problemOfTrigger(name, pattern);
+    if (problem !== undefined) return { kind: 'unknown', why: problem };
     if (names.length === 1 && name === 'all') {
       const all = every(settings).map((fault) => (length === undefined ? fault : withDuration(fault, length)));
       if (all.every((fault) => fault !== undefined)) return { kind: 'all', faults: all };
@@ -184,9 +190,21 @@ export function parseNemesis(text: string, settings: FaultSettings = defaultFaul
       };
     const lasting = length === undefined ? fault : withDuration(fault, length);
     if (lasting === undefined) return { kind: 'unknown', why: invalidDuration(name, length) };
-    faults.push(lasting);
+    if (pattern !== undefined && fault.rhythm.exclusive && names.length > 1)
+      return { kind: 'unknown', why: `${kind} must not overlap with other faults: with a trigger, list it alone` };
+    faults.push(
+      pattern === undefined
+        ? lasting
+        : { ...lasting, trigger: { pattern, aim: aimOfTrigger(factory, args, settings) } },
+    );
   }
   return { kind: 'faults', faults };
+}
+
+function problemOfTrigger(name: string, pattern: string): string | undefined {
+  if (['all', 'none', ''].includes(name)) return `a trigger belongs to one fault, as in pause@/sending snapshot/`;
+  const compiled = compilePattern(pattern);
+  return typeof compiled === 'string' ? `invalid trigger "@${pattern}" for ${name}: ${compiled}` : undefined;
 }
 
 function makeFault(factory: FaultFactory, args: readonly string[], settings: FaultSettings): Fault | undefined {

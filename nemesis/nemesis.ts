@@ -3,18 +3,21 @@
  * whether the run completes, is aborted, or a fault throws.
  *
  * First each fault runs alone until the workload has overlapped with it. Then the exclusive faults run, and then all
- * others concurrently, each on its own track. Time and randomness come from the caller.
+ * others concurrently, each on its own track. A fault with a trigger is armed throughout. Time and randomness come from
+ * the caller.
  */
 
+import { waitForLine } from './actions/wait-for-line.ts';
 import type { Cluster, Miss, NodeName } from './cluster.ts';
 import { confirmHit, refutedBy, startObserving, unlessBypassed } from './confirm-hit.ts';
 import { type Evidence, type Fault, type Json, type Stage, type Time, unproven } from './fault.ts';
 import { type HealResult, healAll } from './heal-all.ts';
 import type { Journal } from './journal.ts';
 import { hasQuorum, type Loss, lossOf } from './quorum.ts';
-import { type RandomSource, stream } from './random.ts';
+import { between, type RandomSource, stream } from './random.ts';
 import type { Turn } from './schedule.ts';
 import { type Draw, shuffledChoices } from './shuffled-choices.ts';
+import { type Firing, type Logs, missedTriggerNote, notedTrigger, type Trigger } from './trigger.ts';
 
 export interface NemesisOptions {
   readonly cluster: Cluster;
@@ -40,6 +43,10 @@ export interface NemesisOptions {
   /** Aborts the nemesis: active faults are healed and no more are injected. */
   readonly signal: AbortSignal;
   readonly journal?: Journal | undefined;
+  /** Required if a fault has a trigger. */
+  readonly logs?: Logs | undefined;
+  /** Returns the cluster through which a triggered injection acts, so that its actions are recorded with the trigger. */
+  triggeredBy?(firing: Firing): Cluster;
 }
 
 export interface Injection {
@@ -115,6 +122,7 @@ export async function runFaults(options: NemesisOptions): Promise<NemesisReport>
       for (const turn of withFollowing(turns, signal)) {
         const track = tracks.get(turn.fault)!;
         if (signal.aborted) track.skipped++;
+        else if (track.fault.trigger !== undefined) await runTriggered(track, track.fault.trigger, turn);
         else await (turn.gentle ? runSolo : takeTurn)(track, { ...turn, atMs: turn.atMs + lateMs });
       }
     } catch (error) {
@@ -122,17 +130,20 @@ export async function runFaults(options: NemesisOptions): Promise<NemesisReport>
       failed.abort();
     }
   };
+  const isTriggered = ({ fault }: Turn): boolean => tracks.get(fault)!.fault.trigger !== undefined;
+  const triggered = schedule.filter(isTriggered).map((turn) => take([turn], 0));
   const soloTurns = schedule.filter(({ gentle }) => gentle);
   await take(soloTurns, 0);
   // If the solo phase ends late, shift the remaining turns, so that they do not all start at once.
   const lateMs = Math.max(0, time.nowMs() - startMs - endOf(soloTurns));
   end.atMs += Math.min(lateMs, maxExtensionMs) - maxExtensionMs;
   options.onSoloPhaseEnd?.(Math.min(lateMs, maxExtensionMs));
-  const free = schedule.filter(({ gentle }) => !gentle);
+  const free = schedule.filter((turn) => !turn.gentle && !isTriggered(turn));
   const isExclusive = ({ fault }: Turn): boolean => tracks.get(fault)!.fault.rhythm.exclusive === true;
   await take(free.filter(isExclusive), lateMs);
   const mixed = free.filter((turn) => !isExclusive(turn));
-  await Promise.all([...Map.groupBy(mixed, ({ fault }) => fault).values()].map((turns) => take(turns, lateMs)));
+  const timed = [...Map.groupBy(mixed, ({ fault }) => fault).values()].map((turns) => take(turns, lateMs));
+  await Promise.all([...timed, ...triggered]);
   const endedAtMs = time.nowMs();
   const healing: HealResult =
     faults.length > 0 ? await healAll(cluster, [...tracks.keys()]) : { healed: true, troubles: [] };
@@ -199,11 +210,49 @@ async function runSolo(track: FaultTrack, turn: Turn): Promise<void> {
   }
 }
 
+/** Injects the fault at each matching line, except those during an injection and the gap after it. */
+async function runTriggered(track: FaultTrack, trigger: Trigger, { forMs }: Turn): Promise<void> {
+  const { fault, context } = track;
+  const { time, random, signal, end } = context;
+  const { holdMs, gapMs, rigid } = fault.rhythm;
+  const { pattern, aim } = trigger;
+  // A later injection would be too short for operations to overlap with it.
+  const lastLineMs = (): number => end.atMs - (rigid ? holdMs[0] : Math.min(holdMs[0], forMs / 2));
+  let hasFired = false;
+  for (;;) {
+    const armedMs = time.nowMs();
+    const line = await waitForLine(context, pattern, lastLineMs);
+    if (line === undefined) break;
+    hasFired = true;
+    const waitedMs = time.nowMs() - armedMs;
+    const firing = { ...trigger, ...line, fault: fault.name, waitedMs };
+    const cluster = context.triggeredBy?.(firing) ?? context.cluster;
+    const lengthMs = between(random, ...holdMs);
+    const target =
+      aim === 'logger'
+        ? aimAtLogger(track, line.node)
+        : await findTarget(track, false, Math.min(end.atMs, time.nowMs() + lengthMs));
+    if (target === undefined) {
+      track.skipped++;
+      continue;
+    }
+    const untilMs = Math.min(end.atMs, time.nowMs() + lengthMs);
+    const triggered = { ...track, context: { ...context, cluster } };
+    track.evidence.push(await injectAndHold(triggered, target, { untilMs, gentle: false, firing }));
+    await sleepUntil(context, Math.min(lastLineMs(), time.nowMs() + between(random, ...gapMs)));
+  }
+  if (!hasFired && !signal.aborted) context.note(missedTriggerNote, { fault: fault.name, pattern });
+}
+
+/** Queries no node, which would delay the fault. If the logger has stopped meanwhile, the injection reports that. */
+const aimAtLogger = ({ fault, context: { cluster, random, draw } }: FaultTrack, logger: NodeName): Json | undefined =>
+  fault.aim({ cluster, random, draw, logger, leader: undefined, inRole: [], running: cluster.nodes, gentle: false });
+
 /** Returns undefined if no target appears before the turn ends or the run is aborted. */
 async function findTarget(track: FaultTrack, gentle: boolean, untilMs: number): Promise<Json | undefined> {
   const { fault, context } = track;
   while (!context.signal.aborted && context.time.nowMs() < untilMs) {
-    const leader = await context.cluster.leader().catch(() => undefined);
+    const leader = fault.trigger?.aim === 'others' ? undefined : await context.cluster.leader().catch(() => undefined);
     if (leader !== undefined) track.hasSeenLeader = true;
     const target = fault.aim({
       cluster: context.cluster,
@@ -234,7 +283,7 @@ async function runningNodes({ nodes, processes }: Cluster): Promise<readonly Nod
 async function injectAndHold(
   track: FaultTrack,
   target: Json,
-  { untilMs, gentle }: { readonly untilMs: number; readonly gentle: boolean },
+  { untilMs, gentle, firing }: { readonly untilMs: number; readonly gentle: boolean; readonly firing?: Firing },
 ): Promise<Injection> {
   const { fault, context } = track;
   const { cluster, time, signal, note, journal } = context;
@@ -242,7 +291,7 @@ async function injectAndHold(
   const stage: Stage = { cluster, time, signal, journal };
   const observation = fault.observe?.(cluster, target);
   const check = observation && (await startObserving(observation));
-  note(`${fault.name}-start`, { target });
+  note(`${fault.name}-start`, { target, ...(firing && { trigger: notedTrigger(firing) }) });
   let inject = await evidenceOf(() => fault.inject(stage, target));
   // On a busy host, verification can take most of the turn. Operations must still overlap with the verified fault.
   const minHoldMs = minHoldFraction * Math.max(0, untilMs - startedAtMs);

@@ -1,3 +1,5 @@
+import { splitFaults } from './fault-list.ts';
+
 /**
  * Documented names of scenarios, by their names in release 0.1.0. Both names are accepted, and a run records the one
  * that it was given.
@@ -25,4 +27,5 @@ const aliases: ReadonlyMap<string, string> = new Map([
 export const documentedScenarioName = (name: string): string => aliases.get(name) ?? name;
 
 /** Rewrites a value of `--nemesis` to use the documented names. */
-export const documentedNemesis = (nemesis: string): string => nemesis.split(',').map(documentedScenarioName).join(',');
+export const documentedNemesis = (nemesis: string): string =>
+  splitFaults(nemesis).map(documentedScenarioName).join(',');

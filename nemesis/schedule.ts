@@ -5,7 +5,8 @@
  * operations that overlap with each fault. After that, each fault follows its own rhythm (gap, inject, hold, heal),
  * seeded by its name, and faults overlap freely. However short the run, every fault gets at least two turns (a rigid
  * one at least one, if it fits at all). If the solo phase overruns, later turns are shifted or dropped. Exclusive
- * faults take turns in the first half of the remaining time, and the others share the second half.
+ * faults take turns in the first half of the remaining time, and the others share the second half. A fault with a
+ * trigger has one turn instead, for which it is armed.
  */
 import type { Fault } from './fault.ts';
 import type { RandomSource } from './random.ts';
@@ -22,7 +23,7 @@ export interface Turn {
   readonly following?: { readonly turns: Iterable<Turn>; readonly untilMs: number };
 }
 
-export type SchedulableFault = Pick<Fault, 'name' | 'rhythm'>;
+export type SchedulableFault = Pick<Fault, 'name' | 'rhythm' | 'trigger'>;
 
 /** The fault-free period at either end, as a fraction of the time limit and as an absolute maximum. */
 const quietShare = 0.08;
@@ -46,8 +47,12 @@ interface Window {
 export function schedule(faults: readonly SchedulableFault[], timeLimitMs: number, seed: number): Turn[] {
   const quietMs = Math.min(maxQuietMs, quietShare * timeLimitMs);
   const whole = { fromMs: quietMs, untilMs: timeLimitMs - quietMs };
-  const exclusive = faults.filter(({ rhythm }) => rhythm.exclusive);
-  const mixing = faults.filter(({ rhythm }) => !rhythm.exclusive);
+  const timed = faults.filter(({ trigger }) => trigger === undefined);
+  const armed = faults
+    .filter(({ trigger }) => trigger !== undefined)
+    .map(({ name }): Turn => ({ fault: name, atMs: 0, forMs: whole.untilMs, gentle: false }));
+  const exclusive = timed.filter(({ rhythm }) => rhythm.exclusive);
+  const mixing = timed.filter(({ rhythm }) => !rhythm.exclusive);
   const first = soloTurns(shuffled(stream(seed, 'overture'), mixing), whole);
   const soloEndMs = first.reduce((end, { atMs, forMs }) => Math.max(end, atMs + forMs), quietMs);
   const within = (fault: SchedulableFault, window: Window): Turn[] =>
@@ -64,7 +69,7 @@ export function schedule(faults: readonly SchedulableFault[], timeLimitMs: numbe
     return within(fault, window);
   });
   const free = fromMs < whole.untilMs ? mixing.flatMap((fault) => within(fault, { ...whole, fromMs })) : [];
-  return [...first, ...exclusiveTurns, ...free].sort((a, b) => a.atMs - b.atMs);
+  return [...armed, ...first, ...exclusiveTurns, ...free].sort((a, b) => a.atMs - b.atMs);
 }
 
 /** Whether the time limit allows one turn of the fault. Only rigid faults can fail to fit. */

@@ -1,4 +1,5 @@
 import { faultNameIn } from '../../nemesis/fault-length.ts';
+import { splitFaults } from '../../nemesis/fault-list.ts';
 import type { SkippedFault } from '../store/run-record.ts';
 import type { CampaignRun } from './record.ts';
 
@@ -26,6 +27,6 @@ export function skippedInCampaign(runs: readonly CampaignRun[]): SkippedFault[] 
 /** A run of `all` that lists no skipped faults did not get as far as its load. */
 function injects({ nemesis, skippedFaults }: CampaignRun, fault: string): boolean {
   if (skippedFaults?.some(({ name }) => name === fault)) return false;
-  const names = nemesis.split(',').map(faultNameIn);
+  const names = splitFaults(nemesis).map(faultNameIn);
   return names.includes(fault) || (names.includes('all') && skippedFaults !== undefined);
 }

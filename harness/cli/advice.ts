@@ -1,5 +1,6 @@
 import yargs from 'yargs';
 import { faultNameIn } from '../../nemesis/fault-length.ts';
+import { splitFaults } from '../../nemesis/fault-list.ts';
 import { nemesisNames } from '../../nemesis/nemeses.ts';
 import { systemNames } from '../config/systems.ts';
 import { UsageError, unknownName } from '../support/errors.ts';
@@ -56,7 +57,7 @@ function intendedOptions(words: readonly string[]): string | undefined {
     '--nemesis': nemesisNames,
   };
   const options = words.map((word) => {
-    const kinds = word.split(',').map(faultNameIn);
+    const kinds = splitFaults(word).map(faultNameIn);
     const list = Object.entries(lists).find(([, names]) => kinds.every((kind) => names.includes(kind)));
     return list && `${list[0]} ${word}`;
   });

@@ -1,4 +1,5 @@
 import { faultNameIn } from '../../nemesis/fault-length.ts';
+import { splitFaults } from '../../nemesis/fault-list.ts';
 import { UsageError } from '../support/errors.ts';
 import { type Args, texts } from './command.ts';
 
@@ -71,7 +72,7 @@ function repeatedOptionWarning(name: string, values: readonly string[]): string 
  * `all` cannot be combined.
  */
 function combinedFaults(values: readonly string[]): string | undefined {
-  const faults = [...new Set(values.flatMap((value) => value.split(',')))];
+  const faults = [...new Set(values.flatMap((value) => splitFaults(value)))];
   const kinds = new Set(faults.map(faultNameIn));
   return kinds.size < faults.length || kinds.has('none') || kinds.has('all') ? undefined : faults.join(',');
 }

@@ -47,7 +47,8 @@ export function choiceOptions(argv: Argv): Argv {
     .option('nemesis', {
       type: 'string',
       defaultDescription: defaults.nemesis,
-      describe: 'faults to inject: none, all, or a list such as partition,clock or pause=10s; see faultline faults',
+      describe:
+        'faults to inject: none, all, or a list such as partition,clock, pause=10s or kill@/log line/; see faultline faults',
     })
     .option('nodes', { type: 'number', defaultDescription: String(defaults.nodes), describe: 'number of nodes' })
     .option('concurrency', {

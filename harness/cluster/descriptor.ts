@@ -33,6 +33,8 @@ export interface EnvironmentDescriptor {
   readonly remedies?: Readonly<Record<string, string>>;
   /** Whether `faultline systems` lists the environment for a system. Default: if it has `field`. */
   offers?(system: System): boolean;
+  /** Why no fault can wait for a log line of this system, and what to do. Undefined if one can. */
+  whyNoLogs?(system: System): string | undefined;
   /** The number of nodes, if the system fixes it. */
   nodeCount?(system: System): number;
   /** Completes the system from what the environment finds. @throws UsageError */

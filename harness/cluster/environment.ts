@@ -25,6 +25,7 @@ import type { MaelstromProtocol } from '../workloads/maelstrom/rpc.ts';
 import type { AssertionReport } from './assertions/tally.ts';
 import type { CrashControl } from './crash-control.ts';
 import type { LogSearch } from './log-errors.ts';
+import type { FollowLog } from './log-watch.ts';
 import type { NodeLog } from './node-log.ts';
 import type { OptionalTracer, SkipReason, TracerSuspicion } from './tracing.ts';
 
@@ -120,6 +121,8 @@ export interface RunningCluster {
   crashes(): readonly Crash[];
   /** The end of a node's output. Present if the harness collects it. */
   logOf?(node: string): NodeLog | Promise<NodeLog>;
+  /** Present if the nodes' output does not reach their log files as it is written. */
+  readonly followLog?: FollowLog | undefined;
   /** The minority that does not serve because of damaged files, and need not recover. */
   lostToDamage?(): readonly string[];
   /** Present if the harness can observe them: the links over which a connection has been opened. */

@@ -39,9 +39,16 @@ const usualErrors = [
 ];
 
 /** Only the start of a longer line is searched. */
-const maxLineLength = 10_000;
-const maxQuotedLength = 300;
+export const maxLineLength = 10_000;
+export const maxQuotedLength = 300;
 const gapLine = gapMarker(logLimit.maxBytes).trim();
+
+/** The searched part of a line, without colors. */
+export const plainLine = (raw: string): string =>
+  stripVTControlCharacters(raw.slice(0, maxLineLength)).replace(/\r$/, '');
+
+export const withoutSecrets = (line: string, system: Pick<System, 'redact'>): string =>
+  withoutPasswords(system.redact?.(line) ?? line).trim();
 
 /** Searches the output of one node, which arrives in pieces. */
 export class LogScanner {
@@ -68,7 +75,7 @@ export class LogScanner {
   }
 
   #search(raw: string): void {
-    const line = stripVTControlCharacters(raw.slice(0, maxLineLength)).replace(/\r$/, '');
+    const line = plainLine(raw);
     this.#lineNumber++;
     if (line === gapLine || raw.length > maxLineLength) this.#isCut = true;
     if (line !== gapLine && this.#patterns.some((pattern) => pattern.test(line))) {
@@ -78,7 +85,7 @@ export class LogScanner {
   }
 
   #firstMatch(line: string): LogMatch {
-    const redacted = withoutPasswords(this.#system.redact?.(line) ?? line).trim();
+    const redacted = withoutSecrets(line, this.#system);
     const quoted = redacted.length > maxQuotedLength ? `${redacted.slice(0, maxQuotedLength)}…` : redacted;
     return { node: this.#node, atNs: Math.round(this.#lastNs), lineNumber: this.#lineNumber, line: quoted, count: 0 };
   }

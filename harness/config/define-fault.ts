@@ -43,6 +43,7 @@ export function defineFault(definition: FaultDefinition): DefinedFault {
     name,
     summary: `${summary}: ${variants.join(', ')}`,
     variants,
+    hasOwnTarget: !variants.includes('one'),
     make: (variant) => make(variants.find((crowd) => crowd === variant)) as unknown as Fault,
     atRole: (role) => atRole(make, role),
   };

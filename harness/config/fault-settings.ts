@@ -1,6 +1,7 @@
 import { definitionOf } from '../../nemesis/actions/action.ts';
 import type { CapabilityName } from '../../nemesis/actions/definition.ts';
 import { faultNameIn, splitDuration } from '../../nemesis/fault-length.ts';
+import { splitFaults } from '../../nemesis/fault-list.ts';
 import { faultKinds, kindsOf } from '../../nemesis/faults/catalogue.ts';
 import type { FaultKind, FaultSettings } from '../../nemesis/faults/kind.ts';
 import { defaultFaultSettings } from '../../nemesis/nemeses.ts';
@@ -22,7 +23,7 @@ export function faultSettingsFor({ health, simulation, topology }: System, nodes
 }
 
 function mayUse(capability: CapabilityName, nemesis: string, hasTopology: boolean): boolean {
-  const names = nemesis.split(',').map(faultNameIn);
+  const names = splitFaults(nemesis).map(faultNameIn);
   const isInAll = ({ inAll }: FaultKind): boolean => inAll !== undefined && (inAll !== 'topology' || hasTopology);
   return faultKinds
     .filter((kind) => names.includes(kind.name) || (names.includes('all') && isInAll(kind)))
@@ -31,7 +32,7 @@ function mayUse(capability: CapabilityName, nemesis: string, hasTopology: boolea
 
 /** The capabilities that these faults are limited to. Undefined if one may do anything, as `all` and scenarios may. */
 export function capabilitiesUsedBy(nemesis: string): CapabilityName[] | undefined {
-  const names = nemesis.split(',').map(faultNameIn);
+  const names = splitFaults(nemesis).map(faultNameIn);
   const actions = names.filter((name) => name !== 'none').map(kindsOf);
   if (actions.some((kinds) => kinds.length === 0)) return undefined;
   return actions.flat().map((action) => definitionOf(action).capability);
@@ -49,7 +50,7 @@ export const hasOpaqueFiles = ({ processes }: System): boolean => processes?.fix
 
 /** Whether the run names a fault that damages the files of a user's program. */
 export function damagesFiles(nemesis: string, system: System): boolean {
-  const faults = nemesis.split(',').map((fault) => splitDuration(fault.trim()).name);
+  const faults = splitFaults(nemesis).map((fault) => splitDuration(fault.trim()).name);
   const isDamage = (fault: string): boolean =>
     ['disk:flip', 'disk:truncate'].includes(fault) || faultNameIn(fault) === 'data-loss';
   return hasOpaqueFiles(system) && faults.some(isDamage);

@@ -1,4 +1,5 @@
 import { faultNameIn, splitDuration } from '../../nemesis/fault-length.ts';
+import { splitFaults } from '../../nemesis/fault-list.ts';
 import { faultKindNamed, withParts } from '../../nemesis/faults/catalogue.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
 import { roleOf, routesOf } from '../../system-under-test/contract/topology.ts';
@@ -17,7 +18,7 @@ export interface TracedCalls {
 
 export function tracedCallsFor(nemesis: string, system: System, nodes: readonly string[]): TracedCalls {
   const { clocks, disks } = system;
-  const faults = nemesis.split(',').flatMap((fault) => withParts(splitDuration(fault.trim()).name));
+  const faults = splitFaults(nemesis).flatMap((fault) => withParts(splitDuration(fault.trim()).name));
   const has = (...names: string[]): boolean => faults.some((fault) => names.includes(faultNameIn(fault)));
   const reads = faults.includes('disk:error');
   // A reference system has hooks for these.

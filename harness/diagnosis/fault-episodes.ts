@@ -175,7 +175,7 @@ function mergeCrashLoops(
 }
 
 /** The note of an injection may be stamped this much later than its first action. */
-const noteDelayNs = 5 * nsPerMs;
+export const noteDelayNs = 5 * nsPerMs;
 
 /** Attributes an action to an active fault that performs this kind of action. A scenario can perform any kind. */
 function faultOf(action: Action, atNs: number, injections: readonly Injection[]): string {

@@ -4,6 +4,7 @@ import type { StoryLine } from '../store/diagnosis.ts';
 import { nsPerMs } from '../support/time.ts';
 import { describeFault, describeFaultEnd } from './describe-fault.ts';
 import { describeOperation } from './describe-operation.ts';
+import { triggerSuffix } from './describe-trigger.ts';
 import type { Failure } from './failure.ts';
 import type { FaultEpisode } from './fault-episodes.ts';
 import { formatTime } from './grammar.ts';
@@ -84,11 +85,12 @@ function operationLines({ operations }: StoryInput['failure'], history: History)
   });
 }
 
-function faultLinesOf(episodes: readonly FaultEpisode[], { nodes, endNs }: RunFacts, maxCount: number): StoryLine[] {
+function faultLinesOf(episodes: readonly FaultEpisode[], facts: RunFacts, maxCount: number): StoryLine[] {
+  const { nodes, endNs } = facts;
   return episodes
     .flatMap((episode): StoryLine[] => {
       const ended = episode.lastNs < endNs ? describeFaultEnd(episode, nodes) : undefined;
-      const begun = { atNs: episode.fromNs, text: describeFault(episode, nodes) };
+      const begun = { atNs: episode.fromNs, text: describeFault(episode, nodes) + triggerSuffix(episode, facts) };
       return ended === undefined ? [begun] : [begun, { atNs: episode.lastNs, text: ended }];
     })
     .slice(0, Math.max(0, maxCount));

@@ -2,11 +2,14 @@ import type { Value } from '../../checkers/history/operation.ts';
 import type { Fault, Json, Stage } from '../../nemesis/fault.ts';
 import { type NemesisOptions, type NemesisReport, runFaults } from '../../nemesis/nemesis.ts';
 import { schedule as scheduleOf, type Turn } from '../../nemesis/schedule.ts';
+import type { Firing } from '../../nemesis/trigger.ts';
 import { servingRole } from '../../system-under-test/contract/topology.ts';
+import type { RunningCluster } from '../cluster/environment.ts';
 import { playActions } from '../schedule/playback.ts';
 import { withLeader } from '../schedule/swap-leader.ts';
 import { randomFrom } from '../support/random.ts';
 import { nsPerMs, sleep, type Time } from '../support/time.ts';
+import { logsOf } from './node-logs.ts';
 import type { PlannedFaults, RunState } from './run-state.ts';
 import { minOkDuringFault } from './verdict/coverage.ts';
 import { minCountsOf } from './verdict/min-counts.ts';
@@ -21,9 +24,13 @@ export const faultTime = (time: Time): Stage['time'] => ({
   sleep: (ms, stop) => sleep(time, ms, stop),
 });
 
+/** In real time, a line may come this much earlier than in the recorded run. On virtual time, it comes at the same time. */
+const earlyLineMs = 1000;
+
 /** Injects these faults, or those of the schedule being replayed. All are healed when the promise resolves. */
 export function injectFaults(
   state: RunState,
+  running: RunningCluster,
   faults: readonly Fault[],
   { stop, overtime }: { readonly stop: AbortSignal; readonly overtime: Overtime | undefined },
 ): Promise<NemesisReport> {
@@ -35,6 +42,9 @@ export function injectFaults(
     time: faultTime(time),
     note: (f: string, value: Json) => recorder.note(f, value as Value),
     signal: stop,
+    earlyMs: environment.drive === undefined ? earlyLineMs : 0,
+    logs: logsOf(options, running),
+    triggeredBy: (firing: Firing) => recording!.triggeredBy(firing),
   };
   if (schedule !== undefined)
     return playActions(roles === undefined ? withLeader(schedule, recording!.leader) : schedule, stage, roles);
@@ -63,8 +73,10 @@ export function injectFaults(
 
 const plannedFrom = (startNs: number, faults: readonly Fault[], turns: readonly Turn[]): PlannedFaults => ({
   names: faults.map(({ name }) => name),
-  steps: turns.flatMap(({ fault, atMs, forMs }) => [
-    { atNs: startNs + Math.round(atMs * nsPerMs), fault, action: 'inject', target: null },
-    { atNs: startNs + Math.round((atMs + forMs) * nsPerMs), fault, action: 'heal', target: null },
-  ]),
+  steps: turns
+    .filter((turn) => faults.some(({ name, trigger }) => name === turn.fault && trigger === undefined))
+    .flatMap(({ fault, atMs, forMs }) => [
+      { atNs: startNs + Math.round(atMs * nsPerMs), fault, action: 'inject', target: null },
+      { atNs: startNs + Math.round((atMs + forMs) * nsPerMs), fault, action: 'heal', target: null },
+    ]),
 });

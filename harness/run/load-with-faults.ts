@@ -89,7 +89,7 @@ export async function loadWithFaults(
   const load = clients.work('load', generator, stopLoad);
   load.catch(() => clientsFailed.abort()); // heal the faults even if the harness fails
   const injectAndCheck = async (): Promise<void> => {
-    state.nemesis = await injectFaults(state, faults, {
+    state.nemesis = await injectFaults(state, running, faults, {
       stop: stopFaults,
       overtime: allowsOvertime ? overtime : undefined,
     });

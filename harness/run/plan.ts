@@ -1,5 +1,6 @@
 import type { Isolation } from '../../checkers/transactions/isolation.ts';
-import { faultNameIn } from '../../nemesis/fault-length.ts';
+import { faultNameIn, splitDuration } from '../../nemesis/fault-length.ts';
+import { splitFaults } from '../../nemesis/fault-list.ts';
 import { nemesisNames, parseNemesis } from '../../nemesis/nemeses.ts';
 import { documentedScenarioName } from '../../nemesis/scenario-aliases.ts';
 import { fitsTimeLimit } from '../../nemesis/schedule.ts';
@@ -176,18 +177,21 @@ function checkNemesis(request: RunRequest, workload: Workload, system: System, n
   const { nemesis: text, timeLimit } = request;
   const nemesis = parseNemesis(text, faultSettingsFor(system, nodes));
   if (nemesis.kind === 'unknown') {
-    const unknownFault = text
-      .split(',')
+    const unknownFault = splitFaults(text)
       .map(faultNameIn)
       .find((kind) => !nemesisNames.includes(documentedScenarioName(kind)));
     if (unknownFault === undefined || unknownFault === '') throw new UsageError(`--nemesis: ${nemesis.why}`);
     throw unknownName('fault', unknownFault, nemesisNames);
   }
   const long = nemesis.faults.find((fault) => !fitsTimeLimit(fault, durationMs(timeLimit, '--time-limit')));
-  if (long !== undefined && text.includes('='))
+  if (long !== undefined && splitFaults(text).some((fault) => splitDuration(fault).length !== undefined))
     throw new UsageError(
       `--nemesis ${text}: ${long.name} does not fit into ${givenSetting('time-limit')} ${timeLimit}`,
     );
+  const triggered = nemesis.faults.find(({ trigger }) => trigger !== undefined);
+  const whyNoLogs = triggered && environmentNamed(request.environment).whyNoLogs?.(system);
+  if (whyNoLogs !== undefined)
+    throw new UsageError(`--nemesis: ${triggered!.name} waits for a log line, but ${whyNoLogs}`);
   const changing = changingOption(system, request);
   const upgrades = nemesis.faults.some(({ name }) => name === 'upgrade');
   if (changing !== undefined && !upgrades)

@@ -1,6 +1,5 @@
-import type { Action, ActionKind } from '../../nemesis/actions/action.ts';
+import { type Action, type ActionKind, renameNodes } from '../../nemesis/actions/action.ts';
 import { reachesMajority } from '../../nemesis/quorum.ts';
-import { renameNodes } from './swap-leader.ts';
 
 /**
  * - `found`: the recorded leader is mapped to the actual one.

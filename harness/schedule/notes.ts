@@ -1,10 +1,13 @@
 import { invariantProcess } from '../../checkers/history/named-events.ts';
 import type { HistoryEvent } from '../../checkers/history/operation.ts';
 import type { Json } from '../../nemesis/fault.ts';
+import type { NotedTrigger } from '../../nemesis/trigger.ts';
 
 /** The payload of a nemesis note. */
 export interface NoteValue {
   readonly target?: Json;
+  /** The log line for which the fault waited. */
+  readonly trigger?: NotedTrigger;
   readonly evidence?: {
     readonly proven?: boolean;
     readonly unmeasurable?: boolean;

@@ -1,10 +1,11 @@
 import type { Action } from '../../nemesis/actions/action.ts';
-import { isPossible, replayActions } from '../../nemesis/actions/replay.ts';
+import { isPossible, type ReplayOptions, replayActions } from '../../nemesis/actions/replay.ts';
 import type { Cluster, HitCheck } from '../../nemesis/cluster.ts';
 import { startObserving } from '../../nemesis/confirm-hit.ts';
 import { type Json, observeAll, type Time } from '../../nemesis/fault.ts';
 import { healAll } from '../../nemesis/heal-all.ts';
 import type { NemesisReport } from '../../nemesis/nemesis.ts';
+import { type Firing, missedTriggerNote, notedTrigger } from '../../nemesis/trigger.ts';
 import { nsPerMs } from '../support/time.ts';
 import type { Completed, Generator, Next } from '../workloads/generator/generator.ts';
 import type { Adapt } from '../workloads/workload.ts';
@@ -64,7 +65,7 @@ export function playbackGenerator({ operations, adapt, beganNs, endNs, roles }: 
 /** Replays operations unchanged, regardless of earlier responses. */
 export const asRecorded: Adapt = (operation) => operation;
 
-interface PlaybackContext {
+interface PlaybackContext extends Pick<ReplayOptions, 'logs' | 'earlyMs' | 'triggeredBy'> {
   readonly cluster: Cluster;
   readonly time: Time;
   readonly note: (f: string, value: Json) => void;
@@ -82,10 +83,11 @@ export async function playActions(
   const observation = observeLinks(cluster, actions, roles);
   const check = observation && (await startObserving(observation));
   const beganAtMs = time.nowMs();
-  const note = (action: Action, end: 'start' | 'stop'): void => {
-    const { kind, atMs: _, untilMs: __, leader: ___, ...target } = action;
+  const note = (action: Action, end: 'start' | 'stop', firing?: Firing): void => {
+    const { kind, atMs: _, untilMs: __, leader: _leader, trigger: _trigger, ...target } = action;
     stage.note(`${kind}-${end}`, {
       target: target as Json,
+      ...(firing && end === 'start' && { trigger: notedTrigger(firing) }),
       evidence: { what: isPossible(action, cluster) ? replayedEvidence : 'not possible here' },
     });
   };
@@ -98,6 +100,8 @@ export async function playActions(
       actions: roles?.actions ?? actions,
       untilMs: endedMs,
       retarget: roles && ((starting, active) => roles.retarget(starting, active, signal)),
+      retargetTriggered: roles && ((injection) => roles.retargetTriggered(injection, signal)),
+      onMissedTrigger: (missed) => stage.note(missedTriggerNote, missed),
       note,
     });
   } finally {

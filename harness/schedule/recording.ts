@@ -1,5 +1,6 @@
 import { type Recording, record, toNanosecond } from '../../nemesis/actions/recording.ts';
 import type { Cluster } from '../../nemesis/cluster.ts';
+import type { Firing } from '../../nemesis/trigger.ts';
 import type { RunPlan } from '../config/request.ts';
 import { nsPerMs, type Time } from '../support/time.ts';
 import { type Sighting, withSightedLeaders } from './action-leaders.ts';
@@ -48,7 +49,15 @@ export class ScheduleRecording {
 
   /** The cluster to inject faults through. It records all actions and the observed leaders. */
   get cluster(): Cluster {
-    const { cluster } = this.#actions;
+    return this.#withLeaders(this.#actions.cluster);
+  }
+
+  /** Like `cluster`, for the actions that follow a log line. */
+  triggeredBy(firing: Firing): Cluster {
+    return this.#withLeaders(this.#actions.triggeredBy(firing));
+  }
+
+  #withLeaders(cluster: Cluster): Cluster {
     return { ...cluster, leader: async () => this.#seen(await cluster.leader()) };
   }
 

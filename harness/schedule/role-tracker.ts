@@ -1,5 +1,5 @@
 /** Gives the nodes of a replay on real processes the roles that they had in the schedule. */
-import { type Action, type DirectedLink, linkName } from '../../nemesis/actions/action.ts';
+import { type Action, type DirectedLink, linkName, swapNodes } from '../../nemesis/actions/action.ts';
 import type { Cluster } from '../../nemesis/cluster.ts';
 import type { Time } from '../../nemesis/fault.ts';
 import { seconds } from '../support/format.ts';
@@ -72,7 +72,9 @@ export class RoleTracker {
 
   /** Queries the leader ahead of each action, so that the action need not wait for a response. */
   async watch(stop: AbortSignal): Promise<void> {
-    const times = this.actions.filter(({ leader }) => leader !== undefined).map(({ atMs }) => atMs);
+    const times = this.actions
+      .filter(({ leader, trigger }) => leader !== undefined && trigger === undefined)
+      .map(({ atMs }) => atMs);
     const leftMs = (): number =>
       Math.min(...times.filter((ms) => ms > this.#startedMs)) - (this.clock.nowMs() - this.#beganMs);
     while (!stop.aborted && Number.isFinite(leftMs())) {
@@ -98,6 +100,23 @@ export class RoleTracker {
     }
     this.#startedMs = atMs;
     return starting.map((action) => this.#mapping.apply(action));
+  }
+
+  /**
+   * Like `retarget`, for the actions that follow a log line. The line comes at any time and may announce a new leader,
+   * so the leader is queried now, and the mapping of the other actions stays as it is.
+   */
+  async retargetTriggered(actions: readonly Action[], signal: AbortSignal): Promise<Action[]> {
+    const { kind, atMs, leader: recorded, trigger } = actions[0]!;
+    const mapped = (): Action[] => actions.map((action) => this.#mapping.apply(action));
+    if (recorded === undefined || trigger?.aim !== 'leader') return mapped();
+    for (const endMs = this.clock.nowMs() + electionTimeoutMs; !signal.aborted && this.clock.nowMs() < endMs; ) {
+      const actual = await this.#cluster.leader().catch(() => undefined);
+      if (actual !== undefined) return mapped().map((action) => swapNodes(action, this.actualOf(recorded), actual));
+      await this.clock.sleep(pollMs, signal);
+    }
+    if (!signal.aborted) this.#misses.add(`${kind} at ${seconds(atMs * nsPerMs)} (no leader was elected)`);
+    return mapped();
   }
 
   async #align(recorded: string, atMs: number, active: readonly Action[], signal: AbortSignal): Promise<Alignment> {

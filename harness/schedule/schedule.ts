@@ -4,10 +4,13 @@
  *
  * All times are milliseconds since the start of the load, with nanosecond precision.
  */
+
 import { z } from 'zod';
 import type { Value } from '../../checkers/history/operation.ts';
 import { type Action, actionKinds, type Span } from '../../nemesis/actions/action.ts';
 import { ms, node } from '../../nemesis/actions/definition.ts';
+import { compilePattern } from '../../nemesis/fault-list.ts';
+import { type RecordedTrigger, triggerAims } from '../../nemesis/trigger.ts';
 import { isNestedTooDeeply, maxNesting } from '../../system-under-test/contract/nesting.ts';
 import type { RunRequest } from '../config/request.ts';
 import type { ClientOperation } from '../workloads/generator/generator.ts';
@@ -52,10 +55,27 @@ export interface Schedule {
   readonly operations: readonly ScheduledOperation[];
 }
 
+const trigger = z.strictObject({
+  fault: z.string(),
+  pattern: z.string().refine((text) => compilePattern(text) instanceof RegExp, 'expected a pattern such as /snapshot/'),
+  aim: z.enum(triggerAims),
+  injection: z.number().int(),
+  node: node.exactOptional(),
+  waitedMs: ms,
+  delayMs: ms,
+} satisfies Record<keyof RecordedTrigger, z.ZodType>);
+
 const action = z.discriminatedUnion(
   'kind',
   Object.entries(actionKinds).map(([kind, { fields }]) =>
-    z.strictObject({ kind: z.literal(kind), ...fields, atMs: ms, untilMs: ms, leader: node.exactOptional() }),
+    z.strictObject({
+      kind: z.literal(kind),
+      ...fields,
+      atMs: ms,
+      untilMs: ms,
+      leader: node.exactOptional(),
+      trigger: trigger.exactOptional(),
+    }),
   ) as never,
 ) as unknown as z.ZodType<Action>;
 

@@ -1,4 +1,4 @@
-import type { Action } from '../../nemesis/actions/action.ts';
+import { renameNodes } from '../../nemesis/actions/action.ts';
 import type { Schedule } from './schedule.ts';
 
 /** Adapts a schedule to a cluster with a different leader by swapping the two nodes in all actions and operations. */
@@ -13,7 +13,3 @@ export function withLeader(schedule: Schedule, leader: string | undefined): Sche
     operations: schedule.operations.map((operation) => ({ ...operation, node: swapped(operation.node) })),
   };
 }
-
-/** Maps every string in an action. This is safe because no other string in an action can equal a node name. */
-export const renameNodes = (action: Action, name: (text: string) => string): Action =>
-  JSON.parse(JSON.stringify(action), (_, value) => (typeof value === 'string' ? name(value) : value));

@@ -1,3 +1,5 @@
+import { splitFaults } from '../../nemesis/fault-list.ts';
+
 /** Seconds with three decimals, the format of all run timestamps in the report. */
 export const seconds = (ns: number): string => `${(ns / 1e9).toFixed(3)} s`;
 
@@ -25,8 +27,7 @@ const shellWord = (word: string): string =>
 
 /** Sorts a list of faults, since their order is irrelevant: `partition, kill` becomes `kill,partition`. */
 export const normalizeNemesis = (nemesis: string): string =>
-  nemesis
-    .split(',')
+  splitFaults(nemesis)
     .map((fault) => fault.trim())
     .sort()
     .join();

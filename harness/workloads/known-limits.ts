@@ -1,4 +1,5 @@
 import { faultNameIn } from '../../nemesis/fault-length.ts';
+import { splitFaults } from '../../nemesis/fault-list.ts';
 import { withParts } from '../../nemesis/faults/catalogue.ts';
 import type { KnownLimit } from '../../system-under-test/contract/known-limit.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
@@ -40,8 +41,8 @@ export function withinLimits<
       return withinLimits(system, { ...request, options: Object.fromEntries(kept) });
     return request;
   }
-  const faults = request.nemesis
-    .split(',')
-    .filter((fault) => exceededLimit(system, { ...conditions, faults: [faultNameIn(fault)] }) === undefined);
+  const faults = splitFaults(request.nemesis).filter(
+    (fault) => exceededLimit(system, { ...conditions, faults: [faultNameIn(fault)] }) === undefined,
+  );
   return { ...request, nemesis: faults.length === 0 ? 'none' : faults.join(',') };
 }

@@ -5,7 +5,9 @@
  * `actionKinds` fully defines each kind. The schedule format, recording, replay, healing and the report's story all
  * derive from it.
  */
+
 import type { NodeName } from '../cluster.ts';
+import type { RecordedTrigger } from '../trigger.ts';
 import type { ActionDefinition, CapabilityMethod, CapabilityName } from './definition.ts';
 import { administer } from './kinds/admin.ts';
 import { driftClocks, stepClock } from './kinds/clocks.ts';
@@ -76,6 +78,8 @@ export interface Span {
 interface Recorded extends Span {
   /** The leader when the action started. A replay on real processes maps it to the leader of that moment. */
   readonly leader?: NodeName;
+  /** The action followed a log line. A replay waits for such a line, and starts the action after it. */
+  readonly trigger?: RecordedTrigger;
 }
 
 export type UntimedAction = { [Kind in ActionKind]: { readonly kind: Kind } & ActionKinds[Kind] }[ActionKind];
@@ -89,5 +93,12 @@ export const definitionOf = (kind: ActionKind): ActionDefinition<Action, Capabil
 /** The node whose process the action affects, if any. Killing that process ends the action. */
 export const victimOf = (action: Action): NodeName | undefined =>
   'node' in action && definitionOf(action.kind).endsWithProcess ? action.node : undefined;
+
+/** Maps every string in an action. This is safe because no other string in an action can equal a node name. */
+export const renameNodes = (action: Action, name: (text: string) => string): Action =>
+  JSON.parse(JSON.stringify(action), (_, value) => (typeof value === 'string' ? name(value) : value));
+
+export const swapNodes = (action: Action, a: NodeName, b: NodeName): Action =>
+  renameNodes(action, (name) => (name === a ? b : name === b ? a : name));
 
 export const linkName = ([from, to]: DirectedLink): string => `${from}>${to}`;

@@ -1,5 +1,7 @@
 /** Records what faults actually do to a cluster, regardless of what they intended. */
+
 import type { Cluster } from '../cluster.ts';
+import type { Firing, RecordedTrigger } from '../trigger.ts';
 import { type Action, type ActionKind, actionKinds, definitionOf, victimOf } from './action.ts';
 import type { ActionRecorder, CapabilityMethod, CapabilityName } from './definition.ts';
 
@@ -41,6 +43,8 @@ const readOnlyMethods: { readonly [Name in Exclude<CapabilityMethod, Recorded>]:
 export interface Recording {
   /** A wrapper with the same capabilities that records their use. */
   readonly cluster: Cluster;
+  /** Like `cluster`, for the actions that follow a line which has just been logged. */
+  triggeredBy(firing: Firing): Cluster;
   /** All actions so far, ordered by start time. Those still active end at the current time. */
   actions(): readonly Action[];
 }
@@ -48,6 +52,19 @@ export interface Recording {
 /** `nowMs` counts from the start of the fault phase. */
 export function record(cluster: Cluster, nowMs: () => number): Recording {
   const log = new ActionLog(nowMs);
+  return {
+    cluster: recordingCluster(cluster, (kind) => log.of(kind)),
+    triggeredBy(firing) {
+      const triggerAt = log.fire(firing);
+      return recordingCluster(cluster, (kind) => log.of(kind, triggerAt));
+    },
+    actions: () => log.actions(),
+  };
+}
+
+type RecorderOf = (kind: ActionKind) => ActionRecorder<Action>;
+
+function recordingCluster(cluster: Cluster, recorderOf: RecorderOf): Cluster {
   const { networkObstacle: _network, killObstacle, pauseObstacle, hits, ...rest } = cluster;
   const { nodes, links, clients, leader: _, roles, addressOf, ...capabilities } = rest;
   const names = [...recordedMethods, ...Object.keys(readOnlyMethods)] as readonly CapabilityMethod[];
@@ -58,22 +75,21 @@ export function record(cluster: Cluster, nowMs: () => number): Recording {
         const [of, name] = use.split('.') as [CapabilityName, string];
         const method =
           of === capability ? (methods as Record<string, Method | undefined>)[name]?.bind(methods) : undefined;
-        return method === undefined ? [] : [[name, use in readOnlyMethods ? method : withRecording(use, method, log)]]; // absent methods stay absent
+        return method === undefined
+          ? []
+          : [[name, use in readOnlyMethods ? method : withRecording(use, method, recorderOf)]]; // absent methods stay absent
       }),
     ),
   ]);
   return {
-    cluster: {
-      ...{ nodes, clients, leader: () => cluster.leader() },
-      ...(links === undefined ? {} : { links }),
-      ...(roles === undefined ? {} : { roles }),
-      ...(hits === undefined ? {} : { hits }),
-      ...(addressOf === undefined ? {} : { addressOf }),
-      ...(killObstacle === undefined ? {} : { killObstacle }),
-      ...(pauseObstacle === undefined ? {} : { pauseObstacle }),
-      ...Object.fromEntries(wrapped),
-    },
-    actions: () => log.actions(),
+    ...{ nodes, clients, leader: () => cluster.leader() },
+    ...(links === undefined ? {} : { links }),
+    ...(roles === undefined ? {} : { roles }),
+    ...(hits === undefined ? {} : { hits }),
+    ...(addressOf === undefined ? {} : { addressOf }),
+    ...(killObstacle === undefined ? {} : { killObstacle }),
+    ...(pauseObstacle === undefined ? {} : { pauseObstacle }),
+    ...Object.fromEntries(wrapped),
   };
 }
 
@@ -81,10 +97,10 @@ const kinds = Object.keys(actionKinds) as readonly ActionKind[];
 const recordedMethods = new Set(kinds.flatMap((kind) => Object.keys(definitionOf(kind).recorders)));
 
 /** Wraps a method so that each call is first recorded by every action kind that it concerns. */
-function withRecording(use: CapabilityMethod, method: Method, log: ActionLog): Method {
+function withRecording(use: CapabilityMethod, method: Method, recorderOf: RecorderOf): Method {
   const recorders = kinds.flatMap((kind) => {
     const recorder = definitionOf(kind).recorders[use] as Method | undefined;
-    return recorder === undefined ? [] : [(...args: unknown[]) => recorder(log.of(kind), ...args)];
+    return recorder === undefined ? [] : [(...args: unknown[]) => recorder(recorderOf(kind), ...args)];
   });
   return async (...args) => {
     const failures = recorders.map((recorder) => recorder(...args));
@@ -102,14 +118,23 @@ const openEnded = Number.POSITIVE_INFINITY;
 class ActionLog {
   readonly #nowMs: () => number;
   #actions: readonly Action[] = [];
+  #firings = 0;
 
   constructor(nowMs: () => number) {
     this.#nowMs = () => toNanosecond(nowMs());
   }
 
-  of(kind: ActionKind): ActionRecorder<Action> {
+  /** Returns the trigger of an action that starts at a given time. */
+  fire({ fault, pattern, aim, node, waitedMs }: Firing): (atMs: number) => RecordedTrigger {
+    const lineMs = this.#nowMs();
+    const common = { fault, pattern, aim, injection: ++this.#firings, ...(aim === 'logger' && { node }) };
+    return (atMs) => ({ ...common, waitedMs: toNanosecond(waitedMs), delayMs: toNanosecond(atMs - lineMs) });
+  }
+
+  of(kind: ActionKind, triggerAt?: (atMs: number) => RecordedTrigger): ActionRecorder<Action> {
     const begin = (action: Action, atMs: number, untilMs: number): void => {
-      this.#actions = [...this.#actions, { kind, ...(action as object), atMs, untilMs } as Action];
+      const trigger = triggerAt && { trigger: triggerAt(atMs) };
+      this.#actions = [...this.#actions, { kind, ...(action as object), atMs, untilMs, ...trigger } as Action];
     };
     const isOwn = (predicate: (action: Action) => boolean) => (action: Action) =>
       action.kind === kind && predicate(action);

@@ -1,10 +1,13 @@
-/** Replays recorded actions on a cluster at their original times, without checking their effects. */
+/** Replays recorded actions on a cluster at their original times or log lines, without checking their effects. */
+
 import type { Cluster, NodeName } from '../cluster.ts';
 import type { Time } from '../fault.ts';
+import type { Firing } from '../trigger.ts';
 import { type Action, definitionOf, victimOf } from './action.ts';
 import type { ReplayState } from './definition.ts';
+import { replayTriggered, type TriggerOptions } from './replay-triggered.ts';
 
-export interface ReplayOptions {
+export interface ReplayOptions extends TriggerOptions {
   readonly cluster: Cluster;
   readonly actions: readonly Action[];
   /** Starts and ends at or after this time are not replayed. */
@@ -15,45 +18,56 @@ export interface ReplayOptions {
    * stand still, or the following actions are late.
    */
   retarget?: ((starting: readonly Action[], active: readonly Action[]) => Promise<readonly Action[]>) | undefined;
-  /** Called when an action starts and when it ends. */
-  note(action: Action, end: 'start' | 'stop'): void;
+  /** See `NemesisOptions`. */
+  triggeredBy?(firing: Firing): Cluster;
+  /** Called when an action starts and when it ends. `firing` is the line that it has waited for. */
+  note(action: Action, end: 'start' | 'stop', firing?: Firing): void;
   /** Aborts the replay: no further action starts or ends. */
   readonly signal: AbortSignal;
 }
 
 /** Resolves when the replay has finished. Actions that are still active are left to `healAll`. */
 export async function replayActions(options: ReplayOptions): Promise<void> {
-  const { cluster, actions, untilMs, time, retarget, note, signal } = options;
+  const { time, retarget, note, signal } = options;
   const startMs = time.nowMs();
   const work: Promise<void>[] = [];
   let active: readonly Action[] = [];
   // An action ends on the nodes where it began.
   const replacements = new Map<Action, Action>();
   const replaced = (action: Action): Action => replacements.get(action) ?? action;
-  const apply = (action: Action, end: 'begin' | 'end'): void => {
-    note(action, end === 'begin' ? 'start' : 'stop');
-    if (end === 'end' && isKilled(victimOf(action), active)) return;
-    work.push(attempt(action, end, cluster, active));
+  const playerFor = (firing?: Firing) => {
+    const cluster = (firing && options.triggeredBy?.(firing)) ?? options.cluster;
+    const apply = (action: Action, end: 'begin' | 'end'): void => {
+      note(action, end === 'begin' ? 'start' : 'stop', firing);
+      if (end === 'end' && isKilled(victimOf(action), active)) return;
+      work.push(attempt(action, end, cluster, active));
+    };
+    return async (actions: readonly Action[], untilMs: number): Promise<void> => {
+      for (const transition of transitions(actions)) {
+        if (transition.ms >= untilMs) break;
+        await time.sleep(Math.max(0, startMs + transition.ms - time.nowMs()), signal);
+        const starting = [...transition.started, ...transition.instants];
+        if (retarget !== undefined && firing === undefined && starting.length > 0 && !signal.aborted)
+          for (const [at, action] of (await retarget(starting, active)).entries())
+            replacements.set(starting[at]!, action);
+        if (signal.aborted) break;
+        const ended = transition.ended.map(replaced);
+        const started = transition.started.map(replaced);
+        const instants = transition.instants.map(replaced);
+        // Apply simultaneous changes in one synchronous step, as in the original run, so that nothing runs in between.
+        active = [...active.filter((action) => !ended.includes(action)), ...started];
+        for (const action of ended) apply(action, 'end');
+        for (const action of started) apply(action, 'begin');
+        for (const action of instants) {
+          apply(action, 'begin');
+          apply(action, 'end');
+        }
+      }
+    };
   };
-  for (const transition of transitions(actions)) {
-    if (transition.ms >= untilMs) break;
-    await time.sleep(Math.max(0, startMs + transition.ms - time.nowMs()), signal);
-    const starting = [...transition.started, ...transition.instants];
-    if (retarget !== undefined && starting.length > 0 && !signal.aborted)
-      for (const [at, action] of (await retarget(starting, active)).entries()) replacements.set(starting[at]!, action);
-    if (signal.aborted) break;
-    const ended = transition.ended.map(replaced);
-    const started = transition.started.map(replaced);
-    const instants = transition.instants.map(replaced);
-    // Apply simultaneous changes in one synchronous step, as in the original run, so that nothing runs in between.
-    active = [...active.filter((action) => !ended.includes(action)), ...started];
-    for (const action of ended) apply(action, 'end');
-    for (const action of started) apply(action, 'begin');
-    for (const action of instants) {
-      apply(action, 'begin');
-      apply(action, 'end');
-    }
-  }
+  const timed = options.actions.filter(({ trigger }) => trigger === undefined);
+  const triggered = replayTriggered(options.actions, { ...options, startMs, playerFor });
+  await Promise.all([playerFor()(timed, options.untilMs), ...triggered]);
   await Promise.all(work);
 }
 

@@ -54,6 +54,7 @@ function requireAdministration({ administration }: Cluster): Administration {
 export const adminKind: FaultKind<AdminTarget> = {
   name: 'admin',
   variants: [],
+  hasOwnTarget: true,
   make: admin,
   inAll: 'always',
   byNameIfPluggedIn: true,

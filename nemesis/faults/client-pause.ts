@@ -40,6 +40,7 @@ function clientProcesses(cluster: Cluster): NonNullable<Cluster['clientProcesses
 export const clientPauseKind: FaultKind<ClientPauseTarget> = {
   name: 'client-pause',
   variants: [],
+  hasOwnTarget: true,
   make: (_, settings) => clientPause(settings),
   inAll: 'always',
   needs: 'clientProcesses',

@@ -50,8 +50,9 @@ const routesIn = ({ connections }: Cluster, scope: LinkScope | undefined): reado
   (connections?.routes() ?? []).filter((route) => scope?.includes(route) ?? true);
 
 /** Alternates between the clients' connections and those between nodes, if both are in scope. */
-function chooseRoutes({ cluster, draw }: TargetingContext, scope: LinkScope | undefined): Pairs {
-  const routes = routesIn(cluster, scope);
+function chooseRoutes({ cluster, draw, logger }: TargetingContext, scope: LinkScope | undefined): Pairs {
+  const routes = routesIn(cluster, scope).filter(({ from, to }) => logger === undefined || [from, to].includes(logger));
+  if (routes.length === 0) return [];
   const sideOf = ({ from }: Link): string => (from === clientsEnd ? 'clients' : 'nodes');
   const side = draw([...new Set(routes.map(sideOf))]);
   return routes.filter((route) => sideOf(route) === side).map(({ from, to }) => [from, to]);

@@ -38,6 +38,8 @@ export interface FaultFactory<Target extends Json = Json, Variant extends string
   atRole?(role: string): Fault;
   /** For a fault that takes more than a variant or a role. */
   readonly syntax?: ArgumentSyntax;
+  /** The fault cannot be aimed at the node that logged a trigger's line. */
+  readonly hasOwnTarget?: boolean;
 }
 
 /** A capability of the cluster, nodes that keep their data across a restart, or a leader that can be replaced. */

@@ -78,6 +78,7 @@ const linksAt = (cluster: Cluster, some: readonly NodeName[]): Link[] =>
 function randomLinks(context: TargetingContext): readonly Link[] {
   const { cluster, leader, random, gentle } = context;
   const { nodes } = cluster;
+  if (context.logger !== undefined) return linksAt(cluster, [context.logger]);
   if (gentle) return linksAt(cluster, followerMinority(context, nodes));
   const links = linksIn(cluster);
   switch (pickWeighted(random, { all: 3, one: 3, some: 2 })) {

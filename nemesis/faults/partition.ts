@@ -49,6 +49,7 @@ export const partition = (only?: ShapeName): Fault<PartitionTarget> => ({
   aim(context: TargetingContext) {
     const { cluster } = context;
     const nodes = linkEndsIn(cluster);
+    if (context.logger !== undefined) return target(cluster, 'isolate-one', split(nodes, [context.logger]));
     if (context.gentle && only === undefined)
       return target(cluster, 'minority', split(nodes, followerMinority(context, nodes)));
     const choices = shapeNames

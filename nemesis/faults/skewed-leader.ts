@@ -68,6 +68,7 @@ function both(ofLinks: Evidence, ofClock: Evidence): Evidence {
 export const skewedLeaderKind: FaultKind<SkewedLeaderTarget> = {
   name: 'skewed-leader',
   variants: [],
+  hasOwnTarget: true,
   make: skewedLeader,
   combines: [partitionKind.name, clockKind.name],
   needs: 'leader',

@@ -129,6 +129,7 @@ export const staleLeader = (): Fault<StaleLeaderTarget> => ({
 export const staleLeaderKind: FaultKind<StaleLeaderTarget> = {
   name: 'stale-leader',
   variants: [],
+  hasOwnTarget: true,
   make: staleLeader,
   // For reference systems, swarms and scenarios reach such states in far less time.
   inAll: 'plugged-in',

@@ -14,6 +14,8 @@ export function chooseTargets(
   only?: TargetSet,
   choices: readonly TargetSet[] = targetSets,
 ): { crowd: TargetSet; nodes: NodeName[] } {
+  if (context.logger !== undefined)
+    return { crowd: 'one', nodes: candidates.filter((node) => node === context.logger) };
   if (context.gentle && only === undefined) return { crowd: 'minority', nodes: followerMinority(context, candidates) };
   const crowd = only ?? context.draw(choices);
   return { crowd, nodes: members(crowd, context, candidates) };

@@ -1,8 +1,8 @@
+import { renameNodes } from '../../../nemesis/actions/action.ts';
 import { maelstromPrefix } from '../../../system-under-test/contract/maelstrom.ts';
 import { outlivesRun } from '../../environments/catalogue.ts';
 import { plan } from '../../run/plan.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
-import { renameNodes } from '../../schedule/swap-leader.ts';
 
 /** False if the system or the environment decides which nodes there are. */
 export function hasNumberedNodes({ request }: Schedule): boolean {

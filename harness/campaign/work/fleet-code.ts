@@ -2,8 +2,10 @@
  * The code versions by which jobs find their workers. A worker offers one for each set of programs that a system of its
  * config starts, so a program that it lacks or has in another version keeps only that system's jobs away.
  */
+
 import { createHash } from 'node:crypto';
 import { faultNameIn } from '../../../nemesis/fault-length.ts';
+import { splitFaults } from '../../../nemesis/fault-list.ts';
 import type { Notify } from '../../cluster/descriptor.ts';
 import { builtInSystems } from '../../config/built-in-systems.ts';
 import { configInUse } from '../../config/in-use.ts';
@@ -20,7 +22,7 @@ export type QueuedUnit = WorkUnit & { readonly programs?: string };
 
 export function usesConfig({ system, workload, nemesis }: UnitRequest): boolean {
   const { workloads = [], faults = [] } = configInUse();
-  const named = nemesis.split(',').map(faultNameIn);
+  const named = splitFaults(nemesis).map(faultNameIn);
   return (
     !builtInSystems.includes(system) ||
     workloads.some(({ name }) => name === workload) ||

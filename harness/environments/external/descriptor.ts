@@ -1,4 +1,5 @@
 import type { EnvironmentDescriptor } from '../../cluster/descriptor.ts';
+import { setting } from '../../support/settings.ts';
 
 export const external: EnvironmentDescriptor = {
   name: 'external',
@@ -11,6 +12,7 @@ export const external: EnvironmentDescriptor = {
   nodes: 'existing',
   field: 'external',
   hasOnlyOwnFaults: true,
+  whyNoLogs: () => `faultline cannot read the logs of external nodes; use ${setting('environment', 'ssh')} or compose`,
   nodeCount: (system) => system.external!.urls.length,
   addressesOf: async (system) => (await import('./external.ts')).addressesOf(system.external!),
   create: async () => (await import('./external.ts')).externalEnvironment(),

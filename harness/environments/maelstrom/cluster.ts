@@ -7,6 +7,7 @@ import { didNotHappen, type Operation } from '../../../system-under-test/contrac
 import { outcomeOf, type Performer } from '../../client/performer.ts';
 import { failedReply, type Transport } from '../../client/transport.ts';
 import type { ClusterPlan, Crash, RunningCluster } from '../../cluster/environment.ts';
+import type { FollowLog } from '../../cluster/log-watch.ts';
 import { unlessUsed } from '../../cluster/misses.ts';
 import { exitMessage } from '../../cluster/node-log.ts';
 import { linkCapabilities } from '../../simulator/core/link-capabilities.ts';
@@ -129,6 +130,10 @@ export class MaelstromCluster implements RunningCluster {
       `faultline: warning: messages are still queued ${maxBacklogWaitMs / 1000} s after the load, so the final reads may miss them; lower the rate`,
     );
     return false;
+  }
+
+  get followLog(): FollowLog | undefined {
+    return this.#host.followLog;
   }
 
   crashes(): readonly Crash[] {

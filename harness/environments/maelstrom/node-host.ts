@@ -1,5 +1,6 @@
 import type { Cluster, NodeName, Processes, ProcessState } from '../../../nemesis/cluster.ts';
 import type { Crash } from '../../cluster/environment.ts';
+import type { FollowLog } from '../../cluster/log-watch.ts';
 import type { Timing } from './router.ts';
 
 export interface NodeEvents {
@@ -13,6 +14,8 @@ export interface NodeHost extends Timing, Omit<Processes, 'state' | 'start'> {
   start(node: NodeName, onSpawn: () => void): Promise<void>;
   /** Faults that this host supports besides those of processes and links. */
   readonly capabilities?: Pick<Cluster, 'clocks'>;
+  /** See `RunningCluster`. */
+  readonly followLog?: FollowLog;
   /** A likely cause if a node does not start. */
   readonly startHint?: string | undefined;
   /** See `Simulation.atOnce`. */

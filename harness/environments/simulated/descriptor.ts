@@ -1,4 +1,5 @@
 import type { EnvironmentDescriptor } from '../../cluster/descriptor.ts';
+import { setting } from '../../support/settings.ts';
 
 export const simulated: EnvironmentDescriptor = {
   name: 'simulated',
@@ -6,6 +7,8 @@ export const simulated: EnvironmentDescriptor = {
   nodes: 'virtual',
   runsMaelstromNodes: true,
   offers: ({ simulation }) => simulation !== undefined,
+  whyNoLogs: ({ simulation }) =>
+    simulation && `a simulated reference system writes no log; use ${setting('environment', 'local')}`,
   async prepare(plan, notify, signal) {
     for (const version of [plan, plan.upgraded]) {
       const spec = await version?.system.processes?.npmPackage?.();

@@ -98,6 +98,7 @@ function simulatedHost(plan: ClusterPlan, { simulation, runtime, command }: Host
     pause: async (node) => nodeOf(node).process?.loop.pause(),
     resume: async (node) => nodeOf(node).process?.loop.resume(),
     state: (node) => nodeOf(node).state,
+    followLog: (node, onText, signal) => nodeOf(node).followLog(onText, signal),
     canWrite: (node) => nodeOf(node).state !== 'gone',
     write: (node, text) => nodeOf(node).write(text),
     async stop() {

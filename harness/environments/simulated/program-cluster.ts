@@ -11,6 +11,7 @@ import { TimeLimit } from '../../client/time-limit.ts';
 import type { Transport } from '../../client/transport.ts';
 import type { ClusterPlan, Crash, RunningCluster } from '../../cluster/environment.ts';
 import { LogScanner, type LogSearch } from '../../cluster/log-errors.ts';
+import type { FollowLog } from '../../cluster/log-watch.ts';
 import { noFailedWrite, unlessUsed, untilCountRises } from '../../cluster/misses.ts';
 import type { NodeLog } from '../../cluster/node-log.ts';
 import { allPortsOf } from '../../cluster/ports.ts';
@@ -162,6 +163,8 @@ export class ProgramCluster implements RunningCluster {
     const text = this.node(node).logTail;
     return { text: this.#plan.system.redact?.(text) ?? text };
   }
+
+  readonly followLog: FollowLog = (node, onText, signal) => this.node(node).followLog(onText, signal);
 
   crashes(): readonly Crash[] {
     return [...this.#crashes];

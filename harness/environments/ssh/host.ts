@@ -1,9 +1,14 @@
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { StringDecoder } from 'node:string_decoder';
 import type { ClockReading, NodeName, ProcessState } from '../../../nemesis/cluster.ts';
 import type { InFolder, SshHosts } from '../../../system-under-test/contract/existing-cluster.ts';
-import { nsPerMs, type Time } from '../../support/time.ts';
+import { nsPerMs, sleep, type Time } from '../../support/time.ts';
 import { type Destination, hostNameOf, Session } from './session.ts';
+
+/** Each poll starts processes on the host. */
+const logPollMs = 50;
+const maxFollowedBytes = 1024 * 1024;
 
 export const destinationsOf = ({ hosts, config, folder = '' }: InFolder<SshHosts>): Destination[] =>
   hosts.map((host) => ({
@@ -104,6 +109,22 @@ export class Host {
   /** The end of what the node has logged since `open`. */
   async log(maxBytes: number): Promise<Buffer> {
     return Buffer.from((await this.session.request('log', maxBytes)).join(''), 'base64');
+  }
+
+  /** Passes on what the node logs from now on. A lost connection ends it, and shows in `session.ended`. */
+  async followLog(onText: (text: string) => void, time: Time, signal: AbortSignal): Promise<void> {
+    const decoder = new StringDecoder();
+    let offset: number | undefined;
+    const poll = async (): Promise<void> => {
+      offset ??= Number((await this.session.request('log_size'))[0]);
+      const bytes = Buffer.from((await this.session.request('log_from', offset, maxFollowedBytes)).join(''), 'base64');
+      offset += bytes.length;
+      onText(decoder.write(bytes));
+    };
+    while (!signal.aborted && this.session.ended === undefined) {
+      await obstacleOf(poll());
+      await sleep(time, logPollMs, signal);
+    }
   }
 
   /** @throws EnvironmentError if the clock is not this host's own */

@@ -15,6 +15,7 @@ import type { Performer } from '../../client/performer.ts';
 import type { Transport } from '../../client/transport.ts';
 import type { ClusterPlan, Crash, Environment, RunningCluster } from '../../cluster/environment.ts';
 import { gapMarker, logLimit } from '../../cluster/log-limit.ts';
+import type { FollowLog } from '../../cluster/log-watch.ts';
 import { type NodeLog, tailOf } from '../../cluster/node-log.ts';
 import { startOrStop } from '../../cluster/start-or-stop.ts';
 import { connectionCapability } from '../../network/proxy-control.ts';
@@ -227,6 +228,9 @@ class SshCluster implements RunningCluster {
     const text = withoutPasswords(String(await host.log(crashLogBytes).catch(() => '')));
     return { text: this.#plan.system.redact?.(text) ?? text };
   }
+
+  readonly followLog: FollowLog = (node, onText, signal) =>
+    void this.#hostOf(node).followLog(onText, this.#time, signal);
 
   async #recordCrash(host: Host): Promise<void> {
     if (this.#stopped !== undefined) return;

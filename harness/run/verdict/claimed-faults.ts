@@ -1,5 +1,6 @@
 import type { NamedEvent } from '../../../checkers/history/history.ts';
 import { faultNameIn } from '../../../nemesis/fault-length.ts';
+import { splitFaults } from '../../../nemesis/fault-list.ts';
 import { type FaultWindow, faultWindows } from '../../schedule/fault-windows.ts';
 import { noteOf } from '../../schedule/notes.ts';
 import { replayedEvidence, replayedFault } from '../../schedule/replayed-faults.ts';
@@ -51,8 +52,7 @@ export function claimsOf(
 const isPlayed = (event: NamedEvent): boolean => noteOf(event)?.noted.evidence?.what === replayedEvidence;
 
 const namesIn = (nemesis: string): string[] =>
-  nemesis
-    .split(',')
+  splitFaults(nemesis)
     .map(faultNameIn)
     .filter((name) => name !== '' && name !== 'none');
 

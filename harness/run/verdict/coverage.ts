@@ -13,6 +13,7 @@ import { describeOutage, notableOutageIn, openOutageIn } from '../availability/o
 import { actionCoverage } from './action-coverage.ts';
 import type { ClaimedFault, FaultClaims } from './claimed-faults.ts';
 import { frequentErrors } from './frequent-errors.ts';
+import { missedTriggersIn, triggerCoverage } from './trigger-coverage.ts';
 
 /** Every kind of operation must succeed at least this often in a run. */
 export const minOkOverall = 10;
@@ -60,7 +61,10 @@ export function coverageChecks(input: CoverageInput): CoverageCheck[] {
   checks.push(...oversized(input.history));
   const { errors = frequentErrors(input.history) } = input;
   checks.push(...input.operations.map((f) => enoughOk(input, f, errors)), ...neverOk(input, errors));
+  const missed = missedTriggersIn(input.history.named);
+  checks.push(...triggerCoverage(missed));
   for (const fault of input.faults) {
+    if (fault.injections === 0 && missed.some((one) => one.fault === fault.name)) continue;
     const windows = input.windows.filter((window) => window.fault === fault.name);
     const effect = missedSystem(fault) ?? tookEffect(fault, input.history);
     checks.push(effect);

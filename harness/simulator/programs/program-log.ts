@@ -14,6 +14,7 @@ export class ProgramLog {
   #recent = '';
   #unwritten = '';
   #isAtLineStart = true;
+  #followers: readonly ((text: string) => void)[] = [];
   /** Receives all text as it is written. */
   onText: ((text: string) => void) | undefined;
 
@@ -32,8 +33,17 @@ export class ProgramLog {
     this.#recent = '';
   }
 
+  /** Passes on each text as an event of its own, so that the follower never runs as part of the node. */
+  follow(onText: (text: string) => void, signal: AbortSignal): void {
+    this.#followers = [...this.#followers, onText];
+    signal.addEventListener('abort', () => {
+      this.#followers = this.#followers.filter((follower) => follower !== onText);
+    });
+  }
+
   write(text: string): void {
     this.onText?.(text);
+    for (const follower of this.#followers) this.#simulation.after(0, () => follower(text));
     this.#recent += text;
     if (this.#recent.length > 2 * keptLength) this.#recent = this.#recent.slice(-keptLength);
     if (this.#path === undefined || text === '') return;

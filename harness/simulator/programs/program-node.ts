@@ -68,6 +68,10 @@ export class ProgramNode {
     return this.#process.loop.isPaused ? 'stopped' : 'running';
   }
 
+  followLog(onText: (text: string) => void, signal: AbortSignal): void {
+    this.#context.log.follow(onText, signal);
+  }
+
   get logTail(): string {
     return this.#context.log.tail;
   }

@@ -1,8 +1,9 @@
-import { closeSync, ftruncateSync, openSync } from 'node:fs';
+import { closeSync, fstatSync, ftruncateSync, openSync } from 'node:fs';
 import type { Writable } from 'node:stream';
 import { chunksOf, consumeTail, gapMarker, type LogLimit, logLimit, trimLog } from '../../../cluster/log-limit.ts';
 
-const relayIntervalMs = 200;
+/** This delays a fault that waits for a log line. */
+const relayIntervalMs = 20;
 
 /** Forwards what the node appends to its log, so that the log outlives the container. */
 export class LogRelay {
@@ -19,7 +20,7 @@ export class LogRelay {
     this.#log = openSync(path, 'r+');
     this.#to = to;
     this.#limit = limit;
-    setInterval(() => this.relay(), relayIntervalMs).unref();
+    setInterval(() => fstatSync(this.#log).size !== this.#offset && this.relay(), relayIntervalMs).unref();
   }
 
   relay(): void {

@@ -120,12 +120,17 @@ do_resume() {
   fi
   do_state
 }
-# Prints the last BYTES of what the node has logged since do_select.
-do_log() {
+# Prints what the node has logged since do_select, without the first BYTES.
+logged() {
   log=$(saved log) offset=$(saved offset)
   if [ -f "$log" ]; then
     [ "$(stat -L -c %s -- "$log")" -ge "$offset" ] || offset=0
-    tail -c "+$((offset + 1))" -- "$log"
-  else "\${kind}_log"; fi 2>&1 | tail -c "$1" | base64
+    tail -c "+$((offset + $1 + 1))" -- "$log"
+  else "\${kind}_log" | tail -c "+$(($1 + 1))"; fi
 }
+# BYTES
+do_log() { logged 0 2>&1 | tail -c "$1" | base64; }
+do_log_size() { logged 0 2>/dev/null | wc -c; }
+# OFFSET BYTES
+do_log_from() { logged "$1" 2>/dev/null | head -c "$2" | base64; }
 `;

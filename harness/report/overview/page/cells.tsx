@@ -1,3 +1,4 @@
+import { splitFaults } from '../../../../nemesis/fault-list.ts';
 import { Scroll } from '../../page/scroll.tsx';
 import { type Cell, overviewOf, type RunDot } from '../overview.ts';
 import { isFailure, summarizeCell } from '../summaries.ts';
@@ -39,7 +40,7 @@ function SystemCells({ cells, campaign }: { readonly cells: readonly Cell[]; rea
             <th scope="col">Workload</th>
             {nemeses.map((nemesis) => (
               <th key={nemesis} scope="col">
-                {nemesis === 'none' ? 'no faults' : nemesis.replaceAll(',', ', ')}
+                {nemesis === 'none' ? 'no faults' : splitFaults(nemesis).join(', ')}
               </th>
             ))}
           </tr>
@@ -60,7 +61,7 @@ function SystemCells({ cells, campaign }: { readonly cells: readonly Cell[]; rea
 }
 
 const byLength = (a: string, b: string): number =>
-  Number(b === 'none') - Number(a === 'none') || a.split(',').length - b.split(',').length || (a < b ? -1 : 1);
+  Number(b === 'none') - Number(a === 'none') || splitFaults(a).length - splitFaults(b).length || (a < b ? -1 : 1);
 
 /** In a cell with more runs, passes are only counted. */
 const maxDots = 40;

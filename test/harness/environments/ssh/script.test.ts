@@ -14,7 +14,7 @@ describe.runIf(process.platform === 'linux')('the script', () => {
   beforeEach(() => {
     root = mkdtempSync(join(tmpdir(), 'faultline-test-'));
     for (const name of ['bin', 'state']) mkdirSync(join(root, name));
-    const find = 'for name in awk cat grep mkdir rm rmdir sed; do command -v $name; done';
+    const find = 'for name in awk base64 cat grep head mkdir rm rmdir sed stat tail wc; do command -v $name; done';
     tools ??= execFileSync('sh', ['-c', find], { encoding: 'utf8' }).trim().split('\n');
     for (const path of tools) symlinkSync(path, join(root, 'bin', path.split('/').at(-1)!));
     writeFileSync(join(root, 'calls'), '');
@@ -44,6 +44,15 @@ describe.runIf(process.platform === 'linux')('the script', () => {
     expect(calls(/^docker (?!container)/)).toEqual(
       ['pause', 'unpause', 'kill', 'start'].map((verb) => `docker ${verb} -- db`),
     );
+  });
+
+  test.each([
+    ['a file', 'save log output; save offset 4; echo old >output'],
+    ['a container', 'save kind container; load'],
+  ])('reads what a node has added to the log of %s', (_, select) => {
+    fake('docker', 'cat output');
+    const logged = `${select}; echo one >>output; size=$(do_log_size); echo two three >>output`;
+    expect(run(`${logged}; do_log_from "$size" 3 | base64 -d`)).toBe('two');
   });
 
   test("shapes only traffic to a peer, and never replaces the user's qdisc", () => {
