@@ -81,7 +81,10 @@ export async function playActions(
   const { cluster, signal } = stage;
   const time = roles?.clock ?? stage.time;
   const observation = observeLinks(cluster, actions, roles);
-  const check = observation && (await startObserving(observation));
+  const observing = observation && startObserving(observation);
+  // Otherwise the operations would be ahead of the actions by the time since the load started.
+  if (roles !== undefined) await roles.clock.startAfter(observing, signal);
+  const check = observing && (await observing);
   const beganAtMs = time.nowMs();
   const note = (action: Action, end: 'start' | 'stop', firing?: Firing): void => {
     const { kind, atMs: _, untilMs: __, leader: _leader, trigger: _trigger, ...target } = action;

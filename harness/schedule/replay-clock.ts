@@ -1,12 +1,16 @@
 import type { Time } from '../../nemesis/fault.ts';
 
+const stepMs = 10;
+
 /** The time of a replay. It falls behind while the replay waits, which postpones later actions and operations alike. */
 export class ReplayClock implements Time {
   readonly #time: Time;
+  readonly #beganMs: number;
   #delayMs = 0;
 
   constructor(time: Time) {
     this.#time = time;
+    this.#beganMs = time.nowMs();
   }
 
   /** The total of all waits. */
@@ -18,25 +22,30 @@ export class ReplayClock implements Time {
     return this.#time.nowMs() - this.#delayMs;
   }
 
-  sleep(ms: number, signal?: AbortSignal): Promise<void> {
-    return this.#time.sleep(ms, signal);
+  /** A timer for each action that is already due would spread one fault over many turns of a busy event loop. */
+  async sleep(ms: number, signal?: AbortSignal): Promise<void> {
+    if (ms > 0) await this.#time.sleep(ms, signal);
   }
 
-  /** Keeps the clock from advancing until `isOver` is true, which is checked every `stepMs`. Returns false on timeout. */
-  async holdUntil(isOver: () => boolean, { stepMs, limitMs, signal }: Hold): Promise<boolean> {
+  /** Puts the clock back to its beginning, and keeps it there until the preparation, which must not reject, is done. */
+  async startAfter(preparation: Promise<unknown> | undefined, signal: AbortSignal): Promise<void> {
+    this.#delayMs = this.#time.nowMs() - this.#beganMs;
+    let isDone = preparation === undefined;
+    void preparation?.then(() => {
+      isDone = true;
+    });
+    await this.holdUntil(() => isDone, Number.POSITIVE_INFINITY, signal);
+  }
+
+  /** Keeps the clock from advancing until `isOver` is true, for at most `limitMs`. */
+  async holdUntil(isOver: () => boolean, limitMs: number, signal: AbortSignal): Promise<void> {
     const heldAtMs = this.nowMs();
-    for (let waitedMs = 0; !isOver(); waitedMs += stepMs) {
-      if (waitedMs >= limitMs || signal.aborted) return false;
+    const maxDelayMs = this.#delayMs + limitMs;
+    while (!isOver() && this.#delayMs < maxDelayMs && !signal.aborted) {
       // The delay grows before the sleep, so that nothing becomes due during it.
       this.#delayMs += stepMs;
-      await this.sleep(Math.max(0, heldAtMs - this.nowMs()), signal);
+      await this.#time.sleep(stepMs, signal);
+      this.#delayMs += this.nowMs() - heldAtMs;
     }
-    return true;
   }
-}
-
-interface Hold {
-  readonly stepMs: number;
-  readonly limitMs: number;
-  readonly signal: AbortSignal;
 }

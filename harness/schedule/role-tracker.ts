@@ -13,7 +13,7 @@ import type { Schedule } from './schedule.ts';
 const lookaheadMs = 1000;
 const pollMs = 10;
 const electionTimeoutMs = 5000;
-/** The links of one partition are recorded as actions that start within this time. They need the same mapping. */
+/** The actions of one fault, such as the kills of a majority, start within this time. They need the same mapping. */
 const simultaneousMs = 20;
 const maxListed = 3;
 
@@ -122,8 +122,7 @@ export class RoleTracker {
   async #align(recorded: string, atMs: number, active: readonly Action[], signal: AbortSignal): Promise<Alignment> {
     const align = (acceptsIsolated: boolean): Alignment =>
       this.#mapping.align({ recorded, actual: this.#leader, atMs, active, acceptsIsolated });
-    const hold = { stepMs: pollMs, limitMs: this.#hasTimedOut ? 0 : electionTimeoutMs, signal };
-    await this.clock.holdUntil(() => align(false) !== 'electing', hold);
+    await this.clock.holdUntil(() => align(false) !== 'electing', this.#hasTimedOut ? 0 : electionTimeoutMs, signal);
     const alignment = align(true);
     if (alignment === 'electing' || alignment === 'found') this.#hasTimedOut = alignment === 'electing';
     return alignment;

@@ -138,8 +138,13 @@ class ActionLog {
     };
     const isOwn = (predicate: (action: Action) => boolean) => (action: Action) =>
       action.kind === kind && predicate(action);
+    // A recorder serves one call. Its actions, such as the links of a partition, start at the same time.
+    let calledMs: number | undefined;
     return {
-      begin: (action) => begin(action, this.#nowMs(), openEnded),
+      begin: (action) => {
+        calledMs ??= this.#nowMs();
+        begin(action, calledMs, openEnded);
+      },
       instant: (action) => {
         const nowMs = this.#nowMs();
         begin(action, nowMs, nowMs);

@@ -109,3 +109,10 @@ describe('actions', () => {
     expect(cluster.log).toHaveLength(done);
   });
 });
+
+test('the links of one partition are one action, although the clock advances while they are recorded', async () => {
+  let nowMs = 0;
+  const recording = record(new FakeCluster(new VirtualTime()), () => nowMs++);
+  await recording.cluster.partitioning!.cut(['n2', 'n3'].map((to) => ({ from: 'n1', to })));
+  expect(recording.actions()).toMatchObject([{ links: [['n1', 'n2'], ['n1', 'n3']] }]); // biome-ignore format: pairs
+});

@@ -206,10 +206,23 @@ describe('a replay', () => {
     expect(next(dueNs)).toMatchObject({ operation: { node: 'n3' } }); // the deposed leader
   });
 
+  test('holds the operations back while it starts to observe the links', async () => {
+    const world = electing('n1', [], 1);
+    const { time, leader, nodes } = world;
+    const links = () => time.sleep(300).then(() => async () => undefined);
+    const cluster = { ...world.cluster, hits: { links } };
+    const cut: Action = { kind: 'cut', links: [['n1', 'n2']], atMs: 10, untilMs: 20 };
+    const schedule = scheduleOf(cut, stop('kill', 'n2', 1000, 'n1'));
+    const roles = new RoleTracker({ schedule, cluster, leader, peersOf: () => nodes, time });
+    await time.run(playActions(schedule, { cluster, time, signal, note: () => undefined }, roles));
+    expect(roles.clock.delayMs).toBeGreaterThanOrEqual(300);
+    expect(world.hits[0]!.atMs).toBe(1000 + roles.clock.delayMs);
+  });
+
   test('gives up waiting once, with a note', async () => {
     const schedule = scheduleOf(...twoLeaders.actions, stop('kill', 'n4', 9000, 'n4'));
     const { roles } = await replay(schedule, electing('n1', [], 1e6));
-    expect(roles.clock.delayMs).toBe(5000);
+    expect(roles.clock.delayMs).toBeCloseTo(5000);
     expect(roles.notes).toEqual([expect.stringMatching(/kill at 3.* \(no leader was elected\), kill at 9/)]);
   });
 
