@@ -2,7 +2,7 @@ import { constants, existsSync } from 'node:fs';
 import { chmod, cp, lstat, mkdir, readdir, readFile, rename, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { temporaryBeside, writeFileAtomic } from '../store/atomic-file.ts';
-import { files, latest } from '../store/names.ts';
+import { files, keptDataDirectory, latest } from '../store/names.ts';
 import { campaignsDirectoryName } from './record.ts';
 
 export interface CopiedRuns {
@@ -87,7 +87,8 @@ async function copy(run: string, to: string, id: string): Promise<void> {
   await mkdir(dirname(temporary), { recursive: true });
   await mkdir(dirname(join(to, id)), { recursive: true });
   try {
-    await cp(run, temporary, { recursive: true, verbatimSymlinks: true, mode: constants.COPYFILE_FICLONE });
+    const filter = (path: string): boolean => path !== join(run, keptDataDirectory);
+    await cp(run, temporary, { recursive: true, verbatimSymlinks: true, filter, mode: constants.COPYFILE_FICLONE });
     await makeOwnerWritable(temporary);
     await rename(temporary, join(to, id));
   } catch (error) {

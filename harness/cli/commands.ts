@@ -152,7 +152,7 @@ export const commandGroups: readonly CommandGroup[] = [
       },
       {
         usage: 'export <run>',
-        summary: 'export the history of a run for Knossos, Elle, Jepsen or Perfetto',
+        summary: 'export a run as a bug report, or for Knossos, Elle, Jepsen or Perfetto',
         examples: ['export latest --format jepsen'],
         load: async () => (await import('./export.ts')).exportRun,
       },

@@ -18,13 +18,14 @@ import { printable } from '../support/terminal.ts';
 import { withCompanion } from './check/kafka-files.ts';
 import { requireHistory } from './check/read.ts';
 import { renamingOf, renamingOptions } from './check/reading-options.ts';
-import { type Command, text } from './command.ts';
+import { type Command, flag, text, warnIgnored } from './command.ts';
+import { issueArchive, issueText } from './export-issue.ts';
 import { historyPath } from './history-path.ts';
 import { storeOption } from './store-option.ts';
 
-const formats = ['jepsen', 'perfetto'] as const;
+const formats = ['jepsen', 'perfetto', 'issue'] as const;
 
-/** `faultline export RUN`: writes the history to standard output in another tool's format. */
+/** `faultline export RUN`: writes the history in another tool's format, or a bug report, to standard output. */
 export const exportRun: Command = {
   options: (argv) =>
     renamingOptions(storeOption(argv))
@@ -32,13 +33,26 @@ export const exportRun: Command = {
       .option('format', {
         choices: formats,
         demandOption: true,
-        describe: 'jepsen: EDN for Knossos, Elle and Jepsen; perfetto: a trace for ui.perfetto.dev',
+        describe:
+          'jepsen: EDN for Knossos, Elle and Jepsen; perfetto: a trace for ui.perfetto.dev; issue: a bug report in Markdown',
+      })
+      .option('with-data', {
+        type: 'boolean',
+        describe: "issue: a .tar.gz that adds the schedule, the logs and the nodes' data, which is not redacted",
       })
       .option('key', { type: 'string', describe: 'jepsen: only the operations on this key, as Knossos requires' }),
   async run(args) {
     const path = historyPath(text(args, 'run')!, text(args, 'store')!);
     const key = text(args, 'key');
     if (key !== undefined && args.format !== 'jepsen') throw new UsageError('--key requires --format jepsen');
+    const withData = flag(args, 'with-data');
+    if (withData && args.format !== 'issue') throw new UsageError('--with-data requires --format issue');
+    if (args.format === 'issue') {
+      warnIgnored(args, ['rename', 'ignore'], '--format issue shows the run as it was checked');
+      if (withData) await printBytes(await issueArchive(dirname(path)));
+      else await print([await issueText(dirname(path))]);
+      return exitCodes.pass;
+    }
     const history = await historyIn(path, renamingOf(args));
     if (args.format === 'jepsen') await print(inLines(jepsenLines(history, key && keyNamed(key, history))));
     else await print(await traceOf(history, dirname(path)));
@@ -100,6 +114,10 @@ const drained = (): Promise<boolean> =>
     () => true,
     () => false,
   );
+
+async function printBytes(chunks: AsyncIterable<Buffer>): Promise<void> {
+  for await (const chunk of chunks) if (!process.stdout.write(chunk) && !(await drained())) return;
+}
 
 async function print(texts: Iterable<string>): Promise<void> {
   let chunk = '';

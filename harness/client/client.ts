@@ -1,6 +1,7 @@
 import type { Value } from '../../checkers/history/operation.ts';
 import type { ObjectKind, Operation } from '../../system-under-test/contract/operation.ts';
 import type { ClientOperation } from '../workloads/generator/generator.ts';
+import type { Exchange } from './exchange.ts';
 import type { Attempt, Outcome, Performer } from './performer.ts';
 import type { ResponseShape } from './response-shapes.ts';
 
@@ -58,11 +59,16 @@ export class Client {
   /** Responses that violate the system's own contract. They are reported and never interpreted. */
   readonly protocolErrors: ProtocolError[] = [];
 
+  /** Those of the current operation. */
+  #exchanges: Exchange[] | undefined;
+
   constructor(options: ClientOptions) {
     this.#options = options;
   }
 
-  async perform(operation: ClientOperation): Promise<ClientResult> {
+  /** Adds the HTTP requests of all attempts to `exchanges`. */
+  async perform(operation: ClientOperation, exchanges?: Exchange[]): Promise<ClientResult> {
+    this.#exchanges = exchanges;
     const { nodes, attempts, object, seeksServer = false } = this.#options;
     const first = operation.node === undefined ? 0 : Math.max(0, nodes.indexOf(operation.node));
     if (this.#options.sessions && this.#client === undefined) {
@@ -107,7 +113,18 @@ export class Client {
 
   async #attempt({ node, operation, session, thinkMs }: Omit<Attempt, 'timeoutMs'>): Promise<Outcome> {
     const { performer, timeoutMs, onMisread, keepsAllFields } = this.#options;
-    const outcome = await performer.perform({ node, operation, session, thinkMs, timeoutMs, keepsAllFields });
+    const exchanges = this.#exchanges;
+    const recording = exchanges && { records: true };
+    const outcome = await performer.perform({
+      node,
+      operation,
+      session,
+      thinkMs,
+      timeoutMs,
+      keepsAllFields,
+      ...recording,
+    });
+    exchanges?.push(...(outcome.exchanges ?? []));
     const f = operation === 'open-session' ? 'session' : operation.f;
     if (outcome.kind === 'info' && outcome.brokenContract) this.protocolErrors.push({ f, error: outcome.error });
     const { status = 0, isExpected } = outcome.origin ?? {};

@@ -17,6 +17,7 @@ import {
   failedReply,
   type Reply,
   type SendOptions,
+  type SentRequest,
   type StreamOptions,
   type Transport,
 } from './transport.ts';
@@ -105,16 +106,40 @@ export class HttpTransport implements Transport {
     // Undici silently drops a header without a value, which would make a conditional request unconditional.
     const lacking = Object.entries(request.headers ?? {}).find(([, value]) => value === undefined || value === null);
     if (lacking !== undefined) return failedReply('not-sent', `the header ${lacking[0]} has no value`);
-    const path = `${address.base ?? ''}${request.path}`;
-    const headers = request.withoutDefaultType ? this.#untypedHeaders : this.#headers;
-    return dispatch(client, { ...request, path }, headers, options.timeoutMs);
+    return dispatch(
+      client,
+      { ...request, path: pathOf(address, request) },
+      this.#headersOf(request),
+      options.timeoutMs,
+    );
+  }
+
+  describe(node: string, request: HttpRequest): SentRequest | undefined {
+    const address = this.#addressOf(node);
+    if (address === undefined) return undefined;
+    const body = textToSend(request);
+    const tls = address.tls && (['ca', 'certificate'] as const).filter((part) => address.tls![part] !== undefined);
+    return {
+      method: request.method,
+      origin: originOf(address),
+      path: pathOf(address, request),
+      headers: this.#headersOf(request),
+      ...(body !== undefined && { body }),
+      ...(request.text !== undefined && request.encoding !== undefined && { isBinary: true as const }),
+      ...(tls !== undefined && tls.length > 0 && { tls }),
+    };
+  }
+
+  #headersOf({ headers, withoutDefaultType }: HttpRequest): Readonly<Record<string, string>> {
+    const defaults = withoutDefaultType ? this.#untypedHeaders : this.#headers;
+    return headers === undefined ? defaults : { ...defaults, ...inLowerCase(headers) };
   }
 
   async stream(node: string, request: StreamRequest, options: StreamOptions): Promise<StreamResponse> {
     const address = this.#addressOf(node);
     if (address === undefined) throw new Error('no-address');
     const headers = { ...this.#headers, ...inLowerCase(request.headers ?? {}) };
-    return openStream(address, { ...request, path: `${address.base ?? ''}${request.path}`, headers }, options);
+    return openStream(address, { ...request, path: pathOf(address, request), headers }, options);
   }
 
   async close(): Promise<void> {
@@ -123,6 +148,8 @@ export class HttpTransport implements Transport {
     await Promise.all([this.disconnect(), ...clients.map((client) => client.destroy())]);
   }
 }
+
+const pathOf = ({ base = '' }: Address, { path }: HttpRequest): string => base + path;
 
 function dispatch(
   client: Client,
@@ -155,7 +182,7 @@ function dispatch(
       {
         method: request.method,
         path: request.path,
-        headers: request.headers === undefined ? headers : { ...headers, ...inLowerCase(request.headers) },
+        headers,
         body: contentToSend(request),
         idempotent: false,
       },
@@ -237,7 +264,9 @@ function isComplete({ body }: Content, bytes: Buffer, headers: ResponseHeaders):
   return body !== undefined && !/\d/.test(String.fromCharCode(bytes.at(-1)!));
 }
 
-function contentToSend({ text, encoding, body }: HttpRequest): Buffer | string | null {
-  if (text === undefined) return body === undefined ? null : JSON.stringify(body);
-  return encoding === undefined ? text : Buffer.from(text, encoding);
+const textToSend = ({ text, body }: HttpRequest): string | undefined => text ?? JSON.stringify(body);
+
+function contentToSend(request: HttpRequest): Buffer | string | null {
+  const { text, encoding } = request;
+  return text === undefined || encoding === undefined ? (textToSend(request) ?? null) : Buffer.from(text, encoding);
 }

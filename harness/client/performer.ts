@@ -9,6 +9,7 @@ import {
 } from '../../system-under-test/contract/operation.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
 import type { Time } from '../support/time.ts';
+import type { Exchange } from './exchange.ts';
 import { RequestContext } from './request-context.ts';
 import { type ResponseShape, ResponseShapes } from './response-shapes.ts';
 import type { TimeLimit } from './time-limit.ts';
@@ -26,6 +27,8 @@ export interface Attempt {
   readonly thinkMs?: number | undefined;
   /** See `ClientOptions`. */
   readonly keepsAllFields?: boolean | undefined;
+  /** Asks for `Outcome.exchanges`. */
+  readonly records?: boolean | undefined;
 }
 
 /** The outcome of one attempt. When in doubt it is indeterminate (`info`), which is always sound. */
@@ -34,6 +37,7 @@ export type Outcome = {
   readonly servedBy?: string;
   /** True if a redirect led to that node. */
   readonly wasRedirected?: boolean;
+  readonly exchanges?: readonly Exchange[];
 } & (
   | ({ readonly kind: 'ok'; readonly look?: ResponseShape } & Seen)
   /** `sessionOver`: every later operation of this session will fail too. */
@@ -74,7 +78,8 @@ export class DirectPerformer implements Performer {
     if (options.system.processes?.main === undefined) this.#forms = new ResponseShapes(options.system.redact);
   }
 
-  async perform({ node, operation, session, timeoutMs, thinkMs, keepsAllFields }: Attempt): Promise<Outcome> {
+  async perform(attempt: Attempt): Promise<Outcome> {
+    const { node, operation, session, timeoutMs, thinkMs, keepsAllFields, records } = attempt;
     const { system, nodes, transport, time, pause, limit } = this.#options;
     if (thinkMs !== undefined) await pause(thinkMs);
     if (operation !== 'open-session' && watcherOf(operation) !== undefined) {
@@ -85,7 +90,8 @@ export class DirectPerformer implements Performer {
           : this.#watcher.take(operation);
       return { kind: 'ok', ...seen, servedBy: this.#watcher.node ?? node };
     }
-    const context = new RequestContext({ node, nodes, transport, time, timeoutMs, session });
+    const exchanges: Exchange[] | undefined = records ? [] : undefined;
+    const context = new RequestContext({ node, nodes, transport, time, timeoutMs, session, exchanges });
     try {
       const work =
         operation === 'open-session'
@@ -104,12 +110,13 @@ export class DirectPerformer implements Performer {
         origin,
         look,
         ...redirected(context),
+        ...(exchanges && { exchanges }),
       } as Outcome;
     } catch (error) {
       context.end();
       const outcome = outcomeOf(error as Error);
       if (outcome.kind === 'info') await transport.disconnect?.();
-      return { ...outcome, ...redirected(context) };
+      return { ...outcome, ...redirected(context), ...(exchanges && { exchanges }) };
     } finally {
       context.end();
     }

@@ -8,6 +8,7 @@ import type {
 import type { Json } from '../../system-under-test/contract/json.ts';
 import { NoResponse, type OperationContext, type Session } from '../../system-under-test/contract/operation.ts';
 import { nsPerMs, type Time } from '../support/time.ts';
+import { type Exchange, exchangeOf } from './exchange.ts';
 import type { Reply, Transport } from './transport.ts';
 
 export interface ContextOptions {
@@ -18,6 +19,8 @@ export interface ContextOptions {
   /** The total time for all requests made through this context. */
   readonly timeoutMs: number;
   readonly session?: Session | undefined;
+  /** If present, each HTTP request is added to it once it has ended. */
+  readonly exchanges?: Exchange[] | undefined;
   /** Present for a subscription. `timeoutMs` then applies to each request. */
   readonly emit?: (message: Json) => Promise<void>;
 }
@@ -82,7 +85,10 @@ export class RequestContext implements OperationContext {
     this.#inFlight += weight;
     this.wasRedirected ||= request.isRedirected === true;
     this.#startRequest(node);
-    const reply = await this.#options.transport.send(node, request, { timeoutMs });
+    const { transport, exchanges } = this.#options;
+    const sent = exchanges && transport.describe?.(node, request);
+    const reply = await transport.send(node, request, { timeoutMs });
+    if (sent !== undefined) exchanges?.push(exchangeOf(node, sent, reply));
     this.#endRequest(node);
     this.#inFlight -= weight;
     if (reply.kind === 'response') {

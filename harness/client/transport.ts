@@ -16,6 +16,17 @@ export type Reply =
   /** The request may have arrived. It may have taken effect, or may do so later. */
   | { readonly kind: 'info'; readonly error: ClientError; readonly detail: string };
 
+/** A request as the transport sends it. */
+export interface SentRequest {
+  readonly method: string;
+  readonly origin: string;
+  readonly path: string;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body?: string;
+  readonly isBinary?: true;
+  readonly tls?: ('ca' | 'certificate')[];
+}
+
 export interface SendOptions {
   readonly timeoutMs: number;
 }
@@ -28,6 +39,8 @@ export interface StreamOptions extends SendOptions {
 /** Sends one client's requests to nodes by name. Never retries. */
 export interface Transport {
   send(node: string, request: HttpRequest, options: SendOptions): Promise<Reply>;
+  /** What `send` would send now. Undefined if the node has no address. */
+  describe?(node: string, request: HttpRequest): SentRequest | undefined;
   /** See `NodeContext.locate`. */
   locate?(location: string, from: RequestTarget): RequestTarget | undefined;
   /** Opens a stream, which only its signal or its reader closes. Rejects if there is no response in time. */

@@ -20,6 +20,7 @@ import type { SystemReference } from '../config/systems.ts';
 import type { TracedCalls } from '../config/traced-calls.ts';
 import type { RecordedStatement } from '../diagnosis/statements.ts';
 import type { MessageCounts } from '../store/run-record.ts';
+import type { NodeStart } from '../store/violation-record.ts';
 import type { Time } from '../support/time.ts';
 import type { MaelstromProtocol } from '../workloads/maelstrom/rpc.ts';
 import type { AssertionReport } from './assertions/tally.ts';
@@ -68,6 +69,8 @@ export interface ClusterPlan {
   /** Where `NodeProcesses.npmPackage` is installed. Set by the environment. */
   readonly npmPackage?: NpmPackage;
   readonly upgraded?: UpgradePlan;
+  /** Takes over the data directory of a node that has stopped. The path must be under the temporary directory. */
+  readonly holdData?: ((node: string, path: string) => void) | undefined;
   /** For environments whose nodes outlive the harness. */
   readonly journal?: Journal | undefined;
 }
@@ -137,6 +140,8 @@ export interface RunningCluster {
   protocolErrors?(): readonly string[];
   /** Identifies what the nodes run, such as their images, if their start commands do not show it. */
   tested?(): readonly { readonly name: string; readonly digest: string }[];
+  /** How the nodes were started, if not by the system's commands. Not redacted. */
+  starts?(): readonly NodeStart[];
   /** Doubts about what is tested, such as an outdated container. They are read after `stop`, and shown with the verdict. */
   notes?(): readonly string[];
   /** The servers outside the run to which nodes have connected, such as "127.0.0.1:9200 (java)". Also after `stop`. */

@@ -9,6 +9,10 @@ export function redactLogs({ system, runDirectory }: ClusterPlan): void {
   const { topology, redact, application, savedSecrets } = system;
   if (redact === undefined || ((application ?? savedSecrets) === undefined && serviceRoles(topology).length === 0))
     return;
+  redactLogFiles(runDirectory, redact);
+}
+
+export function redactLogFiles(runDirectory: string, redact: (text: string) => string): void {
   for (const name of namesIn(runDirectory).filter((file) => file.endsWith('.log'))) {
     const text = readFileSync(join(runDirectory, name), 'utf8');
     const redacted = redact(text);

@@ -5,13 +5,14 @@ import { nodeSpans } from '../diagnosis/node-spans.ts';
 import { factsOf, type StoredRunInfo } from '../diagnosis/run-facts.ts';
 import type { Finding, VerdictRecord } from '../store/run-record.ts';
 import type { Report } from './data/report.ts';
+import { faultFactsOf } from './issue/fault-lines.ts';
 
 /** The verdict with its diagnosis, derived here if it is missing or outdated, and the faults of the nodes. */
 export function withDiagnosis(
   history: History,
   verdict: VerdictRecord | undefined,
   stored: StoredRunInfo,
-): Pick<Report, 'verdict' | 'spans' | 'isolation'> {
+): Pick<Report, 'verdict' | 'spans' | 'isolation' | 'issue'> {
   const facts = factsOf(history, stored);
   const spans = nodeSpans(facts);
   if (verdict?.verdict !== 'violation') return { verdict, spans };
@@ -19,7 +20,8 @@ export function withDiagnosis(
   if (diagnosis === undefined) return { verdict, spans };
   const updated = { ...verdict, diagnosis };
   const isolation = isolationIn(history, updated);
-  return { verdict: updated, spans, ...(isolation && { isolation }) };
+  const issue = { ...faultFactsOf(facts), versionLines: [] };
+  return { verdict: updated, spans, issue, ...(isolation && { isolation }) };
 }
 
 /**

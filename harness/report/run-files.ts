@@ -14,6 +14,7 @@ import { none, type Operations, rowOf, rowOfIndex } from './data/operations.ts';
 import type { Report } from './data/report.ts';
 import { withDiagnosis } from './diagnosed.ts';
 import { feedViewsOf } from './feed/views.ts';
+import { readIssueFacts } from './issue/read-facts.ts';
 import { describeIsolationLevels } from './levels.ts';
 import { linearizationsOf } from './linearizations.ts';
 import { logExcerpts } from './log-excerpts.ts';
@@ -34,8 +35,10 @@ export async function readRunFiles(directory: string): Promise<Report> {
   const feeds = feedViewsOf(read.history, verdict?.findings ?? [], verdict?.diagnosis?.operations);
   const collected = collectHistoryData(read.history, collectOptions(run, verdict, feeds));
   const diagnosis = verdict?.diagnosis;
+  const issue = more.issue && { ...more.issue, ...(await readIssueFacts(directory, run?.nodes ?? [], problems)) };
   return assemble({
     ...more,
+    ...(issue && { issue }),
     feeds,
     orders: linearizationsOf(read.history, verdict, collected.operations),
     similar: diagnosis === undefined ? [] : await similarFailures(directory, diagnosis.kind),
@@ -79,7 +82,7 @@ const untimed = 'this history has missing or non-monotonic times: its events are
 interface Parts
   extends Pick<
     Report,
-    'title' | 'run' | 'verdict' | 'isolation' | 'spans' | 'feeds' | 'orders' | 'logs' | 'similar' | 'replay'
+    'title' | 'run' | 'verdict' | 'isolation' | 'spans' | 'feeds' | 'orders' | 'logs' | 'similar' | 'replay' | 'issue'
   > {
   readonly problems: string[];
   readonly collected: HistoryData;

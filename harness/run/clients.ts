@@ -1,6 +1,7 @@
 import type { Operation } from '../../system-under-test/contract/operation.ts';
 import { clientNodes } from '../../system-under-test/contract/topology.ts';
 import { Client, type ClientResult, type ProtocolError } from '../client/client.ts';
+import type { Exchange } from '../client/exchange.ts';
 import { watcherOf } from '../client/watcher.ts';
 import type { RunningCluster } from '../cluster/environment.ts';
 import type { OutcomeCounts } from '../store/run-record.ts';
@@ -15,6 +16,7 @@ import type { RunPlan } from './plan.ts';
 import type { Recorder } from './recorder.ts';
 import type { NodeAttempts } from './stayed-down.ts';
 import { ResponseShapes } from './unusual-responses.ts';
+import type { ExchangeLog } from './violation/exchange-log.ts';
 
 interface ClientSlot {
   readonly process: number;
@@ -49,6 +51,7 @@ export interface ClientsOptions {
   readonly running: RunningCluster;
   readonly recorder: Recorder;
   readonly time: Time;
+  readonly exchangeLog?: ExchangeLog | undefined;
   /** Interrupts the clients. */
   readonly signal: AbortSignal;
   /** Called when an operation is invoked, with the node that it is sent to first. */
@@ -148,7 +151,7 @@ export class Clients {
     operation: ClientOperation,
     recorded = operation,
   ): Promise<ClientResult> => {
-    const { recorder, onInvoke, time } = this.#options;
+    const { recorder, onInvoke, time, exchangeLog } = this.#options;
     const { workload, concurrency } = this.#options.plan;
     const watcher = workload.object === 'feed' ? watcherOf({ ...operation, object: 'feed' } as Operation) : undefined;
     // A watcher keeps its subscription, whichever worker acts for it, so it has a slot after those of the workers.
@@ -162,10 +165,12 @@ export class Clients {
     if (phase === 'final' && operation.node !== undefined) this.finalTargets.set(index, operation.node);
     increment(watched.active, operation.f);
     const startNs = time.nowNs();
-    const result = await client.perform(directed);
+    const exchanges: Exchange[] | undefined = exchangeLog && [];
+    const result = await client.perform(directed, exchanges);
     if (result.type === 'info')
       this.indeterminateNs[phase] = (this.indeterminateNs[phase] ?? 0) + time.nowNs() - startNs;
     recorder.complete(process, recorded, result);
+    if (exchanges?.length) exchangeLog?.add(index, exchanges);
     if (result.redirectedBy !== undefined) this.redirectedBy.set(index, result.redirectedBy);
     if (result.type === 'ok' && result.look !== undefined && workload.object !== 'request')
       this.understood.note({ f: operation.f, rule: result.rule }, result.look, index);

@@ -20,6 +20,7 @@ import { disrupted, type LivenessFailure, type LivenessResult, stalled } from '.
 import type { RunPlan } from './plan.ts';
 import { type HistorySink, Recorder } from './recorder.ts';
 import { UsedKeys } from './used-keys.ts';
+import type { ViolationRecorder } from './violation/violation-recorder.ts';
 
 /** The inputs and host services that a run needs. */
 export interface RunOptions {
@@ -40,6 +41,8 @@ export interface RunOptions {
   readonly commit?: string | undefined;
   /** The programs that have been started so far. */
   readonly programs?: () => readonly Tested[];
+  /** Absent for a run that is not stored. */
+  readonly violationRecorder?: ViolationRecorder;
   /** See `RunRecord.campaign`. */
   readonly campaign?: string;
   /** Interrupts the run, which then stops as soon as possible. */

@@ -36,6 +36,7 @@ import { stayedDown } from './stayed-down.ts';
 import { tracedCallsOf, tracingNotes } from './tracing.ts';
 import { blameOfTracer } from './untraced-start.ts';
 import { checkRun } from './verdict/check-run.ts';
+import { loggingPowerLosses } from './violation/power-log.ts';
 
 /**
  * The final phase is abandoned after this long without a success, unless the system may take longer to recover. Each
@@ -75,7 +76,7 @@ export function runUnchecked(options: RunOptions): Promise<RunState> {
 }
 
 async function runPhases(options: RunOptions): Promise<RunState> {
-  const { schedule, environment } = options;
+  const { schedule, environment, violationRecorder } = options;
   const state = new RunState(options);
   await options.persist(recordOf(state));
 
@@ -88,13 +89,18 @@ async function runPhases(options: RunOptions): Promise<RunState> {
   // A simulated node cannot fill the host's disk.
   const isHostDiskFull = (crash: Crash): boolean => environment.drive === undefined && isDiskFull(crash);
   try {
-    running = await environment.start({ ...clusterPlan(options), traced: tracedCallsOf(options) }, options.signal);
+    const holdData = violationRecorder?.data.hold;
+    running = await environment.start(
+      { ...clusterPlan(options), traced: tracedCallsOf(options), holdData },
+      options.signal,
+    );
     const { cluster, definitions } = running;
     const plan = definitions === undefined ? options.plan : reloadedPlan(options.plan, definitions);
     state.options = { ...options, plan };
     started = new StartedSystem(running, environment, plan, options.signal);
     state.whyShared = running.whyShared;
     state.tested = running.tested?.() ?? [];
+    if (violationRecorder !== undefined) violationRecorder.starts = running.starts?.();
     state.environmentNotes = running.notes?.() ?? [];
     const script = crashScriptOf(state, started);
     const selection =
@@ -109,7 +115,7 @@ async function runPhases(options: RunOptions): Promise<RunState> {
       const served = clientNodes(plan.system.topology, plan.nodes);
       const server = serverIn(plan.system.health, new Map(served.map((node) => [node, statuses.get(node)])));
       await secure(state, started);
-      await setUp(plan.system, running, server, environment.time, options.signal);
+      await setUp(plan.system, running, server, environment.time, options.signal, violationRecorder?.setUp);
       // The set-up may have created tables.
       if (plan.system.setUp !== undefined) await secure(state, started);
       state.invariants = invariantChecks(state, started);
@@ -317,13 +323,16 @@ async function checkInvariantsAfterLoad(state: RunState): Promise<void> {
 
 /** Also starts recording all client operations and faults as a schedule. */
 function startClients(state: RunState, running: RunningCluster, leader: string | undefined): Clients {
-  const { plan, schedule, environment, signal } = state.options;
+  const { plan, schedule, environment, signal, violationRecorder } = state.options;
   const { time } = environment;
-  const { cluster } = running;
+  const cluster = violationRecorder
+    ? loggingPowerLosses(running.cluster, time, violationRecorder.powerLosses)
+    : running.cluster;
   const recordsActionLeaders = environment.drive === undefined;
   const recording = new ScheduleRecording({ plan, cluster, leader, time, recordsActionLeaders, after: schedule });
   const onInvoke: ScheduleRecording['operation'] = (worker, operation) => recording.operation(worker, operation);
-  const clients = new Clients({ plan, running, recorder: state.recorder, time, signal, onInvoke });
+  const exchangeLog = violationRecorder?.exchanges;
+  const clients = new Clients({ plan, running, recorder: state.recorder, time, signal, onInvoke, exchangeLog });
   state.recording = recording;
   state.clients = clients;
   return clients;

@@ -1,5 +1,6 @@
 import type { System } from '../../system-under-test/contract/system.ts';
 import { clientNodes } from '../../system-under-test/contract/topology.ts';
+import type { Exchange } from '../client/exchange.ts';
 import { RequestContext } from '../client/request-context.ts';
 import { explainTimeout, timeoutOfAtLeast } from '../client/request-timeout.ts';
 import type { RunningCluster } from '../cluster/environment.ts';
@@ -18,6 +19,7 @@ export async function setUp(
   node: string,
   time: Time,
   signal?: AbortSignal,
+  exchanges?: Exchange[],
 ): Promise<void> {
   if (system.setUp === undefined) return;
   const transport = running.transport();
@@ -35,7 +37,10 @@ export async function setUp(
     throw new Error(signal?.aborted ? 'interrupted' : `timed out after ${limitMs / 1000} s`);
   };
   try {
-    await Promise.race([system.setUp(new RequestContext({ node, nodes, transport, time, timeoutMs })), giveUp()]);
+    await Promise.race([
+      system.setUp(new RequestContext({ node, nodes, transport, time, timeoutMs, exchanges })),
+      giveUp(),
+    ]);
   } catch (error) {
     // biome-ignore lint/style/useErrorCause: the cause names the request, whose path may contain a secret
     throw new EnvironmentError(`setup: on ${node}: ${explainTimeout((error as Error).message, timeoutMs)}`);

@@ -29,6 +29,7 @@ import { outcomeOf, type RunOutcome, runUnchecked } from './run.ts';
 import { RunProgress } from './run-progress.ts';
 import { TestedPrograms } from './tested-programs.ts';
 import { repeatUntraced } from './tracing.ts';
+import { ViolationRecorder } from './violation/violation-recorder.ts';
 
 interface StoredRunOptions {
   readonly plan: RunPlan;
@@ -153,12 +154,16 @@ async function execute(
 ): Promise<RunOutcome> {
   let pendingWrite: Promise<void> | undefined;
   const commit = await projectCommit();
-  const programs = await TestedPrograms.of(plan, (line) => process.stderr.write(`${oneLine(line)}\n`));
+  using violationRecorder = new ViolationRecorder(plan, store);
+  const programs = await TestedPrograms.of(violationRecorder.plan, (line) =>
+    process.stderr.write(`${oneLine(line)}\n`),
+  );
   const environment = await createEnvironment(plan.environment);
   const ended = new AbortController();
   const work = runUnchecked({
     plan: programs.plan,
     programs: () => programs.list,
+    violationRecorder,
     ...(schedule === undefined ? {} : { schedule, command: replayCommand(directory) }),
     environment,
     runDirectory: directory,
@@ -196,7 +201,17 @@ async function execute(
     return Promise.allSettled([pendingWrite]);
   });
   programs.checkAtEnd();
-  return checkInterruptibly(() => outcomeOf(state), signal);
+  const outcome = await checkInterruptibly(() => outcomeOf(state), signal);
+  if (outcome.verdict.verdict !== 'violation') return outcome;
+  try {
+    await violationRecorder.store(directory, state.options.plan.system, outcome.verdict);
+    return outcome;
+  } catch (error) {
+    // A full disk must not hide the violation.
+    const infrastructureError = outcome.infrastructureError ?? storeErrorMessage(error);
+    if (infrastructureError === undefined) throw error;
+    return { ...outcome, infrastructureError };
+  }
 }
 
 function hostUsage(): HostUsage {

@@ -53,11 +53,11 @@ export const writeVerdictRecord = (directory: string, record: VerdictRecord): Pr
 export const writeSchedule = (directory: string, schedule: Schedule): Promise<void> =>
   writeFileAtomic(join(directory, files.schedule), serialiseSchedule(schedule));
 export const readRunRecord = (directory: string): Promise<ReadResult<RunRecord>> =>
-  read(join(directory, files.run), parseRunRecord);
+  readRecord(join(directory, files.run), parseRunRecord);
 export const readVerdictRecord = (directory: string): Promise<ReadResult<VerdictRecord>> =>
-  read(join(directory, files.verdict), parseVerdictRecord);
+  readRecord(join(directory, files.verdict), parseVerdictRecord);
 
-async function read<T>(path: string, parse: (text: string) => ReadResult<T>): Promise<ReadResult<T>> {
+export async function readRecord<T>(path: string, parse: (text: string) => ReadResult<T>): Promise<ReadResult<T>> {
   try {
     return parse(await readFile(path, 'utf8'));
   } catch (error) {

@@ -15,6 +15,8 @@ export const files = {
   verdict: 'verdict.json',
   schedule: 'schedule.json',
   report: 'report.html',
+  /** Only after a violation. */
+  violation: 'violation.json',
   /** Only after replays have measured how often the run fails. */
   reproduction: 'reproduction.json',
   /** In place of the first four, for `faultline race`. */
@@ -35,6 +37,12 @@ export const maelstromFiles = {
   /** A directory with a second name for each node's log. */
   nodeLogs: 'node-logs',
 } as const;
+
+/**
+ * The nodes' data after a violation. It cannot be redacted, so it must not leave the machine implicitly. `serve`, the
+ * workers of a queue and GitHub's artifact upload all skip hidden files.
+ */
+export const keptDataDirectory = '.data';
 
 export const latest = 'latest';
 

@@ -24,12 +24,14 @@ import { composeLabels } from '../../config/compose-services.ts';
 import { unwatchedNotes } from '../../databases/services/unwatched.ts';
 import { connectionCapability } from '../../network/proxy-control.ts';
 import { SupervisedClients } from '../../processes/supervised-clients.ts';
+import type { NodeStart } from '../../store/violation-record.ts';
 import { UsageError } from '../../support/errors.ts';
 import { realTime } from '../../support/real-time.ts';
 import { nsPerMs, sleep, type Time } from '../../support/time.ts';
 import { NodeControl } from '../control/node-control.ts';
 import { imageExists } from '../engine/base-image.ts';
 import { buildImage, ensureImage, engine as reachEngine } from '../engine/image.ts';
+import { startOfContainer } from './container-start.ts';
 import { connectToContainer } from './databases.ts';
 import { compose as descriptor } from './descriptor.ts';
 import { Interception } from './interception.ts';
@@ -205,6 +207,10 @@ class ComposeCluster implements RunningCluster {
 
   tested(): readonly { readonly name: string; readonly digest: string }[] {
     return this.#tested;
+  }
+
+  starts(): readonly NodeStart[] {
+    return this.#compose.nodes.map(({ name }) => startOfContainer(name, this.#nodes.get(name).inspection));
   }
 
   /** Without the services that have turned out to run only once. */

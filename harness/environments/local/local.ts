@@ -529,6 +529,7 @@ export class LocalCluster implements RunningCluster {
     this.#mockNotes = mockRoles(this.#plan.system.topology).flatMap(({ name, nodes }) =>
       mockNotes(name, readJournal(join(this.dataDirectory, nodes[0]!))),
     );
+    for (const node of this.#plan.nodes) this.#plan.holdData?.(node, join(this.dataDirectory, node));
     if (!this.#keepData) removeData(this.dataDirectory, this.#clusterId);
     redactLogs(this.#plan);
   }

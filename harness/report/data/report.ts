@@ -4,6 +4,7 @@ import type { Band } from './bands.ts';
 import { citedRows, selectRows } from './cited-rows.ts';
 import { type Container, pack, unpack } from './container.ts';
 import type { FeedView } from './feed.ts';
+import type { IssueFacts } from './issue-facts.ts';
 import type { Counts, Operations } from './operations.ts';
 import { decodeOperations, type EncodedOperations, encodeOperations } from './operations-codec.ts';
 
@@ -37,6 +38,8 @@ export interface Report {
   readonly feeds?: readonly FeedView[];
   /** Nearby runs in the store with the same kind of failure. */
   readonly similar: readonly SimilarFailure[];
+  /** Present for a violation. */
+  readonly issue?: IssueFacts;
   /** The command that replays this run's schedule; absent if none was recorded. */
   readonly replay?: readonly string[];
 }

@@ -60,6 +60,14 @@ test('merges shards into one campaign and reassigns their runs', async () => {
   expect(await readlink(join(target, 'latest'))).toMatch(/^raft-kv-register-partition.20261120T093603/);
 });
 
+test("does not copy the nodes' data", async () => {
+  const store = await shard(1, [0]);
+  await mkdir(join((await storedRuns(store))[0]!.directory, '.data/n1'), { recursive: true });
+  await mergeStores([store], target);
+  const [merged] = await storedRuns(target);
+  expect((await readdir(merged!.directory)).sort()).toEqual(['history.jsonl', 'run.json', 'verdict.json']);
+});
+
 test('reports a missing shard and accepts it later, in any order', async () => {
   const [one, two, three] = [await shard(1, [0, 1]), await shard(2, [2, 3]), await shard(3, [4, 5])];
   const { campaigns } = await mergeStores([two!, three!], target);

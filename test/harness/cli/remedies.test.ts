@@ -46,6 +46,7 @@ const readers: readonly (readonly [RegExp, readonly string[]])[] = [
   [/^checkers\/(linearizability\/linearizability|transactions\/transactions)\.ts/, ['check']],
   [/^harness\/cli\/maelstrom\//, ['maelstrom']],
   [/^harness\/cli\/init\//, ['init']],
+  [/^harness\/cli\/export-issue/, ['export']],
   [/^harness\/cli\/run-options/, ['run', 'crash', 'simulate', 'replay']],
   [/^harness\/(cli\/soak|campaign\/(simulate|soak)\/|report\/overview\/page\/soaks)/, ['simulate']],
   [/^harness\/(cli\/crash|campaign\/crash\/)/, ['crash']],

@@ -3,6 +3,7 @@ import type { TestContext } from 'vitest';
 
 /** Third-party programs that tests use, each with its Debian package. `.ci/run` installs them. */
 const packages = {
+  curl: 'curl',
   'django-admin': 'python3-django',
   etcd: 'etcd-server',
   gunicorn: 'gunicorn',

@@ -1,7 +1,8 @@
 import { shellCommand } from '../../../support/format.ts';
+import { issueMarkdown } from '../../issue/issue.ts';
 import { CopyButton } from '../copy-button.tsx';
 import { download, pngOf, svgOf } from './save.tsx';
-import { issueMarkdown, subjectLine, subjectOf } from './subject.ts';
+import { subjectLine, subjectOf } from './subject.ts';
 import type { ViolationProps } from './violation.tsx';
 
 /** Buttons to copy or export the failure. */

@@ -1,13 +1,9 @@
-import type { Diagnosis, StoryLine, ViolatedInvariant } from '../../../store/diagnosis.ts';
-import { seconds, shellCommand } from '../../../support/format.ts';
+import type { Diagnosis, StoryLine } from '../../../store/diagnosis.ts';
 import { type Anomaly, anomalyOf } from '../../data/anomaly.ts';
 import { formatOperation } from '../../data/format.ts';
 import { formatOptions } from '../../data/header.ts';
-import { describeChoice, describeRows, numberedRows } from '../../data/invariants.ts';
 import { none, type Row, rowOf, rowOfIndex } from '../../data/operations.ts';
 import type { Report } from '../../data/report.ts';
-import { barsAsText } from './bars.ts';
-import { markdown } from './markdown.ts';
 import type { PictureContent } from './shapes.ts';
 
 /** `raft-kv · set · kill · simulated · seed 1`. */
@@ -67,7 +63,7 @@ export function subjectOf(report: Report, diagnosis: Diagnosis): PictureContent 
   };
 }
 
-const rowsOf = ({ operations }: Report, diagnosis: Diagnosis) =>
+export const rowsOf = ({ operations }: Report, diagnosis: Diagnosis) =>
   diagnosis.operations
     .map(({ operation, role }) => ({ row: rowOfIndex(operations, operation), role }))
     .filter(({ row }) => row !== none)
@@ -77,40 +73,8 @@ const lineOf = (row: Row, story: readonly StoryLine[]): StoryLine | undefined =>
   story.find(({ operation }) => operation === row.index);
 
 /** The story's text without the client and the node, which the picture conveys by its rows. */
-function labelOf(row: Row, story: readonly StoryLine[]): string {
+export function labelOf(row: Row, story: readonly StoryLine[]): string {
   const line = lineOf(row, story);
   if (line === undefined || row.label !== undefined) return formatOperation(row);
   return line.text.replace(`client ${row.processName} `, '').replace(` at ${row.node}`, '');
-}
-
-function evidenceOf(diagnosis: Diagnosis, invariant: ViolatedInvariant): string[] {
-  const { columns, rows } = numberedRows(invariant);
-  const table = [`${describeRows(invariant, rows.length)}:`, ...[columns, ...rows].map((row) => row.join(' | ')), ''];
-  return [
-    ...(invariant.source === undefined ? [] : [invariant.source.trim(), '']),
-    ...(rows.length === 0 ? [] : table),
-    `${describeChoice(diagnosis, invariant)}:`,
-  ];
-}
-
-/** Describes the failure in self-contained Markdown for a bug report. */
-export function issueMarkdown(report: Report, diagnosis: Diagnosis): string {
-  const { headline, sentence, story, invariant } = diagnosis;
-  const rows = rowsOf(report, diagnosis).map(({ row }) => row);
-  const times = story.map(({ atNs }) => seconds(atNs));
-  const width = Math.max(0, ...times.map((time) => time.length));
-  return markdown({
-    headline,
-    subject: subjectLine(report),
-    sentence: [sentence, ...(report.levels ?? [])].join(' '),
-    story: [
-      ...(invariant === undefined ? [] : evidenceOf(diagnosis, invariant)),
-      ...story.flatMap(({ text, details = [] }, at) => [
-        `${times[at]!.padStart(width)}  ${text}`,
-        ...details.map((detail) => ' '.repeat(width + 4) + detail),
-      ]),
-    ].join('\n'),
-    bars: rows.length === 0 ? '' : barsAsText(rows, (row) => labelOf(row, story)),
-    command: shellCommand(report.run?.command ?? []),
-  });
 }

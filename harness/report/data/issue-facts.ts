@@ -1,0 +1,14 @@
+import type { Reproduction } from '../../store/reproduction.ts';
+import type { ViolationRecord } from '../../store/violation-record.ts';
+
+/** What only the text for an issue shows. */
+export interface IssueFacts {
+  /** Absent for an imported history, and for a run of an older version. */
+  readonly record?: ViolationRecord;
+  readonly reproduction?: Reproduction;
+  /** One line for each start and end of a fault, in time order. Absent if the history does not tell. */
+  readonly faults?: readonly string[];
+  readonly hadPowerLoss: boolean;
+  /** Lines of the logs that mention a version. */
+  readonly versionLines: readonly string[];
+}

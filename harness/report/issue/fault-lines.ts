@@ -1,0 +1,32 @@
+import { describeFault, describeFaultEnd, scenarioSuffix } from '../../diagnosis/describe-fault.ts';
+import { faultEpisodesOf, unrecordedOf } from '../../diagnosis/fault-episodes.ts';
+import type { RunFacts } from '../../diagnosis/run-facts.ts';
+import { seconds } from '../../support/format.ts';
+import { nsPerMs } from '../../support/time.ts';
+import type { IssueFacts } from '../data/issue-facts.ts';
+
+/** The starts and ends of a run's faults, with the changes of leader between them. */
+export function faultFactsOf(facts: RunFacts): Pick<IssueFacts, 'faults' | 'hadPowerLoss'> {
+  if (facts.faultsUnknown) return { hadPowerLoss: false };
+  const episodes = faultEpisodesOf(facts);
+  const faults = [
+    ...episodes.flatMap((episode) => {
+      const end = describeFaultEnd(episode, facts.nodes);
+      const start = { atNs: episode.fromNs, text: describeFault(episode, facts.nodes) + scenarioSuffix(episode) };
+      return end === undefined ? [start] : [start, { atNs: episode.toNs, text: end }];
+    }),
+    ...unrecordedOf(facts, episodes).flatMap(({ fault, target, fromNs, toNs }) => [
+      { atNs: fromNs, text: `${fault} starts${target === undefined ? '' : `: ${JSON.stringify(target)}`}` },
+      ...(toNs === undefined ? [] : [{ atNs: toNs, text: `${fault} ends` }]),
+    ]),
+  ];
+  const leaders = (facts.schedule?.leaders ?? []).map(({ atMs, node }) => ({
+    atNs: facts.beganNs + atMs * nsPerMs,
+    text: `(${node} is seen to lead)`,
+  }));
+  const events = faults.length === 0 ? [] : [...leaders, ...faults].sort((a, b) => a.atNs - b.atNs);
+  return {
+    faults: events.map(({ atNs, text }) => `${seconds(atNs).padStart(9)}  ${text}`),
+    hadPowerLoss: episodes.some(({ fault, actions }) => fault === 'power' || actions.some((one) => 'power' in one)),
+  };
+}

@@ -1,0 +1,114 @@
+import { randomUUID } from 'node:crypto';
+import { existsSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
+import { cp, lstat, mkdir, readdir, rename, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { identityOf, liveDirectoryOf, livePath, markData, writeLive } from '../../processes/live-registry.ts';
+import { fileName, keptDataDirectory } from '../../store/names.ts';
+import type { KeptData } from '../../store/violation-record.ts';
+import { UsageError } from '../../support/errors.ts';
+
+const defaultLimitMegabytes = 256;
+
+/** @throws UsageError */
+export function dataLimitBytes(given = process.env.FAULTLINE_KEEP_DATA_MB): number {
+  if (given === undefined || given === '') return defaultLimitMegabytes * 1e6;
+  if (!/^\d+$/.test(given))
+    throw new UsageError(`FAULTLINE_KEEP_DATA_MB: expected a whole number of megabytes, got '${given}'`);
+  return Number(given) * 1e6;
+}
+
+/**
+ * Holds the nodes' data directories from the end of a run until its verdict is known. They are only renamed within the
+ * temporary directory, so a run that passes copies nothing.
+ */
+export class HeldData {
+  readonly #id = `data-${randomUUID()}`;
+  readonly #livePath: string;
+  readonly #limitBytes: number;
+  readonly #paths = new Map<string, string>();
+  #directory: string | undefined;
+  #problem: string | undefined;
+
+  constructor(store: string, limitBytes: number) {
+    this.#livePath = livePath(liveDirectoryOf(store), this.#id);
+    this.#limitBytes = limitBytes;
+  }
+
+  /** See `ClusterPlan.holdData`. Never throws, because the cluster is being stopped. */
+  readonly hold = (node: string, path: string): void => {
+    if (!existsSync(path)) return;
+    try {
+      const held = join(this.#directory ?? this.#createDirectory(), fileName(node));
+      renameSync(path, held);
+      this.#paths.set(node, held);
+    } catch (error) {
+      this.#problem = `${node}: ${(error as Error).message}`;
+    }
+  };
+
+  /** Moves each directory that still fits into the run's directory, starting with the nodes in `first`. */
+  async keep(runDirectory: string, first: readonly string[]): Promise<KeptData> {
+    const directories: KeptData['directories'] = [];
+    let leftBytes = this.#limitBytes;
+    for (const node of new Set([...first, ...this.#paths.keys()])) {
+      const path = this.#paths.get(node);
+      if (path === undefined) continue;
+      const target = join(runDirectory, keptDataDirectory, fileName(node));
+      try {
+        const bytes = await sizeOf(path);
+        const isKept = this.#limitBytes > 0 && bytes <= leftBytes;
+        if (isKept) {
+          await mkdir(join(runDirectory, keptDataDirectory), { recursive: true, mode: 0o700 });
+          await move(path, target);
+          leftBytes -= bytes;
+        }
+        directories.push({ node, bytes, isKept });
+      } catch (error) {
+        this.#problem = `${node}: ${(error as Error).message}`;
+        await rm(target, { recursive: true, force: true });
+      }
+    }
+    return { limitBytes: this.#limitBytes, directories, ...(this.#problem && { problem: this.#problem }) };
+  }
+
+  /** Deletes whatever was not kept. */
+  release(): void {
+    if (this.#directory === undefined) return;
+    rmSync(this.#directory, { recursive: true, force: true });
+    rmSync(this.#livePath, { force: true });
+  }
+
+  /** It is registered, so that `faultline clean` removes it if the harness is killed during the check. */
+  #createDirectory(): string {
+    const dataDirectory = mkdtempSync(join(tmpdir(), 'faultline-'));
+    this.#directory = dataDirectory;
+    markData(dataDirectory, this.#id);
+    const harness = identityOf(process.pid);
+    writeLive(this.#livePath, { cluster: this.#id, harness, keeper: harness, processes: [], dataDirectory });
+    return dataDirectory;
+  }
+}
+
+/** Sparse files count in full, as they do in a copy or an archive. */
+async function sizeOf(path: string): Promise<number> {
+  const stats = await lstat(path);
+  if (!stats.isDirectory()) return stats.size;
+  let bytes = 0;
+  for (const name of await readdir(path)) bytes += await sizeOf(join(path, name));
+  return bytes;
+}
+
+async function move(from: string, to: string): Promise<void> {
+  try {
+    await rename(from, to);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'EXDEV') throw error;
+    await cp(from, to, { recursive: true, verbatimSymlinks: true, preserveTimestamps: true, filter: canBeCopied });
+  }
+}
+
+async function canBeCopied(path: string): Promise<boolean> {
+  const stats = await lstat(path);
+  return !stats.isSocket() && !stats.isFIFO();
+}

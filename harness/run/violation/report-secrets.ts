@@ -1,0 +1,100 @@
+import { withoutPasswords } from '../../../system-under-test/contract/service.ts';
+import type { System } from '../../../system-under-test/contract/system.ts';
+import {
+  isCredential,
+  namedCredentialsIn,
+  secretPathOf,
+} from '../../../system-under-test/define/application/secret-names.ts';
+import { masked, SecretValues } from '../../../system-under-test/define/secret-values.ts';
+import type { Exchange } from '../../client/exchange.ts';
+import type { NodeStart, StoredExchange } from '../../store/violation-record.ts';
+
+/** A shorter credential may be a word such as `postgres`, so it is hidden only where its name shows what it is. */
+const minDistinctLength = 12;
+const privateKey =
+  /-----BEGIN [A-Z ]*PRIVATE KEY-----(?:[\s\S]{0,16384}?-----END [A-Z ]*PRIVATE KEY-----|[\w+/=\s\\]*)/g;
+const passwordInUrl = /(?<=:\/\/[^\s:/@"]{0,200}:)[^\s/@"]+(?=@)/g;
+/** `name: value`, `name = value` or `name value` on a line of a configuration file. */
+const setting = /^([ \t]*(?:export )?([\w.-]+)(?:[ \t]*[:=][ \t]*|[ \t]+))([^\s{[].*)$/gm;
+/** `--name=value` or `NAME=value`, as an argument or inside a shell command. */
+const assignment = /(?<=^|\s)([\w.-]+)=(\S+)/g;
+/** Such a setting says where a credential is. */
+const locationName = /(file|path|dir|directory)$/i;
+
+/**
+ * Hides the declared secrets of a run, private keys, and values whose names show that they are credentials. It learns
+ * the latter, to hide them in other places too.
+ */
+export class ReportSecrets {
+  readonly #system: Pick<System, 'redact' | 'application'>;
+  readonly #learned = new SecretValues();
+
+  constructor(system: Pick<System, 'redact' | 'application'>) {
+    this.#system = system;
+  }
+
+  /** For text of any length. */
+  readonly text = (text: string): string =>
+    withoutPasswords(this.#learned.redact(this.#system.redact?.(text) ?? text))
+      .replaceAll(privateKey, '***')
+      .replaceAll(passwordInUrl, '***');
+
+  start(start: NodeStart): NodeStart {
+    const { words, environment, files } = start;
+    return {
+      ...start,
+      words: words.map((word, at) => this.#argument(word, words[at - 1])),
+      environment: mapValues(environment, (value, name) => this.#value(name, value)),
+      files: mapValues(files, (text) =>
+        this.#content(text).replaceAll(setting, (_, head, name, value) => head + this.#value(name, value)),
+      ),
+    };
+  }
+
+  exchange(exchange: Exchange): StoredExchange {
+    const { path, headers, body, location, response } = exchange;
+    // An application's redactor also knows the credentials that the application has issued.
+    const hide = (text: string): string => this.#content(this.#system.application?.redactor.text(text) ?? text);
+    return {
+      ...exchange,
+      path: hide(path),
+      headers: mapValues(headers, (value, name) => hide(this.#value(name, String(value)))),
+      ...(body !== undefined && { body: hide(body) }),
+      ...(location !== undefined && { location: hide(location) }),
+      response: hide(response),
+    };
+  }
+
+  #argument(word: string, previous: string | undefined): string {
+    const isValue = previous !== undefined && /^--?[\w.-]+$/.test(previous) && !word.startsWith('-');
+    return this.#content(isValue ? this.#value(previous, word) : word).replaceAll(
+      assignment,
+      (_, name, value) => `${name}=${this.#value(name, value)}`,
+    );
+  }
+
+  #value(name: string, value: string): string {
+    if (locationName.test(name) || !isCredential(value, secretPathOf(name))) return this.text(value);
+    const [, scheme = '', credential = ''] = /^((?:Basic|Bearer) )?(.*)$/s.exec(value)!;
+    this.#learn(credential.replace(/^(["'])(.*)\1$/, '$2'));
+    return `${scheme}***`;
+  }
+
+  /** A small number is rather a fencing token, which a violation may be about. */
+  #content(given: string): string {
+    const text = this.text(given);
+    const named = namedCredentialsIn(text).filter((span) => !/^\d{1,9}$/.test(text.slice(...span)));
+    for (const span of named) this.#learn(text.slice(...span));
+    return masked(text, named);
+  }
+
+  #learn(credential: string): void {
+    if (credential.length >= minDistinctLength) this.#learned.add(credential);
+  }
+}
+
+const mapValues = (
+  record: Readonly<Record<string, string>>,
+  map: (value: string, name: string) => string,
+): Record<string, string> =>
+  Object.fromEntries(Object.entries(record).map(([name, value]) => [name, map(value, name)]));

@@ -1,0 +1,84 @@
+import { open } from 'node:fs/promises';
+import { basename } from 'node:path';
+import type { Command, NodeProcesses } from '../../../system-under-test/contract/nodes.ts';
+import type { System } from '../../../system-under-test/contract/system.ts';
+import { mockRoles } from '../../../system-under-test/contract/topology.ts';
+import { digestOfFile } from '../../config/programs/files.ts';
+import { namedFiles } from '../../config/programs/named-files.ts';
+import type { NodeStart, ViolationRecord } from '../../store/violation-record.ts';
+import type { RunPlan } from '../plan.ts';
+
+/** The commands that start the nodes of one run. They are not redacted. No start function is called an extra time. */
+export class StartLog {
+  /** The run must use this plan, whose systems report their commands. */
+  readonly plan: RunPlan;
+  readonly #starts = new Map<string, NodeStart>();
+
+  constructor(plan: RunPlan) {
+    const { system, upgraded } = plan;
+    this.plan = {
+      ...plan,
+      system: this.#observed(system, undefined),
+      ...(upgraded && { upgraded: { ...upgraded, system: this.#observed(upgraded.system, 'after its upgrade') } }),
+    };
+  }
+
+  get starts(): NodeStart[] {
+    const { system, nodes } = this.plan;
+    if (system.maelstrom !== undefined) {
+      const words = [system.maelstrom.path, ...system.maelstrom.arguments];
+      return [{ node: 'every node', words, environment: {}, files: {} }];
+    }
+    return [...this.#starts.values()].sort((a, b) => nodes.indexOf(a.node) - nodes.indexOf(b.node));
+  }
+
+  /** The binaries of this machine that the commands name. */
+  async binaries(): Promise<ViolationRecord['binaries']> {
+    const { processes, simulation } = this.plan.system;
+    // The version of faultline identifies a reference system.
+    if (simulation !== undefined) return [];
+    const paths = this.starts
+      .flatMap(({ words, environment }) => namedFiles({ words, environment, directory: processes?.folder }))
+      .flatMap(({ kind, path }) => (kind === 'installed' || kind === 'program' ? [path] : []));
+    const binaries = [];
+    for (const path of new Set(paths))
+      if (await isBinary(path)) binaries.push({ name: basename(path), sha256: digestOfFile(path) });
+    return binaries;
+  }
+
+  #observed(system: System, version: string | undefined): System {
+    const { processes } = system;
+    if (processes === undefined) return system;
+    const mocks = mockRoles(system.topology).flatMap(({ nodes }) => nodes);
+    const command: NodeProcesses['command'] = (launch) => {
+      const pending = processes.command(launch);
+      const occasion = version ?? (launch.generation > 1 ? 'after it lost its data' : undefined);
+      // The caller gets the original promise, because another one would reorder the events of a simulation.
+      if (!mocks.includes(launch.id))
+        Promise.resolve(pending).then(
+          (given) => this.#add(launch.id, occasion, given),
+          () => undefined,
+        );
+      return pending;
+    };
+    return { ...system, processes: { ...processes, command } };
+  }
+
+  #add(node: string, occasion: string | undefined, command: Command): void {
+    const key = `${node} ${occasion}`;
+    if (this.#starts.has(key)) return;
+    const { program = 'node', arguments: given, environment = {}, files = {} } = command;
+    this.#starts.set(key, { node, ...(occasion && { occasion }), words: [program, ...given], environment, files });
+  }
+}
+
+/** Only for such a file is `digestOfFile` the beginning of its SHA-256. */
+async function isBinary(path: string): Promise<boolean> {
+  const file = await open(path).catch(() => undefined);
+  try {
+    const head = await file?.read().catch(() => undefined);
+    return head?.buffer.subarray(0, head.bytesRead).includes(0) === true;
+  } finally {
+    await file?.close();
+  }
+}

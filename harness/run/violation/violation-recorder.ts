@@ -1,0 +1,92 @@
+import { arch, release, type } from 'node:os';
+import type { System } from '../../../system-under-test/contract/system.ts';
+import { unmanagedNodes } from '../../../system-under-test/contract/topology.ts';
+import type { Exchange } from '../../client/exchange.ts';
+import { redactLogFiles } from '../../cluster/redact-logs.ts';
+import { environmentNamed } from '../../environments/catalogue.ts';
+import { citedInIssue } from '../../report/issue/requests.ts';
+import type { VerdictRecord } from '../../store/run-record.ts';
+import { type NodeStart, type PowerLoss, writeViolationRecord } from '../../store/violation-record.ts';
+import type { RunPlan } from '../plan.ts';
+import { ExchangeLog } from './exchange-log.ts';
+import { dataLimitBytes, HeldData } from './held-data.ts';
+import { ReportSecrets } from './report-secrets.ts';
+import { StartLog } from './start-log.ts';
+
+const maxSetUpRequests = 10;
+
+/** Collects what a bug report needs during a run, and stores it only if the run ends in a violation. */
+export class ViolationRecorder implements Disposable {
+  readonly #startLog: StartLog;
+  readonly exchanges = new ExchangeLog();
+  readonly setUp: Exchange[] = [];
+  readonly powerLosses: PowerLoss[] = [];
+  readonly data: HeldData;
+  /** Replaces the recorded commands, in an environment that does not start the nodes from them. */
+  starts: readonly NodeStart[] | undefined;
+
+  /** @throws UsageError */
+  constructor(plan: RunPlan, store: string) {
+    this.#startLog = new StartLog(plan);
+    this.data = new HeldData(store, dataLimitBytes());
+  }
+
+  /** The run must use this plan. */
+  get plan(): RunPlan {
+    return this.#startLog.plan;
+  }
+
+  /** `system` is the one that the clients used, which knows the secrets that were saved during the run. */
+  async store(directory: string, system: System, { diagnosis }: VerdictRecord): Promise<void> {
+    const secrets = new ReportSecrets(system);
+    const cited = diagnosis === undefined ? [] : citedInIssue(diagnosis).shown;
+    const sent = cited.map((operation) => ({ operation, exchanges: this.exchanges.of(operation) }));
+    const starts = this.starts ?? this.#startLog.starts;
+    const redacted = () => ({
+      starts: starts.map((start) => secrets.start(start)),
+      setUp: this.setUp.slice(0, maxSetUpRequests).map((one) => secrets.exchange(one)),
+      operations: sent.map(({ operation, exchanges }) => ({
+        operation,
+        exchanges: exchanges.map((one) => secrets.exchange(one)),
+      })),
+    });
+    // The first pass learns credentials that may also appear before the place that names them.
+    redacted();
+    redactLogFiles(directory, secrets.text);
+    const { discardedUpTo, isEmpty } = this.exchanges;
+    const npmPackage = await system.processes?.npmPackage?.().catch(() => undefined);
+    const involved = sent.flatMap(({ exchanges }) => exchanges.map(({ node }) => node));
+    const isOnThisMachine = environmentNamed(this.plan.environment).nodes !== 'containers';
+    await writeViolationRecord(directory, {
+      version: 1,
+      platform: `${type()} ${release()} ${arch()}`,
+      isBuiltIn: system.simulation !== undefined,
+      versions: npmPackage === undefined ? [] : [`npm package ${secrets.text(npmPackage)}`],
+      binaries: isOnThisMachine ? await this.#startLog.binaries().catch(() => []) : [],
+      ...redacted(),
+      startNotes: this.#startNotes(system),
+      usesHttp: !isEmpty,
+      ...(discardedUpTo !== undefined && { discardedUpTo }),
+      powerLosses: this.powerLosses.map((loss) => ({
+        ...loss,
+        ...(loss.discarded && { discarded: loss.discarded.map(secrets.text) }),
+      })),
+      data: await this.data.keep(directory, [...(diagnosis?.association?.nodes ?? []), ...involved]),
+    });
+  }
+
+  [Symbol.dispose](): void {
+    this.data.release();
+  }
+
+  #startNotes({ generatedTls, savedSecrets, topology }: System): string[] {
+    const unmanaged = unmanagedNodes(topology);
+    const omitted = this.setUp.length - maxSetUpRequests;
+    return [
+      generatedTls && 'The certificates and keys were generated for this run, and are not shown.',
+      savedSecrets && "The steps bootstrap and afterStart of the system's definition also ran, and are not shown.",
+      unmanaged.length > 0 && `faultline did not start ${unmanaged.join(', ')}.`,
+      omitted > 0 && `The setup sent ${omitted} more requests than are shown.`,
+    ].filter((note) => typeof note === 'string');
+  }
+}
