@@ -57,7 +57,8 @@ const hosts = new Hosts();
 
 async function ended(command: Command, more = ''): Promise<{ code: number | null; output: string }> {
   const directory = mkdtempSync(join(folder.path, 'reader-'));
-  createInputs(directory, command, storeFor(command.exitCode === exitCodes.violation ? 1 : 0));
+  const needsViolation = command.exitCode === exitCodes.violation || command.line.includes('--format issue');
+  createInputs(directory, command, storeFor(needsViolation ? 1 : 0));
   const interrupt = /\b(?:serve|system check)\b|--follow/.test(command.line) ? { interruptAfterMs: 3000 } : {};
   return hosts.run(typed(command.line), { directory, programs, more, ...interrupt });
 }
