@@ -303,7 +303,11 @@ export interface Membership {
   remove?(node: NodeName): Promise<void>;
   /** Transfers leadership to this node, and resolves once it is the leader. */
   handOver?(node: NodeName): Promise<void>;
-  /** Sends a command to one node, which may be a stale leader, and resolves once it has responded. */
+  /**
+   * Sends a command to one node, which may be a stale leader, and resolves once it has responded.
+   *
+   * Without `remove`, only `hand-over` is supported.
+   */
   order?(to: NodeName, order: MemberOrder, node: NodeName): Promise<void>;
 }
 

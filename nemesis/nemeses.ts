@@ -6,6 +6,7 @@
  * the user's config are named like any other fault, and are never part of `all`.
  */
 
+import type { CapabilityName } from './actions/definition.ts';
 import type { Cluster } from './cluster.ts';
 import type { Fault } from './fault.ts';
 import { splitDuration, withDuration } from './fault-length.ts';
@@ -16,6 +17,7 @@ import { shapeNames, shapes } from './faults/partition-shapes.ts';
 import { aimOfTrigger } from './faults/trigger-aim.ts';
 import { documentedScenarioName } from './scenario-aliases.ts';
 import { abdication } from './scenarios/abdication.ts';
+import { compactedSuccessor } from './scenarios/compacted-successor.ts';
 import { conflictingTail } from './scenarios/conflicting-tail.ts';
 import { cutOffVoter } from './scenarios/cut-off-voter.ts';
 import { deafLeader } from './scenarios/deaf-leader.ts';
@@ -25,9 +27,11 @@ import { earlyReturn } from './scenarios/early-return.ts';
 import { figure8 } from './scenarios/figure-8.ts';
 import { forgetfulVoter } from './scenarios/forgetful-voter.ts';
 import { halfInformed } from './scenarios/half-informed.ts';
+import { interruptedTransfer } from './scenarios/interrupted-transfer.ts';
 import { laggingCandidate } from './scenarios/lagging-candidate.ts';
 import { lateSnapshot } from './scenarios/late-snapshot.ts';
 import { leaderOnLeave } from './scenarios/leader-on-leave.ts';
+import { lingeringLeader } from './scenarios/lingering-leader.ts';
 import { longerTail } from './scenarios/longer-tail.ts';
 import { lostWitness } from './scenarios/lost-witness.ts';
 import { missedEntry } from './scenarios/missed-entry.ts';
@@ -91,6 +95,9 @@ const scenarios: readonly Scenario[] = [
   cutOffVoter,
   sleepingCoordinator,
   earlyReturn,
+  interruptedTransfer,
+  compactedSuccessor,
+  lingeringLeader,
 ];
 
 /** A fault defined in the user's config. */
@@ -104,10 +111,17 @@ let ownFaults: readonly OwnFault[] = [];
 export const isOwnFault = (name: string): boolean =>
   ownFaults.some((fault) => fault.name === name) || !(builtInNames.includes(name) || scenarioNames.includes(name));
 
+const scenarioNamed = (name: string): Scenario | undefined =>
+  scenarios.find((known) => known.name === name || documentedScenarioName(known.name) === name);
+
+/** Whether this is the name of a scenario that uses the capability. */
+export const scenarioNeeds = (name: string, capability: CapabilityName): boolean =>
+  scenarioNamed(name)?.needs.includes(capability) ?? false;
+
 const factoryOf = (name: string): FaultFactory | undefined => {
   const own = ownFaults.find((known) => known.name === name);
   if (own !== undefined) return own;
-  const scenario = scenarios.find((known) => known.name === name || documentedScenarioName(known.name) === name);
+  const scenario = scenarioNamed(name);
   if (scenario !== undefined)
     return { name, variants: [], hasOwnTarget: true, make: () => ({ ...faultOf(scenario), name }) };
   return faultKindNamed(name);

@@ -4,7 +4,7 @@ import { faultNameIn, splitDuration } from '../../nemesis/fault-length.ts';
 import { splitFaults } from '../../nemesis/fault-list.ts';
 import { faultKinds, kindsOf } from '../../nemesis/faults/catalogue.ts';
 import type { FaultKind, FaultSettings } from '../../nemesis/faults/kind.ts';
-import { defaultFaultSettings } from '../../nemesis/nemeses.ts';
+import { defaultFaultSettings, scenarioNeeds } from '../../nemesis/nemeses.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
 import { unmanagedNodes } from '../../system-under-test/contract/topology.ts';
 
@@ -24,6 +24,7 @@ export function faultSettingsFor({ health, simulation, topology }: System, nodes
 
 function mayUse(capability: CapabilityName, nemesis: string, hasTopology: boolean): boolean {
   const names = splitFaults(nemesis).map(faultNameIn);
+  if (names.some((name) => scenarioNeeds(name, capability))) return true;
   const isInAll = ({ inAll }: FaultKind): boolean => inAll !== undefined && (inAll !== 'topology' || hasTopology);
   return faultKinds
     .filter((kind) => names.includes(kind.name) || (names.includes('all') && isInAll(kind)))

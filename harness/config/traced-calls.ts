@@ -1,6 +1,8 @@
+import type { CapabilityName } from '../../nemesis/actions/definition.ts';
 import { faultNameIn, splitDuration } from '../../nemesis/fault-length.ts';
 import { splitFaults } from '../../nemesis/fault-list.ts';
 import { faultKindNamed, withParts } from '../../nemesis/faults/catalogue.ts';
+import { scenarioNeeds } from '../../nemesis/nemeses.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
 import { roleOf, routesOf } from '../../system-under-test/contract/topology.ts';
 
@@ -20,10 +22,13 @@ export function tracedCallsFor(nemesis: string, system: System, nodes: readonly 
   const { clocks, disks } = system;
   const faults = splitFaults(nemesis).flatMap((fault) => withParts(splitDuration(fault.trim()).name));
   const has = (...names: string[]): boolean => faults.some((fault) => names.includes(faultNameIn(fault)));
+  const hasScenarioWith = (capability: CapabilityName): boolean =>
+    faults.some((fault) => scenarioNeeds(fault, capability));
   const reads = faults.includes('disk:error');
   // A reference system has hooks for these.
-  const slowsOrFills = has('slow-disk') || faults.includes('disk') || faults.includes('disk:full');
-  const clock = has('clock', 'all') && clocks?.hooks === undefined;
+  const slowsOrFills =
+    has('slow-disk') || hasScenarioWith('disks') || faults.includes('disk') || faults.includes('disk:full');
+  const clock = (has('clock', 'all') || hasScenarioWith('clocks')) && clocks?.hooks === undefined;
   const storage = reads || has('power', 'stuck-disk') || (slowsOrFills && disks === undefined);
   const usesLinks = has('all') ? !linksNeedTracer(system) : faults.map(faultNameIn).some(mayUseLinks);
   const network = usesLinks && mayAvoidProxies(system, nodes);

@@ -14,6 +14,7 @@ export const abdication: Scenario = {
   summary: 'a leader is partitioned right after starting a leadership transfer',
   sizes: [3, 5],
   needs: ['partitioning', 'disks', 'membership'],
+  onlyTransfers: true,
   stepsMs: 1000,
   observeMs: 600,
 

@@ -1,3 +1,4 @@
+import type { CapabilityName } from '../actions/definition.ts';
 import type { Cluster, Link, LinkQuality, MemberOrder, NodeName } from '../cluster.ts';
 import type { Stage } from '../fault.ts';
 import { allLinks } from '../faults/partition-shapes.ts';
@@ -53,6 +54,13 @@ export class ScenarioContext {
     await Promise.all(nodes.map((node) => this.#capability('disks').slowSync(node, delayMs)));
   }
 
+  /** 1 is real time. */
+  async setClockRate(node: NodeName, rate: number): Promise<void> {
+    this.#throwIfAborted();
+    this.#log(`the clock of ${node} runs at rate ${rate}`);
+    await this.#capability('clocks').setRate(node, rate);
+  }
+
   /** Also kills the node. */
   async destroyData(node: NodeName): Promise<void> {
     this.#throwIfAborted();
@@ -63,6 +71,11 @@ export class ScenarioContext {
   async shape(links: readonly Link[], quality: LinkQuality): Promise<void> {
     this.#log(`${links.map(nameOf).join(' ')}: ${JSON.stringify(quality)}`);
     await this.#capability('linkQualities').shape(links, quality);
+  }
+
+  async unshape(): Promise<void> {
+    this.#log('no link is degraded');
+    await this.#capability('linkQualities').unshape();
   }
 
   /** Removes these nodes from the cluster, one at a time. */
@@ -76,9 +89,28 @@ export class ScenarioContext {
 
   /** Sends a membership command to this specific node, without waiting for the result. */
   order(to: NodeName, order: MemberOrder, node: NodeName): void {
-    this.#throwIfAborted();
-    this.#log(`command to ${to}: ${order} ${node}`);
-    this.#capability('membership').order!(to, order, node).catch(() => undefined);
+    this.#send(to, order, node).catch(() => undefined);
+  }
+
+  /** Like `order`, but waits until the node has executed or refused the command, or the request has timed out. */
+  async orderAndWait(to: NodeName, order: MemberOrder, node: NodeName): Promise<void> {
+    await this.#send(to, order, node).catch((error: Error) => {
+      throw new ScenarioMissed(`the command to ${to} was not sent: ${error.message}`);
+    });
+  }
+
+  /** Runs every admin command. Those of a user's system go to this node first. */
+  async administer(node: NodeName): Promise<void> {
+    const administration = this.#capability('administration');
+    const { nodes } = this.#cluster;
+    const choice = (nodes.indexOf(node) + 0.5) / nodes.length;
+    for (const order of administration.orders()) {
+      this.#throwIfAborted();
+      const outcome = await administration.carryOut(order, choice).catch((error: Error) => {
+        throw new ScenarioMissed(`the admin command ${order} failed: ${error.message}`);
+      });
+      this.#log(outcome);
+    }
   }
 
   /** Sleeps for `ms`, or for a random time between `ms` and `maxMs`. */
@@ -102,6 +134,12 @@ export class ScenarioContext {
     }
   }
 
+  #send(to: NodeName, order: MemberOrder, node: NodeName): Promise<void> {
+    this.#throwIfAborted();
+    this.#log(`command to ${to}: ${order} ${node}`);
+    return this.#capability('membership').order!(to, order, node);
+  }
+
   async #cut(links: readonly Link[]): Promise<void> {
     this.#throwIfAborted();
     this.#log(links.length === 0 ? 'all links restored' : `cut ${links.map(nameOf).join(' ')}`);
@@ -118,9 +156,7 @@ export class ScenarioContext {
     return this.#stage.cluster;
   }
 
-  #capability<Name extends 'partitioning' | 'processes' | 'disks' | 'linkQualities' | 'membership' | 'dataLoss'>(
-    name: Name,
-  ): NonNullable<Cluster[Name]> {
+  #capability<Name extends CapabilityName>(name: Name): NonNullable<Cluster[Name]> {
     const capability = this.#cluster[name];
     if (capability === undefined) throw new Error(`this cluster cannot control ${name}`);
     return capability;

@@ -31,6 +31,8 @@ export interface Scenario {
   readonly needs: readonly CapabilityName[];
   /** Requires duplicated or reordered messages, which byte streams cannot produce. */
   readonly needsReordering?: true;
+  /** Its only membership commands are leadership transfers, which a user's system can also receive. */
+  readonly onlyTransfers?: true;
   /** For leaderless systems: any node may take the first role. */
   readonly leaderless?: true;
   /** The typical duration of the steps. */
@@ -62,7 +64,11 @@ export const faultOf = (scenario: Scenario): Fault<ScenarioTarget> => ({
     if (obstacle !== undefined && scenario.needs.includes('processes')) return obstacle;
     if (scenario.needsReordering && cluster.linkQualities?.volley === undefined)
       return 'the links of this environment are byte streams, which never reorder messages; simulated links do';
-    if (scenario.needs.includes('membership') && cluster.membership?.order === undefined)
+    const { handOver, order, remove } = cluster.membership ?? {};
+    if (scenario.onlyTransfers && handOver === undefined)
+      return "it transfers leadership, which this system does not support; your own system needs 'members.transfer'";
+    const canOrder = order !== undefined && (scenario.onlyTransfers || remove !== undefined);
+    if (scenario.needs.includes('membership') && !canOrder)
       return 'it sends membership commands to specific nodes, which this system does not support';
     const { length } = cluster.nodes;
     return scenario.sizes.includes(length) || `it needs ${scenario.sizes.join(' or ')} nodes, but there are ${length}`;

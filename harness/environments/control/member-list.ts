@@ -3,7 +3,7 @@
  * the cluster nor return with their old data, so a removed node has no process and no data until it joins as a new
  * member.
  */
-import type { Membership, NodeName } from '../../../nemesis/cluster.ts';
+import type { MemberOrder, Membership, NodeName } from '../../../nemesis/cluster.ts';
 import type { NodeStatus } from '../../../system-under-test/contract/health.ts';
 import type { Json } from '../../../system-under-test/contract/json.ts';
 import type { Candidate, Members } from '../../../system-under-test/contract/members.ts';
@@ -50,7 +50,9 @@ export class MemberListManager {
       voters: () => this.#voters(),
       replace: (node) => this.#removeExclusively(node),
       add: (node) => this.#add(node),
-      ...(members.transfer === undefined ? {} : { handOver: (node) => this.#handOver(node) }),
+      ...(members.transfer === undefined
+        ? {}
+        : { handOver: (node) => this.#handOver(node), order: (to, order, node) => this.#order(to, order, node) }),
     };
   }
 
@@ -111,6 +113,19 @@ export class MemberListManager {
       if (member === undefined) return `${leader.id} does not list ${node}`;
       await this.#context.members.transfer!(to(leader.id), this.#candidate(node, member));
       return `${leader.id} is still the leader`;
+    });
+  }
+
+  /** Adds and removals are refused, since this class must know their outcome to wipe and start the node. */
+  async #order(recipient: NodeName, order: MemberOrder, node: NodeName): Promise<void> {
+    if (order !== 'hand-over') throw new Error(`${order} ${node}: only a transfer can be sent to a specific node`);
+    const status = await this.#context.status(recipient);
+    if (status === undefined) throw new Error(`${recipient} is not ready`);
+    await withConnections(this.#context, async (to) => {
+      const member = (await this.#voterIds(status, to(recipient))).get(node);
+      if (member === undefined) throw new Error(`${recipient} does not list ${node}`);
+      // The transfer may fail, as it must if its target is unreachable.
+      await this.#context.members.transfer!(to(recipient), this.#candidate(node, member)).catch(() => undefined);
     });
   }
 

@@ -57,6 +57,8 @@ test.each([
   ['partition:bridge=2s', { network: true, isOptional: true }],
   ['kill,deaf-leader', { network: true, isOptional: true }],
   ['link,power', { network: true, isOptional: false }],
+  ['lingering-leader=5s', { network: true, clock: true, storage: false, isOptional: false }],
+  ['partition-after-transfer', { network: true, clock: false, storage: true, isOptional: false }],
   ['all', { network: true, isOptional: true }],
   ['kill,clock', { network: false }],
   ['none', { network: false }],

@@ -9,6 +9,7 @@ import { VirtualTime } from '../../../support/virtual-time.ts';
 class FakeMemberList {
   readonly time = new VirtualTime();
   readonly log: string[] = [];
+  readonly recipients: string[] = [];
   members: Record<string, Json> = { n1: 'a', n2: 'b', 'host-3:7': 'c' };
   leader: string | undefined = 'n1';
   deliveryOf: (order: string) => 'done' | 'lost' | 'answer lost' = () => 'done';
@@ -25,7 +26,7 @@ class FakeMemberList {
       time: this.time,
       leaderStatus: async () => (this.leader === undefined ? undefined : { id: this.leader, role: 'leader' }),
       status: async (id) => ({ id }),
-      transport: () => ({ send: async (_, request) => this.#answer(request), close: async () => undefined }),
+      transport: () => ({ send: async (node, request) => this.#answer(node, request), close: async () => undefined }),
       nodes: ['n1', 'n2', 'n3'],
       members: {
         list: async (_leader, _status, peers) =>
@@ -35,6 +36,7 @@ class FakeMemberList {
           }),
         remove: ask('remove'),
         add: ask('add'),
+        transfer: ask('transfer'),
       },
       hosts: {
         peers: () => ({ n1: 'host-1:7', n2: 'host-2:7', n3: 'host-3:7' }),
@@ -47,12 +49,13 @@ class FakeMemberList {
     });
   }
 
-  async #answer({ path, body }: HttpRequest) {
+  async #answer(node: string, { path, body }: HttpRequest) {
+    this.recipients.push(node);
     const { peer, name } = body as { readonly peer: string; readonly name: string | null };
     const order = `${path} ${name ?? peer}`;
     const fate = this.deliveryOf(order);
     this.log.push(fate === 'done' ? order : `${order}: ${fate}`);
-    if (fate !== 'lost') {
+    if (fate !== 'lost' && path !== 'transfer') {
       const others = Object.entries(this.members).filter(([, known]) => known !== name);
       this.members = { ...Object.fromEntries(others), ...(path === 'add' ? { [peer]: 'new' } : {}) };
     }
@@ -149,5 +152,23 @@ describe('membership changes through a member list', () => {
     ]);
     fake.leader = undefined;
     expect(await membership.voters()).toBeUndefined();
+  });
+});
+
+describe('a command to a specific node', () => {
+  test('sends one transfer to that node, even if it is not the leader and the transfer fails', async () => {
+    const fake = new FakeMemberList();
+    fake.deliveryOf = () => 'lost';
+    await fake.time.run(fake.registrar.membership.order!('n2', 'hand-over', 'n3'));
+    expect([fake.recipients, fake.log]).toEqual([['n2'], ['transfer c: lost']]);
+  });
+
+  test('is refused for a removal, and for a node that is not a voter', async () => {
+    const fake = new FakeMemberList();
+    const { membership } = fake.registrar;
+    await expect(fake.time.run(membership.order!('n1', 'remove', 'n3'))).rejects.toThrow('only a transfer');
+    fake.members = { n1: 'a', n2: 'b' };
+    await expect(fake.time.run(membership.order!('n1', 'hand-over', 'n3'))).rejects.toThrow('n1 does not list n3');
+    expect(fake.log).toEqual([]);
   });
 });
