@@ -1,6 +1,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { operationName } from '../../system-under-test/contract/operation.ts';
+import { withObservedLeaders } from '../campaign/simulate/observed-leaders.ts';
 import { simulatedRun } from '../campaign/simulate/one-run.ts';
 import { isSimulated } from '../environments/simulated/is-simulated.ts';
 import { plan } from '../run/plan.ts';
@@ -10,7 +11,7 @@ import { readSchedule } from '../schedule/schedule-file.ts';
 import { readRunRecord } from '../store/layout.ts';
 import { files } from '../store/names.ts';
 import { EnvironmentError, UsageError, unknownName } from '../support/errors.ts';
-import { type Args, text } from './command.ts';
+import { type Args, text, warn } from './command.ts';
 import { warnIgnoredForSeeds } from './ignored-settings.ts';
 import { replayRequest } from './replay-settings.ts';
 import { withSystem } from './run-options.ts';
@@ -36,9 +37,21 @@ export async function resolveSchedule(given: string, args: Args): Promise<Schedu
   const schedule = { ...stored, request: replayRequest(stored.request, given, args) };
   requireKnownOperations(schedule, file);
   // A simulated replay must keep its history.
-  if (isSimulated(schedule.request.environment) || basename(file) !== files.schedule) return schedule;
-  const run = await readRunRecord(dirname(file));
-  return run.ok ? endingWithRun(schedule, run.record) : schedule;
+  if (isSimulated(schedule.request.environment)) return schedule;
+  const withLeaders = { ...schedule, actions: await actionsWithLeaders(stored, given) };
+  const run = basename(file) === files.schedule ? await readRunRecord(dirname(file)) : undefined;
+  return run?.ok ? endingWithRun(withLeaders, run.record) : withLeaders;
+}
+
+/** The replay does not depend on a simulation, which may need programs that this host lacks. */
+async function actionsWithLeaders(schedule: Schedule, name: string): Promise<Schedule['actions']> {
+  try {
+    return (await withObservedLeaders(schedule)).actions;
+  } catch (error) {
+    if (!(error instanceof EnvironmentError || error instanceof UsageError)) throw error;
+    warn(`only the first leader of '${name}' is known, because it cannot be simulated: ${error.message}`);
+    return schedule.actions;
+  }
 }
 
 /** An unknown operation would merely fail, so the replay could pass without executing the schedule. */

@@ -1,3 +1,4 @@
+import type { Cluster } from '../../nemesis/cluster.ts';
 import type { Fault } from '../../nemesis/fault.ts';
 import { preparationMs } from '../../nemesis/minority.ts';
 import { clientNodes, roleOf, serviceRoles } from '../../system-under-test/contract/topology.ts';
@@ -108,6 +109,7 @@ export async function loadWithFaults(
 
   const all = [load, faultsAndProgress, sampling];
   if (script === undefined) sampleStatuses(state, running, over.signal);
+  if (state.options.watchesLeader) void watchLeader(recording.cluster, time, over.signal);
   if (stopEarly !== undefined) void abortAtCrash(running, time, found, over.signal);
   if (environment.drive === undefined && serviceRoles(plan.system.topology).length > 0)
     void abortAtFailure(running, time, broken, over.signal);
@@ -152,6 +154,12 @@ function sampleStatuses({ statusLog, options }: RunState, running: RunningCluste
 const maxScriptMs = 24 * 3_600_000;
 const crashPollMs = 250;
 const failurePollMs = 25;
+const leaderPollMs = 20;
+
+/** Does not wait for the responses, which a paused node delays. */
+async function watchLeader(cluster: Cluster, time: Time, over: AbortSignal): Promise<void> {
+  for (; !over.aborted; await sleep(time, leaderPollMs, over)) cluster.leader().catch(() => undefined);
+}
 
 /** Each further request could change a database that is not the run's. */
 async function abortAtFailure(

@@ -56,6 +56,8 @@ export interface RunOptions {
   readonly stopEarly?: AbortSignal;
   /** See `Schedule.stopsAtCrash`. */
   readonly stopsAtCrash?: boolean | undefined;
+  /** Queries the leader throughout the load of a simulation, so that each recorded action has its `leader`. */
+  readonly watchesLeader?: true | undefined;
   /** The endless loop of an earlier attempt at this run. A loop is a violation only if it repeats this one. */
   readonly earlierLoop?: Crash | undefined;
   /** See `TracedCalls.obstacle`. */

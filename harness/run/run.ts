@@ -328,7 +328,7 @@ function startClients(state: RunState, running: RunningCluster, leader: string |
   const cluster = violationRecorder
     ? loggingPowerLosses(running.cluster, time, violationRecorder.powerLosses)
     : running.cluster;
-  const recordsActionLeaders = environment.drive === undefined;
+  const recordsActionLeaders = environment.drive === undefined || state.options.watchesLeader === true;
   const recording = new ScheduleRecording({ plan, cluster, leader, time, recordsActionLeaders, after: schedule });
   const onInvoke: ScheduleRecording['operation'] = (worker, operation) => recording.operation(worker, operation);
   const exchangeLog = violationRecorder?.exchanges;

@@ -70,6 +70,7 @@ export interface SimulationOptions {
   /** See `RunOptions`. */
   readonly verdictOnly?: true;
   readonly stopsAtCrash?: boolean;
+  readonly watchesLeader?: true;
   readonly signal?: AbortSignal;
 }
 
@@ -83,9 +84,10 @@ const uncheckedRun = (request: RunRequest, options: SimulationOptions) =>
 
 async function attemptRun(
   request: RunRequest,
-  { environment: create = simulatedEnvironment, schedule, verdictOnly, stopsAtCrash, signal }: SimulationOptions,
+  options: SimulationOptions,
   earlierLoop: Crash | undefined,
 ): Promise<Trace & { check(): SimulatedRun }> {
+  const { environment: create = simulatedEnvironment, schedule, verdictOnly, stopsAtCrash, signal } = options;
   const environment = create();
   const sink = new HistoryBuffer();
   let clockReads = 0;
@@ -94,6 +96,7 @@ async function attemptRun(
     ...(schedule === undefined ? {} : { schedule }),
     ...(verdictOnly && { verdictOnly }),
     stopsAtCrash,
+    watchesLeader: options.watchesLeader,
     earlierLoop,
     environment,
     runDirectory: '',

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { HistoryEvent } from '../../../checkers/history/operation.ts';
 import { requestForBug } from '../../../harness/campaign/scorecard/bug-request.ts';
+import { withObservedLeaders } from '../../../harness/campaign/simulate/observed-leaders.ts';
 import { simulatedRun } from '../../../harness/campaign/simulate/one-run.ts';
 import { swarmRequest } from '../../../harness/campaign/simulate/swarm.ts';
 import type { RunRequest } from '../../../harness/run/plan.ts';
@@ -46,6 +47,15 @@ describe('replaying a recorded schedule reproduces the client history and its ti
     const bug = systems.paxos!.bugs.find((one) => one.name === 'ballot-collision')!;
     return replay({ ...requestForBug('paxos', bug, 'simulated'), seed: 1 }, false);
   });
+});
+
+test('the schedule of a simulated replay gets the leaders that its kills hit', async () => {
+  const request = { system: 'raft-kv', workload: 'register', nemesis: 'kill:leader', timeLimit: '10s', rate: 5 };
+  const first = await simulatedRun({ ...swarmRequest({ system: 'raft-kv' }, 1), ...request, nodes: 5, options: {} });
+  const stored = (await simulatedRun(first.schedule!.request, { schedule: first.schedule! })).schedule!;
+  const kills = (await withObservedLeaders(stored)).actions.filter(({ atMs }) => atMs < stored.endedMs);
+  expect(new Set(kills.map(({ leader }) => leader)).size).toBeGreaterThan(1);
+  expect(kills.map(({ leader }) => leader)).toEqual(kills.map((action) => 'node' in action && action.node));
 });
 
 test('a different leader is swapped with the recorded one', () => {

@@ -1,0 +1,27 @@
+import { isSimulated } from '../../environments/simulated/is-simulated.ts';
+import type { Schedule } from '../../schedule/schedule.ts';
+import { simulatedRun } from './one-run.ts';
+
+/**
+ * Adds the leaders to the actions of a simulated replay, such as a shrunk run, which has seen only its first leader.
+ * They come from another simulation, so that the queries cannot change a stored history.
+ */
+export async function withObservedLeaders(schedule: Schedule): Promise<Schedule> {
+  const { request, leaders, actions, endedMs } = schedule;
+  // The liveness test queries the leader after the faults.
+  const isDuringFaults = (ms: number): boolean => ms > 0 && ms < endedMs;
+  const hasOnlyFirstLeader =
+    leaders.length > 0 && !leaders.some(({ atMs, untilMs }) => isDuringFaults(atMs) || isDuringFaults(untilMs));
+  const hasLaterActions = actions.some(({ atMs }) => atMs > actions[0]!.atMs);
+  if (!isSimulated(request.environment) || !hasOnlyFirstLeader || !hasLaterActions) return schedule;
+  const observed = (await simulatedRun(request, { schedule, verdictOnly: true, watchesLeader: true })).schedule;
+  // The program has changed since, so its elections say nothing about the recorded ones.
+  if (observed === undefined || observed.leaders[0]?.node !== leaders[0]!.node) return schedule;
+  return {
+    ...schedule,
+    actions: actions.map((action) => {
+      const leader = observed.actions.find(({ atMs }) => atMs === action.atMs)?.leader;
+      return leader === undefined ? action : { ...action, leader };
+    }),
+  };
+}
