@@ -1,14 +1,17 @@
 import { toNanosecond } from '../../nemesis/actions/recording.ts';
-import type { RunRecord } from '../store/run-record.ts';
 import { nsPerMs } from '../support/time.ts';
 import { durationMs } from '../support/units.ts';
 import type { Schedule } from './schedule.ts';
+
+interface RunPhases {
+  readonly phases: readonly { readonly name: string; readonly startNs: number; readonly endNs?: number }[];
+}
 
 /**
  * Ends the schedule of a run that stopped during its load at that point. Schedules of older versions, and those of a
  * simulated crash, have the time limit that was requested.
  */
-export function endingWithRun(schedule: Schedule, { phases }: Pick<RunRecord, 'phases'>): Schedule {
+export function endingWithRun(schedule: Schedule, { phases }: RunPhases): Schedule {
   const { request, endedMs, operations } = schedule;
   const at = phases.findIndex(({ name }) => name === 'load');
   // The time limit of a run with `--at` is how long it waits for the crash point.
