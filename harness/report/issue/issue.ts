@@ -60,7 +60,7 @@ function summaryParts(report: Report, diagnosis: Diagnosis): Part[] {
     { prose: expected === undefined ? '' : `This is expected: ${expected.why} (${expected.source})` },
     { code: (story.length === 0 ? [...lines, ...findings.map(({ why }) => why)] : lines).join('\n'), language: 'text' },
     { code: rows.length === 0 ? '' : barsAsText(rows, (row) => labelOf(row, story)), language: 'text' },
-    { list: report.problems },
+    { list: [...(report.verdict?.notes ?? []).map((note) => `Note: ${note}`), ...report.problems] },
   ];
 }
 
@@ -91,8 +91,7 @@ function lossParts({ record, hadPowerLoss }: IssueFacts, { crashTrace = [] }: Di
 function lossLines({ atNs, node, discarded, omitted }: PowerLoss): string[] {
   const subject = `${seconds(atNs).padStart(9)}  ${node}`;
   if (discarded === undefined) return [`${subject} lost its unsynced writes, which this environment does not list`];
-  if (discarded.length === 0)
-    return [`${subject} lost no file operation, because it had synced all that it had written`];
+  if (discarded.length === 0) return [`${subject} lost no file operation`];
   const items = [...discarded, ...(omitted > 0 ? [`and ${omitted} more`] : [])];
   return [`${subject} lost:`, ...items.map((item) => ' '.repeat(13) + item)];
 }
@@ -104,7 +103,7 @@ function describeData({ environment }: RunRecord, data: KeptData | undefined): s
   const listed = (wanted: boolean): string =>
     directories
       .filter(({ isKept }) => isKept === wanted)
-      .map(({ node, bytes }) => `${node} (${size(bytes)})`)
+      .map(({ node, bytes }) => `${node} (${bytes === 0 ? 'empty' : size(bytes)})`)
       .join(', ');
   const [kept, dropped] = [listed(true), listed(false)];
   const sentences = [
