@@ -365,6 +365,8 @@ export interface HitObserver {
   slowDisk?(nodes: readonly NodeName[]): Promise<HitCheck>;
   stuckDisk?(nodes: readonly NodeName[]): Promise<HitCheck>;
   upgrade?(nodes: readonly NodeName[]): Promise<HitCheck>;
+  /** Replacements that do less before the injection, for a fault that must follow a log line at once. */
+  readonly urgent?: Pick<HitObserver, 'links' | 'stop'>;
 }
 
 /** The operations available on a running cluster. Capabilities that the environment lacks are absent. */

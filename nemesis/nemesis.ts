@@ -226,7 +226,7 @@ async function runTriggered(track: FaultTrack, trigger: Trigger, { forMs }: Turn
     hasFired = true;
     const waitedMs = time.nowMs() - armedMs;
     const firing = { ...trigger, ...line, fault: fault.name, waitedMs };
-    const cluster = context.triggeredBy?.(firing) ?? context.cluster;
+    const cluster = withUrgentHits(context.triggeredBy?.(firing) ?? context.cluster);
     const lengthMs = between(random, ...holdMs);
     const target =
       aim === 'logger'
@@ -243,6 +243,9 @@ async function runTriggered(track: FaultTrack, trigger: Trigger, { forMs }: Turn
   }
   if (!hasFired && !signal.aborted) context.note(missedTriggerNote, { fault: fault.name, pattern });
 }
+
+const withUrgentHits = (cluster: Cluster): Cluster =>
+  cluster.hits?.urgent === undefined ? cluster : { ...cluster, hits: { ...cluster.hits, ...cluster.hits.urgent } };
 
 /** Queries no node, which would delay the fault. If the logger has stopped meanwhile, the injection reports that. */
 const aimAtLogger = ({ fault, context: { cluster, random, draw } }: FaultTrack, logger: NodeName): Json | undefined =>

@@ -289,6 +289,7 @@ export class NodeProcess {
   async #killChild(child: ChildProcess): Promise<void> {
     if (child.pid !== undefined && processState(child.pid) !== 'gone') {
       this.#expectedToExit = child;
+      signal(child.pid, 'SIGSTOP'); // the scan takes time, in which the node would pass the step that a trigger aims at
       this.#options.descendants?.(child.pid); // record the children now, before they are orphaned
       signal(child.pid, 'SIGKILL');
     }

@@ -1,5 +1,13 @@
 /** Confirms that faults hit local processes, which share a host and so have many ways around them. */
-import type { HitCheck, Link, LinkEffect, Miss, NodeName, ProcessState } from '../../../nemesis/cluster.ts';
+import type {
+  HitCheck,
+  HitObserver,
+  Link,
+  LinkEffect,
+  Miss,
+  NodeName,
+  ProcessState,
+} from '../../../nemesis/cluster.ts';
 import { roleOf } from '../../../system-under-test/contract/topology.ts';
 import type { ClusterPlan } from '../../cluster/environment.ts';
 import { joinsSameNodes, noTraffic } from '../../cluster/misses.ts';
@@ -74,12 +82,29 @@ export class LocalHits {
   }
 
   readonly links = async (links: readonly Link[], effect: LinkEffect): Promise<HitCheck> => {
+    this.#sourcePorts ??= new SourcePorts();
+    this.#scanForOutsideServer();
+    await this.#scanRoutes();
+    return this.#observeLinks(links, effect);
+  };
+
+  readonly stop = (nodes: readonly NodeName[]): Promise<HitCheck> => {
+    this.#scanForOutsideServer();
+    return this.#observeStop(nodes);
+  };
+
+  /** A scan takes tens of milliseconds. These rely on the periodic scans, and on those during the fault. */
+  readonly urgent: Pick<HitObserver, 'links' | 'stop'> = {
+    links: (links, effect) => this.#observeLinks(links, effect),
+    stop: (nodes) => this.#observeStop(nodes),
+  };
+
+  async #observeLinks(links: readonly Link[], effect: LinkEffect): Promise<HitCheck> {
     const { network } = this.#options;
     const controls = [this.#options.supervisor.control];
     this.#hasShaped ||= effect === 'shape';
     this.#sourcePorts ??= new SourcePorts();
     this.#findOutsideServer(links.map(({ from }) => from));
-    await this.#scanRoutes();
     const before = await usedLinksOf(controls);
     const droppedBefore = network?.dropped ?? [];
     return async () => {
@@ -101,14 +126,14 @@ export class LocalHits {
       if (effect === 'cut') used.push(...usedSince(droppedBefore, network?.dropped ?? []));
       return used.some((link) => joinsSameNodes(links, link)) ? undefined : noTraffic(links, this.#tcpRemedy);
     };
-  };
+  }
 
-  readonly stop = async (nodes: readonly NodeName[]): Promise<HitCheck> => {
+  async #observeStop(nodes: readonly NodeName[]): Promise<HitCheck> {
     const processes = nodes.filter(this.#options.isProcess);
     this.#findOutsideServer(processes);
     // Asked twice, because another fault may start or kill a node during one reading.
     return async () => (await this.#survivor(processes)) && this.#survivor(processes);
-  };
+  }
 
   close(): void {
     this.#sourcePorts?.close();
@@ -179,11 +204,14 @@ export class LocalHits {
     return undefined;
   }
 
+  #scanForOutsideServer(): void {
+    if (this.#outsideServer === undefined) this.#options.outside.scan();
+  }
+
   /** It may be a dependency that is meant to stay up, or the real server behind a wrapper. */
   #findOutsideServer(nodes: readonly NodeName[]): void {
     const { outside } = this.#options;
     if (this.#outsideServer !== undefined) return;
-    outside.scan();
     for (const { node, endpoint } of outside.connections)
       if (endpoint !== undefined && isLoopback(endpoint.host) && nodes.includes(node))
         this.#outsideServer = `${node} uses a server on port ${endpoint.port} that belongs to no node, so no fault reached that server`;

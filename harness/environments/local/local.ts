@@ -690,8 +690,8 @@ export class LocalCluster implements RunningCluster {
       state: (node) => this.#nodeOf(node).state,
       processesOf: (node) => this.#processesOf(node),
     });
-    const { links, stop } = this.#hits;
-    return { hits: { links, stop, ...this.#traced?.hits, ...observeUpgrades(this.#plan.system, commandOf) } };
+    const { links, stop, urgent } = this.#hits;
+    return { hits: { links, stop, urgent, ...this.#traced?.hits, ...observeUpgrades(this.#plan.system, commandOf) } };
   }
 
   #diskDamage(): Pick<Cluster, 'diskDamage'> {
