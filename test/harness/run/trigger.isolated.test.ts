@@ -49,6 +49,12 @@ test.each(['pause', 'pause:leader'])('%s hits each new leader, and replays exact
   expect(clientEventsIn(again.dir)).toEqual(clientEventsIn(first.dir));
 });
 
+test('the story of a violation quotes the line', async () => {
+  const { diagnosis } = await run('kill:leader=1s,partition=3s@/elected/', '--option', 'followers=read-locally');
+  const text = expect.stringMatching(/^(n\d) is partitioned from .* after \1 logs "elected: term \d+"$/);
+  expect(diagnosis.story).toContainEqual(expect.objectContaining({ text }));
+});
+
 test('a typo is undecided, also in a later check', async () => {
   const { verdict, why, dir } = await run('kill:leader=1s,pause@/elcted/');
   expect(verdict).toBe('undecided');
