@@ -1,5 +1,5 @@
 import type { Fault } from './fault.ts';
-import { splitTrigger } from './fault-list.ts';
+import { splitFaults, splitTrigger } from './fault-list.ts';
 
 const units = { ms: 1, s: 1000, m: 60_000 } as const;
 const length = /^(\d+(?:\.\d+)?)(ms|s|m)$/;
@@ -16,9 +16,11 @@ export function splitDuration(spec: string): { readonly name: string; readonly l
 
 /** Turns `pause:leader=10s,kill` into `pause:leader,kill`. */
 export const withoutDurations = (nemesis: string): string =>
-  nemesis
-    .split(',')
-    .map((fault) => splitDuration(fault).name)
+  splitFaults(nemesis)
+    .map((fault) => {
+      const { pattern } = splitTrigger(fault);
+      return splitDuration(fault).name + (pattern === undefined ? '' : `@${pattern}`);
+    })
     .join(',');
 
 /**

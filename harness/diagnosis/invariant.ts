@@ -1,4 +1,5 @@
 /** Diagnoses a violated invariant in the user's terms: its query, the offending rows and the related HTTP requests. */
+
 import type { History } from '../../checkers/history/history.ts';
 import type { Value } from '../../checkers/history/operation.ts';
 import type { Evaluation } from '../../checkers/properties/applications/invariants/evaluations.ts';
@@ -9,6 +10,7 @@ import { type Diagnosis, diagnosisRevision, type StoryLine, type ViolatedInvaria
 import { duration } from '../support/format.ts';
 import { describeActiveFault, describeFault, describeFaultEnd } from './describe-fault.ts';
 import { describeContents, requestLabel, valueText } from './describe-request.ts';
+import { triggerSuffix } from './describe-trigger.ts';
 import { type FaultEpisode, faultEpisodesOf, unrecordedOf } from './fault-episodes.ts';
 import { formatList, formatTime } from './grammar.ts';
 import { LostReplies } from './lost-replies.ts';
@@ -130,8 +132,9 @@ function requestLine({ op, rows }: RelatedRequest, namesRows: boolean, run: Run)
   };
 }
 
-function faultLines(episode: FaultEpisode, { nodes, endNs }: RunFacts): StoryLine[] {
-  const begun = { atNs: episode.fromNs, text: describeFault(episode, nodes) };
+function faultLines(episode: FaultEpisode, facts: RunFacts): StoryLine[] {
+  const { nodes, endNs } = facts;
+  const begun = { atNs: episode.fromNs, text: describeFault(episode, nodes) + triggerSuffix(episode, facts) };
   const ended = episode.lastNs < endNs ? describeFaultEnd(episode, nodes) : undefined;
   return ended === undefined ? [begun] : [begun, { atNs: episode.lastNs, text: ended }];
 }

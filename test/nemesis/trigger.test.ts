@@ -3,6 +3,7 @@ import type { Action } from '../../nemesis/actions/action.ts';
 import { record } from '../../nemesis/actions/recording.ts';
 import { replayActions } from '../../nemesis/actions/replay.ts';
 import type { Fault, Json } from '../../nemesis/fault.ts';
+import { withoutDurations } from '../../nemesis/fault-length.ts';
 import { splitFaults } from '../../nemesis/fault-list.ts';
 import { defaultFaultSettings, parseNemesis } from '../../nemesis/nemeses.ts';
 import { runFaults } from '../../nemesis/nemesis.ts';
@@ -64,8 +65,9 @@ describe('the syntax', () => {
   test.each([String.raw`/term \d{1,3}: a=b, c @ "d"/`, String.raw`/GET \/a,b/i`, '/[/,]x/', String.raw`/\\/`])(
     'keeps the pattern %s whole',
     (pattern) => {
-      const text = `partition, kill:leader=3s@${pattern},pause@${pattern}=1s`;
+      const text = `partition,kill:leader=3s@${pattern},pause@${pattern}=1s`;
       expect(splitFaults(text).join()).toBe(text);
+      expect(withoutDurations(text)).toBe(`partition,kill:leader@${pattern},pause@${pattern}`);
       expect(faultsOf(text)).toMatchObject([
         { name: 'partition' },
         { name: 'kill', trigger: { pattern, aim: 'leader' }, rhythm: { holdMs: [3000, 3000] } },

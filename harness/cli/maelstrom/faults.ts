@@ -16,7 +16,7 @@ const soloShare = 0.2;
 /** Holds and gaps vary by at least this share of their mean. */
 const spread = 0.2;
 
-export const hasOwnTiming = (fault: string): boolean => /^(all|none)$|=/.test(fault);
+export const hasOwnTiming = (fault: string): boolean => /^(all|none)$|[=@]/.test(fault);
 
 /**
  * Translates Maelstrom's faults into a value for `run --nemesis`. Holds and gaps average the interval, but at most a

@@ -1,4 +1,5 @@
 /** Finds the flags of `maelstrom test` that have no effect on a run. */
+import { splitFaults } from '../../../nemesis/fault-list.ts';
 import type { RunRequest } from '../../config/request.ts';
 import { hasOwnTiming } from './faults.ts';
 import { compatibilityFlags, type TestArguments, testFlags } from './flags.ts';
@@ -32,7 +33,7 @@ export function flagWarnings(given: TestArguments, request: RunRequest): string[
   for (const name of Object.keys(compatibilityFlags) as FlagName[])
     unused.push([name, 'it is accepted only for compatibility']);
   if (given.has('node-count')) for (const name of repeatable) unused.push([name, '--node-count overrides it']);
-  if (given.last('nemesis')?.split(',').every(hasOwnTiming) ?? true)
+  if (splitFaults(given.last('nemesis') ?? 'none').every(hasOwnTiming))
     unused.push(['nemesis-interval', 'no fault in --nemesis uses it']);
   const repeated = (Object.keys(testFlags) as FlagName[]).filter(
     (name) => !repeatable.includes(name) && new Set(given.all(name)).size > 1,

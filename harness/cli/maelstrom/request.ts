@@ -1,5 +1,7 @@
 /** Translates the flags of `maelstrom test` into the request for a run. */
+
 import { implies } from '../../../checkers/transactions/isolation.ts';
+import { splitFaults } from '../../../nemesis/fault-list.ts';
 import { maelstromSystemName } from '../../../system-under-test/contract/maelstrom.ts';
 import { maelstromSystem } from '../../config/maelstrom-system.ts';
 import type { RunRequest } from '../../run/plan.ts';
@@ -26,7 +28,9 @@ export function requestOf(given: TestArguments, seed: number, warn: (line: strin
   const timeLimit = given.last('time-limit')!;
   const requestTimeout = given.last('request-timeout');
   const faults = {
-    faults: listIn(given.all('nemesis').slice(-1)),
+    faults: splitFaults(given.last('nemesis') ?? '').flatMap((fault) =>
+      fault.includes('@') ? fault.trim() : listIn([fault]),
+    ),
     nodes,
     intervalMs: durationMs(given.last('nemesis-interval')!, '--nemesis-interval'),
     isIntervalGiven: given.has('nemesis-interval'),

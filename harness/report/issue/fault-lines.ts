@@ -1,4 +1,5 @@
 import { describeFault, describeFaultEnd, scenarioSuffix } from '../../diagnosis/describe-fault.ts';
+import { triggerSuffix } from '../../diagnosis/describe-trigger.ts';
 import { faultEpisodesOf, unrecordedOf } from '../../diagnosis/fault-episodes.ts';
 import type { RunFacts } from '../../diagnosis/run-facts.ts';
 import { seconds } from '../../support/format.ts';
@@ -12,7 +13,8 @@ export function faultFactsOf(facts: RunFacts): Pick<IssueFacts, 'faults' | 'hadP
   const faults = [
     ...episodes.flatMap((episode) => {
       const end = describeFaultEnd(episode, facts.nodes);
-      const start = { atNs: episode.fromNs, text: describeFault(episode, facts.nodes) + scenarioSuffix(episode) };
+      const text = describeFault(episode, facts.nodes) + scenarioSuffix(episode) + triggerSuffix(episode, facts);
+      const start = { atNs: episode.fromNs, text };
       return end === undefined ? [start] : [start, { atNs: episode.toNs, text: end }];
     }),
     ...unrecordedOf(facts, episodes).flatMap(({ fault, target, fromNs, toNs }) => [
