@@ -112,7 +112,10 @@ describe('a fault with a trigger', () => {
     '%s hits only the node that logged the line',
     async (fault) => {
       const { actions } = await run(`${fault}@/snapshot/`, [[3000, 'n4']]);
-      const ends = actions.flatMap((one) => ('links' in one ? one.links : 'node' in one ? [[one.node]] : []));
+      const ends = [
+        ...actions.flatMap((action) => ('links' in action ? action.links : [])),
+        ...actions.flatMap((action) => ('node' in action ? [[action.node]] : [])),
+      ];
       expect(ends).not.toEqual([]);
       for (const nodes of ends) expect(nodes).toContain('n4');
     },
