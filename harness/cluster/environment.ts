@@ -71,8 +71,21 @@ export interface ClusterPlan {
   readonly upgraded?: UpgradePlan;
   /** Takes over the data directory of a node that has stopped. The path must be under the temporary directory. */
   readonly holdData?: ((node: string, path: string) => void) | undefined;
+  /** Copies data that is about to be removed with its container. Never rejects, and has a time limit. */
+  readonly copyData?: ((list: (signal: AbortSignal) => Promise<readonly DataArchive[]>) => Promise<void>) | undefined;
   /** For environments whose nodes outlive the harness. */
   readonly journal?: Journal | undefined;
+}
+
+/** A directory of a node that has stopped. */
+export interface DataArchive {
+  readonly node: string;
+  /** Absolute, in the node's container. */
+  readonly path: string;
+  /** An estimate, if there is one. */
+  readonly bytes: number | undefined;
+  /** The directory as a tar archive. */
+  read(): AsyncIterable<Buffer>;
 }
 
 /** The parts of the plan that differ for an upgraded node. */

@@ -89,9 +89,9 @@ async function runPhases(options: RunOptions): Promise<RunState> {
   // A simulated node cannot fill the host's disk.
   const isHostDiskFull = (crash: Crash): boolean => environment.drive === undefined && isDiskFull(crash);
   try {
-    const holdData = violationRecorder?.data.hold;
+    const { hold: holdData, copy: copyData } = violationRecorder?.data ?? {};
     running = await environment.start(
-      { ...clusterPlan(options), traced: tracedCallsOf(options), holdData },
+      { ...clusterPlan(options), traced: tracedCallsOf(options), holdData, copyData },
       options.signal,
     );
     const { cluster, definitions } = running;

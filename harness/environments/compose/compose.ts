@@ -39,6 +39,7 @@ import { NetworkFaults } from './network-faults.ts';
 import { outOfDate } from './out-of-date.ts';
 import { Project } from './project.ts';
 import { ProjectNodes } from './project-nodes.ts';
+import { volumeArchives } from './volume-archives.ts';
 
 const readyCheckTimeoutMs = 2000;
 const startTimeoutMs = 3000;
@@ -324,14 +325,21 @@ class ComposeCluster implements RunningCluster {
 
   async #tearDown(): Promise<void> {
     this.#stopping.abort(new Error('interrupted while the nodes were starting'));
-    await this.#starting?.catch(() => undefined);
+    const hasStarted = await this.#starting?.then(() => true).catch(() => false);
     await Promise.allSettled([this.#control.close(), this.#clients.end(), this.#nodes.close()]);
     try {
       await (this.#network ?? this.#interception)?.close();
+      // A joined project keeps running, and keeps its volumes.
+      if (hasStarted && this.#compose.call !== undefined) await this.#copyVolumes();
     } finally {
       await this.#project?.release();
       redactLogs(this.#plan);
     }
+  }
+
+  async #copyVolumes(): Promise<void> {
+    const inspections = new Map(this.#compose.nodes.map(({ name }) => [name, this.#nodes.get(name).inspection]));
+    await this.#plan.copyData?.((signal) => volumeArchives(this.#engine, inspections, signal));
   }
 
   #addressOf(node: NodeName): Address | undefined {

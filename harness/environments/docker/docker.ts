@@ -59,6 +59,7 @@ import type { Time } from '../../support/time.ts';
 import { DamagedNodes, whyDamageSkipped } from '../control/damaged-nodes.ts';
 import { NodeControl } from '../control/node-control.ts';
 import { observeUpgrades, upgradesOf } from '../control/upgrades.ts';
+import { bytesIn, mountArchive } from '../engine/data-archives.ts';
 import { ensureImage, engine as reachEngine } from '../engine/image.ts';
 import { removeRunResources } from '../engine/remove-resources.ts';
 import { type EngineCapabilities, engineCapabilities } from './capabilities.ts';
@@ -564,6 +565,17 @@ class DockerCluster implements RunningCluster {
     await Promise.all([this.#control.close(), this.#clients.end()]);
     // Kill the nodes first, so that their complete logs are relayed before the containers are removed.
     await Promise.allSettled([...this.#hosts.values()].map((host) => host.rpc.kill()));
+    await this.#options.plan.copyData?.((signal) =>
+      Promise.all(
+        this.#options.plan.nodes
+          .filter((node) => this.#addresses.has(node))
+          .map(async (node) => {
+            const { container } = this.#hostOf(node);
+            const bytes = await bytesIn(container, dataDirectory, signal);
+            return { node, path: dataDirectory, bytes, read: () => mountArchive(container, dataDirectory, signal) };
+          }),
+      ),
+    );
     await removeRunResources(this.#options.engine, this.#clusterId);
     // Also remove whatever a concurrent start has created in the meantime.
     await this.#starting?.catch(() => undefined);

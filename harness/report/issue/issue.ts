@@ -112,7 +112,8 @@ function describeData({ environment }: RunRecord, data: KeptData | undefined): s
     problem && `Not kept because of an error: ${problem}.`,
   ].filter(Boolean);
   if (sentences.length > 0) return sentences.join(' ');
-  return `None were kept: faultline keeps only the data directories of local processes, and the environment was ${environment}.`;
+  if (limitBytes === 0) return 'None were kept, because FAULTLINE_KEEP_DATA_MB was 0.';
+  return `None were kept: faultline keeps only the data directories of local processes and of its own containers, and the volumes of a Compose project that it started. The environment was ${environment}.`;
 }
 
 const size = (bytes: number): string =>

@@ -1,14 +1,17 @@
 import { randomUUID } from 'node:crypto';
-import { existsSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
+import { once } from 'node:events';
+import { appendFileSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
 import { cp, lstat, mkdir, readdir, rename, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { ClusterPlan, DataArchive } from '../../cluster/environment.ts';
 import { identityOf, liveDirectoryOf, livePath, markData, writeLive } from '../../processes/live-registry.ts';
 import { fileName, keptDataDirectory } from '../../store/names.ts';
 import type { KeptData } from '../../store/violation-record.ts';
 import { UsageError } from '../../support/errors.ts';
 
 const defaultLimitMegabytes = 256;
+const defaultCopyTimeoutMs = 10_000;
 
 /** @throws UsageError */
 export function dataLimitBytes(given = process.env.FAULTLINE_KEEP_DATA_MB): number {
@@ -19,18 +22,22 @@ export function dataLimitBytes(given = process.env.FAULTLINE_KEEP_DATA_MB): numb
 }
 
 /**
- * Holds the nodes' data directories from the end of a run until its verdict is known. They are only renamed within the
- * temporary directory, so a run that passes copies nothing.
+ * Holds the nodes' data directories from the end of a run until its verdict is known. Those of local processes are only
+ * renamed within the temporary directory. Those of containers must be copied, which is limited in size and time.
  */
 export class HeldData {
   readonly #id = `data-${randomUUID()}`;
   readonly #livePath: string;
   readonly #limitBytes: number;
   readonly #paths = new Map<string, string>();
+  readonly #copyTimeoutMs: number;
+  /** The sizes of the nodes that were not copied because of the limit. */
+  readonly #tooLarge = new Map<string, number>();
+  readonly #problems = new Set<string>();
   #directory: string | undefined;
-  #problem: string | undefined;
 
-  constructor(store: string, limitBytes: number) {
+  constructor(store: string, limitBytes: number, copyTimeoutMs = defaultCopyTimeoutMs) {
+    this.#copyTimeoutMs = copyTimeoutMs;
     this.#livePath = livePath(liveDirectoryOf(store), this.#id);
     this.#limitBytes = limitBytes;
   }
@@ -43,9 +50,53 @@ export class HeldData {
       renameSync(path, held);
       this.#paths.set(node, held);
     } catch (error) {
-      this.#problem = `${node}: ${(error as Error).message}`;
+      this.#problems.add(`${node}: ${(error as Error).message}`);
     }
   };
+
+  /** See `ClusterPlan.copyData`. */
+  readonly copy: NonNullable<ClusterPlan['copyData']> = async (list) => {
+    if (this.#limitBytes === 0) return;
+    const signal = AbortSignal.timeout(this.#copyTimeoutMs);
+    const timedOut = once(signal, 'abort');
+    const copied = list(signal)
+      .then((archives) => this.#copyNodes(archives, signal))
+      .catch((error: Error) => signal.aborted || this.#problems.add(error.message));
+    await Promise.race([copied, timedOut]);
+    if (signal.aborted)
+      this.#problems.add(`copying from the containers was stopped after ${this.#copyTimeoutMs / 1000} s`);
+  };
+
+  /** The archives are never unpacked, because a container decides which paths and links they contain. */
+  async #copyNodes(archives: readonly DataArchive[], signal: AbortSignal): Promise<void> {
+    // Copies that fail count too, so that the limit also bounds the work.
+    let leftBytes = this.#limitBytes;
+    for (const node of new Set(archives.map((archive) => archive.node))) {
+      signal.throwIfAborted();
+      const own = archives.filter((archive) => archive.node === node);
+      const estimate = own.reduce((sum, { bytes = 0 }) => sum + bytes, 0);
+      if (estimate > leftBytes) {
+        this.#tooLarge.set(node, estimate);
+        continue;
+      }
+      try {
+        const held = join(this.#directory ?? this.#createDirectory(), fileName(node));
+        mkdirSync(held);
+        for (const { path, read } of own)
+          for await (const chunk of read()) {
+            signal.throwIfAborted();
+            if (chunk.length > leftBytes) throw new Error(`${path} exceeds the limit, FAULTLINE_KEEP_DATA_MB`);
+            leftBytes -= chunk.length;
+            // Synchronous, so that no write is in progress when the directory is released after a timeout.
+            appendFileSync(join(held, `${encodeURIComponent(path.slice(1))}.tar`), chunk);
+          }
+        this.#paths.set(node, held);
+      } catch (error) {
+        signal.throwIfAborted();
+        this.#problems.add(`${node}: ${(error as Error).message.trim()}`);
+      }
+    }
+  }
 
   /** Moves each directory that still fits into the run's directory, starting with the nodes in `first`. */
   async keep(runDirectory: string, first: readonly string[]): Promise<KeptData> {
@@ -65,24 +116,28 @@ export class HeldData {
         }
         directories.push({ node, bytes, isKept });
       } catch (error) {
-        this.#problem = `${node}: ${(error as Error).message}`;
+        this.#problems.add(`${node}: ${(error as Error).message}`);
         await rm(target, { recursive: true, force: true });
       }
     }
-    return { limitBytes: this.#limitBytes, directories, ...(this.#problem && { problem: this.#problem }) };
+    for (const [node, bytes] of this.#tooLarge) directories.push({ node, bytes, isKept: false });
+    const problem = [...this.#problems].join('; ');
+    return { limitBytes: this.#limitBytes, directories, ...(problem && { problem }) };
   }
 
   /** Deletes whatever was not kept. */
-  release(): void {
+  readonly release = (): void => {
     if (this.#directory === undefined) return;
+    process.off('exit', this.release);
     rmSync(this.#directory, { recursive: true, force: true });
     rmSync(this.#livePath, { force: true });
-  }
+  };
 
   /** It is registered, so that `faultline clean` removes it if the harness is killed during the check. */
   #createDirectory(): string {
     const dataDirectory = mkdtempSync(join(tmpdir(), 'faultline-'));
     this.#directory = dataDirectory;
+    process.once('exit', this.release);
     markData(dataDirectory, this.#id);
     const harness = identityOf(process.pid);
     writeLive(this.#livePath, { cluster: this.#id, harness, keeper: harness, processes: [], dataDirectory });

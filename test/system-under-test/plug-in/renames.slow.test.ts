@@ -1,4 +1,6 @@
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { execa } from 'execa';
 import { afterAll, beforeEach, expect, test } from 'vitest';
 import { engineFor } from '../../harness/environments/engine/need-engine.ts';
 import { summaryOfRun, temporaryStore } from '../../support/command-line.ts';
@@ -17,4 +19,8 @@ test.each([
     ...([until, '--seed', '1', '--option', `syncs-folder=${syncs}`, '--store', store.path] as const),
   );
   expect(verdict, why).toBe(expected);
+  const archive = join(store.path, 'latest/.data/n1/data.tar');
+  expect(existsSync(archive)).toBe(expected === 'violation');
+  // A power loss may have left no file in it.
+  if (expected === 'violation') expect((await execa('tar', ['-tf', archive])).stdout).toMatch(/^data\/$/m);
 });

@@ -46,6 +46,40 @@ test('data is kept up to the limit, the involved nodes first, and the rest is de
   expect(readLive(liveDirectoryOf(store))).toEqual([]);
 });
 
+test('a copy from containers skips what is too large, and survives errors and a container that hangs', async () => {
+  const store = mkdtempSync(join(tmpdir(), 'faultline-test-'));
+  onTestFinished(() => rmSync(store, { recursive: true }));
+  const data = new HeldData(store, 100, 1000);
+  onTestFinished(data.release);
+  const archive = (node: string, bytes: number | undefined, next: () => Promise<Buffer>) => ({
+    ...{ node, bytes, path: '/var/db' },
+    async *read() {
+      yield Buffer.alloc(10);
+      yield await next();
+    },
+  });
+  await data.copy(async () => [
+    archive('large', 101, () => Promise.reject(new Error('must not be read'))),
+    archive('small', 30, async () => Buffer.alloc(20)),
+    archive('unmeasured', undefined, async () => Buffer.alloc(61)),
+    archive('broken', 1, () => Promise.reject(new Error('no such container'))),
+    archive('stuck', 1, () => new Promise(() => undefined)),
+  ]);
+  expect(await data.keep(store, [])).toEqual({
+    limitBytes: 100,
+    directories: [
+      { node: 'small', bytes: 30, isKept: true },
+      { node: 'large', bytes: 101, isKept: false },
+    ],
+    problem: [
+      'unmeasured: /var/db exceeds the limit, FAULTLINE_KEEP_DATA_MB',
+      'broken: no such container',
+      'copying from the containers was stopped after 1 s',
+    ].join('; '),
+  });
+  expect(readdirSync(join(store, '.data'), { recursive: true })).toEqual(['small', 'small/var%2Fdb.tar']);
+});
+
 test('the limit is a number of megabytes', () => {
   expect([dataLimitBytes(''), dataLimitBytes('0'), dataLimitBytes('2')]).toEqual([256e6, 0, 2e6]);
   expect(() => dataLimitBytes('2GB')).toThrow("expected a whole number of megabytes, got '2GB'");
