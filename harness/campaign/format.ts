@@ -1,6 +1,8 @@
+import { dirname } from 'node:path';
 import type { Cell, FailureGroup, Overview, RunDot } from '../report/overview/overview.ts';
 import { seedOrRaces, summarizeCell } from '../report/overview/summaries.ts';
 import { wrapText, wrapWithPrefix } from '../report/wrap.ts';
+import { replayCommand } from '../run/stored-run.ts';
 import { counted, shellCommand } from '../support/format.ts';
 import { oneLine, type Paint } from '../support/terminal.ts';
 
@@ -78,6 +80,9 @@ export function failureLines({ groups }: Overview, reportOf: (run: RunDot) => st
       ...wrapWithPrefix(`  ${group.runs.length === 1 ? 'run     ' : 'smallest'}  `, oneLine(where.join(' · ')), width),
       ...(report === undefined ? [] : [`  report    ${oneLine(report)}`]),
       ...wrappedCommand(command, '  repeat    '),
+      ...(report === undefined || races || command.includes('--at')
+        ? []
+        : wrappedCommand([...replayCommand(dirname(report)), '--shrink'], '  shrink    ')),
     ];
   });
 }

@@ -54,7 +54,8 @@ export const replay: Command = {
       .option('swarm', { type: 'boolean', describe: 'the seeds come from simulate --swarm' })
       .option('json', {
         type: 'boolean',
-        describe: 'print a JSON array with one object per replay; for races, one object per line',
+        describe:
+          'print a JSON array with one object per replay; for races, one object per line; with --shrink, one object',
       }),
   async run(args) {
     const store = resolve(text(args, 'store')!);
