@@ -1,4 +1,5 @@
 import { toNanosecond } from '../../nemesis/actions/recording.ts';
+import { withoutDurations } from '../../nemesis/fault-length.ts';
 import { nsPerMs } from '../support/time.ts';
 import { durationMs } from '../support/units.ts';
 import type { Schedule } from './schedule.ts';
@@ -21,5 +22,6 @@ export function endingWithRun(schedule: Schedule, { phases }: RunPhases): Schedu
   const lastOperationMs = operations.at(-1)?.atMs ?? (endNs - startNs) / nsPerMs;
   const stoppedMs = toNanosecond(Math.max(endedMs, lastOperationMs) + 1);
   if (stoppedMs >= durationMs(request.timeLimit, 'timeLimit')) return schedule;
-  return { ...schedule, request: { ...request, timeLimit: `${stoppedMs}ms` } };
+  const nemesis = withoutDurations(request.nemesis);
+  return { ...schedule, request: { ...request, nemesis, timeLimit: `${stoppedMs}ms` } };
 }

@@ -1,5 +1,6 @@
 import { type Recording, record, toNanosecond } from '../../nemesis/actions/recording.ts';
 import type { Cluster } from '../../nemesis/cluster.ts';
+import { withoutDurations } from '../../nemesis/fault-length.ts';
 import type { Firing } from '../../nemesis/trigger.ts';
 import type { RunPlan } from '../config/request.ts';
 import { nsPerMs, type Time } from '../support/time.ts';
@@ -88,6 +89,8 @@ export class ScheduleRecording {
   /** Makes a replay end now too, without the liveness test. */
   loadStopped(): void {
     this.loadEnded();
+    // A duration that does not fit into the time limit is refused.
+    this.#request = { ...this.#request, nemesis: withoutDurations(this.#request.nemesis) };
     this.#after = { ...this.#after, majority: false };
   }
 

@@ -26,7 +26,8 @@ export function windowsOf(given: Schedule, { story }: Pick<Diagnosis, 'story'>, 
     const untilMs = Math.ceil(Math.max(...times) + afterMs);
     const fromMs = Math.floor(Math.min(...times) - beforeMs);
     const actions = whole.actions.filter(({ atMs }) => atMs < untilMs);
-    const head = untilMs < endMs ? cutOut({ ...whole, actions }, untilMs, endMs) : whole;
+    const endedMs = Math.min(whole.endedMs, untilMs);
+    const head = untilMs < endMs ? cutOut({ ...whole, actions, endedMs }, untilMs, endMs) : whole;
     return fromMs > 0 ? cutOut(head, 0, fromMs) : head;
   });
   return [...windows, whole];

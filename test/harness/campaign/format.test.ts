@@ -79,7 +79,8 @@ describe('failures', () => {
   3 acknowledged writes were lost
   smallest  set · kill · bug no-fsync · seed 7 · 40 operations
   report    store/small/report.html
-  repeat    npx faultline run --workload set --seed 1`);
+  repeat    npx faultline run --workload set --seed 1
+  shrink    npx faultline replay store/small --shrink`);
   });
 
   test('wrap a long command without changing its shell arguments', () => {
