@@ -1,6 +1,7 @@
 /** Compares the replays of a run with the rate at which it is known to fail, or stores that rate. */
 import { join, relative } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
+import { conditionsOf } from '../campaign/replay/conditions.ts';
 import { cleanReplaysNeeded, luckOf, maxLuck, whyNotClean } from '../campaign/replay/luck.ts';
 import { showsKind } from '../campaign/replay/search.ts';
 import { writeReport } from '../report/write-report.ts';
@@ -62,13 +63,14 @@ const describeRate = ({ failed, replays }: Reproduction): string =>
   `Before, ${failed} of ${counted(replays, 'replay')} failed.`;
 
 function judgeFix(replays: Replays, rate: Reproduction, original: ReplayedRun): RateComparison {
-  const { directory, runs } = replays;
+  const { directory, request, runs } = replays;
   const doubts = runs.flatMap((run) => run.infrastructureError ?? whyNotClean(run, original) ?? []);
   const clean = runs.length - doubts.length;
   const luck = luckOf(rate, clean);
   const needed = cleanReplaysNeeded(rate)!;
   const moreNeeded = Math.max(0, needed - clean);
-  const isUnchanged = !hasOtherSettings(replays) && runs.some(({ record }) => testsSame(record, original.record));
+  const isSameSetup = !hasOtherSettings(replays) && conditionsOf(request).definitions === rate.definitions;
+  const isUnchanged = isSameSetup && runs.some(({ record }) => testsSame(record, original.record));
   const confirmed = luck < maxLuck && !isUnchanged;
   const lines = [`${describeRate(rate)} The chance of ${counted(clean, 'clean replay')} by luck is ${percent(luck)}.`];
   if (doubts.length > 0) lines.push(oneLine(`${counted(doubts.length, 'replay')} did not count: ${doubts[0]}`));
@@ -104,7 +106,7 @@ async function storeRate(replays: Replays, original: ReplayedRun): Promise<strin
   if ((stored?.failed ?? 0) > 0 || hasOtherSettings(replays) || checked.length < 2 || failed === 0) return [];
   const rate = { failed, replays: checked.length };
   try {
-    await writeReproduction(directory, { version: 1, ...rate, environment: request.environment });
+    await writeReproduction(directory, { version: 1, ...rate, ...conditionsOf(request) });
     await writeReport(directory);
   } catch (error) {
     // The run may be in another user's store.

@@ -12,6 +12,8 @@ const schema = z
     failed: z.int().nonnegative(),
     replays: z.int().positive(),
     environment: z.string(),
+    /** A digest of the system file and the config, in which a fix may be made. */
+    definitions: z.string(),
   })
   .refine(({ failed, replays }) => failed <= replays);
 

@@ -14,6 +14,7 @@ import { monotonicMs } from '../../support/host.ts';
 import { sizeOf } from '../simulate/shrink-failure.ts';
 import { formatSize, type ShrinkStop, type ShrunkRun } from '../simulate/shrink-seed.ts';
 import type { Replayer } from './attempts.ts';
+import { conditionsOf } from './conditions.ts';
 import { type Best, type SearchResult, searchSmaller, showsKind } from './search.ts';
 import { windowsOf } from './windows.ts';
 
@@ -127,7 +128,6 @@ async function measure(
   }
   if (replays === 0) return undefined;
   const rate = { failed, replays };
-  const { environment } = schedule.request;
-  await writeReproduction(run.directory, { version: 1, ...rate, environment });
+  await writeReproduction(run.directory, { version: 1, ...rate, ...conditionsOf(schedule.request) });
   return rate;
 }
