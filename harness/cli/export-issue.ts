@@ -1,7 +1,7 @@
 /** `faultline export RUN --format issue`: a bug report as Markdown, or as an archive with the run's files. */
 import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { pipeline, Readable } from 'node:stream';
+import { pipeline } from 'node:stream';
 import { createGzip } from 'node:zlib';
 import type { Report } from '../report/data/report.ts';
 import { type TarEntry, tar } from '../report/export/tar.ts';
@@ -48,7 +48,7 @@ export async function issueArchive(given: string): Promise<AsyncIterable<Buffer>
   logToStderr(`faultline: warning: ${hasData ? dataWarning : whyNoData(report)}`);
   if (!isRedacted) logToStderr('faultline: warning: the archive has no logs, because they may contain secrets');
   // An error destroys the last stream, whose reader then gets it.
-  return pipeline(Readable.from(tar(entries, now().getTime())), createGzip(), () => undefined);
+  return pipeline(tar(entries, now().getTime()), createGzip(), () => undefined);
 }
 
 const dataWarning =

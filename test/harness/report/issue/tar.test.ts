@@ -14,7 +14,6 @@ test('tar unpacks long names, any size, and links as links', async () => {
   mkdirSync(join(root, 'in', deep), { recursive: true });
   for (const size of sizes) writeFileSync(join(root, 'in', deep, String(size)), Buffer.alloc(size, size + 1));
   symlinkSync(deep, join(root, 'in/link'));
-  // The length of a record gains a digit within this range.
   const texts = Array.from({ length: 10 }, (_, at) => ({ name: `out/${'n'.repeat(82 + at)}`, text: `é${at}` }));
   const input = await buffer(tar([{ name: 'out', path: join(root, 'in') }, ...texts], 1e12));
   execFileSync('tar', ['-xf', '-', '-C', root], { input });
