@@ -14,13 +14,19 @@ const margins = [
 ];
 
 /** Shortest first. The last is the whole run. `loadNs` is the time of the story at which the schedule begins. */
-export function windowsOf(given: Schedule, { story }: Pick<Diagnosis, 'story'>, loadNs: number): Schedule[] {
+export function windowsOf(
+  given: Schedule,
+  { story, window }: Pick<Diagnosis, 'story' | 'window'>,
+  loadNs: number,
+): Schedule[] {
   const whole = withActionLeaders(given.majority ? withoutLivenessTest(given) : given);
   const endMs = limitMs(whole);
   // A story begins with the leader, who may have been elected long before.
   const events = given.leaders.length > 0 ? story.slice(1) : story;
   // The final operations follow every window.
-  const times = events.map(({ atNs }) => (atNs - loadNs) / nsPerMs).filter((ms) => ms >= 0 && ms <= endMs);
+  const times = (events.length > 0 ? events.map(({ atNs }) => atNs) : [window.fromNs, window.toNs])
+    .map((ns) => (ns - loadNs) / nsPerMs)
+    .filter((ms) => ms >= 0 && ms <= endMs);
   if (times.length === 0) return [whole];
   const windows = margins.map(({ beforeMs, afterMs }) => {
     const untilMs = Math.ceil(Math.max(...times) + afterMs);

@@ -22,7 +22,7 @@ export const formatSize = ({ deeds, operations }: ShrunkFailure['to']): string =
 export type ShrinkStop = EarlyStop | 'time-limit' | 'error';
 
 const earlyStops: Record<ShrinkStop, string> = {
-  'time-limit': 'Shrinking stopped early, at its time limit. To search longer, raise --shrink-time.',
+  'time-limit': 'Shrinking stopped early, at its time limit. To search longer, use faultline replay --shrink-time.',
   error: 'Shrinking stopped early, because several replays in a row could not be run.',
   'run-limit': 'Shrinking stopped early, at its limit of runs. To search longer, raise --shrink-runs.',
   interrupted: 'Shrinking stopped early, because it was interrupted.',

@@ -55,7 +55,7 @@ const readers: readonly (readonly [RegExp, readonly string[]])[] = [
   [/^harness\/campaign\/scorecard\//, ['scorecard']],
   [/^harness\/campaign\/(planning|campaign-file)/, ['campaign']],
   [/^harness\/(cli\/execution|campaign\/(queue|work)\/)/, withJobs],
-  [/^harness\/cli\/resolve-schedule/, ['replay']],
+  [/^harness\/cli\/(resolve-schedule|replay-rate|replay-shrink)/, ['replay']],
   [/^harness\/(cli\/)?system-check/, ['system']],
   [/^harness\/serve\//, ['serve']],
   [/^harness\/(environments\/(compose|docker|ssh)|databases)\//, withNodes.filter((name) => name !== 'simulate')],

@@ -98,7 +98,10 @@ test('errors in a row end the search', async () => {
 test('the windows grow around the events of the story, and keep their faults', () => {
   const loadMs = 2000;
   const story = [0, 8900, 9500, 60_000].map((ms) => ({ atNs: (loadMs + ms) * 1e6, text: '' }));
-  const windows = windowsOf(whole, { story }, loadMs * 1e6);
+  const window = { fromNs: story[1]!.atNs, toNs: story[2]!.atNs };
+  const windows = windowsOf(whole, { story, window }, loadMs * 1e6);
+  // The story of a crash may have only the leader.
+  expect(windowsOf(whole, { story: story.slice(0, 1), window }, loadMs * 1e6)).toEqual(windows);
   expect(windows.map(limitMs)).toEqual([2600, 8600, 14_500, 14_500, 16_000]);
   expect(windows[0]!.actions).toContainEqual(expect.objectContaining({ ...culprit, atMs: 1100, untilMs: 1600 }));
 });
