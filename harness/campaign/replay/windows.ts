@@ -13,28 +13,38 @@ const margins = [
   { beforeMs: Number.POSITIVE_INFINITY, afterMs: 5000 },
 ];
 
+/** The actions of a fault start within this time of its line in the story. */
+const toleranceMs = 250;
+
 /** Shortest first. The last is the whole run. `loadNs` is the time of the story at which the schedule begins. */
-export function windowsOf(
-  given: Schedule,
-  { story, window }: Pick<Diagnosis, 'story' | 'window'>,
-  loadNs: number,
-): Schedule[] {
+export function windowsOf(given: Schedule, diagnosis: Pick<Diagnosis, 'story' | 'window'>, loadNs: number): Schedule[] {
+  const { story, window } = diagnosis;
   const whole = withActionLeaders(given.majority ? withoutLivenessTest(given) : given);
-  const endMs = limitMs(whole);
-  // A story begins with the leader, who may have been elected long before.
+  const msOf = (ns: number): number => (ns - loadNs) / nsPerMs;
+  // A story begins with the leader, which may have been elected long before.
   const events = given.leaders.length > 0 ? story.slice(1) : story;
+  const moments = events.length > 0 ? events.map(({ atNs }) => atNs) : [window.fromNs, window.toNs];
   // The final operations follow every window.
-  const times = (events.length > 0 ? events.map(({ atNs }) => atNs) : [window.fromNs, window.toNs])
-    .map((ns) => (ns - loadNs) / nsPerMs)
-    .filter((ms) => ms >= 0 && ms <= endMs);
+  const times = moments.map(msOf).filter((ms) => ms >= 0 && ms <= limitMs(whole));
   if (times.length === 0) return [whole];
-  const windows = margins.map(({ beforeMs, afterMs }) => {
-    const untilMs = Math.ceil(Math.max(...times) + afterMs);
+
+  const faultTimes = events.filter(({ operation }) => operation === undefined).map(({ atNs }) => msOf(atNs));
+  const blamed = whole.actions.filter(({ atMs }) => faultTimes.some((ms) => Math.abs(ms - atMs) <= toleranceMs));
+  const windows = margins.flatMap(({ beforeMs, afterMs }, at) => {
     const fromMs = Math.floor(Math.min(...times) - beforeMs);
-    const actions = whole.actions.filter(({ atMs }) => atMs < untilMs);
-    const endedMs = Math.min(whole.endedMs, untilMs);
-    const head = untilMs < endMs ? cutOut({ ...whole, actions, endedMs }, untilMs, endMs) : whole;
-    return fromMs > 0 ? cutOut(head, 0, fromMs) : head;
+    const untilMs = Math.ceil(Math.max(...times) + afterMs);
+    // The story is often right, which saves the search for the faults that matter.
+    const triesBlamed = blamed.length > 0 && at < 2;
+    const schedules = triesBlamed ? [{ ...whole, actions: blamed }, whole] : [whole];
+    return schedules.map((schedule) => between(schedule, fromMs, untilMs));
   });
   return [...windows, whole];
+}
+
+function between(schedule: Schedule, fromMs: number, untilMs: number): Schedule {
+  const actions = schedule.actions.filter(({ atMs }) => atMs < untilMs);
+  const endedMs = Math.min(schedule.endedMs, untilMs);
+  const endMs = limitMs(schedule);
+  const head = untilMs < endMs ? cutOut({ ...schedule, actions, endedMs }, untilMs, endMs) : schedule;
+  return fromMs > 0 ? cutOut(head, 0, fromMs) : head;
 }

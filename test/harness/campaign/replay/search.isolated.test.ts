@@ -101,7 +101,9 @@ test('the windows grow around the events of the story, and keep their faults', (
   const window = { fromNs: story[1]!.atNs, toNs: story[2]!.atNs };
   const windows = windowsOf(whole, { story, window }, loadMs * 1e6);
   // The story of a crash may have only the leader.
-  expect(windowsOf(whole, { story: story.slice(0, 1), window }, loadMs * 1e6)).toEqual(windows);
-  expect(windows.map(limitMs)).toEqual([2600, 8600, 14_500, 14_500, 16_000]);
+  const ofCrash = windowsOf(whole, { story: story.slice(0, 1), window }, loadMs * 1e6);
+  expect(ofCrash).toEqual(windows.filter((_, at) => at !== 0 && at !== 2));
+  expect(windows[0]!.actions.length).toBeLessThan(windows[1]!.actions.length);
+  expect(windows.map(limitMs)).toEqual([2600, 2600, 8600, 8600, 14_500, 14_500, 16_000]);
   expect(windows[0]!.actions).toContainEqual(expect.objectContaining({ ...culprit, atMs: 1100, untilMs: 1600 }));
 });
