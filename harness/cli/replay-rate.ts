@@ -50,6 +50,8 @@ export async function compareWithRate(replays: Replays): Promise<RateComparison>
   const rate = stored?.environment === request.environment && stored.failed > 0 ? stored : undefined;
   if (runs.some((run) => run.verdict.verdict === 'violation'))
     return { lines: rate === undefined ? await storeRate(replays, original) : [describeRate(rate)] };
+  if (request.isolation !== recordedRequest(directory).isolation)
+    return { lines: ['This says nothing about a fix, because the run that failed was checked at another level.'] };
   if (rate !== undefined) return judgeFix(replays, rate, original);
   return {
     lines: [
@@ -86,11 +88,12 @@ function judgeFix(replays: Replays, rate: Reproduction, original: ReplayedRun): 
 const percent = (probability: number): string =>
   probability < 0.0001 ? 'below 0.01%' : `${Number((100 * probability).toPrecision(2))}%`;
 
+const recordedRequest = (directory: string): RunRequest => readSchedule(join(directory, files.schedule)).request;
+
 /** The environment is stored with the rate, and no flag changes the faults or the time limit of a stored run. */
 function hasOtherSettings({ directory, request }: Replays): boolean {
-  const recorded = readSchedule(join(directory, files.schedule)).request;
   const { environment, nemesis, timeLimit } = request;
-  return !isDeepStrictEqual({ ...recorded, environment, nemesis, timeLimit }, request);
+  return !isDeepStrictEqual({ ...recordedRequest(directory), environment, nemesis, timeLimit }, request);
 }
 
 /** False if the runs do not record their programs. */
