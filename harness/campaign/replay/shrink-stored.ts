@@ -1,12 +1,18 @@
 /** Shrinks a stored run within a time limit, measures how often the result fails, and keeps it in the store. */
+
 import { join } from 'node:path';
+import { factsOf } from '../../diagnosis/run-facts.ts';
 import { formatStory } from '../../diagnosis/story.ts';
+import { faultEventsOf } from '../../report/issue/fault-lines.ts';
+import { readRunHistory } from '../../report/read-run-history.ts';
 import { writeReport } from '../../report/write-report.ts';
 import { publish, replayCommand } from '../../run/stored-run.ts';
 import type { Schedule } from '../../schedule/schedule.ts';
 import { readSchedule } from '../../schedule/schedule-file.ts';
-import type { Diagnosis } from '../../store/diagnosis.ts';
+import type { Diagnosis, StoryLine } from '../../store/diagnosis.ts';
+import { readRunRecord } from '../../store/layout.ts';
 import { files } from '../../store/names.ts';
+import { readActions } from '../../store/read-actions.ts';
 import { writeReproduction } from '../../store/reproduction.ts';
 import type { VerdictRecord } from '../../store/run-record.ts';
 import { counted, shellCommand } from '../../support/format.ts';
@@ -99,12 +105,27 @@ export async function shrinkStored(run: FailedRun, options: ShrinkStoredOptions)
     to: sizeOf(schedule),
     runs: replays,
     ...stoppedEarly,
-    story: formatStory(story),
+    story: await storyWithAllFaults(directory, story),
     replay: shellCommand(replayCommand(directory)),
     dir: directory,
     report: await publish(store, directory),
   };
   return { ...outcome, shrunk, ...(rate && { rate }) };
+}
+
+/** A story has only the faults that correlate with the violation, but shrinking has kept the others for a reason. */
+async function storyWithAllFaults(directory: string, story: readonly StoryLine[]): Promise<string[]> {
+  const [run, { history }] = await Promise.all([
+    readRunRecord(directory),
+    readRunHistory(join(directory, files.history)),
+  ]);
+  const faults = faultEventsOf(
+    factsOf(history, { run: run.ok ? run.record : undefined, schedule: await readActions(directory) }),
+  );
+  const isTold = ({ atNs }: StoryLine): boolean =>
+    story.some((line) => line.atNs === atNs && line.operation === undefined);
+  const others = faults.filter((line) => !isTold(line));
+  return formatStory([...story, ...others].sort((a, b) => a.atNs - b.atNs));
 }
 
 const headlineOf = ({ diagnosis, why }: VerdictRecord): string => diagnosis?.headline ?? why;

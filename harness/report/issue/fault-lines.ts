@@ -2,15 +2,15 @@ import { describeFault, describeFaultEnd, scenarioSuffix } from '../../diagnosis
 import { triggerSuffix } from '../../diagnosis/describe-trigger.ts';
 import { faultEpisodesOf, unrecordedOf } from '../../diagnosis/fault-episodes.ts';
 import type { RunFacts } from '../../diagnosis/run-facts.ts';
+import type { StoryLine } from '../../store/diagnosis.ts';
 import { seconds } from '../../support/format.ts';
 import { nsPerMs } from '../../support/time.ts';
 import type { IssueFacts } from '../data/issue-facts.ts';
 
-/** The starts and ends of a run's faults, with the changes of leader between them. */
-export function faultFactsOf(facts: RunFacts): Pick<IssueFacts, 'faults' | 'hadPowerLoss'> {
-  if (facts.faultsUnknown) return { hadPowerLoss: false };
+/** The start and the end of each fault. */
+export function faultEventsOf(facts: RunFacts): StoryLine[] {
   const episodes = faultEpisodesOf(facts);
-  const faults = [
+  return [
     ...episodes.flatMap((episode) => {
       const end = describeFaultEnd(episode, facts.nodes);
       const text = describeFault(episode, facts.nodes) + scenarioSuffix(episode) + triggerSuffix(episode, facts);
@@ -22,6 +22,13 @@ export function faultFactsOf(facts: RunFacts): Pick<IssueFacts, 'faults' | 'hadP
       ...(toNs === undefined ? [] : [{ atNs: toNs, text: `${fault} ends` }]),
     ]),
   ];
+}
+
+/** The starts and ends of a run's faults, with the changes of leader between them. */
+export function faultFactsOf(facts: RunFacts): Pick<IssueFacts, 'faults' | 'hadPowerLoss'> {
+  if (facts.faultsUnknown) return { hadPowerLoss: false };
+  const episodes = faultEpisodesOf(facts);
+  const faults = faultEventsOf(facts);
   const leaders = (facts.schedule?.leaders ?? []).map(({ atMs, node }) => ({
     atNs: facts.beganNs + atMs * nsPerMs,
     text: `(${node} is seen to lead)`,

@@ -18,6 +18,7 @@ test("a user's failure is shrunk on real processes, and its fix is confirmed", a
   const { shrunk, rate, others } = JSON.parse(shrinking.stdout);
   expect(shrunk.from.deeds).toBeGreaterThan(1);
   expect([shrunk.to.deeds, rate.replays]).toEqual([1, 4]);
+  expect(shrunk.story.filter((line: string) => line.includes('n1 is killed'))).toHaveLength(1);
   expect(rate.failed).toBeGreaterThan(0);
   expect(realpathSync(join(store.path, 'latest'))).toBe(realpathSync(shrunk.dir));
   expect(existsSync(shrunk.report)).toBe(true);
