@@ -15,7 +15,7 @@ export function faultEventsOf(facts: RunFacts): StoryLine[] {
       const end = describeFaultEnd(episode, facts.nodes);
       const text = describeFault(episode, facts.nodes) + scenarioSuffix(episode) + triggerSuffix(episode, facts);
       const start = { atNs: episode.fromNs, text };
-      return end === undefined ? [start] : [start, { atNs: episode.toNs, text: end }];
+      return end === undefined ? [start] : [start, { atNs: episode.lastNs, text: end }];
     }),
     ...unrecordedOf(facts, episodes).flatMap(({ fault, target, fromNs, toNs }) => [
       { atNs: fromNs, text: `${fault} starts${target === undefined ? '' : `: ${JSON.stringify(target)}`}` },
