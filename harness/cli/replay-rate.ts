@@ -26,7 +26,7 @@ interface Replays {
   readonly stored: Reproduction | undefined;
   /** The recorded request, as changed by the flags. */
   readonly request: RunRequest;
-  /** Without those that were interrupted. */
+  /** Without those that were interrupted before a violation. */
   readonly runs: readonly ReplayedRun[];
 }
 

@@ -130,10 +130,11 @@ async function replaySchedule(
   const verdicts: ExitOutcome[] = [endOf(summarise(first))];
   if (!isSimulated(request.environment)) {
     let shown = first;
-    const runs = signal.aborted ? [] : [outcomeOf(first)];
+    const counts = ({ verdict }: StoredRun): boolean => !signal.aborted || verdict.verdict === 'violation';
+    const runs = counts(first) ? [outcomeOf(first)] : [];
     while (verdicts.length < times && !signal.aborted && shown.infrastructureError === undefined) {
       const next = await one();
-      if (!signal.aborted) runs.push(outcomeOf(next));
+      if (counts(next)) runs.push(outcomeOf(next));
       verdicts.push(endOf(summarise(next)));
       if (next.verdict.verdict === 'violation' && shown.verdict.verdict !== 'violation') shown = next;
     }

@@ -17,6 +17,9 @@ const electionTimeoutMs = 5000;
 const simultaneousMs = 20;
 const maxListed = 3;
 
+/** How the note begins. Stored in verdicts. */
+export const missedRolesNote = 'the replay could not give the nodes their recorded roles for';
+
 export interface RoleTrackerOptions {
   readonly schedule: Schedule;
   readonly cluster: Pick<Cluster, 'leader'>;
@@ -147,9 +150,7 @@ export class RoleTracker {
     const misses = [...this.#misses];
     if (misses.length === 0) return [];
     const more = misses.length > maxListed ? ` and ${misses.length - maxListed} more` : '';
-    return [
-      `the replay could not give the nodes their recorded roles for ${misses.slice(0, maxListed).join(', ')}${more}`,
-    ];
+    return [`${missedRolesNote} ${misses.slice(0, maxListed).join(', ')}${more}`];
   }
 }
 

@@ -1,4 +1,5 @@
 /** Whether replays without a violation show that a bug is fixed. */
+import { missedRolesNote } from '../../schedule/role-tracker.ts';
 import type { Reproduction } from '../../store/reproduction.ts';
 import type { CoverageCheck, RunRecord, VerdictRecord } from '../../store/run-record.ts';
 import { counted } from '../../support/format.ts';
@@ -37,12 +38,18 @@ export interface ComparedRun {
  */
 export function whyNotClean(replay: ComparedRun, failed: ComparedRun): string | undefined {
   const { verdict, why, findings, vacuity } = replay.verdict;
+  // Its faults may have hit other nodes, unless the run failed without those roles too.
+  const missedRoles = missedRolesIn(replay.verdict);
+  if (missedRoles !== undefined && missedRolesIn(failed.verdict) === undefined) return missedRoles;
   if (verdict === 'pass') return undefined;
   const unmet = vacuity.filter(({ ok }) => !ok);
   const needed = unmet.find((check) => !isAboutSize(check, failed.verdict));
   const finding = findings.find((one) => one.verdict !== 'pass');
   return finding?.why ?? needed?.what ?? (unmet.length === 0 ? why : missingSuccesses(replay, failed));
 }
+
+const missedRolesIn = ({ notes }: VerdictRecord): string | undefined =>
+  notes?.find((note) => note.startsWith(missedRolesNote));
 
 /** Whether the check only asks for more operations, or for a fault that shrinking has removed. */
 function isAboutSize({ name, cause }: CoverageCheck, failed: VerdictRecord): boolean {

@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { cleanReplaysNeeded, luckOf, whyNotClean } from '../../../../harness/campaign/replay/luck.ts';
+import { missedRolesNote } from '../../../../harness/schedule/role-tracker.ts';
 
 const onesIn = (bits: number): number => bits.toString(2).replaceAll('0', '').length;
 
@@ -53,4 +54,11 @@ test('an undecided replay counts as clean only if it tested about as much as the
     { name: 'replayed faults', cause: 'missed' },
   ])
     expect(why([check]), check.name).toBe('unmet');
+});
+
+test('a pass does not count if its faults may have hit other roles than in the run that failed', () => {
+  const note = `${missedRolesNote} kill at 1.0 s`;
+  const missed = { verdict: { verdict: 'pass', notes: [note] } } as never;
+  expect(whyNotClean(missed, runWith([]))).toBe(note);
+  expect(whyNotClean(missed, missed)).toBeUndefined();
 });
