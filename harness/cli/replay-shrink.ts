@@ -143,7 +143,7 @@ function notShrunkLines({ failed, replays, stoppedEarly }: ShrinkOutcome): strin
   if (stoppedEarly !== undefined) return [found];
   return [
     found,
-    'That is too rare to tell which faults matter. Check that the program is the one that failed, or find the violation',
+    'That is too rare to determine which faults matter. Check that the program is the one that failed, or find the violation',
     'again with only the faults that its report names.',
   ];
 }

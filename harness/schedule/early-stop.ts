@@ -18,7 +18,7 @@ export function endingWithRun(schedule: Schedule, { phases }: RunPhases): Schedu
   // The time limit of a run with `--at` is how long it waits for the crash point.
   if (at < 0 || phases[at + 1]?.name !== 'stop' || request.at !== undefined) return schedule;
   const { startNs, endNs = startNs } = phases[at]!;
-  // The phase also includes the heal and the pending operations, so it tells the end only if nothing else does.
+  // The phase also includes the heal and the pending operations, so its end is used only if no operation was recorded.
   const lastOperationMs = operations.at(-1)?.atMs ?? (endNs - startNs) / nsPerMs;
   const stoppedMs = toNanosecond(Math.max(endedMs, lastOperationMs) + 1);
   if (stoppedMs >= durationMs(request.timeLimit, 'timeLimit')) return schedule;

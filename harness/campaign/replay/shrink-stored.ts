@@ -122,9 +122,9 @@ async function storyWithAllFaults(directory: string, story: readonly StoryLine[]
   const faults = faultEventsOf(
     factsOf(history, { run: run.ok ? run.record : undefined, schedule: await readActions(directory) }),
   );
-  const isTold = ({ atNs }: StoryLine): boolean =>
+  const isInStory = ({ atNs }: StoryLine): boolean =>
     story.some((line) => line.atNs === atNs && line.operation === undefined);
-  const others = faults.filter((line) => !isTold(line));
+  const others = faults.filter((line) => !isInStory(line));
   return formatStory([...story, ...others].sort((a, b) => a.atNs - b.atNs));
 }
 

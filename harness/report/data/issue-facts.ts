@@ -6,7 +6,7 @@ export interface IssueFacts {
   /** Absent for an imported history, and for a run of an older version. */
   readonly record?: ViolationRecord;
   readonly reproduction?: Reproduction;
-  /** One line for each start and end of a fault, in time order. Absent if the history does not tell. */
+  /** One line for each start and end of a fault, in time order. Absent if the faults were not recorded. */
   readonly faults?: readonly string[];
   readonly hadPowerLoss: boolean;
   /** Lines of the logs that mention a version. */

@@ -1,4 +1,4 @@
-// A set of numbers that loses its contents in a restart, unless it is told to save them.
+// A set of numbers that loses its contents in a restart, unless its storage is `disk`.
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 

@@ -1,4 +1,4 @@
-// A store that reads what nobody wrote, and repeats its secrets wherever it can.
+// A store that returns values that were never written, and leaks its secrets.
 import { appendFileSync, readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
