@@ -11,6 +11,7 @@ const commandTypes = [
   'set-clock',
   'get-clock',
   'set-argument',
+  'shorten',
 ] as const;
 
 /** Holds if the low 32 bits of the argument, masked, are one of `values`, or without those if they are not zero. */

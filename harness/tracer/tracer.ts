@@ -76,7 +76,11 @@ export class Tracer {
     return [this.#program, 'launch', this.#pid, user?.uid ?? -1, user?.gid ?? -1, filter.toString('hex')].map(String);
   }
 
-  /** A gated call waits for `proceed`, `return`, `replace` or `set-argument` before anything else happens to it. */
+  /**
+   * A gated call waits for `proceed`, `shorten`, `return`, `replace` or `set-argument` before anything else happens to it.
+   * If the first value of `proceed` or `shorten` is 1, a write waits again at its exit, for `proceed` or `return`. The
+   * other values of `shorten` are the argument with the length, and the most bytes to transfer.
+   */
   setGated(rules: readonly Rule[], isGated: boolean): void {
     for (const { call, action, file = -1, operand = -1, isArray = false } of rules)
       this.send('set-rule', call, [actions.indexOf(action), Number(isGated), file, operand, Number(isArray)]);

@@ -16,6 +16,8 @@ import { TracedDisk } from '../../tracer/disk/traced-disk.ts';
 /** What runtimes and package managers write when a node restarts. */
 const toolCache = /\/(__pycache__|node-compile-cache|\.cache|\.npm|go-build\d*)\/|\.so$/;
 
+const cutWithinPageNote = 'a full disk cut an append short, as ext4 does when such a record crosses the end of a page';
+
 /** Draws the first fate of the model for every change. */
 const loseEverything: Random = () => 0;
 
@@ -125,6 +127,7 @@ export class TracedDisks {
     return [
       ...(this.#hasLostPower ? [`${model}; ${loss}`] : []),
       ...(this.#hasKilledAfterError ? ['nodes were killed and restarted at the end of each disk error'] : []),
+      ...(disks.some(([, disk]) => disk.shortWrites.hasCutWithinPage) ? [cutWithinPageNote] : []),
       ...this.denied.map(
         (name) => `the nodes were denied ${name}, which cannot be traced, so their use of it was not tested`,
       ),

@@ -120,7 +120,7 @@ export function openFlagsOf(event: TraceEvent, { name, detail }: StorageRule): n
 }
 
 /** The 64-bit integer that an argument points to. */
-function integerAt({ thread, args }: TraceEvent, argument = -1): number | undefined {
+export function integerAt({ thread, args }: TraceEvent, argument = -1): number | undefined {
   const bytes = args[argument] ? readMemory(thread, args[argument], 8) : undefined;
   return bytes?.length === 8 ? Number(bytes.readBigInt64LE()) : undefined;
 }

@@ -12,6 +12,7 @@ import { operationOf } from './file-operation.ts';
 import { ifExists } from './inodes.ts';
 import { PageCache } from './page-cache.ts';
 import { PointGate } from './point-gate.ts';
+import { ShortWrites } from './short-writes.ts';
 import { SyncGate } from './sync-gate.ts';
 
 type Failure = { readonly calls: DiskCalls; readonly code: 'EIO' | 'ENOSPC' };
@@ -31,6 +32,7 @@ export class TracedDisk implements Interceptor {
   readonly failedCalls = new Set<string>();
   /** Only in a run with crash points, because every call must then wait for the harness. */
   readonly points: PointGate | undefined;
+  readonly shortWrites = new ShortWrites();
   changes = 0;
   syncs = 0;
   hasMappedFile = false;
@@ -100,6 +102,7 @@ export class TracedDisk implements Interceptor {
   fail(failure: Failure | undefined): Promise<void> {
     this.#failure = failure;
     if (failure !== undefined) this.failedCalls.clear();
+    this.shortWrites.reset();
     return this.#updateGates();
   }
 
@@ -134,7 +137,9 @@ export class TracedDisk implements Interceptor {
     const operation = this.points && operationOf(this.cache, { ...event, ...files[0] }, rule);
     const atPoint = operation && this.points!.onCall(thread, operation);
     if (atPoint === 'hold') return;
-    if (rule.effect === 'refused') {
+    const shortLength = this.errorCode === 'ENOSPC' ? this.shortWrites.lengthOf(event, rule) : undefined;
+    if (shortLength !== undefined) this.#tracer.send('shorten', thread, [0, rule.detail ?? 2, shortLength]);
+    else if (rule.effect === 'refused') {
       this.refused.add(rule.name);
       this.#tracer.send('return', thread, [-constants.errno.ENOSYS]);
     } else if (atPoint === 'fail' ? rule.name !== 'sync' : this.#failure && isAmong[this.#failure.calls]) {

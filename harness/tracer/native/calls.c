@@ -21,12 +21,33 @@ void return_from_call(struct thread *thread, long result) {
   resume(thread, RUNNING, 0);
 }
 
-static void set_argument(struct thread *thread, long index, long value) {
+static void change_register(struct thread *thread, long index, long value) {
   struct user_regs_struct changed = thread->saved;
   *argument(&changed, index) = value;
   ptrace(PTRACE_SETREGS, thread->id, 0, &changed);
   thread->has_changed_registers = true;
+}
+
+static void set_argument(struct thread *thread, long index, long value) {
+  change_register(thread, index, value);
   resume(thread, IN_CALL, 0);
+}
+
+// An array of iovec ends with the part that contains the limit. That part's length is restored at the exit.
+static void shorten(struct thread *thread, long index, size_t limit) {
+  if (!rule_of(thread)->is_array) return change_register(thread, index, limit);
+  for (size_t at = 0; at < thread->saved.rdx; at++) {
+    long address = (long)&((struct iovec *)thread->saved.rsi)[at].iov_len;
+    size_t length;
+    if (!read_memory(thread->id, address, &length, sizeof length)) return;
+    if (length >= limit) {
+      thread->cut_length_address = address;
+      thread->cut_length = length;
+      write_memory(thread->id, address, &limit, sizeof limit);
+      return change_register(thread, index, at + 1);
+    }
+    limit -= length;
+  }
 }
 
 void replace_argument(struct thread *thread, long index, const void *slot) {
@@ -83,6 +104,8 @@ static void finish(struct thread *thread) {
 }
 
 void on_entry(struct thread *thread) {
+  thread->waits_at_exit = thread->has_changed_registers = false;
+  thread->cut_length_address = 0;
   thread->entered_ns = real_ns(CLOCK_MONOTONIC);
   if (!ptrace(PTRACE_GETREGS, thread->id, 0, &thread->saved)) advance(thread, false);
 }
@@ -91,26 +114,43 @@ void on_exit_of_call(struct thread *thread) {
   struct user_regs_struct registers;
   if (ptrace(PTRACE_GETREGS, thread->id, 0, &registers)) return;
   long result = registers.rax;
+  enum action action = rule_of(thread)->action;
+  bool is_reported = !thread->has_changed_registers || action == WRITE || action == CHANGE;
+  if (thread->cut_length_address)
+    write_memory(thread->id, thread->cut_length_address, &thread->cut_length, sizeof thread->cut_length);
   if (thread->has_changed_registers) {
     // An interrupted wait must start again from the program's own deadline, not from the translated one.
     thread->saved.rax = result == -ERESTART_RESTARTBLOCK ? -ERESTARTNOHAND : result;
     ptrace(PTRACE_SETREGS, thread->id, 0, &thread->saved);
     thread->has_changed_registers = false;
-  } else {
+  }
+  if (is_reported) {
     struct event event = event_of(thread, EXIT);
     event.result = result;
     emit(event, "", NULL);
   }
-  if (rule_of(thread)->action == CHANGE) thread->state = AT_EXIT;
-  else finish(thread);
+  if (action == CHANGE) thread->state = AT_EXIT;
+  else if (thread->waits_at_exit) {
+    // Only the sync of this write is left, during which other threads may change files.
+    thread->state = AT_EXIT;
+    fflush(stdout);
+    unlock(thread);
+  } else finish(thread);
 }
 
 void on_reply(struct thread *thread, const struct command *reply) {
-  if (thread->state == AT_ENTRY && reply->type == PROCEED) resume(thread, IN_CALL, 0);
+  if (thread->state == AT_EXIT && reply->type == RETURN)
+    ptrace(PTRACE_POKEUSER, thread->id, offsetof(struct user, regs.rax), reply->values[0]);
+  bool needs_exit = reply->type == PROCEED || thread->has_changed_registers;
+  if (thread->state == AT_ENTRY && needs_exit) resume(thread, IN_CALL, 0);
   else if (thread->state == AT_ENTRY || thread->state == AT_EXIT) finish(thread);
   else if (thread->state != AT_GATE) return;
   else if (reply->type == RETURN) return_from_call(thread, reply->values[0]);
   else if (reply->type == REPLACE) replace_argument(thread, reply->values[0], &reply->values[1]);
   else if (reply->type == SET_ARGUMENT) set_argument(thread, reply->values[0], reply->values[1]);
-  else advance(thread, true);
+  else {
+    thread->waits_at_exit = reply->values[0];
+    if (reply->type == SHORTEN) shorten(thread, reply->values[1], reply->values[2]);
+    advance(thread, true);
+  }
 }

@@ -5,6 +5,7 @@
 #include <limits.h>
 #include <signal.h>
 #include <stdbool.h>
+#include <stddef.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -52,7 +53,7 @@ struct event {
   long path_bytes, data_bytes;
 };
 
-enum command_type { SET_RULE, PROCEED, IGNORE, RETURN, REPLACE, SET_CLOCK, GET_CLOCK, SET_ARGUMENT };
+enum command_type { SET_RULE, PROCEED, IGNORE, RETURN, REPLACE, SET_CLOCK, GET_CLOCK, SET_ARGUMENT, SHORTEN };
 
 struct command {
   long type, target, values[5];
@@ -68,6 +69,8 @@ struct thread {
   pid_t id;
   enum state state;
   bool is_paused, has_changed_registers;
+  bool waits_at_exit; // of its current write
+  long cut_length_address, cut_length; // the iov_len that a short write has changed, and its own value
   long entered_ns;
   long real_clock, file; // only until its new program has the shared memory
   struct user_regs_struct saved; // at the entry of its current call
