@@ -28,6 +28,8 @@ export interface CrashControl {
   takeSteps(): StepLogs;
   /** The first of the nodes that reaches the point crashes. */
   arm(target: CrashTarget, nodes: readonly string[]): ArmedCrash;
+  /** Discards all unsynced changes of these dead nodes, and describes them. */
+  losePower(nodes: readonly string[]): string[];
   /** A point of the first start is armed by the environment, which also restarts the nodes. */
   readonly atStart: ArmedCrash | undefined;
   /** Why the environment could not complete that start, as with a bootstrap that cannot be repeated. */

@@ -5,7 +5,7 @@ import type { CrashEvent, CrashRecord } from '../store/crash-record.ts';
 import type { Diagnosis } from '../store/diagnosis.ts';
 import { counted } from '../support/format.ts';
 import { describeOperation } from './describe-operation.ts';
-import type { Failure } from './failure.ts';
+import type { Affected, Failure } from './failure.ts';
 import { formatList } from './grammar.ts';
 import { opAt } from './operation-index.ts';
 
@@ -36,6 +36,10 @@ export function afterCrashPoint(diagnosis: Diagnosis, failure: Failure, run: Cra
   );
   const isDown = crash.failure !== undefined && ['node crashed', 'no recovery'].includes(diagnosis.kind);
   const isFirstStart = targets[0]!.phase === 'start' && !wasRestartedAgain;
+  const discardedAgain = wasRestartedAgain ? crash.discardedAgain : undefined;
+  const hasLostAgain = discardedAgain !== undefined && discardedAgain.length > 0;
+  const followsRecovery = hasLostAgain && hasLostOnlyLaterWrites(failure, crash, history);
+  const points = causes.join(', and then ');
   const { association: _, ...rest } = diagnosis;
   return {
     ...rest,
@@ -43,15 +47,32 @@ export function afterCrashPoint(diagnosis: Diagnosis, failure: Failure, run: Cra
       kind: isFirstStart ? failedFirstStart : failedRestart,
       headline: `${crash.failure!.node} did not recover from a crash${isFirstStart ? ' in its first start' : ''}`,
     }),
-    sentence: `It followed ${causes.join(', and then ')}.`,
+    sentence: followsRecovery
+      ? `The writes were acknowledged after the recovery from ${points}. They were missing after another power loss.`
+      : `It followed ${points}${hasLostAgain ? ', and another power loss after the load' : ''}.`,
+    ...(followsRecovery && { followsRecovery }),
     crashTrace: [
       ...crash.crashes.flatMap((event, at) => traceOf(event, targets[at]!)),
-      ...(wasRestartedAgain ? ['After the load, the node was killed and restarted once more.'] : []),
+      ...(wasRestartedAgain ? secondCrashLines(discardedAgain) : []),
       ...(crash.failure === undefined ? [] : failureLines(crash.failure, history)),
       ...affectedLines(failure, history),
     ],
   };
 }
+
+function hasLostOnlyLaterWrites({ kind, affected }: Failure, { crashes }: CrashRecord, history: History): boolean {
+  const isLater = ({ operation }: Affected): boolean =>
+    operation !== undefined && history.invokedNs[opAt(history, operation)]! > crashes.at(-1)!.atNs;
+  return kind === 'lost write' && affected.length > 0 && affected.every(isLater);
+}
+
+const secondCrashLines = (discarded: readonly string[] | undefined): string[] =>
+  discarded === undefined
+    ? ['After the load, the node was killed and restarted once more.']
+    : [
+        'After the load, the node lost power and restarted once more.',
+        ...listed('discarded', discarded, discarded.length),
+      ];
 
 function traceOf(event: CrashEvent, target: CrashTarget): string[] {
   const { node, operations, interrupted, meanwhile, discarded, weakerThanExt4 } = event;

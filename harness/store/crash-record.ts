@@ -39,6 +39,8 @@ export const crashRecordSchema = z.object({
   crashes: z.array(crashEvent),
   /** When the nodes were killed once more, after they had recovered and served. */
   restartedAgainNs: z.number().exactOptional(),
+  /** Present if that second crash was a power loss. */
+  discardedAgain: z.array(z.string()).exactOptional(),
   /** An admin action of the user's that never succeeded, so that its points are unknown. */
   failedAction: z.string().exactOptional(),
   /** The nodes worked, but none reached a point of `at`. */

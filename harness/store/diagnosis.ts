@@ -76,6 +76,8 @@ export const diagnosisSchema = z.object({
   invariant: violatedInvariant.exactOptional(),
   /** After a crash point, line by line: the last file operations, what was discarded, and the consequences. */
   crashTrace: z.array(z.string()).exactOptional(),
+  /** After a crash point: only writes from after the recovery were lost, in the power loss that ended the run. */
+  followsRecovery: z.literal(true).exactOptional(),
   /** In time order. Four to ten lines, or more for an invariant. */
   story: z.array(storyLine),
   /** The operations of the counterexample in time order. */

@@ -93,13 +93,16 @@ function symptomOf({ crash, kind }: CampaignRun): string {
 /**
  * Wrong data has no error message to compare. Failures share a cause if they are at adjacent points, which form one
  * vulnerable window, or at the same operation in another phase. One during steady load explains all that need no less.
+ * A loss that came only with the power loss after the recovery says nothing about its point.
  */
 function titlesOfWrongData(tests: readonly CrashTest[], points: SearchRecord['points']): Map<CrashTest, string> {
   const titles = new Map<CrashTest, string>();
   const byPoint = Map.groupBy(tests, ({ point }) => point);
   const isWrong = ({ outcome }: CrashTest): boolean => !!outcome.crash!.followsCrash && severityOf(outcome) === 0;
+  const followsRecovery = ({ outcome }: CrashTest): boolean => outcome.crash!.followsRecovery === true;
+  const isWrongAtPoint = (test: CrashTest): boolean => isWrong(test) && !followsRecovery(test);
   const steady = points.filter(({ isSteady }) => isSteady).flatMap(({ name }) => byPoint.get(name) ?? []);
-  const general = steady.filter(isWrong).sort((a, b) => demandsOf(a) - demandsOf(b));
+  const general = steady.filter(isWrongAtPoint).sort((a, b) => demandsOf(a) - demandsOf(b));
   const explains = ({ target: a }: CrashTest, { target: b }: CrashTest): boolean =>
     a.effect === 'kill' ||
     b.phase === 'recovery' ||
@@ -118,6 +121,10 @@ function titlesOfWrongData(tests: readonly CrashTest[], points: SearchRecord['po
       const cause = general.find((one) => explains(one, test));
       if (cause !== undefined) {
         titles.set(test, `${cause.outcome.kind} after a ${faultNameOf(cause.target)} under steady load`);
+        continue;
+      }
+      if (!own.some(isWrongAtPoint)) {
+        titles.set(test, `${test.outcome.kind} after a recovery and another power loss`);
         continue;
       }
       if (window?.target.phase !== phase) window = test;

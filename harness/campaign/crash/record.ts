@@ -24,6 +24,8 @@ export const crashRunSchema = z.object({
   isMissed: z.literal(true).exactOptional(),
   /** The run crashed a node, and the violation came after that. */
   followsCrash: z.literal(true).exactOptional(),
+  /** See `Diagnosis`. */
+  followsRecovery: z.literal(true).exactOptional(),
   /** Of a node that did not recover: the error with which it exited, or else the symptom. */
   error: z.string().exactOptional(),
   weakerThanExt4: z.literal(true).exactOptional(),

@@ -61,6 +61,7 @@ function crashRunOf({ request, test }: SearchJob, summary: RunSummary | undefine
     test,
     ...(isMissed && { isMissed }),
     ...(summary?.diagnosis?.crashTrace && { followsCrash: true }),
+    ...(summary?.diagnosis?.followsRecovery && { followsRecovery: true }),
     // The details of a timeout vary.
     ...(failure && { error: failure.error || failure.why.split(/:| (?:within|for) \d/)[0]! }),
     ...(crashes.some(({ weakerThanExt4 }) => weakerThanExt4) && { weakerThanExt4: true }),

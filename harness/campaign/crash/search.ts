@@ -22,7 +22,7 @@ import type { Shard } from '../shard.ts';
 import { type CrashTest, causesOf, isViolation, testsIn } from './findings.ts';
 import type { SearchRecord } from './record.ts';
 import { notesOfTests, scopeNotes } from './scope.ts';
-import { shardOf, type TestSettings, testsOf } from './tests.ts';
+import { shardOf, type TestSettings, testsOf, withSteadyPowerLoss } from './tests.ts';
 
 /** More points than this have names that `patternOf` did not generalize. */
 const maxPoints = 1000;
@@ -100,7 +100,8 @@ export class CrashSearch {
       this.#notes = [...(summary?.notes ?? [])];
       return this.#giveUp(`no crash point was tested: ${run.headline}`);
     }
-    const { points: observed, failedAction } = summary!.crash!;
+    const { failedAction } = summary!.crash!;
+    const observed = withSteadyPowerLoss(summary!.crash!.points);
     if (failedAction !== undefined && !/^(start|load|catch-up|recovery)\b/.test(filter ?? ''))
       this.#obstacle = `admin action '${failedAction}' failed, so its points are unknown`;
     this.#hasObserved = true;

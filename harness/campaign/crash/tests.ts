@@ -1,6 +1,7 @@
 /** Chooses the crashes that test a point. */
 import { createHash } from 'node:crypto';
 import type { CrashFault, CrashPlan, CrashTarget, Effect } from '../../config/crash-point.ts';
+import { steadyOf } from '../../run/crash/points.ts';
 import type { ObservedPoint } from '../../store/crash-record.ts';
 
 export interface TestSettings {
@@ -20,6 +21,19 @@ function effectsAt(point: ObservedPoint, faults: readonly CrashFault[]): Effect[
     // A power loss that discards nothing is a kill.
     return losses.length > 0 || faults.includes('kill') ? losses : ['lose-all'];
   });
+}
+
+/**
+ * A program whose writes are all synchronous has nothing to lose under steady load. It still needs a power loss there,
+ * because only such a test cuts the power again after the recovery.
+ */
+export function withSteadyPowerLoss(points: readonly ObservedPoint[]): ObservedPoint[] {
+  const steady = steadyOf(points.filter(({ phase }) => phase === 'load'));
+  const losesAll = ({ losses }: ObservedPoint): boolean => losses.includes('lose-all');
+  const added = [...Map.groupBy(steady, ({ on }) => on).values()].flatMap((own) =>
+    own.some(losesAll) ? [] : own.slice(-1),
+  );
+  return points.map((point) => (added.includes(point) ? { ...point, losses: ['lose-all', ...point.losses] } : point));
 }
 
 /** `earlier` has the crash that leads to a point of recovery. */

@@ -5,7 +5,7 @@ import type { NodeName } from '../../../nemesis/cluster.ts';
 import type { ArmedCrash, CrashControl, StepLogs } from '../../cluster/crash-control.ts';
 import type { ClusterPlan } from '../../cluster/environment.ts';
 import { exitMessageSince } from '../../cluster/node-log.ts';
-import { type CrashTarget, holdMs, isLoss } from '../../config/crash-point.ts';
+import { type CrashTarget, type Effect, holdMs, isLoss } from '../../config/crash-point.ts';
 import type { NodeProcess } from '../../processes/node-process.ts';
 import type { CrashEvent } from '../../store/crash-record.ts';
 import { files } from '../../store/names.ts';
@@ -68,6 +68,10 @@ export class CrashPoints implements CrashControl {
     return { reached: reached.signal, disarm };
   }
 
+  losePower(nodes: readonly NodeName[]): string[] {
+    return this.#discard(nodes, 'lose-all').discarded;
+  }
+
   /** A crash in the first start interrupts `work`. Whether the node recovers is a result of the run, not an error. */
   async tolerate(work: Promise<void>, part: 'node' | 'cluster'): Promise<void> {
     try {
@@ -112,13 +116,13 @@ export class CrashPoints implements CrashControl {
     this.#disarmAll();
     for (const one of nodes)
       this.#logOffsets.set(one, statSync(this.#logOf(one), { throwIfNoEntry: false })?.size ?? 0);
-    const event = { node, nodes, atNs, ...this.#gates.get(node)!.trace, ...this.#discard(nodes, target) };
+    const event = { node, nodes, atNs, ...this.#gates.get(node)!.trace, ...this.#discard(nodes, target.effect) };
     if (this.isRestarting) await Promise.allSettled(nodes.map((one) => processOf(one).start()));
     this.isRestarting = false;
     return event;
   }
 
-  #discard(nodes: readonly NodeName[], { effect }: CrashTarget): Pick<CrashEvent, 'discarded' | 'weakerThanExt4'> {
+  #discard(nodes: readonly NodeName[], effect: Effect): Pick<CrashEvent, 'discarded' | 'weakerThanExt4'> {
     if (!isLoss(effect)) return { discarded: [] };
     const losses = nodes.map((node) => ({ node, ...this.#options.disks.losePowerAsPlanned(node, effect) }));
     const discarded = losses.flatMap(({ node, discarded }) =>

@@ -3,7 +3,7 @@ import type { HitCheck } from '../../../nemesis/cluster.ts';
 import { unlessBypassed } from '../../../nemesis/confirm-hit.ts';
 import { type Evidence, observeAll, proven, unmeasurable } from '../../../nemesis/fault.ts';
 import type { ArmedCrash } from '../../cluster/crash-control.ts';
-import { adminActionOf, type CrashTarget, formatPoint } from '../../config/crash-point.ts';
+import { adminActionOf, type CrashTarget, formatPoint, isLoss } from '../../config/crash-point.ts';
 import type { CrashEvent } from '../../store/crash-record.ts';
 import { setting } from '../../support/settings.ts';
 import { backgroundMs, type CrashScript, type CrashStage } from './crash-stage.ts';
@@ -67,7 +67,10 @@ export class PointTest implements CrashScript {
     await stage.untilServedAgain(node);
   }
 
-  /** A recovery can leave files that only the next start fails to read, as when it appends after a torn record. */
+  /**
+   * A recovery can leave files that only the next start fails to read, as when it appends after a torn record. It can
+   * also reopen them in a way that no longer syncs, which only another power loss shows.
+   */
   async afterLoad(): Promise<void> {
     const { stage } = this;
     const { node, nodes } = stage.record.crashes.at(-1)!;
@@ -80,6 +83,7 @@ export class PointTest implements CrashScript {
     }
     stage.record.restartedAgainNs = stage.state.nowNs;
     await stage.kill(nodes);
+    if (isLoss(this.#targets.at(-1)!.effect)) stage.record.discardedAgain = stage.control.losePower(nodes);
     await stage.restart(nodes);
     await stage.untilReady(node);
   }

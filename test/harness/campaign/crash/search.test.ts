@@ -31,6 +31,7 @@ const outcomes = {
   error: { verdict: 'error', kind: 'error', crash: {} },
   missed: { verdict: 'undecided', kind: '', crash: { isMissed: true } },
   lost: { verdict: 'violation', kind: 'lost write', crash: { followsCrash: true } },
+  lostLater: { verdict: 'violation', kind: 'lost write', crash: { followsCrash: true, followsRecovery: true } },
   down: { verdict: 'violation', kind: 'failed restart', crash: { followsCrash: true } },
   neverUp: { verdict: 'violation', kind: 'failed first start', crash: { followsCrash: true, error: 'meta is empty' } },
 } as const;
@@ -139,6 +140,27 @@ test('a loss under steady load accounts for those elsewhere', () => {
   const { findings } = search((name) => name !== 'list' && 'lost');
   expect(findings.map(({ title }) => title)).toEqual(['lost write after a kill under steady load']);
   expect(findings[0]!.points[0]).toMatch(/^load/);
+});
+
+test('losses after a recovery are one finding, beside one at a point', () => {
+  const points = [point('start', 'sync of meta'), ...observed, point('load', 'sync of b', 3)];
+  const { findings } = search(
+    (name) => (name.startsWith('power') && 'lostLater') || (/rename of a/.test(name) && 'lost'),
+    {},
+    { points },
+  );
+  expect(findings.map(({ title, points }) => [title, points.length]).sort()).toEqual([
+    ['lost write after a recovery and another power loss', 3],
+    ['lost write in load, at a', 1],
+  ]);
+});
+
+test('cuts the power under steady load even if nothing is unsynced there', () => {
+  const points = [point('load', 'write to log', 500), point('load', 'creation of log', 3)];
+  const powerLosses = (settings = {}) =>
+    search(() => false, settings, { points }).tests.filter((one) => /^power/.test(one));
+  expect(powerLosses()).toEqual(['power at load: before the write to log #2']);
+  expect(powerLosses({ faults: ['kill'] })).toEqual([]);
 });
 
 test('an accepted finding does not hide another one', () => {
