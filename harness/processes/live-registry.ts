@@ -5,6 +5,7 @@
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { z } from 'zod';
+import { removeTree } from '../support/locked-files.ts';
 import { findNodeProcesses } from '../support/process-scan.ts';
 import { end, identify, type ProcessIdentity, send } from '../support/process-table.ts';
 
@@ -61,7 +62,7 @@ export function removeData(dataDirectory: string, cluster: string): boolean {
   } catch {
     return false;
   }
-  rmSync(dataDirectory, { recursive: true, force: true });
+  removeTree(dataDirectory);
   return true;
 }
 

@@ -16,6 +16,7 @@ import { files } from '../store/names.ts';
 import { describeDiskError } from '../support/disk-errors.ts';
 import { EnvironmentError, UsageError } from '../support/errors.ts';
 import { cpuTimes, monotonicMs, now, watchLoopLag } from '../support/host.ts';
+import { removeTree } from '../support/locked-files.ts';
 import { adviseFor } from '../support/settings.ts';
 import { oneLine } from '../support/terminal.ts';
 import { faultlineVersion } from '../support/version.ts';
@@ -110,7 +111,7 @@ const isEmpty = async (path: string): Promise<boolean> => ((await stat(path).cat
 
 async function inDirectory(directory: string, given: Attempt): Promise<RunOutcome> {
   // Only the last attempt is stored.
-  for (const name of await readdir(directory)) await rm(join(directory, name), { recursive: true });
+  for (const name of await readdir(directory)) removeTree(join(directory, name));
   const full = new AbortController();
   const history = new HistoryFile(join(directory, files.history), (error) =>
     full.abort(storeErrorMessage(error) ?? `store: ${String(error)}`),

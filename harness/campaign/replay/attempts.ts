@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { type Schedule, serialiseSchedule } from '../../schedule/schedule.ts';
 import { readVerdictRecord } from '../../store/layout.ts';
 import type { VerdictRecord } from '../../store/run-record.ts';
+import { removeTree } from '../../support/locked-files.ts';
 import type { Executor } from '../work/unit.ts';
 
 export type Attempt =
@@ -44,8 +45,8 @@ export class ExecutorReplayer implements Replayer {
     return attempt;
   }
 
-  discard({ directory }: Pick<CheckedRun, 'directory'>): Promise<void> {
-    return rm(directory, { recursive: true, force: true });
+  async discard({ directory }: Pick<CheckedRun, 'directory'>): Promise<void> {
+    removeTree(directory);
   }
 
   async #execute(schedule: Schedule, signal: AbortSignal): Promise<Attempt> {

@@ -63,6 +63,7 @@ import { startNode } from '../../processes/start-child.ts';
 import { SupervisorHandle } from '../../processes/supervisor-handle.ts';
 import { files } from '../../store/names.ts';
 import { EnvironmentError } from '../../support/errors.ts';
+import { removeTree } from '../../support/locked-files.ts';
 import { environmentMarkerOf, ProcessScanner, type SessionLeader } from '../../support/process-scan.ts';
 import { signal } from '../../support/process-table.ts';
 import { realTime } from '../../support/real-time.ts';
@@ -589,7 +590,7 @@ export class LocalCluster implements RunningCluster {
       wipe: () => {
         this.#flipped.delete(name);
         configFiles.reset();
-        rmSync(dataDirectory, { recursive: true, force: true });
+        removeTree(dataDirectory);
         mkdirSync(dataDirectory, { recursive: true, mode: 0o700 });
       },
       command: async (incarnation, generation) => {

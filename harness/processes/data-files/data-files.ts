@@ -1,8 +1,9 @@
 /** Damages and restores the data of one node, whose format is unknown. Runs on the node's host. */
-import { rm } from 'node:fs/promises';
+
 import { join } from 'node:path';
 import type { Damage, DamagedFile } from '../../../nemesis/cluster.ts';
 import { stream } from '../../../nemesis/random.ts';
+import { type Modes, relockTree, removeTree, unlockTree } from '../../support/locked-files.ts';
 import { type Flip, flipBits, truncateWithin, undoFlips } from './damage.ts';
 import { copyEntries, type Entry, editFile, entriesBelow, filesAmong, removeEntries } from './file-tree.ts';
 import { type Extent, hasChanges, type Scan, scanData, survivingExtents } from './live-data.ts';
@@ -31,13 +32,20 @@ export interface DataFilesOptions {
   whileDown<T>(act: () => Promise<T>): Promise<T>;
 }
 
+interface Backup {
+  readonly entries: readonly Entry[];
+  /** The copies are unlocked. */
+  readonly modes: Modes;
+  readonly flips: Map<string, readonly Flip[]>;
+}
+
 export class DataFiles implements NodeFiles {
   readonly #options: DataFilesOptions;
   #baseline: Scan = new Map();
   #marked: Scan = new Map();
   #latest: Scan = new Map();
   #flips = new Map<string, readonly Flip[]>();
-  #backup: { readonly entries: readonly Entry[]; readonly flips: Map<string, readonly Flip[]> } | undefined;
+  #backup: Backup | undefined;
 
   constructor(options: DataFilesOptions) {
     this.#options = options;
@@ -59,12 +67,12 @@ export class DataFiles implements NodeFiles {
   }
 
   damageFiles(damage: Damage): Promise<DamagedFile[]> {
-    const { directory, backupDirectory, whileDown } = this.#options;
-    return whileDown(async () => {
+    const { directory, backupDirectory } = this.#options;
+    return this.#whileUnlocked(async (modes) => {
       const entries = await entriesBelow(directory);
-      await rm(backupDirectory, { recursive: true, force: true });
+      removeTree(backupDirectory);
       await copyEntries(entries, directory, backupDirectory);
-      this.#backup = { entries, flips: new Map(this.#flips) };
+      this.#backup = { entries, modes, flips: new Map(this.#flips) };
       if (damage.how !== 'wipe') return this.#edit(damage);
       await removeEntries(directory);
       this.#flips.clear();
@@ -73,23 +81,34 @@ export class DataFiles implements NodeFiles {
   }
 
   rollBackFiles(): Promise<void> {
-    const { directory, backupDirectory, whileDown } = this.#options;
-    return whileDown(async () => {
-      const { entries, flips } = this.#backup!;
+    const { directory, backupDirectory } = this.#options;
+    return this.#whileUnlocked(async (modes) => {
+      const { entries, flips, modes: earlierModes } = this.#backup!;
       await removeEntries(directory);
       await copyEntries(entries, backupDirectory, directory);
+      for (const { path } of entries) modes.delete(path);
+      for (const [path, mode] of earlierModes) modes.set(path, mode);
       this.#flips = flips;
     });
   }
 
   unflipFiles(): Promise<void> {
-    const { directory, whileDown } = this.#options;
-    return whileDown(async () => {
+    const { directory } = this.#options;
+    return this.#whileUnlocked(async () => {
       for (const { path } of filesAmong(await entriesBelow(directory))) {
         const flips = this.#flips.get(path);
         if (flips !== undefined) await editFile(join(directory, path), (file) => undoFlips(file, flips));
       }
       this.#flips.clear();
+    });
+  }
+
+  /** `act` may change the modes that the files get afterwards. */
+  #whileUnlocked<T>(act: (modes: Map<string, number>) => Promise<T>): Promise<T> {
+    const { directory, whileDown } = this.#options;
+    return whileDown(() => {
+      const modes = new Map(unlockTree(directory));
+      return act(modes).finally(() => relockTree(directory, modes));
     });
   }
 

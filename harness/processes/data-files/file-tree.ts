@@ -9,9 +9,9 @@ export interface Entry {
   readonly stats: Stats;
 }
 
-/** A running node may remove a file at any time. */
-export function ignoreMissing(error: NodeJS.ErrnoException): undefined {
-  if (error.code !== 'ENOENT') throw error;
+/** A running node may remove a file at any time, or make it unreadable. */
+export function ignoreUnreachable(error: NodeJS.ErrnoException): undefined {
+  if (error.code !== 'ENOENT' && error.code !== 'EACCES') throw error;
 }
 
 /**
@@ -19,14 +19,14 @@ export function ignoreMissing(error: NodeJS.ErrnoException): undefined {
  * everything on another file system or of another user.
  */
 export async function entriesBelow(root: string): Promise<Entry[]> {
-  const top = await lstat(root).catch(ignoreMissing);
+  const top = await lstat(root).catch(ignoreUnreachable);
   if (!top?.isDirectory()) return [];
   const entries: Entry[] = [];
   const visit = async (directory: string): Promise<void> => {
-    const names = (await readdir(join(root, directory)).catch(ignoreMissing)) ?? [];
+    const names = (await readdir(join(root, directory)).catch(ignoreUnreachable)) ?? [];
     for (const name of names.sort()) {
       const path = join(directory, name);
-      const stats = await lstat(join(root, path)).catch(ignoreMissing);
+      const stats = await lstat(join(root, path)).catch(ignoreUnreachable);
       if (stats?.uid !== top.uid) continue;
       const isDirectory = stats.isDirectory() && stats.dev === top.dev;
       if (isDirectory || (stats.isFile() && stats.nlink === 1)) entries.push({ path, stats });
@@ -48,12 +48,8 @@ export async function withFile<T>(path: string, flags: number, act: (file: FileH
   }
 }
 
-/** Also for a file that its owner has made read-only. No process may be using the directory. */
-export async function editFile<T>(path: string, act: (file: FileHandle) => Promise<T>): Promise<T> {
-  const { mode } = await lstat(path);
-  await chmod(path, mode | constants.S_IWUSR);
-  return withFile(path, constants.O_RDWR, act).finally(() => chmod(path, mode));
-}
+export const editFile = <T>(path: string, act: (file: FileHandle) => Promise<T>): Promise<T> =>
+  withFile(path, constants.O_RDWR, act);
 
 export async function readRange(file: FileHandle, start: number, end: number): Promise<Buffer> {
   const { buffer, bytesRead } = await file.read(Buffer.allocUnsafe(end - start), 0, end - start, start);

@@ -3,7 +3,7 @@ import { constants } from 'node:fs';
 import type { FileHandle } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { crc32 } from 'node:zlib';
-import { entriesBelow, filesAmong, ignoreMissing, readRange, withFile } from './file-tree.ts';
+import { entriesBelow, filesAmong, ignoreUnreachable, readRange, withFile } from './file-tree.ts';
 
 const blockBytes = 4096;
 const chunkBytes = 256 * blockBytes;
@@ -38,7 +38,7 @@ export async function scanData(root: string, earlier?: Scan): Promise<Scan> {
     await withFile(join(root, path), constants.O_RDONLY, async (file) => {
       if (holdsData(path, await readRange(file, 0, blockBytes)))
         scan.set(path, await scanFile(file, stats.size, earlier?.get(path)));
-    }).catch(ignoreMissing);
+    }).catch(ignoreUnreachable);
   return scan;
 }
 

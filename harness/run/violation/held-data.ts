@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { appendFileSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
-import { cp, lstat, mkdir, readdir, rename, rm } from 'node:fs/promises';
+import { cp, lstat, mkdir, readdir, rename } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { ClusterPlan, DataArchive } from '../../cluster/environment.ts';
@@ -9,6 +9,7 @@ import { identityOf, liveDirectoryOf, livePath, markData, writeLive } from '../.
 import { fileName, keptDataDirectory } from '../../store/names.ts';
 import type { KeptData } from '../../store/violation-record.ts';
 import { UsageError } from '../../support/errors.ts';
+import { type Modes, relockTree, removeTree, unlockTree } from '../../support/locked-files.ts';
 
 const defaultLimitMegabytes = 256;
 const defaultCopyTimeoutMs = 10_000;
@@ -30,6 +31,8 @@ export class HeldData {
   readonly #livePath: string;
   readonly #limitBytes: number;
   readonly #paths = new Map<string, string>();
+  /** Of the nodes' files that are unlocked while they are held. */
+  readonly #modes = new Map<string, Modes>();
   readonly #copyTimeoutMs: number;
   /** The sizes of the nodes that were not copied because of the limit. */
   readonly #tooLarge = new Map<string, number>();
@@ -47,6 +50,7 @@ export class HeldData {
     if (!existsSync(path)) return;
     try {
       const held = join(this.#directory ?? this.#createDirectory(), fileName(node));
+      this.#modes.set(node, unlockTree(path));
       renameSync(path, held);
       this.#paths.set(node, held);
     } catch (error) {
@@ -112,12 +116,13 @@ export class HeldData {
         if (isKept) {
           await mkdir(join(runDirectory, keptDataDirectory), { recursive: true, mode: 0o700 });
           await move(path, target);
+          relockTree(target, this.#modes.get(node) ?? new Map());
           leftBytes -= bytes;
         }
         directories.push({ node, bytes, isKept });
       } catch (error) {
         this.#problems.add(`${node}: ${(error as Error).message}`);
-        await rm(target, { recursive: true, force: true });
+        removeTree(target);
       }
     }
     for (const [node, bytes] of this.#tooLarge) directories.push({ node, bytes, isKept: false });
@@ -129,7 +134,7 @@ export class HeldData {
   readonly release = (): void => {
     if (this.#directory === undefined) return;
     process.off('exit', this.release);
-    rmSync(this.#directory, { recursive: true, force: true });
+    removeTree(this.#directory);
     rmSync(this.#livePath, { force: true });
   };
 
