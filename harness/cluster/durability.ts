@@ -1,5 +1,5 @@
 /**
- * The changes that are not yet durable, and what a power loss does to them. An outcome that no common Linux file system
+ * The changes of a simulated disk that are not yet durable, and what a power loss does to them. An outcome that no common Linux file system
  * produces would be a false alarm, so the model is weaker than ext4 but stronger than POSIX:
  *
  * - A sync of a file persists its data and the names that it has at that time, with the directories that lead to them.
@@ -10,7 +10,7 @@
  * - Unsynced data reaches the disk independently of them, in whole sectors. Appended data survives as a prefix.
  * - Linux writes everything back after about 30 s (`vm.dirty_expire_centisecs`).
  *
- * Simulated and traced disks share this model, which is pure. They differ in one rule: see `commit`.
+ * Seeds depend on this model. Traced disks also see ranges and mappings: see `tracer/disk/unsynced-changes.ts`.
  */
 import { integer, pick, type Random } from '../support/random.ts';
 
@@ -51,8 +51,8 @@ export const writeBackMs = 30_000;
 const writeBackIntervalMs = 5000;
 export const sectorBytes = 512;
 /** Loss is the common outcome, so that a missing sync shows within a few power losses. */
-const entryFates = ['lost', 'lost', 'lost', 'kept', 'prefix'] as const;
-const dataFates = ['lost', 'lost', 'lost', 'lost', 'lost', 'kept', 'prefix', 'sectors'] as const;
+export const entryFates = ['lost', 'lost', 'lost', 'kept', 'prefix'] as const;
+export const dataFates = ['lost', 'lost', 'lost', 'lost', 'lost', 'kept', 'prefix', 'sectors'] as const;
 
 export class PendingChanges<
   Inode extends { readonly kind: string },
@@ -62,8 +62,6 @@ export class PendingChanges<
   readonly #medium: Medium<Inode, Entries>;
   #entries: Stamped<Entries>[] = [];
   readonly #data = new Map<Inode, Stamped<Data>[]>();
-  /** The files in `#data` that may have a truncation, so that a commit need not search the others. */
-  readonly #truncated = new Set<Inode>();
   #order = 0;
   #nextWriteBackMs = writeBackMs;
 
@@ -74,11 +72,6 @@ export class PendingChanges<
   /** Identifies the latest change, for `sync`. */
   get order(): number {
     return this.#order;
-  }
-
-  /** Oldest first. */
-  get entries(): readonly Entries[] {
-    return this.#entries;
   }
 
   get data(): ReadonlyMap<Inode, readonly Data[]> {
@@ -93,7 +86,6 @@ export class PendingChanges<
   addData(file: Inode, change: Data): void {
     const stamped = this.#stamp(change);
     if (!this.#data.get(file)?.push(stamped)) this.#data.set(file, [stamped]);
-    if (change.bytes === undefined) this.#truncated.add(file);
   }
 
   /** Persists the changes of an inode up to `order`, and the earlier ones that they depend on. */
@@ -116,24 +108,6 @@ export class PendingChanges<
         names.set(directory, (names.get(directory) ?? new Set<string>()).add(name));
     }
     if (needed.size > 0) this.#persistEntries((change) => needed.has(change));
-  }
-
-  /**
-   * Like `sync`, but it also persists the earlier entries and truncations of all other inodes, as the journals of ext4 and
-   * XFS do. Simulated disks use `sync`, on which their seeds depend.
-   */
-  commit(inode: Inode, order: number): void {
-    const isOwn = ({ inodes, entries }: Entries): boolean =>
-      inodes.includes(inode) || entries.some(([directory]) => directory === inode);
-    const lastEntry = this.#entries.findLast((change) => change.order <= order && isOwn(change));
-    const lastData = this.#data.get(inode)?.findLast((change) => change.order <= order);
-    const last = Math.max(lastEntry?.order ?? 0, lastData?.order ?? 0);
-    this.syncData(inode, order);
-    if (this.#entries.length > 0) this.#persistEntries((change) => change.order <= last);
-    for (const file of this.#truncated) {
-      this.#persistData(file, (change) => change.bytes === undefined && change.order <= last);
-      if (!this.#data.get(file)?.some(({ bytes }) => bytes === undefined)) this.#truncated.delete(file);
-    }
   }
 
   /** Persists the data of a file, but not its names. */
@@ -171,7 +145,6 @@ export class PendingChanges<
   clear(): void {
     this.#entries = [];
     this.#data.clear();
-    this.#truncated.clear();
   }
 
   #stamp<Change>(change: Change): Stamped<Change> {
@@ -193,9 +166,7 @@ export class PendingChanges<
   #persistData(file: Inode, isDue: (change: Stamped<Data>) => boolean): void {
     const changes = this.#data.get(file) ?? [];
     for (const change of changes.splice(0, changes.findLastIndex(isDue) + 1)) this.#medium.persistData?.(file, change);
-    if (changes.length > 0) return;
-    this.#data.delete(file);
-    this.#truncated.delete(file);
+    if (changes.length === 0) this.#data.delete(file);
   }
 
   #persistSomeWrites(content: Content, writes: readonly DataChange[], random: Random): void {

@@ -46,6 +46,12 @@ export const dataOutside = (node: NodeName, path: string): Miss => ({
   remedy: useDirectory,
 });
 
+export const notModeled = (node: NodeName, change: string): Miss => ({
+  kind: 'bypassed',
+  what: `a power loss of ${node} cannot discard ${change}`,
+  remedy: 'use smaller files, keep them in {{directory}}, or run the nodes in containers, whose disks are real',
+});
+
 export const outsideFileNote = (node: NodeName, path: string): string =>
   `${node} writes ${path}; if that file holds data, disk faults missed it: ${useDirectory}`;
 

@@ -1,10 +1,10 @@
 /** The disk faults of traced nodes, and the checks that they hit the nodes' data. */
 
 import { realpathSync } from 'node:fs';
-import type { Cluster, HitCheck, HitObserver, NodeName, TracedRemains } from '../../../nemesis/cluster.ts';
+import type { Cluster, HitCheck, HitObserver, Miss, NodeName, TracedRemains } from '../../../nemesis/cluster.ts';
 import { mockRoles } from '../../../system-under-test/contract/topology.ts';
 import type { ClusterPlan } from '../../cluster/environment.ts';
-import { dataOutside, isDiagnosticFile, noDataWritten, outsideFileNote } from '../../cluster/misses.ts';
+import { dataOutside, isDiagnosticFile, noDataWritten, notModeled, outsideFileNote } from '../../cluster/misses.ts';
 import type { Loss } from '../../config/crash-point.ts';
 import { isDataFile } from '../../processes/data-files/live-data.ts';
 import type { NodeProcess } from '../../processes/node-process.ts';
@@ -40,6 +40,8 @@ export class TracedDisks {
   #hasKilledAfterError = false;
   /** The largest change that each node lost, the last time that it lost any. */
   readonly #losses = new Map<NodeName, string>();
+  /** For the nodes whose power loss has met changes that it cannot discard. */
+  readonly #unmodeled = new Map<NodeName, Miss>();
 
   constructor(plan: ClusterPlan, directoryOf: (node: NodeName) => string, processOf: (node: NodeName) => NodeProcess) {
     // The journal of a mock is the record of what an outside service has done.
@@ -107,7 +109,11 @@ export class TracedDisks {
             if (isSynced || (await mayHoldData(path))) return dataOutside(node, path);
         return nodes.some((node) => this.of(node)?.isUsed) ? undefined : noDataWritten(nodes);
       };
-    return { power: observe, fullDisk: observe, slowDisk: observe, stuckDisk: observe };
+    const observePower = async (nodes: readonly NodeName[]): Promise<HitCheck> => {
+      const check = await observe(nodes);
+      return async () => nodes.map((node) => this.#unmodeled.get(node)).find(Boolean) ?? check();
+    };
+    return { power: observePower, fullDisk: observe, slowDisk: observe, stuckDisk: observe };
   }
 
   get denied(): string[] {
@@ -117,9 +123,9 @@ export class TracedDisks {
   get notes(): string[] {
     const disks = [...this.#disks];
     const outside = disks.flatMap(([node]) => this.#outsideFilesOf(node).map(([path]) => outsideFileNote(node, path)));
-    const limits = new Set(disks.flatMap(([, disk]) => [...disk.cache.limits]));
+    const limits = new Set(disks.flatMap(([, disk]) => [...disk.cache.unmodeled, ...disk.cache.storedEarly]));
     const mapping = disks.find(([, disk]) => disk.hasMappedFile && disk.failedCalls.size > 0);
-    const model = 'power loss was modeled on XFS, and kept everything that was written before the load began';
+    const model = 'power loss was modeled on ext4 and XFS, and kept everything that was written before the load began';
     const [loss = 'no node had unsynced changes when it lost power'] = Array.from(
       this.#losses,
       ([node, what]) => `${node} lost unsynced changes, such as: ${what}`,
@@ -167,6 +173,8 @@ export class TracedDisks {
   }
 
   #applying<Result>(node: NodeName, losePower: () => Result): Result {
+    const [change] = this.of(node)?.cache.unmodeled ?? [];
+    if (change !== undefined) this.#unmodeled.set(node, notModeled(node, change));
     try {
       return losePower();
     } catch (error) {

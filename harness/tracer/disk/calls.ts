@@ -9,9 +9,12 @@ export interface StorageRule extends Rule {
   readonly effect:
     | 'write'
     | 'copy'
+    | 'clone'
     | 'allocate'
     | 'truncate'
     | 'map'
+    | 'protect'
+    | 'write-out'
     | 'open'
     | 'name'
     | 'sync'
@@ -24,8 +27,16 @@ export interface StorageRule extends Rule {
   readonly detail?: number;
 }
 
-const createsOrTruncates = (argument: number) => [{ argument, mask: constants.O_CREAT | constants.O_TRUNC }];
-const isWritable = { argument: 2, mask: 0x2 };
+/** Without O_DIRECTORY, which is a part of it. */
+export const O_TMPFILE = 0o20000000;
+export const PROT_WRITE = 0x2;
+
+const createsOrTruncates = (argument: number) => [
+  { argument, mask: constants.O_CREAT | constants.O_TRUNC | O_TMPFILE },
+];
+const isWritable = { argument: 2, mask: PROT_WRITE };
+/** FICLONE and FICLONERANGE. */
+const isClone = { argument: 1, values: [0x40049409, 0x4020940d] };
 /** MAP_SHARED, without MAP_ANONYMOUS. */
 const isSharedFile = { argument: 3, mask: 0x21, values: [0x1] };
 const isMsSync = { argument: 2, mask: 0x4 };
@@ -50,10 +61,14 @@ export const storageRules: readonly StorageRule[] = [
   { name: 'sendfile', call: 40, ...copy, file: 0, detail: 3 },
   { name: 'splice', call: 275, ...copy, file: 2, operand: 3, detail: 4 },
   { name: 'copy_file_range', call: 326, ...copy, file: 2, operand: 3, detail: 4 },
+  { name: 'ioctl', call: 16, action: 'change', effect: 'clone', file: 0, when: [isClone] },
   { name: 'fallocate', call: 285, action: 'change', effect: 'allocate', file: 0 },
   { name: 'ftruncate', call: 77, action: 'change', effect: 'truncate', file: 0 },
   { name: 'truncate', call: 76, action: 'change', effect: 'truncate', paths: [[0]] },
-  { name: 'mmap', call: 9, action: 'change', effect: 'map', file: 4, when: [isWritable, isSharedFile] },
+  { name: 'mmap', call: 9, action: 'change', effect: 'map', file: 4, when: [isSharedFile] },
+  { name: 'mprotect', call: 10, action: 'pass', effect: 'protect', when: [isWritable] },
+  { name: 'pkey_mprotect', call: 329, action: 'pass', effect: 'protect', when: [isWritable] },
+  { name: 'sync_file_range', call: 277, action: 'change', effect: 'write-out', file: 0 },
   { name: 'open', call: 2, ...open, paths: [[0]], detail: 1, when: createsOrTruncates(1) },
   { name: 'openat', call: 257, ...open, paths: [[1, 0]], detail: 2, when: createsOrTruncates(2) },
   { name: 'openat2', call: 437, ...open, paths: [[1, 0]], detail: 2 },

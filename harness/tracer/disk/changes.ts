@@ -3,7 +3,7 @@ import fs from 'node:fs';
 import { basename, dirname } from 'node:path';
 import type { TraceEvent } from '../protocol.ts';
 import { readMemory } from '../tracer.ts';
-import type { PathArgument, StorageRule } from './calls.ts';
+import { O_TMPFILE, type PathArgument, PROT_WRITE, type StorageRule } from './calls.ts';
 import { type Inode, ifExists, raw, readRange, statsOf } from './inodes.ts';
 import { maxCopyBytes } from './mapped-file.ts';
 import type { PageCache } from './page-cache.ts';
@@ -15,21 +15,30 @@ export type Completion = (result: number | undefined) => void;
 const AT_FDCWD = -100;
 const PATH_MAX = 4096;
 const fallocateModes = { keepSize: 0x1, zeroes: 0x12, shifts: 0x28 };
-const unread = new Uint8Array();
+/** The part of O_SYNC that also waits for the names. */
+const fullSyncFlag = fs.constants.O_SYNC & ~fs.constants.O_DSYNC;
 
 export const isSynchronous = ({ flags }: TraceEvent): boolean => (flags & fs.constants.O_DSYNC) !== 0;
 
 /** Undefined if the call changes nothing in the directory. */
 export function beginChange(cache: PageCache, event: TraceEvent, rule: StorageRule): Completion | undefined {
   if (rule.paths !== undefined) return beginOnPaths(cache, event, rule);
-  // The event of a write is read late, but any later change of its path waits for the harness.
-  const file = cache.inodes.known(event.inode) ?? cache.inodes.at(event.path);
+  const { args, thread } = event;
+  // The event of a write is read late, but any later change of its path, or link to it, waits for the harness.
+  const file =
+    cache.inodes.known(event.inode) ??
+    cache.inodes.at(event.path) ??
+    cache.inodes.openedBy(thread, args[rule.file!]! | 0);
   if (file?.number !== event.inode || file.kind !== 'file') return undefined;
-  const { args } = event;
   if (rule.effect === 'write') return beginWrite(cache, file, event);
   if (rule.effect === 'truncate') return beginResize(cache, file, args[1]!);
   if (rule.effect === 'allocate') return beginAllocation(cache, file, event);
-  if (rule.effect === 'map') return () => cache.map(file);
+  if (rule.effect === 'map') return args[2]! & PROT_WRITE ? () => cache.map(file) : undefined;
+  if (rule.effect === 'write-out') return void writeOut(cache, file, args[1]!, args[2]!);
+  if (rule.effect === 'clone') {
+    const write = beginWrite(cache, file, withPreviousBytes(file, { ...event, flags: 0 }, 0, event.size));
+    return (result) => write(result || statsOf(file).size);
+  }
   const position = integerAt(event, rule.operand) ?? event.position;
   // A call transfers less than 2 GiB, whatever it asks for.
   const length = args[rule.detail!]! < 0 ? 2 ** 31 : args[rule.detail!]!;
@@ -37,16 +46,16 @@ export function beginChange(cache: PageCache, event: TraceEvent, rule: StorageRu
 }
 
 function beginWrite(cache: PageCache, file: Inode, event: TraceEvent): Completion {
-  const { position, size, data } = event;
+  const { position: start, size: previousSize, data } = event;
   return (result) => {
-    const length = result ?? Math.min(event.length, statsOf(file).size - position);
+    const length = result ?? Math.min(event.length, statsOf(file).size - start);
     if (length <= 0) return;
-    const isSaved = data.length >= Math.min(length, size - position);
-    cache.addData(
-      file,
-      isSaved ? { position, length, bytes: unread, previous: data.subarray(0, length), previousSize: size } : undefined,
-    );
-    if (result !== undefined && isSynchronous(event)) cache.sync(file);
+    const range = { start, end: start + length };
+    if (data.length < Math.min(length, previousSize - start))
+      return cache.addUnmodeled(file, `an overwrite that is unreadable or exceeds ${maxCopyBytes / 2 ** 20} MiB`);
+    cache.addWrite(file, { kind: 'write', ...range, previous: data.subarray(0, length), previousSize });
+    if (result === undefined || !isSynchronous(event)) return;
+    cache.unsynced.sync(file, { order: cache.unsynced.order, range, isDataOnly: !(event.flags & fullSyncFlag) });
   };
 }
 
@@ -55,24 +64,32 @@ function withPreviousBytes(file: Inode, event: TraceEvent, position: number, len
   return { ...event, position, length, data: readRange(file, position, end) };
 }
 
-function beginResize(cache: PageCache, file: Inode, position: number): Completion | undefined {
+function beginResize(cache: PageCache, file: Inode, size: number): Completion | undefined {
   const previousSize = statsOf(file).size;
-  if (position === previousSize || position < 0) return undefined;
-  const previous = previousSize - position > maxCopyBytes ? unread : readRange(file, position, previousSize);
-  return () => {
-    if (statsOf(file).size === previousSize) return;
-    const isSaved = position + previous.length >= previousSize;
-    cache.addData(file, isSaved ? { position, length: 0, bytes: undefined, previous, previousSize } : undefined);
+  if (size < 0 || (size === previousSize && !cache.unsynced.files.has(file))) return undefined;
+  cache.recordMappedWrites(file);
+  const previous = readRange(file, size, previousSize - size > maxCopyBytes ? size : previousSize);
+  return (result = 0) => {
+    if (result >= 0 && statsOf(file).size === size)
+      cache.addResize(file, { kind: 'resize', size, previous, previousSize });
   };
+}
+
+/** A length of 0 means the rest of the file. */
+function writeOut(cache: PageCache, file: Inode, start: number, length: number): void {
+  const range = { start, end: length === 0 ? Infinity : start + length };
+  cache.recordMappedWrites(file, range);
+  cache.unsynced.writeOut(file, range);
 }
 
 function beginAllocation(cache: PageCache, file: Inode, event: TraceEvent): Completion | undefined {
   const [, mode = 0, position = 0, length = 0] = event.args;
-  if (mode & fallocateModes.shifts) return () => cache.addData(file, undefined);
+  if (mode & fallocateModes.shifts)
+    return (result = 0) => void (result === 0 && cache.addUnmodeled(file, 'a collapsed or inserted range'));
   const grows = !(mode & fallocateModes.keepSize) && position + length > event.size;
   const resize = grows ? beginResize(cache, file, position + length) : undefined;
   if (!(mode & fallocateModes.zeroes)) return resize;
-  const write = beginWrite(cache, file, withPreviousBytes(file, event, position, length));
+  const write = beginWrite(cache, file, withPreviousBytes(file, { ...event, flags: 0 }, position, length));
   return (result) => {
     write(result || Math.min(length, event.size - position));
     resize?.(result);
@@ -82,10 +99,12 @@ function beginAllocation(cache: PageCache, file: Inode, event: TraceEvent): Comp
 function beginOnPaths(cache: PageCache, event: TraceEvent, rule: StorageRule): Completion | undefined {
   const { inodes } = cache;
   const paths = rule.paths!.map((argument) => pathOf(event, argument, rule.effect !== 'name'));
+  if (rule.effect === 'open' && openFlagsOf(event, rule) & O_TMPFILE)
+    return inodes.contains(paths[0]!) ? beginUnnamed(cache, event) : undefined;
   const inside = paths.filter((path) => inodes.contains(dirname(path)));
   // What has left the directory is out of reach, and the changes before it cannot be undone without it.
   const leaves = paths.includes(inodes.root) || (paths.length === 2 && inside.length === 1 && inside[0] === paths[0]);
-  if (leaves && rule.effect === 'name') return (result = 0) => void (result === 0 && cache.syncAll());
+  if (leaves && rule.effect === 'name') return (result = 0) => void (result === 0 && cache.unsynced.syncAll());
   if (inside.length === 0) return undefined;
   const before = inside.map((path) => inodes.at(path));
   if (rule.effect === 'name' || !fs.existsSync(raw(inside[0]!))) return beginNaming(cache, rule, inside, before);
@@ -93,6 +112,12 @@ function beginOnPaths(cache: PageCache, event: TraceEvent, rule: StorageRule): C
   if (rule.effect === 'truncate') return beginResize(cache, before[0], event.args[1]!);
   return openFlagsOf(event, rule) & fs.constants.O_TRUNC ? beginResize(cache, before[0], 0) : undefined;
 }
+
+/** A file without a name can only be found through a descriptor, which a process that writes it may soon close. */
+const beginUnnamed =
+  ({ inodes }: PageCache, { thread }: TraceEvent): Completion =>
+  (descriptor = -1) =>
+    void inodes.openedBy(thread, descriptor);
 
 /** Compares the entries, which also works if the thread is killed during its call. */
 function beginNaming(
@@ -110,7 +135,7 @@ function beginNaming(
       .filter(([, , was, is]) => was !== is);
     const affected = entries.flatMap(([, , was, is]) => [was, is]).filter((inode) => inode !== undefined);
     const what = `${verb} ${paths.map((path) => inodes.nameOf(path)).join(' to ')}`;
-    if (entries.length > 0) cache.addEntries({ entries, inodes: affected, what });
+    if (entries.length > 0) cache.addEntries({ entries, inodes: affected, what, createsFile: verb === 'create' });
   };
 }
 
@@ -132,6 +157,6 @@ export function pathOf({ thread, args }: TraceEvent, [path, directory]: PathArgu
   const base = text.startsWith('/') ? 'root' : descriptor === AT_FDCWD ? 'cwd' : `fd/${descriptor}`;
   const given = `/proc/${thread}/${base}/${text.replace(/^\/proc\/self\b|^\/dev(?=\/fd\/)/, `/proc/${thread}`)}`;
   const resolve = (name: string) => ifExists(() => fs.realpathSync.native(raw(name), 'latin1'));
-  if (/^\.{0,2}$/.test(basename(text))) return '';
+  if (/^\.{0,2}$/.test(basename(text))) return (followsLink ? resolve(given) : undefined) ?? '';
   return (followsLink ? resolve(given) : undefined) ?? resolve(dirname(given))?.concat('/', basename(given)) ?? '';
 }

@@ -63,7 +63,23 @@ export class Inodes {
 
   /** Does not follow a final symlink. Undefined for sockets, pipes and devices. */
   at(path: string): Inode | undefined {
-    const descriptor = ifExists(() => openPath(path));
+    return this.#register(
+      path,
+      ifExists(() => openPath(path)),
+    );
+  }
+
+  /** The file of a thread's descriptor, if it is or was in the directory. */
+  openedBy(thread: number, descriptor: number): Inode | undefined {
+    const handle = `/proc/${thread}/fd/${descriptor}`;
+    if (!this.contains(ifExists(() => fs.readlinkSync(handle, 'latin1')) ?? '')) return undefined;
+    return this.#register(
+      handle,
+      ifExists(() => fs.openSync(handle, O_PATH)),
+    );
+  }
+
+  #register(path: string, descriptor: number | undefined): Inode | undefined {
     if (descriptor === undefined) return undefined;
     const stats = fs.fstatSync(descriptor, { bigint: true });
     const kind = kindOf(stats);

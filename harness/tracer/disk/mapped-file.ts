@@ -1,72 +1,110 @@
 import { writeBackMs } from '../../cluster/durability.ts';
+import { pageBytes, pagesOf, type Range, type Write } from './file-changes.ts';
 import { type Inode, readRange, statsOf } from './inodes.ts';
-import type { UndoableData } from './undo.ts';
 
 /** The most that is copied of one file at a time. */
 export const maxCopyBytes = 64 * 2 ** 20;
-const pageBytes = 4096;
-/** Copying may take this share of the time. */
-const copyShare = 0.05;
+/** After a first allowance, comparing may take this share of the time. */
+const comparisonShare = 0.05;
+const allowanceMs = 100;
+const zeros = Buffer.alloc(pageBytes);
 
 /**
- * Writes through a mapping make no calls, so the file is compared with a copy. The copy may be taken late: Linux can write
- * a page back at any time after a sync.
+ * Writes through a mapping make no calls, so the file is compared with a copy. Writes that are missed count as durable,
+ * which they can be: Linux may write a page back at any time.
  */
 export class MappedFile {
   readonly #file: Inode;
-  /** Undefined between a sync and the next copy, and for a file that is too large. */
-  #durable: Buffer | undefined;
+  /** By position. Undefined until the next copy, and for a file that is too large. */
+  #pages: Map<number, Buffer> | undefined;
+  #size = 0;
   #timer: NodeJS.Timeout | undefined;
-  #nextCopyMs = 0;
+  /** When the time that was spent so far will be within its share. */
+  #paidAtMs = 0;
 
   constructor(file: Inode) {
     this.#file = file;
-    this.#copy();
+    this.copy();
   }
 
   get isTooLarge(): boolean {
     return statsOf(this.#file).size > maxCopyBytes;
   }
 
-  sync(): void {
-    if (this.#durable === undefined) return;
-    this.#durable = undefined;
-    this.#copyAfter(Math.max(0, this.#nextCopyMs - performance.now()));
+  get hasCopy(): boolean {
+    return this.#pages !== undefined;
   }
 
-  /** Once no process maps the file. Returns the pages that have changed since the copy. */
-  close(): UndoableData[] {
-    clearTimeout(this.#timer);
-    const durable = this.#durable;
-    if (durable === undefined || this.isTooLarge) return [];
-    const cached = readRange(this.#file, 0, statsOf(this.#file).size);
-    const writes: UndoableData[] = [];
-    for (let position = 0; position < cached.length; position += pageBytes) {
-      const previous = durable.subarray(position, position + pageBytes);
-      const bytes = cached.subarray(position, position + pageBytes);
-      if (!bytes.equals(previous))
+  /** Forgets the writes so far. */
+  copy(): void {
+    this.#pages = undefined;
+    if (!this.isTooLarge)
+      this.#timed(() => {
+        const bytes = readRange(this.#file, 0, statsOf(this.#file).size);
+        this.#size = bytes.length;
+        this.#pages = new Map(splitIntoPages(bytes, 0));
+      });
+    this.#copyAfter(writeBackMs);
+  }
+
+  /** Gives up the copy for a while, if comparisons have slowed the program too much. Returns whether it has. */
+  restIfCostly(): boolean {
+    const restMs = this.#paidAtMs - performance.now() - allowanceMs / comparisonShare;
+    if (restMs <= 0 || !this.hasCopy) return false;
+    this.#pages = undefined;
+    this.#copyAfter(restMs);
+    return true;
+  }
+
+  /** The pages that have changed since they were last taken, or all those of a range that a call has written. */
+  takeWrites(range: Range, isWritten = false): Write[] {
+    const pages = this.#pages;
+    if (pages === undefined || this.isTooLarge) return [];
+    const { start, end } = pagesOf(range);
+    const writes: Write[] = [];
+    this.#timed(() => {
+      const cached = readRange(this.#file, start, Math.min(end, statsOf(this.#file).size));
+      for (const [position, page] of splitIntoPages(cached, start)) {
+        const known = pages.get(position) ?? zeros.subarray(0, 0);
+        const previous = Buffer.concat([known], Math.max(0, Math.min(page.length, this.#size - position)));
+        if (!isWritten && page.equals(previous)) continue;
         writes.push({
-          position,
-          bytes,
-          length: bytes.length,
+          kind: 'write',
+          start: position,
+          end: position + page.length,
           previous,
-          previousSize: Math.max(durable.length, position),
+          previousSize: this.#size,
         });
-    }
+        pages.set(position, Buffer.from(page));
+        this.#size = Math.max(this.#size, position + page.length);
+      }
+    });
     return writes;
+  }
+
+  /** After a change of the size, before which the writes were taken. */
+  resize(size: number): void {
+    for (const [position, page] of size < this.#size ? (this.#pages ?? []) : [])
+      if (position + page.length > size) this.#pages!.set(position, page.subarray(0, Math.max(0, size - position)));
+    this.#size = size;
+  }
+
+  close(): void {
+    clearTimeout(this.#timer);
   }
 
   #copyAfter(delayMs: number): void {
     clearTimeout(this.#timer);
-    this.#timer = setTimeout(() => this.#copy(), delayMs);
+    this.#timer = setTimeout(() => this.copy(), delayMs);
   }
 
-  #copy(): void {
+  #timed(work: () => void): void {
     const startMs = performance.now();
-    const { size } = statsOf(this.#file);
-    const copy = size > maxCopyBytes ? undefined : readRange(this.#file, 0, size);
-    this.#durable = copy?.length === size ? copy : undefined;
-    this.#nextCopyMs = startMs + (performance.now() - startMs) / copyShare;
-    this.#copyAfter(writeBackMs);
+    work();
+    this.#paidAtMs = Math.max(this.#paidAtMs, startMs) + (performance.now() - startMs) / comparisonShare;
   }
+}
+
+function* splitIntoPages(bytes: Buffer, start: number): Generator<[position: number, page: Buffer]> {
+  for (let at = 0; at < bytes.length; at += pageBytes) yield [start + at, bytes.subarray(at, at + pageBytes)];
 }

@@ -4,13 +4,16 @@
  */
 
 import type { Discarded } from '../../../nemesis/cluster.ts';
-import { type Content, type DataChange, PendingChanges, sectorBytes } from '../../cluster/durability.ts';
 import type { Loss } from '../../config/crash-point.ts';
 import type { Random } from '../../support/random.ts';
+import { discard, discardData } from './discard.ts';
+import { isResize, isWrite, type Resize, upTo, type Write, wholeFile } from './file-changes.ts';
 import { currentPathOf, type Inode, Inodes, statsOf } from './inodes.ts';
 import { MappedFile, maxCopyBytes } from './mapped-file.ts';
 import { PlannedLosses } from './planned-loss.ts';
-import { OpenFile, type UndoableData, type UndoableEntries, undoEntries } from './undo.ts';
+import { randomOutcome } from './random-loss.ts';
+import type { UndoableEntries } from './undo.ts';
+import { type Outcome, UnsyncedChanges } from './unsynced-changes.ts';
 
 /** Beyond these, everything is written back, as Linux does when it has too many dirty pages. */
 const maxOpenInodes = 1000;
@@ -20,13 +23,12 @@ const tidyEveryMs = 1000;
 
 export class PageCache {
   readonly inodes: Inodes;
-  /** What a power loss could not discard. */
-  readonly limits = new Set<string>();
-  readonly #pending = new PendingChanges<Inode, UndoableEntries, UndoableData>({
-    nowMs: () => performance.now(),
-    sectorsOf,
-  });
-  readonly #planned = new PlannedLosses(this.#pending);
+  readonly unsynced = new UnsyncedChanges(() => performance.now());
+  /** The changes that no power loss can discard, so that a missing sync of them would go unnoticed. */
+  readonly unmodeled = new Set<string>();
+  /** The changes that were stored sooner than necessary, to limit the cost. */
+  readonly storedEarly = new Set<string>();
+  readonly #planned = new PlannedLosses(this.unsynced);
   readonly #mapped = new Map<Inode, MappedFile>();
   /** The state of the directory when the last process ended. */
   #fingerprint: string | undefined;
@@ -36,43 +38,66 @@ export class PageCache {
     this.inodes = new Inodes(directory);
   }
 
-  get order(): number {
-    return this.#pending.order;
-  }
-
-  addEntries(change: UndoableEntries): void {
-    this.#pending.addEntries(change);
-    this.#planned.onEntries(change);
-  }
-
-  /** Without a change, one has happened that cannot be undone. */
-  addData(file: Inode, change: UndoableData | undefined): void {
-    const mapped = this.#mapped.get(file);
-    if (mapped !== undefined) {
-      if (change?.bytes === undefined) this.#keep(file);
-    } else if (change !== undefined) {
-      this.#pending.addData(file, change);
-      this.#planned.onData(file);
-    } else {
-      this.#keep(file);
-      this.limits.add(`a change to ${this.#nameOf(file)} that was too large or could not be read`);
+  /** Makes everything so far durable, as on a machine that has been up for a while. */
+  settle(): void {
+    this.unsynced.syncAll();
+    this.unmodeled.clear();
+    this.storedEarly.clear();
+    for (const [file, mapped] of this.#mapped) {
+      mapped.copy();
+      this.#checkMapping(file);
     }
   }
 
+  addEntries(change: UndoableEntries): void {
+    this.unsynced.addEntries(change);
+    this.#planned.onEntries(change);
+  }
+
+  addWrite(file: Inode, write: Write): void {
+    const mapped = this.#mapped.get(file);
+    // Only the copy knows what the pages held before the writes through the mapping.
+    if (mapped?.hasCopy && !mapped.isTooLarge)
+      for (const one of mapped.takeWrites(write, true)) this.unsynced.add(file, one);
+    else {
+      this.unsynced.add(file, write);
+      this.#planned.onData(file);
+    }
+    this.#checkMapping(file);
+  }
+
+  addResize(file: Inode, resize: Resize): void {
+    this.unsynced.add(file, resize);
+    this.#planned.onData(file);
+    this.#mapped.get(file)?.resize(resize.size);
+    this.#checkMapping(file);
+    if (resize.size + resize.previous.length >= resize.previousSize) return;
+    this.unsynced.commit(this.unsynced.order);
+    this.storedEarly.add(`a truncation of ${this.#nameOf(file)} that was too large or could not be read`);
+  }
+
+  /** A change has happened that cannot be undone, so neither can the earlier ones of the file and of the journal. */
+  addUnmodeled(file: Inode, change: string): void {
+    this.unsynced.keep(file);
+    this.unsynced.commit(this.unsynced.order);
+    this.#mapped.get(file)?.copy();
+    this.unmodeled.add(`${change} in ${this.#nameOf(file)}`);
+  }
+
   map(file: Inode): void {
-    if (this.#mapped.has(file)) return;
-    this.sync(file);
-    this.#mapped.set(file, new MappedFile(file));
+    if (this.#mapped.has(file)) this.recordMappedWrites(file);
+    else this.#mapped.set(file, new MappedFile(file));
+    this.#checkMapping(file);
   }
 
-  sync(inode: Inode, order = this.order): void {
-    if (this.#mapped.has(inode)) this.#keep(inode);
-    else this.#pending.commit(inode, order);
-  }
-
-  syncAll(order = this.order): void {
-    this.#pending.syncAll(order);
-    for (const mapped of this.#mapped.values()) mapped.sync();
+  /** Before a call that must be ordered after them. By default, for all files. */
+  recordMappedWrites(only?: Inode, range = wholeFile): void {
+    for (const file of only === undefined ? this.#mapped.keys() : [only]) {
+      const mapped = this.#mapped.get(file);
+      if (mapped?.restIfCostly())
+        this.storedEarly.add(`some writes to ${this.#nameOf(file)}, which is mapped and often synced`);
+      for (const write of mapped?.takeWrites(range) ?? []) this.unsynced.add(file, write);
+    }
   }
 
   /** Closes the files that no record needs. No change may be in progress. */
@@ -80,43 +105,43 @@ export class PageCache {
     if (performance.now() - this.#tidiedMs < tidyEveryMs && this.inodes.count - this.#mapped.size < 2 * maxOpenInodes)
       return;
     this.#tidiedMs = performance.now();
-    const { entries, data } = this.#pending;
+    const { entries, files, failed } = this.unsynced;
     const needed = new Set([
-      ...data.keys(),
+      ...files.keys(),
       ...entries.flatMap((change) => [...change.inodes, ...change.entries.map(([directory]) => directory)]),
     ]);
     let bytes = 0;
-    for (const changes of data.values())
-      for (const { length, previous } of changes) bytes += bytesPerRecord + length + previous.length;
+    for (const change of [...files.values()].flat())
+      bytes +=
+        bytesPerRecord +
+        (isWrite(change) ? change.end - change.start : 0) +
+        (isWrite(change) || isResize(change) ? change.previous.length : 0);
     if (needed.size > maxOpenInodes || bytes > maxPendingBytes) {
-      this.syncAll();
+      for (const file of failed) this.unsynced.keep(file);
+      this.unsynced.syncAll();
       needed.clear();
-      this.limits.add(
+      this.storedEarly.add(
         `changes that were written back early, after ${maxOpenInodes} files or ${maxPendingBytes / 2 ** 20} MiB without a sync`,
       );
     }
     for (const [file, mapped] of this.#mapped) {
-      if (statsOf(file).nlink > 0) needed.add(file);
+      if (statsOf(file).nlink > 0 || needed.has(file)) needed.add(file);
       else if (this.#mapped.delete(file)) mapped.close();
     }
     this.inodes.closeAllExcept(needed);
   }
 
-  /** The changes outlive the processes, except the writes to files whose sync has failed: Linux does not retry those. */
-  onProcessesEnded(failedToSync: ReadonlySet<bigint>): void {
+  /** The changes outlive the processes, except the writes that a failed sync has dropped, whose pages are now evicted. */
+  onProcessesEnded(): void {
     for (const [file, mapped] of this.#mapped) {
-      if (mapped.isTooLarge)
-        this.limits.add(`writes to ${this.#nameOf(file)}, which is mapped and exceeds ${maxCopyBytes / 2 ** 20} MiB`);
-      for (const write of mapped.close()) this.#pending.addData(file, write);
+      for (const write of mapped.takeWrites(wholeFile)) this.unsynced.add(file, write);
+      mapped.close();
     }
     this.#mapped.clear();
     this.#keepFilesLinkedOutside();
-    for (const [file, changes] of this.#pending.data) {
-      if (!failedToSync.has(file.number)) continue;
-      const open = new OpenFile(file);
-      open.undo(changes.slice(changes.findLastIndex(({ bytes }) => bytes === undefined) + 1));
-      open.close();
-      this.sync(file);
+    for (const file of this.unsynced.failed) {
+      discardData(this.inodes, file, this.unsynced.files.get(file)!, Infinity, upTo(Infinity));
+      this.unsynced.keep(file);
     }
     this.#fingerprint = this.#readFingerprint();
   }
@@ -127,20 +152,11 @@ export class PageCache {
     this.#fingerprint = undefined;
   }
 
-  losePower(random: Random): Discarded[] {
-    this.revalidate();
-    this.#pending.writeBack();
-    return this.#discard(this.#pending.data, (contentOf) => {
-      this.#pending.losePower(random, contentOf);
-      return this.#pending.entries;
-    });
-  }
-
   /** Whether a sync of the inode could store anything. */
   isDirty(number: bigint): boolean {
     const inode = this.inodes.known(number);
-    const { data, entries } = this.#pending;
-    return inode !== undefined && (data.has(inode) || this.#mapped.has(inode) || entries.length > 0);
+    const { files, entries } = this.unsynced;
+    return inode !== undefined && (files.has(inode) || this.#mapped.has(inode) || entries.length > 0);
   }
 
   /** The writes to a mapped file are known only after the crash. */
@@ -149,69 +165,44 @@ export class PageCache {
     return possible.length === 0 && this.#mapped.size > 0 ? ['lose-all'] : possible;
   }
 
-  losePowerAsPlanned(loss: Loss): { readonly discarded: Discarded[]; readonly weakerThanExt4: string | undefined } {
-    this.revalidate();
-    this.#pending.writeBack();
-    const { data, entries, weakerThanExt4 } = this.#planned.select(loss);
-    return { discarded: this.#discard(data, () => entries), weakerThanExt4 };
+  losePower(random: Random): Discarded[] {
+    return this.losePowerWith(() => randomOutcome(this.unsynced, random)).discarded;
   }
 
-  /** Undoes the changes. `redo` then writes those that survive, and returns the entries that do not. */
-  #discard(
-    data: ReadonlyMap<Inode, readonly UndoableData[]>,
-    redo: (contentOf: (file: Inode) => Content) => readonly UndoableEntries[],
-  ): Discarded[] {
-    const files = new Map(Array.from(data.keys(), (file) => [file, new OpenFile(file)]));
+  losePowerAsPlanned(loss: Loss): { readonly discarded: Discarded[]; readonly weakerThanExt4: string | undefined } {
+    const { discarded, outcome } = this.losePowerWith(() => this.#planned.select(loss));
+    return { discarded, weakerThanExt4: outcome.weakerThanExt4 };
+  }
+
+  losePowerWith<Chosen extends Outcome>(
+    choose: () => Chosen,
+  ): { readonly discarded: Discarded[]; readonly outcome: Chosen } {
+    this.revalidate();
+    this.unsynced.writeBack();
     try {
-      const losses = Array.from(data, ([file, changes]) => this.#undo(file, files.get(file)!, changes));
-      const entries = redo((file) => files.get(file)!);
-      const discarded = [...losses.flatMap((loss) => loss() ?? []), ...entries.map(({ what }) => ({ what, bytes: 0 }))];
-      undoEntries(this.inodes, entries);
-      return discarded.sort((a, b) => b.bytes - a.bytes);
+      const outcome = choose();
+      return { discarded: discard(this.inodes, this.unsynced, outcome), outcome };
     } finally {
-      for (const open of files.values()) open.close();
       this.clear();
     }
   }
 
   clear(): void {
-    this.#pending.clear();
+    this.unsynced.clear();
     this.inodes.closeAllExcept();
   }
 
-  /** Makes an unrecorded change durable. It takes a place in the journal, so that no earlier entry is lost either. */
-  #keep(file: Inode): void {
-    this.#pending.addEntries({ entries: [], inodes: [file], what: '' });
-    this.#pending.commit(file, this.order);
-    this.#mapped.get(file)?.sync();
-  }
-
-  /** Returns a function that compares the file with its state before. */
-  #undo(file: Inode, open: OpenFile, changes: readonly UndoableData[]): () => Discarded | undefined {
-    const { size } = open;
-    const cached = rangesOf(changes).map(([start, end]) => ({ start, bytes: open.slice(start, end) }));
-    open.undo(changes);
-    return () => {
-      let [count, first] = [0, Infinity];
-      for (const { start, bytes } of cached) {
-        const left = open.slice(start, start + bytes.length);
-        for (let at = 0; at < bytes.length; at++) {
-          if (left[at] === bytes[at]) continue;
-          count++;
-          first = Math.min(first, start + at);
-        }
-      }
-      if (count > 0) return { what: `${count} bytes of ${this.#nameOf(file)} from offset ${first}`, bytes: count };
-      return open.size === size ? undefined : { what: `truncate ${this.#nameOf(file)} to ${size} bytes`, bytes: 0 };
-    };
+  #checkMapping(file: Inode): void {
+    if (this.#mapped.get(file)?.isTooLarge)
+      this.unmodeled.add(`writes through a mapping of over ${maxCopyBytes / 2 ** 20} MiB in ${this.#nameOf(file)}`);
   }
 
   #keepFilesLinkedOutside(): void {
     const names = Map.groupBy(this.inodes.list(), ({ stats }) => stats.ino);
-    for (const file of this.#pending.data.keys()) {
+    for (const file of this.unsynced.files.keys()) {
       if (statsOf(file).nlink <= (names.get(file.number)?.length ?? 0)) continue;
-      this.sync(file);
-      this.limits.add(`writes to ${this.#nameOf(file)}, which also has a name outside the directory`);
+      this.unsynced.keep(file);
+      this.unmodeled.add(`writes to ${this.#nameOf(file)}, which also has a name outside the directory`);
     }
   }
 
@@ -225,23 +216,4 @@ export class PageCache {
   #nameOf(file: Inode): string {
     return this.inodes.nameOf(currentPathOf(file));
   }
-}
-
-/** Disjoint and ascending. */
-function rangesOf(changes: readonly UndoableData[]): [start: number, end: number][] {
-  const ranges: [number, number][] = [];
-  for (const { position, length } of changes.toSorted((a, b) => a.position - b.position)) {
-    const last = ranges.at(-1);
-    if (last !== undefined && position <= last[1]) last[1] = Math.max(last[1], position + length);
-    else ranges.push([position, position + length]);
-  }
-  return ranges;
-}
-
-function sectorsOf({ size }: Content, writes: readonly DataChange[]): number[] {
-  const sectors = new Set<number>();
-  for (const { position, bytes } of writes)
-    for (let at = position - (position % sectorBytes); at < Math.min(size, position + bytes!.length); at += sectorBytes)
-      sectors.add(at);
-  return [...sectors].sort((a, b) => a - b);
 }

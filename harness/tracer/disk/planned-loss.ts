@@ -1,110 +1,140 @@
 /** The power losses of crash points. Unlike a random one, each has one outcome, which ext4 also allows unless stated. */
-import type { PendingChanges } from '../../cluster/durability.ts';
+import { sectorBytes } from '../../cluster/durability.ts';
 import { type Loss, losses } from '../../config/crash-point.ts';
+import {
+  contains,
+  grows,
+  isWrite,
+  type Ordered,
+  pageBytes,
+  pagesOf,
+  roundDown,
+  type Survival,
+  upTo,
+  type Write,
+} from './file-changes.ts';
 import { type Inode, statsOf } from './inodes.ts';
-import { overtakenWrites, pageBytes, tornTail } from './partial-loss.ts';
-import type { UndoableData, UndoableEntries } from './undo.ts';
+import { tornAt } from './random-loss.ts';
+import type { UndoableEntries } from './undo.ts';
+import type { Outcome, UnsyncedChanges } from './unsynced-changes.ts';
 
-type Pending = PendingChanges<Inode, UndoableEntries, UndoableData>;
-
-export interface LostChanges {
-  readonly data: ReadonlyMap<Inode, readonly UndoableData[]>;
-  readonly entries: readonly UndoableEntries[];
+export interface PlannedOutcome extends Outcome {
   readonly weakerThanExt4?: string;
 }
 
-export class PlannedLosses {
-  readonly #pending: Pending;
-  /** The latest change, if it is a write. */
-  #lastWrite: { readonly file: Inode; readonly write: UndoableData } | undefined;
-  /** For a file that has replaced another: its last write before that. ext4 stores it before the rename (auto_da_alloc). */
-  readonly #flushed = new WeakMap<Inode, UndoableData>();
+interface LastWrite {
+  readonly file: Inode;
+  readonly write: Ordered<Write>;
+}
 
-  constructor(pending: Pending) {
-    this.#pending = pending;
+/** Bounds the cost for a file that is never synced. */
+const maxCompared = 64;
+const everything = upTo(Infinity);
+
+export class PlannedLosses {
+  readonly #unsynced: UnsyncedChanges;
+  /** The file of the latest change, if that is a call to write. */
+  #lastWritten: { readonly file: Inode; readonly order: number } | undefined;
+  /** For a file that has replaced another: the order of that rename. ext4 stores the data before it (auto_da_alloc). */
+  readonly #replacedAt = new WeakMap<Inode, number>();
+
+  constructor(unsynced: UnsyncedChanges) {
+    this.#unsynced = unsynced;
   }
 
   onData(file: Inode): void {
-    const write = this.#lastWriteTo(file);
-    this.#lastWrite = write && { file, write };
+    this.#lastWritten = { file, order: this.#unsynced.order };
   }
 
   onEntries({ entries }: UndoableEntries): void {
-    this.#lastWrite = undefined;
-    for (const [, , before, after] of entries) {
-      const write = before && after && this.#lastWriteTo(after);
-      if (write !== undefined) this.#flushed.set(after!, write);
-    }
+    this.#lastWritten = undefined;
+    for (const [, , before, after] of entries) if (before && after) this.#replacedAt.set(after, this.#unsynced.order);
   }
 
   /** Those that would now discard something, and differ from each other. */
   possible(): Loss[] {
-    const { data, entries } = this.#pending;
-    const last = this.#unsyncedLastWrite();
-    const files = [...data.keys()].filter((file) => statsOf(file).nlink > 0);
-    const others = files.filter((file) => file !== last?.file && this.#lastWriteTo(file) !== undefined);
-    const tail = last && tornTail(last.write);
+    const { files: changes, entries } = this.#unsynced;
+    const last = this.#lastWrite();
+    const files = [...changes.keys()].filter((file) => statsOf(file).nlink > 0);
+    const others = files.filter((file) => file !== last?.file && changes.get(file)!.some(isWrite));
+    const boundary = last && lastBoundaryOf(last.write);
     const isPossible: Record<Loss, boolean> = {
       'lose-all': files.length + entries.length > 0,
       reorder:
         last === undefined
-          ? others.length > 0 && (entries.length > 0 || others.length < files.length)
-          : others.length > 0 || overtakenWrites(data.get(last.file)!).length > 0,
-      tear: tail !== undefined,
-      'zero-tail': tail?.previous.length === 0,
-      'empty-rename': files.some((file) => this.#flushedCount(file) > 0),
+          ? others.length > 0 && (entries.length > 0 || files.some((file) => !isWrite(changes.get(file)!.at(-1)!)))
+          : others.length > 0 || this.#overtakesOwnFile(last),
+      tear: boundary !== undefined,
+      'zero-tail': boundary !== undefined && boundary >= last!.write.previousSize,
+      'empty-rename': files.some((file) => this.#hasReplacedUnsynced(file)),
     };
     return losses.filter((loss) => isPossible[loss]);
   }
 
-  select(loss: Loss): LostChanges {
+  select(loss: Loss): PlannedOutcome {
     if (loss === 'tear' || loss === 'zero-tail') return this.#tear(loss === 'zero-tail');
-    const last = this.#unsyncedLastWrite();
-    const { data: pending, entries } = this.#pending;
-    const data = new Map<Inode, readonly UndoableData[]>();
-    for (const [file, changes] of pending) {
-      const flushed = this.#flushedCount(file);
-      const truncated = changes.findLastIndex(({ bytes }) => bytes === undefined) + 1;
-      const losesRename = entries.some((change) => change.entries.some(([, , was, is]) => was && is === file));
-      if (loss === 'lose-all') data.set(file, changes.slice(losesRename ? 0 : flushed));
-      else if (loss === 'empty-rename') data.set(file, flushed > 0 ? changes.slice(truncated) : []);
-      else if (file === last?.file)
-        data.set(file, overtakenWrites(changes.slice(Math.min(flushed, changes.length - 1))));
-      else data.set(file, changes.slice(Math.max(flushed, truncated)));
-    }
-    if (loss !== 'empty-rename') return { data, entries: loss === 'lose-all' ? entries : [] };
-    return { data, entries: [], weakerThanExt4: 'ext4 stores the data of a file before it replaces another one' };
+    if (loss === 'empty-rename')
+      return {
+        journal: Infinity,
+        survivalOf: (file) => (this.#hasReplacedUnsynced(file) ? upTo(0) : everything),
+        weakerThanExt4: 'ext4 stores the data of a file before it replaces another one',
+      };
+    const journal = loss === 'lose-all' ? this.#unsynced.committed : Infinity;
+    const last = loss === 'reorder' ? this.#lastWrite() : undefined;
+    const survivalOf = (file: Inode): Survival => {
+      const replacedAt = this.#replacedAt.get(file) ?? 0;
+      const stored = replacedAt <= journal ? replacedAt : 0;
+      if (file !== last?.file) return upTo(stored);
+      const { start, end } = pagesOf(last.write);
+      return { latestAt: (sector) => (start <= sector && sector < end ? Infinity : stored) };
+    };
+    return { journal, survivalOf };
   }
 
-  #tear(leavesZeros: boolean): LostChanges {
-    const last = this.#unsyncedLastWrite();
-    const tail = last && tornTail(last.write);
-    if (last === undefined || tail === undefined) return { data: new Map(), entries: [] };
-    const losing = (change: UndoableData): LostChanges => ({ data: new Map([[last.file, [change]]]), entries: [] });
+  #tear(leavesZeros: boolean): PlannedOutcome {
+    const last = this.#lastWrite();
+    const boundary = last && lastBoundaryOf(last.write);
+    if (last === undefined || boundary === undefined) return { journal: Infinity, survivalOf: () => everything };
+    const { order, start, previousSize } = last.write;
+    const torn = tornAt(order, boundary);
+    const leaving = (survival: Survival): Outcome => ({
+      journal: Infinity,
+      survivalOf: (file) => (file === last.file ? survival : everything),
+    });
     // An overwrite leaves the old bytes.
-    if (tail.previous.length > 0) return losing(tail);
-    if (leavesZeros) {
-      const zeros = { ...tail, previous: new Uint8Array(tail.length), previousSize: tail.position + tail.length };
-      return { ...losing(zeros), weakerThanExt4: 'the file grew without its data, as with data=writeback' };
-    }
+    if (boundary < previousSize) return leaving(torn);
+    if (leavesZeros)
+      return {
+        ...leaving({ ...torn, growsWithoutData: true }),
+        weakerThanExt4: 'the file grew without its data, as with data=writeback',
+      };
     // Among the unaligned records of a longer file, another one would cross the end of a page in the same way.
-    const hasEquivalent = tail.position > pageBytes && last.write.position % pageBytes !== 0;
-    if (tail.position % pageBytes === 0 || hasEquivalent) return losing(tail);
-    return { ...losing(tail), weakerThanExt4: 'ext4 does not leave a part of an appended 4 KiB page' };
+    const hasEquivalent = boundary > pageBytes && start % pageBytes !== 0;
+    if (boundary % pageBytes === 0 || hasEquivalent) return leaving(torn);
+    return { ...leaving(torn), weakerThanExt4: 'ext4 does not leave a part of an appended 4 KiB page' };
   }
 
-  #lastWriteTo(file: Inode): UndoableData | undefined {
-    const change = this.#pending.data.get(file)?.at(-1);
-    return change?.bytes === undefined ? undefined : change;
+  /** Undefined if another change or a sync has followed it. */
+  #lastWrite(): LastWrite | undefined {
+    const last = this.#lastWritten;
+    const write = last && this.#unsynced.files.get(last.file)?.at(-1);
+    return write !== undefined && write.order === last!.order && isWrite(write)
+      ? { file: last!.file, write }
+      : undefined;
   }
 
-  #unsyncedLastWrite(): { readonly file: Inode; readonly write: UndoableData } | undefined {
-    const last = this.#lastWrite;
-    return last !== undefined && this.#lastWriteTo(last.file) === last.write ? last : undefined;
+  /** A page reaches the disk with all its earlier changes, and a file grows only with its data. */
+  #overtakesOwnFile({ file, write: last }: LastWrite): boolean {
+    const earlier = this.#unsynced.files.get(file)!.slice(-maxCompared, -1).filter(isWrite);
+    return earlier.some((write) => !contains(pagesOf(last), write) && (!grows(write) || write.end > last.end));
   }
 
-  #flushedCount(file: Inode): number {
-    const write = this.#flushed.get(file);
-    return write === undefined ? 0 : this.#pending.data.get(file)!.indexOf(write) + 1;
+  #hasReplacedUnsynced(file: Inode): boolean {
+    const first = this.#unsynced.files.get(file)!.find(isWrite);
+    return first !== undefined && first.order < (this.#replacedAt.get(file) ?? 0);
   }
 }
+
+/** The last boundary of a page that the write crosses, or else of a sector. */
+const lastBoundaryOf = ({ start, end }: Write): number | undefined =>
+  [pageBytes, sectorBytes].map((unit) => roundDown(end - 1, unit)).find((boundary) => boundary > start);

@@ -1,23 +1,22 @@
 /** The disk of a traced node: decides whether each call runs, waits or fails. Its faults end with the incarnation. */
 
-import fs from 'node:fs';
 import { constants } from 'node:os';
 import type { DiskCalls } from '../../../nemesis/cluster.ts';
 import { nsPerMs } from '../../support/time.ts';
 import type { TraceEvent } from '../protocol.ts';
 import type { Interceptor, Tracer } from '../tracer.ts';
-import { readRules, type StorageRule, storageRules } from './calls.ts';
+import { PROT_WRITE, readRules, type StorageRule, storageRules } from './calls.ts';
 import { beginChange, type Completion, isSynchronous } from './changes.ts';
 import { operationOf } from './file-operation.ts';
-import { ifExists } from './inodes.ts';
 import { PageCache } from './page-cache.ts';
 import { PointGate } from './point-gate.ts';
 import { ShortWrites } from './short-writes.ts';
 import { SyncGate } from './sync-gate.ts';
+import { beginSync, type FilePart, failSync, mappedParts, prepareSync } from './syncs.ts';
 
 type Failure = { readonly calls: DiskCalls; readonly code: 'EIO' | 'ENOSPC' };
-type File = Pick<TraceEvent, 'inode' | 'path'>;
 
+const O_RDWR = 2;
 const maxListed = 100;
 const isWrite = ({ effect }: StorageRule): boolean => ['write', 'copy', 'allocate'].includes(effect);
 
@@ -39,10 +38,11 @@ export class TracedDisk implements Interceptor {
   gate!: SyncGate;
   #tracer!: Tracer;
   #failure: Failure | undefined;
-  readonly #failedToSync = new Set<bigint>();
+  /** Whether it has a shared mapping that is writable, or can become so. */
+  #mayWriteMapping = false;
   /** By thread. */
   readonly #calls = new Map<number, { readonly complete: Completion; readonly isSync: boolean }>();
-  readonly #mappingsToSync = new Map<number, readonly File[]>();
+  readonly #mappingsToSync = new Map<number, readonly FilePart[]>();
   /** The tracer lets only one thread at a time change files. */
   #changingThread: number | undefined;
 
@@ -74,15 +74,13 @@ export class TracedDisk implements Interceptor {
     this.gate.releaseAll();
     this.#completeKilledChange();
     this.#calls.clear();
-    this.cache.onProcessesEnded(this.#failedToSync);
-    this.#failedToSync.clear();
+    this.cache.onProcessesEnded();
   }
 
   /** Makes the installation and the first start durable, as on a machine that has been up for a while. */
   async beginLoad(): Promise<void> {
     await this.#tracer.readClocks();
-    this.cache.syncAll();
-    this.cache.limits.clear();
+    this.cache.settle();
     this.outside.clear();
     this.changes = 0;
     this.syncs = 0;
@@ -107,7 +105,8 @@ export class TracedDisk implements Interceptor {
   }
 
   onEvent(event: TraceEvent, rule: StorageRule): void {
-    if (event.type === 'gate') this.#onGate(event, rule);
+    if (rule.effect === 'protect') this.#onProtect(event);
+    else if (event.type === 'gate') this.#onGate(event, rule);
     else if (event.type === 'exit') this.#onExit(event, rule);
     else if (event.type === 'outside') this.#onOutside(event, rule);
     else if (rule.action === 'sync') this.#onSync(event, rule);
@@ -121,22 +120,26 @@ export class TracedDisk implements Interceptor {
         rule.effect === 'read'
           ? failing === 'reads'
           : (isWrite(rule) || rule.action === 'sync') && (failing !== undefined || this.gate.isActive);
-      const isPoint = this.points !== undefined && rule.effect !== 'read';
-      // The mappings of a process can only be read while it waits.
-      this.#tracer.setGated([rule], isAtRisk || isPoint || rule.effect === 'refused' || rule.effect === 'sync-map');
+      const isPoint = this.points !== undefined && rule.action !== 'pass';
+      // The mappings of a process, and the writes through them, can only be read while it waits.
+      const concernsMapping =
+        rule.effect === 'sync-map' || (this.#mayWriteMapping && (rule.action === 'sync' || rule.effect === 'protect'));
+      this.#tracer.setGated([rule], isAtRisk || isPoint || concernsMapping || rule.effect === 'refused');
     }
     await this.#tracer.readClocks();
   }
 
   #onGate(event: TraceEvent, rule: StorageRule): void {
     const { thread } = event;
-    const files = rule.effect === 'sync-map' ? this.#findMappings(event) : [event];
+    const files = rule.effect === 'sync-map' ? mappedParts(this.cache.inodes, event) : [event];
+    if (rule.effect === 'sync-map') this.#mappingsToSync.set(thread, files);
     const isSync = files.length > 0 && (rule.action === 'sync' || (isWrite(rule) && isSynchronous(event)));
     // sync(2) cannot fail.
     const isAmong = { syncs: isSync && rule.name !== 'sync', writes: isWrite(rule), reads: rule.effect === 'read' };
     const operation = this.points && operationOf(this.cache, { ...event, ...files[0] }, rule);
     const atPoint = operation && this.points!.onCall(thread, operation);
     if (atPoint === 'hold') return;
+    if (rule.action === 'sync') prepareSync(this.cache, rule, files);
     const shortLength = this.errorCode === 'ENOSPC' ? this.shortWrites.lengthOf(event, rule) : undefined;
     if (shortLength !== undefined) this.#tracer.send('shorten', thread, [0, rule.detail ?? 2, shortLength]);
     else if (rule.effect === 'refused') {
@@ -146,43 +149,35 @@ export class TracedDisk implements Interceptor {
       const name = this.cache.inodes.nameOf(files[0]!.path) || 'the file system';
       const what = rule.effect === 'write' ? `${event.length} bytes to ${name}` : name;
       if (this.failedCalls.size < maxListed) this.failedCalls.add(`${rule.name} of ${what}`);
-      if (rule.action === 'sync') for (const { inode } of files) this.#failedToSync.add(inode);
+      if (rule.action === 'sync') failSync(this.cache, files);
       this.#tracer.send('return', thread, [-constants.errno[this.#failure?.code ?? 'EIO']]);
     } else if (isSync && this.gate.isActive) this.gate.hold(thread);
     else this.#tracer.send('proceed', thread);
   }
 
-  #findMappings({ thread, args: [start = 0, length = 0] }: TraceEvent): File[] {
-    const maps = ifExists(() => fs.readFileSync(`/proc/${thread}/maps`, 'latin1')) ?? '';
-    const files = [...maps.matchAll(/^(\w+)-(\w+) ...s \S+ \S+ (\d+) +(.*)$/gm)]
-      .filter(([, from, to]) => Number(`0x${from}`) < start + length && start < Number(`0x${to}`))
-      .filter(([, , , , path]) => this.cache.inodes.contains(path!))
-      // On overlayfs, older kernels list the number of the underlying inode.
-      .map(([, , , inode, path]) => ({ inode: this.cache.inodes.at(path!)?.number ?? BigInt(inode!), path: path! }));
-    this.#mappingsToSync.set(thread, files);
-    return files;
+  /** A mapping that was not writable has become so. */
+  #onProtect(event: TraceEvent): void {
+    for (const { path } of mappedParts(this.cache.inodes, event)) {
+      const file = this.cache.inodes.at(path);
+      if (file !== undefined) this.cache.map(file);
+      this.hasMappedFile = true;
+    }
+    this.#tracer.send('proceed', event.thread);
   }
 
-  /** A sync covers the changes before its entry, and counts once it has succeeded. */
-  #onSync(event: TraceEvent, { effect }: StorageRule): void {
-    const { cache } = this;
-    const { order } = cache;
-    const files = this.#mappingsToSync.get(event.thread) ?? [];
+  #onSync(event: TraceEvent, rule: StorageRule): void {
+    const parts = rule.effect === 'sync-map' ? (this.#mappingsToSync.get(event.thread) ?? []) : [event];
     this.#mappingsToSync.delete(event.thread);
-    const complete: Completion = (result) => {
-      if (result !== 0) return;
-      if (effect === 'sync-all') cache.syncAll(order);
-      for (const { inode } of effect === 'sync-map' ? files : [event]) {
-        const known = cache.inodes.known(inode);
-        if (known !== undefined) cache.sync(known, order);
-      }
-    };
-    this.#calls.set(event.thread, { complete, isSync: effect !== 'sync-map' || files.length > 0 });
+    this.#calls.set(event.thread, { complete: beginSync(this.cache, rule, parts), isSync: parts.length > 0 });
   }
 
   #onChange(event: TraceEvent, rule: StorageRule): void {
     this.#completeKilledChange();
     this.cache.tidy();
+    if (rule.effect === 'map' && event.flags & O_RDWR && !this.#mayWriteMapping) {
+      this.#mayWriteMapping = true;
+      void this.#updateGates();
+    }
     const complete = beginChange(this.cache, event, rule);
     if (complete !== undefined) {
       this.changes++;
@@ -214,13 +209,14 @@ export class TracedDisk implements Interceptor {
     if (this.#changingThread === thread) this.#changingThread = undefined;
   }
 
-  #onOutside({ path }: TraceEvent, { effect }: StorageRule): void {
+  #onOutside({ path, args }: TraceEvent, { effect }: StorageRule): void {
     const isVolatile = /^\/(dev\/(?!shm\/)|proc\/|sys\/|dev\/shm\/(PostgreSQL|sem)\.)|\/hsperfdata_| \(deleted\)$/.test(
       path,
     );
     // Some programs sync all parents of their directory.
     const isParent = this.cache.inodes.root.startsWith(path.replace(/\/?$/, '/'));
-    if (effect === 'read' || isVolatile || isParent || this.outside.size >= maxListed) return;
+    const onlyReads = effect === 'read' || (effect === 'map' && !(args[2]! & PROT_WRITE));
+    if (onlyReads || isVolatile || isParent || this.outside.size >= maxListed) return;
     const name = this.cache.inodes.nameOf(path);
     this.outside.set(name, this.outside.get(name) || effect === 'sync');
   }

@@ -1,16 +1,7 @@
 /** Takes back changes to real files. No process of the node may be running. */
 import fs from 'node:fs';
-import type { Content, DataChange, EntryChange } from '../../cluster/durability.ts';
+import type { Content, EntryChange } from '../../cluster/durability.ts';
 import { currentPathOf, handleOf, type Inode, type Inodes, openPath, raw, statsOf } from './inodes.ts';
-
-export interface UndoableData extends DataChange {
-  /** Of a write: empty until it is undone, which reads them from the file. */
-  bytes: Uint8Array | undefined;
-  readonly length: number;
-  /** What the file had at `position`. */
-  readonly previous: Uint8Array;
-  readonly previousSize: number;
-}
 
 export type Entry = readonly [directory: Inode, name: string, before: Inode | undefined, after: Inode | undefined];
 
@@ -18,6 +9,7 @@ export interface UndoableEntries extends EntryChange<Inode> {
   readonly entries: readonly Entry[];
   /** As in "rename a.tmp a". */
   readonly what: string;
+  readonly createsFile: boolean;
 }
 
 export class OpenFile implements Content {
@@ -51,15 +43,6 @@ export class OpenFile implements Content {
 
   close(): void {
     fs.closeSync(this.#descriptor);
-  }
-
-  /** The changes must be the latest ones of the file. */
-  undo(changes: readonly UndoableData[]): void {
-    for (const change of changes.toReversed()) {
-      change.bytes &&= this.slice(change.position, change.position + change.length);
-      this.write(change.previous, change.position);
-      this.truncate(change.previousSize);
-    }
   }
 }
 

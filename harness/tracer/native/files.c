@@ -67,7 +67,8 @@ void emit_call(struct thread *thread, const struct rule *rule, enum event_type t
   char *previous = NULL;
   if (rule->action == WRITE) {
     long options = event.call == SYS_pwritev2 ? event.arguments[5] : 0;
-    if (options & (RWF_SYNC | RWF_DSYNC)) event.flags |= O_DSYNC;
+    if (options & RWF_SYNC) event.flags |= O_SYNC;
+    if (options & RWF_DSYNC) event.flags |= O_DSYNC;
     if (rule->operand >= 0 && event.arguments[rule->operand] >= 0) event.position = event.arguments[rule->operand];
     if (event.flags & O_APPEND || options & RWF_APPEND) event.position = event.size;
     event.length = length_of_write(thread, rule);

@@ -128,8 +128,8 @@ describe.runIf(canTrace)('a traced disk', () => {
     const { ask, kill, disk, directory } = await start({ a: 'o'.repeat(4096) });
     await ask("os.write(file('a'), b'n' * 4096)");
     await kill();
-    const draws = [0.99, 0, 0.9, 0, 0.9];
-    expect(disk.cache.losePower(() => draws.shift() ?? 0)).toEqual([
+    const survival = { latestAt: (sector) => (sector === 512 || sector === 1536 ? 0 : Infinity) };
+    expect(disk.cache.losePowerWith(() => ({ journal: 0, survivalOf: () => survival })).discarded).toEqual([
       { what: '1024 bytes of a from offset 512', bytes: 1024 },
     ]);
     expect(treeOf(directory).a).toBe([...'nononnnn'].map((letter) => letter.repeat(512)).join(''));

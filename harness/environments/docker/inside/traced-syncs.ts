@@ -11,11 +11,12 @@ const onAnyFile = ({ name, call, when = [] }: Omit<Rule, 'action'>): Rule => ({ 
 /** The action `sync` reports the result of a call, and neither takes the lock nor waits for a reply. */
 const reported = (rule: Rule): Rule => ({ ...rule, action: 'sync' });
 
-const syncRules = [
-  ...storageRules.filter(({ action }) => action === 'sync'),
-  { name: 'sync_file_range', call: 277 },
-].map(onAnyFile);
-const allocatingRules = storageRules.filter(({ action }) => action === 'write' || action === 'change').map(onAnyFile);
+const syncRules = storageRules
+  .filter(({ action, effect }) => action === 'sync' || effect === 'write-out')
+  .map(onAnyFile);
+const allocatingRules = storageRules
+  .filter(({ action, effect }) => action === 'write' || (action === 'change' && effect !== 'write-out'))
+  .map(onAnyFile);
 
 /** Replaces `DiskTracer` for a node that is already traced, to which strace cannot attach. */
 export class TracedSyncs implements Interceptor, DiskCallControl {

@@ -1,0 +1,185 @@
+/**
+ * The unsynced changes of one file, and the contents that a power loss can leave:
+ *
+ * - Each sector holds its contents of some moment since its last sync.
+ * - A change of the size through a truncation or an allocation belongs to the journal, and stores no data.
+ * - Otherwise a file grows only with its data, from the start, unless the program has had a later part written first.
+ */
+import { type Content, sectorBytes } from '../../cluster/durability.ts';
+
+export const pageBytes = 4096;
+
+export interface Range {
+  readonly start: number;
+  readonly end: number;
+}
+
+export const wholeFile: Range = { start: 0, end: Infinity };
+
+export interface Write extends Range {
+  readonly kind: 'write';
+  /** What the file had at `start`. */
+  readonly previous: Uint8Array;
+  readonly previousSize: number;
+}
+
+export interface Resize {
+  readonly kind: 'resize';
+  readonly size: number;
+  /** What the file had beyond `size`. */
+  readonly previous: Uint8Array;
+  readonly previousSize: number;
+}
+
+/**
+ * An attempt to store the writes up to `covers` in some pages. `sync` has succeeded, `failure` has lost them, and
+ * `write-out` has no guaranteed result.
+ */
+export interface Flush extends Range {
+  readonly kind: 'sync' | 'failure' | 'write-out';
+  readonly covers: number;
+}
+
+export type Ordered<Change> = Change & { readonly order: number };
+export type FileChange = Ordered<Write | Resize | Flush>;
+
+/** What a power loss keeps of a file beyond the rules, which override it. */
+export interface Survival {
+  /** The order of the latest change that has reached the sector at this position. */
+  latestAt(sector: number): number;
+  /** Appended data beyond this position is lost. */
+  readonly maxSize?: number;
+  /** The file has its whole size even without its data, which ext4 and XFS are meant to rule out. */
+  readonly growsWithoutData?: boolean;
+}
+
+export const upTo = (order: number): Survival => ({ latestAt: () => order });
+
+export const roundDown = (position: number, unit: number): number => Math.floor(position / unit) * unit;
+export const roundUp = (position: number, unit: number): number => Math.ceil(position / unit) * unit;
+
+/** Linux writes whole pages. */
+export const pagesOf = ({ start, end }: Range): Range => ({
+  start: roundDown(start, pageBytes),
+  end: roundUp(end, pageBytes),
+});
+
+export const isWrite = (change: FileChange): change is Ordered<Write> => change.kind === 'write';
+export const isResize = (change: FileChange): change is Ordered<Resize> => change.kind === 'resize';
+export const grows = ({ end, previousSize }: Write): boolean => end > previousSize;
+export const contains = (outer: Range, inner: Range): boolean => outer.start <= inner.start && inner.end <= outer.end;
+
+/** Replaces the cached contents with what the disk has, if its journal ends at the order `journal`. */
+export function rebuild(content: Content, changes: readonly FileChange[], journal: number, survival: Survival): void {
+  const flushes = new Flushes(changes, content.size);
+  const written = undo(content, changes);
+  const { size, latestAt } = resolve(changes, journal, survival, flushes, content.size);
+  // The blocks that a lost truncation has freed keep their data, since their successors are not in the journal either.
+  let reachable = Infinity;
+  const redo = (bytes: Uint8Array, start: number, order: number): void => {
+    for (const part of sectorsOf({ start, end: Math.min(start + bytes.length, reachable) })) {
+      const survives = order <= latestAt(roundDown(part.start, sectorBytes)) && !flushes.hasFailed(part.start, order);
+      if (survives) content.write(bytes.subarray(part.start - start, part.end - start), part.start);
+    }
+  };
+  for (const change of changes) {
+    if (isWrite(change)) redo(written.get(change)!, change.start, change.order);
+    else if (!isResize(change)) continue;
+    else if (change.order <= journal) content.truncate(change.size);
+    else if (change.size < change.previousSize) {
+      reachable = Math.min(reachable, roundUp(change.size, pageBytes));
+      redo(new Uint8Array(pageBytes), change.size, change.order);
+    }
+  }
+  content.truncate(size);
+}
+
+/** Returns the bytes of each write. They are not recorded, because most writes are never undone. */
+function undo(content: Content, changes: readonly FileChange[]): Map<Write, Uint8Array> {
+  const written = new Map<Write, Uint8Array>();
+  for (const change of changes.toReversed()) {
+    if (isWrite(change)) written.set(change, content.slice(change.start, change.end));
+    else if (!isResize(change)) continue;
+    content.write(change.previous, isWrite(change) ? change.start : change.size);
+    content.truncate(change.previousSize);
+  }
+  return written;
+}
+
+/** Applies the rules to the choices of `survival`. */
+function resolve(
+  changes: readonly FileChange[],
+  journal: number,
+  survival: Survival,
+  flushes: Flushes,
+  durableSize: number,
+): { readonly size: number; latestAt(sector: number): number } {
+  const lastKept = changes.filter(isResize).findLast(({ order }) => order <= journal);
+  const firstLost = changes.filter(isResize).find(({ order }) => order > journal);
+  const writes = changes
+    .filter(isWrite)
+    .filter(({ order }) => order > (lastKept?.order ?? 0) && order < (firstLost?.order ?? Infinity));
+  const parts = writes.flatMap((write) =>
+    sectorsOf(write)
+      .filter(({ start }) => !flushes.hasFailed(start, write.order))
+      .map((part) => ({ ...part, write, sector: roundDown(part.start, sectorBytes) })),
+  );
+  let minSize = lastKept?.size ?? durableSize;
+  let size = minSize;
+  for (const { write, sector, end } of parts) {
+    if (write.order <= flushes.syncedAt(sector)) minSize = Math.max(minSize, end);
+    const hasArrived = write.order <= survival.latestAt(sector) && end <= (survival.maxSize ?? Infinity);
+    size = Math.max(size, minSize, hasArrived || survival.growsWithoutData ? end : 0);
+  }
+  const appended = new Map<number, number>();
+  const denseFrom = survival.growsWithoutData ? Infinity : Math.max(minSize, flushes.writtenOutFrom);
+  for (const { write, sector, start, end } of parts)
+    if (Math.max(start, write.previousSize, denseFrom) < Math.min(end, size)) appended.set(sector, write.order);
+  return {
+    size,
+    latestAt: (sector) => Math.max(survival.latestAt(sector), flushes.syncedAt(sector), appended.get(sector) ?? 0),
+  };
+}
+
+/** Splits a range at the boundaries of sectors. */
+function sectorsOf({ start, end }: Range): Range[] {
+  const parts: Range[] = [];
+  for (let at = start; at < end; at = parts.at(-1)!.end)
+    parts.push({ start: at, end: Math.min(end, roundDown(at, sectorBytes) + sectorBytes) });
+  return parts;
+}
+
+/** The flushes of a file, by page. */
+class Flushes {
+  /** The start of the last part that the program has had written ahead of the others. */
+  readonly writtenOutFrom: number = 0;
+  readonly #byPage = new Map<number, Flush[]>();
+
+  constructor(changes: readonly FileChange[], size: number) {
+    let end = size;
+    for (const change of changes) if (isResize(change)) end = Math.max(end, change.previousSize);
+    for (const change of changes) {
+      if (isWrite(change) || isResize(change)) continue;
+      if (change.kind === 'write-out') this.writtenOutFrom = Math.max(this.writtenOutFrom, change.start);
+      else
+        for (let page = change.start; page < Math.min(change.end, end); page += pageBytes)
+          if (!this.#byPage.get(page)?.push(change)) this.#byPage.set(page, [change]);
+    }
+  }
+
+  /** The order of the latest change that a sync has stored at this position. */
+  syncedAt(position: number): number {
+    return this.#at(position).findLast(({ kind }) => kind === 'sync')?.covers ?? 0;
+  }
+
+  /** Whether the first attempt to store the change has failed. Linux makes no second one. */
+  hasFailed(position: number, order: number): boolean {
+    const flushes = this.#at(position);
+    const failure = flushes.findIndex(({ kind, covers }) => kind === 'failure' && order <= covers);
+    return failure >= 0 && order > (flushes[failure - 1]?.covers ?? 0);
+  }
+
+  #at(position: number): readonly Flush[] {
+    return this.#byPage.get(roundDown(position, pageBytes)) ?? [];
+  }
+}

@@ -1,0 +1,60 @@
+/** Interprets a call that syncs files. */
+import fs from 'node:fs';
+import type { TraceEvent } from '../protocol.ts';
+import type { StorageRule } from './calls.ts';
+import type { Completion } from './changes.ts';
+import { type Range, wholeFile } from './file-changes.ts';
+import { type Inodes, ifExists } from './inodes.ts';
+import type { PageCache } from './page-cache.ts';
+
+export interface FilePart extends Pick<TraceEvent, 'inode' | 'path'> {
+  /** By default, the whole file. */
+  readonly range?: Range;
+}
+
+/** The parts of files that are mapped at the address and length of a call. Its thread must be waiting. */
+export function mappedParts(inodes: Inodes, { thread, args: [address = 0, length = 0] }: TraceEvent): FilePart[] {
+  const maps = ifExists(() => fs.readFileSync(`/proc/${thread}/maps`, 'latin1')) ?? '';
+  return [...maps.matchAll(/^(\w+)-(\w+) ...s (\w+) \S+ (\d+) +(.*)$/gm)].flatMap((match) => {
+    const [from = 0, to = 0, offset = 0] = match.slice(1, 4).map((hex) => Number(`0x${hex}`));
+    const path = match[5]!;
+    const range = {
+      start: offset + Math.max(from, address) - from,
+      end: offset + Math.min(to, address + length) - from,
+    };
+    if (range.start >= range.end || !inodes.contains(path)) return [];
+    // On overlayfs, older kernels list the number of the underlying inode.
+    return { inode: inodes.at(path)?.number ?? BigInt(match[4]!), path, range };
+  });
+}
+
+/** While the thread waits, so that the sync covers exactly the writes before it. */
+export function prepareSync(cache: PageCache, { effect }: StorageRule, parts: readonly FilePart[]): void {
+  if (effect === 'sync-all') cache.recordMappedWrites();
+  for (const { inode, range } of parts) {
+    const file = cache.inodes.known(inode);
+    if (file !== undefined) cache.recordMappedWrites(file, range);
+  }
+}
+
+/** A sync covers the changes before its entry, and counts once it has succeeded. */
+export function beginSync(cache: PageCache, { name, effect }: StorageRule, parts: readonly FilePart[]): Completion {
+  const { inodes, unsynced } = cache;
+  const { order } = unsynced;
+  return (result) => {
+    if (result !== 0) return;
+    if (effect === 'sync-all') unsynced.syncAll(order);
+    for (const { inode, range = wholeFile } of parts) {
+      const known = inodes.known(inode);
+      if (known !== undefined)
+        unsynced.sync(known, { order, range, isDataOnly: name !== 'fsync' && known.kind === 'file' });
+    }
+  };
+}
+
+export function failSync({ inodes, unsynced }: PageCache, parts: readonly FilePart[]): void {
+  for (const { inode, range } of parts) {
+    const file = inodes.known(inode);
+    if (file !== undefined) unsynced.failSync(file, range);
+  }
+}
