@@ -12,6 +12,7 @@ import type { Schedule } from '../schedule/schedule.ts';
 import type { RunRecord, VerdictRecord } from '../store/run-record.ts';
 import { EnvironmentError } from '../support/errors.ts';
 import { seconds } from '../support/format.ts';
+import { namesInterruptSignal } from '../support/interrupt.ts';
 import { randomFrom } from '../support/random.ts';
 import { nsPerMs, sleep } from '../support/time.ts';
 import { rejectNeedOfLeader } from './availability/needs.ts';
@@ -171,6 +172,7 @@ async function runPhases(options: RunOptions): Promise<RunState> {
     const isBroken =
       running?.infrastructureError() !== undefined || neverStarted(state, running?.crashes() ?? []) !== undefined;
     state.crashes = isBroken ? [] : (running?.crashes().filter((crash) => !isHostDiskFull(crash)) ?? []);
+    if (options.signal.aborted) excuseInterruptedProcesses(state);
     state.protocolErrors = [...(running?.protocolErrors?.() ?? [])];
     try {
       await state.invariants?.close();
@@ -197,6 +199,16 @@ async function runPhases(options: RunOptions): Promise<RunState> {
   }
   if (running !== undefined && state.notReady !== undefined) await addBlameOfTracer(state, running);
   return state;
+}
+
+/**
+ * A child leaves the harness's process group only after its fork. So a Ctrl-C in between also kills the node, tracer or
+ * supervisor that is starting, which is no failure of that process.
+ */
+function excuseInterruptedProcesses(state: RunState): void {
+  state.crashes = state.crashes.filter(({ how }) => !namesInterruptSignal(how));
+  if (namesInterruptSignal(state.crash?.failure?.why ?? '')) delete state.crash!.failure;
+  if (namesInterruptSignal(state.infrastructureError ?? '')) state.infrastructureError = undefined;
 }
 
 function startNoteOf({ options, succeededNs }: RunState, running: RunningCluster): Promise<string | undefined> {
