@@ -4,7 +4,8 @@ import { parseShard } from '../campaign/shard.ts';
 import { atLeastOne } from '../campaign/simulate/seeds.ts';
 import { type CrashFault, crashFaults, listPoints } from '../config/crash-point.ts';
 import { systemNamed } from '../config/systems.ts';
-import { replicatedNodes } from '../run/crash/crash-plan.ts';
+import { toleratesAnyMinority } from '../run/availability/needs.ts';
+import { replicasOf, replicatedNodes } from '../run/crash/crash-plan.ts';
 import { argumentsOf, defaultsFor, plan } from '../run/plan.ts';
 import { UsageError, unknownName } from '../support/errors.ts';
 import { workloadsFor } from '../workloads/catalogue.ts';
@@ -61,6 +62,8 @@ export function searchSettingsOf(given: Args, seed: number): SearchSettings {
     },
     faults: faultsIn(text(args, 'nemesis') ?? defaultFaults),
     isCluster: nodes.length > 1,
+    toleratesMinority:
+      toleratesAnyMinority(system) && nodes.every((node) => replicasOf(system, nodes, node).length > 2),
     occurrences: occurrences === undefined ? 0 : atLeastOne(occurrences, '--occurrences'),
     filter: text(args, 'at'),
     accept: texts(args, 'accept'),

@@ -30,6 +30,8 @@ export interface CrashControl {
   arm(target: CrashTarget, nodes: readonly string[]): ArmedCrash;
   /** Discards all unsynced changes of these dead nodes, and describes them. */
   losePower(nodes: readonly string[]): string[];
+  /** While it is set, a node that exits has not crashed. */
+  allowsExits: boolean;
   /** A point of the first start is armed by the environment, which also restarts the nodes. */
   readonly atStart: ArmedCrash | undefined;
   /** Why the environment could not complete that start, as with a bootstrap that cannot be repeated. */

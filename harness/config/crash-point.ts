@@ -39,6 +39,8 @@ export interface CrashPlan {
   readonly targets: readonly CrashTarget[];
   /** All nodes crash together. */
   readonly hitsAll: boolean;
+  /** A minority does not stop at the point, so it may have the only copy of a write. It restarts after the others. */
+  readonly hasLateMinority?: true;
 }
 
 /** The value of `--at` for a run that lists the points. */
@@ -53,15 +55,17 @@ export const formatPoint = ({ phase, on, moment, step }: CrashPoint): string =>
   `${phase}${on === undefined ? '' : ` on ${on}`}: ${moment} the ${step}`;
 
 const separator = ' then ';
+export const lateMinority = 'a minority restarts late';
 
 /** The values of `--nemesis`, which names the fault of the last crash, and of `--at`. */
-export function formatCrashPlan({ targets, hitsAll }: CrashPlan): { nemesis: string; at: string } {
+export function formatCrashPlan({ targets, hitsAll, hasLateMinority }: CrashPlan): { nemesis: string; at: string } {
   const fault = faultOfEffect(targets.at(-1)!.effect);
   const parts = targets.map((target) => {
     const occurrence = target.occurrence > 1 ? ` #${target.occurrence}` : '';
     const effect = target.effect === defaultEffects[fault] ? '' : ` [${target.effect}]`;
     return formatPoint(target) + occurrence + effect;
   });
+  if (hasLateMinority) parts.push(lateMinority);
   return { nemesis: hitsAll ? `${fault}:all` : fault, at: parts.join(separator) };
 }
 
@@ -74,7 +78,10 @@ export function parseCrashPlan(nemesis: string, at: string): CrashPlan {
   const fault = nemesis.replace(/:all$/, '') as CrashFault;
   // A point that was copied from a terminal may have been wrapped.
   const parts = at.trim().replaceAll(/\s+/g, ' ').split(separator);
-  const targets = parts.map((part) => parseTarget(part, defaultEffects[fault]));
+  const hasLateMinority = parts.length > 1 && parts.at(-1) === lateMinority;
+  const targets = (hasLateMinority ? parts.slice(0, -1) : parts).map((part) =>
+    parseTarget(part, defaultEffects[fault]),
+  );
   if (targets.some(({ phase }, index) => (phase === 'recovery') !== index > 0))
     throw new UsageError(`--at: expected one crash before those in recovery, as in 'load: ... then recovery: ...'`);
   if (targets.length > 1 && targets[0]!.phase === 'start')
@@ -82,7 +89,12 @@ export function parseCrashPlan(nemesis: string, at: string): CrashPlan {
   const { effect } = targets.at(-1)!;
   if (faultOfEffect(effect) !== fault)
     throw new UsageError(`--at: [${effect}] needs --nemesis ${faultOfEffect(effect)}, found '${nemesis}'`);
-  return { targets, hitsAll: fault !== nemesis };
+  const hitsAll = fault !== nemesis;
+  if (hasLateMinority && (!hitsAll || targets.length > 1 || targets[0]!.phase === 'start'))
+    throw new UsageError(
+      `--at: '${lateMinority}' needs --nemesis power:all or kill:all, and one crash after the first start`,
+    );
+  return { targets, hitsAll, ...(hasLateMinority && { hasLateMinority }) };
 }
 
 const targetSyntax =

@@ -75,7 +75,7 @@ const secondCrashLines = (discarded: readonly string[] | undefined): string[] =>
       ];
 
 function traceOf(event: CrashEvent, target: CrashTarget): string[] {
-  const { node, operations, interrupted, meanwhile, discarded, weakerThanExt4 } = event;
+  const { node, operations, interrupted, meanwhile, discarded, weakerThanExt4, late } = event;
   const fault = faultNameOf(target).toUpperCase();
   const mark =
     interrupted === undefined ? fault : `${fault} ${target.effect === 'error' ? 'in' : 'before'}: ${interrupted}`;
@@ -86,6 +86,7 @@ function traceOf(event: CrashEvent, target: CrashTarget): string[] {
     ...meanwhile.map((text) => `    ${target.effect === 'error' ? 'then' : 'while it was held'}: ${text}`),
     ...(isLoss(target.effect) ? listed('discarded', discarded, discarded.length) : []),
     ...(weakerThanExt4 ? [`This needs a file system that is weaker than ext4's defaults: ${weakerThanExt4}.`] : []),
+    ...(late ? [`The other nodes first ran without ${formatList(late)}, and were killed. Then all restarted.`] : []),
   ];
 }
 

@@ -21,6 +21,8 @@ const crashEvent = z.object({
   node: z.string(),
   /** All nodes that crashed. */
   nodes: z.array(z.string()),
+  /** Those of them that restarted late. See `CrashPlan`. */
+  late: z.array(z.string()).exactOptional(),
   atNs: z.number(),
   /** The last file operations up to the point. */
   operations: z.array(z.string()),

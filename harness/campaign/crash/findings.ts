@@ -1,5 +1,5 @@
 /** Groups the failed tests of a search by their likely cause. */
-import { type CrashTarget, formatPoint, listPoints, parseCrashPlan } from '../../config/crash-point.ts';
+import { type CrashTarget, formatPoint, lateMinority, listPoints, parseCrashPlan } from '../../config/crash-point.ts';
 import { failedFirstStart, failedRestart, faultNameOf } from '../../diagnosis/crash-point.ts';
 import { rankOf } from '../../diagnosis/failures/rank.ts';
 import type { CampaignRun } from '../record.ts';
@@ -65,10 +65,11 @@ const bySeverity = (a: CampaignRun, b: CampaignRun): number =>
 
 /** A crash that needs less is more likely in practice. */
 const demandsOf = ({ outcome, target }: CrashTest): number =>
-  8 * Number(outcome.crash!.weakerThanExt4 ?? false) +
-  4 * Number(target.phase !== 'load') +
-  2 * Number(target.effect !== 'kill') +
-  Number(outcome.nemesis.endsWith(':all'));
+  16 * Number(outcome.crash!.weakerThanExt4 ?? false) +
+  8 * Number(target.phase !== 'load') +
+  4 * Number(target.effect !== 'kill') +
+  2 * Number(outcome.nemesis.endsWith(':all')) +
+  Number(outcome.crash!.at.endsWith(lateMinority));
 
 const byValueAsExample = (a: CrashTest, b: CrashTest): number =>
   Number(repeatsOf(b) > 1) - Number(repeatsOf(a) > 1) ||

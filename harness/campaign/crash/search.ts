@@ -22,7 +22,7 @@ import type { Shard } from '../shard.ts';
 import { type CrashTest, causesOf, isViolation, testsIn } from './findings.ts';
 import type { SearchRecord } from './record.ts';
 import { notesOfTests, scopeNotes } from './scope.ts';
-import { shardOf, type TestSettings, testsOf, withSteadyPowerLoss } from './tests.ts';
+import { lateMinorityTests, shardOf, type TestSettings, testsOf, withSteadyPowerLoss } from './tests.ts';
 
 /** More points than this have names that `patternOf` did not generalize. */
 const maxPoints = 1000;
@@ -155,11 +155,11 @@ export class CrashSearch {
     return tests.flatMap(({ outcome, runs }) => {
       if (['pass', 'violation'].includes(outcome.verdict) || runs.length >= maxAttempts) return [];
       const { at, test, isMissed } = outcome.crash!;
-      const { targets, hitsAll } = parseCrashPlan(outcome.nemesis, at);
+      const { targets, ...scope } = parseCrashPlan(outcome.nemesis, at);
       const last = targets.at(-1)!;
       // A slower machine may not get to a late occurrence. The first would be a weaker test.
       const occurrence = isMissed && last.phase === 'load' ? Math.min(2, last.occurrence) : last.occurrence;
-      const crash = formatCrashPlan({ targets: targets.with(-1, { ...last, occurrence }), hitsAll });
+      const crash = formatCrashPlan({ targets: targets.with(-1, { ...last, occurrence }), ...scope });
       return this.#job(crash, test, runs.length + 1);
     });
   }
@@ -194,7 +194,8 @@ export class CrashSearch {
   }
 
   #select(point: ObservedPoint, earlier?: readonly CrashTarget[]): SearchJob[] {
-    const tests = testsOf(point, this.#settings, earlier).map(formatCrashPlan);
+    const late = this.#steady.includes(point) ? lateMinorityTests(point, this.#settings) : [];
+    const tests = [...testsOf(point, this.#settings, earlier), ...late].map(formatCrashPlan);
     if (tests.length > 0) this.#selected.set(formatPoint(point), point);
     return tests.map((test) => this.#job(test, `${test.nemesis} at ${test.at}`, 1));
   }

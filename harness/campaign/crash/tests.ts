@@ -7,6 +7,8 @@ import type { ObservedPoint } from '../../store/crash-record.ts';
 export interface TestSettings {
   readonly faults: readonly CrashFault[];
   readonly isCluster: boolean;
+  /** The cluster should serve without a minority of its nodes. */
+  readonly toleratesMinority?: boolean;
   /** Also tests this many of the first occurrences of each point. */
   readonly occurrences: number;
 }
@@ -51,6 +53,17 @@ export function testsOf(
       return scopes.map((hitsAll) => ({ targets, hitsAll }));
     }),
   );
+}
+
+/**
+ * For a point of the steady load. A write that is acknowledged while the leader's sync is held may be on the disks of only
+ * a minority. If all nodes restart together, that minority usually restores it.
+ */
+export function lateMinorityTests(point: ObservedPoint, { faults, toleratesMinority }: TestSettings): CrashPlan[] {
+  const { count: _, losses, ...target } = point;
+  const holdsSync = point.moment === 'before' && losses.includes('lose-all') && point.on !== 'follower';
+  if (!holdsSync || !toleratesMinority || !faults.includes('power')) return [];
+  return [{ targets: [{ ...target, effect: 'lose-all' }], hitsAll: true, hasLateMinority: true }];
 }
 
 /** Depends only on the name, because the shards may observe different points. Counts from 1. */

@@ -2,6 +2,7 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { NodeName } from '../../../nemesis/cluster.ts';
+import { roleOf } from '../../../system-under-test/contract/topology.ts';
 import type { ArmedCrash, CrashControl, StepLogs } from '../../cluster/crash-control.ts';
 import type { ClusterPlan } from '../../cluster/environment.ts';
 import { exitMessageSince } from '../../cluster/node-log.ts';
@@ -31,6 +32,7 @@ export class CrashPoints implements CrashControl {
   startError: string | undefined;
   /** The nodes that have crashed in their first start are not yet running again. */
   isRestarting = false;
+  allowsExits = false;
   readonly #options: CrashPointsOptions;
   readonly #gates = new Map<NodeName, PointGate>();
   /** The size of each node's log at its last crash. */
@@ -103,10 +105,12 @@ export class CrashPoints implements CrashControl {
   async #crash(node: NodeName, target: CrashTarget): Promise<CrashEvent> {
     const { plan, time, processOf } = this.#options;
     const others = plan.crash!.hitsAll ? [...this.#gates.keys()].filter((other) => other !== node) : [];
+    const late = plan.crash!.hasLateMinority ? this.#minorityBeside(node) : [];
+    const stopping = others.filter((other) => !late.includes(other));
     this.isRestarting = target.phase === 'start';
     if (target.effect === 'error') processOf(node).allowExit();
     // Replicas do the same work at about the same time. If they stop at the same point, none can repair the others.
-    else for (const other of others) this.#gates.get(other)!.arm({ ...target, occurrence: 1 }, () => undefined);
+    else for (const other of stopping) this.#gates.get(other)!.arm({ ...target, occurrence: 1 }, () => undefined);
     const waitMs = target.effect === 'error' ? afterErrorMs : holdMs;
     // In ticks, so that one stall of the machine cannot use up the wait.
     for (let waitedMs = 0; waitedMs < waitMs; waitedMs += tickMs) await sleep(time, tickMs);
@@ -119,7 +123,14 @@ export class CrashPoints implements CrashControl {
     const event = { node, nodes, atNs, ...this.#gates.get(node)!.trace, ...this.#discard(nodes, target.effect) };
     if (this.isRestarting) await Promise.allSettled(nodes.map((one) => processOf(one).start()));
     this.isRestarting = false;
-    return event;
+    return { ...event, ...(late.length > 0 && { late }) };
+  }
+
+  /** The largest minority of the node's replicas. */
+  #minorityBeside(node: NodeName): NodeName[] {
+    const { system, nodes } = this.#options.plan;
+    const replicas = roleOf(system.topology, node)?.nodes ?? nodes;
+    return replicas.filter((other) => other !== node).slice(Math.floor(replicas.length / 2));
   }
 
   #discard(nodes: readonly NodeName[], effect: Effect): Pick<CrashEvent, 'discarded' | 'weakerThanExt4'> {

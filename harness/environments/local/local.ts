@@ -653,7 +653,7 @@ export class LocalCluster implements RunningCluster {
           .unregister(pid)
           .catch(() => undefined); // irrelevant once the supervisor has exited
         const isExpected = expected || this.#flipped.has(name) || this.#control.isRemoved(name);
-        if (isExpected || this.#stopped !== undefined) return;
+        if (isExpected || this.crashPoints?.allowsExits || this.#stopped !== undefined) return;
         if (excused) this.#excusedExits.add(excusedExitNote(name, how));
         else if (!this.#damaged?.excusesExit(name, how))
           this.#crashes.push({ node: name, atNs: this.#time.nowNs(), how, logTail: tailOf(this.logOf(name).text) });

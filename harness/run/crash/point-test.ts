@@ -7,6 +7,7 @@ import { adminActionOf, type CrashTarget, formatPoint, isLoss } from '../../conf
 import type { CrashEvent } from '../../store/crash-record.ts';
 import { setting } from '../../support/settings.ts';
 import { backgroundMs, type CrashScript, type CrashStage } from './crash-stage.ts';
+import { serveWithout } from './late-minority.ts';
 import { pointsIn } from './points.ts';
 
 /** One more than in the observation, because the number of operations in a round varies. */
@@ -58,7 +59,10 @@ export class PointTest implements CrashScript {
       const next = this.#targets[index + 1];
       control.takeSteps();
       armed = next && control.arm(next, [next.on ?? node]);
-      await stage.inject(nodes, evidence, () => stage.restart(nodes));
+      await stage.inject(nodes, evidence, async () => {
+        if (event.late !== undefined) await serveWithout(stage, event.late, nodes);
+        await stage.restart(nodes);
+      });
       if (armed !== undefined) await this.#untilReachedInStart(armed, node);
     }
     const { node } = record.crashes.at(-1)!;
