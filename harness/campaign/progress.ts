@@ -1,4 +1,4 @@
-import { listPoints } from '../config/crash-point.ts';
+import { listsPoints } from '../config/crash-point.ts';
 import { endOf } from '../store/run-summary.ts';
 import type { ExitOutcome } from '../support/exit-codes.ts';
 import { monotonicMs } from '../support/host.ts';
@@ -21,7 +21,7 @@ function nameOf(plan: JobPlan): string {
   if ('races' in plan) return oneLine(`${plan.system.name} ${plan.request.race} ${plan.nemesis}`);
   const { at } = plan.request;
   if (at === undefined) return oneLine(`${plan.system.name} ${plan.workload.name} ${plan.nemesis}`);
-  return at === listPoints ? 'observation of the crash points' : oneLine(`${plan.nemesis} at ${at}`);
+  return listsPoints(at) ? 'observation of the crash points' : oneLine(`${plan.nemesis} at ${at}`);
 }
 
 /** A log has no line to rewrite, so it gets the status at this interval. */

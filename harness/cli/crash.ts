@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { availableParallelism } from 'node:os';
 import { resolve } from 'node:path';
 import type { Argv } from 'yargs';
+import { bestObservation, nextObservations, type ObservationResult } from '../campaign/crash/observations.ts';
 import { resultOfSearch } from '../campaign/crash/result.ts';
 import { runSearch } from '../campaign/crash/run-search.ts';
 import { CrashSearch, type SearchSettings } from '../campaign/crash/search.ts';
@@ -11,8 +12,10 @@ import { CampaignRecordWriter } from '../campaign/record-writer.ts';
 import { resultsOf } from '../campaign/results.ts';
 import { formatCampaign } from '../campaign/summary.ts';
 import { formatPoint } from '../config/crash-point.ts';
+import { containsText } from '../config/file-names.ts';
+import type { RunRequest } from '../config/request.ts';
 import { plan } from '../run/plan.ts';
-import { runAndStore } from '../run/stored-run.ts';
+import { runAndStore, type StoredRun } from '../run/stored-run.ts';
 import { endOf, summarise, verdictLine } from '../store/run-summary.ts';
 import { exitCodes, mostSevere } from '../support/exit-codes.ts';
 import { freshSeed, now, requireWritable } from '../support/host.ts';
@@ -83,6 +86,25 @@ export const crash: Command = {
   },
 };
 
+/** One run at a time, because the nodes may have a fixed port. Returns the run whose points count, or one that failed. */
+async function observe(request: RunRequest, store: string, signal: AbortSignal): Promise<StoredRun> {
+  const runs: StoredRun[] = [];
+  const results: ObservationResult[] = [];
+  for (let [at] = nextObservations(results); at !== undefined; [at] = nextObservations(results)) {
+    const done = await runAndStore({
+      plan: plan({ ...request, at, seed: request.seed + runs.length }),
+      store,
+      signal,
+      quiet: true,
+    });
+    const verdict = endOf(summarise(done));
+    if (signal.aborted || !['pass', 'undecided'].includes(verdict)) return done;
+    runs.push(done);
+    results.push({ verdict, crash: done.record.crash });
+  }
+  return runs[bestObservation(results)]!;
+}
+
 async function list(args: Args, store: string, { observation, filter = '' }: SearchSettings): Promise<number> {
   const ofTests = [
     'nemesis',
@@ -98,11 +120,11 @@ async function list(args: Args, store: string, { observation, filter = '' }: Sea
   ];
   warnIgnored(args, ofTests, '--list tests no point');
   const interrupt = onInterrupt();
-  const done = await runAndStore({ plan: plan(observation), store, signal: interrupt.signal, quiet: true });
+  const done = await observe(observation, store, interrupt.signal);
   interrupt.done();
   const points = (done.record.crash?.points ?? [])
     .map((point) => ({ name: formatPoint(point), count: point.count }))
-    .filter(({ name }) => name.includes(filter));
+    .filter(({ name }) => containsText(name, filter));
   const lines = flag(args, 'json') ? [JSON.stringify(points)] : points.map(({ name }) => name);
   process.stdout.write(lines.map((line) => `${printable(line)}\n`).join(''));
   for (const note of [

@@ -26,6 +26,8 @@ export interface ArmedCrash {
 export interface CrashControl {
   /** The operations since the last call. */
   takeSteps(): StepLogs;
+  /** The real names of the files that the nodes have changed since the last call. */
+  takeFileNames(): string[];
   /** The first of the nodes that reaches the point crashes. */
   arm(target: CrashTarget, nodes: readonly string[]): ArmedCrash;
   /** Discards all unsynced changes of these dead nodes, and describes them. */

@@ -41,10 +41,15 @@ export interface CrashPlan {
   readonly hitsAll: boolean;
   /** A minority does not stop at the point, so it may have the only copy of a write. It restarts after the others. */
   readonly hasLateMinority?: true;
+  /** Those in the names of the points, for the run that executes the plan. See file-names.ts. */
+  readonly randomPatterns?: readonly string[];
 }
 
 /** The value of `--at` for a run that lists the points. */
 export const listPoints = 'list';
+/** For a run that also knows these random patterns. See file-names.ts. */
+export const listPointsWith = (patterns: readonly string[]): string => [listPoints, 'with', ...patterns].join(' ');
+export const listsPoints = (at: string): boolean => at === listPoints || at.startsWith(`${listPoints} with `);
 
 const adminPrefix = 'admin ';
 export const adminPhase = (action: string): string => adminPrefix + action;
@@ -71,10 +76,10 @@ export function formatCrashPlan({ targets, hitsAll, hasLateMinority }: CrashPlan
 
 /** @throws UsageError */
 export function parseCrashPlan(nemesis: string, at: string): CrashPlan {
-  const allowed = at === listPoints ? ['none', 'kill'] : [...crashFaults, 'kill:all', 'power:all'];
+  const allowed = listsPoints(at) ? ['none', 'kill'] : [...crashFaults, 'kill:all', 'power:all'];
   if (!allowed.includes(nemesis))
     throw new UsageError(`--nemesis: with this --at, expected one of ${allowed.join(', ')}; found '${nemesis}'`);
-  if (at === listPoints) return { targets: [], hitsAll: false };
+  if (listsPoints(at)) return { targets: [], hitsAll: false };
   const fault = nemesis.replace(/:all$/, '') as CrashFault;
   // A point that was copied from a terminal may have been wrapped.
   const parts = at.trim().replaceAll(/\s+/g, ' ').split(separator);

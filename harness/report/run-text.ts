@@ -1,4 +1,4 @@
-import { formatPoint, listPoints } from '../config/crash-point.ts';
+import { formatPoint, listsPoints } from '../config/crash-point.ts';
 import { describeExpected } from '../diagnosis/expected-violation.ts';
 import { invariantsIn } from '../store/invariants.ts';
 import type {
@@ -49,7 +49,7 @@ export function runSummary(
   const parts = [
     outcomeLines({ run, verdict, reportPath }, paint),
     (verdict?.diagnosis?.crashTrace ?? []).map(printable),
-    run.crash?.at === listPoints ? run.crash.points.map(formatPoint) : [],
+    run.crash !== undefined && listsPoints(run.crash.at) ? run.crash.points.map(formatPoint) : [],
     invariantLines(invariantsIn(verdict?.findings ?? []), paint),
     [...otherFindingLines(verdict), ...noteLines({ verdict, reportPath })],
     verdict?.verdict === 'undecided'

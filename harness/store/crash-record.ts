@@ -49,6 +49,8 @@ export const crashRecordSchema = z.object({
   isMissed: z.literal(true).exactOptional(),
   /** With `--at list`, those of the whole run. Otherwise those of the last recovery. In their order within each phase. */
   points: z.array(observedPoint),
+  /** The real names of the files of those points, by which a search recognizes random ones. */
+  fileNames: z.array(z.string()).exactOptional(),
   /** A node that did not work again after the crash. `error` is from its log. */
   failure: z.object({ node: z.string(), why: z.string(), error: z.string().exactOptional() }).exactOptional(),
 });

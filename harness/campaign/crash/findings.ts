@@ -1,5 +1,5 @@
 /** Groups the failed tests of a search by their likely cause. */
-import { type CrashTarget, formatPoint, lateMinority, listPoints, parseCrashPlan } from '../../config/crash-point.ts';
+import { type CrashTarget, formatPoint, lateMinority, listsPoints, parseCrashPlan } from '../../config/crash-point.ts';
 import { failedFirstStart, failedRestart, faultNameOf } from '../../diagnosis/crash-point.ts';
 import { rankOf } from '../../diagnosis/failures/rank.ts';
 import type { CampaignRun } from '../record.ts';
@@ -28,7 +28,7 @@ export interface Cause {
 export const isViolation = ({ verdict }: CampaignRun): boolean => verdict === 'violation';
 
 export function testsIn(all: readonly CampaignRun[]): CrashTest[] {
-  const ofPoints = all.filter(({ crash, verdict }) => crash!.at !== listPoints && verdict !== 'interrupted');
+  const ofPoints = all.filter(({ crash, verdict }) => !listsPoints(crash!.at) && verdict !== 'interrupted');
   return Array.from(Map.groupBy(ofPoints, ({ crash }) => crash!.test).values(), (runs) => {
     const outcome = runs.find(isViolation) ?? runs.findLast(({ crash }) => !crash!.isMissed) ?? runs.at(-1)!;
     const target = parseCrashPlan(outcome.nemesis, outcome.crash!.at).targets.at(-1)!;

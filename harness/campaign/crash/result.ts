@@ -1,5 +1,6 @@
 /** Derives the verdict of a crash search from its record, which may be that of one shard or of merged ones. */
-import { listPoints } from '../../config/crash-point.ts';
+import { listsPoints } from '../../config/crash-point.ts';
+import { withPlainStars } from '../../config/file-names.ts';
 import type { CrashFinding, CrashSearchResult, PointResult } from '../../report/overview/crash-search.ts';
 import { count, counted } from '../../support/format.ts';
 import { missingShards } from '../gaps.ts';
@@ -19,7 +20,7 @@ export function resultOfSearch(record: CampaignRecord): CrashSearchResult {
   const { accept, notes, points: observed } = record.crash!;
   const tests = testsIn(record.runs);
   const causes = causesOf(tests, observed);
-  const observations = record.runs.filter(({ crash }) => crash!.at === listPoints);
+  const observations = record.runs.filter(({ crash }) => listsPoints(crash!.at));
   const findings = [
     ...observations.filter(isViolation).slice(0, 1).map(findingWithoutPoint),
     ...causes.map((cause) => findingOf(cause, accept)),
@@ -70,7 +71,7 @@ function verdictOf(
 }
 
 const accepts = (text: string, { title }: Cause, { point }: CrashTest): boolean =>
-  title.startsWith(text) || point.startsWith(text);
+  [title, point].some((name) => name.startsWith(text) || withPlainStars(name).startsWith(text));
 
 function findingOf(cause: Cause, accept: readonly string[]): CrashFinding {
   const open = cause.tests.filter((test) => !accept.some((text) => accepts(text, cause, test)));

@@ -11,6 +11,7 @@ import {
   listPoints,
   parseCrashPlan,
 } from '../../config/crash-point.ts';
+import { containsText, randomPatternsIn } from '../../config/file-names.ts';
 import type { RunRequest } from '../../config/request.ts';
 import { steadyOf } from '../../run/crash/points.ts';
 import type { ObservedPoint } from '../../store/crash-record.ts';
@@ -20,11 +21,13 @@ import { durationMs } from '../../support/units.ts';
 import type { CampaignRun } from '../record.ts';
 import type { Shard } from '../shard.ts';
 import { type CrashTest, causesOf, isViolation, testsIn } from './findings.ts';
+import { bestObservation, nextObservations } from './observations.ts';
+import { pointsWithPatterns, randomPatternsOf } from './random-names.ts';
 import type { SearchRecord } from './record.ts';
 import { notesOfTests, scopeNotes } from './scope.ts';
 import { lateMinorityTests, shardOf, type TestSettings, testsOf, withSteadyPowerLoss } from './tests.ts';
 
-/** More points than this have names that `patternOf` did not generalize. */
+/** More points than this have names that were not generalized. */
 const maxPoints = 1000;
 /** For a run that is undecided, or misses its point. */
 const maxAttempts = 2;
@@ -63,6 +66,7 @@ export class CrashSearch {
   #notesOfTests: readonly string[] = [];
   #hasObserved = false;
   #steady: readonly ObservedPoint[] = [];
+  #randomPatterns: readonly string[] = [];
   #obstacle: string | undefined;
   #isFinished = false;
 
@@ -90,9 +94,14 @@ export class CrashSearch {
 
   #afterObservation(done: readonly SearchRun[]): SearchJob[] {
     const { observation, filter, shard, faults } = this.#settings;
-    const { run, summary } = done.at(-1) ?? {};
-    if (run === undefined || (run.verdict === 'undecided' && done.length < maxAttempts))
-      return [this.#job({ nemesis: observation.nemesis, at: listPoints }, listPoints, done.length + 1)];
+    const results = done.map(({ run, summary }) => ({ verdict: run.verdict, crash: summary?.crash }));
+    const next = nextObservations(results);
+    if (next.length > 0)
+      return next.map((at, index) =>
+        this.#job({ nemesis: observation.nemesis, at }, listPoints, done.length + index + 1),
+      );
+    const { run, summary } = done[bestObservation(results)]!;
+    this.#randomPatterns = randomPatternsIn(run.crash!.at);
     // The bug that kept a follower from catching up may show as lost data at a point.
     const hasPoints = summary?.crash?.points.some(({ phase }) => phase === 'load');
     if (run.verdict === 'undecided' && hasPoints) this.#obstacle = `the observation was undecided: ${run.headline}`;
@@ -167,9 +176,11 @@ export class CrashSearch {
   /** What a recovery does depends on the crash before it. Each of its points follows the most common crash that led to it. */
   #inRecovery(done: readonly SearchRun[]): SearchJob[] {
     const steady = new Set(this.#steady.map(({ step }) => step));
+    const fileNames = done.map(({ summary }) => summary?.crash?.fileNames ?? []);
+    this.#randomPatterns = randomPatternsOf(fileNames, this.#randomPatterns);
     const recoveries = done
       .filter(({ run }) => run.verdict === 'pass')
-      .map(({ run, summary }) => ({ ...parseCrashPlan(run.nemesis, run.crash!.at), points: summary!.crash!.points }))
+      .map(({ run, summary }) => ({ ...parseCrashPlan(run.nemesis, run.crash!.at), record: summary!.crash! }))
       .filter(({ targets, hitsAll }) => targets.length === 1 && targets[0]!.phase !== 'start' && !hitsAll);
     const frequencyOf = ({ targets: [first] }: CrashPlan): number =>
       first!.phase === 'load' ? this.#selected.get(formatPoint(first!))!.count : 0;
@@ -178,8 +189,8 @@ export class CrashSearch {
       [point, { ...point, moment: 'before' as const }].every((one) => !this.#selected.has(formatPoint(one)));
     return recoveries
       .sort((a, b) => frequencyOf(b) - frequencyOf(a))
-      .flatMap(({ targets, points }) =>
-        points
+      .flatMap(({ targets, record }) =>
+        pointsWithPatterns(record, this.#randomPatterns)
           .filter((point) => !steady.has(point.step) && this.#matches(point) && isNew(point))
           .flatMap((point) =>
             this.#selected.size < 2 * maxPoints
@@ -190,7 +201,7 @@ export class CrashSearch {
   }
 
   #matches(point: ObservedPoint): boolean {
-    return formatPoint(point).includes(this.#settings.filter ?? '');
+    return containsText(formatPoint(point), this.#settings.filter ?? '');
   }
 
   #select(point: ObservedPoint, earlier?: readonly CrashTarget[]): SearchJob[] {

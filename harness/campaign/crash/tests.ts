@@ -1,6 +1,7 @@
 /** Chooses the crashes that test a point. */
 import { createHash } from 'node:crypto';
 import type { CrashFault, CrashPlan, CrashTarget, Effect } from '../../config/crash-point.ts';
+import { withPlainStars } from '../../config/file-names.ts';
 import { steadyOf } from '../../run/crash/points.ts';
 import type { ObservedPoint } from '../../store/crash-record.ts';
 
@@ -68,4 +69,4 @@ export function lateMinorityTests(point: ObservedPoint, { faults, toleratesMinor
 
 /** Depends only on the name, because the shards may observe different points. Counts from 1. */
 export const shardOf = (point: string, shards: number): number =>
-  (createHash('sha256').update(point).digest().readUInt32BE() % shards) + 1;
+  (createHash('sha256').update(withPlainStars(point)).digest().readUInt32BE() % shards) + 1;

@@ -7,6 +7,7 @@ import type { ArmedCrash, CrashControl, StepLogs } from '../../cluster/crash-con
 import type { ClusterPlan } from '../../cluster/environment.ts';
 import { exitMessageSince } from '../../cluster/node-log.ts';
 import { type CrashTarget, type Effect, holdMs, isLoss } from '../../config/crash-point.ts';
+import { FileNames } from '../../config/file-names.ts';
 import type { NodeProcess } from '../../processes/node-process.ts';
 import type { CrashEvent } from '../../store/crash-record.ts';
 import { files } from '../../store/names.ts';
@@ -35,6 +36,7 @@ export class CrashPoints implements CrashControl {
   allowsExits = false;
   readonly #options: CrashPointsOptions;
   readonly #gates = new Map<NodeName, PointGate>();
+  readonly #fileNames: FileNames;
   /** The size of each node's log at its last crash. */
   readonly #logOffsets = new Map<NodeName, number>();
 
@@ -45,12 +47,18 @@ export class CrashPoints implements CrashControl {
       const gate = disks.of(node)?.points;
       if (gate !== undefined) this.#gates.set(node, gate);
     }
+    this.#fileNames = new FileNames(plan.crash!.randomPatterns);
+    for (const gate of this.#gates.values()) gate.fileNames = this.#fileNames;
     const [first] = plan.crash!.targets;
     if (first?.phase === 'start') this.atStart = this.arm(first, first.on === undefined ? plan.nodes : [first.on]);
   }
 
   takeSteps(): StepLogs {
     return new Map(Array.from(this.#gates, ([node, gate]) => [node, gate.takeSteps()]));
+  }
+
+  takeFileNames(): string[] {
+    return this.#fileNames.take();
   }
 
   arm(target: CrashTarget, nodes: readonly NodeName[]): ArmedCrash {

@@ -1,6 +1,7 @@
 import type { System } from '../../../system-under-test/contract/system.ts';
 import { roleOf } from '../../../system-under-test/contract/topology.ts';
 import { adminActionOf, type CrashPlan, lateMinority, parseCrashPlan } from '../../config/crash-point.ts';
+import { randomPatternsIn } from '../../config/file-names.ts';
 import type { RunRequest } from '../../config/request.ts';
 import { environmentNamed } from '../../environments/catalogue.ts';
 import { UsageError, unknownName } from '../../support/errors.ts';
@@ -33,5 +34,5 @@ export function crashPlanOf(request: RunRequest, system: System, nodes: readonly
     throw new UsageError('--at: a catch-up needs two or more nodes of one role');
   if (crash.hasLateMinority && !nodes.some((node) => replicasOf(system, nodes, node).length > 2))
     throw new UsageError(`--at: '${lateMinority}' needs three or more nodes of one role`);
-  return crash;
+  return { ...crash, randomPatterns: randomPatternsIn(request.at!) };
 }

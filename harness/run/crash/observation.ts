@@ -29,6 +29,11 @@ export class Observation implements CrashScript {
   }
 
   async duringLoad(): Promise<void> {
+    await this.#observeUnderLoad();
+    this.stage.record.fileNames = this.stage.control.takeFileNames();
+  }
+
+  async #observeUnderLoad(): Promise<void> {
     const { stage } = this;
     const { plan, control, state, running } = stage;
     if ([...control.takeSteps().values()].some((log) => log.length > 0) && plan.system.setUp !== undefined)

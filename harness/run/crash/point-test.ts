@@ -58,6 +58,7 @@ export class PointTest implements CrashScript {
       const evidence = await unlessBypassed(evidenceOf(event, target), await this.#hitCheck(nodes));
       const next = this.#targets[index + 1];
       control.takeSteps();
+      control.takeFileNames();
       armed = next && control.arm(next, [next.on ?? node]);
       await stage.inject(nodes, evidence, async () => {
         if (event.late !== undefined) await serveWithout(stage, event.late, nodes);
@@ -68,6 +69,7 @@ export class PointTest implements CrashScript {
     const { node } = record.crashes.at(-1)!;
     if (!(await stage.untilReady(node))) return;
     record.points = pointsIn(control.takeSteps().get(node)!).map((point) => ({ phase: 'recovery', ...point }));
+    record.fileNames = control.takeFileNames();
     await stage.untilServedAgain(node);
   }
 

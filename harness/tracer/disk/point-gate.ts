@@ -1,6 +1,7 @@
 /** Logs the file operations of one node, and holds or fails the one at a crash point. */
 import type { LoggedStep } from '../../cluster/crash-control.ts';
 import { type CrashTarget, isLoss, type Loss } from '../../config/crash-point.ts';
+import type { FileNames } from '../../config/file-names.ts';
 import type { CrashEvent } from '../../store/crash-record.ts';
 import { counted } from '../../support/format.ts';
 import type { FileOperation } from './file-operation.ts';
@@ -24,6 +25,8 @@ interface Reached {
 
 export class PointGate {
   hasDroppedSteps = false;
+  /** Applies from the next incarnation. */
+  fileNames: FileNames | undefined;
   readonly #possibleLosses: () => readonly Loss[];
   #names = new StepNames();
   #log: LoggedStep[] = [];
@@ -39,7 +42,7 @@ export class PointGate {
 
   /** Before each incarnation. */
   reset(): void {
-    this.#names = new StepNames();
+    this.#names = new StepNames(this.fileNames);
     this.#recent = [];
     this.#reached = undefined;
     this.#running.clear();

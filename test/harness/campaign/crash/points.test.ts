@@ -1,9 +1,10 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { formatCrashPlan, losses, parseCrashPlan } from '../../../../harness/config/crash-point.ts';
+import { patternOf } from '../../../../harness/config/file-names.ts';
 import { pointsIn, pointsOfAdmin, pointsOfLoad } from '../../../../harness/run/crash/points.ts';
 import { defaults, plan } from '../../../../harness/run/plan.ts';
-import { patternOf, StepNames } from '../../../../harness/tracer/disk/step-names.ts';
+import { StepNames } from '../../../../harness/tracer/disk/step-names.ts';
 
 describe('the name of a step', () => {
   test.each([
@@ -69,6 +70,11 @@ describe('--at', () => {
     [{ at: 'load on n9: before the sync of log' }, /unknown node/],
     [{ at: 'admin compcat: before the sync of log' }, /unknown admin action/],
     [{ at: 'catch-up: before the sync of log', nodes: 1 }, /two or more nodes/],
+    [{ at: 'load: before the sync of log then a minority restarts late' }, /needs --nemesis power:all/],
+    [
+      { at: 'load: before the sync of log then a minority restarts late', nemesis: 'kill:all', nodes: 1 },
+      /three or more/,
+    ],
     [{ environment: 'docker' }, /need local processes/],
   ])('refuses %j', (given, message) => {
     const request = {

@@ -80,7 +80,7 @@ function search(behave: Behavior, settings: Partial<SearchSettings> = {}, { poin
 
 test('tests rare points first, and then those of recovery', () => {
   const { tests, why } = search(() => false);
-  expect(tests[1]).toBe('kill at start: before the write to meta');
+  expect(tests[2]).toBe('kill at start: before the write to meta');
   expect(tests.slice(-2)).toEqual([
     'power at load: before the sync of log #2',
     'kill at load: before the sync of log #2 then recovery: before the truncation of log',
@@ -90,7 +90,26 @@ test('tests rare points first, and then those of recovery', () => {
 
 test('in a cluster, crashes each point alone and with all nodes', () => {
   const { tests } = search(() => false, { isCluster: true, filter: 'sync' });
-  expect(tests.map((one) => one.split(' ')[0])).toEqual(['list', 'kill', 'kill:all', 'power', 'power:all']);
+  expect(tests.map((one) => one.split(' ')[0])).toEqual(['list', 'list', 'kill', 'kill:all', 'power', 'power:all']);
+});
+
+test('lets a minority restart late only at the steady sync of the leader, also in a retry', () => {
+  const points = ['leader', 'follower'].flatMap((on) =>
+    [point('load', 'sync of log', 500), point('load', 'sync of a', 3)].map((one) => ({ ...one, on })),
+  );
+  const lateRuns = (settings: Partial<SearchSettings>) =>
+    search(
+      (name, attempt) => /late/.test(name) && attempt === 1 && 'missed',
+      { isCluster: true, ...settings },
+      { points },
+    )
+      .record.runs.map(({ nemesis, crash }) => `${nemesis} ${crash!.at}`)
+      .filter((text) => /late/.test(text));
+  expect(lateRuns({ toleratesMinority: true })).toEqual(
+    Array(2).fill('power:all load on leader: before the sync of log #2 then a minority restarts late'),
+  );
+  expect(lateRuns({ toleratesMinority: false })).toEqual([]);
+  expect(lateRuns({ toleratesMinority: true, faults: ['kill'] })).toEqual([]);
 });
 
 test('reports and repeats each cause once, the most severe first', () => {
@@ -106,7 +125,8 @@ test('reports and repeats each cause once, the most severe first', () => {
     ['failed restart: cannot read log-*', 2],
     ['failed first start: meta is empty', 1],
   ]);
-  expect(tests.length - new Set(tests).size).toBe(4);
+  const ofPoints = tests.filter((name) => name !== 'list');
+  expect(ofPoints.length - new Set(ofPoints).size).toBe(4);
 });
 
 test.each([
