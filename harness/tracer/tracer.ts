@@ -33,7 +33,7 @@ export interface Interceptor {
 export class Tracer {
   /** Why the tree was killed, or not observed completely. */
   problem: string | undefined;
-  readonly #program: string;
+  readonly program: string;
   readonly #pid: number | undefined;
   readonly #input: Writable;
   readonly #ended: Promise<void>;
@@ -50,7 +50,7 @@ export class Tracer {
     const errors: (Buffer | string)[] = [];
     child.stderr.on('data', (chunk: Buffer) => errors.push(chunk));
     child.on('error', ({ message }) => errors.push(message));
-    this.#program = program;
+    this.program = program;
     this.#pid = child.pid;
     this.#input = child.stdin.on('error', () => undefined);
     child.stdout.on('data', (chunk: Buffer) => this.#guard(() => this.#receive(chunk)));
@@ -73,7 +73,7 @@ export class Tracer {
     // The reply also shows that the tracer has its rules and expects the launcher's signal.
     if ((await this.readClocks()) === undefined) throw new Error(`the tracer did not start: ${this.problem}`);
     const filter = filterOf(Array.from(this.#rules.values(), ({ rule }) => rule));
-    return [this.#program, 'launch', this.#pid, user?.uid ?? -1, user?.gid ?? -1, filter.toString('hex')].map(String);
+    return [this.program, 'launch', this.#pid, user?.uid ?? -1, user?.gid ?? -1, filter.toString('hex')].map(String);
   }
 
   /**

@@ -17,6 +17,7 @@ export interface StorageRule extends Rule {
     | 'write-out'
     | 'open'
     | 'name'
+    | 'attributes'
     | 'sync'
     | 'sync-all'
     | 'sync-map'

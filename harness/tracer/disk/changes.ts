@@ -5,12 +5,16 @@ import type { TraceEvent } from '../protocol.ts';
 import { readMemory } from '../tracer.ts';
 import { O_TMPFILE, type PathArgument, PROT_WRITE, type StorageRule } from './calls.ts';
 import { type Inode, ifExists, raw, readRange, statsOf } from './inodes.ts';
+import { previousTimeOf } from './kept-attributes.ts';
 import { maxCopyBytes } from './mapped-file.ts';
 import type { PageCache } from './page-cache.ts';
 import type { Entry } from './undo.ts';
 
-/** `result` is undefined if the thread was killed during the call. */
-export type Completion = (result: number | undefined) => void;
+/**
+ * `result` is undefined if the thread was killed during the call. A synchronous write calls `maySync` between its two
+ * parts.
+ */
+export type Completion = (result: number | undefined, maySync?: () => boolean) => void;
 
 const AT_FDCWD = -100;
 const PATH_MAX = 4096;
@@ -47,14 +51,14 @@ export function beginChange(cache: PageCache, event: TraceEvent, rule: StorageRu
 
 function beginWrite(cache: PageCache, file: Inode, event: TraceEvent): Completion {
   const { position: start, size: previousSize, data } = event;
-  return (result) => {
+  return (result, maySync = () => true) => {
     const length = result ?? Math.min(event.length, statsOf(file).size - start);
     if (length <= 0) return;
     const range = { start, end: start + length };
     if (data.length < Math.min(length, previousSize - start))
       return cache.addUnmodeled(file, `an overwrite that is unreadable or exceeds ${maxCopyBytes / 2 ** 20} MiB`);
     cache.addWrite(file, { kind: 'write', ...range, previous: data.subarray(0, length), previousSize });
-    if (result === undefined || !isSynchronous(event)) return;
+    if (result === undefined || !isSynchronous(event) || !maySync()) return;
     cache.unsynced.sync(file, { order: cache.unsynced.order, range, isDataOnly: !(event.flags & fullSyncFlag) });
   };
 }
@@ -68,10 +72,11 @@ function beginResize(cache: PageCache, file: Inode, size: number): Completion | 
   const previousSize = statsOf(file).size;
   if (size < 0 || (size === previousSize && !cache.unsynced.files.has(file))) return undefined;
   cache.recordMappedWrites(file);
+  const previousAttributes = [previousTimeOf(file)];
   const previous = readRange(file, size, previousSize - size > maxCopyBytes ? size : previousSize);
   return (result = 0) => {
     if (result >= 0 && statsOf(file).size === size)
-      cache.addResize(file, { kind: 'resize', size, previous, previousSize });
+      cache.addResize(file, { kind: 'resize', size, previous, previousSize, previousAttributes });
   };
 }
 
@@ -128,6 +133,7 @@ function beginNaming(
 ): Completion {
   const { inodes } = cache;
   const directories = paths.map((path) => inodes.at(dirname(path))!);
+  const previousAttributes = directories.filter((directory) => directory !== undefined).map(previousTimeOf);
   const verb = rule.effect === 'open' ? 'create' : rule.name.replace(/at2?$/, '');
   return () => {
     const entries = paths
@@ -135,7 +141,8 @@ function beginNaming(
       .filter(([, , was, is]) => was !== is);
     const affected = entries.flatMap(([, , was, is]) => [was, is]).filter((inode) => inode !== undefined);
     const what = `${verb} ${paths.map((path) => inodes.nameOf(path)).join(' to ')}`;
-    if (entries.length > 0) cache.addEntries({ entries, inodes: affected, what, createsFile: verb === 'create' });
+    if (entries.length > 0)
+      cache.addEntries({ entries, inodes: affected, previousAttributes, what, createsFile: verb === 'create' });
   };
 }
 

@@ -1,18 +1,27 @@
 /** Gives real files the state of an outcome, and describes what they have lost. No process of the node may be running. */
 import type { Discarded } from '../../../nemesis/cluster.ts';
-import { type FileChange, isWrite, type Range, rebuild, type Survival } from './file-changes.ts';
+import { type FileChange, isResize, isWrite, type Range, rebuild, type Survival } from './file-changes.ts';
 import { currentPathOf, type Inode, type Inodes } from './inodes.ts';
+import type { KeptAttributes } from './kept-attributes.ts';
 import { OpenFile, undoEntries } from './undo.ts';
 import type { Outcome, UnsyncedChanges } from './unsynced-changes.ts';
 
 /** The largest loss is the first. */
-export function discard(inodes: Inodes, unsynced: UnsyncedChanges, outcome: Outcome): Discarded[] {
+export function discard(
+  inodes: Inodes,
+  unsynced: UnsyncedChanges,
+  outcome: Outcome,
+  kept: KeptAttributes,
+): Discarded[] {
   const journal = Math.max(unsynced.committed, outcome.journal);
   const data = [...unsynced.files].flatMap(
     ([file, changes]) => discardData(inodes, file, changes, journal, outcome.survivalOf(file)) ?? [],
   );
   const entries = unsynced.entries.filter(({ order }) => order > journal);
-  undoEntries(inodes, entries);
+  undoEntries(inodes, entries, kept);
+  const resizes = [...unsynced.files.values()].flat().filter(isResize);
+  const lost = [...entries, ...resizes.filter(({ order }) => order > journal)].sort((a, b) => b.order - a.order);
+  for (const { previousAttributes = [] } of lost) for (const previous of previousAttributes) kept.rewind(previous);
   return [...data, ...entries.map(({ what }) => ({ what, bytes: 0 }))].sort((a, b) => b.bytes - a.bytes);
 }
 

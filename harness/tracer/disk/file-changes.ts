@@ -5,7 +5,9 @@
  * - A change of the size through a truncation or an allocation belongs to the journal, and stores no data.
  * - Otherwise a file grows only with its data, from the start, unless the program has had a later part written first.
  */
+
 import { type Content, sectorBytes } from '../../cluster/durability.ts';
+import type { PreviousAttributes } from './kept-attributes.ts';
 
 export const pageBytes = 4096;
 
@@ -25,6 +27,7 @@ export interface Write extends Range {
 
 export interface Resize {
   readonly kind: 'resize';
+  readonly previousAttributes?: readonly PreviousAttributes[];
   readonly size: number;
   /** What the file had beyond `size`. */
   readonly previous: Uint8Array;

@@ -35,7 +35,8 @@ export function operationOf(cache: PageCache, event: TraceEvent, rule: StorageRu
     return { kind: 'sync', name, text: `sync ${name}`, isSync: true, isIdle: !cache.isDirty(event.inode) };
   if (rule.effect === 'truncate') return truncation(name, event.size, event.args[1]!);
   if (rule.effect === 'allocate') return { kind: 'allocation', name, text: `allocate space for ${name}` };
-  if (rule.effect === 'copy') return { kind: 'write', name, text: `copy data to ${name}` };
+  if (rule.effect === 'copy')
+    return { kind: 'write', name, text: `copy data to ${name}`, isSync: isSynchronous(event) };
   if (rule.effect !== 'write' || event.length === 0) return undefined;
   const what = `${counted(event.length, 'byte')} to ${name}`;
   const { position, size } = event;

@@ -35,11 +35,17 @@ export function ifExists<Result>(act: () => Result): Result | undefined {
 
 export class Inodes {
   readonly root: string;
+  /** It makes the calls on files that Node.js lacks. Known once a node has started. */
+  tracerProgram: string | undefined;
   readonly #open = new Map<bigint, Inode>();
 
   /** `directory` is a real path. */
   constructor(directory: string) {
     this.root = Buffer.from(directory).toString('latin1');
+  }
+
+  get open(): Inode[] {
+    return [...this.#open.values()];
   }
 
   get count(): number {
@@ -91,13 +97,15 @@ export class Inodes {
     return this.#open.get(stats.ino);
   }
 
-  /** Everything below the root, without following links. */
+  /** Everything below the root, parents first, without following links. No process of the node may be running. */
   list(directory = this.root): { readonly path: string; readonly stats: fs.BigIntStats }[] {
-    return (ifExists(() => fs.readdirSync(raw(directory), 'latin1')) ?? []).flatMap((name) => {
-      const path = `${directory}/${name}`;
-      const stats = ifExists(() => fs.lstatSync(raw(path), { bigint: true }));
-      return stats === undefined ? [] : [{ path, stats }, ...(stats.isDirectory() ? this.list(path) : [])];
-    });
+    return whileReadable(directory, () =>
+      (ifExists(() => fs.readdirSync(raw(directory), 'latin1')) ?? []).flatMap((name) => {
+        const path = `${directory}/${name}`;
+        const stats = ifExists(() => fs.lstatSync(raw(path), { bigint: true }));
+        return stats === undefined ? [] : [{ path, stats }, ...(stats.isDirectory() ? this.list(path) : [])];
+      }),
+    );
   }
 
   closeAllExcept(needed: ReadonlySet<Inode> = new Set()): void {
@@ -106,6 +114,17 @@ export class Inodes {
       fs.closeSync(inode.descriptor);
       this.#open.delete(inode.number);
     }
+  }
+}
+
+function whileReadable<Result>(directory: string, act: () => Result): Result {
+  const stats = ifExists(() => fs.statSync(raw(directory)));
+  if (stats?.uid !== process.getuid!() || (stats.mode & 0o500) === 0o500) return act();
+  fs.chmodSync(raw(directory), stats.mode | 0o500);
+  try {
+    return act();
+  } finally {
+    fs.chmodSync(raw(directory), stats.mode);
   }
 }
 

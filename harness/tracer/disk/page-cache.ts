@@ -9,6 +9,7 @@ import type { Random } from '../../support/random.ts';
 import { discard, discardData } from './discard.ts';
 import { isResize, isWrite, type Resize, upTo, type Write, wholeFile } from './file-changes.ts';
 import { currentPathOf, type Inode, Inodes, statsOf } from './inodes.ts';
+import { KeptAttributes } from './kept-attributes.ts';
 import { MappedFile, maxCopyBytes } from './mapped-file.ts';
 import { PlannedLosses } from './planned-loss.ts';
 import { randomOutcome } from './random-loss.ts';
@@ -139,10 +140,7 @@ export class PageCache {
     }
     this.#mapped.clear();
     this.#keepFilesLinkedOutside();
-    for (const file of this.unsynced.failed) {
-      discardData(this.inodes, file, this.unsynced.files.get(file)!, Infinity, upTo(Infinity));
-      this.unsynced.keep(file);
-    }
+    if (this.unsynced.failed.size > 0) KeptAttributes.during(this.inodes, () => this.#evictFailedWrites());
     this.#fingerprint = this.#readFingerprint();
   }
 
@@ -181,7 +179,10 @@ export class PageCache {
     this.unsynced.writeBack();
     try {
       const outcome = choose();
-      return { discarded: discard(this.inodes, this.unsynced, outcome), outcome };
+      const discarded = KeptAttributes.during(this.inodes, (kept) =>
+        discard(this.inodes, this.unsynced, outcome, kept),
+      );
+      return { discarded, outcome };
     } finally {
       this.clear();
     }
@@ -197,6 +198,13 @@ export class PageCache {
       this.unmodeled.add(`writes through a mapping of over ${maxCopyBytes / 2 ** 20} MiB in ${this.#nameOf(file)}`);
   }
 
+  #evictFailedWrites(): void {
+    for (const file of this.unsynced.failed) {
+      discardData(this.inodes, file, this.unsynced.files.get(file)!, Infinity, upTo(Infinity));
+      this.unsynced.keep(file);
+    }
+  }
+
   #keepFilesLinkedOutside(): void {
     const names = Map.groupBy(this.inodes.list(), ({ stats }) => stats.ino);
     for (const file of this.unsynced.files.keys()) {
@@ -206,10 +214,14 @@ export class PageCache {
     }
   }
 
+  /** Listing an unreadable directory changes its ctime. */
   #readFingerprint(): string {
     return this.inodes
       .list()
-      .map(({ path, stats }) => `${path} ${stats.ino} ${stats.size} ${stats.ctimeNs}`)
+      .map(
+        ({ path, stats }) =>
+          `${path} ${stats.ino} ${stats.size} ${stats.isDirectory() ? stats.mtimeNs : stats.ctimeNs}`,
+      )
       .join('\n');
   }
 

@@ -23,6 +23,23 @@ interface Reached {
   readonly meanwhile: string[];
 }
 
+/** With `fail-sync`, a synchronous write may store its data in the cache, and then fails. */
+export type Decision = 'proceed' | 'hold' | 'fail' | 'fail-sync';
+
+interface Running {
+  readonly operation: FileOperation;
+  /** A synchronous write has a second step, its sync. */
+  readonly steps: LoggedStep[];
+}
+
+const syncStepOf = (writeStep: string): string => `sync within the ${writeStep}`;
+const syncOf = ({ name }: FileOperation): FileOperation => ({
+  kind: 'sync',
+  name,
+  text: `sync ${name} within that write`,
+  isSync: true,
+});
+
 export class PointGate {
   hasDroppedSteps = false;
   /** Applies from the next incarnation. */
@@ -34,7 +51,7 @@ export class PointGate {
   #armed: Armed | undefined;
   #reached: Reached | undefined;
   /** By thread. */
-  readonly #running = new Map<number, { readonly operation: FileOperation; readonly logged: LoggedStep }>();
+  readonly #running = new Map<number, Running>();
 
   constructor(possibleLosses: () => readonly Loss[]) {
     this.#possibleLosses = possibleLosses;
@@ -61,33 +78,41 @@ export class PointGate {
   }
 
   /** A held call is never released, because the node is about to be killed. */
-  onCall(thread: number, operation: FileOperation): 'proceed' | 'hold' | 'fail' {
+  onCall(thread: number, operation: FileOperation): Decision {
     if (this.#reached !== undefined) return this.#afterPoint(operation, this.#reached);
     const before = this.#possibleLosses();
     const step = this.#names.next(operation);
     const target = this.#reach('before', step, operation, before);
     if (target !== undefined) return target.effect === 'error' ? 'fail' : 'hold';
-    // Unsynced changes accumulate until a sync, so that is where a power loss can discard the most.
-    const logged = {
-      step,
-      isIdle: operation.isIdle,
-      atMs: performance.now(),
-      before: operation.isSync ? before : [],
-      after: [],
-    };
-    if (this.#log.length < maxLoggedSteps) this.#log.push(logged);
-    else this.hasDroppedSteps = true;
-    this.#running.set(thread, { operation, logged });
+    this.#running.set(thread, { operation, steps: [this.#logStep(step, operation, before)] });
     this.#recent = [...this.#recent, operation.text].slice(-shownBefore);
-    return 'proceed';
+    const failsSync = this.#isArmedWithError && this.#reach('before', syncStepOf(step), syncOf(operation), []);
+    return failsSync ? 'fail-sync' : 'proceed';
+  }
+
+  /** A synchronous write has reached the cache. Returns false if its sync is held. */
+  onWritten(thread: number): boolean {
+    const call = this.#running.get(thread);
+    if (call === undefined) return true;
+    const sync = syncOf(call.operation);
+    if (this.#reached !== undefined) return this.#afterPoint(sync, this.#reached) !== 'hold';
+    const before = this.#possibleLosses();
+    const step = syncStepOf(call.steps[0]!.step);
+    // An error was decided before the write.
+    if (!this.#isArmedWithError && this.#reach('before', step, sync, before)) return false;
+    call.steps.push(this.#logStep(step, sync, before));
+    return true;
   }
 
   onReturn(thread: number): void {
     const call = this.#running.get(thread);
     if (call === undefined) return;
     this.#running.delete(thread);
-    call.logged.after = this.#possibleLosses();
-    this.#reach('after', call.logged.step, call.operation, call.logged.after);
+    const after = this.#possibleLosses();
+    for (const logged of call.steps) {
+      logged.after = after;
+      this.#reach('after', logged.step, call.operation, after);
+    }
   }
 
   /** Only after the point was reached. */
@@ -99,6 +124,18 @@ export class PointGate {
       ...(target.moment === 'before' && { interrupted: operation.text }),
       meanwhile: [...meanwhile.slice(0, shownMeanwhile), ...(more > 0 ? [counted(more, 'more operation')] : [])],
     };
+  }
+
+  get #isArmedWithError(): boolean {
+    return this.#armed?.target.effect === 'error';
+  }
+
+  #logStep(step: string, { isIdle, isSync }: FileOperation, before: readonly Loss[]): LoggedStep {
+    // Unsynced changes accumulate until a sync, so that is where a power loss can discard the most.
+    const logged = { step, isIdle, atMs: performance.now(), before: isSync ? before : [], after: [] };
+    if (this.#log.length < maxLoggedSteps) this.#log.push(logged);
+    else this.hasDroppedSteps = true;
+    return logged;
   }
 
   #reach(moment: string, step: string, operation: FileOperation, possible: readonly Loss[]): CrashTarget | undefined {
@@ -116,12 +153,12 @@ export class PointGate {
   }
 
   /** While one call is held, other threads continue, which exposes those that should have waited for it. */
-  #afterPoint(next: FileOperation, { target, operation, meanwhile }: Reached): 'proceed' | 'hold' | 'fail' {
+  #afterPoint(next: FileOperation, { target, operation, meanwhile }: Reached): 'proceed' | 'hold' {
     if (target.moment === 'after') return 'hold';
-    // Another sync of the file must not store what a slow or failed one has not.
+    // Another sync of the file must not store what a slow one has not.
     const isSameSync = operation.kind === 'sync' && next.isSync && next.name === operation.name;
     if (isSameSync && target.effect !== 'error') return 'hold';
-    meanwhile.push(isSameSync ? `${next.text}, which also fails` : next.text);
-    return isSameSync ? 'fail' : 'proceed';
+    meanwhile.push(next.text);
+    return 'proceed';
   }
 }

@@ -1,16 +1,20 @@
 /** The disk of a traced node: decides whether each call runs, waits or fails. Its faults end with the incarnation. */
 
+import { constants as fileConstants } from 'node:fs';
 import { constants } from 'node:os';
 import type { DiskCalls } from '../../../nemesis/cluster.ts';
 import { nsPerMs } from '../../support/time.ts';
 import type { TraceEvent } from '../protocol.ts';
 import type { Interceptor, Tracer } from '../tracer.ts';
+import { attributeRules, beginAttributeChange } from './attribute-changes.ts';
 import { PROT_WRITE, readRules, type StorageRule, storageRules } from './calls.ts';
 import { beginChange, type Completion, isSynchronous } from './changes.ts';
 import { operationOf } from './file-operation.ts';
+import { currentPathOf } from './inodes.ts';
 import { PageCache } from './page-cache.ts';
-import { PointGate } from './point-gate.ts';
+import { type Decision, PointGate } from './point-gate.ts';
 import { ShortWrites } from './short-writes.ts';
+import { SyncErrors } from './sync-errors.ts';
 import { SyncGate } from './sync-gate.ts';
 import { beginSync, type FilePart, failSync, mappedParts, prepareSync } from './syncs.ts';
 
@@ -19,6 +23,9 @@ type Failure = { readonly calls: DiskCalls; readonly code: 'EIO' | 'ENOSPC' };
 const O_RDWR = 2;
 const maxListed = 100;
 const isWrite = ({ effect }: StorageRule): boolean => ['write', 'copy', 'allocate'].includes(effect);
+/** Linux does not advance the offset if a write fails, but it has advanced by the time the tracer changes the result. */
+const usesOffset = ({ flags, args }: TraceEvent, { operand }: StorageRule): boolean =>
+  !(flags & fileConstants.O_APPEND) && (operand === undefined || args[operand]! < 0);
 
 export class TracedDisk implements Interceptor {
   readonly rules: readonly StorageRule[];
@@ -38,16 +45,21 @@ export class TracedDisk implements Interceptor {
   gate!: SyncGate;
   #tracer!: Tracer;
   #failure: Failure | undefined;
+  #syncErrors!: SyncErrors;
   /** Whether it has a shared mapping that is writable, or can become so. */
   #mayWriteMapping = false;
   /** By thread. */
   readonly #calls = new Map<number, { readonly complete: Completion; readonly isSync: boolean }>();
   readonly #mappingsToSync = new Map<number, readonly FilePart[]>();
+  /** From their gate to their exit. */
+  readonly #runningSyncs = new Map<number, Completion>();
+  /** The synchronous writes that wait at their exit. Those that must fail there have a function that fails their sync. */
+  readonly #waitingWrites = new Map<number, ((written: number) => void) | undefined>();
   /** The tracer lets only one thread at a time change files. */
   #changingThread: number | undefined;
 
   constructor(directory: string, tracesReads: boolean, hasPoints = false) {
-    this.rules = [...storageRules, ...(tracesReads ? readRules : [])];
+    this.rules = [...storageRules, ...attributeRules, ...(tracesReads ? readRules : [])];
     this.cache = new PageCache(directory);
     this.points = hasPoints ? new PointGate(() => this.cache.possibleLosses()) : undefined;
   }
@@ -64,6 +76,8 @@ export class TracedDisk implements Interceptor {
   onStart(tracer: Tracer): void {
     this.#tracer = tracer;
     this.#failure = undefined;
+    this.cache.inodes.tracerProgram = tracer.program;
+    this.#syncErrors = new SyncErrors(this.cache.inodes);
     this.gate = new SyncGate((thread) => tracer.send('proceed', thread));
     this.cache.revalidate();
     this.points?.reset();
@@ -74,6 +88,8 @@ export class TracedDisk implements Interceptor {
     this.gate.releaseAll();
     this.#completeKilledChange();
     this.#calls.clear();
+    this.#runningSyncs.clear();
+    this.#waitingWrites.clear();
     this.cache.onProcessesEnded();
   }
 
@@ -120,7 +136,7 @@ export class TracedDisk implements Interceptor {
         rule.effect === 'read'
           ? failing === 'reads'
           : (isWrite(rule) || rule.action === 'sync') && (failing !== undefined || this.gate.isActive);
-      const isPoint = this.points !== undefined && rule.action !== 'pass';
+      const isPoint = this.points !== undefined && rule.action !== 'pass' && rule.effect !== 'attributes';
       // The mappings of a process, and the writes through them, can only be read while it waits.
       const concernsMapping =
         rule.effect === 'sync-map' || (this.#mayWriteMapping && (rule.action === 'sync' || rule.effect === 'protect'));
@@ -134,25 +150,67 @@ export class TracedDisk implements Interceptor {
     const files = rule.effect === 'sync-map' ? mappedParts(this.cache.inodes, event) : [event];
     if (rule.effect === 'sync-map') this.#mappingsToSync.set(thread, files);
     const isSync = files.length > 0 && (rule.action === 'sync' || (isWrite(rule) && isSynchronous(event)));
-    // sync(2) cannot fail.
-    const isAmong = { syncs: isSync && rule.name !== 'sync', writes: isWrite(rule), reads: rule.effect === 'read' };
     const operation = this.points && operationOf(this.cache, { ...event, ...files[0] }, rule);
     const atPoint = operation && this.points!.onCall(thread, operation);
     if (atPoint === 'hold') return;
     if (rule.action === 'sync') prepareSync(this.cache, rule, files);
     const shortLength = this.errorCode === 'ENOSPC' ? this.shortWrites.lengthOf(event, rule) : undefined;
-    if (shortLength !== undefined) this.#tracer.send('shorten', thread, [0, rule.detail ?? 2, shortLength]);
-    else if (rule.effect === 'refused') {
+    const decision = this.#decide(event, rule, isSync ? files : [], atPoint);
+    if (rule.effect === 'refused') {
       this.refused.add(rule.name);
       this.#tracer.send('return', thread, [-constants.errno.ENOSYS]);
-    } else if (atPoint === 'fail' ? rule.name !== 'sync' : this.#failure && isAmong[this.#failure.calls]) {
-      const name = this.cache.inodes.nameOf(files[0]!.path) || 'the file system';
-      const what = rule.effect === 'write' ? `${event.length} bytes to ${name}` : name;
-      if (this.failedCalls.size < maxListed) this.failedCalls.add(`${rule.name} of ${what}`);
-      if (rule.action === 'sync') failSync(this.cache, files);
-      this.#tracer.send('return', thread, [-constants.errno[this.#failure?.code ?? 'EIO']]);
-    } else if (isSync && this.gate.isActive) this.gate.hold(thread);
-    else this.#tracer.send('proceed', thread);
+    } else if (shortLength !== undefined) this.#tracer.send('shorten', thread, [0, rule.detail ?? 2, shortLength]);
+    else if (decision !== 'proceed') this.#failCall(event, rule, files, decision === 'fail-sync');
+    else {
+      if (rule.action === 'sync') this.#runningSyncs.set(thread, beginSync(this.cache, rule, files));
+      if (isSync && this.gate.isActive) this.gate.hold(thread);
+      else if (operation?.isSync && isWrite(rule)) this.#runUntilWritten(thread, undefined);
+      else this.#tracer.send('proceed', thread);
+    }
+  }
+
+  /** `synced` has the files that the call syncs. */
+  #decide(event: TraceEvent, rule: StorageRule, synced: readonly FilePart[], atPoint: Decision = 'proceed'): Decision {
+    const failing = this.#failure?.calls;
+    // sync(2) cannot fail.
+    if (rule.name === 'sync') return 'proceed';
+    if (atPoint !== 'proceed') return rule.action === 'sync' ? 'fail-sync' : atPoint;
+    if ((failing === 'writes' && isWrite(rule)) || (failing === 'reads' && rule.effect === 'read')) return 'fail';
+    if (synced.length === 0) return 'proceed';
+    if (this.#syncErrors.takeUnreported(event, rule, synced)) return 'fail';
+    return failing === 'syncs' && !this.#syncErrors.takeRetry(synced) ? 'fail-sync' : 'proceed';
+  }
+
+  #failCall(event: TraceEvent, rule: StorageRule, files: readonly FilePart[], failsSync: boolean): void {
+    const { thread, position: start } = event;
+    const name = this.cache.inodes.nameOf(files[0]!.path) || 'the file system';
+    const what = rule.effect === 'write' ? `${event.length} bytes to ${name}` : name;
+    if (this.failedCalls.size < maxListed) this.failedCalls.add(`${rule.name} of ${what}`);
+    if (failsSync && rule.effect === 'write' && !usesOffset(event, rule)) {
+      const failItsSync = (written: number): void =>
+        this.#failSync(event, rule, [{ ...event, range: { start, end: start + written } }]);
+      this.#runUntilWritten(thread, failItsSync);
+      return;
+    }
+    if (failsSync && isWrite(rule)) this.#syncErrors.add(event, rule, files);
+    else if (failsSync) this.#failSync(event, rule, rule.effect === 'sync-all' ? this.#dirtyFiles() : files);
+    this.#tracer.send('return', thread, [-constants.errno[this.errorCode ?? 'EIO']]);
+  }
+
+  #dirtyFiles(): FilePart[] {
+    return Array.from(this.cache.unsynced.files.keys(), (file) => ({ inode: file.number, path: currentPathOf(file) }));
+  }
+
+  #failSync(event: TraceEvent, rule: StorageRule, files: readonly FilePart[]): void {
+    // These can no longer report the error, so they must have stored their data before it.
+    for (const complete of this.#runningSyncs.values()) complete(0);
+    failSync(this.cache, files);
+    this.#syncErrors.add(event, rule, files);
+  }
+
+  #runUntilWritten(thread: number, failItsSync: ((written: number) => void) | undefined): void {
+    this.#waitingWrites.set(thread, failItsSync);
+    this.#tracer.send('proceed', thread, [1]);
   }
 
   /** A mapping that was not writable has become so. */
@@ -168,7 +226,9 @@ export class TracedDisk implements Interceptor {
   #onSync(event: TraceEvent, rule: StorageRule): void {
     const parts = rule.effect === 'sync-map' ? (this.#mappingsToSync.get(event.thread) ?? []) : [event];
     this.#mappingsToSync.delete(event.thread);
-    this.#calls.set(event.thread, { complete: beginSync(this.cache, rule, parts), isSync: parts.length > 0 });
+    const complete = beginSync(this.cache, rule, parts);
+    this.#calls.set(event.thread, { complete, isSync: parts.length > 0 });
+    this.#runningSyncs.set(event.thread, complete);
   }
 
   #onChange(event: TraceEvent, rule: StorageRule): void {
@@ -178,7 +238,7 @@ export class TracedDisk implements Interceptor {
       this.#mayWriteMapping = true;
       void this.#updateGates();
     }
-    const complete = beginChange(this.cache, event, rule);
+    const complete = (rule.effect === 'attributes' ? beginAttributeChange : beginChange)(this.cache, event, rule);
     if (complete !== undefined) {
       this.changes++;
       this.hasMappedFile ||= rule.effect === 'map';
@@ -194,17 +254,28 @@ export class TracedDisk implements Interceptor {
       this.syncs++;
       this.gate.onSynced(elapsedNs / nsPerMs);
     }
-    this.#complete(thread, result);
+    this.#runningSyncs.delete(thread);
+    const failItsSync = this.#waitingWrites.get(thread);
+    const isWaiting = this.#waitingWrites.delete(thread);
+    let isHeld = false;
+    this.#complete(thread, result, () => {
+      if (failItsSync !== undefined) return false;
+      isHeld = isWaiting && !this.points!.onWritten(thread);
+      return !isHeld;
+    });
+    if (isHeld) return;
+    failItsSync?.(Math.max(0, result));
     this.points?.onReturn(thread);
-    if (action === 'change') this.#tracer.send('proceed', thread);
+    if (failItsSync !== undefined) this.#tracer.send('return', thread, [-constants.errno.EIO]);
+    else if (isWaiting || action === 'change') this.#tracer.send('proceed', thread);
   }
 
   #completeKilledChange(): void {
     if (this.#changingThread !== undefined) this.#complete(this.#changingThread, undefined);
   }
 
-  #complete(thread: number, result: number | undefined): void {
-    this.#calls.get(thread)?.complete(result);
+  #complete(thread: number, ...outcome: Parameters<Completion>): void {
+    this.#calls.get(thread)?.complete(...outcome);
     this.#calls.delete(thread);
     if (this.#changingThread === thread) this.#changingThread = undefined;
   }
@@ -216,7 +287,7 @@ export class TracedDisk implements Interceptor {
     // Some programs sync all parents of their directory.
     const isParent = this.cache.inodes.root.startsWith(path.replace(/\/?$/, '/'));
     const onlyReads = effect === 'read' || (effect === 'map' && !(args[2]! & PROT_WRITE));
-    if (onlyReads || isVolatile || isParent || this.outside.size >= maxListed) return;
+    if (onlyReads || effect === 'attributes' || isVolatile || isParent || this.outside.size >= maxListed) return;
     const name = this.cache.inodes.nameOf(path);
     this.outside.set(name, this.outside.get(name) || effect === 'sync');
   }

@@ -1,7 +1,9 @@
 /** Takes back changes to real files. No process of the node may be running. */
 import fs from 'node:fs';
 import type { Content, EntryChange } from '../../cluster/durability.ts';
-import { currentPathOf, handleOf, type Inode, type Inodes, openPath, raw, statsOf } from './inodes.ts';
+import { removeTree } from '../../support/locked-files.ts';
+import { currentPathOf, handleOf, type Inode, type Inodes, raw, statsOf } from './inodes.ts';
+import type { KeptAttributes, PreviousAttributes } from './kept-attributes.ts';
 
 export type Entry = readonly [directory: Inode, name: string, before: Inode | undefined, after: Inode | undefined];
 
@@ -10,6 +12,8 @@ export interface UndoableEntries extends EntryChange<Inode> {
   /** As in "rename a.tmp a". */
   readonly what: string;
   readonly createsFile: boolean;
+  /** A change such as `chmod` has only these, and no entries. */
+  readonly previousAttributes?: readonly PreviousAttributes[];
 }
 
 export class OpenFile implements Content {
@@ -47,7 +51,7 @@ export class OpenFile implements Content {
 }
 
 /** Undoes the changes, the latest first. */
-export function undoEntries(inodes: Inodes, changes: readonly UndoableEntries[]): void {
+export function undoEntries(inodes: Inodes, changes: readonly UndoableEntries[], kept: KeptAttributes): void {
   if (changes.length === 0) return;
   const attic = fs.mkdtempSync(raw(`${inodes.root}/.faultline-`) as never, 'latin1');
   let count = 0;
@@ -65,22 +69,21 @@ export function undoEntries(inodes: Inodes, changes: readonly UndoableEntries[])
       // A socket or a pipe may have taken the name.
       fs.rmSync(raw(path), { force: true });
       if (moved.has(before)) fs.renameSync(moved.get(before)!, raw(path));
-      else recreate(inodes, before, path);
+      else {
+        recreate(inodes, before, path);
+        kept.replace(before, path);
+      }
     }
   }
-  fs.rmSync(raw(attic), { recursive: true });
+  removeTree(raw(attic).toString());
 }
 
+/** Linux cannot link a removed inode again. A hidden link that prevented its removal would show in its link count. */
 function recreate(inodes: Inodes, inode: Inode, path: string): void {
-  const { ino, nlink, mode, uid, gid } = fs.fstatSync(inode.descriptor, { bigint: true });
+  const { ino, nlink } = fs.fstatSync(inode.descriptor, { bigint: true });
   const otherName = nlink > 0 ? inodes.list().find(({ stats }) => stats.ino === ino) : undefined;
   if (otherName !== undefined) fs.linkSync(raw(otherName.path), raw(path));
-  else {
-    if (inode.kind === 'file') fs.copyFileSync(handleOf(inode), raw(path), fs.constants.COPYFILE_EXCL);
-    else if (inode.kind === 'directory') fs.mkdirSync(raw(path), Number(mode));
-    else fs.symlinkSync(inode.target!, raw(path));
-    fs.lchownSync(raw(path), Number(uid), Number(gid));
-  }
-  fs.closeSync(inode.descriptor);
-  inode.descriptor = openPath(path);
+  else if (inode.kind === 'file') fs.copyFileSync(handleOf(inode), raw(path), fs.constants.COPYFILE_EXCL);
+  else if (inode.kind === 'directory') fs.mkdirSync(raw(path));
+  else fs.symlinkSync(inode.target!, raw(path));
 }

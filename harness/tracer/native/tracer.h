@@ -90,6 +90,12 @@ void resume(struct thread *thread, enum state state, int signal);
 // launch.c
 int launch(char **arguments);
 
+// attributes.c
+int set_attributes(void);
+
+// descriptions.c
+int print_descriptions(int count, char **words);
+
 // calls.c
 unsigned long long *argument(struct user_regs_struct *registers, long index);
 void on_entry(struct thread *thread);

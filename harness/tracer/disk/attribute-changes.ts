@@ -1,0 +1,89 @@
+/**
+ * Modes, owners, times and extended attributes go through the journal, like names. So a power loss never keeps such a
+ * change and loses an earlier rename.
+ */
+import fs from 'node:fs';
+import type { TraceEvent } from '../protocol.ts';
+import type { PathArgument, StorageRule } from './calls.ts';
+import { type Completion, pathOf } from './changes.ts';
+import { currentPathOf, type Inode, ifExists } from './inodes.ts';
+import { attributeNames, attributesOf } from './kept-attributes.ts';
+import type { PageCache } from './page-cache.ts';
+
+const AT_FDCWD = -100;
+
+const rule = (name: string, call: number, path?: PathArgument): StorageRule => ({
+  name,
+  call,
+  action: 'change',
+  effect: 'attributes',
+  ...(path === undefined ? { file: 0 } : { paths: [path] }),
+});
+
+export const attributeRules: readonly StorageRule[] = [
+  rule('chmod', 90, [0]),
+  rule('fchmod', 91),
+  rule('fchmodat', 268, [1, 0]),
+  rule('fchmodat2', 452, [1, 0]),
+  rule('chown', 92, [0]),
+  rule('fchown', 93),
+  rule('lchown', 94, [0]),
+  rule('fchownat', 260, [1, 0]),
+  rule('utime', 132, [0]),
+  rule('utimes', 235, [0]),
+  rule('futimesat', 261, [1, 0]),
+  rule('utimensat', 280, [1, 0]),
+  rule('setxattr', 188, [0]),
+  rule('lsetxattr', 189, [0]),
+  rule('fsetxattr', 190),
+  rule('removexattr', 197, [0]),
+  rule('lremovexattr', 198, [0]),
+  rule('fremovexattr', 199),
+];
+
+/** Undefined if the call changes nothing in the directory. */
+export function beginAttributeChange(cache: PageCache, event: TraceEvent, rule: StorageRule): Completion | undefined {
+  const candidates = candidatesOf(cache, event, rule);
+  if (candidates.length === 0) return undefined;
+  if (rule.name.endsWith('xattr')) return (result = 0) => void (result === 0 && keepExtendedAttributes(cache));
+  const before = candidates.map((inode) => [inode, attributesOf(inode)] as const);
+  return () => {
+    for (const [inode, was] of before) {
+      const now = attributesOf(inode);
+      const changed = attributeNames.filter((name) => was[name] !== now[name]);
+      if (changed.length === 0) continue;
+      const previous = Object.fromEntries(changed.map((name) => [name, was[name]]));
+      const what = `${/chmod|chown|utime/.exec(rule.name)![0]} ${cache.inodes.nameOf(currentPathOf(inode))}`;
+      cache.addEntries({
+        entries: [],
+        inodes: [inode],
+        previousAttributes: [[inode, previous]],
+        what,
+        createsFile: false,
+      });
+    }
+  };
+}
+
+/** Their previous values are unknown, so the journal cannot be undone beyond them. */
+function keepExtendedAttributes(cache: PageCache): void {
+  cache.unsynced.commit(cache.unsynced.order);
+  cache.storedEarly.add('changes of extended attributes, or the names that were changed before them');
+}
+
+/** A symlink and its target, since the comparison afterwards shows which one the call has changed. */
+function candidatesOf({ inodes }: PageCache, event: TraceEvent, { paths: [argument] = [] }: StorageRule): Inode[] {
+  const paths =
+    argument === undefined ? [event.path] : [true, false].map((follows) => targetOf(event, argument, follows));
+  const opened = argument === undefined ? inodes.known(event.inode) : undefined;
+  if (opened !== undefined) return [opened];
+  return [...new Set(paths)].filter((path) => inodes.contains(path)).flatMap((path) => inodes.at(path) ?? []);
+}
+
+/** A missing or empty path stands for the descriptor's own file. */
+function targetOf(event: TraceEvent, argument: PathArgument, followsLink: boolean): string {
+  const [, directory] = argument;
+  const descriptor = directory === undefined ? AT_FDCWD : event.args[directory]! | 0;
+  const link = `/proc/${event.thread}/${descriptor === AT_FDCWD ? 'cwd' : `fd/${descriptor}`}`;
+  return pathOf(event, argument, followsLink) || (ifExists(() => fs.readlinkSync(link, 'latin1')) ?? '');
+}
