@@ -157,6 +157,8 @@ export interface RunningCluster {
   starts?(): readonly NodeStart[];
   /** Doubts about what is tested, such as an outdated container. They are read after `stop`, and shown with the verdict. */
   notes?(): readonly string[];
+  /** What the harness did to a node that no real machine would, and so could explain a violation. Read after `stop`. */
+  distortion?(): string | undefined;
   /** The servers outside the run to which nodes have connected, such as "127.0.0.1:9200 (java)". Also after `stop`. */
   outsideServers?(): readonly string[];
   /** The latest statements that an application sent to its services and mocks, not redacted. Read after `stop`. */

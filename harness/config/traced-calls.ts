@@ -2,6 +2,7 @@ import type { CapabilityName } from '../../nemesis/actions/definition.ts';
 import { faultNameIn, splitDuration } from '../../nemesis/fault-length.ts';
 import { splitFaults } from '../../nemesis/fault-list.ts';
 import { faultKindNamed, withParts } from '../../nemesis/faults/catalogue.ts';
+import { maxDrift } from '../../nemesis/faults/clock.ts';
 import { scenarioNeeds } from '../../nemesis/nemeses.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
 import { roleOf, routesOf } from '../../system-under-test/contract/topology.ts';
@@ -9,6 +10,8 @@ import { roleOf, routesOf } from '../../system-under-test/contract/topology.ts';
 /** The system calls that must be intercepted. Tracing slows a node down, so only a chosen fault turns it on. */
 export interface TracedCalls {
   readonly clock: boolean;
+  /** Of the clocks, if they may drift. Sleeps and timeouts are then traced too. */
+  readonly slowestRate?: number | undefined;
   readonly storage: boolean;
   readonly reads: boolean;
   readonly network: boolean;
@@ -17,6 +20,8 @@ export interface TracedCalls {
   /** Why an earlier attempt at this run failed under the tracer. The nodes then run without it. */
   readonly obstacle?: string | undefined;
 }
+
+export const slowestDrawnRate = 1 - maxDrift;
 
 export function tracedCallsFor(nemesis: string, system: System, nodes: readonly string[]): TracedCalls {
   const { clocks, disks } = system;
@@ -29,10 +34,12 @@ export function tracedCallsFor(nemesis: string, system: System, nodes: readonly 
   const slowsOrFills =
     has('slow-disk') || hasScenarioWith('disks') || faults.includes('disk') || faults.includes('disk:full');
   const clock = (has('clock', 'all') || hasScenarioWith('clocks')) && clocks?.hooks === undefined;
+  const drifts = has('all') || hasScenarioWith('clocks') || faults.includes('clock') || faults.includes('clock:drift');
+  const slowestRate = drifts ? slowestDrawnRate : undefined;
   const storage = reads || has('power', 'stuck-disk') || (slowsOrFills && disks === undefined);
   const usesLinks = has('all') ? !linksNeedTracer(system) : faults.map(faultNameIn).some(mayUseLinks);
   const network = usesLinks && mayAvoidProxies(system, nodes);
-  return { clock, storage, reads, network, isOptional: has('all') || !(clock || storage) };
+  return { clock, slowestRate, storage, reads, network, isOptional: has('all') || !(clock || storage) };
 }
 
 /** Such a system gets faults on its local links only if they are named. */

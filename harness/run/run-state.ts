@@ -148,6 +148,8 @@ export class RunState {
   tracerObstacle: string | undefined;
   securityNotes: readonly string[] = [];
   environmentNotes: readonly string[] = [];
+  /** See `RunningCluster`. */
+  distortion: string | undefined;
   /** A sign that the nodes were not started as intended. A pass refutes it, and does not show it. */
   startNote: string | undefined;
   messages: MessageCounts | undefined;

@@ -183,6 +183,7 @@ async function runPhases(options: RunOptions): Promise<RunState> {
     // A cluster that watches its connections scans them once more when it stops.
     if (running?.outsideServers !== undefined) state.infrastructureError ??= running.infrastructureError();
     state.messages = running?.messageCounts?.();
+    state.distortion = running?.distortion?.();
     state.statements = running?.statements?.();
     state.assertions = running?.assertions?.();
     state.environmentNotes = [

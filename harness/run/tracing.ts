@@ -3,7 +3,7 @@ import { faultNameIn } from '../../nemesis/fault-length.ts';
 import { clockKind } from '../../nemesis/faults/clock.ts';
 import type { RunningCluster } from '../cluster/environment.ts';
 import { TracedStartError } from '../cluster/tracing.ts';
-import { type TracedCalls, tracedCallsFor } from '../config/traced-calls.ts';
+import { slowestDrawnRate, type TracedCalls, tracedCallsFor } from '../config/traced-calls.ts';
 import { setting } from '../support/settings.ts';
 import type { RunPlan } from './plan.ts';
 import type { RunOptions, RunState } from './run-state.ts';
@@ -18,7 +18,9 @@ export function tracedCallsOf({
   if (plan.request.hasDrawnFaults) calls.isOptional = true;
   if (schedule === undefined) return { ...calls, clock: calls.clock && clockAssumptionOf(plan) === undefined };
   const clock = calls.clock && schedule.actions.some(({ kind }) => clockKind.actions.includes(kind));
-  return { ...calls, clock, isOptional: calls.isOptional && !clock };
+  const rates = schedule.actions.flatMap((action) => (action.kind === 'bend-clocks' ? [action.rate] : []));
+  const slowestRate = rates.length > 0 ? Math.min(slowestDrawnRate, ...rates) : undefined;
+  return { ...calls, clock, slowestRate, isOptional: calls.isOptional && !clock };
 }
 
 /** The reason that `all` and the default campaign do not trace clocks. Correct systems fail these checks, and cannot declare known limits. */

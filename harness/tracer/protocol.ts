@@ -1,7 +1,18 @@
 /** The messages of `native/tracer.h`: arrays of 64-bit integers. */
 
-export const actions = ['pass', 'write', 'sync', 'change', 'deadline', 'read-clock', 'socket', 'datagram'] as const;
-const eventTypes = ['gate', 'enter', 'exit', 'outside', 'paused', 'resumed', 'clock', 'problem'] as const;
+export const actions = [
+  'pass',
+  'write',
+  'sync',
+  'change',
+  'deadline',
+  'read-clock',
+  'socket',
+  'datagram',
+  'timeout',
+  'timer',
+] as const;
+const eventTypes = ['gate', 'enter', 'exit', 'outside', 'paused', 'resumed', 'clock', 'problem', 'stall'] as const;
 const commandTypes = [
   'set-rule',
   'proceed',
@@ -12,6 +23,8 @@ const commandTypes = [
   'get-clock',
   'set-argument',
   'shorten',
+  'set-slowest-drift',
+  'set-boot-id',
 ] as const;
 
 /** Holds if the low 32 bits of the argument, masked, are one of `values`, or without those if they are not zero. */
@@ -30,6 +43,7 @@ export interface Rule {
    * - `write`, `sync`: its entry and exit are reported, and the thread continues;
    * - `change`: the thread waits for a reply at both. After `ignore` at the entry, there is no exit;
    * - `deadline`, `read-clock`: the tracer applies the shift of the clocks;
+   * - `timeout`, `timer`: the tracer applies the drift to a duration;
    * - `socket`, `datagram`: like `pass`, for TCP and UDP sockets, or only for UDP. The event's path is the protocol.
    */
   readonly action: (typeof actions)[number];
@@ -39,6 +53,8 @@ export interface Rule {
   readonly operand?: number;
   readonly isArray?: true;
 }
+
+export type CallFilter = Pick<Rule, 'name' | 'call' | 'when'>;
 
 export interface TraceEvent {
   readonly type: (typeof eventTypes)[number];

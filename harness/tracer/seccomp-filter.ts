@@ -1,11 +1,12 @@
 /** Compiles rules to classic BPF, so that other calls never stop a program. See seccomp(2). */
-import type { Condition, Rule } from './protocol.ts';
+import type { CallFilter, Condition } from './protocol.ts';
 
 type Instruction = readonly [code: number, operand: number, ifTrue?: number, ifFalse?: number];
 
 const load = (offset: number): Instruction => [0x20, offset];
 const and = (mask: number): Instruction => [0x54, mask];
 const ifEqual = (value: number, skipped: number, otherwise = 0): Instruction => [0x15, value, skipped, otherwise];
+const skip = (count: number): Instruction => [0x05, count];
 const allow: Instruction = [0x06, 0x7fff0000];
 const trace: Instruction = [0x06, 0x7ff00000];
 
@@ -13,14 +14,15 @@ const trace: Instruction = [0x06, 0x7ff00000];
 const offsets = { call: 0, architecture: 4, arguments: 16 };
 const x86_64 = 0xc000003e;
 
-function allowUnless({ argument, mask = 0xffffffff, values }: Condition): Instruction[] {
+function onlyIf(rest: readonly Instruction[], { argument, mask = 0xffffffff, values }: Condition): Instruction[] {
   const tests = values?.map((value, at) => ifEqual(value, values.length - at)) ?? [ifEqual(0, 0, 1)];
-  return [load(offsets.arguments + 8 * argument), and(mask), ...tests, allow];
+  return [load(offsets.arguments + 8 * argument), and(mask), ...tests, skip(rest.length), ...rest];
 }
 
-export function filterOf(rules: readonly Rule[]): Buffer {
-  const cases = rules.flatMap(({ call, when = [] }) => {
-    const body = [...when.flatMap(allowUnless), trace];
+/** A call stops the program if any of its filters holds. */
+export function filterOf(filters: readonly CallFilter[]): Buffer {
+  const cases = filters.flatMap(({ call, when = [] }) => {
+    const body = [...when.reduceRight(onlyIf, [trace]), load(offsets.call)];
     return [ifEqual(call, 0, body.length), ...body];
   });
   const program = [load(offsets.architecture), ifEqual(x86_64, 1), allow, load(offsets.call), ...cases, allow];

@@ -1,40 +1,31 @@
 /** Shifts the clocks of a traced node. Each incarnation starts with correct ones. */
 import type { ClockReading } from '../../nemesis/cluster.ts';
 import { nowMs, nsPerMs, type Time } from '../support/time.ts';
-import type { Rule } from './protocol.ts';
+import { clockRules, ringWaitRule } from './clock-calls.ts';
+import type { Rule, TraceEvent } from './protocol.ts';
 import type { Interceptor, Tracer } from './tracer.ts';
 
-/** TIMER_ABSTIME and TFD_TIMER_ABSTIME. */
-const isAbsolute = { argument: 1, mask: 1 };
-/** LOCK_PI, WAIT_BITSET, WAIT_REQUEUE_PI and LOCK_PI2. The timeout of FUTEX_WAIT is relative. */
-const isAbsoluteFutex = { argument: 1, mask: 0x7f, values: [6, 9, 11, 13] };
+export const tracedClockNote = 'clock faults did not change file times';
 
-const rules: readonly Rule[] = [
-  { name: 'futex', call: 202, action: 'deadline', operand: 3, when: [isAbsoluteFutex, { argument: 3 }] },
-  { name: 'futex_waitv', call: 449, action: 'deadline', operand: 3, when: [{ argument: 3 }] },
-  { name: 'futex_wait', call: 455, action: 'deadline', operand: 4, when: [{ argument: 4 }] },
-  { name: 'clock_nanosleep', call: 230, action: 'deadline', operand: 2, when: [isAbsolute] },
-  { name: 'timer_settime', call: 223, action: 'deadline', operand: 2, isArray: true, when: [isAbsolute] },
-  { name: 'timerfd_settime', call: 286, action: 'deadline', operand: 2, isArray: true, when: [isAbsolute] },
-  { name: 'mq_timedsend', call: 242, action: 'deadline', operand: 4, when: [{ argument: 4 }] },
-  { name: 'mq_timedreceive', call: 243, action: 'deadline', operand: 4, when: [{ argument: 4 }] },
-  // Not the clocks of CPU time, which always need a system call.
-  { name: 'clock_gettime', call: 228, action: 'read-clock', when: [{ argument: 0, values: [0, 1, 4, 5, 6, 7, 11] }] },
-  { name: 'gettimeofday', call: 96, action: 'read-clock' },
-  { name: 'time', call: 201, action: 'read-clock' },
-];
-
-export const tracedClockNote = 'clock faults did not change file times or the length of relative timeouts';
+export const describeDistortion = (node: string, distortion: string): string =>
+  `the tracer cannot model the clock drift of ${node}: ${distortion}`;
 
 export class TracedClock implements Interceptor {
-  readonly rules = rules;
+  readonly rules: readonly Rule[];
+  /** Why a wait of the program may have ended early on its own clock, which no real machine allows. */
+  distortion: string | undefined;
+  readonly #slowestRate: number | undefined;
   readonly #time: Time;
   #tracer: Tracer | undefined;
   #driftPpm = 0;
+  #waitsInRing = false;
   /** The version of the clocks from which on they have been wrong. */
   #skewedFrom = Infinity;
 
-  constructor(time: Time) {
+  /** `slowestRate` is below 1, and given if the clock may drift. Timers are set for that rate. */
+  constructor(time: Time, slowestRate?: number) {
+    this.rules = clockRules(slowestRate !== undefined);
+    this.#slowestRate = slowestRate;
     this.#time = time;
   }
 
@@ -42,6 +33,17 @@ export class TracedClock implements Interceptor {
     this.#tracer = tracer;
     this.#driftPpm = 0;
     this.#skewedFrom = Infinity;
+    this.#waitsInRing = false;
+    if (this.#slowestRate === undefined) return;
+    tracer.send('set-slowest-drift', 0, [(this.#slowestRate - 1) * 1e6]);
+    tracer.setGated([ringWaitRule], true);
+  }
+
+  onEvent({ thread }: TraceEvent): void {
+    this.#waitsInRing = true;
+    this.#checkRing();
+    this.#tracer!.setGated([ringWaitRule], false);
+    this.#tracer!.send('proceed', thread);
   }
 
   async jump(byMs: number): Promise<void> {
@@ -54,6 +56,11 @@ export class TracedClock implements Interceptor {
     if (!(rate >= 0.001 && rate <= 1000)) throw new Error(`expected a clock rate from 0.001 to 1000, got ${rate}`);
     this.#driftPpm = (rate - 1) * 1e6;
     await this.jump(0);
+    this.#checkRing();
+    if (rate < 1 && this.#slowestRate === undefined)
+      this.distortion ??= 'its sleeps can end early on a slow clock, unless the faults include clock:drift';
+    if (rate < (this.#slowestRate ?? 0) && (await this.#tracer?.readClocks())?.result)
+      this.distortion ??= `its timers and socket timeouts can expire early at a clock rate below ${this.#slowestRate}`;
   }
 
   async reset(): Promise<void> {
@@ -76,6 +83,11 @@ export class TracedClock implements Interceptor {
   async wasRead(): Promise<boolean> {
     const { wallRead = 0, monotonicRead = 0 } = (await this.#state().catch(() => undefined)) ?? {};
     return Math.max(wallRead, this.#driftPpm === 0 ? 0 : monotonicRead) >= this.#skewedFrom;
+  }
+
+  #checkRing(): void {
+    if (this.#waitsInRing && this.#driftPpm < 0)
+      this.distortion ??= 'its io_uring timeouts can expire early on a slow clock';
   }
 
   async #state(): Promise<Record<'version' | 'wallNs' | 'wallRead' | 'monotonicNs' | 'monotonicRead', number>> {

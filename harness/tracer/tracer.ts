@@ -10,6 +10,7 @@ import type { UserIds } from '../processes/os-user.ts';
 import { tracedStops } from '../support/process-table.ts';
 import {
   actions,
+  type CallFilter,
   decodeEvent,
   encodeCommand,
   headerBytes,
@@ -22,6 +23,8 @@ import { filterOf } from './seccomp-filter.ts';
 /** Decides about some calls of a node, across its incarnations. No two interceptors have a rule for the same call. */
 export interface Interceptor {
   readonly rules: readonly Rule[];
+  /** Calls that the tracer answers itself. They may also have a rule. */
+  readonly unreportedCalls?: readonly CallFilter[];
   /** Before each incarnation starts. */
   onStart(tracer: Tracer): void;
   /** Receives the events of its rules, in order. An exception ends the node and the run. */
@@ -33,11 +36,14 @@ export interface Interceptor {
 export class Tracer {
   /** Why the tree was killed, or not observed completely. */
   problem: string | undefined;
+  /** The name of a call that has kept other threads from changing files for over a second. */
+  stalledBy: string | undefined;
   readonly program: string;
   readonly #pid: number | undefined;
   readonly #input: Writable;
   readonly #ended: Promise<void>;
   readonly #rules = new Map<number, { readonly rule: Rule; readonly owner: Interceptor }>();
+  readonly #filters: readonly CallFilter[];
   readonly #clockReaders: ((event?: TraceEvent) => void)[] = [];
   #chunks: Buffer[] = [];
   #missingBytes = headerBytes;
@@ -52,6 +58,7 @@ export class Tracer {
     child.on('error', ({ message }) => errors.push(message));
     this.program = program;
     this.#pid = child.pid;
+    this.#filters = interceptors.flatMap(({ rules, unreportedCalls = [] }) => [...rules, ...unreportedCalls]);
     this.#input = child.stdin.on('error', () => undefined);
     child.stdout.on('data', (chunk: Buffer) => this.#guard(() => this.#receive(chunk)));
     this.#ended = new Promise((resolve) => child.once('close', resolve)).then((exitCode) => {
@@ -72,7 +79,7 @@ export class Tracer {
   async launcher(user?: UserIds): Promise<string[]> {
     // The reply also shows that the tracer has its rules and expects the launcher's signal.
     if ((await this.readClocks()) === undefined) throw new Error(`the tracer did not start: ${this.problem}`);
-    const filter = filterOf(Array.from(this.#rules.values(), ({ rule }) => rule));
+    const filter = filterOf(this.#filters);
     return [this.program, 'launch', this.#pid, user?.uid ?? -1, user?.gid ?? -1, filter.toString('hex')].map(String);
   }
 
@@ -135,6 +142,7 @@ export class Tracer {
   #dispatch(event: TraceEvent): void {
     if (event.type === 'problem') throw new Error(event.path);
     if (event.type === 'clock') this.#clockReaders.shift()?.(event);
+    else if (event.type === 'stall') this.stalledBy = this.#rules.get(event.call)!.rule.name;
     else if (event.type === 'paused') tracedStops.set(event.thread, 'paused');
     else if (event.type === 'resumed') tracedStops.delete(event.thread);
     else {

@@ -35,7 +35,7 @@ export type ClockTarget = {
 };
 
 /** Guarantees that assume at most 10% clock drift must hold under every drift. */
-const maxDrift = 0.08;
+export const maxDrift = 0.08;
 /** A smaller drift would take seconds to distinguish from the uncertainty of a reading. */
 const minDrift = 0.03;
 /** A drift is measured in steps of this interval until the result is conclusive or the maximum is reached. */

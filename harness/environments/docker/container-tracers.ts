@@ -7,7 +7,7 @@ import { UsageError } from '../../support/errors.ts';
 import { givenSetting } from '../../support/settings.ts';
 import { nowMs, type Time } from '../../support/time.ts';
 import { settingObstacle } from '../../tracer/build.ts';
-import { tracedClockNote } from '../../tracer/traced-clock.ts';
+import { describeDistortion, tracedClockNote } from '../../tracer/traced-clock.ts';
 import type { Host, NodeAssignment } from './host.ts';
 
 const remedy = "set the field 'clock', so that libfaketime shifts the wall clock";
@@ -15,6 +15,7 @@ const remedy = "set the field 'clock', so that libfaketime shifts the wall clock
 export class ContainerTracers {
   /** Describes the first failure of a tracer. */
   failure: string | undefined;
+  distortion: string | undefined;
   readonly #plan: ClusterPlan;
   readonly #time: Time;
   readonly #hostOf: (node: NodeName) => Host;
@@ -36,7 +37,8 @@ export class ContainerTracers {
     this.#obstacle = traced.obstacle ?? settingObstacle() ?? (await this.#hostOf(nodes[0]!).tracerObstacle());
     this.#isActive = this.#obstacle === undefined;
     // In containers, `all` includes full disks.
-    if (this.#isActive) return { tracing: { watchesWrites: traced.storage || traced.isOptional } };
+    if (this.#isActive)
+      return { tracing: { watchesWrites: traced.storage || traced.isOptional, slowestRate: traced.slowestRate } };
     if (this.#isOptional) return {};
     throw new UsageError(`${givenSetting('nemesis')}: clock needs the tracer, but ${this.#obstacle}; ${remedy}`);
   }
@@ -63,14 +65,25 @@ export class ContainerTracers {
     if (!this.#isActive) return undefined;
     return {
       jump: (node, byMs) => this.#hostOf(node).jumpClock(byMs),
-      setRate: (node, rate) => this.#hostOf(node).setClockRate(rate),
-      reset: (node) => this.#hostOf(node).resetClock(),
+      setRate: (node, rate) =>
+        this.#hostOf(node)
+          .setClockRate(rate)
+          .then(() => this.#checkDistortion(node)),
+      reset: (node) =>
+        this.#hostOf(node)
+          .resetClock()
+          .then(() => this.#checkDistortion(node)),
       read: (node) => this.#read(node),
     };
   }
 
   get hits(): HitObserver {
     return this.#isActive ? { clock: observeClockReads((node) => this.#hostOf(node).wasClockRead()) } : {};
+  }
+
+  async #checkDistortion(node: NodeName): Promise<void> {
+    const distortion = await this.#hostOf(node).clockDistortion();
+    if (distortion) this.distortion ??= describeDistortion(node, distortion);
   }
 
   async #read(node: NodeName): Promise<ClockReading> {

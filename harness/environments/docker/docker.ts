@@ -547,6 +547,10 @@ class DockerCluster implements RunningCluster {
     return gone.length === 0 ? this.#tracers.failure : `the containers of ${gone.join(', ')} exited during the run`;
   }
 
+  distortion(): string | undefined {
+    return this.#tracers.distortion;
+  }
+
   optionalTracer(): ContainerTracers['optional'] {
     return this.#tracers.optional;
   }

@@ -54,7 +54,7 @@ export interface NodeAssignment {
   /** libfaketime reads a file whenever the node reads its clock, so it is loaded only for clock faults. */
   readonly mayShiftClock: boolean;
   /** Present if the node runs under the tracer. */
-  readonly tracing?: { readonly watchesWrites: boolean };
+  readonly tracing?: { readonly watchesWrites: boolean; readonly slowestRate?: number | undefined };
   /** The address of every host, including this one, by node. */
   readonly addresses: Readonly<Record<NodeName, string>>;
 }
@@ -130,6 +130,8 @@ export interface Host extends NodeFiles {
   /** Only for a traced node, as is `wasClockRead`. `atMs` has the host's own origin. */
   readClock(): Promise<ClockReading>;
   wasClockRead(): Promise<boolean>;
+  /** See `TracedClock.distortion`. */
+  clockDistortion(): Promise<string | undefined>;
   tear(share: number): Promise<void>;
   /** Only for systems whose log supports `rotten`. */
   rot(share: number): Promise<void>;

@@ -457,6 +457,10 @@ export class LocalCluster implements RunningCluster {
     ];
   }
 
+  distortion(): string | undefined {
+    return this.#traced?.distortion;
+  }
+
   outsideServers(): readonly string[] {
     return this.#outside.descriptions;
   }

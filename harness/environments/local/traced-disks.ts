@@ -12,6 +12,7 @@ import { compileCache } from '../../support/installation.ts';
 import { type Random, randomFrom } from '../../support/random.ts';
 import type { PageCache } from '../../tracer/disk/page-cache.ts';
 import { TracedDisk } from '../../tracer/disk/traced-disk.ts';
+import { NewBoot } from '../../tracer/new-boot.ts';
 
 /** What runtimes and package managers write when a node restarts. */
 const toolCache = /\/(__pycache__|node-compile-cache|\.cache|\.npm|go-build\d*)\/|\.so$/;
@@ -36,6 +37,7 @@ export class TracedDisks {
   readonly #random: ReadonlyMap<NodeName, Random>;
   /** The starts of the paths that the harness has made the nodes write. */
   readonly #ownPaths: readonly string[];
+  readonly #boots = new Map<NodeName, NewBoot>();
   #hasLostPower = false;
   #hasKilledAfterError = false;
   /** The largest change that each node lost, the last time that it lost any. */
@@ -58,6 +60,11 @@ export class TracedDisks {
 
   of(node: NodeName): TracedDisk | undefined {
     return this.#disks.get(node);
+  }
+
+  /** Undefined until the node has lost power, so that its reading of files is not traced before. */
+  bootOf(node: NodeName): NewBoot | undefined {
+    return this.#boots.get(node);
   }
 
   async beginLoad(): Promise<void> {
@@ -175,6 +182,7 @@ export class TracedDisks {
   #applying<Result>(node: NodeName, losePower: () => Result): Result {
     const [change] = this.of(node)?.cache.unmodeled ?? [];
     if (change !== undefined) this.#unmodeled.set(node, notModeled(node, change));
+    if (this.#disks.has(node)) this.#boots.set(node, new NewBoot());
     try {
       return losePower();
     } catch (error) {

@@ -10,7 +10,7 @@ import type { UserIds } from '../../processes/os-user.ts';
 import { EnvironmentError } from '../../support/errors.ts';
 import { setting } from '../../support/settings.ts';
 import type { Time } from '../../support/time.ts';
-import { TracedClock, tracedClockNote } from '../../tracer/traced-clock.ts';
+import { describeDistortion, TracedClock, tracedClockNote } from '../../tracer/traced-clock.ts';
 import { type Interceptor, Tracer } from '../../tracer/tracer.ts';
 import { CrashPoints } from './crash-points.ts';
 import { TracedDisks } from './traced-disks.ts';
@@ -37,13 +37,19 @@ export class TracedNodes {
   readonly #clocks: ReadonlyMap<NodeName, TracedClock>;
   /** Of the latest incarnations. */
   readonly #tracers = new Map<NodeName, Tracer>();
+  /** The first one, of any incarnation. */
+  #stall: string | undefined;
 
   constructor({ program, plan, time, dataDirectory, network, processOf }: TracedNodesOptions) {
     const root = realpathSync(dataDirectory);
     this.#program = program;
     this.#nodes = plan.nodes;
     this.#directoryOf = (node) => join(root, node);
-    this.#clocks = new Map(plan.traced!.clock ? traceableNodes(plan).map((node) => [node, new TracedClock(time)]) : []);
+    this.#clocks = new Map(
+      plan.traced!.clock
+        ? traceableNodes(plan).map((node) => [node, new TracedClock(time, plan.traced!.slowestRate)])
+        : [],
+    );
     this.network = plan.traced!.network ? new TracedNetwork(plan, traceableNodes(plan), network) : undefined;
     this.disks = plan.traced!.storage ? new TracedDisks(plan, this.#directoryOf, processOf) : undefined;
     this.crashPoints = plan.crash && new CrashPoints({ plan, time, disks: this.disks!, processOf });
@@ -53,9 +59,13 @@ export class TracedNodes {
   async start(node: NodeName, user: UserIds | undefined, further: readonly Interceptor[]): Promise<string[]> {
     await this.end(node);
     if (this.failure !== undefined) throw new EnvironmentError(this.failure);
-    const interceptors = [this.#clocks.get(node), this.disks?.of(node), this.network?.of(node), ...further].filter(
-      (one) => one !== undefined,
-    );
+    const interceptors = [
+      this.#clocks.get(node),
+      this.disks?.of(node),
+      this.disks?.bootOf(node),
+      this.network?.of(node),
+      ...further,
+    ].filter((one) => one !== undefined);
     if (interceptors.length === 0) return [];
     const tracer = new Tracer(this.#program, this.#directoryOf(node), interceptors);
     this.#tracers.set(node, tracer);
@@ -63,11 +73,14 @@ export class TracedNodes {
   }
 
   async end(node: NodeName): Promise<void> {
-    await this.#tracers.get(node)?.end();
+    const tracer = this.#tracers.get(node);
+    await tracer?.end();
+    if (tracer?.stalledBy !== undefined)
+      this.#stall ??= `the tracer held up the writes of ${node} for over 1 s, because it runs one change of files at a time and a call of ${tracer.stalledBy} did not return; operations may have timed out for that reason`;
   }
 
   async close(): Promise<void> {
-    await Promise.all(Array.from(this.#tracers.values(), (tracer) => tracer.end()));
+    await Promise.all(Array.from(this.#tracers.keys(), (node) => this.end(node)));
     this.disks?.close();
   }
 
@@ -86,11 +99,18 @@ export class TracedNodes {
     return this.disks?.failure;
   }
 
+  get distortion(): string | undefined {
+    for (const [node, { distortion }] of this.#clocks)
+      if (distortion !== undefined) return describeDistortion(node, distortion);
+    return undefined;
+  }
+
   get notes(): string[] {
     const spared = this.#nodes.filter((node) => !this.#clocks.has(node));
     const ofSpared = spared.length > 0 ? [`clock faults left out mocks and containers: ${spared.join(', ')}`] : [];
     const ofClocks = this.#clocks.size > 0 ? [tracedClockNote, ...ofSpared] : [];
-    return [...ofClocks, ...(this.disks?.notes ?? []), ...(this.crashPoints?.notes ?? [])];
+    const ofStall = this.#stall === undefined ? [] : [this.#stall];
+    return [...ofStall, ...ofClocks, ...(this.disks?.notes ?? []), ...(this.crashPoints?.notes ?? [])];
   }
 
   get capabilities(): Partial<Cluster> {

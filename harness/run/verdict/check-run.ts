@@ -20,6 +20,7 @@ import { clockSkewNotes } from '../tracing.ts';
 import { assertionCheckers, assertionsChecker } from './assertions.ts';
 import { claimsOf } from './claimed-faults.ts';
 import { coverageChecks, describeMiss, mayFailIn, skippedCheck, vulnerablePartOf } from './coverage.ts';
+import { excusing } from './distortion.ts';
 import { figuresOf, limitsChecker, withinLimits } from './figures.ts';
 import { failedFinalOperations, finalChecker, finalCheckers } from './final-operations.ts';
 import { frequentErrors, listedErrors } from './frequent-errors.ts';
@@ -137,8 +138,13 @@ export function checkRun(state: RunState): VerdictRecord {
   ];
   const timeMs = interrupted === undefined ? checkLimits.timeMs : interruptedCheckMs;
   const limits = plan.system.maelstrom?.settings.limits;
-  const verdict = conclude(history, checkers, coverage, { ...checkLimits, timeMs, now: options.nowMs }, (findings) =>
-    limits ? withinLimits(limits, figuresOf(history, state.messages, findings), endedEarly === undefined) : [],
+  const verdict = conclude(
+    history,
+    excusing(checkers, state.distortion),
+    coverage,
+    { ...checkLimits, timeMs, now: options.nowMs },
+    (findings) =>
+      limits ? withinLimits(limits, figuresOf(history, state.messages, findings), endedEarly === undefined) : [],
   );
   for (const checker of ofWorkload.filter(isOwnChecker)) verdict.findings[checkers.indexOf(checker)]!.own = true;
   const figures = limits && { figures: figuresOf(history, state.messages, verdict.findings) };

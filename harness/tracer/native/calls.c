@@ -1,11 +1,13 @@
 // Takes an intercepted call through its gate, the lock, its entry and its exit.
 #include "tracer.h"
 
-// From the kernel's linux/errno.h. A tracer sees them at the exit of an interrupted call.
-enum { ERESTARTNOHAND = 514, ERESTART_RESTARTBLOCK = 516 };
+enum { LOCK_CHECK_NS = 200 * 1000, LOCK_PATIENCE_NS = 20 * MILLION, STALL_NS = NS };
 
 // Calls that change files run one at a time, so their events have the true order, positions and previous bytes.
 static struct thread *lock_holder;
+// Since when other threads have waited for the holder's call to return, or 0.
+static long contended_since_ns;
+static bool is_stall_reported;
 
 unsigned long long *argument(struct user_regs_struct *r, long index) {
   unsigned long long *all[] = {&r->rdi, &r->rsi, &r->rdx, &r->r10, &r->r8, &r->r9};
@@ -28,7 +30,7 @@ static void change_register(struct thread *thread, long index, long value) {
   thread->has_changed_registers = true;
 }
 
-static void set_argument(struct thread *thread, long index, long value) {
+void set_argument(struct thread *thread, long index, long value) {
   change_register(thread, index, value);
   resume(thread, IN_CALL, 0);
 }
@@ -50,11 +52,23 @@ static void shorten(struct thread *thread, long index, size_t limit) {
   }
 }
 
-void replace_argument(struct thread *thread, long index, const void *slot) {
+void substitute_call(struct thread *thread, long call, const long arguments[6]) {
+  struct user_regs_struct changed = thread->saved;
+  set_call(&changed, call, arguments);
+  ptrace(PTRACE_SETREGS, thread->id, 0, &changed);
+  resume(thread, IN_CALL, 0);
+}
+
+// Returns the address of the copy in the program.
+long fill_slot(struct thread *thread, const void *slot) {
   char *own = memcpy(shared->slots[thread - threads], slot, SLOT_BYTES);
   long address = SHARED_ADDRESS + (own - (char *)shared);
   if (!shares_memory()) write_memory(thread->id, address, slot, SLOT_BYTES);
-  set_argument(thread, index, address);
+  return address;
+}
+
+void replace_argument(struct thread *thread, long index, const void *slot) {
+  set_argument(thread, index, fill_slot(thread, slot));
 }
 
 // The kernel names a socket's protocol in an extended attribute, as in "TCP" or "UDPv6".
@@ -73,6 +87,8 @@ static void advance(struct thread *thread, bool is_past_gate) {
   char path[PATH_MAX];
   bool needs_gate = rule->is_gated && !is_past_gate;
   if (rule->action == DEADLINE) translate_deadline(thread, rule);
+  else if (rule->action == TIMEOUT) scale_timeout(thread);
+  else if (rule->action == TIMER) stretch_timer(thread, rule);
   else if (rule->action == READ_CLOCK) answer_clock_call(thread);
   else if (rule->action == SOCKET || rule->action == DATAGRAM) gate_socket(thread, rule, needs_gate);
   else if ((rule->action == PASS && !needs_gate) || !is_in_directory(thread, rule, path)) resume(thread, RUNNING, 0);
@@ -92,10 +108,40 @@ static void advance(struct thread *thread, bool is_past_gate) {
 void unlock(struct thread *thread) {
   if (lock_holder != thread) return;
   lock_holder = NULL;
+  contended_since_ns = 0;
   for (int step = 1; step <= thread_count && !lock_holder; step++) {
     struct thread *next = &threads[(thread - threads + step) % thread_count];
     if (next->state == QUEUED) advance(next, true);
   }
+}
+
+static bool is_contended(void) {
+  if (!lock_holder || lock_holder->state != IN_CALL) return false;
+  for (int at = 0; at < thread_count; at++)
+    if (threads[at].state == QUEUED) return true;
+  return false;
+}
+
+// How long the call may sleep with the lock. A copy sleeps until its pipe has data, and an open until a lease is released.
+static long patience_ns(long call) {
+  if (call == SYS_splice || call == SYS_sendfile) return 0;
+  bool opens = call == SYS_open || call == SYS_openat || call == SYS_openat2 || call == SYS_creat;
+  return opens || call == SYS_truncate ? LOCK_PATIENCE_NS : ENDLESS;
+}
+
+// A holder that sleeps may be waiting for a queued thread. It is interrupted, and the kernel restarts its call, which then
+// queues for the lock again. Returns the time until the next check.
+long watch_lock(void) {
+  if (!is_contended()) return ENDLESS;
+  long now_ns = real_ns(CLOCK_MONOTONIC), patience = patience_ns(lock_holder->saved.orig_rax);
+  if (!contended_since_ns) contended_since_ns = now_ns;
+  long waited_ns = now_ns - contended_since_ns;
+  if (waited_ns >= patience && is_asleep(lock_holder->id)) force_interruption(lock_holder);
+  if (waited_ns >= STALL_NS && !is_stall_reported) {
+    emit(event_of(lock_holder, STALL), "", NULL);
+    is_stall_reported = true;
+  }
+  return patience == 0 && waited_ns < LOCK_PATIENCE_NS ? LOCK_CHECK_NS : LOCK_PATIENCE_NS;
 }
 
 static void finish(struct thread *thread) {
@@ -107,13 +153,29 @@ void on_entry(struct thread *thread) {
   thread->waits_at_exit = thread->has_changed_registers = false;
   thread->cut_length_address = 0;
   thread->entered_ns = real_ns(CLOCK_MONOTONIC);
-  if (!ptrace(PTRACE_GETREGS, thread->id, 0, &thread->saved)) advance(thread, false);
+  if (ptrace(PTRACE_GETREGS, thread->id, 0, &thread->saved)) return;
+  // The harness counts each call at its gate once.
+  bool is_restart = thread->has_yielded_lock;
+  thread->has_yielded_lock = false;
+  if (!answer_boot_id_call(thread)) advance(thread, is_restart);
+}
+
+static void complete_call(struct thread *thread, long result) {
+  // An interrupted wait must start again from the program's own arguments, not from the replaced ones.
+  result = thread->complete(thread, result == -ERESTART_RESTARTBLOCK ? -ERESTARTNOHAND : result);
+  thread->complete = NULL;
+  thread->has_changed_registers = false;
+  thread->saved.rax = result;
+  ptrace(PTRACE_SETREGS, thread->id, 0, &thread->saved);
+  resume(thread, RUNNING, 0);
 }
 
 void on_exit_of_call(struct thread *thread) {
   struct user_regs_struct registers;
   if (ptrace(PTRACE_GETREGS, thread->id, 0, &registers)) return;
   long result = registers.rax;
+  if (thread->complete) return complete_call(thread, result);
+  thread->has_yielded_lock = thread == lock_holder && result == -ERESTARTSYS;
   enum action action = rule_of(thread)->action;
   bool is_reported = !thread->has_changed_registers || action == WRITE || action == CHANGE;
   if (thread->cut_length_address)

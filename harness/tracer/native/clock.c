@@ -1,13 +1,14 @@
 // A shifted clock reads: real time + shift + drift * (real time - since).
 #include "tracer.h"
+#include <linux/futex.h>
 #include <sys/time.h>
+#include <sys/timex.h>
 
 // These functions are copied into the program, so that reading a clock never stops it. They may use only each other.
 #define STUB __attribute__((section("stubs"), no_sanitize("address", "undefined"), noinline)) static
 
 #define WALL_CLOCKS (1 << CLOCK_REALTIME | 1 << CLOCK_TAI)
 #define SHIFTED_CLOCKS (WALL_CLOCKS | 1 << CLOCK_MONOTONIC | 1 << CLOCK_MONOTONIC_RAW | 1 << CLOCK_BOOTTIME)
-enum { MILLION = 1000000 };
 
 typedef int (*clock_reader)(int, struct timespec *);
 
@@ -73,8 +74,19 @@ long real_ns(int clock) {
   return now.tv_sec * NS + now.tv_nsec;
 }
 
+// Unlike the program's own readings, this is no evidence of a fault.
+long node_monotonic_ns(void) {
+  long now_ns = real_ns(CLOCK_MONOTONIC);
+  return now_ns + shift_at(shared, CLOCK_MONOTONIC, now_ns);
+}
+
 // A monotonic clock keeps its shift after a reset, because it must not go back.
 void set_clocks(long jump_ns, long drift_ppm, bool resets) {
+  // The waits start again, with their deadlines on the new clocks. None of them returns before the change is complete.
+  for (struct thread *thread = threads; thread < threads + thread_count; thread++) {
+    long action = thread->state == IN_CALL ? rules[thread->saved.orig_rax].action : PASS;
+    if (action == DEADLINE || action == TIMEOUT) force_interruption(thread);
+  }
   __atomic_add_fetch(&shared->version, 1, __ATOMIC_SEQ_CST);
   for (int clock = 0; clock < CLOCKS; clock++) {
     if (precise_clock(clock) != clock) continue;
@@ -85,13 +97,10 @@ void set_clocks(long jump_ns, long drift_ppm, bool resets) {
   }
   shared->drift_ppm = drift_ppm;
   __atomic_add_fetch(&shared->version, 1, __ATOMIC_SEQ_CST);
-  // The waits start again, with their deadlines on the new clocks.
-  for (struct thread *thread = threads; thread < threads + thread_count; thread++)
-    if (thread->state == IN_CALL && rules[thread->saved.orig_rax].action == DEADLINE)
-      ptrace(PTRACE_INTERRUPT, thread->id, 0, 0);
 }
 
 // The arguments are the version, and for the wall and the monotonic clock: the shift and the last version read.
+// The result is whether the program has set a timer.
 void emit_clocks(void) {
   long wall_read = 0, monotonic_read = 0;
   for (int clock = 0; clock < CLOCKS; clock++) {
@@ -101,12 +110,27 @@ void emit_clocks(void) {
   long wall = shift_at(shared, CLOCK_REALTIME, real_ns(CLOCK_REALTIME));
   long monotonic = shift_at(shared, CLOCK_MONOTONIC, real_ns(CLOCK_MONOTONIC));
   struct event event = {.type = CLOCK, .arguments = {shared->version, wall, wall_read, monotonic, monotonic_read}};
+  event.result = has_set_timer;
   emit(event, "", NULL);
+}
+
+static long shift_timex(struct thread *thread, long result) {
+  long address = thread->saved.orig_rax == SYS_adjtimex ? thread->saved.rdi : thread->saved.rsi;
+  struct timex state;
+  if (result < 0 || !read_memory(thread->id, address, &state, sizeof state)) return result;
+  long now_ns = shifted_ns(shared, clock_gettime, CLOCK_REALTIME);
+  state.time = (struct timeval){now_ns / NS, now_ns % NS / (state.status & STA_NANO ? 1 : 1000)};
+  write_memory(thread->id, address + offsetof(struct timex, time), &state.time, sizeof state.time);
+  return result;
 }
 
 // For a program that bypasses the vDSO. Where the vDSO makes the call itself, the stub adds the shift.
 void answer_clock_call(struct thread *thread) {
   const struct user_regs_struct *r = &thread->saved;
+  if (r->orig_rax == SYS_adjtimex || r->orig_rax == SYS_clock_adjtime) {
+    thread->complete = shift_timex;
+    return resume(thread, IN_CALL, 0);
+  }
   int clock = r->orig_rax == SYS_clock_gettime ? precise_clock(r->rdi) : CLOCK_REALTIME;
   long real_clock = ptrace(PTRACE_PEEKDATA, thread->id, CODE_ADDRESS, 0);
   bool is_from_vdso = labs((long)r->rip - real_clock) < (long)PAGE_SIZE;
@@ -122,6 +146,11 @@ void answer_clock_call(struct thread *thread) {
 // The kernel compares an absolute deadline with the real clock. No machine is up for 30 years, so a later deadline is on
 // the wall clock.
 void translate_deadline(struct thread *thread, const struct rule *rule) {
+  const struct user_regs_struct *r = &thread->saved;
+  bool is_timer = rule->is_array, is_absolute = r->rsi & TIMER_ABSTIME;
+  if (is_timer && !is_absolute) return stretch_timer(thread, rule);
+  if (r->orig_rax == SYS_clock_nanosleep && !is_absolute) return scale_timeout(thread);
+  if (r->orig_rax == SYS_futex && (r->rsi & 0x7f) == FUTEX_WAIT) return scale_timeout(thread);
   struct timespec times[2] = {0}, *time = &times[rule->is_array];
   long from = *argument(&thread->saved, rule->operand);
   bool is_read = read_memory(thread->id, from, times, (rule->is_array + 1) * sizeof *time);
@@ -131,7 +160,9 @@ void translate_deadline(struct thread *thread, const struct rule *rule) {
   int clock = time->tv_sec > NS ? CLOCK_REALTIME : CLOCK_MONOTONIC;
   long now_ns = real_ns(clock);
   __int128 left_ns = time->tv_sec * NS + time->tv_nsec - now_ns - shift_at(shared, clock, now_ns);
-  __int128 due_ns = now_ns + left_ns * MILLION / (MILLION + shared->drift_ppm) + 1;
+  __int128 due_ns = now_ns + left_ns * MILLION / (MILLION + (is_timer ? timer_drift_ppm() : shared->drift_ppm)) + 1;
+  has_set_timer |= is_timer;
+  if (is_timer) stretch_duration((long *)times, TIMESPEC);
   if (due_ns > 0) *time = (struct timespec){due_ns / NS, due_ns % NS};
   replace_argument(thread, rule->operand, times);
 }

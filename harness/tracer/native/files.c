@@ -5,9 +5,7 @@
 enum { MAX_SAVED_BYTES = 64 << 20 };
 
 static const char *descriptor_path(struct thread *thread, const struct rule *rule, const char *kind) {
-  static char path[64];
-  snprintf(path, sizeof path, "/proc/%d/%s/%d", thread->id, kind, (int)*argument(&thread->saved, rule->file));
-  return path;
+  return proc_path(thread->id, kind, *argument(&thread->saved, rule->file));
 }
 
 struct event event_of(struct thread *thread, enum event_type type) {
@@ -35,14 +33,6 @@ bool is_in_directory(struct thread *thread, const struct rule *rule, char *path)
   // A write to a named pipe could block while it holds the lock.
   struct stat file;
   return !stat(descriptor_path(thread, rule, "fd"), &file) && (S_ISREG(file.st_mode) || S_ISDIR(file.st_mode));
-}
-
-static ssize_t read_file(const char *path, void *to, size_t size, off_t position) {
-  int file = open(path, O_RDONLY);
-  if (file < 0) return 0;
-  ssize_t count = pread(file, to, size, position);
-  close(file);
-  return count < 0 ? 0 : count;
 }
 
 static long length_of_write(struct thread *thread, const struct rule *rule) {

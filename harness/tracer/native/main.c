@@ -36,7 +36,7 @@ void fail(const char *what) {
 
 void resume(struct thread *thread, enum state state, int signal) {
   thread->state = state;
-  ptrace(state == RUNNING ? PTRACE_CONT : PTRACE_SYSCALL, thread->id, 0, signal);
+  ptrace(state == RUNNING && !thread->wait.expires_ns ? PTRACE_CONT : PTRACE_SYSCALL, thread->id, 0, signal);
 }
 
 static struct thread *find_thread(pid_t id) {
@@ -66,13 +66,22 @@ static void remove_thread(struct thread *thread) {
   unlock(thread);
 }
 
+static void on_call_boundary(struct thread *thread) {
+  if (thread->wait.expires_ns) follow_wait(thread);
+  if (thread->state == RUNNING) resume(thread, RUNNING, 0);
+  else if (thread->state == IN_CALL) on_exit_of_call(thread);
+  else continue_mapping(thread);
+}
+
 static void on_stop(pid_t id, int status) {
   struct thread *thread = find_thread(id) ?: add_thread(id);
   int event = status >> 16, signal = WSTOPSIG(status);
   set_paused(thread, event == PTRACE_EVENT_STOP && signal != SIGTRAP);
   if (is_ending) kill(id, SIGKILL);
-  else if (thread->is_paused) ptrace(PTRACE_LISTEN, id, 0, 0);
-  else if (event == PTRACE_EVENT_SECCOMP && thread->state < MAPPING_CODE) on_entry(thread);
+  else if (thread->is_paused) {
+    on_pause(thread);
+    ptrace(PTRACE_LISTEN, id, 0, 0);
+  } else if (event == PTRACE_EVENT_SECCOMP && thread->state < MAPPING_CODE) on_entry(thread);
   else if (event == PTRACE_EVENT_EXEC) {
     // The thread that called execve has taken over the id of the main thread.
     unsigned long former = id;
@@ -80,9 +89,11 @@ static void on_stop(pid_t id, int status) {
     remove_thread(thread);
     remove_thread(find_thread(former));
     on_exec(add_thread(id));
-  } else if (signal != (SIGTRAP | 0x80)) resume(thread, thread->state, event ? 0 : signal);
-  else if (thread->state == IN_CALL) on_exit_of_call(thread);
-  else continue_mapping(thread);
+  } else if (signal == (SIGTRAP | 0x80)) on_call_boundary(thread);
+  else {
+    if (!event || event == PTRACE_EVENT_STOP) on_interruption(thread, event ? 0 : signal);
+    resume(thread, thread->state, event ? 0 : signal);
+  }
 }
 
 // Accepts one launcher, which must have the same parent as this process.
@@ -116,6 +127,8 @@ static void read_command(void) {
   } else if (command.type == SET_RULE) memcpy(&rules[command.target], command.values, sizeof(struct rule));
   else if (command.type == SET_CLOCK) set_clocks(command.values[0], command.values[1], command.values[2]);
   else if (command.type == GET_CLOCK) emit_clocks();
+  else if (command.type == SET_SLOWEST_DRIFT) slowest_drift_ppm = command.values[0];
+  else if (command.type == SET_BOOT_ID) set_boot_id(command.values);
   else if (find_thread(command.target)) on_reply(find_thread(command.target), &command);
 }
 
@@ -130,6 +143,16 @@ static pid_t handle_stops(void) {
   return id;
 }
 
+// Returns the time until it must be called again.
+static long flush_events(void) {
+  if (!unflushed_since_ns) return ENDLESS;
+  long left_ns = unflushed_since_ns + FLUSH_MS * MILLION - real_ns(CLOCK_MONOTONIC);
+  if (left_ns > 0) return left_ns;
+  fflush(stdout);
+  unflushed_since_ns = 0;
+  return ENDLESS;
+}
+
 static void serve(void) {
   static char output[1 << 16];
   setvbuf(stdout, output, _IOFBF, sizeof output);
@@ -142,11 +165,10 @@ static void serve(void) {
   for (;;) {
     pid_t last = handle_stops();
     if (last < 0 && (is_attached || is_ending)) return;
-    if (unflushed_since_ns && real_ns(CLOCK_MONOTONIC) - unflushed_since_ns > FLUSH_MS * 1000000L) {
-      fflush(stdout);
-      unflushed_since_ns = 0;
-    }
-    if (poll(inputs, is_ending ? 1 : 2, last > 0 ? 0 : unflushed_since_ns ? FLUSH_MS : -1) <= 0) continue;
+    long lock_ns = watch_lock(), waits_ns = expire_waits(), flush_ns = flush_events();
+    long idle_ns = last > 0 ? 0 : MIN(lock_ns, MIN(waits_ns, flush_ns));
+    struct timespec idle = {idle_ns / NS, idle_ns % NS};
+    if (ppoll(inputs, is_ending ? 1 : 2, idle_ns == ENDLESS ? NULL : &idle, NULL) <= 0) continue;
     if (!is_ending && inputs[1].revents) read_command();
     struct signalfd_siginfo signal;
     if (inputs[0].revents && read(inputs[0].fd, &signal, sizeof signal) > 0 && signal.ssi_signo == SIGUSR1)

@@ -87,7 +87,7 @@ static void share_with_user_of(pid_t id) {
   if (fchown(shared_file, process.st_uid, -1)) fail("cannot share the clocks with another user");
 }
 
-static void set_call(struct user_regs_struct *r, long number, const long arguments[6]) {
+void set_call(struct user_regs_struct *r, long number, const long arguments[6]) {
   r->orig_rax = number;
   for (int at = 0; at < 6; at++) *argument(r, at) = arguments[at];
 }

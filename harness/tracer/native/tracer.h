@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/ptrace.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
@@ -19,6 +20,28 @@
 #include <unistd.h>
 
 enum { MAX_THREADS = 16384, MAX_CALLS = 512, SLOT_BYTES = 32, CLOCKS = CLOCK_TAI + 1, NS = 1000000000 };
+enum { SLOT_WORDS = SLOT_BYTES / sizeof(long), MILLION = 1000000, MAX_SECONDS = NS };
+
+// From the kernel's linux/errno.h. A tracer sees them at the exit of an interrupted call.
+enum { ERESTARTSYS = 512, ERESTARTNOHAND = 514, ERESTART_RESTARTBLOCK = 516 };
+
+// Older headers lack these.
+#ifndef SYS_epoll_pwait2
+#define SYS_epoll_pwait2 441
+#endif
+#ifndef SYS_openat2
+#define SYS_openat2 437
+#define SYS_pidfd_getfd 438
+#endif
+#ifndef SYS_pidfd_open
+#define SYS_pidfd_open 434
+#endif
+#ifndef SYS_io_uring_enter
+#define SYS_io_uring_enter 426
+#endif
+#ifndef SYS_io_pgetevents
+#define SYS_io_pgetevents 333
+#endif
 
 // Every traced process maps a page of code and the shared memory here, below the lowest address that linkers use.
 #define CODE_ADDRESS 0x100000L
@@ -34,17 +57,17 @@ struct shared {
   char slots[MAX_THREADS][SLOT_BYTES]; // replaced arguments, since the program's own memory must not change
 };
 
-enum action { PASS, WRITE, SYNC, CHANGE, DEADLINE, READ_CLOCK, SOCKET, DATAGRAM };
+enum action { PASS, WRITE, SYNC, CHANGE, DEADLINE, READ_CLOCK, SOCKET, DATAGRAM, TIMEOUT, TIMER };
 
 // Arguments are numbered from 0, and -1 means none.
 struct rule {
   long action, is_gated;
   long file; // the argument with a descriptor; calls on anything outside the directory pass
-  long operand; // WRITE: the argument with the position. DEADLINE: the one with the time
-  long is_array; // WRITE: the data is an array of iovec. DEADLINE: the time is an itimerspec
+  long operand; // WRITE: the argument with the position. DEADLINE, TIMER: the one with the time
+  long is_array; // WRITE: the data is an array of iovec. DEADLINE, TIMER: the time follows an interval
 };
 
-enum event_type { GATE, ENTER, EXIT, OUTSIDE, PAUSED, RESUMED, CLOCK, PROBLEM };
+enum event_type { GATE, ENTER, EXIT, OUTSIDE, PAUSED, RESUMED, CLOCK, PROBLEM, STALL };
 
 // Followed by the path and the data.
 struct event {
@@ -53,7 +76,10 @@ struct event {
   long path_bytes, data_bytes;
 };
 
-enum command_type { SET_RULE, PROCEED, IGNORE, RETURN, REPLACE, SET_CLOCK, GET_CLOCK, SET_ARGUMENT, SHORTEN };
+enum command_type {
+  SET_RULE, PROCEED, IGNORE, RETURN, REPLACE, SET_CLOCK, GET_CLOCK, SET_ARGUMENT, SHORTEN,
+  SET_SLOWEST_DRIFT, SET_BOOT_ID
+};
 
 struct command {
   long type, target, values[5];
@@ -65,13 +91,41 @@ enum state {
   MAPPING_CODE, OPENING_SHARED, MAPPING_SHARED, CLOSING_SHARED
 };
 
+// Durations that are not a number of nanoseconds. An invalid one counts as endless, and is left to the kernel.
+#define ENDLESS LONG_MAX
+#define UNKNOWN (-1L)
+
+enum duration_kind { NO_TIMEOUT, MILLISECONDS, TIMESPEC, TIMEVAL, RECEIVE_OPTION, SEND_OPTION, RING_ARGUMENT };
+
+struct wait {
+  long call;
+  enum duration_kind kind;
+  long operand; // the argument with the timeout, or with the socket that has it as an option
+  bool counts_down; // the call overwrites its timeout with the time that is left
+  bool is_never_restarted; // it fails with EINTR even if no handler runs
+  long timeout_result;
+};
+
+struct interrupted_wait {
+  // A wait that durations.c has scaled.
+  long due_ns; // on the node's monotonic clock
+  bool keeps_due_time; // the next traced call is its restart
+  // A wait that signals.c has restarted with its whole timeout, and must end.
+  long expires_ns; // on the real monotonic clock
+  long timeout_result;
+  bool is_entered;
+};
+
 struct thread {
   pid_t id;
   enum state state;
   bool is_paused, has_changed_registers;
   bool waits_at_exit; // of its current write
   long cut_length_address, cut_length; // the iov_len that a short write has changed, and its own value
+  bool has_yielded_lock; // its call was interrupted, and the next traced one is the restart
   long entered_ns;
+  long (*complete)(struct thread *thread, long result); // gives the result of a call that the harness does not see
+  struct interrupted_wait wait;
   long real_clock, file; // only until its new program has the shared memory
   struct user_regs_struct saved; // at the entry of its current call
 };
@@ -103,7 +157,44 @@ void on_exit_of_call(struct thread *thread);
 void on_reply(struct thread *thread, const struct command *reply);
 void unlock(struct thread *thread);
 void return_from_call(struct thread *thread, long result);
+void set_argument(struct thread *thread, long index, long value);
+void substitute_call(struct thread *thread, long call, const long arguments[6]);
+long fill_slot(struct thread *thread, const void *slot);
 void replace_argument(struct thread *thread, long index, const void *slot);
+long watch_lock(void);
+
+// proc.c
+ssize_t read_file(const char *path, void *to, size_t size, off_t position);
+unsigned long status_field(pid_t id, const char *label, int base);
+bool is_asleep(pid_t id);
+const char *proc_path(pid_t id, const char *kind, int descriptor);
+mode_t mode_of(pid_t id, int descriptor);
+
+// waits.c
+const struct wait *wait_of(pid_t id, struct user_regs_struct *registers);
+long timeout_ns(pid_t id, const struct wait *wait, struct user_regs_struct *registers);
+long decode_duration(const long time[2], enum duration_kind kind);
+void encode_duration(long time[2], enum duration_kind kind, long duration_ns);
+bool read_socket_option(pid_t id, int descriptor, int option, void *value, unsigned size);
+
+// signals.c
+void on_interruption(struct thread *thread, int signal);
+void on_pause(struct thread *thread);
+void follow_wait(struct thread *thread);
+void force_interruption(struct thread *thread);
+long expire_waits(void);
+
+// durations.c
+extern long slowest_drift_ppm; // 0 if durations are not traced
+extern bool has_set_timer;
+void scale_timeout(struct thread *thread);
+long timer_drift_ppm(void);
+void stretch_duration(long time[2], enum duration_kind kind);
+void stretch_timer(struct thread *thread, const struct rule *rule);
+
+// boot-id.c
+void set_boot_id(const void *text);
+bool answer_boot_id_call(struct thread *thread);
 
 // files.c
 bool is_in_directory(struct thread *thread, const struct rule *rule, char *path);
@@ -116,11 +207,13 @@ void remove_shared(void);
 bool shares_memory(void);
 bool read_memory(pid_t id, long from, void *to, size_t size);
 bool write_memory(pid_t id, long to, const void *from, size_t size);
+void set_call(struct user_regs_struct *registers, long number, const long arguments[6]);
 void on_exec(struct thread *thread);
 void continue_mapping(struct thread *thread);
 
 // clock.c
 long real_ns(int clock);
+long node_monotonic_ns(void);
 long stub_address(const char *symbol);
 void set_clocks(long jump_ns, long drift_ppm, bool resets);
 void emit_clocks(void);

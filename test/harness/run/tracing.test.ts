@@ -1,9 +1,13 @@
 import { tmpdir } from 'node:os';
 import { expect, test } from 'vitest';
+import type { Limits } from '../../../checkers/checker.ts';
+import type { History } from '../../../checkers/history/history.ts';
+import { pass, undecided, violation } from '../../../checkers/verdict.ts';
 import { obstacleAtStart } from '../../../harness/cluster/tracing.ts';
 import { TracedNodes } from '../../../harness/environments/local/traced-nodes.ts';
 import { defaults, plan } from '../../../harness/run/plan.ts';
 import { repeatUntraced, tracedCallsOf } from '../../../harness/run/tracing.ts';
+import { excusing } from '../../../harness/run/verdict/distortion.ts';
 import type { Schedule } from '../../../harness/schedule/schedule.ts';
 import { realTime } from '../../../harness/support/real-time.ts';
 import { workloadNamed } from '../../../harness/workloads/catalogue.ts';
@@ -35,6 +39,34 @@ test.each([
   ['unfenced-lock', 'clock', true],
 ])('%s under %s traces clocks: %s', (name, nemesis, expected) => {
   expect(tracedCallsOf({ plan: { ...etcd, nemesis, workload: workloadNamed(name) } }).clock).toBe(expected);
+});
+
+test.each([
+  ['all', 0.92],
+  ['clock', 0.92],
+  ['kill,clock:drift=2s', 0.92],
+  ['clock:jump,clock:rewind', undefined],
+])('%s traces durations for the rate %s', (nemesis, rate) => {
+  expect(tracedCallsOf({ plan: { ...etcd, nemesis } }).slowestRate).toBe(rate);
+});
+
+test('a replay traces durations for its slowest rate', () => {
+  const schedule = { actions: [{ kind: 'bend-clocks', rate: 0.5 }] } as unknown as Schedule;
+  expect(tracedCallsOf({ plan: etcd, schedule }).slowestRate).toBe(0.5);
+});
+
+test('a violation that the tracer may have caused is undecided, and a pass stays', () => {
+  const checkers = [violation('a stale read', [1]), pass].map((verdict) => ({
+    name: 'reads',
+    check: () => ({ checker: 'reads', verdict }),
+  }));
+  const verdicts = (distortion?: string) =>
+    excusing(checkers, distortion).map((one) => one.check({} as History, {} as Limits).verdict);
+  expect(verdicts().map(({ kind }) => kind)).toEqual(['violation', 'pass']);
+  expect(verdicts('a timer was early')).toEqual([
+    undecided('a timer was early, which may explain: a stale read'),
+    pass,
+  ]);
 });
 
 test('a start that only timed out is not repeated', () => {

@@ -38,6 +38,9 @@ describe.runIf(canTrace)('a traced clock', () => {
         'libc.syscall(228, 0, t); result = t[0]',
         'libc.syscall(96, t, None); result = t[0]',
         'result = libc.syscall(201, None)',
+        'x = (ctypes.c_long * 26)(); libc.syscall(159, x); result = x[9]',
+        'x = (ctypes.c_long * 26)(); libc.clock_adjtime(0, x); result = x[9]',
+        'x = (ctypes.c_long * 26)(); libc.ntp_gettime(x); result = x[0]',
         "result = int(os.popen('date +%s').read())",
       ])
         expect((Number(await ask(line)) - Date.now() / 1000) / daySeconds, line).toBeCloseTo(days, 1);

@@ -110,7 +110,7 @@ export class ContainerHost implements Host {
     this.#role = role;
     this.#system = await loadReferenceSystem(role.system);
     this.#command = program?.command;
-    this.#traced = role.tracing && new TracedNode(role.tracing.watchesWrites);
+    this.#traced = role.tracing && new TracedNode(role.tracing.watchesWrites, role.tracing.slowestRate);
     this.#tracer = this.#traced?.syncs ?? this.#tracer;
     await this.#firewall.open();
     if (program?.probesEcho) await startEchoServer('0.0.0.0', echoPort);
@@ -284,6 +284,7 @@ export class ContainerHost implements Host {
 
   readClock = (): Promise<ClockReading> => this.#traced!.clock.read();
   wasClockRead = (): Promise<boolean> => this.#traced!.clock.wasRead();
+  clockDistortion = async (): Promise<string | undefined> => this.#traced!.clock.distortion;
 
   tear = (share: number): Promise<void> => this.#withDisk((disk, node) => disk.tear(node, share));
   rot = (share: number): Promise<void> => this.#withDisk((disk, node) => disk.rot!(node, share));

@@ -17,13 +17,14 @@ export async function tracerObstacle(): Promise<string | undefined> {
 
 /** Runs each incarnation of a container's node under a tracer. */
 export class TracedNode {
-  readonly clock = new TracedClock(realTime());
+  readonly clock: TracedClock;
   readonly syncs: TracedSyncs;
   /** The words that go before the next command. */
   launcher: readonly string[] = [];
   #tracer: Tracer | undefined;
 
-  constructor(mayWatchWrites: boolean) {
+  constructor(mayWatchWrites: boolean, slowestRate: number | undefined) {
+    this.clock = new TracedClock(realTime(), slowestRate);
     this.syncs = new TracedSyncs(mayWatchWrites);
   }
 

@@ -1,0 +1,86 @@
+// The kernel measures a duration on the real clock, but it must not end early on the node's drifting one.
+#include "tracer.h"
+#include <sys/time.h>
+
+long slowest_drift_ppm;
+bool has_set_timer;
+
+static long to_real_ns(long node_ns, long drift_ppm) {
+  __int128 rate = MILLION + drift_ppm, duration_ns = ((__int128)node_ns * MILLION + rate - 1) / rate;
+  return MIN(duration_ns, (__int128)MAX_SECONDS * NS);
+}
+
+static long left_ns(const struct thread *thread) { return MAX(0, thread->wait.due_ns - node_monotonic_ns()); }
+
+static void report_time_left(struct thread *thread, long address, enum duration_kind kind) {
+  long time[2];
+  encode_duration(time, kind, left_ns(thread));
+  struct iovec from = {time, sizeof time}, to = {(void *)address, sizeof time};
+  if (address) process_vm_writev(thread->id, &from, 1, &to, 1, 0);
+}
+
+static long complete_wait(struct thread *thread, long result) {
+  const struct wait *wait = wait_of(thread->id, &thread->saved);
+  bool is_sleep = wait->call == SYS_nanosleep || wait->call == SYS_clock_nanosleep;
+  thread->wait.keeps_due_time = result == -ERESTARTNOHAND || result == -ERESTARTSYS || result == -EINTR;
+  if (result == -EINTR) force_interruption(thread);
+  if (wait->counts_down) report_time_left(thread, *argument(&thread->saved, wait->operand), wait->kind);
+  if (is_sleep && thread->wait.keeps_due_time)
+    report_time_left(thread, *argument(&thread->saved, wait->operand + 1), TIMESPEC);
+  return result;
+}
+
+// Each change of the clocks interrupts the wait, which then comes here again with what is left of its timeout.
+void scale_timeout(struct thread *thread) {
+  const struct wait *wait = wait_of(thread->id, &thread->saved);
+  if (!thread->wait.keeps_due_time) {
+    long duration_ns = timeout_ns(thread->id, wait, &thread->saved);
+    if (duration_ns == UNKNOWN && errno == EPERM) fail("a process hides its timeouts with PR_SET_DUMPABLE");
+    if (duration_ns == UNKNOWN || duration_ns == ENDLESS || duration_ns == 0) return resume(thread, RUNNING, 0);
+    thread->wait.due_ns = node_monotonic_ns() + duration_ns;
+  }
+  thread->wait.keeps_due_time = false;
+  thread->complete = complete_wait;
+  long real_left_ns = to_real_ns(left_ns(thread), shared->drift_ppm), slot[SLOT_WORDS] = {0};
+  if (wait->kind == MILLISECONDS)
+    return set_argument(thread, wait->operand, MIN((real_left_ns + MILLION - 1) / MILLION, INT_MAX));
+  encode_duration(slot, wait->kind, real_left_ns);
+  replace_argument(thread, wait->operand, slot);
+}
+
+// A timer or the timeout of a socket cannot be corrected when the rate changes, so it is set for the slowest rate.
+long timer_drift_ppm(void) { return slowest_drift_ppm ? MIN(slowest_drift_ppm, shared->drift_ppm) : shared->drift_ppm; }
+
+void stretch_duration(long time[2], enum duration_kind kind) {
+  long duration_ns = decode_duration(time, kind);
+  if (duration_ns == 0 || duration_ns == ENDLESS) return;
+  has_set_timer = true;
+  encode_duration(time, kind, to_real_ns(duration_ns, timer_drift_ppm()));
+}
+
+static long complete_alarm(struct thread *thread, long result) {
+  const struct itimerval *before = (void *)shared->slots[thread - threads];
+  long seconds = before->it_value.tv_sec, microseconds = before->it_value.tv_usec;
+  // Rounded as the kernel does.
+  return seconds + (seconds ? microseconds >= MILLION / 2 : microseconds > 0);
+}
+
+// alarm takes whole seconds, and sets the same timer as setitimer.
+static void stretch_alarm(struct thread *thread) {
+  long times[SLOT_WORDS] = {0, 0, (unsigned)thread->saved.rdi, 0};
+  stretch_duration(times + 2, TIMEVAL);
+  long slot = fill_slot(thread, times);
+  thread->complete = complete_alarm;
+  substitute_call(thread, SYS_setitimer, (long[6]){ITIMER_REAL, slot, slot});
+}
+
+void stretch_timer(struct thread *thread, const struct rule *rule) {
+  long call = thread->saved.orig_rax, times[SLOT_WORDS] = {0};
+  if (call == SYS_alarm) return stretch_alarm(thread);
+  enum duration_kind kind = call == SYS_setitimer || call == SYS_setsockopt ? TIMEVAL : TIMESPEC;
+  size_t size = (rule->is_array + 1) * sizeof(struct timespec);
+  if (!read_memory(thread->id, *argument(&thread->saved, rule->operand), times, size)) return resume(thread, RUNNING, 0);
+  stretch_duration(times, kind);
+  stretch_duration(times + 2, kind);
+  replace_argument(thread, rule->operand, times);
+}

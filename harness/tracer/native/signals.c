@@ -1,0 +1,86 @@
+// The kernel discards an ignored signal only if the thread is not traced. Otherwise the signal wakes it, and some waits
+// then fail with EINTR: see BUGS in ptrace(2). So does PTRACE_INTERRUPT. Such a wait starts again.
+#include "tracer.h"
+
+#define BIT(signal) (1UL << ((signal) - 1))
+#define IGNORED_BY_DEFAULT (BIT(SIGCHLD) | BIT(SIGCONT) | BIT(SIGURG) | BIT(SIGWINCH))
+
+static bool is_caught(pid_t id, int signal) { return status_field(id, "\nSigCgt:", 16) & BIT(signal); }
+
+static bool is_ignored(pid_t id, int signal) {
+  return (IGNORED_BY_DEFAULT | status_field(id, "\nSigIgn:", 16)) & BIT(signal);
+}
+
+static void forget_wait(struct thread *thread) {
+  thread->wait = (struct interrupted_wait){0};
+  thread->has_yielded_lock = false;
+}
+
+// The entry of the wait was not traced, so its timeout counts from the first interruption. It never ends early.
+static void restart_wait(struct thread *thread, struct user_regs_struct *r) {
+  const struct wait *wait = wait_of(thread->id, r);
+  if (!wait || !wait->is_never_restarted) return;
+  if (!thread->wait.keeps_due_time && !thread->wait.expires_ns) {
+    long duration_ns = timeout_ns(thread->id, wait, r);
+    if (duration_ns == UNKNOWN) return;
+    if (duration_ns != ENDLESS) thread->wait.expires_ns = real_ns(CLOCK_MONOTONIC) + duration_ns;
+    thread->wait.timeout_result = wait->timeout_result;
+  }
+  // The kernel turns this into EINTR if it runs a handler for another signal.
+  r->rax = -ERESTARTNOHAND;
+  ptrace(PTRACE_SETREGS, thread->id, 0, r);
+}
+
+// `signal` is 0 for a stop that only a traced thread makes.
+void on_interruption(struct thread *thread, int signal) {
+  struct user_regs_struct r;
+  if (ptrace(PTRACE_GETREGS, thread->id, 0, &r)) return;
+  bool has_failed = (long)r.orig_rax >= 0 && (long)r.rax == -EINTR;
+  bool expects_restart = thread->wait.keeps_due_time || thread->wait.expires_ns || thread->has_yielded_lock;
+  if (!has_failed && !expects_restart) return;
+  if (signal && is_caught(thread->id, signal)) forget_wait(thread);
+  else if (has_failed && (!signal || is_ignored(thread->id, signal))) restart_wait(thread, &r);
+}
+
+// After SIGSTOP, these waits also fail without a tracer: see signal(7).
+void on_pause(struct thread *thread) {
+  struct user_regs_struct r;
+  if (ptrace(PTRACE_GETREGS, thread->id, 0, &r)) return;
+  const struct wait *wait = wait_of(thread->id, &r);
+  if (!wait || !wait->is_never_restarted || ((long)r.rax != -EINTR && (long)r.rax != -ERESTARTNOHAND)) return;
+  r.rax = -EINTR;
+  r.orig_rax = -1; // so that SIGCONT does not restart it
+  ptrace(PTRACE_SETREGS, thread->id, 0, &r);
+  forget_wait(thread);
+}
+
+// At the entry and the exit of a restarted wait with a timeout.
+void follow_wait(struct thread *thread) {
+  struct user_regs_struct r;
+  if (ptrace(PTRACE_GETREGS, thread->id, 0, &r)) return;
+  thread->wait.is_entered = (long)r.rax == -ENOSYS;
+  if (thread->wait.is_entered) return;
+  if ((long)r.rax != -EINTR) forget_wait(thread);
+  else if (real_ns(CLOCK_MONOTONIC) < thread->wait.expires_ns) force_interruption(thread);
+  else {
+    r.rax = thread->wait.timeout_result;
+    ptrace(PTRACE_SETREGS, thread->id, 0, &r);
+    forget_wait(thread);
+  }
+}
+
+// Leads to `on_interruption`, even if another thread has taken the signal.
+void force_interruption(struct thread *thread) { ptrace(PTRACE_INTERRUPT, thread->id, 0, 0); }
+
+// Returns the time until it must be called again.
+long expire_waits(void) {
+  long next_ns = ENDLESS, now_ns = real_ns(CLOCK_MONOTONIC);
+  for (struct thread *thread = threads; thread < threads + thread_count; thread++) {
+    if (!thread->wait.is_entered) continue;
+    long left_ns = thread->wait.expires_ns - now_ns;
+    if (left_ns <= 0) force_interruption(thread);
+    // The stop at a rule for the call can consume the interruption.
+    next_ns = MIN(next_ns, left_ns <= 0 ? MILLION : left_ns);
+  }
+  return next_ns;
+}

@@ -1,0 +1,24 @@
+/** Gives a node the new boot id that a machine has after a power loss. See `native/boot-id.c`. */
+import { randomUUID } from 'node:crypto';
+import { constants } from 'node:fs';
+import type { Interceptor, Tracer } from './tracer.ts';
+
+const { O_WRONLY, O_RDWR, O_CREAT, O_TRUNC, O_DIRECTORY } = constants;
+const onlyReads = (argument: number) => [
+  { argument, mask: O_WRONLY | O_RDWR | O_CREAT | O_TRUNC | O_DIRECTORY, values: [0] },
+];
+
+export class NewBoot implements Interceptor {
+  readonly rules = [];
+  readonly unreportedCalls = [
+    { name: 'open', call: 2, when: onlyReads(1) },
+    { name: 'openat', call: 257, when: onlyReads(2) },
+    { name: 'openat2', call: 437 },
+    { name: 'fstatfs', call: 138 },
+  ];
+  readonly #id = randomUUID();
+
+  onStart(tracer: Tracer): void {
+    tracer.send('set-boot-id', 0, [], Buffer.from(this.#id));
+  }
+}

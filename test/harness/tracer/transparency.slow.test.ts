@@ -1,0 +1,227 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { processState } from '../../../harness/support/process-table.ts';
+import { realTime } from '../../../harness/support/real-time.ts';
+import { TracedDisk } from '../../../harness/tracer/disk/traced-disk.ts';
+import { NewBoot } from '../../../harness/tracer/new-boot.ts';
+import { TracedClock } from '../../../harness/tracer/traced-clock.ts';
+import type { Interceptor } from '../../../harness/tracer/tracer.ts';
+import { canTrace, python, scratchDirectory, startTraced } from './traced.ts';
+
+const patiently = { timeout: 30_000, interval: 5 };
+
+/** By the names in waits.py: the results without a tracer. */
+const timeoutResults = {
+  nanosleep: '0',
+  clock_nanosleep: '0',
+  futex: 'ETIMEDOUT',
+  poll: '0',
+  ppoll: '0',
+  select: '0',
+  pselect: '0',
+  epoll_wait: '0',
+  epoll_pwait: '0',
+  sigtimedwait: 'EAGAIN',
+  semtimedop: 'EAGAIN',
+  read: 'EAGAIN',
+  write: 'EAGAIN',
+  timerfd: '8',
+  timer_settime: '14',
+  setitimer: '14',
+};
+
+async function start(directory: string, ...interceptors: Interceptor[]) {
+  const program = await startTraced(python, directory, ...interceptors);
+  const { ask, pid } = program;
+  await ask(`exec(open(${JSON.stringify(join(import.meta.dirname, 'waits.py'))}).read())`);
+  return {
+    ...program,
+    async allWaits(): Promise<Record<string, string>> {
+      const results: Record<string, string> = {};
+      for (const name of Object.keys(timeoutResults)) results[name] = await ask(`result = timed('${name}', 0.03)`);
+      return results;
+    },
+    untilIn: (call: number, thread = pid) =>
+      expect
+        .poll(() => `${readFileSync(`/proc/${thread}/syscall`)}${readFileSync(`/proc/${thread}/status`)}`, patiently)
+        .toMatch(new RegExp(`^${call} .*State:\\sS`, 's')),
+    keepSending(...signals: NodeJS.Signals[]): () => void {
+      let count = 0;
+      const timer = setInterval(() => process.kill(pid, signals[count++ % signals.length]), 3);
+      onTestFinished(() => clearInterval(timer));
+      return () => clearInterval(timer);
+    },
+  };
+}
+
+async function startOnDisk() {
+  const directory = scratchDirectory();
+  const disk = new TracedDisk(directory, true);
+  onTestFinished(() => disk.cache.clear());
+  return { ...(await start(directory, disk)), disk, directory };
+}
+
+async function startDrifting(slowestRate: number) {
+  const clock = new TracedClock(realTime(), slowestRate);
+  return { ...(await start(scratchDirectory(), clock)), clock };
+}
+
+describe.runIf(canTrace).each([
+  ['disk', startOnDisk],
+  ['drifting clock', () => startDrifting(0.9)],
+])('signals for a program with a traced %s', (_, startProgram) => {
+  test('ignored ones neither interrupt a wait nor keep it from ending', async () => {
+    const { ask, allWaits, keepSending, kill } = await startProgram();
+    await ask('signal.signal(signal.SIGHUP, signal.SIG_IGN)');
+    const stop = keepSending('SIGHUP', 'SIGCHLD', 'SIGWINCH', 'SIGCONT');
+    expect(await allWaits()).toEqual(timeoutResults);
+    stop();
+    await kill();
+  });
+
+  test('a handler and a pause still interrupt a wait', async () => {
+    const { ask, pid, untilIn } = await startProgram();
+    await ask('signal.signal(signal.SIGURG, lambda *_: None)');
+    for (const signal of ['SIGURG', 'SIGSTOP']) {
+      const reply = ask("result = waits['epoll_wait'](1000)");
+      await untilIn(232);
+      process.kill(pid, 'SIGCHLD');
+      await untilIn(232);
+      process.kill(pid, signal);
+      if (signal === 'SIGSTOP') {
+        await expect.poll(() => processState(pid), patiently).toBe('stopped');
+        process.kill(pid, 'SIGCONT');
+      }
+      expect(await reply).toBe('EINTR');
+      expect(await ask("result = timed('epoll_wait', 0.01)")).toBe('0');
+    }
+  });
+});
+
+describe.runIf(canTrace)('a duration under drift', () => {
+  test('never ends early on a slow clock', async () => {
+    const { allWaits, clock, kill } = await startDrifting(0.5);
+    await clock.setRate(0.5);
+    expect(await allWaits()).toEqual(timeoutResults);
+    expect(clock.distortion).toBeUndefined();
+    await kill();
+  });
+
+  test('never ends early if the rate changes meanwhile', async () => {
+    const { allWaits, clock } = await startDrifting(0.5);
+    let isDone = false;
+    const results = allWaits().finally(() => {
+      isDone = true;
+    });
+    for (let count = 0; !isDone; count++) {
+      await clock.setRate(count % 4 === 0 ? 1.5 : 0.5);
+      await sleep(5);
+    }
+    expect(await results).toEqual(timeoutResults);
+  });
+
+  test('a sleep follows a faster clock', async () => {
+    const { ask, clock, untilIn } = await startDrifting(0.5);
+    const reply = ask("result = timed('nanosleep', 400)");
+    await untilIn(35);
+    await clock.setRate(1000);
+    expect(await reply).toBe('0');
+  });
+
+  test('the time that is left is on the same clock', async () => {
+    const { ask, clock, keepSending } = await startDrifting(0.5);
+    await clock.setRate(0.5);
+    await ask('signal.signal(signal.SIGURG, lambda *_: None); t = timespec(1000); v = timeval(1000)');
+    keepSending('SIGURG');
+    expect(await ask('result = call(35, t, t), round(t[0], -2)')).toBe("('EINTR', 1000)");
+    expect(await ask('result = call(23, 0, 0, 0, 0, v), round(v[0], -2)')).toBe("('EINTR', 1000)");
+  });
+
+  test('an alarm is set for the slowest rate', async () => {
+    const { ask } = await startDrifting(0.5);
+    expect(await ask('result = signal.alarm(500), round(signal.alarm(0), -2), signal.alarm(0)')).toBe('(0, 1000, 0)');
+  });
+
+  test('what cannot be modeled is detected', async () => {
+    const timers = await startDrifting(0.9);
+    await timers.clock.setRate(0.5);
+    expect(timers.clock.distortion).toBeUndefined();
+    await timers.ask('signal.alarm(1000)');
+    await timers.clock.setRate(0.25);
+    expect(timers.clock.distortion).toContain('timers');
+
+    const ring = await startDrifting(0.9);
+    await ring.ask('call(426, -1, 0, 1, 9, longs(), 24)');
+    expect(ring.clock.distortion).toBeUndefined();
+    await ring.clock.setRate(0.95);
+    expect(ring.clock.distortion).toContain('io_uring');
+  });
+});
+
+describe.runIf(canTrace)('a call that blocks', () => {
+  const inThread = (call: string) => `t = threading.Thread(target=lambda: ${call}); t.start(); result = t.native_id`;
+
+  test('a splice holds up no write, and its data is lost with the power', async () => {
+    const { ask, untilIn, kill, disk, directory, tracer } = await startOnDisk();
+    await ask("log = file('log'); copy = file('copy'); os.sync(); source, sink = os.pipe()");
+    await untilIn(275, Number(await ask(inThread('os.splice(source, copy, 100)'))));
+    await ask("for _ in range(20): os.write(log, b'x'); os.fdatasync(log)");
+    await ask("os.write(sink, b'spliced'); t.join()");
+    await kill();
+    expect(readFileSync(join(directory, 'copy'), 'utf8')).toBe('spliced');
+    disk.cache.losePower(() => 0);
+    expect(readFileSync(join(directory, 'copy'), 'utf8')).toBe('');
+    expect(readFileSync(join(directory, 'log'), 'utf8')).toHaveLength(20);
+    expect(tracer.stalledBy).toBeUndefined();
+  });
+
+  test.each([
+    ['a FIFO', "os.mkfifo('other')", "os.open('other', os.O_RDONLY)"],
+    [
+      'a leased file',
+      "import fcntl; signal.signal(signal.SIGIO, signal.SIG_IGN); os.system('echo > other'); f = os.open('other', 0); fcntl.fcntl(f, fcntl.F_SETLEASE, fcntl.F_RDLCK)",
+      'os.close(f)',
+    ],
+  ])('opening %s holds up no write', async (_, prepare, release) => {
+    const { ask, untilIn } = await startOnDisk();
+    expect(await ask(`log = file('log'); ${prepare}`)).toBe('ok');
+    const open = "os.open('other', os.O_WRONLY | os.O_CREAT | os.O_TRUNC)";
+    await untilIn(257, Number(await ask(inThread(open))));
+    expect(await ask("os.write(log, b'x'); file('new'); result = t.is_alive()")).toBe('True');
+    expect(await ask(`${release}; t.join()`)).toBe('ok');
+  });
+});
+
+describe.runIf(canTrace)('the boot id', () => {
+  const path = '/proc/sys/kernel/random/boot_id';
+
+  async function idsAfter(boot: NewBoot): Promise<string[]> {
+    const directory = scratchDirectory();
+    const { ask, kill } = await start(directory, new TracedDisk(directory, false), boot);
+    await ask(`os.symlink('${path}', 'link'); random = os.open('/proc/sys/kernel/random', os.O_DIRECTORY)`);
+    const ids = [];
+    for (const open of [
+      `os.open('${path}', 0)`,
+      "os.open('boot_id', 0, dir_fd=random)",
+      "call(2, b'link', 0)",
+      `call(437, -100, b'${path}', longs(), 24)`,
+      `os.dup((child := os.popen('cat ${path}')).fileno())`,
+    ])
+      ids.push(await ask(`result = os.read(${open}, 99).decode().replace('\\n', '$')`));
+    expect(await ask(`s = longs(); call(138, os.open('${path}', 0), s); result = hex(s[0])`)).toBe('0x9fa0');
+    expect(await ask("os.write(file('boot_id'), b'own'); result = open('boot_id').read()")).toBe('own');
+    await kill();
+    return [...new Set(ids)];
+  }
+
+  test('is new after each boot, and the same until the next', async () => {
+    const boot = new NewBoot();
+    const ids = await idsAfter(boot);
+    expect(ids).toEqual([expect.stringMatching(/^[0-9a-f-]{36}\$$/)]);
+    expect(ids[0]).not.toContain(readFileSync(path, 'utf8').trim());
+    expect(await idsAfter(boot)).toEqual(ids);
+    expect(await idsAfter(new NewBoot())).not.toEqual(ids);
+  });
+});

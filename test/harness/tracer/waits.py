@@ -1,0 +1,75 @@
+# Waits for `calls.py`. Each takes seconds, and returns the result of its call or the name of the error.
+import select, signal, socket, struct, time
+
+longs = lambda *values: (ctypes.c_long * 32)(*values)
+timespec = lambda seconds: longs(*divmod(round(seconds * 10**9), 10**9))
+timeval = lambda seconds: longs(*divmod(round(seconds * 10**6), 10**6))
+once = lambda time: longs(0, 0, time[0], time[1])
+signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGALRM])
+alarms = longs(1 << signal.SIGALRM - 1)
+loop = select.epoll()
+
+
+def call(number, *arguments):
+    result = libc.syscall(number, *(ctypes.c_long(one) if type(one) is int else one for one in arguments))
+    return errno.errorcode[ctypes.get_errno()] if result < 0 else result
+
+
+def on_semaphore(seconds):
+    semaphore = libc.semget(0, 1, 0o600)
+    result = call(220, semaphore, struct.pack('Hhh', 0, -1, 0), 1, timespec(seconds))
+    libc.semctl(semaphore, 0, 0)
+    return result
+
+
+def on_socket(option, seconds, act):
+    near, far = socket.socketpair()
+    near.setsockopt(socket.SOL_SOCKET, option, bytes(timeval(seconds))[:16])
+    return act(near.fileno())
+
+
+def send_until_full(fd):
+    while (result := call(1, fd, longs(), 256)) == 256:
+        pass
+    return result
+
+
+def on_timerfd(seconds):
+    timer = libc.timerfd_create(1, 0)
+    call(286, timer, 0, once(timespec(seconds)), 0)
+    return call(0, timer, longs(), 8)
+
+
+def on_posix_timer(seconds):
+    timer = ctypes.c_int()
+    call(222, 1, 0, ctypes.byref(timer))
+    call(223, timer.value, 0, once(timespec(seconds)), 0)
+    return call(128, alarms, 0, 0, 8)
+
+
+waits = {
+    'nanosleep': lambda s: call(35, timespec(s), 0),
+    'clock_nanosleep': lambda s: call(230, 0, 0, timespec(s), 0),
+    'futex': lambda s: call(202, longs(), 128, 0, timespec(s)),
+    'poll': lambda s: call(7, 0, 0, round(s * 1000)),
+    'ppoll': lambda s: call(271, 0, 0, timespec(s), 0, 8),
+    'select': lambda s: call(23, 0, 0, 0, 0, timeval(s)),
+    'pselect': lambda s: call(270, 0, 0, 0, 0, timespec(s), 0),
+    'epoll_wait': lambda s: call(232, loop.fileno(), longs(), 1, round(s * 1000)),
+    'epoll_pwait': lambda s: call(281, loop.fileno(), longs(), 1, round(s * 1000), alarms, 8),
+    'sigtimedwait': lambda s: call(128, alarms, 0, timespec(s), 8),
+    'semtimedop': on_semaphore,
+    'read': lambda s: on_socket(socket.SO_RCVTIMEO, s, lambda fd: call(0, fd, longs(), 1)),
+    'write': lambda s: on_socket(socket.SO_SNDTIMEO, s, send_until_full),
+    'timerfd': on_timerfd,
+    'timer_settime': on_posix_timer,
+    'setitimer': lambda s: call(38, 0, once(timeval(s)), 0) or call(128, alarms, 0, 0, 8),
+}
+
+
+def timed(name, seconds):
+    start = time.monotonic()
+    result = waits[name](seconds)
+    # The timeout of a socket counts in ticks of the kernel.
+    slack = 0.01 if name in ('read', 'write') else 0
+    return f'{result} early' if time.monotonic() - start < seconds - slack else result
