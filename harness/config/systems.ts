@@ -85,6 +85,15 @@ export const simulatedSecret = `secret${'0123456789abcdef'.repeat(2)}`;
 /** Compiling a file takes longer than simulating a short seed. */
 let lastSimulated: { readonly source: string; readonly system: System } | undefined;
 
+/** A campaign plans many runs of one file. */
+let lastParsed: { readonly text: string; readonly yaml: LocatedYaml } | undefined;
+
+function parsed(text: string, path: string): LocatedYaml {
+  if (lastParsed?.text !== text || lastParsed.yaml.path !== path)
+    lastParsed = { text, yaml: LocatedYaml.parse(text, path) };
+  return lastParsed.yaml;
+}
+
 /** Stored runs and scripts may name a file of a clone by its path in release 0.1.0. */
 const currentPath = (path: string): string =>
   existsSync(path) ? path : path.replace(/(?<=^|\/)(system-under-test)\/(?=raft-kv\/raft-kv\.yaml$)/, '$1/reference/');
@@ -95,7 +104,7 @@ function systemIn(path: string, runSecret = freshSecret()): System {
     const text = readTextFile(path, 'system file');
     const source = JSON.stringify([runSecret, folder, path, text]);
     if (lastSimulated?.source === source) return lastSimulated.system;
-    const system = boundSystem(LocatedYaml.parse(text, path), {
+    const system = boundSystem(parsed(text, path), {
       folder,
       secretOf: (name) => process.env[name],
       runSecret,

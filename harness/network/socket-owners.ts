@@ -2,7 +2,7 @@
 import { readdirSync, readlinkSync } from 'node:fs';
 import { isIPv4, type Socket } from 'node:net';
 import { findNodeProcesses, namesIn, type SessionLeader } from '../support/process-scan.ts';
-import { readTcpTableSync } from './socket-table.ts';
+import { readTcpTableSync, tcpListenerAt } from './socket-table.ts';
 
 export const canIdentifySocketOwners = process.platform === 'linux';
 
@@ -119,7 +119,7 @@ export class SocketOwners {
 
 /** Returns a filter for the processes that listen on this port, or undefined if no listener can be found. */
 export function listenersAt(port: number): { among(pids: readonly number[]): number[] } | undefined {
-  const inode = inodesByPorts().get(portsOf({ remotePort: port, localPort: 0 }));
+  const inode = tcpListenerAt(port)?.inode;
   if (inode === undefined) return undefined;
   return { among: (pids) => pids.filter((pid) => socketsOf(pid).includes(inode)) };
 }

@@ -1,4 +1,5 @@
 /** Parses /proc/net/tcp, /proc/net/udp and their IPv6 variants (Linux, Documentation/networking/proc_net_tcp.rst). */
+import { closeSync, openSync, readSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { SocketAddress } from 'node:net';
 import { endianness } from 'node:os';
@@ -17,6 +18,7 @@ export interface SocketRow {
 /** TCP_LISTEN and TCP_TIME_WAIT in include/net/tcp_states.h. */
 const states: Readonly<Record<string, SocketRow['state']>> = { '0A': 'listening', '06': 'closed' };
 const row = /^ *\d+: (\w+):(\w+) (\w+):(\w+) (\w+) \S+ \S+ \w+ +(\d+) +\d+ (\d+)/gm;
+const tcpTables = ['/proc/net/tcp', '/proc/net/tcp6'];
 
 /** The sockets of this network namespace. */
 export async function readSocketTable(protocol: 'tcp' | 'udp'): Promise<SocketRow[]> {
@@ -28,7 +30,44 @@ export async function readSocketTable(protocol: 'tcp' | 'udp'): Promise<SocketRo
 }
 
 /** Empty on systems other than Linux. */
-export const readTcpTableSync = (): SocketRow[] => parse(['/proc/net/tcp', '/proc/net/tcp6'].map(textOf));
+export const readTcpTableSync = (): SocketRow[] => parse(tcpTables.map(textOf));
+
+/**
+ * Undefined if there is none, and on systems other than Linux. A table starts with its listeners, and the kernel walks
+ * a large hash table for the other rows. It produces rows only as they are read, so this stops early.
+ */
+export function tcpListenerAt(port: number): SocketRow | undefined {
+  for (const path of tcpTables)
+    for (const socket of rowsIn(path)) {
+      if (socket.state !== 'listening') break;
+      if (socket.local.port === port) return socket;
+    }
+  return undefined;
+}
+
+/** Less than one row. */
+const chunkBytes = 128;
+
+function* rowsIn(path: string): Generator<SocketRow> {
+  let file: number;
+  try {
+    file = openSync(path, 'r');
+  } catch {
+    return;
+  }
+  try {
+    const chunk = Buffer.allocUnsafe(chunkBytes);
+    let text = '';
+    for (let length = readSync(file, chunk); length > 0; length = readSync(file, chunk)) {
+      text += chunk.toString('latin1', 0, length);
+      const end = text.lastIndexOf('\n') + 1;
+      yield* parse([text.slice(0, end)]);
+      text = text.slice(end);
+    }
+  } finally {
+    closeSync(file);
+  }
+}
 
 export const isWildcard = ({ host }: Endpoint): boolean => host === '0.0.0.0' || host === '::';
 

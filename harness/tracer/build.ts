@@ -15,6 +15,9 @@ export const settingObstacle = (): string | undefined =>
 export const platformObstacle = (): string | undefined =>
   process.platform === 'linux' && process.arch === 'x64' ? settingObstacle() : 'this is not Linux on x86-64';
 
+/** The programs that have worked in this process, which may execute many runs. */
+const tried = new Set<string>();
+
 /** Builds the tracer and tries it. Resolves to its path. @throws EnvironmentError with the reason if it cannot work here */
 export async function buildTracer(): Promise<string> {
   const known = platformObstacle();
@@ -26,7 +29,8 @@ export async function buildTracer(): Promise<string> {
     outputs: { tracer: { inputs: '', flags: tracerFlags, sanitizers: 'address,undefined' } },
   });
   const program = join(directory, 'tracer');
-  const found = await hostObstacle(program);
+  const found = tried.has(program) ? undefined : await hostObstacle(program);
   if (found !== undefined) throw new EnvironmentError(found);
+  tried.add(program);
   return program;
 }

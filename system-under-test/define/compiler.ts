@@ -18,6 +18,20 @@ export class MissingValueError extends Error {}
 /** @throws Error if the expressions cannot be evaluated in this context */
 export type Program<Value> = (context: Context) => Promise<Value>;
 
+const maxRemembered = 5000;
+
+/** Each run loads its system file again, and parsing the expressions takes most of that time. */
+function bySource<Value>(compute: (source: string) => Value): (source: string) => Value {
+  const known = new Map<string, Value>();
+  return (source) => {
+    if (known.size >= maxRemembered) known.clear();
+    if (!known.has(source)) known.set(source, compute(source));
+    return known.get(source)!;
+  };
+}
+
+const treeOf = bySource((source) => jsonata(source).ast() as unknown as Node);
+
 /** Compiles the expressions and templates of one definition, and reports errors with their location at compile time. */
 export class Compiler {
   readonly #source: Source;
@@ -43,7 +57,7 @@ export class Compiler {
     const names = [...known, ...this.#globalNames];
     let tree: unknown;
     try {
-      tree = jsonata(given).ast();
+      tree = treeOf(given);
     } catch (error) {
       const reason = comparisonHint(given) ?? reasonOf(error);
       throw this.#source.error(field, `'${given}' is not valid JSONata: ${reason}`, { cause: error });
@@ -189,7 +203,7 @@ export function namesInTemplates(given: unknown): readonly string[] {
   if (typeof given !== 'string') return [];
   const whole = wholeTemplate.exec(given.trim())?.[1];
   const expressions = whole === undefined ? Array.from(given.matchAll(/\{\{(.*?)\}\}/gs), ([, one]) => one!) : [whole];
-  return [...new Set(expressions)].flatMap((expression) => referencedNames(jsonata(expression).ast()));
+  return [...new Set(expressions)].flatMap((expression) => referencedNames(treeOf(expression)));
 }
 
 const wholeTemplate = /^\{\{((?:(?!\{\{).)*)\}\}$/s;
@@ -243,7 +257,12 @@ const helpers: Readonly<Record<string, (given: unknown, more: unknown) => unknow
   transact: (ops, held) => transact(ops as readonly MicroOperation[], held as Readonly<Record<string, Json>>),
 };
 
-export function program(source: string, timeoutMs?: number): Program<unknown> {
+export const program = (source: string, timeoutMs?: number): Program<unknown> =>
+  timeoutMs === undefined ? untimedProgram(source) : newProgram(source, timeoutMs);
+
+const untimedProgram = bySource(newProgram);
+
+function newProgram(source: string, timeoutMs?: number): Program<unknown> {
   const expression = jsonata(source, timeoutMs === undefined ? undefined : { timeout: timeoutMs });
   for (const [name, help] of Object.entries(helpers))
     expression.registerFunction(name, (given: unknown, more: unknown) =>
@@ -284,7 +303,7 @@ interface Node {
 
 /** Whether an expression is allowed to have no value. */
 function mayFindNothing(source: string, optional: readonly string[]): boolean {
-  const tree = jsonata(source).ast() as unknown as Node;
+  const tree = treeOf(source);
   return openCondition(tree) !== undefined || referencedNames(tree).some((name) => optional.includes(name));
 }
 
@@ -300,7 +319,7 @@ function openCondition(node: Node | undefined): Node | undefined {
  * sent, whereas omitting the header could make a conditional write unconditional.
  */
 function nullIfMissing(source: string): string {
-  const at = openCondition(jsonata(source).ast() as unknown as Node)?.position;
+  const at = openCondition(treeOf(source))?.position;
   if (at === undefined) return source;
   // Only closing parentheses follow the value, so the new ones can close at the end.
   return `${source.slice(0, at)} (function($value) { $exists($value) ? $value : null })((${source.slice(at)}))`;
@@ -317,7 +336,7 @@ export function readsFieldsOf(given: Expression, name: string): boolean {
   };
   if (typeof given !== 'string') return false;
   try {
-    return within(jsonata(given).ast());
+    return within(treeOf(given));
   } catch {
     return false; // invalid JSONata, which compilation reports
   }

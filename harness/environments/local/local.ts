@@ -212,6 +212,7 @@ export class LocalCluster implements RunningCluster {
       });
     this.#outside = new OutsideServers({
       topology: plan.system.topology,
+      isBrief: plan.crash !== undefined && plan.crash.targets.length > 0,
       processes: () => [...this.#nodes.keys()].flatMap((node) => this.#processesOf(node)),
       harnessPids: () => [process.pid, this.#supervisor?.pid],
       hasPort: (port) => this.#addresses.hasPort(port),

@@ -25,6 +25,8 @@ import { addressOf, type OutsideConnection, OutsideConnections } from './outside
 
 export interface OutsideServersOptions {
   readonly topology: Topology | undefined;
+  /** The run takes a few seconds and is one of many. Without services, only its end is then scanned. */
+  readonly isBrief?: boolean;
   /** All processes of all nodes. It scans the host. */
   processes(): readonly SessionLeader[];
   /** The processes that host the proxies. */
@@ -152,7 +154,7 @@ export class OutsideServers {
   }
 
   #poll(tookMs = 0): void {
-    if (this.#isClosed) return;
+    if (this.#isClosed || (this.#options.isBrief && this.#services.length === 0)) return;
     const pace = this.isStarting ? paces.starting : paces.running;
     const { minMs, factor } = this.#services.length === 0 ? paces.withoutServices : pace;
     const pauseMs = Math.max(minMs, Math.min(maxPauseMs, factor * tookMs));

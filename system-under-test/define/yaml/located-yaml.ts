@@ -1,4 +1,5 @@
 import {
+  type Alias,
   type Document,
   isAlias,
   isCollection,
@@ -33,6 +34,8 @@ export class LocatedYaml implements Source {
   readonly content: unknown;
   readonly #document: Document;
   readonly #lines: LineCounter;
+  /** Resolving an alias visits the whole document. */
+  readonly #targets = new Map<Alias, unknown>();
 
   private constructor(path: string, document: Document, lines: LineCounter) {
     this.path = path;
@@ -72,7 +75,7 @@ export class LocatedYaml implements Source {
     let nearest = 0;
     let within: unknown = this.#document.contents;
     for (const name of field) {
-      const around = isAlias(within) ? within.resolve(this.#document) : within;
+      const around = isAlias(within) ? this.#targetOf(within) : within;
       const pair = isMap(around) ? around.items.find(({ key }) => String(key) === String(name)) : undefined;
       within = isSeq(around) ? around.items[Number(name)] : pair?.value;
       const named = pair?.key ?? within;
@@ -91,6 +94,11 @@ export class LocatedYaml implements Source {
   /** @throws FileError for the first mismatch with `schema` */
   as<Schema extends z.ZodType>(schema: Schema): z.output<Schema> {
     return parse(this, schema, this.content);
+  }
+
+  #targetOf(alias: Alias): unknown {
+    if (!this.#targets.has(alias)) this.#targets.set(alias, alias.resolve(this.#document));
+    return this.#targets.get(alias);
   }
 }
 
