@@ -8,8 +8,8 @@ export interface CampaignOptions {
   /** See `RunRecord.campaign`. */
   readonly id?: string;
   readonly signal: AbortSignal;
-  /** Asked before a run joins others, until it resolves to true. See `hasIdleCpu`. */
-  readonly hasRoom?: (() => Promise<boolean>) | undefined;
+  /** Asked before a run joins `active` others, until it resolves to true. See `hasIdleCpu`. */
+  readonly hasRoom?: ((active: number) => Promise<boolean>) | undefined;
   readonly onStart: (plan: JobPlan) => void;
   /** Called again for a plan, with the run that it `replaces`, if an earlier attempt turns out to be a violation. */
   readonly onEnd: (ended: FinishedRun, replaces?: FinishedRun) => void;
@@ -100,7 +100,7 @@ async function dispatch(
     }
     // The end of a run makes the measurement obsolete.
     const mayStart =
-      hasRoom === undefined || active.size === 0 || (await Promise.race([hasRoom(), ...active.values()]));
+      hasRoom === undefined || active.size === 0 || (await Promise.race([hasRoom(active.size), ...active.values()]));
     if (mayStart !== true || signal.aborted) continue;
     waiting.splice(waiting.indexOf(job), 1);
     active.set(

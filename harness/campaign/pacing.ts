@@ -16,8 +16,16 @@ const minWindowMs = 100;
  * Measures whether the CPUs have time for another run. It takes about as long as the start of a run, which staggers the
  * starts, and makes each measurement include the run that started last.
  */
-export async function hasIdleCpu(): Promise<boolean> {
-  const windowMs = Math.max(minWindowMs, startCpuMs / availableParallelism());
+export const hasIdleCpu = (): Promise<boolean> => isIdleFor(Math.max(minWindowMs, startCpuMs / availableParallelism()));
+
+/** The runs of a crash search are short and start several times a second, so they cannot wait for a long measurement. */
+const searchWindowMs = 150;
+
+/** Up to `minRuns` always execute at once. More do while their nodes mostly wait, as for an election after a restart. */
+export const hasRoomInSearch = async (active: number, minRuns: number): Promise<boolean> =>
+  active < minRuns || isIdleFor(searchWindowMs);
+
+async function isIdleFor(windowMs: number): Promise<boolean> {
   const before = cpuTimes();
   await sleep(windowMs, undefined, { ref: false });
   const after = cpuTimes();

@@ -28,22 +28,38 @@ function nameOf(plan: JobPlan): string {
 const logEveryMs = 30_000;
 const redrawEveryMs = 1000;
 
+/** Counts the runs of a command. */
+export interface Tally {
+  readonly timeLeft: TimeLeft<JobPlan>;
+  /** Returns the label of the run's line, such as `3/10`. A run that replaces another one is not new. */
+  count(plan: JobPlan, isNew: boolean): string;
+  /** Such as `3/10 done`. */
+  status(): string;
+}
+
+export function progressOf(plans: readonly JobPlan[]): Progress {
+  let ended = 0;
+  return showProgress({
+    timeLeft: new TimeLeft(plans, (plan) => ('races' in plan ? 0 : plan.timeLimitMs)),
+    count(_, isNew) {
+      if (isNew) ended++;
+      return `${ended}/${plans.length}`;
+    },
+    status: () => `${ended}/${plans.length} done`,
+  });
+}
+
 /** Prints one line per finished run, and a status with the active runs and the time left. */
-export function progressOf(plans: readonly JobPlan[], endedBefore = 0): Progress {
-  const total = endedBefore + plans.length;
-  let ended = endedBefore;
+export function showProgress(tally: Tally): Progress {
   const line = new StatusLine(process.stderr);
-  const timeLeft = new TimeLeft(plans, (plan) => ('races' in plan ? 0 : plan.timeLimitMs));
-  // A search for crash points plans further runs from its results.
-  const hasEstimate = plans.every((plan) => 'races' in plan || plan.request.at === undefined);
   const status = (): string => {
-    const leftMs = hasEstimate ? timeLeft.estimateMs(monotonicMs()) : undefined;
+    const leftMs = tally.timeLeft.estimateMs(monotonicMs());
     const left = leftMs === undefined ? '' : `, about ${roughly(leftMs)} left`;
-    return `${ended}/${total} done${left}; running: ${timeLeft.active.map(nameOf).join(' · ')}`;
+    return `${tally.status()}${left}; running: ${tally.timeLeft.active.map(nameOf).join(' · ')}`;
   };
   let timer: NodeJS.Timeout | undefined;
   const redraw = (): void => {
-    if (timeLeft.active.length === 0) {
+    if (tally.timeLeft.active.length === 0) {
       clearInterval(timer);
       timer = undefined;
       return;
@@ -62,18 +78,17 @@ export function progressOf(plans: readonly JobPlan[], endedBefore = 0): Progress
   };
   return {
     start(plan) {
-      timeLeft.start(plan, monotonicMs());
+      tally.timeLeft.start(plan, monotonicMs());
       redraw();
     },
     end(run, replaces) {
-      timeLeft.end(run.plan, run.wallMs, monotonicMs());
-      if (replaces === undefined) ended++;
+      tally.timeLeft.end(run.plan, run.wallMs, monotonicMs());
       const repeated = run.firstAttempt === undefined ? '' : '(repeated alone) ';
-      logEnd(`[${ended}/${total}]`, run, repeated + reasonOf(run));
+      logEnd(`[${tally.count(run.plan, replaces === undefined)}]`, run, repeated + reasonOf(run));
     },
     overload(run) {
-      timeLeft.end(run.plan, run.wallMs, monotonicMs());
-      timeLeft.repeat(run.plan);
+      tally.timeLeft.end(run.plan, run.wallMs, monotonicMs());
+      tally.timeLeft.add(run.plan);
       logEnd('[overload]', run, `(will be repeated alone) ${reasonOf(run)}`);
     },
   };

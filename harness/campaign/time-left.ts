@@ -1,5 +1,7 @@
 /** Estimates the rest of a campaign from the runs so far. The caller supplies the time. */
 export class TimeLeft<Run> {
+  /** The number of runs that are expected, but not planned yet. They follow all others. */
+  unplanned = 0;
   readonly #loadMsOf: (run: Run) => number;
   /** The start time of each active run. */
   readonly #active = new Map<Run, number>();
@@ -33,8 +35,8 @@ export class TimeLeft<Run> {
     this.#overheads.totalMs += Math.max(0, wallMs - this.#loadMsOf(run));
   }
 
-  /** The run will start once more. */
-  repeat(run: Run): void {
+  /** A further run, or one that will start once more. */
+  add(run: Run): void {
     this.#waiting.add(run);
   }
 
@@ -53,6 +55,7 @@ export class TimeLeft<Run> {
       longestMs = Math.max(longestMs, restMs);
     }
     const concurrency = Math.max(1, spentMs / Math.max(1, nowMs - this.#firstStartMs));
-    return Math.max(longestMs, leftMs / concurrency);
+    const unplannedMs = (totalMs / runs) * Math.ceil(this.unplanned / concurrency);
+    return Math.max(longestMs, leftMs / concurrency) + unplannedMs;
   }
 }

@@ -41,7 +41,11 @@ export const crashOptions = (argv: Argv): Argv =>
       type: 'string',
       describe: 'accept a known finding, by the start of its title or of its points; may be repeated',
     })
-    .option('jobs', { type: 'number', defaultDescription: 'four nodes per core', describe: 'number of parallel runs' })
+    .option('jobs', {
+      type: 'number',
+      defaultDescription: 'four to eight nodes per core, by the load',
+      describe: 'number of parallel runs',
+    })
     .option('shard', { type: 'string', describe: 'test one shard of the points: 2/5 is the second of five' })
     .option('json', { type: 'boolean', describe: 'print one JSON object' });
 

@@ -7,7 +7,8 @@ import { resultOfSearch } from '../campaign/crash/result.ts';
 import { runSearch } from '../campaign/crash/run-search.ts';
 import { CrashSearch, type SearchSettings } from '../campaign/crash/search.ts';
 import { finishCampaign } from '../campaign/finish.ts';
-import { progressOf, silentProgress } from '../campaign/progress.ts';
+import { hasRoomInSearch } from '../campaign/pacing.ts';
+import { showProgress, silentProgress } from '../campaign/progress.ts';
 import { CampaignRecordWriter } from '../campaign/record-writer.ts';
 import { resultsOf } from '../campaign/results.ts';
 import { formatCampaign } from '../campaign/summary.ts';
@@ -24,12 +25,12 @@ import { printable, wantsColour } from '../support/terminal.ts';
 import { CiReporter, ciOptions } from './ci-reporter.ts';
 import { type Args, type Command, flag, logToStderr, text, warnIgnored } from './command.ts';
 import { commandOfSearch, crashOptions, searchSettingsOf } from './crash-options.ts';
-import { endExecution, executionOptions, openCheckpoint, openResumable } from './execution.ts';
+import { endExecution, executionOptions, openCheckpoint, openResumable, queueUrl } from './execution.ts';
 import { warnIgnoredSettings } from './ignored-settings.ts';
 import { parallelRuns } from './parallel-runs.ts';
 
 /** The nodes of these short runs spend much of their time waiting for elections and for their point. */
-const nodesPerCore = 4;
+const nodesPerCore = { min: 4, max: 8 };
 
 /** `faultline crash`: lists the points at which the nodes change their files, and crashes them at each. */
 export const crash: Command = {
@@ -61,15 +62,19 @@ export const crash: Command = {
     const start = { startedAt, command, planned: 1, crash: search.record, ...sharding };
     const writer = await CampaignRecordWriter.begin(store, start, choices.id?.toString());
     choices.id = writer.id;
-    const jobs = parallelRuns(
-      args,
-      Math.ceil((nodesPerCore * availableParallelism()) / planned.nodes.length),
-      [planned],
-      Infinity,
-    );
+    const runsWith = (perCore: number): number => Math.ceil((perCore * availableParallelism()) / planned.nodes.length);
+    const jobs = parallelRuns(args, runsWith(nodesPerCore.max), [planned], Infinity);
+    const isPaced = args.jobs === undefined && queueUrl(args) === undefined;
     await using executor = await openResumable(args, checkpoint, { jobs }, signal);
     const json = flag(args, 'json');
-    await runSearch(search, { store, writer, executor, signal, progressOf: json ? () => silentProgress : progressOf });
+    await runSearch(search, {
+      store,
+      writer,
+      executor,
+      signal,
+      hasRoom: isPaced ? (active) => hasRoomInSearch(active, runsWith(nodesPerCore.min)) : undefined,
+      progressOf: json ? () => silentProgress : showProgress,
+    });
     const { record, infrastructureError } = await writer.end(now());
     if (infrastructureError !== undefined) logToStderr(`faultline: ${infrastructureError}`);
     const done = await finishCampaign(store, record);

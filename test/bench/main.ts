@@ -46,7 +46,7 @@ const onlyWhenNamed = [
   'queue',
 ];
 const words = process.argv.slice(2);
-const hasOwnArguments = ['audits', 'baseline', 'compare'].includes(words[0]!);
+const hasOwnArguments = ['audits', 'baseline', 'compare'].includes(words[0]!) || words[1]?.startsWith('--');
 const wanted = hasOwnArguments ? words.slice(0, 1) : words.filter((word) => word !== 'small');
 const args = hasOwnArguments ? words.slice(1) : words.filter((word) => word === 'small');
 

@@ -1,22 +1,24 @@
 /** Executes a crash search as a campaign that grows while it runs. */
-import { plan, type RunPlan } from '../../run/plan.ts';
+import { plan } from '../../run/plan.ts';
 import type { RunSummary } from '../../store/run-summary.ts';
 import { type CampaignOptions, type FinishedRun, runCampaign } from '../campaign.ts';
 import { campaignRun } from '../finished-run.ts';
-import type { Progress } from '../progress.ts';
+import type { Progress, Tally } from '../progress.ts';
 import type { CampaignRecordWriter } from '../record-writer.ts';
 import type { CrashRun } from './record.ts';
 import type { CrashSearch, SearchJob, SearchRun } from './search.ts';
+import { SearchTally } from './tally.ts';
 
-export interface SearchOptions extends Pick<CampaignOptions, 'executor' | 'signal'> {
+export interface SearchOptions extends Pick<CampaignOptions, 'executor' | 'signal' | 'hasRoom'> {
   readonly store: string;
   readonly writer: CampaignRecordWriter;
-  /** Called for each batch of runs, with the number of runs before it. */
-  progressOf(plans: readonly RunPlan[], ended: number): Progress;
+  progressOf(tally: Tally): Progress;
 }
 
 export async function runSearch(search: CrashSearch, options: SearchOptions): Promise<void> {
-  const { store, writer, executor, signal } = options;
+  const { store, writer, executor, signal, hasRoom } = options;
+  const tally = new SearchTally();
+  const progress = options.progressOf(tally);
   const done: SearchRun[] = [];
   let doubt: string | undefined;
   while (!signal.aborted) {
@@ -25,7 +27,7 @@ export async function runSearch(search: CrashSearch, options: SearchOptions): Pr
     writer.update({ planned: first + jobs.length, crash: { ...search.record, ...(doubt && { obstacle: doubt }) } });
     if (jobs.length === 0) return;
     const plans = jobs.map(({ request }) => plan(request));
-    const progress = options.progressOf(plans, first);
+    tally.add(plans);
     const add = async (finished: FinishedRun): Promise<void> => {
       const index = (plans as readonly unknown[]).indexOf(finished.plan);
       const job = jobs[index]!;
@@ -33,6 +35,7 @@ export async function runSearch(search: CrashSearch, options: SearchOptions): Pr
       const entry = await campaignRun(store, writer.id, finished);
       const run = { ...entry, place: first + index, repetition: job.attempt, crash: crashRunOf(job, summary) };
       done[run.place] = { run, summary };
+      tally.expect(search.expectedAfter({ run, summary }));
       writer.add(run);
     };
     // In order, because a run may replace an earlier one.
@@ -40,6 +43,7 @@ export async function runSearch(search: CrashSearch, options: SearchOptions): Pr
     await runCampaign(plans, {
       executor,
       signal,
+      hasRoom,
       id: writer.id,
       onStart: progress.start,
       onDoubt: (why) => {

@@ -14,7 +14,7 @@ import {
 import { containsText, randomPatternsIn } from '../../config/file-names.ts';
 import type { RunRequest } from '../../config/request.ts';
 import { steadyOf } from '../../run/crash/points.ts';
-import type { ObservedPoint } from '../../store/crash-record.ts';
+import type { CrashRecord, ObservedPoint } from '../../store/crash-record.ts';
 import type { RunSummary } from '../../store/run-summary.ts';
 import { count } from '../../support/format.ts';
 import { durationMs } from '../../support/units.ts';
@@ -58,6 +58,19 @@ export interface SearchRun {
   readonly summary: Pick<RunSummary, 'crash' | 'notes' | 'weakEvidence'> | undefined;
 }
 
+/** The crash of a test, and the record with the points of the restart after it. */
+interface Recovery extends Pick<CrashPlan, 'targets'> {
+  readonly record: CrashRecord;
+}
+
+/** Empty unless the test passed, after one crash of one node that had completed its first start. */
+function recoveryOf({ run, summary }: SearchRun): Recovery[] {
+  if (run.verdict !== 'pass') return [];
+  const { targets, hitsAll } = parseCrashPlan(run.nemesis, run.crash!.at);
+  const isSimple = targets.length === 1 && targets[0]!.phase !== 'start' && !hitsAll;
+  return isSimple ? [{ targets, record: summary!.crash! }] : [];
+}
+
 export class CrashSearch {
   readonly #settings: SearchSettings;
   /** By name. */
@@ -90,6 +103,18 @@ export class CrashSearch {
     const jobs = this.#hasObserved ? this.#afterTests(done) : this.#afterObservation(done);
     this.#isFinished = jobs.length === 0;
     return jobs;
+  }
+
+  /** For an estimate: names the runs that `next` will probably add because of this one. Equal names are one run. */
+  expectedAfter(done: SearchRun): string[] {
+    const { verdict, kind, crash, repetition = 1 } = done.run;
+    if (crash!.test === listPoints) return [];
+    if (verdict === 'violation') return repetition === 1 ? [kind] : [];
+    if (verdict !== 'pass') return repetition < maxAttempts ? [crash!.test] : [];
+    return recoveryOf(done)
+      .flatMap(({ record }) => pointsWithPatterns(record, this.#randomPatterns))
+      .filter((point) => this.#isNewInRecovery(point))
+      .flatMap((point) => testsOf(point, this.#settings).map((_, index) => `${formatPoint(point)} ${index}`));
   }
 
   #afterObservation(done: readonly SearchRun[]): SearchJob[] {
@@ -175,29 +200,28 @@ export class CrashSearch {
 
   /** What a recovery does depends on the crash before it. Each of its points follows the most common crash that led to it. */
   #inRecovery(done: readonly SearchRun[]): SearchJob[] {
-    const steady = new Set(this.#steady.map(({ step }) => step));
     const fileNames = done.map(({ summary }) => summary?.crash?.fileNames ?? []);
     this.#randomPatterns = randomPatternsOf(fileNames, this.#randomPatterns);
-    const recoveries = done
-      .filter(({ run }) => run.verdict === 'pass')
-      .map(({ run, summary }) => ({ ...parseCrashPlan(run.nemesis, run.crash!.at), record: summary!.crash! }))
-      .filter(({ targets, hitsAll }) => targets.length === 1 && targets[0]!.phase !== 'start' && !hitsAll);
-    const frequencyOf = ({ targets: [first] }: CrashPlan): number =>
+    const frequencyOf = ({ targets: [first] }: Recovery): number =>
       first!.phase === 'load' ? this.#selected.get(formatPoint(first!))!.count : 0;
-    // Where a recovery seems to end varies with the timing, so only the first that has an operation decides about it.
-    const isNew = (point: ObservedPoint): boolean =>
-      [point, { ...point, moment: 'before' as const }].every((one) => !this.#selected.has(formatPoint(one)));
-    return recoveries
+    return done
+      .flatMap(recoveryOf)
       .sort((a, b) => frequencyOf(b) - frequencyOf(a))
       .flatMap(({ targets, record }) =>
         pointsWithPatterns(record, this.#randomPatterns)
-          .filter((point) => !steady.has(point.step) && this.#matches(point) && isNew(point))
+          .filter((point) => this.#isNewInRecovery(point))
           .flatMap((point) =>
             this.#selected.size < 2 * maxPoints
               ? this.#select(point, targets)
               : this.#giveUp('the recoveries have too many crash points; select some with --at'),
           ),
       );
+  }
+
+  #isNewInRecovery(point: ObservedPoint): boolean {
+    if (this.#steady.some(({ step }) => step === point.step) || !this.#matches(point)) return false;
+    // Where a recovery seems to end varies with the timing, so only the first that has an operation decides about it.
+    return [point, { ...point, moment: 'before' as const }].every((one) => !this.#selected.has(formatPoint(one)));
   }
 
   #matches(point: ObservedPoint): boolean {

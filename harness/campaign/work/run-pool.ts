@@ -4,6 +4,7 @@
  */
 
 import { createInterface } from 'node:readline';
+import { setFlagsFromString } from 'node:v8';
 import { execa } from 'execa';
 import { configPath } from '../../config/in-use.ts';
 import { outlivesRun } from '../../environments/catalogue.ts';
@@ -86,6 +87,8 @@ export class RunPool {
 
 /** The child's end: a unit on each line of its input, and a summary on each line of its output. An error ends it. */
 export async function serveRuns(store: string): Promise<void> {
+  // By default, a heap this small is collected in full during every run, and most of it is loaded code.
+  setFlagsFromString('--heap-growing-percent=200');
   const { signal } = onInterrupt({ endWithStdin: true });
   for await (const line of createInterface({ input: process.stdin, signal })) {
     const { request, campaign, scheduleFile } = JSON.parse(line) as RunUnit;

@@ -44,6 +44,7 @@ function search(behave: Behavior, settings: Partial<SearchSettings> = {}, { poin
   const common = { observation, shard, isCluster: false, occurrences: 0, filter: undefined, accept: [] };
   const running = new CrashSearch({ ...common, faults: ['kill', 'power'], ...settings });
   const done: SearchRun[] = [];
+  const expected = new Set<string>();
   for (let batch = 0; batch < batches && running.record.finished.length === 0; batch++)
     for (const { request, test: name, attempt } of running.next(done)) {
       const outcome = outcomes[behave(name, attempt) || 'pass'];
@@ -55,6 +56,7 @@ function search(behave: Behavior, settings: Partial<SearchSettings> = {}, { poin
         ...outcome,
         id,
         crash,
+        repetition: attempt,
         bugs: [],
         startedAt: '',
         headline: 'why',
@@ -64,6 +66,7 @@ function search(behave: Behavior, settings: Partial<SearchSettings> = {}, { poin
       const seen = name === 'list' ? points : [point('recovery', 'truncation of log')];
       const weakEvidence = name.includes(' of b') ? [`only ${done.length} reads`] : [];
       done.push({ run, summary: { weakEvidence, crash: { at: crash.at, crashes: [], points: seen } } });
+      for (const one of running.expectedAfter(done.at(-1)!)) expected.add(one);
     }
   const record: CampaignRecord = {
     version: 1,
@@ -75,7 +78,7 @@ function search(behave: Behavior, settings: Partial<SearchSettings> = {}, { poin
     crash: running.record,
     ...(shard.of > 1 && { sharding: { of: shard.of, here: [shard.index], plan: 'plan', planned: 0 } }),
   };
-  return { record, tests: done.map(({ run }) => run.crash!.test), ...resultOfSearch(record) };
+  return { record, expected, tests: done.map(({ run }) => run.crash!.test), ...resultOfSearch(record) };
 }
 
 test('tests rare points first, and then those of recovery', () => {
@@ -86,6 +89,12 @@ test('tests rare points first, and then those of recovery', () => {
     'kill at load: before the sync of log #2 then recovery: before the truncation of log',
   ]);
   expect(why).toBe('no violation; 8 of 8 crash points tested');
+});
+
+test('expects the runs that its results will add', () => {
+  const { expected, tests } = search((name) => (/rename/.test(name) && 'missed') || (/meta/.test(name) && 'neverUp'));
+  const planned = search(() => false).tests.filter((name) => !name.includes('recovery'));
+  expect([expected.size, tests.length - planned.length]).toEqual([3, 3]);
 });
 
 test('in a cluster, crashes each point alone and with all nodes', () => {
