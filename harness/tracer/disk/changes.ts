@@ -35,7 +35,7 @@ export function beginChange(cache: PageCache, event: TraceEvent, rule: StorageRu
     cache.inodes.openedBy(thread, args[rule.file!]! | 0);
   if (file?.number !== event.inode || file.kind !== 'file') return undefined;
   if (rule.effect === 'write') return beginWrite(cache, file, event);
-  if (rule.effect === 'truncate') return beginResize(cache, file, args[1]!);
+  if (rule.effect === 'truncate') return beginResize(cache, file, args[1]!, event.length);
   if (rule.effect === 'allocate') return beginAllocation(cache, file, event);
   if (rule.effect === 'map') return args[2]! & PROT_WRITE ? () => cache.map(file) : undefined;
   if (rule.effect === 'write-out') return void writeOut(cache, file, args[1]!, args[2]!);
@@ -68,15 +68,17 @@ function withPreviousBytes(file: Inode, event: TraceEvent, position: number, len
   return { ...event, position, length, data: readRange(file, position, end) };
 }
 
-function beginResize(cache: PageCache, file: Inode, size: number): Completion | undefined {
+/** The file ends in a hole of `holeBytes`, which is not read. That of a preallocated log is most of the file. */
+function beginResize(cache: PageCache, file: Inode, size: number, holeBytes = 0): Completion | undefined {
   const previousSize = statsOf(file).size;
   if (size < 0 || (size === previousSize && !cache.unsynced.files.has(file))) return undefined;
   cache.recordMappedWrites(file);
   const previousAttributes = [previousTimeOf(file)];
-  const previous = readRange(file, size, previousSize - size > maxCopyBytes ? size : previousSize);
+  const dataEnd = previousSize - holeBytes;
+  const previous = readRange(file, size, dataEnd - size > maxCopyBytes ? size : dataEnd);
   return (result = 0) => {
     if (result >= 0 && statsOf(file).size === size)
-      cache.addResize(file, { kind: 'resize', size, previous, previousSize, previousAttributes });
+      cache.addResize(file, { kind: 'resize', size, previous, previousSize, previousAttributes }, dataEnd);
   };
 }
 

@@ -29,7 +29,7 @@ export interface Resize {
   readonly kind: 'resize';
   readonly previousAttributes?: readonly PreviousAttributes[];
   readonly size: number;
-  /** What the file had beyond `size`. */
+  /** What the file had beyond `size`. Zeros at the end may be omitted. */
   readonly previous: Uint8Array;
   readonly previousSize: number;
 }

@@ -67,12 +67,13 @@ export class PageCache {
     this.#checkMapping(file);
   }
 
-  addResize(file: Inode, resize: Resize): void {
+  /** The file had only zeros from `dataEnd` on. */
+  addResize(file: Inode, resize: Resize, dataEnd = resize.previousSize): void {
     this.unsynced.add(file, resize);
     this.#planned.onData(file);
     this.#mapped.get(file)?.resize(resize.size);
     this.#checkMapping(file);
-    if (resize.size + resize.previous.length >= resize.previousSize) return;
+    if (resize.size + resize.previous.length >= dataEnd) return;
     this.unsynced.commit(this.unsynced.order);
     this.storedEarly.add(`a truncation of ${this.#nameOf(file)} that was too large or could not be read`);
   }

@@ -43,7 +43,18 @@ static long length_of_write(struct thread *thread, const struct rule *rule) {
   return length < INT_MAX ? length : INT_MAX;
 }
 
-// The data of a write's entry is the bytes that it is about to overwrite.
+// The number of bytes between the end of the last data after `position` and `size`. They read as zeros.
+static long final_hole(const char *path, off_t position, off_t size) {
+  int file = open(path, O_RDONLY);
+  if (file < 0) return 0;
+  for (off_t data; (data = lseek(file, position, SEEK_DATA)) >= 0;) position = lseek(file, data, SEEK_HOLE);
+  bool has_no_more_data = errno == ENXIO;
+  close(file);
+  return has_no_more_data && position >= 0 && position < size ? size - position : 0;
+}
+
+// The data of a write's entry is the bytes that it is about to overwrite. The length of an ftruncate's entry is that of
+// the hole at the end of the file.
 void emit_call(struct thread *thread, const struct rule *rule, enum event_type type, const char *path) {
   struct event event = event_of(thread, type);
   struct stat file;
@@ -54,6 +65,8 @@ void emit_call(struct thread *thread, const struct rule *rule, enum event_type t
     event.inode = file.st_ino;
     event.size = file.st_size;
   }
+  if (type == ENTER && event.call == SYS_ftruncate)
+    event.length = final_hole(descriptor_path(thread, rule, "fd"), event.arguments[1], event.size);
   char *previous = NULL;
   if (rule->action == WRITE) {
     long options = event.call == SYS_pwritev2 ? event.arguments[5] : 0;
