@@ -36,9 +36,10 @@ export function beginChange(cache: PageCache, event: TraceEvent, rule: StorageRu
   if (file?.number !== event.inode || file.kind !== 'file') return undefined;
   if (rule.effect === 'write') return beginWrite(cache, file, event);
   if (rule.effect === 'truncate') return beginResize(cache, file, args[1]!, event.length);
-  if (rule.effect === 'allocate') return beginAllocation(cache, file, event);
   if (rule.effect === 'map') return args[2]! & PROT_WRITE ? () => cache.map(file) : undefined;
   if (rule.effect === 'write-out') return void writeOut(cache, file, args[1]!, args[2]!);
+  cache.recordMappedWrites(file);
+  if (rule.effect === 'allocate') return beginAllocation(cache, file, event);
   if (rule.effect === 'clone') {
     const write = beginWrite(cache, file, withPreviousBytes(file, { ...event, flags: 0 }, 0, event.size));
     return (result) => write(result || statsOf(file).size);
@@ -93,9 +94,12 @@ function beginAllocation(cache: PageCache, file: Inode, event: TraceEvent): Comp
   const [, mode = 0, position = 0, length = 0] = event.args;
   if (mode & fallocateModes.shifts)
     return (result = 0) => void (result === 0 && cache.addUnmodeled(file, 'a collapsed or inserted range'));
-  const grows = !(mode & fallocateModes.keepSize) && position + length > event.size;
-  const resize = grows ? beginResize(cache, file, position + length) : undefined;
+  const range = { start: position, end: position + length };
+  const setsSize = !(mode & fallocateModes.keepSize);
+  if (setsSize && range.end <= event.size) cache.unsynced.allocate(file, range);
+  const resize = setsSize && range.end > event.size ? beginResize(cache, file, range.end) : undefined;
   if (!(mode & fallocateModes.zeroes)) return resize;
+  cache.unsynced.writeOut(file, range);
   const write = beginWrite(cache, file, withPreviousBytes(file, { ...event, flags: 0 }, position, length));
   return (result) => {
     write(result || Math.min(length, event.size - position));

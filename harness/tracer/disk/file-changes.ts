@@ -4,6 +4,7 @@
  * - Each sector holds its contents of some moment since its last sync.
  * - A change of the size through a truncation or an allocation belongs to the journal, and stores no data.
  * - Otherwise a file grows only with its data, from the start, unless the program has had a later part written first.
+ * - Without the data, which then reads as zeros, ext4 can extend a file within its last page or to allocated space.
  */
 
 import { type Content, sectorBytes } from '../../cluster/durability.ts';
@@ -36,10 +37,10 @@ export interface Resize {
 
 /**
  * An attempt to store the writes up to `covers` in some pages. `sync` has succeeded, `failure` has lost them, and
- * `write-out` has no guaranteed result.
+ * `write-out` has no guaranteed result. Neither has an `allocation` within the file's size.
  */
 export interface Flush extends Range {
-  readonly kind: 'sync' | 'failure' | 'write-out';
+  readonly kind: 'sync' | 'failure' | 'write-out' | 'allocation';
   readonly covers: number;
 }
 
@@ -52,8 +53,8 @@ export interface Survival {
   latestAt(sector: number): number;
   /** Appended data beyond this position is lost. */
   readonly maxSize?: number;
-  /** The file has its whole size even without its data, which ext4 and XFS are meant to rule out. */
-  readonly growsWithoutData?: boolean;
+  /** How far the size is ahead of the data. Neither ext4 nor XFS goes as far as `whole`. */
+  readonly zeroTail?: 'allocated' | 'whole' | undefined;
 }
 
 export const upTo = (order: number): Survival => ({ latestAt: () => order });
@@ -119,25 +120,29 @@ function resolve(
 ): { readonly size: number; latestAt(sector: number): number } {
   const lastKept = changes.filter(isResize).findLast(({ order }) => order <= journal);
   const firstLost = changes.filter(isResize).find(({ order }) => order > journal);
-  const writes = changes
-    .filter(isWrite)
-    .filter(({ order }) => order > (lastKept?.order ?? 0) && order < (firstLost?.order ?? Infinity));
-  const parts = writes.flatMap((write) =>
+  const current = changes.filter(({ order }) => order > (lastKept?.order ?? 0) && order < (firstLost?.order ?? Infinity));
+  const parts = current.filter(isWrite).flatMap((write) =>
     sectorsOf(write)
       .filter(({ start }) => !flushes.hasFailed(start, write.order))
       .map((part) => ({ ...part, write, sector: roundDown(part.start, sectorBytes) })),
   );
+  const { maxSize = Infinity, zeroTail } = survival;
   let minSize = lastKept?.size ?? durableSize;
   let size = minSize;
   for (const { write, sector, end } of parts) {
     if (write.order <= flushes.syncedAt(sector)) minSize = Math.max(minSize, end);
-    const hasArrived = write.order <= survival.latestAt(sector) && end <= (survival.maxSize ?? Infinity);
-    size = Math.max(size, minSize, hasArrived || survival.growsWithoutData ? end : 0);
+    size = Math.max(size, minSize, write.order <= survival.latestAt(sector) && end <= maxSize ? end : 0);
   }
   const appended = new Map<number, number>();
-  const denseFrom = survival.growsWithoutData ? Infinity : Math.max(minSize, flushes.writtenOutFrom);
+  const denseFrom = Math.max(minSize, flushes.writtenOutFrom);
   for (const { write, sector, start, end } of parts)
     if (Math.max(start, write.previousSize, denseFrom) < Math.min(end, size)) appended.set(sector, write.order);
+  if (zeroTail !== undefined) {
+    const allocations = current.flatMap((change) => (change.kind === 'allocation' ? change.end : []));
+    for (const end of allocations) if (end <= maxSize) size = Math.max(size, end);
+    const limit = zeroTail === 'whole' ? Infinity : roundUp(size, pageBytes);
+    for (const { end } of parts) if (Math.min(end, limit) <= maxSize) size = Math.max(size, Math.min(end, limit));
+  }
   return {
     size,
     latestAt: (sector) => Math.max(survival.latestAt(sector), flushes.syncedAt(sector), appended.get(sector) ?? 0),
@@ -164,6 +169,7 @@ class Flushes {
     for (const change of changes) {
       if (isWrite(change) || isResize(change)) continue;
       if (change.kind === 'write-out') this.writtenOutFrom = Math.max(this.writtenOutFrom, change.start);
+      else if (change.kind === 'allocation') this.writtenOutFrom = Math.max(this.writtenOutFrom, change.end);
       else
         for (let page = change.start; page < Math.min(change.end, end); page += pageBytes)
           if (!this.#byPage.get(page)?.push(change)) this.#byPage.set(page, [change]);

@@ -105,7 +105,7 @@ export class PlannedLosses {
     if (boundary < previousSize) return leaving(torn);
     if (leavesZeros)
       return {
-        ...leaving({ ...torn, growsWithoutData: true }),
+        ...leaving({ ...torn, zeroTail: 'whole' }),
         weakerThanExt4: 'the file grew without its data, as with data=writeback',
       };
     // Among the unaligned records of a longer file, another one would cross the end of a page in the same way.

@@ -17,14 +17,17 @@ function randomSurvival(changes: readonly FileChange[], random: Random): Surviva
   const writes = changes.filter(isWrite);
   if (fate === 'lost' || writes.length === 0) return upTo(0);
   if (fate === 'kept') return upTo(Infinity);
-  const write = pick(random, writes);
-  const end = integer(random, write.start, write.end + 1);
-  if (fate === 'prefix') return tornAt(write.order, roundDown(end, sectorBytes));
+  if (fate === 'prefix') {
+    const { order, start, end } = pick(random, writes);
+    return tornAt(order, roundDown(integer(random, start, end + 1), sectorBytes));
+  }
+  const size = writes.reduce((largest, { end }) => Math.max(largest, end), 0);
   const drawn = new Map<number, number>();
   const draw = (): number => pick(random, [0, 0, pick(random, changes).order, Infinity, Infinity]);
   return {
     latestAt: (sector) => drawn.get(sector) ?? drawn.set(sector, draw()).get(sector)!,
-    maxSize: pick(random, [write.previousSize, end, write.end, Infinity]),
+    maxSize: random() < 0.5 ? Infinity : integer(random, 0, size + 1),
+    zeroTail: random() < 0.5 ? 'allocated' : undefined,
   };
 }
 

@@ -118,6 +118,11 @@ export class UnsyncedChanges {
     this.#flush(file, { kind: 'write-out', ...pagesOf(range), covers: this.#order });
   }
 
+  /** The program has allocated space within the file's size, which the disk may not have yet. */
+  allocate(file: Inode, range: Range): void {
+    this.#flush(file, { kind: 'allocation', ...range, covers: this.#order });
+  }
+
   /** As `sync(2)` and `syncfs(2)` do. */
   syncAll(order = this.#order): void {
     this.commit(order);

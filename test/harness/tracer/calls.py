@@ -25,4 +25,6 @@ for line in sys.stdin:
         exec(line)
     except OSError as error:
         result = errno.errorcode[error.errno]
+    except ValueError:  # as when it maps an empty file
+        result = 'ValueError'
     print(result)
