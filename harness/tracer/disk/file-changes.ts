@@ -120,7 +120,9 @@ function resolve(
 ): { readonly size: number; latestAt(sector: number): number } {
   const lastKept = changes.filter(isResize).findLast(({ order }) => order <= journal);
   const firstLost = changes.filter(isResize).find(({ order }) => order > journal);
-  const current = changes.filter(({ order }) => order > (lastKept?.order ?? 0) && order < (firstLost?.order ?? Infinity));
+  const current = changes.filter(
+    ({ order }) => order > (lastKept?.order ?? 0) && order < (firstLost?.order ?? Infinity),
+  );
   const parts = current.filter(isWrite).flatMap((write) =>
     sectorsOf(write)
       .filter(({ start }) => !flushes.hasFailed(start, write.order))

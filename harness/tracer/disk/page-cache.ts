@@ -13,6 +13,7 @@ import { KeptAttributes } from './kept-attributes.ts';
 import { MappedFile, maxCopyBytes } from './mapped-file.ts';
 import { PlannedLosses } from './planned-loss.ts';
 import { randomOutcome } from './random-loss.ts';
+import { commitSynchronous } from './sync-flags.ts';
 import type { UndoableEntries } from './undo.ts';
 import { type Outcome, UnsyncedChanges } from './unsynced-changes.ts';
 
@@ -140,6 +141,7 @@ export class PageCache {
       mapped.close();
     }
     this.#mapped.clear();
+    commitSynchronous(this.inodes, this.unsynced);
     this.#keepFilesLinkedOutside();
     if (this.unsynced.failed.size > 0) KeptAttributes.during(this.inodes, () => this.#evictFailedWrites());
     this.#fingerprint = this.#readFingerprint();

@@ -62,6 +62,8 @@ void emit_call(struct thread *thread, const struct rule *rule, enum event_type t
     char info[128] = "";
     if (rule->action != SYNC) read_file(descriptor_path(thread, rule, "fdinfo"), info, sizeof info - 1, 0);
     sscanf(info, "pos: %ld flags: %lo", &event.position, (unsigned long *)&event.flags);
+    bool may_write = rule->action == WRITE || rule->action == CHANGE;
+    if (may_write && has_sync_flag(descriptor_path(thread, rule, "fd"))) event.flags |= O_SYNC;
     event.inode = file.st_ino;
     event.size = file.st_size;
   }

@@ -201,6 +201,10 @@ bool is_in_directory(struct thread *thread, const struct rule *rule, char *path)
 struct event event_of(struct thread *thread, enum event_type type);
 void emit_call(struct thread *thread, const struct rule *rule, enum event_type type, const char *path);
 
+// sync-flags.c
+bool has_sync_flag(const char *path);
+int print_sync_flags(int count, char **paths);
+
 // memory.c
 void create_shared(const char *path);
 void remove_shared(void);

@@ -29,6 +29,16 @@ test.each([
   expect((await check())?.kind).toBe(kind);
 });
 
+test('a change that a power loss cannot discard refutes that fault, but not a kill at a crash point', async () => {
+  const { disks, disk } = oneNode();
+  disk.changes = 1;
+  disk.cache.unmodeled.add('writes to db');
+  const check = await disks.hits.power!(['n1']);
+  expect(await check()).toBeUndefined();
+  await disks.capabilities.power!.cut('n1');
+  expect(await check()).toMatchObject({ kind: 'bypassed', what: 'a power loss of n1 cannot discard writes to db' });
+});
+
 test('power losses are total until the node has lost something, which a note names', async () => {
   const { disks, disk } = oneNode();
   const draws: number[] = [];

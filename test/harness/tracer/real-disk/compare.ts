@@ -57,7 +57,8 @@ async function perform({ before, calls }: Sequence, directory: string): Promise<
   const replies = createInterface(child.stdout)[Symbol.asyncIterator]();
   for (const line of [...before, "libc.syncfs(os.open('.', os.O_RDONLY))", ...calls]) {
     if (line === background.commit) syncUnseen(`${directory}-${disk.changes}`, 'a');
-    else if (line.startsWith(background.writeBack)) syncUnseen(join(directory, line.slice(background.writeBack.length)), 'r');
+    else if (line.startsWith(background.writeBack))
+      syncUnseen(join(directory, line.slice(background.writeBack.length)), 'r');
     else {
       child.stdin.write(`${line}\n`);
       if ((await replies.next()).done) throw new Error(`the program ended at: ${line}`);

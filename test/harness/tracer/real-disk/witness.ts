@@ -29,7 +29,8 @@ function namesAt({ inodes, unsynced }: PageCache, journal: number): Map<string, 
   const directories = new Map<Inode, Map<string, Inode | undefined>>();
   const entriesOf = (directory: Inode) =>
     directories.get(directory) ?? directories.set(directory, new Map()).get(directory)!;
-  for (const { path } of inodes.list()) entriesOf(inodes.at(posix.dirname(path))!).set(posix.basename(path), inodes.at(path));
+  for (const { path } of inodes.list())
+    entriesOf(inodes.at(posix.dirname(path))!).set(posix.basename(path), inodes.at(path));
   for (const { entries } of unsynced.entries.filter(({ order }) => order > journal).reverse())
     for (const [directory, name, before] of entries) entriesOf(directory).set(name, before);
   const below = (directory: Inode, prefix: string): [string, Inode][] =>
@@ -40,7 +41,12 @@ function namesAt({ inodes, unsynced }: PageCache, journal: number): Map<string, 
 }
 
 /** Takes the latest version of each sector that fits. */
-function findSurvival(file: Inode, changes: readonly FileChange[], journal: number, wanted: Buffer): Survival | undefined {
+function findSurvival(
+  file: Inode,
+  changes: readonly FileChange[],
+  journal: number,
+  wanted: Buffer,
+): Survival | undefined {
   const cached = readRange(file, 0, statsOf(file).size);
   const leftBy = (survival: Survival): Buffer => {
     const content = new MemoryFile(cached);
