@@ -7,7 +7,7 @@ export const maxCopyBytes = 64 * 2 ** 20;
 /** After a first allowance, comparing may take this share of the time. */
 const comparisonShare = 0.05;
 const allowanceMs = 100;
-const zeros = Buffer.alloc(pageBytes);
+const noBytes = Buffer.alloc(0);
 
 /**
  * Writes through a mapping make no calls, so the file is compared with a copy. Writes that are missed count as durable,
@@ -56,7 +56,7 @@ export class MappedFile {
     return true;
   }
 
-  /** The pages that have changed since they were last taken, or all those of a range that a call has written. */
+  /** What has changed in the pages of a range since they were last taken. A call may also have rewritten equal bytes. */
   takeWrites(range: Range, isWritten = false): Write[] {
     const pages = this.#pages;
     if (pages === undefined || this.isTooLarge) return [];
@@ -65,14 +65,18 @@ export class MappedFile {
     this.#timed(() => {
       const cached = readRange(this.#file, start, Math.min(end, statsOf(this.#file).size));
       for (const [position, page] of splitIntoPages(cached, start)) {
-        const known = pages.get(position) ?? zeros.subarray(0, 0);
-        const previous = Buffer.concat([known], Math.max(0, Math.min(page.length, this.#size - position)));
+        const knownBytes = Math.max(0, Math.min(page.length, this.#size - position));
+        const previous = Buffer.concat([pages.get(position) ?? noBytes], knownBytes);
         if (!isWritten && page.equals(previous)) continue;
+        const isChanged = (byte: number, at: number): boolean =>
+          byte !== previous[at] || (isWritten && range.start <= position + at && position + at < range.end);
+        const [from, to] = [page.findIndex(isChanged), page.findLastIndex(isChanged) + 1];
+        if (from < 0) continue;
         writes.push({
           kind: 'write',
-          start: position,
-          end: position + page.length,
-          previous,
+          start: position + from,
+          end: position + to,
+          previous: previous.subarray(from, to),
           previousSize: this.#size,
         });
         pages.set(position, Buffer.from(page));

@@ -40,7 +40,7 @@ function namesAt({ inodes, unsynced }: PageCache, journal: number): Map<string, 
   return new Map(below(inodes.at(inodes.root)!, ''));
 }
 
-/** Takes the latest version of each sector that fits. */
+/** Takes for each sector the latest version that fits, or else the earliest one. */
 function findSurvival(
   file: Inode,
   changes: readonly FileChange[],
@@ -54,17 +54,18 @@ function findSurvival(
     return content.bytes;
   };
   const maxSize = wanted.length;
-  const versions = [0, ...changes.map(({ order }) => order)].map((order) => ({
-    order,
-    bytes: Buffer.concat([leftBy({ ...upTo(order), maxSize })], maxSize),
-  }));
   const sectorOf = (bytes: Buffer, at: number): Buffer => bytes.subarray(at, at + sectorBytes);
-  const latestAt = (at: number): number =>
-    versions.findLast(({ bytes }) => sectorOf(bytes, at).equals(sectorOf(wanted, at)))?.order ?? 0;
-  const choices: Survival[] = [
-    { latestAt, maxSize },
-    { latestAt, maxSize, zeroTail: 'allocated' },
-  ];
+  const choices = ([undefined, 'allocated'] as const).flatMap((zeroTail) => {
+    const versions = [0, ...changes.map(({ order }) => order)].map((order) => ({
+      order,
+      bytes: Buffer.concat([leftBy({ ...upTo(order), maxSize, zeroTail })], maxSize),
+    }));
+    return [versions.toReversed(), versions].map((preferred) => ({
+      latestAt: (at: number) => preferred.find(({ bytes }) => sectorOf(bytes, at).equals(sectorOf(wanted, at)))?.order ?? 0,
+      maxSize,
+      zeroTail,
+    }));
+  });
   return choices.find((survival) => leftBy(survival).equals(wanted));
 }
 
