@@ -2,29 +2,21 @@
  * The registry of runs in progress: one small file per run, listing its processes and data directory, so that
  * `faultline clean` can remove exactly what a killed harness left behind. The supervisor writes it.
  */
-import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { z } from 'zod';
 import { removeTree } from '../support/locked-files.ts';
 import { findNodeProcesses } from '../support/process-scan.ts';
 import { end, identify, type ProcessIdentity, send } from '../support/process-table.ts';
 
-const identity = z.object({ pid: z.int().positive(), started: z.string() });
-const schema = z.object({
-  cluster: z.string(),
-  harness: identity,
-  keeper: identity,
-  processes: z.array(identity.extend({ name: z.string() })),
-  dataDirectory: z.string().nullable(),
-});
+export interface LiveRun {
+  cluster: string;
+  harness: ProcessIdentity;
+  keeper: ProcessIdentity;
+  processes: (ProcessIdentity & { name: string })[];
+  dataDirectory: string | null;
+}
 
-export type LiveRun = z.infer<typeof schema>;
-
-export type LiveFile =
-  | { readonly kind: 'run'; readonly path: string; readonly run: LiveRun }
-  | { readonly kind: 'unreadable'; readonly path: string; readonly why: string };
-
-const suffix = '.json';
+export const liveSuffix = '.json';
 const maxScans = 100;
 /** Marks a data directory as faultline's. A directory without it is never removed. */
 export const markerFile = 'faultline-data.json';
@@ -32,7 +24,8 @@ export const markerFile = 'faultline-data.json';
 /** The registry's directory within the store; the argument of `clean`. */
 export const liveDirectoryOf = (storeDirectory: string): string => join(storeDirectory, '.live');
 
-export const livePath = (liveDirectory: string, cluster: string): string => join(liveDirectory, `${cluster}${suffix}`);
+export const livePath = (liveDirectory: string, cluster: string): string =>
+  join(liveDirectory, `${cluster}${liveSuffix}`);
 
 /** Replaces the file atomically, so a reader sees either the old entry or the new one. */
 export function writeLive(path: string, run: LiveRun): void {
@@ -40,12 +33,6 @@ export function writeLive(path: string, run: LiveRun): void {
   mkdirSync(dirname(path), { recursive: true });
   writeFileSync(fresh, `${JSON.stringify(run)}\n`);
   renameSync(fresh, path);
-}
-
-export function readLive(liveDirectory: string): LiveFile[] {
-  return namesIn(liveDirectory)
-    .filter((name) => name.endsWith(suffix))
-    .map((name) => readOne(join(liveDirectory, name)));
 }
 
 /** Marks a data directory as this run's. */
@@ -101,21 +88,4 @@ export function identityOf(pid: number): ProcessIdentity {
   const found = identify(pid);
   if (found === undefined) throw new Error(`process ${pid} has exited`);
   return found;
-}
-
-function readOne(path: string): LiveFile {
-  try {
-    return { kind: 'run', path, run: schema.parse(JSON.parse(readFileSync(path, 'utf8'))) };
-  } catch (error) {
-    return { kind: 'unreadable', path, why: error instanceof Error ? error.message : String(error) };
-  }
-}
-
-function namesIn(directory: string): string[] {
-  try {
-    return readdirSync(directory);
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return [];
-    throw error;
-  }
 }

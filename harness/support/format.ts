@@ -14,7 +14,9 @@ export function duration(ns: number): string {
 
 const trimmed = (value: number): string => (value >= 100 ? value.toFixed(0) : value.toPrecision(3));
 
-export const count = (value: number): string => value.toLocaleString('en');
+/** The first `toLocaleString` of a process loads locale data, which most counts do not need. */
+export const count = (value: number): string =>
+  Number.isSafeInteger(value) ? String(value).replaceAll(/\B(?=(\d{3})+$)/g, ',') : value.toLocaleString('en');
 
 /** `1 operation`, `2 operations`. */
 export const counted = (value: number, noun: string): string => `${count(value)} ${noun}${value === 1 ? '' : 's'}`;

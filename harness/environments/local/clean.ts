@@ -3,7 +3,8 @@
  * is alive, or a process that has merely reused a recorded pid.
  */
 
-import { type CleanedRun, cleanUpRun, readLive } from '../../processes/live-registry.ts';
+import { type CleanedRun, cleanUpRun } from '../../processes/live-registry.ts';
+import { readLive } from '../../processes/read-live.ts';
 import { isAlive } from '../../support/process-table.ts';
 
 export interface CleanResult {

@@ -12,13 +12,8 @@ import { type LocalCluster, localEnvironment } from '../../../harness/environmen
 import { freePorts } from '../../../harness/network/free-ports.ts';
 import { type Links, linkCapabilities } from '../../../harness/network/link-capabilities.ts';
 import { sendProbe } from '../../../harness/network/link-probe.ts';
-import {
-  type LiveRun,
-  liveDirectoryOf,
-  markData,
-  markerFile,
-  readLive,
-} from '../../../harness/processes/live-registry.ts';
+import { type LiveRun, liveDirectoryOf, markData, markerFile } from '../../../harness/processes/live-registry.ts';
+import { readLive } from '../../../harness/processes/read-live.ts';
 import { EnvironmentError, UsageError } from '../../../harness/support/errors.ts';
 import { end, identify, isAlive, processState } from '../../../harness/support/process-table.ts';
 import { sleep } from '../../../harness/support/time.ts';
