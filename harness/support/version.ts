@@ -12,7 +12,15 @@ export interface Version {
 /** A file next to the bundle that records its commit, since a package has no git history. A clone does not have it. */
 export const buildRecord = 'build.json';
 
+let running: Version | undefined;
+
+/** Read once, because the code of a process does not change. */
 export function faultlineVersion(): Version {
+  running ??= readVersion();
+  return running;
+}
+
+function readVersion(): Version {
   const { version } = read<Version>(join(root, 'package.json'));
   const record = join(import.meta.dirname, buildRecord);
   const { commit } = existsSync(record) ? read<{ commit?: string }>(record) : { commit: commitOfClone() };

@@ -3,6 +3,7 @@
  * a short run's process.
  */
 
+import module from 'node:module';
 import { createInterface } from 'node:readline';
 import { setFlagsFromString } from 'node:v8';
 import { execa } from 'execa';
@@ -98,5 +99,7 @@ export async function serveRuns(store: string): Promise<void> {
     // The parent reports an uncaught error, unless the run has proved a violation.
     if (signal.reason === uncaughtErrorReason && done.verdict.verdict !== 'violation') return;
     process.stdout.write(`${JSON.stringify(summarise(done))}\n`);
+    // Node writes its cache only at exit, which is too late for the members that start meanwhile.
+    module.flushCompileCache?.();
   }
 }

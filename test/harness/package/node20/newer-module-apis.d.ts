@@ -7,5 +7,6 @@ declare module 'module' {
     resolve(specifier: string, context: object, next: ResolveStep): ReturnType<ResolveStep>;
   }
   const enableCompileCache: ((directory: string) => unknown) | undefined;
+  const flushCompileCache: (() => void) | undefined;
   const registerHooks: ((hooks: Hooks) => { deregister(): void }) | undefined;
 }
