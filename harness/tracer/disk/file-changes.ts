@@ -73,6 +73,13 @@ export const isResize = (change: FileChange): change is Ordered<Resize> => chang
 export const grows = ({ end, previousSize }: Write): boolean => end > previousSize;
 export const contains = (outer: Range, inner: Range): boolean => outer.start <= inner.start && inner.end <= outer.end;
 
+/** The data that a change leaves unsynced. A truncation clears the rest of its last page, and XFS does not wait for that. */
+export function dirtiedBy(change: FileChange): Range | undefined {
+  if (isWrite(change)) return change;
+  if (!isResize(change) || change.size >= change.previousSize || change.size % pageBytes === 0) return undefined;
+  return { start: change.size, end: roundUp(change.size, pageBytes) };
+}
+
 /** Replaces the cached contents with what the disk has, if its journal ends at the order `journal`. */
 export function rebuild(content: Content, changes: readonly FileChange[], journal: number, survival: Survival): void {
   const flushes = new Flushes(changes, content.size);
@@ -88,12 +95,13 @@ export function rebuild(content: Content, changes: readonly FileChange[], journa
   };
   for (const change of changes) {
     if (isWrite(change)) redo(written.get(change)!, change.start, change.order);
-    else if (!isResize(change)) continue;
-    else if (change.order <= journal) content.truncate(change.size);
-    else if (change.size < change.previousSize) {
-      reachable = Math.min(reachable, roundUp(change.size, pageBytes));
-      redo(new Uint8Array(pageBytes), change.size, change.order);
-    }
+    if (!isResize(change)) continue;
+    const cleared = dirtiedBy(change);
+    if (change.order > journal) {
+      if (change.size < change.previousSize) reachable = Math.min(reachable, roundUp(change.size, pageBytes));
+    } else if (cleared !== undefined && survival.zeroTail === undefined) content.truncate(cleared.end);
+    else for (const end of [change.previousSize, change.size]) content.truncate(end);
+    if (cleared !== undefined) redo(new Uint8Array(cleared.end - cleared.start), cleared.start, change.order);
   }
   content.truncate(size);
 }

@@ -6,6 +6,7 @@
 import { writeBackMs } from '../../cluster/durability.ts';
 import {
   contains,
+  dirtiedBy,
   type FileChange,
   type Flush,
   grows,
@@ -102,7 +103,7 @@ export class UnsyncedChanges {
     this.commit(Math.max(this.#lastEntryOf(inode, order, isDataOnly), this.#lastSizeOf(inode, order, pages)));
     const leavesWrites = this.#files
       .get(inode)
-      ?.some((change) => isWrite(change) && change.order <= order && !contains(pages, change));
+      ?.some((change) => change.order <= order && !contains(pages, dirtiedBy(change) ?? pages));
     if (leavesWrites || this.#failed.has(inode)) this.#flush(inode, { kind: 'sync', ...pages, covers: order });
     else this.#forget(inode, (change) => change.order <= order);
   }
@@ -180,11 +181,12 @@ export class UnsyncedChanges {
   }
 
   /** Drops the oldest changes, as far as they are durable. */
-  #forget(file: Inode, isStored: (write: Ordered<Write>) => boolean): void {
+  #forget(file: Inode, isStored: (change: FileChange) => boolean): void {
     const changes = this.#files.get(file);
     if (changes === undefined || this.#failed.has(file)) return;
-    const first = changes.findIndex((change) =>
-      isWrite(change) ? !isStored(change) : isResize(change) && change.order > this.#committed,
+    const first = changes.findIndex(
+      (change) =>
+        (dirtiedBy(change) !== undefined && !isStored(change)) || (isResize(change) && change.order > this.#committed),
     );
     if (first < 0) this.#files.delete(file);
     else if (first > 0) changes.splice(0, first);

@@ -47,6 +47,7 @@ describe.runIf(canTrace)('a power loss', () => {
     [`${unnamedFile}; ${link}`, { a: '', b: '' }],
     [`${unnamedFile}; os.fsync(f); ${link}`, { a: '', b: 'new' }],
     [`${newFile}; os.truncate('b', 2); os.rename('b', 'c'); sync('.')`, { a: '', c: '0' }],
+    [`${newFile}; os.fsync(f); os.truncate('b', 1); os.pwrite(file('b', os.O_DSYNC), b'far', ${page})`, { a: '', b: 'new0far' }],
     [`${newFile}; mmap.mmap(f, 0); sync('.')`, { a: '', b: '' }],
     [`${renamed}; ${data}; os.fdatasync(file('a'))`, { a: 'data', b: 'new' }],
     [`${renamed}; os.pwrite(f, b'N', 0); os.fdatasync(f)`, { a: '', b: 'New' }],
