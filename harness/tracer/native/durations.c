@@ -10,7 +10,10 @@ static long to_real_ns(long node_ns, long drift_ppm) {
   return MIN(duration_ns, (__int128)MAX_SECONDS * NS);
 }
 
-static long left_ns(const struct thread *thread) { return MAX(0, thread->wait.due_ns - node_monotonic_ns()); }
+static long left_ns(const struct thread *thread) {
+  long now_ns = node_monotonic_ns();
+  return MAX(0, thread->wait.due_ns - now_ns);
+}
 
 static void report_time_left(struct thread *thread, long address, enum duration_kind kind) {
   long time[2];

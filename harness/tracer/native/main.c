@@ -36,10 +36,11 @@ void fail(const char *what) {
 
 void resume(struct thread *thread, enum state state, int signal) {
   thread->state = state;
-  ptrace(state == RUNNING && !thread->wait.expires_ns ? PTRACE_CONT : PTRACE_SYSCALL, thread->id, 0, signal);
+  bool is_followed = state != RUNNING || thread->wait.expires_ns || thread->wait.is_transfer;
+  ptrace(is_followed ? PTRACE_SYSCALL : PTRACE_CONT, thread->id, 0, signal);
 }
 
-static struct thread *find_thread(pid_t id) {
+struct thread *find_thread(pid_t id) {
   for (int at = 0; at < thread_count; at++)
     if (threads[at].id == id) return &threads[at];
   return NULL;
@@ -68,6 +69,7 @@ static void remove_thread(struct thread *thread) {
 
 static void on_call_boundary(struct thread *thread) {
   if (thread->wait.expires_ns) follow_wait(thread);
+  else if (thread->wait.is_transfer) follow_transfer(thread);
   if (thread->state == RUNNING) resume(thread, RUNNING, 0);
   else if (thread->state == IN_CALL) on_exit_of_call(thread);
   else continue_mapping(thread);
@@ -132,11 +134,20 @@ static void read_command(void) {
   else if (find_thread(command.target)) on_reply(find_thread(command.target), &command);
 }
 
+static pid_t next_change(int *status) {
+  siginfo_t next = {0};
+  if (waitid(P_ALL, 0, &next, WEXITED | WNOWAIT | WNOHANG | __WALL)) return -1;
+  if (!next.si_pid) return 0;
+  if (next.si_code != CLD_TRAPPED && !is_ending) prepare_parent(next.si_pid);
+  // A thread that was killed meanwhile, or has changed its id in execve, is reported again.
+  return waitpid(next.si_pid, status, __WALL | WNOHANG) > 0 ? next.si_pid : 0;
+}
+
 // Returns like waitpid: 0 if no stop is left, and -1 if no process is.
 static pid_t handle_stops(void) {
   pid_t id = 0;
   int status;
-  for (int count = 0; count < STOPS_PER_POLL && (id = waitpid(-1, &status, __WALL | WNOHANG)) > 0; count++) {
+  for (int count = 0; count < STOPS_PER_POLL && (id = next_change(&status)) > 0; count++) {
     if (WIFSTOPPED(status)) on_stop(id, status);
     else remove_thread(find_thread(id));
   }

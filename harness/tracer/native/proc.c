@@ -36,6 +36,10 @@ const char *proc_path(pid_t id, const char *kind, int descriptor) {
   return path;
 }
 
+long open_flags_of(pid_t id, int descriptor) {
+  return strtol(field_of(proc_path(id, "fdinfo", descriptor), "\nflags:"), NULL, 8);
+}
+
 mode_t mode_of(pid_t id, int descriptor) {
   struct stat file;
   return stat(proc_path(id, "fd", descriptor), &file) ? 0 : file.st_mode;

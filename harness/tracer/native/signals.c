@@ -1,6 +1,7 @@
 // The kernel discards an ignored signal only if the thread is not traced. Otherwise the signal wakes it, and some waits
 // then fail with EINTR: see BUGS in ptrace(2). So does PTRACE_INTERRUPT. Such a wait starts again.
 #include "tracer.h"
+#include <dirent.h>
 
 #define BIT(signal) (1UL << ((signal) - 1))
 #define IGNORED_BY_DEFAULT (BIT(SIGCHLD) | BIT(SIGCONT) | BIT(SIGURG) | BIT(SIGWINCH))
@@ -12,6 +13,7 @@ static bool is_ignored(pid_t id, int signal) {
 }
 
 static void forget_wait(struct thread *thread) {
+  if (thread->wait.is_transfer) end_transfer(thread);
   thread->wait = (struct interrupted_wait){0};
   thread->has_yielded_lock = false;
 }
@@ -37,13 +39,18 @@ void on_interruption(struct thread *thread, int signal) {
   if (ptrace(PTRACE_GETREGS, thread->id, 0, &r)) return;
   bool has_failed = (long)r.orig_rax >= 0 && (long)r.rax == -EINTR;
   bool expects_restart = thread->wait.keeps_due_time || thread->wait.expires_ns || thread->has_yielded_lock;
-  if (!has_failed && !expects_restart) return;
+  // SIGPIPE comes with a transfer that has failed.
+  bool is_short = signal != SIGPIPE && is_cut_short(thread->id, &r);
+  if (!has_failed && !is_short && !expects_restart && !thread->wait.is_transfer) return;
   if (signal && is_caught(thread->id, signal)) forget_wait(thread);
-  else if (has_failed && (!signal || is_ignored(thread->id, signal))) restart_wait(thread, &r);
+  else if (signal && !is_ignored(thread->id, signal)) return;
+  else if (has_failed) restart_wait(thread, &r);
+  else if (is_short) restart_transfer(thread, &r);
 }
 
 // After SIGSTOP, these waits also fail without a tracer: see signal(7).
 void on_pause(struct thread *thread) {
+  if (thread->wait.is_transfer) end_transfer(thread);
   struct user_regs_struct r;
   if (ptrace(PTRACE_GETREGS, thread->id, 0, &r)) return;
   const struct wait *wait = wait_of(thread->id, &r);
@@ -71,6 +78,23 @@ void follow_wait(struct thread *thread) {
 
 // Leads to `on_interruption`, even if another thread has taken the signal.
 void force_interruption(struct thread *thread) { ptrace(PTRACE_INTERRUPT, thread->id, 0, 0); }
+
+// SIGCHLD is sent when the tracer reaps the child. It can wake one thread of the parent and be taken by another, so that the
+// first one returns without a stop. Therefore all of them are made to stop first.
+void prepare_parent(pid_t child) {
+  if ((pid_t)status_field(child, "\nTgid:", 10) != child) return;
+  pid_t parent = status_field(child, "\nPPid:", 10);
+  if (!parent || !find_thread(parent) || status_field(parent, "\nThreads:", 10) < 2 || is_caught(parent, SIGCHLD)) return;
+  char path[64];
+  snprintf(path, sizeof path, "/proc/%d/task", parent);
+  DIR *tasks = opendir(path);
+  if (!tasks) return;
+  for (struct dirent *task; (task = readdir(tasks));) {
+    struct thread *thread = *task->d_name == '.' ? NULL : find_thread(atoi(task->d_name));
+    if (thread) force_interruption(thread);
+  }
+  closedir(tasks);
+}
 
 // Returns the time until it must be called again.
 long expire_waits(void) {

@@ -114,6 +114,9 @@ struct interrupted_wait {
   long expires_ns; // on the real monotonic clock
   long timeout_result;
   bool is_entered;
+  // A call that transfers.c has restarted.
+  bool is_transfer;
+  struct user_regs_struct short_return;
 };
 
 struct thread {
@@ -139,6 +142,7 @@ extern const char *directory;
 // main.c
 void emit(struct event event, const char *path, const void *data);
 void fail(const char *what) __attribute__((noreturn));
+struct thread *find_thread(pid_t id);
 void resume(struct thread *thread, enum state state, int signal);
 
 // launch.c
@@ -169,6 +173,7 @@ unsigned long status_field(pid_t id, const char *label, int base);
 bool is_asleep(pid_t id);
 const char *proc_path(pid_t id, const char *kind, int descriptor);
 mode_t mode_of(pid_t id, int descriptor);
+long open_flags_of(pid_t id, int descriptor);
 
 // waits.c
 const struct wait *wait_of(pid_t id, struct user_regs_struct *registers);
@@ -183,6 +188,13 @@ void on_pause(struct thread *thread);
 void follow_wait(struct thread *thread);
 void force_interruption(struct thread *thread);
 long expire_waits(void);
+void prepare_parent(pid_t child);
+
+// transfers.c
+bool is_cut_short(pid_t id, struct user_regs_struct *registers);
+void restart_transfer(struct thread *thread, struct user_regs_struct *registers);
+void end_transfer(struct thread *thread);
+void follow_transfer(struct thread *thread);
 
 // durations.c
 extern long slowest_drift_ppm; // 0 if durations are not traced

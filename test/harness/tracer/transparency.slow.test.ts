@@ -77,8 +77,20 @@ describe.runIf(canTrace).each([
     await ask('signal.signal(signal.SIGHUP, signal.SIG_IGN)');
     const stop = keepSending('SIGHUP', 'SIGCHLD', 'SIGWINCH', 'SIGCONT');
     expect(await allWaits()).toEqual(timeoutResults);
+    expect(await ask('result = all_transfers()')).toBe('{True}');
     stop();
     await kill();
+  });
+
+  test('a handler still cuts a transfer short, at the count that has arrived', async () => {
+    const { ask, pid, untilIn } = await startProgram();
+    await ask('signal.signal(signal.SIGURG, lambda *_: None); source, sink = os.pipe()');
+    const reply = ask('count = os.write(sink, bytes(10**7)); result = count == len(os.read(source, 10**7))');
+    for (const signal of ['SIGCHLD', 'SIGURG']) {
+      await untilIn(1);
+      process.kill(pid, signal);
+    }
+    expect(await reply).toBe('True');
   });
 
   test('a handler and a pause still interrupt a wait', async () => {
@@ -98,6 +110,11 @@ describe.runIf(canTrace).each([
       expect(await ask("result = timed('epoll_wait', 0.01)")).toBe('0');
     }
   });
+});
+
+test.runIf(canTrace)('the exit of a child interrupts no thread, whichever takes its signal', async () => {
+  const { ask } = await startOnDisk();
+  expect(await ask('result = waits_beside_children()')).toBe('{0}');
 });
 
 describe.runIf(canTrace)('a duration under drift', () => {

@@ -73,3 +73,68 @@ def timed(name, seconds):
     # The timeout of a socket counts in ticks of the kernel.
     slack = 0.01 if name in ('read', 'write') else 0
     return f'{result} early' if time.monotonic() - start < seconds - slack else result
+
+
+def start_without_signals(target):
+    mask = signal.pthread_sigmask(signal.SIG_BLOCK, signal.valid_signals())
+    thread = threading.Thread(target=target, daemon=True)
+    thread.start()
+    signal.pthread_sigmask(signal.SIG_SETMASK, mask)
+    return thread
+
+
+def in_pieces(send, receive):
+    """Whether 2 MB arrive unchanged, while the other end of the transfer is slow."""
+    data, received = os.urandom(2_000_000), bytearray()
+
+    def drain():
+        while len(received) < len(data) and (piece := receive(100_000)):
+            received.extend(piece)
+            time.sleep(0.001)
+
+    reader = start_without_signals(drain)
+    if send(data) != len(data):
+        return 'short'
+    reader.join()
+    return received == data
+
+
+def receive_all(near, far):
+    def trickle():
+        for byte in range(20):
+            far.send(bytes([byte]))
+            time.sleep(0.002)
+
+    start_without_signals(trickle)
+    return near.recv(20, socket.MSG_WAITALL) == bytes(range(20))
+
+
+def all_transfers():
+    source, sink = os.pipe()
+    near, far = socket.socketpair()
+    parts = lambda data: [data[:700_000], b'', data[700_000:]]
+    return {
+        in_pieces(lambda data: os.write(sink, data), lambda size: os.read(source, size)),
+        in_pieces(lambda data: os.writev(sink, parts(data)), lambda size: os.read(source, size)),
+        in_pieces(near.send, far.recv),
+        in_pieces(lambda data: near.sendmsg(parts(data)), far.recv),
+        receive_all(near, far),
+    }
+
+
+def waits_beside_children():
+    """The results of waits, while the children of a thread that often stops for the tracer exit."""
+    sink, results = os.open('/dev/null', os.O_WRONLY), set()
+
+    def work():
+        for _ in range(30):
+            if ctypes.PyDLL(None).fork() == 0:
+                os._exit(0)
+            for _ in range(20):
+                os.write(sink, b'x')
+
+    worker = threading.Thread(target=work)
+    worker.start()
+    while worker.is_alive():
+        results.add(waits['epoll_wait'](0.01))
+    return results
