@@ -167,7 +167,7 @@ static void complete_call(struct thread *thread, long result) {
   thread->has_changed_registers = false;
   thread->saved.rax = result;
   ptrace(PTRACE_SETREGS, thread->id, 0, &thread->saved);
-  resume(thread, RUNNING, 0);
+  if (thread->state != HELD) resume(thread, RUNNING, 0);
 }
 
 void on_exit_of_call(struct thread *thread) {

@@ -17,7 +17,7 @@ static long left_ns(const struct thread *thread) {
 
 static void report_time_left(struct thread *thread, long address, enum duration_kind kind) {
   long time[2];
-  encode_duration(time, kind, left_ns(thread));
+  encode_duration(time, kind, thread->state == HELD ? 0 : left_ns(thread));
   struct iovec from = {time, sizeof time}, to = {(void *)address, sizeof time};
   if (address) process_vm_writev(thread->id, &from, 1, &to, 1, 0);
 }
@@ -27,10 +27,24 @@ static long complete_wait(struct thread *thread, long result) {
   bool is_sleep = wait->call == SYS_nanosleep || wait->call == SYS_clock_nanosleep;
   thread->wait.keeps_due_time = result == -ERESTARTNOHAND || result == -ERESTARTSYS || result == -EINTR;
   if (result == -EINTR) force_interruption(thread);
+  // If the clock slows down just before the timeout, the thread may see the timeout and not the interruption.
+  if (result == wait->timeout_result && left_ns(thread) > 0) thread->state = HELD;
   if (wait->counts_down) report_time_left(thread, *argument(&thread->saved, wait->operand), wait->kind);
   if (is_sleep && thread->wait.keeps_due_time)
     report_time_left(thread, *argument(&thread->saved, wait->operand + 1), TIMESPEC);
   return result;
+}
+
+// Returns the time until it must be called again.
+long release_held_waits(void) {
+  long next_ns = ENDLESS;
+  for (struct thread *thread = threads; thread < threads + thread_count; thread++) {
+    if (thread->state != HELD) continue;
+    long real_left_ns = to_real_ns(left_ns(thread), shared->drift_ppm);
+    if (real_left_ns == 0) resume(thread, RUNNING, 0);
+    else next_ns = MIN(next_ns, real_left_ns);
+  }
+  return next_ns;
 }
 
 // Each change of the clocks interrupts the wait, which then comes here again with what is left of its timeout.

@@ -176,8 +176,8 @@ static void serve(void) {
   for (;;) {
     pid_t last = handle_stops();
     if (last < 0 && (is_attached || is_ending)) return;
-    long lock_ns = watch_lock(), waits_ns = expire_waits(), flush_ns = flush_events();
-    long idle_ns = last > 0 ? 0 : MIN(lock_ns, MIN(waits_ns, flush_ns));
+    long lock_ns = watch_lock(), waits_ns = expire_waits(), held_ns = release_held_waits(), flush_ns = flush_events();
+    long idle_ns = last > 0 ? 0 : MIN(MIN(lock_ns, waits_ns), MIN(held_ns, flush_ns));
     struct timespec idle = {idle_ns / NS, idle_ns % NS};
     if (ppoll(inputs, is_ending ? 1 : 2, idle_ns == ENDLESS ? NULL : &idle, NULL) <= 0) continue;
     if (!is_ending && inputs[1].revents) read_command();

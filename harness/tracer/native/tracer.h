@@ -87,6 +87,7 @@ struct command {
 
 enum state {
   RUNNING, AT_GATE, QUEUED, AT_ENTRY, IN_CALL, AT_EXIT,
+  HELD, // at the exit of a wait, until its time has come
   // The calls that a new program makes for us, in order.
   MAPPING_CODE, OPENING_SHARED, MAPPING_SHARED, CLOSING_SHARED
 };
@@ -200,6 +201,7 @@ void follow_transfer(struct thread *thread);
 extern long slowest_drift_ppm; // 0 if durations are not traced
 extern bool has_set_timer;
 void scale_timeout(struct thread *thread);
+long release_held_waits(void);
 long timer_drift_ppm(void);
 void stretch_duration(long time[2], enum duration_kind kind);
 void stretch_timer(struct thread *thread, const struct rule *rule);

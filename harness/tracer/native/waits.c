@@ -5,7 +5,7 @@
 static const struct wait waits[] = {
     {SYS_nanosleep, TIMESPEC, .operand = 0},
     {SYS_clock_nanosleep, TIMESPEC, .operand = 2},
-    {SYS_futex, TIMESPEC, .operand = 3},
+    {SYS_futex, TIMESPEC, .operand = 3, .timeout_result = -ETIMEDOUT},
     {SYS_poll, MILLISECONDS, .operand = 2},
     {SYS_ppoll, TIMESPEC, .operand = 2, .counts_down = true},
     {SYS_select, TIMEVAL, .operand = 4, .counts_down = true},

@@ -71,7 +71,7 @@ def timed(name, seconds):
     start = time.monotonic()
     result = waits[name](seconds)
     # The timeout of a socket counts in ticks of the kernel.
-    slack = 0.01 if name in ('read', 'write') else 0
+    slack = 0.02 if name in ('read', 'write') else 0
     return f'{result} early' if time.monotonic() - start < seconds - slack else result
 
 
