@@ -1,6 +1,9 @@
 /** Executes a crash search as a campaign that grows while it runs. */
-import { plan } from '../../run/plan.ts';
+import type { RunRequest } from '../../config/request.ts';
+import { crashPlanOf } from '../../run/crash/crash-plan.ts';
+import { plan, type RunPlan } from '../../run/plan.ts';
 import type { RunSummary } from '../../store/run-summary.ts';
+import { durationMs } from '../../support/units.ts';
 import { type CampaignOptions, type FinishedRun, runCampaign } from '../campaign.ts';
 import { campaignRun } from '../finished-run.ts';
 import type { Progress, Tally } from '../progress.ts';
@@ -21,12 +24,14 @@ export async function runSearch(search: CrashSearch, options: SearchOptions): Pr
   const progress = options.progressOf(tally);
   const done: SearchRun[] = [];
   let doubt: string | undefined;
+  let common: RunPlan | undefined;
   while (!signal.aborted) {
     const jobs = search.next(done);
     const first = done.length;
     writer.update({ planned: first + jobs.length, crash: { ...search.record, ...(doubt && { obstacle: doubt }) } });
     if (jobs.length === 0) return;
-    const plans = jobs.map(({ request }) => plan(request));
+    common ??= plan(jobs[0]!.request);
+    const plans = jobs.map(({ request }) => planOfTest(common!, request));
     tally.add(plans);
     const add = async (finished: FinishedRun): Promise<void> => {
       const index = (plans as readonly unknown[]).indexOf(finished.plan);
@@ -57,6 +62,16 @@ export async function runSearch(search: CrashSearch, options: SearchOptions): Pr
     await writing;
   }
 }
+
+/** The runs of a search differ only in these fields. Loading the system for each would delay the whole batch. */
+const planOfTest = (common: RunPlan, request: RunRequest): RunPlan => ({
+  ...common,
+  request,
+  nemesis: request.nemesis,
+  seed: request.seed,
+  timeLimitMs: durationMs(request.timeLimit, '--time-limit'),
+  crash: crashPlanOf(request, common.system, common.nodes),
+});
 
 function crashRunOf({ request, test }: SearchJob, summary: RunSummary | undefined): CrashRun {
   const { isMissed, failure, crashes = [] } = summary?.crash ?? {};
