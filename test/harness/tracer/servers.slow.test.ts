@@ -30,14 +30,16 @@ describe.skipIf(!canTrace || (missing.length > 0 && !process.env.CI))(
         await execa('sh', [join(import.meta.dirname, 'servers/start.sh'), language]);
     }, 180_000);
 
+    const lost = /was acknowledged.* misses/;
     test.each([
-      ['python', 'wall-clock', 'clock:rewind'],
-      ['go', 'ack-before-sync', 'power=200ms+500ms'],
-      ['java', 'ignored-sync-error', 'disk:error'],
-    ])('in %s with the bug %s loses writes under %s', async (language, bug, nemesis) => {
+      ['python', 'wall-clock', 'clock:rewind', lost],
+      ['go', 'ack-before-sync', 'power=200ms+500ms', lost],
+      // If a later sync succeeds, the lost record leaves a hole in the log.
+      ['java', 'ignored-sync-error', 'disk:error', /was acknowledged.* misses|bad checksum/],
+    ])('in %s with the bug %s loses writes under %s', async (language, bug, nemesis, symptom) => {
       const summary = await run(nemesis, '6s', `language=${language}`, `bug=${bug}`);
       expect(summary.verdict, summary.why).toBe('violation');
-      expect(summary.why).toMatch(/was acknowledged.* misses/);
+      expect(summary.why).toMatch(symptom);
     });
 
     // A run takes one variant of `disk`. file-damage.slow.test.ts has `disk:flip` and the bug no-checksum.
