@@ -194,6 +194,14 @@ describe.runIf(canTrace)('a call that blocks', () => {
     expect(tracer.stalledBy).toBeUndefined();
   });
 
+  test('one that cannot make way is named', async ({ skip }) => {
+    const { ask, tracer } = await startOnDisk();
+    skip((await ask("log = file('log'); result = page = missing_page()")) === 'None', 'userfaultfd is not allowed');
+    await ask(`${inThread('call(18, log, page, 1, 0)')}; os.read(faults, 32)`);
+    await ask(inThread("os.write(log, b'x')"));
+    await expect.poll(() => tracer.stalledBy, patiently).toBe('pwrite');
+  });
+
   test.each([
     ['a FIFO', "os.mkfifo('other')", "os.open('other', os.O_RDONLY)"],
     [

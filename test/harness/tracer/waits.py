@@ -2,6 +2,7 @@
 import select, signal, socket, struct, time
 
 longs = lambda *values: (ctypes.c_long * 32)(*values)
+libc.syscall.restype = ctypes.c_long
 timespec = lambda seconds: longs(*divmod(round(seconds * 10**9), 10**9))
 timeval = lambda seconds: longs(*divmod(round(seconds * 10**6), 10**6))
 once = lambda time: longs(0, 0, time[0], time[1])
@@ -138,3 +139,15 @@ def waits_beside_children():
     while worker.is_alive():
         results.add(waits['epoll_wait'](0.01))
     return results
+
+
+def missing_page():
+    """The address of a page that nobody supplies, or None if userfaultfd(2) is not allowed."""
+    global faults
+    faults = call(323, 0)
+    if type(faults) is not int:
+        return None
+    address = call(9, 0, 4096, mmap.PROT_READ, mmap.MAP_PRIVATE | mmap.MAP_ANONYMOUS, -1, 0)
+    call(16, faults, 0xC018AA3F, longs(0xAA))  # UFFDIO_API
+    call(16, faults, 0xC020AA00, longs(address, 4096, 1))  # UFFDIO_REGISTER
+    return address
