@@ -76,11 +76,11 @@ export class TracedDisks {
   }
 
   get capabilities(): Pick<Cluster, 'power' | 'disks' | 'stalls' | 'space' | 'diskErrors'> {
-    const failedCalls = async (node: NodeName): Promise<string[]> => [...(this.of(node)?.failedCalls ?? [])];
+    const failedCalls = async (node: NodeName): Promise<string[]> => [...(this.of(node)?.failures.failedCalls ?? [])];
     const diskErrors: Cluster['diskErrors'] = {
       fail: (node, calls) => this.#fail(node, { calls, code: 'EIO' }),
       repair: async (node) => {
-        if (this.of(node)?.errorCode !== 'EIO') return;
+        if (this.of(node)?.failures.current?.code !== 'EIO') return;
         this.#hasKilledAfterError ||= this.#processOf(node).state !== 'gone';
         await this.#processOf(node).kill();
       },
@@ -131,7 +131,7 @@ export class TracedDisks {
     const disks = [...this.#disks];
     const outside = disks.flatMap(([node]) => this.#outsideFilesOf(node).map(([path]) => outsideFileNote(node, path)));
     const limits = new Set(disks.flatMap(([, disk]) => [...disk.cache.unmodeled, ...disk.cache.storedEarly]));
-    const mapping = disks.find(([, disk]) => disk.hasMappedFile && disk.failedCalls.size > 0);
+    const mapping = disks.find(([, disk]) => disk.hasMappedFile && disk.failures.failedCalls.size > 0);
     const model = 'power loss was modeled on ext4 and XFS, and kept everything that was written before the load began';
     const [loss = 'no node had unsynced changes when it lost power'] = Array.from(
       this.#losses,
@@ -140,7 +140,7 @@ export class TracedDisks {
     return [
       ...(this.#hasLostPower ? [`${model}; ${loss}`] : []),
       ...(this.#hasKilledAfterError ? ['nodes were killed and restarted at the end of each disk error'] : []),
-      ...(disks.some(([, disk]) => disk.shortWrites.hasCutWithinPage) ? [cutWithinPageNote] : []),
+      ...(disks.some(([, disk]) => disk.failures.shortWrites.hasCutWithinPage) ? [cutWithinPageNote] : []),
       ...this.denied.map(
         (name) => `the nodes were denied ${name}, which cannot be traced, so their use of it was not tested`,
       ),

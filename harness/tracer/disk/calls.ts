@@ -28,6 +28,8 @@ export interface StorageRule extends Rule {
   readonly detail?: number;
 }
 
+export const isWrite = ({ effect }: StorageRule): boolean => ['write', 'copy', 'allocate'].includes(effect);
+
 /** Without O_DIRECTORY, which is a part of it. */
 export const O_TMPFILE = 0o20000000;
 export const PROT_WRITE = 0x2;

@@ -2,10 +2,11 @@
  * Undoing changes must leave no trace in the modes, owners, times and extended attributes of files. Until they are
  * restored, the owner has access to every file, which a user other than root needs.
  */
-import { spawnSync } from 'node:child_process';
+
 import fs from 'node:fs';
 import { unlockedMode } from '../../support/locked-files.ts';
 import { handleOf, type Inode, type Inodes, openPath, statsOf } from './inodes.ts';
+import { linkTo, runTracerCommand } from './tracer-commands.ts';
 
 /** In the order of native/attributes.c. */
 export const attributeNames = ['mode', 'uid', 'gid', 'atimeNs', 'mtimeNs'] as const;
@@ -68,7 +69,6 @@ export class KeptAttributes {
   }
 
   #restore(): void {
-    const linkTo = (descriptor: number): string => `/proc/${process.pid}/fd/${descriptor}`;
     const lines = [...this.#kept].flatMap(([inode, kept]) => {
       const now = attributesOf(inode);
       const original = this.#originals.get(inode);
@@ -77,11 +77,10 @@ export class KeptAttributes {
       const values = attributeNames.map((name) => kept[name]);
       return [linkTo(inode.descriptor), linkTo(original ?? inode.descriptor), ...values].join(' ');
     });
-    if (lines.length === 0) return;
-    const { status, stderr, error } = spawnSync(this.#inodes.tracerProgram!, ['attributes'], {
-      input: lines.join('\n'),
-    });
-    for (const original of this.#originals.values()) fs.closeSync(original);
-    if (status !== 0) throw new Error(`cannot restore the attributes of files: ${error?.message ?? stderr}`.trim());
+    try {
+      if (lines.length > 0) runTracerCommand(this.#inodes, ['attributes'], lines.join('\n'));
+    } finally {
+      for (const original of this.#originals.values()) fs.closeSync(original);
+    }
   }
 }

@@ -2,12 +2,13 @@
  * Linux reports a failed write-back once to each open file description that existed at the time (see errseq in the
  * kernel's documentation). Later syncs succeed, although they do not store the data.
  */
-import { spawnSync } from 'node:child_process';
+
 import fs from 'node:fs';
 import type { TraceEvent } from '../protocol.ts';
 import type { StorageRule } from './calls.ts';
 import { type Inodes, ifExists } from './inodes.ts';
 import type { FilePart } from './syncs.ts';
+import { runTracerCommand } from './tracer-commands.ts';
 
 /** A process id, and a descriptor or `mapping`. */
 type Handle = `${string} ${string}`;
@@ -89,9 +90,7 @@ export class SyncErrors {
   #group(handles: readonly Handle[]): Description[] {
     if (handles.length < 2) return handles.map((handle) => [handle]);
     const words = ['descriptions', ...handles.flatMap((handle) => handle.split(' '))];
-    const { stdout, error } = spawnSync(this.#inodes.tracerProgram!, words, { encoding: 'utf8' });
-    if (error !== undefined) throw error;
-    const firsts = stdout.split('\n');
+    const firsts = runTracerCommand(this.#inodes, words).split('\n');
     return [...Map.groupBy(handles, (handle, at) => firsts[at] || handle).values()];
   }
 }

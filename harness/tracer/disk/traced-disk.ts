@@ -1,31 +1,21 @@
 /** The disk of a traced node: decides whether each call runs, waits or fails. Its faults end with the incarnation. */
 
-import { constants as fileConstants } from 'node:fs';
 import { constants } from 'node:os';
-import type { DiskCalls } from '../../../nemesis/cluster.ts';
 import { nsPerMs } from '../../support/time.ts';
 import type { TraceEvent } from '../protocol.ts';
 import type { Interceptor, Tracer } from '../tracer.ts';
 import { attributeRules, beginAttributeChange } from './attribute-changes.ts';
-import { PROT_WRITE, readRules, type StorageRule, storageRules } from './calls.ts';
+import { isWrite, PROT_WRITE, readRules, type StorageRule, storageRules } from './calls.ts';
 import { beginChange, type Completion, isSynchronous } from './changes.ts';
+import { DiskFailures, type Failure } from './disk-failures.ts';
 import { operationOf } from './file-operation.ts';
-import { currentPathOf } from './inodes.ts';
 import { PageCache } from './page-cache.ts';
-import { type Decision, PointGate } from './point-gate.ts';
-import { ShortWrites } from './short-writes.ts';
-import { SyncErrors } from './sync-errors.ts';
+import { PointGate } from './point-gate.ts';
 import { SyncGate } from './sync-gate.ts';
-import { beginSync, type FilePart, failSync, mappedParts, prepareSync } from './syncs.ts';
-
-type Failure = { readonly calls: DiskCalls; readonly code: 'EIO' | 'ENOSPC' };
+import { beginSync, type FilePart, mappedParts, prepareSync } from './syncs.ts';
 
 const O_RDWR = 2;
 const maxListed = 100;
-const isWrite = ({ effect }: StorageRule): boolean => ['write', 'copy', 'allocate'].includes(effect);
-/** Linux does not advance the offset if a write fails, but it has advanced by the time the tracer changes the result. */
-const usesOffset = ({ flags, args }: TraceEvent, { operand }: StorageRule): boolean =>
-  !(flags & fileConstants.O_APPEND) && (operand === undefined || args[operand]! < 0);
 
 export class TracedDisk implements Interceptor {
   readonly rules: readonly StorageRule[];
@@ -34,25 +24,19 @@ export class TracedDisk implements Interceptor {
   readonly refused = new Set<string>();
   /** The files that it has changed outside its directory, and whether it has synced them. */
   readonly outside = new Map<string, boolean>();
-  /** Since the last `fail`. */
-  readonly failedCalls = new Set<string>();
+  readonly failures: DiskFailures;
   /** Only in a run with crash points, because every call must then wait for the harness. */
   readonly points: PointGate | undefined;
-  readonly shortWrites = new ShortWrites();
   changes = 0;
   syncs = 0;
   hasMappedFile = false;
   gate!: SyncGate;
   #tracer!: Tracer;
-  #failure: Failure | undefined;
-  #syncErrors!: SyncErrors;
   /** Whether it has a shared mapping that is writable, or can become so. */
   #mayWriteMapping = false;
   /** By thread. */
   readonly #calls = new Map<number, { readonly complete: Completion; readonly isSync: boolean }>();
   readonly #mappingsToSync = new Map<number, readonly FilePart[]>();
-  /** From their gate to their exit. */
-  readonly #runningSyncs = new Map<number, Completion>();
   /** The synchronous writes that wait at their exit. Those that must fail there have a function that fails their sync. */
   readonly #waitingWrites = new Map<number, ((written: number) => void) | undefined>();
   /** The tracer lets only one thread at a time change files. */
@@ -61,23 +45,19 @@ export class TracedDisk implements Interceptor {
   constructor(directory: string, tracesReads: boolean, hasPoints = false) {
     this.rules = [...storageRules, ...attributeRules, ...(tracesReads ? readRules : [])];
     this.cache = new PageCache(directory);
+    this.failures = new DiskFailures(this.cache);
     this.points = hasPoints ? new PointGate(() => this.cache.possibleLosses()) : undefined;
   }
 
   /** Whether the program has used its directory since the load began. */
   get isUsed(): boolean {
-    return this.changes + this.syncs + this.failedCalls.size > 0 || this.hasMappedFile;
-  }
-
-  get errorCode(): Failure['code'] | undefined {
-    return this.#failure?.code;
+    return this.changes + this.syncs + this.failures.failedCalls.size > 0 || this.hasMappedFile;
   }
 
   onStart(tracer: Tracer): void {
     this.#tracer = tracer;
-    this.#failure = undefined;
+    this.failures.reset();
     this.cache.inodes.tracerProgram = tracer.program;
-    this.#syncErrors = new SyncErrors(this.cache.inodes);
     this.gate = new SyncGate((thread) => tracer.send('proceed', thread));
     this.cache.revalidate();
     this.points?.reset();
@@ -88,7 +68,6 @@ export class TracedDisk implements Interceptor {
     this.gate.releaseAll();
     this.#completeKilledChange();
     this.#calls.clear();
-    this.#runningSyncs.clear();
     this.#waitingWrites.clear();
     this.cache.onProcessesEnded();
   }
@@ -114,9 +93,7 @@ export class TracedDisk implements Interceptor {
   }
 
   fail(failure: Failure | undefined): Promise<void> {
-    this.#failure = failure;
-    if (failure !== undefined) this.failedCalls.clear();
-    this.shortWrites.reset();
+    this.failures.begin(failure);
     return this.#updateGates();
   }
 
@@ -130,7 +107,7 @@ export class TracedDisk implements Interceptor {
   }
 
   async #updateGates(): Promise<void> {
-    const failing = this.#failure?.calls;
+    const failing = this.failures.current?.calls;
     for (const rule of this.rules) {
       const isAtRisk =
         rule.effect === 'read'
@@ -154,58 +131,25 @@ export class TracedDisk implements Interceptor {
     const atPoint = operation && this.points!.onCall(thread, operation);
     if (atPoint === 'hold') return;
     if (rule.action === 'sync') prepareSync(this.cache, rule, files);
-    const shortLength = this.errorCode === 'ENOSPC' ? this.shortWrites.lengthOf(event, rule) : undefined;
-    const decision = this.#decide(event, rule, isSync ? files : [], atPoint);
+    const shortLength = this.failures.shortLengthOf(event, rule);
+    const decision = this.failures.decide(event, rule, isSync ? files : [], atPoint);
     if (rule.effect === 'refused') {
       this.refused.add(rule.name);
       this.#tracer.send('return', thread, [-constants.errno.ENOSYS]);
     } else if (shortLength !== undefined) this.#tracer.send('shorten', thread, [0, rule.detail ?? 2, shortLength]);
     else if (decision !== 'proceed') this.#failCall(event, rule, files, decision === 'fail-sync');
     else {
-      if (rule.action === 'sync') this.#runningSyncs.set(thread, beginSync(this.cache, rule, files));
+      if (rule.action === 'sync') this.failures.runningSyncs.set(thread, beginSync(this.cache, rule, files));
       if (isSync && this.gate.isActive) this.gate.hold(thread);
       else if (operation?.isSync && isWrite(rule)) this.#runUntilWritten(thread, undefined);
       else this.#tracer.send('proceed', thread);
     }
   }
 
-  /** `synced` has the files that the call syncs. */
-  #decide(event: TraceEvent, rule: StorageRule, synced: readonly FilePart[], atPoint: Decision = 'proceed'): Decision {
-    const failing = this.#failure?.calls;
-    // sync(2) cannot fail.
-    if (rule.name === 'sync') return 'proceed';
-    if (atPoint !== 'proceed') return rule.action === 'sync' ? 'fail-sync' : atPoint;
-    if ((failing === 'writes' && isWrite(rule)) || (failing === 'reads' && rule.effect === 'read')) return 'fail';
-    if (synced.length === 0) return 'proceed';
-    if (this.#syncErrors.takeUnreported(event, rule, synced)) return 'fail';
-    return failing === 'syncs' && !this.#syncErrors.takeRetry(synced) ? 'fail-sync' : 'proceed';
-  }
-
   #failCall(event: TraceEvent, rule: StorageRule, files: readonly FilePart[], failsSync: boolean): void {
-    const { thread, position: start } = event;
-    const name = this.cache.inodes.nameOf(files[0]!.path) || 'the file system';
-    const what = rule.effect === 'write' ? `${event.length} bytes to ${name}` : name;
-    if (this.failedCalls.size < maxListed) this.failedCalls.add(`${rule.name} of ${what}`);
-    if (failsSync && rule.effect === 'write' && !usesOffset(event, rule)) {
-      const failItsSync = (written: number): void =>
-        this.#failSync(event, rule, [{ ...event, range: { start, end: start + written } }]);
-      this.#runUntilWritten(thread, failItsSync);
-      return;
-    }
-    if (failsSync && isWrite(rule)) this.#syncErrors.add(event, rule, files);
-    else if (failsSync) this.#failSync(event, rule, rule.effect === 'sync-all' ? this.#dirtyFiles() : files);
-    this.#tracer.send('return', thread, [-constants.errno[this.errorCode ?? 'EIO']]);
-  }
-
-  #dirtyFiles(): FilePart[] {
-    return Array.from(this.cache.unsynced.files.keys(), (file) => ({ inode: file.number, path: currentPathOf(file) }));
-  }
-
-  #failSync(event: TraceEvent, rule: StorageRule, files: readonly FilePart[]): void {
-    // These can no longer report the error, so they must have stored their data before it.
-    for (const complete of this.#runningSyncs.values()) complete(0);
-    failSync(this.cache, files);
-    this.#syncErrors.add(event, rule, files);
+    const failItsSync = this.failures.onFailure(event, rule, files, failsSync);
+    if (failItsSync !== undefined) this.#runUntilWritten(event.thread, failItsSync);
+    else this.#tracer.send('return', event.thread, [-constants.errno[this.failures.current?.code ?? 'EIO']]);
   }
 
   #runUntilWritten(thread: number, failItsSync: ((written: number) => void) | undefined): void {
@@ -228,7 +172,7 @@ export class TracedDisk implements Interceptor {
     this.#mappingsToSync.delete(event.thread);
     const complete = beginSync(this.cache, rule, parts);
     this.#calls.set(event.thread, { complete, isSync: parts.length > 0 });
-    this.#runningSyncs.set(event.thread, complete);
+    this.failures.runningSyncs.set(event.thread, complete);
   }
 
   #onChange(event: TraceEvent, rule: StorageRule): void {
@@ -254,7 +198,7 @@ export class TracedDisk implements Interceptor {
       this.syncs++;
       this.gate.onSynced(elapsedNs / nsPerMs);
     }
-    this.#runningSyncs.delete(thread);
+    this.failures.runningSyncs.delete(thread);
     const failItsSync = this.#waitingWrites.get(thread);
     const isWaiting = this.#waitingWrites.delete(thread);
     let isHeld = false;

@@ -128,7 +128,7 @@ describe.runIf(canTrace)('a traced disk', () => {
     const { ask, kill, disk, directory } = await start({ a: 'o'.repeat(4096) });
     await ask("os.write(file('a'), b'n' * 4096)");
     await kill();
-    const survival = { latestAt: (sector) => (sector === 512 || sector === 1536 ? 0 : Infinity) };
+    const survival = { latestAt: (sector: number) => (sector === 512 || sector === 1536 ? 0 : Infinity) };
     expect(disk.cache.losePowerWith(() => ({ journal: 0, survivalOf: () => survival })).discarded).toEqual([
       { what: '1024 bytes of a from offset 512', bytes: 1024 },
     ]);

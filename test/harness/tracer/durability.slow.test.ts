@@ -2,13 +2,14 @@
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import type { Loss } from '../../../harness/config/crash-point.ts';
 import { TracedDisk } from '../../../harness/tracer/disk/traced-disk.ts';
 import { canTrace, python, scratchDirectory, startTraced } from './traced.ts';
 
 const page = 4096;
 
 /** Starts with a file `a` of two pages of dots. Returns the files without dots, and with one `0` for each run of zeros. */
-async function afterPowerLoss(line: string, loss = 'lose-all') {
+async function afterPowerLoss(line: string, loss: Loss = 'lose-all') {
   const directory = scratchDirectory();
   fs.writeFileSync(join(directory, 'a'), '.'.repeat(2 * page));
   const disk = new TracedDisk(directory, false);
@@ -17,7 +18,7 @@ async function afterPowerLoss(line: string, loss = 'lose-all') {
   await kill();
   const possible = disk.cache.possibleLosses();
   disk.cache.losePowerAsPlanned(loss);
-  const read = (name) => fs.readFileSync(join(directory, name), 'latin1').replaceAll('.', '').replaceAll(/\0+/g, '0');
+  const read = (name: string) => fs.readFileSync(join(directory, name), 'latin1').replaceAll('.', '').replaceAll(/\0+/g, '0');
   const files = Object.fromEntries(fs.readdirSync(directory).map((name) => [name, read(name)]));
   return { reply, files, possible, unmodeled: [...disk.cache.unmodeled] };
 }
@@ -47,7 +48,10 @@ describe.runIf(canTrace)('a power loss', () => {
     [`${unnamedFile}; ${link}`, { a: '', b: '' }],
     [`${unnamedFile}; os.fsync(f); ${link}`, { a: '', b: 'new' }],
     [`${newFile}; os.truncate('b', 2); os.rename('b', 'c'); sync('.')`, { a: '', c: '0' }],
-    [`${newFile}; os.fsync(f); os.truncate('b', 1); os.pwrite(file('b', os.O_DSYNC), b'far', ${page})`, { a: '', b: 'new0far' }],
+    [
+      `${newFile}; os.fsync(f); os.truncate('b', 1); os.pwrite(file('b', os.O_DSYNC), b'far', ${page})`,
+      { a: '', b: 'new0far' },
+    ],
     [`${newFile}; mmap.mmap(f, 0); sync('.')`, { a: '', b: '' }],
     [`${renamed}; ${data}; os.fdatasync(file('a'))`, { a: 'data', b: 'new' }],
     [`${renamed}; os.pwrite(f, b'N', 0); os.fdatasync(f)`, { a: '', b: 'New' }],

@@ -61,7 +61,8 @@ function findSurvival(
       bytes: Buffer.concat([leftBy({ ...upTo(order), maxSize, zeroTail })], maxSize),
     }));
     return [versions.toReversed(), versions].map((preferred) => ({
-      latestAt: (at: number) => preferred.find(({ bytes }) => sectorOf(bytes, at).equals(sectorOf(wanted, at)))?.order ?? 0,
+      latestAt: (at: number) =>
+        preferred.find(({ bytes }) => sectorOf(bytes, at).equals(sectorOf(wanted, at)))?.order ?? 0,
       maxSize,
       zeroTail,
     }));
