@@ -100,6 +100,8 @@ function beginAllocation(cache: PageCache, file: Inode, event: TraceEvent): Comp
   const resize = setsSize && range.end > event.size ? beginResize(cache, file, range.end) : undefined;
   if (!(mode & fallocateModes.zeroes)) return resize;
   cache.unsynced.writeOut(file, range);
+  // ext4 stores the size before it clears the end of a file.
+  if (range.end >= event.size) cache.unsynced.allocate(file, { start: position, end: event.size });
   const write = beginWrite(cache, file, withPreviousBytes(file, { ...event, flags: 0 }, position, length));
   return (result) => {
     write(result || Math.min(length, event.size - position));
