@@ -18,7 +18,8 @@ async function afterPowerLoss(line: string, loss: Loss = 'lose-all') {
   await kill();
   const possible = disk.cache.possibleLosses();
   disk.cache.losePowerAsPlanned(loss);
-  const read = (name: string) => fs.readFileSync(join(directory, name), 'latin1').replaceAll('.', '').replaceAll(/\0+/g, '0');
+  const read = (name: string) =>
+    fs.readFileSync(join(directory, name), 'latin1').replaceAll('.', '').replaceAll(/\0+/g, '0');
   const files = Object.fromEntries(fs.readdirSync(directory).map((name) => [name, read(name)]));
   return { reply, files, possible, unmodeled: [...disk.cache.unmodeled] };
 }
