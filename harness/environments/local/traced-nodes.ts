@@ -102,7 +102,7 @@ export class TracedNodes {
   get distortion(): string | undefined {
     for (const [node, { distortion }] of this.#clocks)
       if (distortion !== undefined) return describeDistortion(node, distortion);
-    return undefined;
+    return this.disks?.distortion;
   }
 
   get notes(): string[] {

@@ -2,15 +2,18 @@
  * Modes, owners, times and extended attributes go through the journal, like names. So a power loss never keeps such a
  * change and loses an earlier rename.
  */
+
 import fs from 'node:fs';
 import type { TraceEvent } from '../protocol.ts';
+import { readMemory } from '../tracer.ts';
 import type { PathArgument, StorageRule } from './calls.ts';
 import { type Completion, pathOf } from './changes.ts';
-import { currentPathOf, type Inode, ifExists } from './inodes.ts';
+import { currentPathOf, type Inode, ifExists, raw } from './inodes.ts';
 import { attributeNames, attributesOf } from './kept-attributes.ts';
 import type { PageCache } from './page-cache.ts';
 
 const AT_FDCWD = -100;
+const maxXattrNameBytes = 255;
 
 const rule = (name: string, call: number, path?: PathArgument): StorageRule => ({
   name,
@@ -45,7 +48,10 @@ export const attributeRules: readonly StorageRule[] = [
 export function beginAttributeChange(cache: PageCache, event: TraceEvent, rule: StorageRule): Completion | undefined {
   const candidates = candidatesOf(cache, event, rule);
   if (candidates.length === 0) return undefined;
-  if (rule.name.endsWith('xattr')) return (result = 0) => void (result === 0 && keepExtendedAttributes(cache));
+  if (rule.name.endsWith('xattr')) {
+    const inode = rule.name.startsWith('l') ? candidates.at(-1)! : candidates[0]!;
+    return beginXattrChange(cache, event, inode);
+  }
   const before = candidates.map((inode) => [inode, attributesOf(inode)] as const);
   return () => {
     for (const [inode, was] of before) {
@@ -65,10 +71,14 @@ export function beginAttributeChange(cache: PageCache, event: TraceEvent, rule: 
   };
 }
 
-/** Their previous values are unknown, so the journal cannot be undone beyond them. */
-function keepExtendedAttributes(cache: PageCache): void {
-  cache.unsynced.commit(cache.unsynced.order);
-  cache.storedEarly.add('changes of extended attributes, or the names that were changed before them');
+/** The event has the previous value, and a negative length if there was none. */
+function beginXattrChange(cache: PageCache, { thread, args, length, data }: TraceEvent, inode: Inode): Completion {
+  const [name = ''] = readMemory(thread, args[1]!, maxXattrNameBytes).toString('latin1').split('\0', 1);
+  const previousXattr = { inode, name, value: length < 0 ? undefined : data };
+  const what = `change the attribute ${raw(name)} of ${cache.inodes.nameOf(currentPathOf(inode))}`;
+  return (result = 0) => {
+    if (result === 0) cache.addEntries({ entries: [], inodes: [inode], previousXattr, what, createsFile: false });
+  };
 }
 
 /** A symlink and its target, since the comparison afterwards shows which one the call has changed. */

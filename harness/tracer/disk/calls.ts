@@ -81,6 +81,8 @@ export const storageRules: readonly StorageRule[] = [
   naming('renameat2', 316, [1, 0], [3, 2]),
   naming('mkdir', 83, [0]),
   naming('mkdirat', 258, [1, 0]),
+  naming('mknod', 133, [0]),
+  naming('mknodat', 259, [1, 0]),
   naming('rmdir', 84, [0]),
   naming('link', 86, [1]),
   naming('linkat', 265, [3, 2]),

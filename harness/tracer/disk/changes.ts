@@ -142,7 +142,7 @@ function beginNaming(
   const { inodes } = cache;
   const directories = paths.map((path) => inodes.at(dirname(path))!);
   const previousAttributes = directories.filter((directory) => directory !== undefined).map(previousTimeOf);
-  const verb = rule.effect === 'open' ? 'create' : rule.name.replace(/at2?$/, '');
+  const verb = rule.effect === 'open' || rule.name.startsWith('mknod') ? 'create' : rule.name.replace(/at2?$/, '');
   return () => {
     const entries = paths
       .map((path, at): Entry => [directories[at]!, basename(path), before[at], inodes.at(path)])

@@ -18,6 +18,8 @@ export class MappedFile {
   /** By position. Undefined until the next copy, and for a file that is too large. */
   #pages: Map<number, Buffer> | undefined;
   #size = 0;
+  /** The positions of the pages that a sync has failed to store. One that changes again is stored as a whole. */
+  readonly failedPages = new Set<number>();
   #timer: NodeJS.Timeout | undefined;
   /** When the time that was spent so far will be within its share. */
   #paidAtMs = 0;
@@ -68,8 +70,11 @@ export class MappedFile {
         const knownBytes = Math.max(0, Math.min(page.length, this.#size - position));
         const previous = Buffer.concat([pages.get(position) ?? noBytes], knownBytes);
         if (!isWritten && page.equals(previous)) continue;
+        const hasFailed = this.failedPages.delete(position);
         const isChanged = (byte: number, at: number): boolean =>
-          byte !== previous[at] || (isWritten && range.start <= position + at && position + at < range.end);
+          hasFailed ||
+          byte !== previous[at] ||
+          (isWritten && range.start <= position + at && position + at < range.end);
         const [from, to] = [page.findIndex(isChanged), page.findLastIndex(isChanged) + 1];
         if (from < 0) continue;
         writes.push({

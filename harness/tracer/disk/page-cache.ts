@@ -7,7 +7,17 @@ import type { Discarded } from '../../../nemesis/cluster.ts';
 import type { Loss } from '../../config/crash-point.ts';
 import type { Random } from '../../support/random.ts';
 import { discard, discardData } from './discard.ts';
-import { isResize, isWrite, type Resize, upTo, type Write, wholeFile } from './file-changes.ts';
+import {
+  contains,
+  isResize,
+  isWrite,
+  pageBytes,
+  pagesOf,
+  type Resize,
+  upTo,
+  type Write,
+  wholeFile,
+} from './file-changes.ts';
 import { currentPathOf, type Inode, Inodes, statsOf } from './inodes.ts';
 import { KeptAttributes } from './kept-attributes.ts';
 import { MappedFile, maxCopyBytes } from './mapped-file.ts';
@@ -30,6 +40,8 @@ export class PageCache {
   readonly unmodeled = new Set<string>();
   /** The changes that were stored sooner than necessary, to limit the cost. */
   readonly storedEarly = new Set<string>();
+  /** A mapped file that was synced again after a failure. Whether it was first rewritten with equal bytes is unknown. */
+  retriedMapping: string | undefined;
   readonly #planned = new PlannedLosses(this.unsynced);
   readonly #mapped = new Map<Inode, MappedFile>();
   /** The state of the directory when the last process ended. */
@@ -101,6 +113,21 @@ export class PageCache {
         this.storedEarly.add(`some writes to ${this.#nameOf(file)}, which is mapped and often synced`);
       for (const write of mapped?.takeWrites(range) ?? []) this.unsynced.add(file, write);
     }
+  }
+
+  beforeSync(file: Inode, range = wholeFile): void {
+    this.recordMappedWrites(file, range);
+    const failedPages = [...(this.#mapped.get(file)?.failedPages ?? [])];
+    if (failedPages.some((position) => range.start < position + pageBytes && position < range.end))
+      this.retriedMapping ??= this.#nameOf(file);
+  }
+
+  failSync(file: Inode, range = wholeFile): void {
+    const failedPages = this.#mapped.get(file)?.failedPages;
+    for (const { start, end } of (this.unsynced.files.get(file) ?? []).filter(isWrite).map(pagesOf))
+      for (let position = start; position < end; position += pageBytes)
+        if (contains(pagesOf(range), { start: position, end: position + pageBytes })) failedPages?.add(position);
+    this.unsynced.failSync(file, range);
   }
 
   /** Closes the files that no record needs. No change may be in progress. */
@@ -180,6 +207,8 @@ export class PageCache {
   ): { readonly discarded: Discarded[]; readonly outcome: Chosen } {
     this.revalidate();
     this.unsynced.writeBack();
+    if (this.inodes.list().some(({ stats }) => stats.isFIFO() || stats.isSocket()))
+      this.storedEarly.add('the names of sockets and named pipes');
     try {
       const outcome = choose();
       const discarded = KeptAttributes.during(this.inodes, (kept) =>

@@ -6,7 +6,9 @@ import type { UnsyncedChanges } from './unsynced-changes.ts';
 /** Commits the changes of names and sizes that `chattr +S` or `+D` has made synchronous. The tracer marks such writes. */
 export function commitSynchronous(inodes: Inodes, unsynced: UnsyncedChanges): void {
   const changes = [
-    ...unsynced.entries.flatMap(({ entries, order }) => entries.map(([inode]) => ({ inode, order }))),
+    ...unsynced.entries.flatMap(({ entries, inodes: own, order }) =>
+      (entries.length > 0 ? entries.map(([directory]) => directory) : own).map((inode) => ({ inode, order })),
+    ),
     ...[...unsynced.files].flatMap(([inode, own]) => own.filter(isResize).map(({ order }) => ({ inode, order }))),
   ];
   const changed = [...new Set(changes.map(({ inode }) => inode))];

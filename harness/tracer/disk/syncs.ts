@@ -4,18 +4,23 @@ import type { TraceEvent } from '../protocol.ts';
 import type { StorageRule } from './calls.ts';
 import type { Completion } from './changes.ts';
 import { type Range, wholeFile } from './file-changes.ts';
-import { type Inodes, ifExists } from './inodes.ts';
+import { type Inodes, ifExists, raw } from './inodes.ts';
 import type { PageCache } from './page-cache.ts';
+
+const btrfsType = 0x9123683e;
 
 export interface FilePart extends Pick<TraceEvent, 'inode' | 'path'> {
   /** By default, the whole file. */
   readonly range?: Range;
 }
 
-/** The parts of files that are mapped at the address and length of a call. Its thread must be waiting. */
+/**
+ * The parts of files that the shared mappings at the address and length of a call can change. Its thread must be waiting.
+ * A mapping of a read-only descriptor cannot, and `msync` ignores it.
+ */
 export function mappedParts(inodes: Inodes, { thread, args: [address = 0, length = 0] }: TraceEvent): FilePart[] {
-  const maps = ifExists(() => fs.readFileSync(`/proc/${thread}/maps`, 'latin1')) ?? '';
-  return [...maps.matchAll(/^(\w+)-(\w+) ...s (\w+) \S+ (\d+) +(.*)$/gm)].flatMap((match) => {
+  const readProc = (name: string): string => ifExists(() => fs.readFileSync(`/proc/${thread}/${name}`, 'latin1')) ?? '';
+  return [...readProc('maps').matchAll(/^(\w+)-(\w+) ...s (\w+) \S+ (\d+) +(.*)$/gm)].flatMap((match) => {
     const [from = 0, to = 0, offset = 0] = match.slice(1, 4).map((hex) => Number(`0x${hex}`));
     const path = match[5]!;
     const range = {
@@ -23,9 +28,22 @@ export function mappedParts(inodes: Inodes, { thread, args: [address = 0, length
       end: offset + Math.min(to, address + length) - from,
     };
     if (range.start >= range.end || !inodes.contains(path)) return [];
+    const mayWrite =
+      / .w.s /.test(match[0]) || /VmFlags:.*/.exec(readProc('smaps').split(match[0])[1] ?? '')?.[0].includes(' mw');
     // On overlayfs, older kernels list the number of the underlying inode.
-    return { inode: inodes.at(path)?.number ?? BigInt(match[4]!), path, range };
+    return mayWrite ? { inode: inodes.at(path)?.number ?? BigInt(match[4]!), path, range } : [];
   });
+}
+
+/** `syncfs` stores only the file system of its descriptor. Its thread must be waiting. */
+export function syncsOtherFileSystem({ root }: Inodes, { thread, args }: TraceEvent, { name }: StorageRule): boolean {
+  if (name !== 'syncfs') return false;
+  // The subvolumes of btrfs have devices of their own.
+  const identify = (path: Buffer): number | undefined => {
+    const { type } = fs.statfsSync(path);
+    return type === btrfsType ? -1 : fs.statSync(path).dev;
+  };
+  return ifExists(() => identify(raw(`/proc/${thread}/fd/${args[0]! | 0}`))) !== identify(raw(root));
 }
 
 /** While the thread waits, so that the sync covers exactly the writes before it. */
@@ -33,7 +51,7 @@ export function prepareSync(cache: PageCache, { effect }: StorageRule, parts: re
   if (effect === 'sync-all') cache.recordMappedWrites();
   for (const { inode, range } of parts) {
     const file = cache.inodes.known(inode);
-    if (file !== undefined) cache.recordMappedWrites(file, range);
+    if (file !== undefined) cache.beforeSync(file, range);
   }
 }
 
@@ -42,7 +60,7 @@ export function beginSync(cache: PageCache, { name, effect }: StorageRule, parts
   const { inodes, unsynced } = cache;
   const { order } = unsynced;
   return (result) => {
-    if (result !== 0) return;
+    if (result !== 0 || parts.length === 0) return;
     if (effect === 'sync-all') unsynced.syncAll(order);
     for (const { inode, range = wholeFile } of parts) {
       const known = inodes.known(inode);
@@ -52,9 +70,9 @@ export function beginSync(cache: PageCache, { name, effect }: StorageRule, parts
   };
 }
 
-export function failSync({ inodes, unsynced }: PageCache, parts: readonly FilePart[]): void {
+export function failSync(cache: PageCache, parts: readonly FilePart[]): void {
   for (const { inode, range } of parts) {
-    const file = inodes.known(inode);
-    if (file !== undefined) unsynced.failSync(file, range);
+    const file = cache.inodes.known(inode);
+    if (file !== undefined) cache.failSync(file, range);
   }
 }

@@ -12,7 +12,7 @@ import { operationOf } from './file-operation.ts';
 import { PageCache } from './page-cache.ts';
 import { PointGate } from './point-gate.ts';
 import { SyncGate } from './sync-gate.ts';
-import { beginSync, type FilePart, mappedParts, prepareSync } from './syncs.ts';
+import { beginSync, type FilePart, mappedParts, prepareSync, syncsOtherFileSystem } from './syncs.ts';
 
 const O_RDWR = 2;
 const maxListed = 100;
@@ -36,7 +36,8 @@ export class TracedDisk implements Interceptor {
   #mayWriteMapping = false;
   /** By thread. */
   readonly #calls = new Map<number, { readonly complete: Completion; readonly isSync: boolean }>();
-  readonly #mappingsToSync = new Map<number, readonly FilePart[]>();
+  /** What the sync at a thread's gate was found to cover. */
+  readonly #syncedParts = new Map<number, readonly FilePart[]>();
   /** The synchronous writes that wait at their exit. Those that must fail there have a function that fails their sync. */
   readonly #waitingWrites = new Map<number, ((written: number) => void) | undefined>();
   /** The tracer lets only one thread at a time change files. */
@@ -68,6 +69,7 @@ export class TracedDisk implements Interceptor {
     this.gate.releaseAll();
     this.#completeKilledChange();
     this.#calls.clear();
+    this.#syncedParts.clear();
     this.#waitingWrites.clear();
     this.cache.onProcessesEnded();
   }
@@ -117,15 +119,22 @@ export class TracedDisk implements Interceptor {
       // The mappings of a process, and the writes through them, can only be read while it waits.
       const concernsMapping =
         rule.effect === 'sync-map' || (this.#mayWriteMapping && (rule.action === 'sync' || rule.effect === 'protect'));
-      this.#tracer.setGated([rule], isAtRisk || isPoint || concernsMapping || rule.effect === 'refused');
+      this.#tracer.setGated(
+        [rule],
+        isAtRisk || isPoint || concernsMapping || rule.name === 'syncfs' || rule.effect === 'refused',
+      );
     }
     await this.#tracer.readClocks();
   }
 
   #onGate(event: TraceEvent, rule: StorageRule): void {
     const { thread } = event;
+    if (syncsOtherFileSystem(this.cache.inodes, event, rule)) {
+      this.#syncedParts.set(thread, []);
+      this.#tracer.send('proceed', thread);
+      return;
+    }
     const files = rule.effect === 'sync-map' ? mappedParts(this.cache.inodes, event) : [event];
-    if (rule.effect === 'sync-map') this.#mappingsToSync.set(thread, files);
     const isSync = files.length > 0 && (rule.action === 'sync' || (isWrite(rule) && isSynchronous(event)));
     const operation = this.points && operationOf(this.cache, { ...event, ...files[0] }, rule);
     const atPoint = operation && this.points!.onCall(thread, operation);
@@ -139,7 +148,10 @@ export class TracedDisk implements Interceptor {
     } else if (shortLength !== undefined) this.#tracer.send('shorten', thread, [0, rule.detail ?? 2, shortLength]);
     else if (decision !== 'proceed') this.#failCall(event, rule, files, decision === 'fail-sync');
     else {
-      if (rule.action === 'sync') this.failures.runningSyncs.set(thread, beginSync(this.cache, rule, files));
+      if (rule.action === 'sync') {
+        this.#syncedParts.set(thread, files);
+        this.failures.runningSyncs.set(thread, beginSync(this.cache, rule, files));
+      }
       if (isSync && this.gate.isActive) this.gate.hold(thread);
       else if (operation?.isSync && isWrite(rule)) this.#runUntilWritten(thread, undefined);
       else this.#tracer.send('proceed', thread);
@@ -159,8 +171,11 @@ export class TracedDisk implements Interceptor {
 
   /** A mapping that was not writable has become so. */
   #onProtect(event: TraceEvent): void {
-    for (const { path } of mappedParts(this.cache.inodes, event)) {
-      const file = this.cache.inodes.at(path);
+    const { inodes } = this.cache;
+    for (const { inode, path } of mappedParts(inodes, event)) {
+      // The file may have lost the name under which it was mapped.
+      const file =
+        inodes.known(inode) ?? inodes.at(inodes.list().find(({ stats }) => stats.ino === inode)?.path ?? path);
       if (file !== undefined) this.cache.map(file);
       this.hasMappedFile = true;
     }
@@ -168,8 +183,8 @@ export class TracedDisk implements Interceptor {
   }
 
   #onSync(event: TraceEvent, rule: StorageRule): void {
-    const parts = rule.effect === 'sync-map' ? (this.#mappingsToSync.get(event.thread) ?? []) : [event];
-    this.#mappingsToSync.delete(event.thread);
+    const parts = this.#syncedParts.get(event.thread) ?? [event];
+    this.#syncedParts.delete(event.thread);
     const complete = beginSync(this.cache, rule, parts);
     this.#calls.set(event.thread, { complete, isSync: parts.length > 0 });
     this.failures.runningSyncs.set(event.thread, complete);

@@ -1,9 +1,11 @@
 /** Takes back changes to real files. No process of the node may be running. */
+
 import fs from 'node:fs';
 import type { Content, EntryChange } from '../../cluster/durability.ts';
 import { removeTree } from '../../support/locked-files.ts';
 import { currentPathOf, handleOf, type Inode, type Inodes, raw, statsOf } from './inodes.ts';
 import type { KeptAttributes, PreviousAttributes } from './kept-attributes.ts';
+import { linkTo, runTracerCommand } from './tracer-commands.ts';
 
 export type Entry = readonly [directory: Inode, name: string, before: Inode | undefined, after: Inode | undefined];
 
@@ -14,6 +16,7 @@ export interface UndoableEntries extends EntryChange<Inode> {
   readonly createsFile: boolean;
   /** A change such as `chmod` has only these, and no entries. */
   readonly previousAttributes?: readonly PreviousAttributes[];
+  readonly previousXattr?: { readonly inode: Inode; readonly name: string; readonly value: Buffer | undefined };
 }
 
 export class OpenFile implements Content {
@@ -53,6 +56,7 @@ export class OpenFile implements Content {
 /** Undoes the changes, the latest first. */
 export function undoEntries(inodes: Inodes, changes: readonly UndoableEntries[], kept: KeptAttributes): void {
   if (changes.length === 0) return;
+  undoXattrs(inodes, changes);
   const attic = fs.mkdtempSync(raw(`${inodes.root}/.faultline-`) as never, 'latin1');
   let count = 0;
   for (const { entries } of changes.toReversed()) {
@@ -76,6 +80,17 @@ export function undoEntries(inodes: Inodes, changes: readonly UndoableEntries[],
     }
   }
   removeTree(raw(attic).toString());
+}
+
+/** Before a removed inode is copied. See native/xattr.c. */
+function undoXattrs(inodes: Inodes, changes: readonly UndoableEntries[]): void {
+  const records = changes
+    .flatMap(({ previousXattr }) => previousXattr ?? [])
+    .map(({ inode, name, value }) => {
+      const head = raw(`${linkTo(inode.descriptor)} ${name.length} ${value?.length ?? -1}:${name}`);
+      return Buffer.concat(value === undefined ? [head] : [head, value]);
+    });
+  if (records.length > 0) runTracerCommand(inodes, ['xattrs'], Buffer.concat(records.reverse()));
 }
 
 /** Linux cannot link a removed inode again. A hidden link that prevented its removal would show in its link count. */

@@ -15,14 +15,6 @@ void set_boot_id(const void *text) {
   fstat(open(BOOT_ID_PATH, O_RDONLY), &original);
 }
 
-// Reads page by page, because the text may end just before unmapped memory.
-static bool read_path(pid_t id, unsigned long address, char path[PATH_MAX]) {
-  size_t first = MIN(PAGE_SIZE - address % PAGE_SIZE, PATH_MAX);
-  if (!read_memory(id, address, path, first)) return false;
-  if (memchr(path, 0, first)) return true;
-  return read_memory(id, address + first, path + first, PATH_MAX - first) && memchr(path, 0, PATH_MAX);
-}
-
 static bool is_boot_id(pid_t id, int base, long address) {
   char path[PATH_MAX], seen[PATH_MAX + 64];
   if (!read_path(id, address, path)) return false;

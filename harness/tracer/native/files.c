@@ -70,6 +70,10 @@ void emit_call(struct thread *thread, const struct rule *rule, enum event_type t
   if (type == ENTER && event.call == SYS_ftruncate)
     event.length = final_hole(descriptor_path(thread, rule, "fd"), event.arguments[1], event.size);
   char *previous = NULL;
+  if (type == ENTER && changes_xattr(event.call) && (previous = malloc(XATTR_SIZE_MAX))) {
+    event.length = read_xattr(thread, previous);
+    event.data_bytes = MAX(event.length, 0);
+  }
   if (rule->action == WRITE) {
     long options = event.call == SYS_pwritev2 ? event.arguments[5] : 0;
     if (options & RWF_SYNC) event.flags |= O_SYNC;

@@ -192,6 +192,7 @@ int main(int count, char **arguments) {
   if (count == 2 && !strcmp(arguments[1], "attributes")) return set_attributes();
   if (count > 1 && !strcmp(arguments[1], "descriptions")) return print_descriptions(count - 2, arguments + 2);
   if (count > 1 && !strcmp(arguments[1], "sync-flags")) return print_sync_flags(count - 2, arguments + 2);
+  if (count == 2 && !strcmp(arguments[1], "xattrs")) return restore_xattrs();
   if (count != 4 || strcmp(arguments[1], "serve")) return 64;
   directory = arguments[2];
   // If the harness is killed, the end of the input leads to the clean-up.

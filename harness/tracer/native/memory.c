@@ -134,3 +134,11 @@ void continue_mapping(struct thread *thread) {
   ptrace(PTRACE_SETREGS, thread->id, 0, &r);
   resume(thread, thread->state, 0);
 }
+
+// Reads page by page, because the text may end just before unmapped memory.
+bool read_path(pid_t id, unsigned long address, char path[PATH_MAX]) {
+  size_t first = MIN(PAGE_SIZE - address % PAGE_SIZE, PATH_MAX);
+  if (!read_memory(id, address, path, first)) return false;
+  if (memchr(path, 0, first)) return true;
+  return read_memory(id, address + first, path + first, PATH_MAX - first) && memchr(path, 0, PATH_MAX);
+}

@@ -152,6 +152,11 @@ int launch(char **arguments);
 // attributes.c
 int set_attributes(void);
 
+// xattr.c
+bool changes_xattr(long call);
+ssize_t read_xattr(struct thread *thread, char value[XATTR_SIZE_MAX]);
+int restore_xattrs(void);
+
 // descriptions.c
 int print_descriptions(int count, char **words);
 
@@ -224,6 +229,7 @@ void create_shared(const char *path);
 void remove_shared(void);
 bool shares_memory(void);
 bool read_memory(pid_t id, long from, void *to, size_t size);
+bool read_path(pid_t id, unsigned long address, char path[PATH_MAX]);
 bool write_memory(pid_t id, long to, const void *from, size_t size);
 void set_call(struct user_regs_struct *registers, long number, const long arguments[6]);
 void on_exec(struct thread *thread);

@@ -63,9 +63,18 @@ describe.runIf(canTrace)('a power loss', () => {
     expect(left).toBe(latest);
   });
 
-  test('does not keep an extended attribute and lose an earlier name', async () => {
-    const { ask } = await losePowerAfter("file('b'); os.setxattr('d', 'user.has', b'b')");
-    expect(await ask("result = os.getxattr('d', 'user.has'), os.path.exists('b')")).toBe("(b'b', True)");
+  const xattrs =
+    "os.setxattr('d', 'user.new', b'1'); os.setxattr('d/link', 'user.name', b''); os.removexattr(file('d/a'), 'user.name')";
+
+  test('takes back unsynced extended attributes, also of a removed file', async () => {
+    const { synced, left } = await losePowerAfter(`${xattrs}; os.unlink('d/a')`, false);
+    expect(left).toBe(synced);
+  });
+
+  test('keeps synced ones', async () => {
+    const { synced, latest, left } = await losePowerAfter(`${xattrs}; sync('d/a')`);
+    expect(latest).not.toBe(synced);
+    expect(left).toBe(latest);
   });
 
   test('undoes changes in locked directories without the privileges of root', async () => {

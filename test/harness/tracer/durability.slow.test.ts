@@ -33,6 +33,7 @@ const link = "os.link(f'/proc/self/fd/{f}', 'b', src_dir_fd=f); sync('.')";
 const renamed = `${newFile}; os.fsync(f); os.rename('b', 'c')`;
 const readOnlyMapping =
   "libc.mmap.restype = ctypes.c_void_p; m = ctypes.c_void_p(libc.mmap(None, 4, 1, 1, file('a'), ctypes.c_long(0)))";
+const protectedWrite = "libc.mprotect(m, 4, 3); ctypes.memmove(m, b'head', 4)";
 
 describe.runIf(canTrace)('a power loss', () => {
   test.each([
@@ -45,7 +46,15 @@ describe.runIf(canTrace)('a power loss', () => {
     [`${mapping}; ${data}; m[:4] = b'head'; m.flush(0, ${page})`, { a: 'head' }],
     [`${mappedData}; m.flush(); m[:4] = b'late'`, { a: 'headdata' }],
     [`${mappedData}; os.truncate('a', ${3 * page}); file('b'); sync('b')`, { a: '0', b: '' }],
-    [`${readOnlyMapping}; libc.mprotect(m, 4, 3); ctypes.memmove(m, b'head', 4)`, { a: '' }],
+    [`${readOnlyMapping}; ${protectedWrite}`, { a: '' }],
+    [`${readOnlyMapping}; os.link('a', 'b'); os.unlink('a'); sync('.'); ${protectedWrite}`, { b: '' }],
+    [`os.write(file('a'), b'head'); ${readOnlyMapping}; libc.msync(m, 4, 4)`, { a: 'head' }],
+    [
+      `os.write(file('a'), b'head'); ${readOnlyMapping.replace("file('a')", "os.open('a', 0)")}; libc.msync(m, 4, 4)`,
+      { a: '' },
+    ],
+    [`${data}; libc.syncfs(os.open('/proc', 0))`, { a: '' }],
+    ["os.mknod('b')", { a: '' }],
     [`${unnamedFile}; ${link}`, { a: '', b: '' }],
     [`${unnamedFile}; os.fsync(f); ${link}`, { a: '', b: 'new' }],
     [`${newFile}; os.truncate('b', 2); os.rename('b', 'c'); sync('.')`, { a: '', c: '0' }],

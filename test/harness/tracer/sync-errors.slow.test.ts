@@ -49,6 +49,16 @@ describe.runIf(canTrace).each(['in a run', 'at a crash point'])('a sync that fai
     expect(read()).toBe(left);
   });
 
+  test.each([
+    ["m[:1] = b'N'", 'New', undefined],
+    ["m[:] = b'new'", 'old', 'a'],
+  ])('in a mapping: after %s, a retry leaves %s, and the doubt is %s', async (rewrite, left, doubt) => {
+    const { askAll, kill, read, disk } = await startFailing('sync of a');
+    expect(await askAll(mapped, `${rewrite}; m.flush()`)).toEqual(['EIO', 'ok']);
+    await kill();
+    expect([read(), disk.cache.retriedMapping]).toEqual([left, doubt]);
+  });
+
   test('is reported once to each description that was open', async () => {
     const { askAll } = await startFailing(afterWrite);
     await askAll("other = file('a'); duplicate = os.dup(other)");
