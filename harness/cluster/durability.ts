@@ -90,7 +90,7 @@ export class PendingChanges<
 
   /** Persists the changes of an inode up to `order`, and the earlier ones that they depend on. */
   sync(inode: Inode, order: number): void {
-    this.syncData(inode, order);
+    this.#persistData(inode, (change) => change.order <= order);
     if (this.#entries.length === 0) return;
     const inodes = new Set([inode]);
     const names = new Map<Inode, Set<string>>();
@@ -110,21 +110,13 @@ export class PendingChanges<
     if (needed.size > 0) this.#persistEntries((change) => needed.has(change));
   }
 
-  /** Persists the data of a file, but not its names. */
-  syncData(file: Inode, order = this.#order): void {
-    this.#persistData(file, (change) => change.order <= order);
-  }
-
-  /** As `sync(2)` and `syncfs(2)` do. */
-  syncAll(order = this.#order): void {
-    this.#persistAll((change) => change.order <= order);
-  }
-
   /** Persists the changes that Linux has written back by now. */
   writeBack(): void {
     const nowMs = this.#medium.nowMs();
     this.#nextWriteBackMs = nowMs + writeBackIntervalMs;
-    this.#persistAll(({ atMs }) => atMs <= nowMs - writeBackMs);
+    const isDue = ({ atMs }: Stamped<unknown>): boolean => atMs <= nowMs - writeBackMs;
+    this.#persistEntries(isDue);
+    for (const file of this.#data.keys()) this.#persistData(file, isDue);
   }
 
   /** Persists a random part of the changes. The entries that remain are lost. Call `writeBack` before, and `clear` after. */
@@ -151,11 +143,6 @@ export class PendingChanges<
     const atMs = this.#medium.nowMs();
     if (atMs >= this.#nextWriteBackMs) this.writeBack();
     return { ...change, order: ++this.#order, atMs };
-  }
-
-  #persistAll(isDue: (change: Stamped<unknown>) => boolean): void {
-    this.#persistEntries(isDue);
-    for (const file of this.#data.keys()) this.#persistData(file, isDue);
   }
 
   #persistEntries(isDue: (change: Stamped<Entries>) => boolean): void {

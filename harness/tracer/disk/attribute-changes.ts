@@ -7,12 +7,11 @@ import fs from 'node:fs';
 import type { TraceEvent } from '../protocol.ts';
 import { readMemory } from '../tracer.ts';
 import type { PathArgument, StorageRule } from './calls.ts';
-import { type Completion, pathOf } from './changes.ts';
+import { AT_FDCWD, type Completion, pathOf } from './changes.ts';
 import { currentPathOf, type Inode, ifExists, raw } from './inodes.ts';
 import { attributeNames, attributesOf } from './kept-attributes.ts';
 import type { PageCache } from './page-cache.ts';
 
-const AT_FDCWD = -100;
 const maxXattrNameBytes = 255;
 
 const rule = (name: string, call: number, path?: PathArgument): StorageRule => ({

@@ -16,7 +16,7 @@ import type { Entry } from './undo.ts';
  */
 export type Completion = (result: number | undefined, maySync?: () => boolean) => void;
 
-const AT_FDCWD = -100;
+export const AT_FDCWD = -100;
 const PATH_MAX = 4096;
 const fallocateModes = { keepSize: 0x1, zeroes: 0x12, shifts: 0x28 };
 /** The part of O_SYNC that also waits for the names. */
@@ -45,10 +45,12 @@ export function beginChange(cache: PageCache, event: TraceEvent, rule: StorageRu
     return (result) => write(result || statsOf(file).size);
   }
   const position = integerAt(event, rule.operand) ?? event.position;
-  // A call transfers less than 2 GiB, whatever it asks for.
-  const length = args[rule.detail!]! < 0 ? 2 ** 31 : args[rule.detail!]!;
-  return beginWrite(cache, file, withPreviousBytes(file, event, position, length));
+  return beginWrite(cache, file, withPreviousBytes(file, event, position, lengthOfCopy(event, rule)));
 }
+
+/** A call transfers less than 2 GiB, whatever it asks for. */
+export const lengthOfCopy = ({ args }: TraceEvent, { detail }: StorageRule): number =>
+  args[detail!]! < 0 ? 2 ** 31 : args[detail!]!;
 
 function beginWrite(cache: PageCache, file: Inode, event: TraceEvent): Completion {
   const { position: start, size: previousSize, data } = event;

@@ -4,7 +4,7 @@
  * - Each sector holds its contents of some moment since its last sync.
  * - A change of the size through a truncation or an allocation belongs to the journal, and stores no data.
  * - Otherwise a file grows only with its data, from the start, unless the program has had a later part written first.
- * - Without the data, which then reads as zeros, ext4 can extend a file within its last page or to allocated space.
+ * - Without the data, which then reads as zeros, a file can grow within its last page, a hole or allocated space.
  */
 
 import { type Content, sectorBytes } from '../../cluster/durability.ts';
@@ -150,7 +150,9 @@ function resolve(
   if (zeroTail !== undefined) {
     const allocations = current.flatMap((change) => (change.kind === 'allocation' ? change.end : []));
     for (const end of allocations) if (end <= maxSize) size = Math.max(size, end);
-    const limit = zeroTail === 'whole' ? Infinity : roundUp(size, pageBytes);
+    const lastPageEnd = roundUp(size, pageBytes);
+    const holeEnd = parts.reduce((first, { start }) => (start < lastPageEnd ? first : Math.min(first, start)), maxSize);
+    const limit = zeroTail === 'whole' ? Infinity : Math.max(lastPageEnd, roundDown(holeEnd, pageBytes));
     for (const { end } of parts) if (Math.min(end, limit) <= maxSize) size = Math.max(size, Math.min(end, limit));
   }
   return {

@@ -33,6 +33,9 @@ export function ifExists<Result>(act: () => Result): Result | undefined {
   }
 }
 
+/** Empty if the process has ended. */
+export const readProc = (path: string): string => ifExists(() => fs.readFileSync(`/proc/${path}`, 'latin1')) ?? '';
+
 export class Inodes {
   readonly root: string;
   /** It makes the calls on files that Node.js lacks. Known once a node has started. */

@@ -2,11 +2,8 @@
 import fs from 'node:fs';
 import type { TraceEvent } from '../protocol.ts';
 import type { StorageRule } from './calls.ts';
-import { integerAt } from './changes.ts';
-
-const pageBytes = 4096;
-/** A call transfers less than 2 GiB, whatever it asks for. */
-const maxLength = 2 ** 31;
+import { integerAt, lengthOfCopy } from './changes.ts';
+import { pageBytes, roundUp } from './file-changes.ts';
 
 export class ShortWrites {
   hasCutWithinPage = false;
@@ -23,7 +20,7 @@ export class ShortWrites {
     const range = rangeOf(event, rule);
     if (range === undefined || this.#filled.has(event.inode) || event.flags & fs.constants.O_DIRECT) return undefined;
     const { position, length } = range;
-    const toPageEnd = Math.ceil(Math.max(event.size, position + 1) / pageBytes) * pageBytes - position;
+    const toPageEnd = roundUp(Math.max(event.size, position + 1), pageBytes) - position;
     const crossesPage = toPageEnd < length;
     const fitting = crossesPage ? toPageEnd : position >= event.size ? partOfRecord(position, length) : 0;
     if (fitting === 0) return undefined;
@@ -35,9 +32,9 @@ export class ShortWrites {
 
 function rangeOf(event: TraceEvent, rule: StorageRule): Pick<TraceEvent, 'position' | 'length'> | undefined {
   if (rule.effect !== 'copy') return rule.effect === 'write' && event.length > 0 ? event : undefined;
-  const length = event.args[rule.detail!]!;
+  const length = lengthOfCopy(event, rule);
   if (length === 0) return undefined;
-  return { position: integerAt(event, rule.operand) ?? event.position, length: length < 0 ? maxLength : length };
+  return { position: integerAt(event, rule.operand) ?? event.position, length };
 }
 
 /**

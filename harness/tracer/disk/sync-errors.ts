@@ -6,7 +6,7 @@
 import fs from 'node:fs';
 import type { TraceEvent } from '../protocol.ts';
 import type { StorageRule } from './calls.ts';
-import { type Inodes, ifExists } from './inodes.ts';
+import { type Inodes, ifExists, readProc } from './inodes.ts';
 import type { FilePart } from './syncs.ts';
 import { runTracerCommand } from './tracer-commands.ts';
 
@@ -15,7 +15,6 @@ type Handle = `${string} ${string}`;
 /** The handles that share one open file description. */
 type Description = readonly Handle[];
 
-const readProc = (path: string): string => ifExists(() => fs.readFileSync(`/proc/${path}`, 'latin1')) ?? '';
 const listProc = (path: string): string[] => ifExists(() => fs.readdirSync(`/proc/${path}`)) ?? [];
 const statusOf = (id: number | string, field: 'Tgid' | 'TracerPid'): string =>
   new RegExp(`^${field}:\\s*(\\d+)`, 'm').exec(readProc(`${id}/status`))?.[1] ?? '';

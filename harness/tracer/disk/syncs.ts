@@ -4,7 +4,7 @@ import type { TraceEvent } from '../protocol.ts';
 import type { StorageRule } from './calls.ts';
 import type { Completion } from './changes.ts';
 import { type Range, wholeFile } from './file-changes.ts';
-import { type Inodes, ifExists, raw } from './inodes.ts';
+import { type Inodes, ifExists, raw, readProc } from './inodes.ts';
 import type { PageCache } from './page-cache.ts';
 
 const btrfsType = 0x9123683e;
@@ -19,8 +19,7 @@ export interface FilePart extends Pick<TraceEvent, 'inode' | 'path'> {
  * A mapping of a read-only descriptor cannot, and `msync` ignores it.
  */
 export function mappedParts(inodes: Inodes, { thread, args: [address = 0, length = 0] }: TraceEvent): FilePart[] {
-  const readProc = (name: string): string => ifExists(() => fs.readFileSync(`/proc/${thread}/${name}`, 'latin1')) ?? '';
-  return [...readProc('maps').matchAll(/^(\w+)-(\w+) ...s (\w+) \S+ (\d+) +(.*)$/gm)].flatMap((match) => {
+  return [...readProc(`${thread}/maps`).matchAll(/^(\w+)-(\w+) ...s (\w+) \S+ (\d+) +(.*)$/gm)].flatMap((match) => {
     const [from = 0, to = 0, offset = 0] = match.slice(1, 4).map((hex) => Number(`0x${hex}`));
     const path = match[5]!;
     const range = {
@@ -28,11 +27,16 @@ export function mappedParts(inodes: Inodes, { thread, args: [address = 0, length
       end: offset + Math.min(to, address + length) - from,
     };
     if (range.start >= range.end || !inodes.contains(path)) return [];
-    const mayWrite =
-      / .w.s /.test(match[0]) || /VmFlags:.*/.exec(readProc('smaps').split(match[0])[1] ?? '')?.[0].includes(' mw');
+    const mayWrite = / .w.s /.test(match[0]) || flagsOfMapping(thread, match[0]).includes('mw');
     // On overlayfs, older kernels list the number of the underlying inode.
     return mayWrite ? { inode: inodes.at(path)?.number ?? BigInt(match[4]!), path, range } : [];
   });
+}
+
+/** `line` is its line in `maps`. See proc_pid_smaps(5). */
+function flagsOfMapping(thread: number, line: string): string[] {
+  const [, details = ''] = readProc(`${thread}/smaps`).split(line);
+  return /VmFlags:(.*)/.exec(details)?.[1]?.split(' ') ?? [];
 }
 
 /** `syncfs` stores only the file system of its descriptor. Its thread must be waiting. */

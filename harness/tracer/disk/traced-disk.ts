@@ -1,5 +1,6 @@
 /** The disk of a traced node: decides whether each call runs, waits or fails. Its faults end with the incarnation. */
 
+import fs from 'node:fs';
 import { constants } from 'node:os';
 import { nsPerMs } from '../../support/time.ts';
 import type { TraceEvent } from '../protocol.ts';
@@ -14,7 +15,6 @@ import { PointGate } from './point-gate.ts';
 import { SyncGate } from './sync-gate.ts';
 import { beginSync, type FilePart, mappedParts, prepareSync, syncsOtherFileSystem } from './syncs.ts';
 
-const O_RDWR = 2;
 const maxListed = 100;
 
 export class TracedDisk implements Interceptor {
@@ -193,7 +193,7 @@ export class TracedDisk implements Interceptor {
   #onChange(event: TraceEvent, rule: StorageRule): void {
     this.#completeKilledChange();
     this.cache.tidy();
-    if (rule.effect === 'map' && event.flags & O_RDWR && !this.#mayWriteMapping) {
+    if (rule.effect === 'map' && event.flags & fs.constants.O_RDWR && !this.#mayWriteMapping) {
       this.#mayWriteMapping = true;
       void this.#updateGates();
     }

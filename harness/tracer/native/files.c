@@ -62,8 +62,9 @@ void emit_call(struct thread *thread, const struct rule *rule, enum event_type t
     char info[128] = "";
     if (rule->action != SYNC) read_file(descriptor_path(thread, rule, "fdinfo"), info, sizeof info - 1, 0);
     sscanf(info, "pos: %ld flags: %lo", &event.position, (unsigned long *)&event.flags);
-    bool may_write = rule->action == WRITE || rule->action == CHANGE;
-    if (may_write && has_sync_flag(descriptor_path(thread, rule, "fd"))) event.flags |= O_SYNC;
+    // Opening the file would break the program's lease on it.
+    bool checks_flag = (rule->action == WRITE || rule->action == CHANGE) && !strstr(info, "LEASE");
+    if (checks_flag && has_sync_flag(descriptor_path(thread, rule, "fd"))) event.flags |= O_SYNC;
     event.inode = file.st_ino;
     event.size = file.st_size;
   }
