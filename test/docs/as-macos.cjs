@@ -14,7 +14,7 @@ Object.defineProperty(process, 'platform', {
   },
 });
 
-for (const name of ['readFileSync', 'readdirSync', 'readlinkSync', 'statSync']) {
+for (const name of ['openSync', 'readFileSync', 'readdirSync', 'readlinkSync', 'statSync']) {
   const original = fs[name];
   fs[name] = (path, ...rest) => original(/^\/proc\b/.test(String(path)) ? '/nonexistent' : path, ...rest);
 }
