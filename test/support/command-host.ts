@@ -18,21 +18,35 @@ export interface CommandResult {
  * commands. A config file is loaded only once.
  */
 export class CommandHost {
-  readonly #child = fork(join(import.meta.dirname, 'command-host-process.ts'), {
-    stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
-  });
+  #process = startProcess();
   #free: Promise<unknown> = Promise.resolve();
 
   run(request: CommandRequest): Promise<CommandResult> {
-    const ended = this.#free.then(() => resultOf(this.#child, request));
+    const ended = this.#free.then(() => resultOf(this.#youngChild(), request));
     this.#free = ended;
     return ended;
   }
 
   end(): void {
-    this.#child.kill();
+    this.#process.child.kill();
+  }
+
+  /** `check` counts its time limit, by default a minute, from the start of the process. */
+  #youngChild(): ChildProcess {
+    if (performance.now() - this.#process.startMs > maxAgeMs) {
+      this.end();
+      this.#process = startProcess();
+    }
+    return this.#process.child;
   }
 }
+
+const maxAgeMs = 30_000;
+
+const startProcess = () => ({
+  child: fork(join(import.meta.dirname, 'command-host-process.ts'), { stdio: ['ignore', 'ignore', 'inherit', 'ipc'] }),
+  startMs: performance.now(),
+});
 
 const resultOf = (child: ChildProcess, request: CommandRequest): Promise<CommandResult> =>
   new Promise((resolve, reject) => {
