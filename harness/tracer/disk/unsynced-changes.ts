@@ -141,10 +141,10 @@ export class UnsyncedChanges {
   writeBack(): void {
     const nowMs = this.#nowMs();
     this.#nextWriteBackMs = nowMs + writeBackIntervalMs;
-    const lastOld = [this.#entries, ...this.#files.values()].map(
+    const expiredOrders = [this.#entries, ...this.#files.values()].map(
       (changes: readonly Timed<unknown>[]) => changes.findLast(({ atMs }) => atMs <= nowMs - writeBackMs)?.order ?? 0,
     );
-    if (lastOld.some((order) => order > 0)) this.syncAll(Math.max(...lastOld));
+    if (expiredOrders.some((order) => order > 0)) this.syncAll(Math.max(...expiredOrders));
   }
 
   /** The file's contents count as durable, whatever its syncs have done. */
