@@ -46,8 +46,8 @@ const impureFiles: readonly RegExp[] = [
   // checkers receive them as arguments.
   /^checkers\/parallel\//,
   /^harness\/(api|campaign|cli|config|package|report|serve|store)\//,
-  // The scheduler and the search receive their time. The executor needs the wall clock to recognize timestamps in rows.
-  /^harness\/race\/(?!(background|decide|execution|exploration|invariants|oracle|race-time|search|serial-orders|traffic)\.ts$)/,
+  // The scheduler and the search receive their time. The order runner needs the wall clock to recognize timestamps in rows.
+  /^harness\/race\/(?!\w+\/(background|decide|execution|invariants|oracle|race-attempt|race-time|search|serial-orders|traffic)\.ts$)/,
   /^harness\/(environments|tracer|simulator|processes|databases|network)\//,
   /^harness\/cluster\/(?!durability\.ts$)/,
   /^harness\/client\/(http-transport|open-connections|open-stream|websocket)\.ts$/,

@@ -6,10 +6,10 @@ import { clusterOf } from '../run/plan.ts';
 import type { RaceRecord, RaceSettings, RaceVerdict } from '../store/race-record.ts';
 import { UsageError, unknownName } from '../support/errors.ts';
 import { durationMs } from '../support/units.ts';
-import type { RaceTask } from './decide.ts';
 import type { AuditPlan } from './derive/audit.ts';
 import { storedRaces } from './derive/saved-races.ts';
 import { type RecordingRequest, sourceOf } from './derive/source.ts';
+import type { RaceTask } from './search/decide.ts';
 
 export const raceDefaults = { environment: 'local', nemesis: 'none', preemptions: 2, timeLimit: '5m' } as const;
 /** A recording has many races, and its time limit is for all of them. */

@@ -1,12 +1,12 @@
 import type { RaceVerdict } from '../store/race-record.ts';
-import { decide } from './decide.ts';
+import { Testbed } from './application/testbed.ts';
 import { Audit } from './derive/audit.ts';
 import type { Part } from './derive/parts.ts';
 import type { AuditOptions } from './derive/source.ts';
 import type { RacePlan } from './plan.ts';
 import { Scope } from './scope/scope.ts';
 import { WrittenFiles } from './scope/written-files.ts';
-import { Testbed } from './testbed.ts';
+import { decide } from './search/decide.ts';
 
 export interface SessionOptions {
   readonly store: string;

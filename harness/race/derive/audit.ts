@@ -3,10 +3,10 @@
 import type { Race, RaceClient, RaceEntry, RequestEntry } from '../../../system-under-test/contract/race.ts';
 import { formatList } from '../../diagnosis/grammar.ts';
 import type { DerivedRace, RaceSettings, RaceVerdict } from '../../store/race-record.ts';
-import { asUndecided, type Decision, decide, type RaceTask } from '../decide.ts';
 import { CutShort, NothingToRace, Postponed, Unrepeatable } from '../errors.ts';
-import { laterReadsTitle } from '../findings.ts';
-import type { IsolationHints, IsolationLevel } from '../isolation.ts';
+import { asUndecided, type Decision, decide, type RaceTask } from '../search/decide.ts';
+import type { ResetHints, ResetLevel } from '../search/reset-policy.ts';
+import { laterReadsTitle } from '../verdict/findings.ts';
 import {
   type Candidate,
   candidatesOf,
@@ -17,10 +17,10 @@ import {
   withProbesFirst,
 } from './candidates.ts';
 import { Cursor } from './cursor.ts';
-import { Experience } from './experience.ts';
 import { Findings } from './findings.ts';
 import { type FirstReplay, recordAndReplay } from './first-replay.ts';
 import { laterReadsOf } from './later-reads.ts';
+import { LearnedRequests } from './learned-requests.ts';
 import { isInPart, keyOfShapes, type Part, whole } from './parts.ts';
 import { progressLine } from './progress-line.ts';
 import { setupsOf } from './setups.ts';
@@ -53,7 +53,7 @@ export class Audit {
   #replay!: FirstReplay;
   #cursor!: Cursor;
   /** Undefined with `--all-orders`. */
-  #experience: Experience | undefined;
+  #learned: LearnedRequests | undefined;
   #queue: Queued[] = [];
   readonly #incurable = new Set<string>();
   #total = 0;
@@ -104,9 +104,9 @@ export class Audit {
       notes.add(
         `in ${formatList(crowded)}, each request was paired only with the ${maxPartners} kinds of request before it`,
       );
-    this.#experience = settings.reduces ? new Experience(script, all) : undefined;
-    const related = all.filter((candidate) => !this.#experience?.isUnrelated(candidate));
-    for (const note of reductionNotes(all.length - related.length, this.#experience?.routine.touches ?? []))
+    this.#learned = settings.reduces ? new LearnedRequests(script, all) : undefined;
+    const related = all.filter((candidate) => !this.#learned?.isUnrelated(candidate));
+    for (const note of reductionNotes(all.length - related.length, this.#learned?.routine.touches ?? []))
       notes.add(client.redactor.text(note));
     for (const candidate of related) this.#enqueue(candidate, part);
     this.#queue = withProbesFirst(script, this.#queue);
@@ -144,7 +144,7 @@ export class Audit {
       isSymmetric: isAlone,
       hints: this.#hintsFor(candidate),
       isProbe: candidate.isProbe,
-      shortcuts: this.#experience?.shortcutsFor(candidate),
+      shortcuts: this.#learned?.shortcutsFor(candidate),
       isConfirmed: (finding) => this.#findings.causeOf(finding, routes)?.finding.title === finding.title,
       knownReads: this.#replay.reads,
       data: this.#cursor.dataOf(candidate),
@@ -159,7 +159,7 @@ export class Audit {
       ));
     }
     if (result.findings.length === 0) this.#durationsMs.push(1000 * result.seconds);
-    if (doubt === undefined || doubt instanceof Postponed || level !== 'plain') this.#experience?.add(candidate, level);
+    if (doubt === undefined || doubt instanceof Postponed || level !== 'plain') this.#learned?.add(candidate, level);
     const hasRestarted = result.restarts && level === 'stronger';
     if (hasRestarted && doubt instanceof Unrepeatable && doubt.evidence) this.#incurable.add(doubt.message);
     else if (hasRestarted && task.data === undefined) this.#cursor.ignoresMemory = false;
@@ -185,12 +185,12 @@ export class Audit {
     if (result.evidence !== undefined) this.#findings.addUndecided(result, routes, entry);
   }
 
-  #hintsFor(candidate: Candidate): IsolationHints {
+  #hintsFor(candidate: Candidate): ResetHints {
     return {
       lateMs: Math.max(...candidate.requests.map((at) => this.#script[at]!.lateMs)),
       ignoresMemory: this.#cursor.mayKeepProcesses,
       incurable: this.#incurable,
-      repeatsSetup: this.#experience?.hasNeeded('setup', candidate) === true,
+      repeatsSetup: this.#learned?.hasNeeded('setup', candidate) === true,
     };
   }
 
@@ -219,7 +219,7 @@ export class Audit {
     this.#queue.splice(this.#queue.findLastIndex((other) => inOrder(other, candidate) <= 0) + 1, 0, candidate);
   }
 
-  #confirm(found: RaceVerdict, candidate: Candidate, level: IsolationLevel, signal: AbortSignal): Promise<RaceVerdict> {
+  #confirm(found: RaceVerdict, candidate: Candidate, level: ResetLevel, signal: AbortSignal): Promise<RaceVerdict> {
     const orders = found.findings.map(({ order }) => order);
     const needsReads = found.findings.some(({ sections }) => sections.some(({ title }) => title === laterReadsTitle));
     const reads = needsReads ? laterReadsOf(this.#script, candidate) : [];
@@ -245,7 +245,7 @@ export class Audit {
             isConfirmed: ({ title }) => found.findings.some((one) => one.title === title),
             // A longer setup is better than one that needs a restart for every execution.
             hints: { ...this.#hintsFor(candidate), repeatsSetup: false, isTrial: !isLongest && level === 'plain' },
-            shortcuts: this.#experience?.shortcutsFor(candidate),
+            shortcuts: this.#learned?.shortcutsFor(candidate),
           };
           return this.#runEntry(task, isLongest, signal);
         },

@@ -2,8 +2,8 @@
 import type { StateReaders } from '../../../system-under-test/contract/application.ts';
 import type { PreparedRace, Race, RaceClient } from '../../../system-under-test/contract/race.ts';
 import { EnvironmentError } from '../../support/errors.ts';
+import type { SystemData, Testbed } from '../application/testbed.ts';
 import { NothingToRace, Undecided } from '../errors.ts';
-import type { SystemData, Testbed } from '../testbed.ts';
 import type { Candidate, Start } from './candidates.ts';
 import { isSafeMethod } from './recording.ts';
 import { undecided } from './source.ts';

@@ -2,8 +2,8 @@
 
 import type { RaceEntry } from '../../../system-under-test/contract/race.ts';
 import type { RaceEvidence, RaceFinding, RaceVerdict } from '../../store/race-record.ts';
-import { evidenceIn } from '../evidence.ts';
-import { takenForLog } from '../findings.ts';
+import { evidenceIn } from '../verdict/evidence.ts';
+import { takenForLog } from '../verdict/findings.ts';
 import { raceNameOf } from './routes.ts';
 
 interface Cause {

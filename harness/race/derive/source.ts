@@ -4,8 +4,8 @@ import type { StateReaders } from '../../../system-under-test/contract/applicati
 import type { RaceClient } from '../../../system-under-test/contract/race.ts';
 import { UsageError } from '../../support/errors.ts';
 import { readTextFile } from '../../support/text-file.ts';
-import type { DecideOptions } from '../decide.ts';
 import { Undecided } from '../errors.ts';
+import type { DecideOptions } from '../search/decide.ts';
 import { readHar } from './har.ts';
 import { addMissingCookies } from './missing-cookies.ts';
 import { Recording } from './recording.ts';

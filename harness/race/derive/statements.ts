@@ -1,8 +1,8 @@
 /** Judges by the statements of one replay which requests can affect each other. */
 import { anyRow, type RowUse } from '../../databases/tracking/row-use.ts';
-import { haveDependentRows } from '../footprint.ts';
-import { contentOf } from '../lane.ts';
-import type { Step } from '../step.ts';
+import { contentOf } from '../execution/lane.ts';
+import { haveDependentRows } from '../traffic/footprint.ts';
+import type { Step } from '../traffic/step.ts';
 
 export interface SurveyedStatement extends Pick<Step, 'shape' | 'kind'> {
   /** Without their filters, because a request may choose other rows in the state of a race. */

@@ -4,9 +4,9 @@ import type { Race } from '../../../system-under-test/contract/race.ts';
 import { formatList } from '../../diagnosis/grammar.ts';
 import type { DerivedRace, RaceFinding, RaceSettings, RaceVerdict, RouteCoverage } from '../../store/race-record.ts';
 import { count, counted } from '../../support/format.ts';
-import { oneInstanceNote } from '../isolation.ts';
 import { pollTitle } from '../jobs/work-log.ts';
-import { seriousLimits } from '../limits.ts';
+import { oneInstanceNote } from '../search/reset-policy.ts';
+import { seriousLimits } from '../verdict/limits.ts';
 import { Coverage } from './coverage.ts';
 
 /** The terminal shows these too. */

@@ -2,12 +2,12 @@
 
 import type { RaceAnswer, RaceClient } from '../../../system-under-test/contract/race.ts';
 import type { Http } from '../../../system-under-test/define/application/http-session.ts';
-import { dataUseOf } from '../data-use.ts';
-import { Footprint } from '../footprint.ts';
-import type { LateWork } from '../shortcuts.ts';
-import type { Step } from '../step.ts';
-import type { Testbed } from '../testbed.ts';
-import { responseText } from '../transcript.ts';
+import type { Testbed } from '../application/testbed.ts';
+import { responseText } from '../execution/transcript.ts';
+import type { LateWork } from '../search/search-shortcuts.ts';
+import { dataUseOf } from '../traffic/data-use.ts';
+import { Footprint } from '../traffic/footprint.ts';
+import type { Step } from '../traffic/step.ts';
 import { isSameResponse } from './divergence.ts';
 import type { ScriptedRequest } from './script.ts';
 import { undecided } from './source.ts';

@@ -6,7 +6,7 @@ import type { Redactor } from '../../../system-under-test/contract/application.t
 import { shortened, valueText } from '../../report/race/sql-outline.ts';
 import type { RaceExplanation } from '../../store/race-record.ts';
 import { counted } from '../../support/format.ts';
-import { responseText } from '../transcript.ts';
+import { responseText } from '../execution/transcript.ts';
 import { columnsIn } from './conflict.ts';
 import { actorOf, inAllOrders, inOrder, type Scene } from './scene.ts';
 import { code, redactedField } from './wording.ts';

@@ -1,8 +1,8 @@
 /** The statements of an execution as plain data. Nothing in them is redacted. */
 import type { Protocol, Reply, Statement } from '../../databases/statements/exchange.ts';
-import type { Execution } from '../execution.ts';
-import type { Step } from '../step.ts';
-import type { SentStatement } from '../transcript.ts';
+import type { Execution } from '../execution/execution.ts';
+import type { SentStatement } from '../execution/transcript.ts';
+import type { Step } from '../traffic/step.ts';
 
 export interface Move
   extends Statement,

@@ -3,8 +3,8 @@ import type { Outcome, SerialOutcome } from '../../../checkers/races/outcome.ts'
 import type { Specification } from '../../../checkers/races/specification.ts';
 import type { Race } from '../../../system-under-test/contract/race.ts';
 import type { RaceEvidence } from '../../store/race-record.ts';
-import { lanesOf, nameOfLane } from '../evidence.ts';
-import type { Executed } from '../executor.ts';
+import type { Executed } from '../search/order-runner.ts';
+import { lanesOf, nameOfLane } from '../verdict/evidence.ts';
 import { type Move, movesOf } from './moves.ts';
 
 /** The serial orders. */

@@ -1,6 +1,6 @@
 import type { Anomaly } from '../../../checkers/races/anomaly.ts';
-import type { Execution } from '../execution.ts';
-import type { Executed } from '../executor.ts';
+import type { Execution } from '../execution/execution.ts';
+import type { Executed } from '../search/order-runner.ts';
 import { JobLane } from './job-lane.ts';
 import { earlySteps } from './work-log.ts';
 

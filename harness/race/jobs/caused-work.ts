@@ -2,12 +2,12 @@
 import { type Data, idsOf, type RowChange } from '../../../checkers/races/outcome.ts';
 import { nowMs } from '../../support/time.ts';
 import { Undrained } from '../errors.ts';
-import type { ExecutionOptions } from '../execution-options.ts';
-import type { Lane, Origin } from '../lane.ts';
+import type { ExecutionOptions } from '../execution/execution-options.ts';
+import type { Lane, Origin } from '../execution/lane.ts';
+import type { Transcript } from '../execution/transcript.ts';
 import type { Job } from '../queues/format.ts';
 import { type Queue, rowCountOf } from '../queues/queue.ts';
-import { type Step, shapeOf } from '../step.ts';
-import type { Transcript } from '../transcript.ts';
+import { type Step, shapeOf } from '../traffic/step.ts';
 import { JobLane } from './job-lane.ts';
 import { WebhookLane } from './webhook-lane.ts';
 

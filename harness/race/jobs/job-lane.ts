@@ -1,8 +1,8 @@
 import { leavesOf } from '../../../checkers/races/items.ts';
-import { Lane, type Origin } from '../lane.ts';
+import { Lane, type Origin } from '../execution/lane.ts';
 import type { Job } from '../queues/format.ts';
 import type { Queue } from '../queues/queue.ts';
-import type { Step } from '../step.ts';
+import type { Step } from '../traffic/step.ts';
 
 /** One job in one execution, with all of its attempts. */
 export class JobLane extends Lane {

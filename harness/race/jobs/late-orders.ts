@@ -1,6 +1,6 @@
 /** Lists the serial orders in which jobs, webhooks and the work after a response do not run right after their causes. */
-import type { Execution, LaneStep } from '../execution.ts';
-import { Footprint } from '../footprint.ts';
+import type { Execution, LaneStep } from '../execution/execution.ts';
+import { Footprint } from '../traffic/footprint.ts';
 
 type Order = readonly number[];
 

@@ -3,11 +3,11 @@ import { type Overwrite, overwritesIn } from '../../../checkers/races/overwrites
 import type { Race } from '../../../system-under-test/contract/race.ts';
 import { formatList } from '../../diagnosis/grammar.ts';
 import type { RaceEvidence, RaceFinding } from '../../store/race-record.ts';
-import { nameOfLane } from '../evidence.ts';
-import type { Executed } from '../executor.ts';
 import { explainMismatch } from '../explain/explain.ts';
 import { type Reference, sceneOf } from '../explain/scene.ts';
-import { findingOf, sectionOf } from '../findings.ts';
+import type { Executed } from '../search/order-runner.ts';
+import { nameOfLane } from '../verdict/evidence.ts';
+import { findingOf, sectionOf } from '../verdict/findings.ts';
 
 export type LateWork = { readonly finding: RaceFinding } | { readonly note: string; readonly evidence: RaceEvidence };
 

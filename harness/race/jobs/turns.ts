@@ -2,8 +2,8 @@
  * Decides whose turn it is in a serial order. A job or webhook that the order does not list runs right after its cause. A
  * request that is listed twice does its work after the response in the second turn.
  */
-import type { Lane } from '../lane.ts';
-import type { Profile } from '../profile.ts';
+import type { Lane } from '../execution/lane.ts';
+import type { SerialProfile } from '../execution/serial-profile.ts';
 import { JobLane } from './job-lane.ts';
 
 export const isLateOrder = (order: readonly number[], requests: number): boolean =>
@@ -11,10 +11,10 @@ export const isLateOrder = (order: readonly number[], requests: number): boolean
 
 export class Turns {
   readonly #order: readonly number[];
-  readonly #profile: Profile;
+  readonly #profile: SerialProfile;
   readonly #isLate: boolean;
 
-  constructor(order: readonly number[], profile: Profile, requests: number) {
+  constructor(order: readonly number[], profile: SerialProfile, requests: number) {
     this.#order = order;
     this.#profile = profile;
     this.#isLate = isLateOrder(order, requests);

@@ -1,7 +1,7 @@
 import type { Redactor, StateReaders } from '../../../system-under-test/contract/application.ts';
 import type { RaceAnswer } from '../../../system-under-test/contract/race.ts';
 import type { Webhook } from '../../../system-under-test/define/mock/routes.ts';
-import { Lane, type Origin } from '../lane.ts';
+import { Lane, type Origin } from '../execution/lane.ts';
 
 const maxAttempts = 3;
 

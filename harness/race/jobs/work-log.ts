@@ -1,9 +1,9 @@
 /** Sums up what became of the jobs and webhooks in all executions of a race. */
 
 import type { RaceOrder } from '../../store/race-record.ts';
-import type { Execution, LaneStep } from '../execution.ts';
-import type { Lane } from '../lane.ts';
-import type { Profile } from '../profile.ts';
+import type { Execution, LaneStep } from '../execution/execution.ts';
+import type { Lane } from '../execution/lane.ts';
+import type { SerialProfile } from '../execution/serial-profile.ts';
 import { JobLane } from './job-lane.ts';
 import { firstSilenceMs } from './workers.ts';
 
@@ -82,7 +82,7 @@ export class WorkLog {
     return [...idle.map(([name, why]) => `${name}, ${why}`), ...this.#unrun];
   }
 
-  limits({ pollWaitsMs, waitsForOthers }: Profile): Record<string, readonly string[]> {
+  limits({ pollWaitsMs, waitsForOthers }: SerialProfile): Record<string, readonly string[]> {
     const slow = [...pollWaitsMs].filter(([, ms]) => ms >= minShownWaitMs);
     return {
       [oneAtATimeTitle]: [...this.#full],

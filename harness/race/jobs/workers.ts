@@ -2,13 +2,13 @@
 
 import { nowMs } from '../../support/time.ts';
 import { Undrained } from '../errors.ts';
-import type { ExecutionOptions } from '../execution-options.ts';
-import type { Lane } from '../lane.ts';
-import type { Progress } from '../progress.ts';
+import type { ExecutionOptions } from '../execution/execution-options.ts';
+import type { Lane } from '../execution/lane.ts';
+import type { Progress } from '../execution/progress.ts';
 import type { Gate } from '../queues/gate.ts';
 import { mayBlock, type Queue } from '../queues/queue.ts';
-import { whileBusy } from '../race-time.ts';
-import type { Step } from '../step.ts';
+import { whileBusy } from '../traffic/race-time.ts';
+import type { Step } from '../traffic/step.ts';
 import type { CausedWork } from './caused-work.ts';
 import type { JobLane } from './job-lane.ts';
 

@@ -3,7 +3,7 @@
 import type { Exchange, ProxiedConnection } from '../../databases/statements/exchange.ts';
 import { encodeCommand } from '../../databases/statements/redis.ts';
 import { nowMs, type Time } from '../../support/time.ts';
-import type { Step } from '../step.ts';
+import type { Step } from '../traffic/step.ts';
 import { mayBlock } from './queue.ts';
 
 export class Gate {

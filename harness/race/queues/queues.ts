@@ -1,8 +1,8 @@
 /** Finds the application's queues in its traffic, and marks their statements. A queue counts once a worker fetches from it. */
 import type { Topology } from '../../../system-under-test/contract/topology.ts';
 import type { ProxiedConnection, Statement } from '../../databases/statements/exchange.ts';
-import { Footprint } from '../footprint.ts';
-import { type Sender, type Step, shapeOf } from '../step.ts';
+import { Footprint } from '../traffic/footprint.ts';
+import { type Sender, type Step, shapeOf } from '../traffic/step.ts';
 import type { QueueFormat, QueueUse, Recognizer } from './format.ts';
 import { bullmq } from './formats/bullmq.ts';
 import { celery } from './formats/celery.ts';

@@ -1,6 +1,6 @@
 /** Waits for workers outside an execution, where they run freely. */
 import { nowMs, sleep, type Time } from '../../support/time.ts';
-import type { Traffic } from '../traffic.ts';
+import type { Traffic } from '../traffic/traffic.ts';
 import type { Queue } from './queue.ts';
 
 interface Observed {

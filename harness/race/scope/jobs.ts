@@ -1,7 +1,7 @@
 /** Finds the work that the application does, or leaves for later, outside its requests. */
 import { roleOf, type Topology } from '../../../system-under-test/contract/topology.ts';
 import type { Queues } from '../queues/queues.ts';
-import type { Sender, Step } from '../step.ts';
+import type { Sender, Step } from '../traffic/step.ts';
 import { type Listing, phrase } from './listing.ts';
 import { queueUses } from './queues.ts';
 

@@ -3,7 +3,7 @@ import type { Redactor } from '../../../system-under-test/contract/application.t
 import type { Topology } from '../../../system-under-test/contract/topology.ts';
 import { canIdentifySocketOwners } from '../../network/socket-owners.ts';
 import type { RaceVerdict } from '../../store/race-record.ts';
-import type { Testbed } from '../testbed.ts';
+import type { Testbed } from '../application/testbed.ts';
 import { Jobs } from './jobs.ts';
 import { listing, phrase } from './listing.ts';
 import type { WrittenFiles } from './written-files.ts';

@@ -8,13 +8,13 @@ import type { System } from '../../../system-under-test/contract/system.ts';
 import { roleOf } from '../../../system-under-test/contract/topology.ts';
 import type { Exchange } from '../../databases/statements/exchange.ts';
 import { preloadVariables } from '../../processes/preload/preload.ts';
-import { shapeOf } from '../step.ts';
+import { shapeOf } from '../traffic/step.ts';
 import { type Arrival, matchCalls } from './calls.ts';
 import { locations } from './locations.ts';
 import { Project } from './project.ts';
 import { atReturn } from './returned-query.ts';
 
-export const hooks = { node: 'harness/race/sources/hooks/node.cjs', python: 'harness/race/sources/hooks/python.py' };
+export const hooks = { node: 'harness/race/hooks/node.cjs', python: 'harness/race/hooks/python.py' };
 const startsNodeOrPython = /(^|[\s/])(node|npm|npx|pnpm|yarn|tsx|python[\d.]*|uv|gunicorn|uvicorn|flask|celery)(\s|$)/;
 /** Libraries send these on their own, so the nearest line of the user's would often be unrelated. */
 const transactionControl = /^\s*(begin|start|commit|rollback|savepoint|release|multi|exec|set transaction)\b/i;

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { Plan } from '../../../harness/race/follower.ts';
-import { SearchCounts, search } from '../../../harness/race/search.ts';
+import type { Plan } from '../../../harness/race/execution/follower.ts';
+import { SearchCounts, search } from '../../../harness/race/search/search.ts';
 import { type Script, ScriptedApplication } from './scripted-application.ts';
 
 /** The final data of every order that the search executes. */

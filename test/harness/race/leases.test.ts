@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { leasesIn } from '../../../harness/race/leases.ts';
+import { leasesIn } from '../../../harness/race/verdict/leases.ts';
 
 function stepOf(shape: string) {
   const [text, ...parameters] = shape.split(' ');

@@ -1,9 +1,9 @@
 import { afterAll, expect, test } from 'vitest';
 import { registerSystem } from '../../../harness/config/in-use.ts';
-import { type Executed, Executor } from '../../../harness/race/executor.ts';
-import type { Plan } from '../../../harness/race/follower.ts';
-import { SearchCounts, search } from '../../../harness/race/search.ts';
-import { Testbed } from '../../../harness/race/testbed.ts';
+import { Testbed } from '../../../harness/race/application/testbed.ts';
+import type { Plan } from '../../../harness/race/execution/follower.ts';
+import { type Executed, OrderRunner } from '../../../harness/race/search/order-runner.ts';
+import { SearchCounts, search } from '../../../harness/race/search/search.ts';
 import { clusterOf } from '../../../harness/run/plan.ts';
 import { temporaryStore } from '../../support/command-line.ts';
 import { canRun } from './suite/installed.ts';
@@ -50,7 +50,7 @@ async function compareSearches(group: Group, given: readonly object[], maxPreemp
   try {
     await testbed.start();
     for (const [at, race] of cluster.system.races!.entries()) {
-      const executor = new Executor({
+      const runner = new OrderRunner({
         testbed,
         race,
         requests: race.requests.map((request, lane) => ({ ...request, node: testbed.servers[lane % group.count]! })),
@@ -65,7 +65,7 @@ async function compareSearches(group: Group, given: readonly object[], maxPreemp
         const [outcomes, counts] = [new Set<string>(), new SearchCounts()];
         const execute = async (prefix: Plan) => {
           const key = `${prefix.requests}`;
-          if (!executed.has(key)) executed.set(key, await executor.execute({ isSerial: false, ...prefix }));
+          if (!executed.has(key)) executed.set(key, await runner.execute({ isSerial: false, ...prefix }));
           const { execution, outcome } = executed.get(key)!;
           const responses = outcome.responses.map((one) => [one!.status, one!.body]);
           outcomes.add(withoutIds([responses, outcome.changes.map(withoutIds).sort()]));

@@ -1,7 +1,7 @@
 import type { Exchange, ProxiedConnection, Statement } from '../../../harness/databases/statements/exchange.ts';
-import { Execution } from '../../../harness/race/execution.ts';
-import { Profile } from '../../../harness/race/profile.ts';
-import { Traffic } from '../../../harness/race/traffic.ts';
+import { Execution } from '../../../harness/race/execution/execution.ts';
+import { SerialProfile } from '../../../harness/race/execution/serial-profile.ts';
+import { Traffic } from '../../../harness/race/traffic/traffic.ts';
 import type { RaceOrder } from '../../../harness/store/race-record.ts';
 import { sleep } from '../../../harness/support/time.ts';
 import { VirtualTime } from '../../support/virtual-time.ts';
@@ -31,14 +31,14 @@ export class ScriptedApplication {
   /** The true sender of each statement that reached the database. */
   senders: number[] = [];
   readonly #scripts: readonly Script[];
-  readonly #profile: Profile;
+  readonly #profile: SerialProfile;
   readonly #locks = new Map<string, (() => void)[]>();
   readonly #blocked = new Set<Exchange>();
   readonly #link = { from: 'app1', to: 'db1' };
 
   constructor(scripts: readonly Script[]) {
     this.#scripts = scripts;
-    this.#profile = new Profile([], scripts.length);
+    this.#profile = new SerialProfile([], scripts.length);
     this.traffic.databases.set('db', { accessOf } as never);
   }
 

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { Footprint } from '../../../harness/race/footprint.ts';
-import { preemptionsIn, SearchCounts, search } from '../../../harness/race/search.ts';
-import { nextRequest, type RaceEvent } from '../../../harness/race/trace.ts';
+import { preemptionsIn, SearchCounts, search } from '../../../harness/race/search/search.ts';
+import { nextRequest, type RaceEvent } from '../../../harness/race/search/trace.ts';
+import { Footprint } from '../../../harness/race/traffic/footprint.ts';
 
 type Instruction = { op: 'read' | 'write' | 'skip-if-set' | 'lock' | 'unlock' | 'enqueue'; name: string };
 

@@ -1,5 +1,5 @@
 import { SqlAccess } from '../../../harness/databases/tracking/sql/access.ts';
-import { stepOf } from '../../../harness/race/step.ts';
+import { stepOf } from '../../../harness/race/traffic/step.ts';
 
 const table = (name: string, types: Record<string, string>, keys: string[][], references: object[] = []) => {
   const columns = Object.entries({ id: 'integer', ...types }).map(([name, type]) => ({

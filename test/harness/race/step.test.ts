@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Exchange } from '../../../harness/databases/statements/exchange.ts';
 import { readsAll, usesSession } from '../../../harness/databases/tracking/access.ts';
-import { stepOf } from '../../../harness/race/step.ts';
+import { stepOf } from '../../../harness/race/traffic/step.ts';
 
 test('a setting is a step, unless it only ever sets up new connections', () => {
   const link = { from: 'app1', to: 'db1' };

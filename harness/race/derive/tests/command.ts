@@ -4,8 +4,8 @@ import { serviceRoles } from '../../../../system-under-test/contract/topology.ts
 import { formatList } from '../../../diagnosis/grammar.ts';
 import { UsageError } from '../../../support/errors.ts';
 import { killOrphans } from '../../../support/process-table.ts';
+import type { Testbed } from '../../application/testbed.ts';
 import type { Launch } from '../../scope/written-files.ts';
-import type { Testbed } from '../../testbed.ts';
 import type { Recording } from '../recording.ts';
 import { RecordingProxy } from '../recording-proxy.ts';
 import { guardDatabases } from './database-guard.ts';

@@ -8,7 +8,7 @@ import { namesIn } from '../../../support/process-scan.ts';
 import { buildTracer } from '../../../tracer/build.ts';
 import { connectionFilter } from '../../../tracer/network/traced-sockets.ts';
 import { Tracer } from '../../../tracer/tracer.ts';
-import { consent, isOutsideAllowed } from '../../outside-access.ts';
+import { consent, isOutsideAllowed } from '../../application/outside-access.ts';
 
 export interface GuardOptions {
   readonly command: string;

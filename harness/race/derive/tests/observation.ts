@@ -1,7 +1,7 @@
 /** What a request of the tests saw and did in the databases. */
 
 import { createHash } from 'node:crypto';
-import type { Step } from '../../step.ts';
+import type { Step } from '../../traffic/step.ts';
 import type { State } from './states.ts';
 
 const change =

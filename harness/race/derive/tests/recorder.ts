@@ -2,8 +2,8 @@
 
 import { setTimeout as wait } from 'node:timers/promises';
 import { servers } from '../../../databases/services/servers.ts';
-import type { Step } from '../../step.ts';
-import type { Testbed } from '../../testbed.ts';
+import type { Testbed } from '../../application/testbed.ts';
+import type { Step } from '../../traffic/step.ts';
 import { type RawRequest, type RawResponse, Recording } from '../recording.ts';
 import { Observation } from './observation.ts';
 import { States } from './states.ts';

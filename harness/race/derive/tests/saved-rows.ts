@@ -1,7 +1,7 @@
 /** Chooses the rows that the saved entry of a finding carries. */
 import type { NamedRow, RaceClient, RaceRows } from '../../../../system-under-test/contract/race.ts';
 import { secretPathOf } from '../../../../system-under-test/define/application/secret-names.ts';
-import type { Testbed } from '../../testbed.ts';
+import type { Testbed } from '../../application/testbed.ts';
 import { Credentials } from '../credentials.ts';
 import { template } from '../request-writer.ts';
 import type { SurveyedRequest } from '../survey.ts';

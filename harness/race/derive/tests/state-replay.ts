@@ -4,7 +4,7 @@ import type { RaceClient } from '../../../../system-under-test/contract/race.ts'
 import type { Http } from '../../../../system-under-test/define/application/http-session.ts';
 import { formatList } from '../../../diagnosis/grammar.ts';
 import { EnvironmentError } from '../../../support/errors.ts';
-import type { DecideOptions } from '../../decide.ts';
+import type { DecideOptions } from '../../search/decide.ts';
 import type { RecordedExchange } from '../recording.ts';
 import { type ScriptedRequest, scriptOf } from '../script.ts';
 import { credentialsOf, Sessions } from '../sessions.ts';

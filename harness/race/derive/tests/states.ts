@@ -8,7 +8,7 @@ import {
   TooManyRows,
 } from '../../../databases/tracking/contents.ts';
 import type { TrackedDatabase } from '../../../databases/tracking/tracked-database.ts';
-import type { Step } from '../../step.ts';
+import type { Step } from '../../traffic/step.ts';
 
 export interface State {
   /** By role. */

@@ -5,8 +5,8 @@ import { roleOf, serviceRoles } from '../../../../system-under-test/contract/top
 import type { Exchange, ProxiedConnection, ProxyListener } from '../../../databases/statements/exchange.ts';
 import { protocolOf, StatementProxy } from '../../../databases/statements/statement-proxy.ts';
 import { UsageError } from '../../../support/errors.ts';
-import { forward, type Step, stepOf } from '../../step.ts';
-import type { Testbed } from '../../testbed.ts';
+import type { Testbed } from '../../application/testbed.ts';
+import { forward, type Step, stepOf } from '../../traffic/step.ts';
 import type { Recorder } from './recorder.ts';
 
 export class TestConnections implements ProxyListener {

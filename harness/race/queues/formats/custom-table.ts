@@ -1,7 +1,7 @@
 /** A team's own queue or outbox in a table. The states of its jobs are read from the usual names of columns. */
 import type { Data, Fields } from '../../../../checkers/races/outcome.ts';
 import type { Statement } from '../../../databases/statements/exchange.ts';
-import { shapeOf } from '../../step.ts';
+import { shapeOf } from '../../traffic/step.ts';
 import { isDueSoon, type Job, literalsIn, parsed, type QueueFormat, timeIn } from '../format.ts';
 
 const columns = {

@@ -1,7 +1,7 @@
 /** `race/reduction.slow.test.ts` checks the same analysis against real servers. */
 
 import { expect, test } from 'vitest';
-import { widenFootprints } from '../../../../harness/race/step.ts';
+import { widenFootprints } from '../../../../harness/race/traffic/step.ts';
 import { stepsOf } from '../../race/sql-steps.ts';
 
 const cases = {

@@ -8,7 +8,7 @@ import {
 } from '../../../../harness/race/derive/candidates.ts';
 import { setupsOf } from '../../../../harness/race/derive/setups.ts';
 import type { SurveyedRequest } from '../../../../harness/race/derive/survey.ts';
-import { Footprint } from '../../../../harness/race/footprint.ts';
+import { Footprint } from '../../../../harness/race/traffic/footprint.ts';
 
 function request(
   route: string,

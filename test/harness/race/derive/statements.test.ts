@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { progressLine } from '../../../../harness/race/derive/progress-line.ts';
 import { canInteract, routineOf, statementsOf } from '../../../../harness/race/derive/statements.ts';
-import { likeliestOrder } from '../../../../harness/race/first-orders.ts';
+import { likeliestOrder } from '../../../../harness/race/search/first-orders.ts';
 import { stepsOf } from '../sql-steps.ts';
 
 const request = (route: string, ...texts: string[]) => ({ route, statements: statementsOf(stepsOf(texts)) });

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { Footprint } from '../../../../harness/race/footprint.ts';
 import { lateOrders } from '../../../../harness/race/jobs/late-orders.ts';
+import { Footprint } from '../../../../harness/race/traffic/footprint.ts';
 
 const permutations = (items: number[]): number[][] =>
   items.length === 0

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { type Arrival, matchCalls } from '../../../../harness/race/sources/calls.ts';
 import { onlyReturnIn } from '../../../../harness/race/sources/returned-query.ts';
 import { tagsIn } from '../../../../harness/race/sources/tags.ts';
-import { shapeOf } from '../../../../harness/race/step.ts';
+import { shapeOf } from '../../../../harness/race/traffic/step.ts';
 
 test('a statement never gets the line of another call, however calls overtake each other or fail', () => {
   const call = fc.record({
