@@ -11,7 +11,7 @@ const externals = ['bullmq', 'fast-check', 'jiti', 'tinypool', 'vite', 'vitest',
 
 /** Queues share the user's optional ioredis with BullMQ. Services need no installation, so they get a bundled copy. */
 export const isExternal = (id: string, importer = ''): boolean =>
-  externals.includes(id) || id.endsWith('.node') || (id === 'ioredis' && !importer.endsWith('redis-driver.ts'));
+  externals.includes(id) || id.endsWith('.node') || (id === 'ioredis' && !importer.endsWith('redis/driver.ts'));
 
 /** What all bundles of faultline have in common. */
 export const bundlerOptions: InputOptions = {

@@ -4,7 +4,7 @@ import type { ChildProcess } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import type { Link, LinkQuality, NodeName } from '../../nemesis/cluster.ts';
 import type { Address } from '../client/http-transport.ts';
-import { monotonicNs } from '../databases/statements/recorder.ts';
+import { monotonicNs } from '../databases/proxy/recorder.ts';
 import type { RecordedStatement } from '../diagnosis/statements.ts';
 import type { Links } from '../network/link-capabilities.ts';
 import { type ProbeRequest, type ProbeResult, sendProbe } from '../network/link-probe.ts';

@@ -7,7 +7,7 @@ import { rmSync } from 'node:fs';
 import type { Link } from '../../nemesis/cluster.ts';
 import { stream } from '../../nemesis/random.ts';
 import type { Address } from '../client/http-transport.ts';
-import { StatementRecorder } from '../databases/statements/recorder.ts';
+import { StatementRecorder } from '../databases/proxy/recorder.ts';
 import { startEchoServer } from '../network/echo-server.ts';
 import { Gate, type LinksOf, openRelay } from '../network/gate.ts';
 import { linkName } from '../network/link-capabilities.ts';

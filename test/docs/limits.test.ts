@@ -35,7 +35,7 @@ const inSource = (): Record<string, number> => ({
   'time for `setUp`': constant('harness/run/set-up.ts', 'limitMs'),
   'time for a request of an application': evaluated('harness/workloads/requests.ts', /timeoutMs: (\w+)/),
   'time for an invariant': constant('harness/run/invariant-checks.ts', 'timeoutMs'),
-  "rows of an invariant's query": constant('harness/databases/services/rows.ts', 'maxRows'),
+  "rows of an invariant's query": constant('harness/databases/drivers/rows.ts', 'maxRows'),
   'requests in a recording': constant('harness/race/derive/recording.ts', 'maxRecordedRequests'),
   'body in a recording': constant('harness/race/derive/recording.ts', 'maxRecordedBodyBytes'),
   'nesting in a recording': constant('system-under-test/contract/nesting.ts', 'maxNesting'),

@@ -11,13 +11,13 @@ import type { System } from '../../../system-under-test/contract/system.ts';
 import { type Endpoint, type Role, roleOf, serviceRoles } from '../../../system-under-test/contract/topology.ts';
 import type { EnvironmentDescriptor } from '../../cluster/descriptor.ts';
 import { UsageError } from '../../support/errors.ts';
-import { Connection, withConnection } from './connection.ts';
+import { servers } from '../catalogue.ts';
+import { Connection, withConnection } from '../drivers/connection.ts';
+import type { Target } from '../drivers/server.ts';
+import { RowSecurity } from '../postgres/row-security.ts';
 import { ExistingServer } from './existing/existing-server.ts';
 import { openGuarded } from './existing/guard.ts';
-import { RowSecurity } from './row-security.ts';
-import type { Target } from './server.ts';
 import { findServer, imageOf, osUserOf, serverCommand } from './server-command.ts';
-import { servers } from './servers.ts';
 
 interface Provided {
   readonly role: Role;
@@ -99,7 +99,7 @@ function sessionsOf(
 ): Pick<Role, 'connect' | 'applyRowSecurity'> {
   const connect = async (endpoint: Endpoint) => Connection.open(servers[service!.kind], await targetAt(endpoint));
   if (service!.kind !== 'postgres') return { connect };
-  const security = new RowSecurity();
+  const security = new RowSecurity(servers.postgres);
   return {
     connect: async (endpoint) => security.exempt(await connect(endpoint)),
     applyRowSecurity: async (endpoint) => security.apply(await targetAt(endpoint)),

@@ -4,8 +4,8 @@ import { basename, delimiter, dirname, join } from 'node:path';
 import type { Command } from '../../../system-under-test/contract/nodes.ts';
 import type { Service } from '../../../system-under-test/contract/service.ts';
 import { namesIn, textOf } from '../../support/process-scan.ts';
-import type { Server } from './server.ts';
-import { servers } from './servers.ts';
+import { servers } from '../catalogue.ts';
+import type { Server } from '../drivers/server.ts';
 
 /** The image in which a service runs. Undefined if it runs as a local process. */
 export const imageOf = ({ kind, image }: Service): string | undefined =>

@@ -1,4 +1,4 @@
-import type { Connection } from '../services/connection.ts';
+import type { Connection } from '../drivers/connection.ts';
 
 export interface TrackedServer {
   readonly role: string;

@@ -1,7 +1,7 @@
 /** How stored values reach the checker. Different values must stay different. */
 import { parseJson } from '../../../checkers/history/tables/exact-number.ts';
 import type { Data } from '../../../checkers/races/outcome.ts';
-import { bytesAsText } from '../services/rows.ts';
+import { bytesAsText } from '../drivers/rows.ts';
 import { hexOf } from '../statements/summary.ts';
 
 /** Keeps a number as text if `JSON.parse` would round it. */

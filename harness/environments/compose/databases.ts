@@ -3,8 +3,8 @@ import type Docker from 'dockerode';
 import type { Database } from '../../../system-under-test/contract/role-state.ts';
 import type { ServiceKind, ServiceLogin } from '../../../system-under-test/contract/service.ts';
 import type { Endpoint, Role } from '../../../system-under-test/contract/topology.ts';
-import { Connection } from '../../databases/services/connection.ts';
-import { servers } from '../../databases/services/servers.ts';
+import { servers } from '../../databases/catalogue.ts';
+import { Connection } from '../../databases/drivers/connection.ts';
 
 type Variables = Readonly<Record<string, string | undefined>>;
 

@@ -3,7 +3,7 @@ import net from 'node:net';
 import type { Link } from '../../../nemesis/cluster.ts';
 import type { Endpoint } from '../../../system-under-test/contract/topology.ts';
 import type { ClusterPlan } from '../../cluster/environment.ts';
-import { decodableRoutes } from '../../databases/statements/protocols.ts';
+import { decodableRoutes } from '../../databases/proxy/protocols.ts';
 import { linkName } from '../../network/link-capabilities.ts';
 import { listenOnFreePort } from '../../network/link-proxy.ts';
 

@@ -17,7 +17,7 @@ import type { NodeLog } from '../../cluster/node-log.ts';
 import { allPortsOf } from '../../cluster/ports.ts';
 import { startInOrder } from '../../cluster/start-order.ts';
 import { linksOfTopology, peerAddressOf, routesBetween } from '../../cluster/topology-links.ts';
-import { StatementRecorder } from '../../databases/statements/recorder.ts';
+import { StatementRecorder } from '../../databases/proxy/recorder.ts';
 import type { RecordedStatement } from '../../diagnosis/statements.ts';
 import { runOnceRole } from '../../processes/once-role.ts';
 import { linkCapabilities } from '../../simulator/core/link-capabilities.ts';

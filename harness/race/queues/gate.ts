@@ -1,7 +1,7 @@
 /** Runs the statements of queues that are no steps. While it is closed, it holds the fetches, so that no job starts unseen. */
 
+import { encodeCommand } from '../../databases/redis/decoder.ts';
 import type { Exchange, ProxiedConnection } from '../../databases/statements/exchange.ts';
-import { encodeCommand } from '../../databases/statements/redis.ts';
 import { nowMs, type Time } from '../../support/time.ts';
 import type { Step } from '../traffic/step.ts';
 import { mayBlock } from './queue.ts';

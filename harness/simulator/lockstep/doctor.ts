@@ -1,6 +1,6 @@
 import type { DoctorCheck } from '../../cluster/descriptor.ts';
+import { servers } from '../../databases/catalogue.ts';
 import { findServer, installHint } from '../../databases/services/server-command.ts';
-import { servers } from '../../databases/services/servers.ts';
 import { Conductor } from './conductor.ts';
 
 /** Simulating a database is optional, so nothing here is a failure. */

@@ -3,8 +3,8 @@ import { resolve } from 'node:path';
 import type { Command, NodeLaunch } from '../../../system-under-test/contract/nodes.ts';
 import type { System } from '../../../system-under-test/contract/system.ts';
 import type { Role } from '../../../system-under-test/contract/topology.ts';
+import { servers } from '../../databases/catalogue.ts';
 import { findServer, installHint } from '../../databases/services/server-command.ts';
-import { servers } from '../../databases/services/servers.ts';
 import { hostFiles } from '../runtime/modules/files.ts';
 import { Refusal } from '../runtime/refusal.ts';
 

@@ -1,8 +1,8 @@
 /** Creates and migrates the databases of a system once per thread, and lends them to one seed at a time. */
 import type { NodeName } from '../../../nemesis/cluster.ts';
 import { serviceRoles, type Topology } from '../../../system-under-test/contract/topology.ts';
-import { loadDriver } from '../../databases/services/connection.ts';
-import { servers } from '../../databases/services/servers.ts';
+import { servers } from '../../databases/catalogue.ts';
+import { loadDriver } from '../../databases/drivers/connection.ts';
 import { ServerHome } from '../lockstep/server-home.ts';
 import type { ProgramLaunches } from './program-launch.ts';
 

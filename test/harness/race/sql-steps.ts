@@ -1,4 +1,4 @@
-import { SqlAccess } from '../../../harness/databases/tracking/sql/access.ts';
+import { SqlAccess } from '../../../harness/databases/sql/access.ts';
 import { stepOf } from '../../../harness/race/traffic/step.ts';
 
 const table = (name: string, types: Record<string, string>, keys: string[][], references: object[] = []) => {

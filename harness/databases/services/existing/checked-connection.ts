@@ -1,11 +1,11 @@
 /** Forwards a connection to an existing server. The last bytes of a message wait until it has been checked. */
 import type { Socket } from 'node:net';
 import { Transform } from 'node:stream';
+import { createDecoder } from '../../proxy/protocols.ts';
+import type { Syntax } from '../../sql/tokens.ts';
 import { ByteQueue } from '../../statements/byte-queue.ts';
 import type { Side } from '../../statements/decoder.ts';
 import type { Reply, Statement } from '../../statements/exchange.ts';
-import { createDecoder } from '../../statements/protocols.ts';
-import type { Syntax } from '../../statements/sql-tokens.ts';
 import { loginBarrier } from './dialects.ts';
 import { selectedDatabases } from './selected-databases.ts';
 

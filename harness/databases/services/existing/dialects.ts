@@ -1,6 +1,7 @@
 /** The statements that manage a run's databases and its user on an existing server. The user is named like the database. */
-import type { Syntax } from '../../statements/sql-tokens.ts';
-import { switchingRoleOf } from '../row-security.ts';
+
+import { switchingRoleOf } from '../../postgres/row-security.ts';
+import type { Syntax } from '../../sql/tokens.ts';
 
 interface Dialect {
   /** Clients use these without meaning anyone's data. */

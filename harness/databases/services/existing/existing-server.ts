@@ -2,11 +2,11 @@
 import { randomBytes } from 'node:crypto';
 import { parseServiceUrl, passwordPrefix, type Service } from '../../../../system-under-test/contract/service.ts';
 import { EnvironmentError } from '../../../support/errors.ts';
-import type { Syntax } from '../../statements/sql-tokens.ts';
-import { Connection, withConnection } from '../connection.ts';
-import type { Target } from '../server.ts';
-import { servers } from '../servers.ts';
-import { tlsOf } from '../tls.ts';
+import { servers } from '../../catalogue.ts';
+import { Connection, withConnection } from '../../drivers/connection.ts';
+import type { Target } from '../../drivers/server.ts';
+import { tlsOf } from '../../drivers/tls.ts';
+import type { Syntax } from '../../sql/tokens.ts';
 import { dialects } from './dialects.ts';
 
 /** Dropping a database waits for a checkpoint. */

@@ -1,6 +1,6 @@
 /** Finds the databases that SQL names. All names are in lower case. */
 import { wordSet } from '../../../support/word-set.ts';
-import { type Syntax, type Token, tokenize } from '../../statements/sql-tokens.ts';
+import { type Syntax, type Token, tokenize } from '../../sql/tokens.ts';
 
 export interface NamedDatabases {
   /** Used, created, altered or dropped. It may contain other names too, but never that of a table or column. */

@@ -1,6 +1,7 @@
 /** Reads what the decoders do not report: the database of a login, and MySQL's commands that name one without a query. */
+
+import type { Syntax } from '../../sql/tokens.ts';
 import { type ByteQueue, Fields, type Parsing } from '../../statements/byte-queue.ts';
-import type { Syntax } from '../../statements/sql-tokens.ts';
 
 interface Listener {
   onSelect(database: string): void;

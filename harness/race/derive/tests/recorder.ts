@@ -1,7 +1,7 @@
 /** Joins the requests of a test command with the data that they saw and the statements that they sent. */
 
 import { setTimeout as wait } from 'node:timers/promises';
-import { servers } from '../../../databases/services/servers.ts';
+import { servers } from '../../../databases/catalogue.ts';
 import type { Testbed } from '../../application/testbed.ts';
 import type { Step } from '../../traffic/step.ts';
 import { type RawRequest, type RawResponse, Recording } from '../recording.ts';

@@ -2,8 +2,8 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server } from 'node:net';
 import { roleOf, serviceRoles } from '../../../../system-under-test/contract/topology.ts';
+import { protocolOf, StatementProxy } from '../../../databases/proxy/statement-proxy.ts';
 import type { Exchange, ProxiedConnection, ProxyListener } from '../../../databases/statements/exchange.ts';
-import { protocolOf, StatementProxy } from '../../../databases/statements/statement-proxy.ts';
 import { UsageError } from '../../../support/errors.ts';
 import type { Testbed } from '../../application/testbed.ts';
 import { forward, type Step, stepOf } from '../../traffic/step.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { exactNumber, isoTime, requireQuery } from '../../../../harness/databases/services/rows.ts';
+import { exactNumber, isoTime, requireQuery } from '../../../../harness/databases/drivers/rows.ts';
 import { loginOf } from '../../../../harness/environments/compose/databases.ts';
 
 test.each([

@@ -1,9 +1,9 @@
 import { Duplex } from 'node:stream';
 import { expect, test } from 'vitest';
+import { StatementRecorder } from '../../../../harness/databases/proxy/recorder.ts';
+import { Relay } from '../../../../harness/databases/proxy/relay.ts';
 import type { Side } from '../../../../harness/databases/statements/decoder.ts';
 import type { Exchange, Protocol } from '../../../../harness/databases/statements/exchange.ts';
-import { StatementRecorder } from '../../../../harness/databases/statements/recorder.ts';
-import { Relay } from '../../../../harness/databases/statements/relay.ts';
 import { intBetween, stream } from '../../../../nemesis/random.ts';
 import { lineOf, link } from './lines.ts';
 

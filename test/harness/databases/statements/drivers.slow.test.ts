@@ -6,7 +6,7 @@ import mysql from 'mysql2/promise';
 import pg from 'pg';
 import { createClient } from 'redis';
 import { expect, type TestContext, test } from 'vitest';
-import { StatementProxy } from '../../../../harness/databases/statements/statement-proxy.ts';
+import { StatementProxy } from '../../../../harness/databases/proxy/statement-proxy.ts';
 import { needs } from '../../../system-under-test/plug-in/need-program.ts';
 import { startServer } from '../tracking/start-server.ts';
 import { lineOf, link } from './lines.ts';

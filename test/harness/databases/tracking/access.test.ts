@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { redisAccess } from '../../../../harness/databases/tracking/redis/access.ts';
-import { SqlAccess } from '../../../../harness/databases/tracking/sql/access.ts';
+import { redisAccess } from '../../../../harness/databases/redis/tracking/access.ts';
+import { SqlAccess } from '../../../../harness/databases/sql/access.ts';
 import type { Access } from '../../../../harness/databases/tracking/tracked-database.ts';
 
 const relations = [

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { spread } from '../../../../harness/databases/tracking/sql/sequences.ts';
+import { spread } from '../../../../harness/databases/sql/sequences.ts';
 
 test('spread sequences keep their alignment and stay within their types', () => {
   const sequences = [

@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
+import { servers } from '../../../../harness/databases/catalogue.ts';
 import { findServer } from '../../../../harness/databases/services/server-command.ts';
-import { servers } from '../../../../harness/databases/services/servers.ts';
 import type { Group } from './suite.ts';
 
 export function canRun({ service, program, cache }: Group): boolean {
