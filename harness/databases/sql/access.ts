@@ -5,8 +5,9 @@ import type { Reply, Statement } from '../statements/exchange.ts';
 import { noAccess, readsAll, usesSession, writesAll } from '../tracking/access.ts';
 import type { RowUse } from '../tracking/row-use.ts';
 import type { Access } from '../tracking/tracked-database.ts';
+import { codeOf, readSql, type Sql } from './reader.ts';
 import { type NamedLayout, RowAnalysis } from './rows/row-analysis.ts';
-import { type Syntax, type Token, tokenize } from './tokens.ts';
+import { type Syntax, type Token, wordOf } from './tokens.ts';
 
 /** `name` is as in `RowChange.table`. */
 export interface Relation extends NamedLayout {
@@ -40,7 +41,6 @@ const transactionSetting = /^ set (session |@ @ (session \. )?)?(transaction |ch
 const sessionState =
   /^ set | (set_config|current_setting|currval|lastval|last_insert_id|found_rows|row_count) \(| previous value for |(?<!@) @ [\w"']| @ @ (identity|last_insert_id) /;
 const byStrength = ['write', 'lock', 'read', 'end', 'session'] as const;
-const maxCachedLength = 10_000_000;
 
 const levelsIn = (text: string): string[] => text.toLowerCase().match(/serializable|repeatable|uncommitted/g) ?? [];
 
@@ -61,9 +61,8 @@ export class SqlAccess {
   readonly #byWord: ReadonlyMap<string, readonly Relation[]>;
   readonly #functions: ReadonlySet<string>;
   readonly #counters: ReadonlySet<string>;
-  readonly #cache = new Map<string, Access>();
+  readonly #cache = new WeakMap<Sql, Access>();
   readonly #rows: RowAnalysis;
-  #cachedLength = 0;
 
   constructor(syntax: Syntax, { relations, functions, sequenceNames, isolation = '' }: Names, previous?: SqlAccess) {
     this.#rows = new RowAnalysis(syntax, relations);
@@ -77,8 +76,9 @@ export class SqlAccess {
 
   withRows(statement: Statement): Access {
     const access = this.of(statement.text);
-    if (/isolation|set_config/i.test(statement.text))
-      for (const level of levelsIn(JSON.stringify(statement))) this.levels.add(level);
+    const sql = readSql(statement.text, this.#syntax);
+    if (sql.tokens.some(({ source }) => /isolation|set_config/i.test(source)))
+      for (const level of levelsIn(`${sql.text} ${statement.parameters}`)) this.levels.add(level);
     const names = [...access.reads, ...access.writes];
     if (names.length === 0 || names.some((name) => /^[*(]/.test(name))) return access;
     return { ...access, rows: (reply) => this.#usesOf(statement, reply) };
@@ -91,27 +91,23 @@ export class SqlAccess {
     return this.#rows.usesOf(statement, reply)?.map((use) => ({ ...use, isReadCommitted }));
   }
 
-  of(sql: string): Access {
+  of(text: string): Access {
+    const sql = readSql(text, this.#syntax);
     const cached = this.#cache.get(sql);
     if (cached !== undefined) return cached;
-    const parts = tokenize(sql, this.#syntax)?.map((tokens) => this.#ofStatement(tokens)) ?? [writesAll];
+    const parts = sql.statements?.map((tokens) => this.#ofStatement(tokens)) ?? [writesAll];
     const access: Access = {
       kind: byStrength.find((kind) => parts.some((part) => part.kind === kind)) ?? 'none',
       reads: [...new Set(parts.flatMap(({ reads }) => reads))],
       writes: [...new Set(parts.flatMap(({ writes }) => writes))],
     };
-    this.#cachedLength += sql.length;
-    if (this.#cachedLength > maxCachedLength) {
-      this.#cache.clear();
-      this.#cachedLength = 0;
-    }
     this.#cache.set(sql, access);
     return access;
   }
 
   #ofStatement(tokens: readonly Token[]): Access {
-    const words = tokens.map(({ text, isQuoted }) => (isQuoted ? '"' : text));
-    const code = ` ${words.join(' ')} `;
+    const words = tokens.map(wordOf);
+    const code = codeOf(tokens);
     const verb = words.find((word) => word !== '(') ?? '';
     if (/^ (\w+ prepared|begin not|set (constraints|global|persist|statement)) /.test(code)) return writesAll;
     if (/^ (begin|start transaction) /.test(code)) return code.includes(' consistent snapshot ') ? readsAll : noAccess;

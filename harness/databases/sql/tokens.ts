@@ -1,3 +1,5 @@
+/** The only lexer for the SQL of PostgreSQL and MySQL. No comment gets past it. */
+
 export type Syntax = 'postgres' | 'mysql';
 
 export interface Token {
@@ -6,40 +8,90 @@ export interface Token {
   readonly isQuoted: boolean;
   /** The content of a string without escapes. */
   readonly value?: string | undefined;
+  /** As it was written. */
+  readonly source: string;
+  /** White space precedes it. */
+  readonly isSpaced: boolean;
+  /** Its quote is not closed, or it is a name with Unicode escapes. */
+  readonly isUnreadable: boolean;
 }
+
+/** Empty for a quoted name, which is never a keyword. */
+export const wordOf = (token: Pick<Token, 'text' | 'isQuoted'> | undefined): string =>
+  token === undefined || token.isQuoted ? '' : token.text;
 
 const word = String.raw`[\w\x80-\uffff][\w$\x80-\uffff]*`;
 const escaped = (quote: string): string =>
   String.raw`${quote}[^${quote}\\]*(?:(?:\\.|${quote}${quote})[^${quote}\\]*)*${quote}`;
+
+const patternOf = (...alternatives: string[]): RegExp => new RegExp(alternatives.join('|'), 'sy');
+
 const patterns: Readonly<Record<Syntax, RegExp>> = {
-  postgres: new RegExp(
-    String.raw`(?<space>\s+|--[^\r\n]*)|(?<string>[eE]${escaped("'")}|'[^']*'|(?<tag>\$(?!\d)[\w\x80-\uffff]*\$).*?\k<tag>)|(?<name>(?:"[^"]*")+)|/\*|[uU]&"|${word}|.`,
-    'sy',
+  postgres: patternOf(
+    String.raw`(?<space>\s+)`,
+    String.raw`(?<comment>--[^\r\n]*)`,
+    String.raw`(?<nested>/\*)`,
+    String.raw`(?<string>[eE]${escaped("'")}|(?:'[^']*')+|(?<tag>\$(?!\d)[\w\x80-\uffff]*\$).*?\k<tag>)`,
+    '(?<name>(?:"[^"]*")+)',
+    `(?<unreadable>[uU]&(?:"[^"]*")+|(?:[eE]?'|").*)`,
+    String.raw`\$\d+|\d+\.\d+|${word}|.`,
   ),
-  // MySQL executes comments that start with `!`. Double quotes enclose a name under ANSI_QUOTES.
-  mysql: new RegExp(
-    String.raw`(?<space>\s+|(?:#|--(?=\s|$))[^\n]*|/\*M?!\d*|/\*.*?\*/)|(?<string>${escaped("'")})|(?<name>(?:\x60[^\x60]*\x60)+|${escaped('"')})|\$?${word}|.`,
-    'sy',
+  mysql: patternOf(
+    String.raw`(?<space>\s+)`,
+    // MySQL executes the content of a comment that starts with `!`.
+    String.raw`(?<executed>/\*M?!(?:\d{5,6})?)`,
+    String.raw`(?<comment>(?:#|--(?=\s|$))[^\n]*|/\*.*?(?:\*/|$))`,
+    `(?<string>${escaped("'")})`,
+    // Double quotes enclose a name under ANSI_QUOTES.
+    String.raw`(?<name>(?:\x60[^\x60]*\x60)+|${escaped('"')})`,
+    String.raw`(?<unreadable>['"\x60].*)`,
+    String.raw`\d+\.\d+|\$?${word}|.`,
   ),
 };
 
-/** The tokens of each statement. Undefined if a quote is not closed, or a name has Unicode escapes. */
-export function tokenize(sql: string, syntax: Syntax): Token[][] | undefined {
+const isSymbol = (source: string): boolean => /^[^\w?\x80-\uffff]$/.test(source);
+
+/** Includes the semicolons. It is lazy, for callers that need only the start of a long text. */
+export function* tokensOf(sql: string, syntax: Syntax): Generator<Token, undefined> {
   const pattern = patterns[syntax];
-  const statements: Token[][] = [[]];
-  const add = (text: string, isQuoted = false) => statements.at(-1)!.push({ text: text.toLowerCase(), isQuoted });
-  pattern.lastIndex = 0;
-  for (let match = pattern.exec(sql); match !== null; match = pattern.exec(sql)) {
-    const { space, string, name } = match.groups!;
-    if (space) continue;
-    if (string) statements.at(-1)!.push({ text: "'", isQuoted: false, value: /^'([^'\\]*)'$/.exec(string)?.[1] });
-    else if (name) add(name.slice(1, -1).replaceAll(name[0]!.repeat(2), name[0]!), true);
-    else if (match[0] === '/*') pattern.lastIndex = endOfNestedComment(sql, pattern.lastIndex);
-    else if (match[0] === ';') statements.push([]);
-    else if (/['"`]/.test(match[0])) return undefined;
-    else add(match[0]);
+  let offset = 0;
+  let previous: string | undefined;
+  let hasSpace = false;
+  let hasComment = false;
+  let isExecuted = false;
+  while (offset < sql.length) {
+    pattern.lastIndex = offset;
+    const { 0: source, groups } = pattern.exec(sql)!;
+    const { space, comment, nested, executed } = groups!;
+    const endsExecuted: boolean = isExecuted && sql.startsWith('*/', offset);
+    offset = nested ? endOfNestedComment(sql, offset + 2) : offset + (endsExecuted ? 2 : source.length);
+    if (executed || endsExecuted) isExecuted = !endsExecuted;
+    if (space) hasSpace = true;
+    else if (comment || nested || executed || endsExecuted) hasComment = true;
+    else {
+      const separates = hasComment && !isSymbol(source) && !isSymbol(previous ?? '');
+      // Tracing libraries insert a space and their comment before the semicolon.
+      const isSpaced = previous !== undefined && (hasSpace || separates) && !(hasComment && source === ';');
+      yield tokenOf(source, groups!, isSpaced);
+      previous = source;
+      hasSpace = false;
+      hasComment = false;
+    }
   }
-  return statements.filter((tokens) => tokens.length > 0);
+}
+
+function tokenOf(source: string, { string, name, unreadable }: Record<string, string>, isSpaced: boolean): Token {
+  let text = source.toLowerCase();
+  if (string || unreadable) text = "'";
+  else if (name) text = text.slice(1, -1).replaceAll(name[0]!.repeat(2), name[0]!);
+  return {
+    text,
+    isQuoted: name !== undefined,
+    value: string && /^'([^'\\]*)'$/.exec(string)?.[1],
+    source,
+    isSpaced,
+    isUnreadable: unreadable !== undefined,
+  };
 }
 
 function endOfNestedComment(sql: string, start: number): number {
@@ -49,4 +101,24 @@ function endOfNestedComment(sql: string, start: number): number {
     if (depth === 0) return start + index + 2;
   }
   return sql.length;
+}
+
+/** Undefined if the text has no statement. */
+export function firstWordOf(sql: string, syntax: Syntax): string | undefined {
+  for (const { source, text } of tokensOf(sql, syntax)) if (source !== '(' && source !== ';') return text;
+  return undefined;
+}
+
+/** The tokens as a text on one line, each as `show` returns it. */
+export const joined = (tokens: readonly Token[], show: (token: Token) => string): string =>
+  tokens.map((token) => (token.isSpaced ? ` ${show(token)}` : show(token))).join('');
+
+/** The content of a string. Of the escapes, only those of quotes and of the backslash are resolved. */
+export function contentOf({ source }: Token, syntax: Syntax): string {
+  if (source.startsWith('$')) {
+    const tagLength = source.indexOf('$', 1) + 1;
+    return source.slice(tagLength, -tagLength);
+  }
+  const escapes = syntax === 'mysql' || /^e/i.test(source) ? /['\\](['"\\])/g : /'(')/g;
+  return source.replaceAll(/^e?'|'$/gi, '').replaceAll(escapes, '$1');
 }

@@ -12,41 +12,43 @@ export function dataUseOf(steps: readonly Step[]): Required<Pick<RaceResponse, '
   };
 }
 
-function readsOf({ shape, access, role, exchange }: Step): string[] {
+function readsOf({ sql, access, role, exchange }: Step): string[] {
   // What an outside API does with a call is unknown.
   if (exchange.connection.protocol === 'http') return [`${role}/*`];
-  const isPlain = !/\bselect\b/i.test(shape);
+  const [first] = sql.some((one) => one.has('select')) ? [] : sql;
   // The declaration of a cursor names what is fetched from it.
-  if (isPlain && /^\W*(insert|fetch|move|start)\b/i.test(shape)) return [];
+  if (first?.startsWith('insert', 'fetch', 'move', 'start')) return [];
   // A view or a function may read anything. The trigger of a plain write is taken only to write, as to a log.
-  const mayReadAll = access.writesAll && !(isPlain && /^\W*(update|delete)\b/i.test(shape));
+  const mayReadAll = access.writesAll && !first?.startsWith('update', 'delete');
   return mayReadAll ? [`${role}/*`] : [...access.reads];
 }
+
+const has = ({ sql }: Step, ...phrases: string[]): boolean => sql.some((one) => one.has(...phrases));
+const mentions = ({ sql }: Step, name: string): boolean => sql.some((one) => one.mentions(name));
+const isQuery = ({ kind, verb, tables }: Step): boolean =>
+  kind === 'read' || (verb === 'select' && tables.every((table) => table.verb === 'select'));
 
 /** Whether a request overwrote the value without having read it since another request's write, as in a lost update. */
 export function isOverwrittenUnseen({ change, column }: OpaqueValue, { steps }: Execution, outcome: Outcome): boolean {
   const name = nameOf(change);
-  const wordsOf = (text: string): string[] => text.toLowerCase().split(/[^\p{L}\d_]+/u);
-  const mentions = ({ shape }: Step, text: string): boolean => wordsOf(shape).includes(wordsOf(text).at(-1)!);
-  const isQuery = (step: Step): boolean => step.kind === 'read' || /^\W*select\b/i.test(step.shape);
   const uses = steps.filter((step) =>
     change.table === undefined
       ? step.access.reads.has(name) || step.access.writes.has(name)
-      : mentions(step, change.table),
+      : mentions(step, change.table.replaceAll(/.*\.|"/g, '')),
   );
   const writes = uses.filter(
     (step) =>
       step.kind === 'write' &&
       !isQuery(step) &&
       (outcome.responses[step.request]?.kind ?? 'ok') === 'ok' &&
-      (change.table === undefined || (/\b(update|replace)\b/i.test(step.shape) && mentions(step, column))),
+      (change.table === undefined || (has(step, 'update', 'replace') && mentions(step, column))),
   );
   // Otherwise each write had a row of its own.
   if (writes.length <= outcome.changes.filter((other) => other.after && nameOf(other) === name).length) return false;
   return [...Map.groupBy(writes, ({ request }) => request)].some(([request, own]) => {
     const before = uses.slice(0, uses.indexOf(own.at(-1)!));
     const readAt = before.findLastIndex((step) => step.request === request && isQuery(step));
-    if (readAt < 0 || /\bfor (no key )?update\b/i.test(before[readAt]!.shape)) return false;
+    if (readAt < 0 || has(before[readAt]!, 'for update', 'for no key update')) return false;
     return before.slice(readAt).some((step) => step.request !== request && writes.includes(step));
   });
 }

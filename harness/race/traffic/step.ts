@@ -1,4 +1,6 @@
 import type { Link } from '../../../nemesis/cluster.ts';
+import { readSql, type Sql, sqlOf } from '../../databases/sql/reader.ts';
+import type { TableUse } from '../../databases/sql/table-uses.ts';
 import type { Exchange, Protocol, ProxiedConnection, Statement } from '../../databases/statements/exchange.ts';
 import type { RowUse } from '../../databases/tracking/row-use.ts';
 import type { Access } from '../../databases/tracking/tracked-database.ts';
@@ -16,6 +18,12 @@ export interface Step extends QueueStep {
   readonly footprint: Footprint;
   /** Its statements without their values, which is the same in every execution. */
   readonly shape: string;
+  /** What each of its statements says. Empty for Redis and HTTP. */
+  readonly sql: readonly Sql[];
+  /** Of its first statement, in lower case: the verb of SQL, the Redis command, or the HTTP method. */
+  readonly verb: string;
+  /** The tables that its SQL names. `access` also has those that it reaches in other ways. */
+  readonly tables: readonly TableUse[];
   /** The statements that opened its transaction, if it is the first step in it. */
   readonly opening?: readonly Statement[];
 }
@@ -35,7 +43,10 @@ export function stepOf(exchange: Exchange, role: string, accessOf: (statement: S
   const isSetup = kind === 'session' && setsUpConnection(connection, shape);
   const rows = rowsOf(exchange, role, accesses);
   const [access, footprint] = [Footprint.of(role, accesses).narrow(rows), Footprint.of(role, accesses).narrow(rows)];
-  return { exchange, role, kind: isSetup ? 'none' : kind, shape, access, footprint };
+  const sql = statements.flatMap((statement) => sqlOf(statement, connection.protocol) ?? []);
+  const verb = sql[0]?.verb ?? statements[0]!.text.split(' ', 1)[0]!.toLowerCase();
+  const tables = sql.flatMap((one) => one.tables);
+  return { exchange, role, kind: isSetup ? 'none' : kind, shape, sql, verb, tables, access, footprint };
 }
 
 /** The reply has the id of a new row, so the result is kept only once there is one. */
@@ -69,20 +80,12 @@ function setsUpConnection(connection: ProxiedConnection, shape: string): boolean
   return !shapes.has(shape);
 }
 
-const sqlValue =
-  /\/\*.*?\*\/|'(?:[^'\\]|''|\\.)*'|(?<![\w"`])[-$]?\d[\w.]*|(?<=(?:savepoint|^declare|^fetch [\w ]{0,20}from)\s)\S+/gis;
 const generatedWord = /[\w-]{16,}|[a-z]*\d[\da-z]*/gi;
-const maxShapeLength = 20_000;
 
-export function shapeOf({ text, parameters }: Statement, protocol: Protocol): string {
+export function shapeOf(statement: Statement, protocol: Protocol): string {
+  const { text, parameters } = statement;
   if (protocol === 'http') return text.replaceAll(generatedWord, '?');
-  if (protocol !== 'redis')
-    return text
-      .slice(0, maxShapeLength)
-      .replaceAll(sqlValue, '?')
-      .replaceAll(/\s+/g, ' ')
-      .replaceAll(/\?(, ?\?)+/g, '?')
-      .trim();
+  if (protocol !== 'redis') return readSql(text, protocol).shape;
   // A client sends a script by its hash once the server knows it.
   const [command, key = ''] = text.startsWith('EVAL') ? ['EVAL', parameters[2]] : [text, parameters[0]];
   return `${command} ${String(key).slice(0, 200).replaceAll(generatedWord, '?')}`.trim();

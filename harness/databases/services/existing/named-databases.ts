@@ -1,6 +1,8 @@
 /** Finds the databases that SQL names. All names are in lower case. */
+
 import { wordSet } from '../../../support/word-set.ts';
-import { type Syntax, type Token, tokenize } from '../../sql/tokens.ts';
+import { readSql } from '../../sql/reader.ts';
+import { type Syntax, type Token, wordOf } from '../../sql/tokens.ts';
 
 export interface NamedDatabases {
   /** Used, created, altered or dropped. It may contain other names too, but never that of a table or column. */
@@ -22,8 +24,7 @@ export const opensConnection = (sql: string): boolean =>
 
 /** Undefined if the text cannot be read. */
 export function namedDatabases(sql: string, syntax: Syntax): NamedDatabases | undefined {
-  // MySQL executes the content of a versioned comment, whose end remains as two tokens.
-  const statements = tokenize(sql, syntax)?.map((all) => all.filter((_, at) => !isCommentEnd(all, at)));
+  const { statements } = readSql(sql, syntax);
   if (statements === undefined) return undefined;
   const named: NamedDatabases = { used: [], created: [], dropped: [] };
   for (const tokens of statements) {
@@ -41,14 +42,9 @@ export const inConnectionStrings = (text: string): string[] =>
     name!.toLowerCase(),
   );
 
-const keyword = (token: Token | undefined): string => (token === undefined || token.isQuoted ? '' : token.text);
-
-const isCommentEnd = (tokens: readonly Token[], at: number): boolean =>
-  [at - 1, at].some((start) => keyword(tokens[start]) === '*' && keyword(tokens[start + 1]) === '/');
-
 /** The subjects of `USE`, and of statements about a whole database. */
 function addSubjects(tokens: readonly Token[], syntax: Syntax, { used, created, dropped }: NamedDatabases): void {
-  const words = tokens.map(keyword);
+  const words = tokens.map(wordOf);
   if (words[0] === 'use' && tokens[1]) used.push(tokens[1].text);
   for (const [at, word] of words.entries()) {
     if (word !== 'database' && (word !== 'schema' || syntax !== 'mysql')) continue;
@@ -67,7 +63,7 @@ function addSubjects(tokens: readonly Token[], syntax: Syntax, { used, created, 
 
 /** In `a.b`, `a` is a database where a table is expected, or if the statement has no table or alias of that name. */
 function qualifiers(tokens: readonly Token[]): string[] {
-  const words = tokens.map(keyword);
+  const words = tokens.map(wordOf);
   const unqualified = new Set(tokens.filter((_, at) => words[at + 1] !== '.').map(({ text }) => text));
   if (words.includes('trigger')) unqualified.add('old').add('new');
   return tokens.flatMap(({ text }, at) => {
@@ -93,7 +89,7 @@ const writes = wordSet('insert update delete merge truncate into table schema ex
  */
 export function onlyAdministers(sql: string, objects: ReadonlySet<string>): boolean {
   const isHarmless = (tokens: readonly Token[]): boolean => {
-    const words = tokens.map(keyword);
+    const words = tokens.map(wordOf);
     const [first = '', second = ''] = words;
     if (sessionCommands.has(first)) return true;
     if (beforeDatabase.has(first)) return sharedObjects.has(second);
@@ -106,5 +102,5 @@ export function onlyAdministers(sql: string, objects: ReadonlySet<string>): bool
     const isWrite = (word: string, at: number): boolean => writes.has(word) && words[at - 1] !== 'as';
     return ['select', 'with'].includes(first) && !words.some(isWrite) && !tokens.some(usesObject);
   };
-  return tokenize(sql, 'postgres')?.every(isHarmless) ?? false;
+  return readSql(sql, 'postgres').statements?.every(isHarmless) ?? false;
 }

@@ -1,7 +1,9 @@
 /** Reads which rows and columns an INSERT, an UPDATE or a DELETE changes in its one table. */
+
 import { wordSet } from '../../../support/word-set.ts';
 import type { Reply } from '../../statements/exchange.ts';
-import { pathOf, split, type Terms, Unsupported, wordOf } from './clauses.ts';
+import { wordOf } from '../tokens.ts';
+import { pathOf, split, type Terms, Unsupported } from './clauses.ts';
 import { comparableOf } from './layout.ts';
 import { columnOf, restrict, type Source, sourceOf, type TableLookup, uniqueClausesOf, valuesOf } from './sources.ts';
 

@@ -1,6 +1,6 @@
 /** Divides the tokens of a statement at its parentheses and keywords. */
 import type { Json } from '../../../../system-under-test/contract/json.ts';
-import type { Syntax, Token } from '../tokens.ts';
+import { type Syntax, type Token, wordOf } from '../tokens.ts';
 
 /** A token, or a pair of parentheses with its content. */
 export interface Term extends Omit<Token, 'value'> {
@@ -25,15 +25,12 @@ export function termsOf(tokens: readonly Token[], parameters: readonly Json[], s
       terms.push({ ...token, inner: open.at(-1)! });
     } else if (word === ')' && open.length > 1) open.pop();
     else if (word === '?' && syntax === 'mysql') terms.push({ ...token, value: parameters[placeholders++] });
-    else if (!/^\d+$/.test(word)) terms.push(token);
-    else if (wordOf(terms.at(-1)) === '$') terms.push({ ...terms.pop()!, value: parameters[Number(word) - 1] });
-    else terms.push({ ...token, value: Number(word) });
+    else if (/^\$\d/.test(word) && syntax === 'postgres')
+      terms.push({ ...token, value: parameters[Number(word.slice(1)) - 1] });
+    else terms.push(/^\d+$/.test(word) ? { ...token, value: Number(word) } : token);
   }
   return open[0]!;
 }
-
-/** Empty for a quoted name, which is never a keyword. */
-export const wordOf = (term: Term | undefined): string => (term === undefined || term.isQuoted ? '' : term.text);
 
 function isKeywordAt(terms: Terms, at: number, keywords: ReadonlySet<string>): boolean {
   const [previous, word] = [wordOf(terms[at - 1]), wordOf(terms[at])];

@@ -2,12 +2,14 @@
  * Narrows a statement from its tables to rows and columns. It recognizes only the plain forms that ORMs send, in both
  * dialects, and gives up on anything else. A condition that it cannot read admits every row.
  */
+
 import { wordSet } from '../../../support/word-set.ts';
 import type { Reply, Statement } from '../../statements/exchange.ts';
 import { anyRow, type RowUse } from '../../tracking/row-use.ts';
-import { type Syntax, type Token, tokenize } from '../tokens.ts';
+import { readSql } from '../reader.ts';
+import { type Syntax, type Token, wordOf } from '../tokens.ts';
 import { type Change, changeOf } from './changes.ts';
-import { termsOf, Unsupported, wordOf } from './clauses.ts';
+import { termsOf, Unsupported } from './clauses.ts';
 import type { Layout } from './layout.ts';
 import { type KnownTable, type Source, sourcesIn } from './sources.ts';
 
@@ -34,7 +36,7 @@ export class RowAnalysis {
 
   /** Undefined if the statement may use any row of its tables. */
   usesOf({ text, parameters }: Statement, reply: Reply | undefined): RowUse[] | undefined {
-    const [tokens, another] = (text.length <= maxLength && tokenize(text, this.#syntax)) || [];
+    const [tokens, another] = (text.length <= maxLength && readSql(text, this.#syntax).statements) || [];
     if (tokens === undefined || another !== undefined) return undefined;
     const words = tokens.map(wordOf);
     if (words.some((word, at) => unsupported.has(word) || (word === 'with' && words[at + 1] !== 'time')))

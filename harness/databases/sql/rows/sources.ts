@@ -1,6 +1,8 @@
 /** Finds the tables of a query, and the values to which its conditions limit their columns. */
+
 import { wordSet } from '../../../support/word-set.ts';
-import { clausesOf, conjunctsOf, constantOf, pathOf, split, type Terms, Unsupported, wordOf } from './clauses.ts';
+import { wordOf } from '../tokens.ts';
+import { clausesOf, conjunctsOf, constantOf, pathOf, split, type Terms, Unsupported } from './clauses.ts';
 import { comparableOf, type Layout, type LayoutColumn } from './layout.ts';
 
 export interface KnownTable {
