@@ -29,6 +29,7 @@ import { reductionNotes, Summary } from './summary.ts';
 import type { SurveyedRequest } from './survey.ts';
 import { rowsFor } from './tests/saved-rows.ts';
 import { SecretsFile } from './tests/secrets-file.ts';
+import { writesOf } from './writes.ts';
 
 export interface AuditPlan extends Pick<Race, 'ignore' | 'accept'> {
   readonly source: Source;
@@ -63,7 +64,7 @@ export class Audit {
   constructor(plan: AuditPlan, options: AuditOptions, onResult: (result: RaceVerdict) => void) {
     this.#plan = plan;
     this.#options = options;
-    this.#summary = new Summary(plan, options.settings);
+    this.#summary = new Summary(plan, options.settings, plan.client.redactor);
     const secrets = new SecretsFile();
     this.#findings = new Findings((result) => onResult(secrets.add(result, plan.client.secrets)), this.#summary.notes);
   }
@@ -77,6 +78,7 @@ export class Audit {
     try {
       await this.#prepare(part, signal);
       while (this.#queue.length > 0 && !signal.aborted) await this.#explore(this.#queue.shift()!, signal);
+      if (!signal.aborted) this.#summary.accountForWrites();
       for (const at of this.#cursor.unreliable)
         this.#summary.notes.add(
           `${this.#script[at]!.route} did not always get the same status, so some races started from another state`,
@@ -99,6 +101,7 @@ export class Audit {
     this.#replay = await recordAndReplay(this.#plan, { ...this.#options, signal }, this.#summary);
     const { script, ignoresMemory } = this.#replay;
     this.#script = script;
+    this.#summary.writes.addReplay(script);
     const { all, crowded } = candidatesOf(this.#script, settings.faults.length > 0);
     if (crowded.length > 0)
       notes.add(
@@ -116,7 +119,7 @@ export class Audit {
   }
 
   #enqueue(candidate: Candidate, part: Part): void {
-    const { races, coverage } = this.#summary;
+    const { races, coverage, writes } = this.#summary;
     const { requests } = candidate;
     let key = keyOfShapes([
       ...requests.map((at) => this.#script[at]!.shape),
@@ -127,8 +130,11 @@ export class Audit {
     const isOwn = isInPart(key, part);
     const race: DerivedRace = { key, routes: this.#routesOf(candidate), state: isOwn ? 'undecided' : 'open' };
     races.set(key, race);
-    if (isOwn) this.#queue.push({ ...candidate, race });
-    else coverage.leaveToOthers(race.routes);
+    if (isOwn) return void this.#queue.push({ ...candidate, race });
+    coverage.leaveToOthers(race.routes);
+    // The job that has the race with itself accounts for the request's writes.
+    const { route, written } = this.#script[requests[0]!]!;
+    if (requests[0] === requests[1]) writes.addRaced(route, written);
   }
 
   async #explore(candidate: Queued, signal: AbortSignal): Promise<void> {
@@ -149,11 +155,11 @@ export class Audit {
       knownReads: this.#replay.reads,
       data: this.#cursor.dataOf(candidate),
     };
-    let { result, doubt, level, serialShapes } = await this.#decide(task, signal);
+    let { result, doubt, level, serialSteps } = await this.#decide(task, signal);
     // An earlier race may have ended a session or reached a rate limit.
     if (doubt instanceof NothingToRace && this.#hadSucceeded(candidate, doubt)) {
       this.#cursor.invalidate();
-      ({ result, doubt, level, serialShapes } = await this.#decide(
+      ({ result, doubt, level, serialSteps } = await this.#decide(
         { ...task, hints: this.#hintsFor(candidate), shortcuts: undefined },
         signal,
       ));
@@ -169,7 +175,8 @@ export class Audit {
     // Its requests may still be running.
     if (doubt !== undefined && !this.#incurable.has(doubt.message)) this.#cursor.invalidate();
     if (doubt !== undefined && isAlone) this.#queue = postponing(candidate.position, this.#queue);
-    if (isAlone && result.verdict === 'pass') this.#noteStrayWrites(candidate, serialShapes);
+    for (const [at, steps] of serialSteps.entries())
+      this.#summary.writes.addRaced(routes[at]!, steps.flatMap(writesOf));
     this.#summary.addDetails(result, routes);
     const fresh = result.findings.filter((finding) => this.#findings.causeOf(finding, routes) === undefined);
     if (fresh.length > 0) result = await this.#confirm({ ...result, findings: fresh }, candidate, level, signal);
@@ -192,15 +199,6 @@ export class Audit {
       incurable: this.#incurable,
       repeatsSetup: this.#learned?.hasNeeded('setup', candidate) === true,
     };
-  }
-
-  #noteStrayWrites({ position }: Candidate, raced: ReadonlySet<string>): void {
-    const { route, written, causesWork } = this.#script[position]!;
-    const stray = causesWork ? undefined : [...written].find((shape) => !raced.has(shape));
-    if (stray === undefined) return;
-    this.#summary.notes.add(
-      `not explored: a write that came with ${route} in the replay but not in its race, perhaps from a timer, ${this.#plan.client.redactor.excerpt(stray)}`,
-    );
   }
 
   /** Whether the failing request succeeded from the same state in the survey. */

@@ -3,6 +3,7 @@
 import { type SurveyedRequest, sharedRows } from './survey.ts';
 import { testOf } from './tests/selection.ts';
 import { areRelated } from './tests/states.ts';
+import { isRaceable } from './write-ledger.ts';
 
 /** A state of the application: after the requests before `position`, and then `early`. */
 export interface Start {
@@ -41,6 +42,11 @@ export function candidatesOf(script: readonly SurveyedRequest[], withFaults: boo
   const shapes = new Map(script.map(({ shape }, at) => [shape, at]));
   const [writers, users] = [new Latest(), new Latest()];
   const common = commonTables(script);
+  const usual = new Set(
+    script.flatMap(({ kind, route, written }) =>
+      kind === 'ok' ? Array.from(written, (one) => `${route} ${one}`) : [],
+    ),
+  );
   function offer(candidate: Candidate, requests = candidate.requests): void {
     const isCopied = script[requests.at(-1)!]!.copyOf !== undefined;
     const key = `${candidate.isChained} ${isCopied} ${new Set(requests).size} ${requests.map((at) => shapes.get(script[at]!.shape)).sort()}`;
@@ -60,6 +66,13 @@ export function candidatesOf(script: readonly SurveyedRequest[], withFaults: boo
       if (withFaults || request.causesWork)
         offer({ position: at, early: [], requests: [at], rank: withFaults ? ranks.mutual : ranks.ownWork });
     }
+    // A refusal may have a write of its own, such as a count of declined payments.
+    if (
+      isRaceable(request.status) &&
+      kind !== 'ok' &&
+      [...request.written].some((one) => !usual.has(`${request.route} ${one}`))
+    )
+      offer({ position: at, early: [], requests: [at, at], rank: ranks.mutual });
     const used = [...footprint.reads, ...footprint.writes];
     for (const other of new Set([...writers.of(used), ...(writes ? users.of(footprint.writes) : [])])) {
       const pair = footprint.conflictsWith(script[other]!.footprint) ? pairOf(script, other, at, common) : undefined;

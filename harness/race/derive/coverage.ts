@@ -16,12 +16,13 @@ export class Coverage {
   readonly #routes = new Map<string, RouteCoverage>();
   /** By route, why it has no race. */
   readonly #idle = new Map<string, string>();
+  readonly #doubtful = new Set<string>();
 
   addRequests(script: readonly SurveyedRequest[], leftOut: Recording['leftOut']): void {
     for (const [route, own] of Map.groupBy(script, ({ route }) => route)) {
       const failed = own.filter(({ failure }) => failure !== undefined);
       Object.assign(this.#row(route), { requests: own.length, why: failed[0]?.failure });
-      this.lost += failed.filter(({ entry }) => !isSafeMethod(entry.method)).length;
+      for (const { entry, failure } of failed) if (!isSafeMethod(entry.method)) this.addLost(route, failure!);
       const succeeded = own.filter(({ kind, entry }) => kind === 'ok' && !isSafeMethod(entry.method));
       if (failed.length === 0 && succeeded.length > 0 && !succeeded.some(({ writes }) => writes))
         this.writeless.push(route);
@@ -31,7 +32,7 @@ export class Coverage {
       const row = this.#row(routeOf(request));
       row.requests++;
       row.why ??= why;
-      if (!isSafeMethod(request.method)) this.lost++;
+      if (!isSafeMethod(request.method)) this.addLost(row.route, why);
     }
   }
 
@@ -43,6 +44,7 @@ export class Coverage {
 
   addLost(route: string, why: string): void {
     this.#row(route).why ??= why;
+    this.#doubtful.add(route);
     this.lost++;
   }
 
@@ -52,8 +54,22 @@ export class Coverage {
     this[count]++;
     for (const row of Array.from(new Set(routes), (route) => this.#row(route))) {
       row[count]++;
+      if (why !== undefined) this.#doubtful.add(row.route);
       row.why ??= why;
     }
+  }
+
+  /** It has a request that was not replayed, or a race that was not decided. */
+  isInDoubt(route: string): boolean {
+    return this.#doubtful.has(route);
+  }
+
+  /** Its races did not execute all of its writes. */
+  addIncomplete(route: string, why: string): void {
+    const row = this.#row(route);
+    row.unexplored += row.explored;
+    row.explored = 0;
+    row.why = why;
   }
 
   leaveToOthers(routes: readonly string[]): void {

@@ -6,15 +6,15 @@ import { EnvironmentError } from '../../support/errors.ts';
 import { counted } from '../../support/format.ts';
 import { Undecided } from '../errors.ts';
 import type { DecideOptions } from '../search/decide.ts';
-import { withMissingWrites } from './divergence.ts';
 import { scriptWithCopies, surveyedCopies } from './other-users.ts';
-import type { Recording } from './recording.ts';
+import { isSafeMethod, type Recording } from './recording.ts';
 import type { ScriptedRequest } from './script.ts';
 import { type AuditOptions, record, type Source } from './source.ts';
 import type { Summary } from './summary.ts';
 import { type SurveyedRequest, type SurveyOptions, survey } from './survey.ts';
 import { summarize } from './tests/replay-summary.ts';
 import { StateReplay } from './tests/state-replay.ts';
+import { includesWrite } from './writes.ts';
 
 interface Replay {
   readonly script: readonly SurveyedRequest[];
@@ -93,37 +93,43 @@ async function fromStates(
 /** Sends all requests again, with the values of the new responses. A finding then needs no rows. */
 async function inSequence(context: Context): Promise<Checked> {
   const { source, recording, client, options } = context;
-  const { coverage, notes } = context.summary;
+  const { coverage, notes, writes } = context.summary;
   const { script, copies } = scriptWithCopies(recording.exchanges, client);
   // The other sources have the same ids in the replay.
   for (const { route, ambiguous } of source.kind === 'har' ? script : [])
     for (const field of ambiguous)
       notes.add(`${route}: '${field}' was sent unchanged, although it equals a recorded id`);
   const replay = await surveyOf(script, recording, client, options);
-  const { script: checked, others } = withMissingWrites(replay.script, recording.writes);
+  const checked = replay.script;
   // No response had the value, as with a code that was mailed. The recorded data may have it.
   const isLost = checked.some(
-    ({ failure }, at) => failure !== undefined && recording.exchanges[at]?.observation?.changes.size,
+    ({ failure, writes, entry }, at) =>
+      (failure !== undefined || (!writes && !isSafeMethod(entry.method))) &&
+      [...(recording.exchanges[at]?.observation?.changes ?? [])].some(
+        (change) => failure !== undefined || !checked.some(({ written }) => includesWrite(written, change)),
+      ),
   );
   const hasStates = recording.exchanges.every(
     ({ observation }) => observation && !(observation.state instanceof Error),
   );
   const better = isLost && hasStates ? await fromStates(context, 0) : undefined;
   if (better !== undefined) return { ...better, ownCrashes: replay.ownCrashes };
-  if (others.length > 0)
-    notes.add(
-      `not explored: a write that only the recording had, perhaps from a timer, ${client.redactor.excerpt(others[0])}${others.length > 1 ? `, and ${counted(others.length - 1, 'other write')}` : ''}`,
-    );
+  for (const [write, at] of recording.writes) writes.addSeen(write, checked[at]?.route);
   coverage.addRequests(checked, recording.leftOut);
   return { ...replay, script: [...checked, ...surveyedCopies(checked, copies)] };
 }
 
-const writesOf = ({ statements }: SurveyedRequest): string[] =>
+const writingShapesOf = ({ statements }: SurveyedRequest): string[] =>
   statements.flatMap(({ kind, shape }) => (kind === 'write' ? shape : []));
 
 const conductOf = (script: readonly SurveyedRequest[]): string =>
   JSON.stringify(
-    script.map((request) => [request.kind, request.status, request.failure === undefined, writesOf(request).sort()]),
+    script.map((request) => [
+      request.kind,
+      request.status,
+      request.failure === undefined,
+      writingShapesOf(request).sort(),
+    ]),
   );
 
 /** Tries the same processes first. `ownCrashes` happened then, and may be due to the reset of their data. */
@@ -164,11 +170,10 @@ async function surveyOf(
 }
 
 function repeats({ writes, writeCount }: Recording, replay: readonly SurveyedRequest[]): boolean {
-  const written = replay.flatMap(writesOf);
-  const shapes = new Set(written);
+  const written = new Set(replay.flatMap((request) => [...request.written]));
   return (
     replay.every(({ status, recorded, failure }) => failure === undefined && status === recorded.status) &&
-    written.length === writeCount &&
-    [...writes.keys()].every((shape) => shapes.has(shape))
+    replay.flatMap(writingShapesOf).length === writeCount &&
+    [...writes.keys()].every((write) => includesWrite(written, write))
   );
 }

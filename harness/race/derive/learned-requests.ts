@@ -24,7 +24,9 @@ export class LearnedRequests {
     const shortestFirst = candidates
       .flatMap(({ requests: [first, second] }) => (first === second ? first! : []))
       .sort((a, b) => script[a]!.statements.length - script[b]!.statements.length);
-    this.#thorough = this.routine.touches.map((shape) => shortestFirst.find((at) => script[at]!.written.has(shape)));
+    this.#thorough = this.routine.touches.map((shape) =>
+      shortestFirst.find((at) => script[at]!.statements.some((one) => one.shape === shape)),
+    );
   }
 
   /** What a job does depends on when it runs, so one replay says too little about it. */

@@ -48,7 +48,7 @@ export class Recording {
   /** The requests that cannot be sent again. */
   readonly leftOut: { readonly method: string; readonly path: string; readonly why: string }[] = [];
   readonly notes: string[] = [];
-  /** By the shape of a writing statement, the exchange during which it was first sent. Only for a command. */
+  /** By write of the started application, the exchange during or before which it was first sent. Only for a command. */
   readonly writes = new Map<string, number>();
   /** The number of writing statements, if they were observed. */
   writeCount = 0;

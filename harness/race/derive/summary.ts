@@ -1,6 +1,6 @@
 /** Sums up the races of a recording in one result. */
 
-import type { Race } from '../../../system-under-test/contract/race.ts';
+import type { Race, RaceClient } from '../../../system-under-test/contract/race.ts';
 import { formatList } from '../../diagnosis/grammar.ts';
 import type { DerivedRace, RaceFinding, RaceSettings, RaceVerdict, RouteCoverage } from '../../store/race-record.ts';
 import { count, counted } from '../../support/format.ts';
@@ -8,12 +8,14 @@ import { pollTitle } from '../jobs/work-log.ts';
 import { oneInstanceNote } from '../search/reset-policy.ts';
 import { seriousLimits } from '../verdict/limits.ts';
 import { Coverage } from './coverage.ts';
+import { type Gap, unracedAdvice, WriteLedger } from './write-ledger.ts';
 
 /** The terminal shows these too. */
 const shownLimits = [...seriousLimits, oneInstanceNote, pollTitle];
 
 export class Summary {
   readonly coverage = new Coverage();
+  readonly writes: WriteLedger;
   /** By key. */
   readonly races = new Map<string, DerivedRace>();
   readonly notes = new Set<string>();
@@ -35,7 +37,8 @@ export class Summary {
   readonly #titles = new Set<string>();
   readonly #effort = { executions: 0, faults: 0, restarts: false, orders: { executed: 0, skipped: 0 } };
 
-  constructor(given: Pick<Race, 'ignore' | 'accept'>, settings: RaceSettings) {
+  constructor(given: Pick<Race, 'ignore' | 'accept'>, settings: RaceSettings, redactor: Pick<RaceClient['redactor'], 'excerpt'>) {
+    this.writes = new WriteLedger(given.ignore, (write) => redactor.excerpt(write));
     this.#given = given;
     this.#settings = settings;
   }
@@ -68,6 +71,26 @@ export class Summary {
       const shown = noted?.find((one) => one.note === note);
       if (shown !== undefined) this.#noted.push({ ...shown, route: own, note: `${subject} ${rest}` });
     }
+  }
+
+  /** After the last race. A route with a write that its races did not execute is not explored, which rules out a pass. */
+  accountForWrites(): void {
+    const { gaps, notes, ignored } = this.writes.balance();
+    for (const note of notes) this.notes.add(note);
+    for (const pattern of ignored) this.ignored.add(pattern);
+    const unraced = gaps.filter(({ route }) => route === undefined || !this.coverage.isInDoubt(route));
+    for (const { route, why } of unraced) {
+      if (route === undefined) continue;
+      this.coverage.addIncomplete(route, why);
+      // A resumed audit must run these races again.
+      for (const race of this.races.values())
+        if (race.state === 'decided' && race.routes.includes(route) && !race.findings?.length) race.state = 'undecided';
+    }
+    if (unraced.length === 0) return;
+    const [{ route, why }] = unraced as [Gap];
+    const others = unraced.length > 1 ? `, and likewise in ${counted(unraced.length - 1, 'other route')}` : '';
+    this.doubts.push(`${route === undefined ? '' : `${route}: `}${why}${others}`);
+    this.notes.add(unracedAdvice());
   }
 
   result(findings: readonly RaceFinding[]): RaceVerdict {

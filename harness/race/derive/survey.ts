@@ -12,6 +12,7 @@ import { isSameResponse } from './divergence.ts';
 import type { ScriptedRequest } from './script.ts';
 import { undecided } from './source.ts';
 import { type SurveyedStatement, statementsOf } from './statements.ts';
+import { writesOf } from './writes.ts';
 
 export interface SurveyedRequest extends ScriptedRequest, Pick<RaceAnswer, 'kind'> {
   readonly status: number | undefined;
@@ -26,7 +27,7 @@ export interface SurveyedRequest extends ScriptedRequest, Pick<RaceAnswer, 'kind
   /** The tables and keys on whose content it depends. */
   readonly reads: readonly string[];
   readonly writes: boolean;
-  /** The shapes of its writing statements. */
+  /** As `writesOf` names them. */
   readonly written: ReadonlySet<string>;
   readonly statements: readonly SurveyedStatement[];
   /** It writes a table that an earlier statement of it has read. */
@@ -98,7 +99,7 @@ export class Surveyor {
     // Jobs do not conflict just because they share a queue.
     const onData = steps.filter(({ queue }) => queue?.use !== 'enqueue' || !queue.isPure || !queue.queue.isDedicated);
     const access = accessOf(onData);
-    const written = new Set(steps.flatMap((step) => (step.kind === 'write' ? [step.shape] : [])));
+    const written = new Set(steps.flatMap(writesOf));
     return {
       ...request,
       ...access,

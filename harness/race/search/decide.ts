@@ -28,7 +28,7 @@ export interface DecideOptions {
   onProgress(text: string): void;
 }
 
-export interface Decision extends Pick<RaceAttempt, 'ignored' | 'serialShapes'> {
+export interface Decision extends Pick<RaceAttempt, 'ignored' | 'serialSteps'> {
   readonly result: RaceVerdict;
   /** Why the exploration ended early. */
   readonly doubt: Undecided | undefined;
@@ -121,7 +121,7 @@ export async function decide(task: RaceTask, options: DecideOptions): Promise<De
     result,
     doubt,
     ignored: attempt.ignored,
-    serialShapes: attempt.serialShapes,
+    serialSteps: attempt.serialSteps,
     level: policy.level,
   };
 }

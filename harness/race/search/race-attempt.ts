@@ -8,6 +8,7 @@ import type { Plan } from '../execution/follower.ts';
 import { responseText } from '../execution/transcript.ts';
 import { isSerializable, latestOrders } from '../jobs/late-orders.ts';
 import type { WorkLog } from '../jobs/work-log.ts';
+import type { Step } from '../traffic/step.ts';
 import { evidenceIn, lanesOf } from '../verdict/evidence.ts';
 import { RaceInvariants } from '../verdict/invariants.ts';
 import { leasesIn } from '../verdict/leases.ts';
@@ -116,10 +117,11 @@ export class RaceAttempt {
     return this.#runner.work;
   }
 
-  /** The statements that the latest serial executions have sent. */
-  get serialShapes(): Set<string> {
-    return new Set(
-      [...this.#serial.latest.values()].flatMap(({ execution }) => execution.steps.map(({ shape }) => shape)),
+  /** For each request, the steps that it and its jobs and webhooks have sent in the latest serial executions. */
+  get serialSteps(): Step[][] {
+    const executions = Array.from(this.#serial.latest.values(), ({ execution }) => execution);
+    return this.#options.requests.map((_, request) =>
+      executions.flatMap((one) => one.steps.filter((step) => one.laneOf(step.request)!.root.request === request)),
     );
   }
 

@@ -25,7 +25,7 @@ const arrangements = (requests: Order): Order[] => [
 ];
 
 /** A request that always gets one of these is more likely misspelt than meant to fail. */
-const mistakenStatuses = [400, 401, 403, 404, 405, 415];
+export const mistakenStatuses = [400, 401, 403, 404, 405, 415];
 
 const maxLateOrders = 100;
 const maxOrdersForNote = 6;

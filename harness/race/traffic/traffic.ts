@@ -97,16 +97,21 @@ export class Traffic implements ProxyListener {
     for (const step of this.background.take(connection)) this.#run(step);
   }
 
+  /** Also for the statements of a test command, which must get the same steps as in a replay. */
+  classify(exchange: Exchange, sender: Sender): Step {
+    const { name } = roleOf(this.#topology, exchange.connection.link.to)!;
+    const database = this.databases.get(name);
+    const step = stepOf(exchange, name, (statement) => database?.accessOf(statement) ?? callAccess);
+    return this.queues.mark(step, sender);
+  }
+
   onExchange(exchange: Exchange): void {
     this.onArrival?.(exchange);
     const { connection } = exchange;
     const { name, service } = roleOf(this.#topology, connection.link.to)!;
     const database = this.databases.get(name);
     const sender = this.#mode === 'idle' ? 'idle' : this.#hasServed ? 'unknown' : 'starting';
-    const step = this.queues.mark(
-      stepOf(exchange, name, (statement) => database?.accessOf(statement) ?? callAccess),
-      sender,
-    );
+    const step = this.classify(exchange, sender);
     this.observer?.onStep(step, sender);
     this.gate.observe(step);
     if (step.queue?.use !== 'fetch') this.gate.releaseOn(connection);

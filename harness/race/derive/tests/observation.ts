@@ -2,19 +2,10 @@
 
 import { createHash } from 'node:crypto';
 import type { Step } from '../../traffic/step.ts';
+import { changesOf } from '../writes.ts';
 import type { State } from './states.ts';
 
-const change =
-  /\b(insert|replace|(?<!(?:for|do|key) )update|delete)(?: ignore| into| from| only)* (?:\S+\.)?["`]?(\w+)/gi;
-const maxChangeLength = 60;
 const maxLookups = 200;
-
-/** As in `update cards`. Columns are left out, because an ORM sends only those that differ. */
-export function changesIn(shape: string): string[] {
-  const changes = Array.from(shape.matchAll(change), ([, verb, table]) => `${verb!.toLowerCase()} ${table}`);
-  // A Redis command with the prefix of its key, or a call of a function.
-  return changes.length > 0 ? changes : [shape.slice(0, maxChangeLength).replace(/(?<=:).*/, '*')];
-}
 
 export const digestOf = (shape: string): string => createHash('sha256').update(shape).digest('base64');
 
@@ -38,10 +29,11 @@ export class Observation {
     this.test = test;
   }
 
-  add({ kind, shape, access, exchange }: Step): void {
+  add(step: Step): void {
+    const { kind, shape, access, exchange } = step;
     if (kind === 'none' || kind === 'session' || exchange.connection.protocol === 'http') return;
     this.hasStatements = true;
-    if (kind === 'write') for (const one of changesIn(shape)) this.changes.add(one);
+    for (const one of changesOf(step)) this.changes.add(one);
     if ((kind === 'write' || kind === 'lock') && exchange.connection.protocol !== 'redis')
       this.branch.add(digestOf(shape));
     if (kind !== 'read' && kind !== 'lock') return;

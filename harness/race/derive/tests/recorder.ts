@@ -5,6 +5,7 @@ import { servers } from '../../../databases/catalogue.ts';
 import type { Testbed } from '../../application/testbed.ts';
 import type { Step } from '../../traffic/step.ts';
 import { type RawRequest, type RawResponse, Recording } from '../recording.ts';
+import { writesOf } from '../writes.ts';
 import { Observation } from './observation.ts';
 import { States } from './states.ts';
 
@@ -103,13 +104,14 @@ export class Recorder {
 
   onApplicationStep(step: Step): void {
     const { recording } = this;
-    const { kind, shape, exchange } = step;
+    const { kind, exchange } = step;
     this.states.onStep(step, false);
     if (!this.#testbed.servers.includes(exchange.connection.link.from)) return;
     this.#proxied?.add(step);
     if (kind !== 'write') return;
     recording.writeCount++;
-    if (!recording.writes.has(shape)) recording.writes.set(shape, recording.exchanges.length);
+    for (const write of writesOf(step))
+      if (!recording.writes.has(write)) recording.writes.set(write, recording.exchanges.length);
   }
 
   async #admit(test: string | undefined): Promise<Observation> {

@@ -12,7 +12,8 @@ const maxListed = 5;
 const listed = (all: readonly string[]): string =>
   formatList(all.length > maxListed ? [...all.slice(0, maxListed), `${all.length - maxListed} more`] : all);
 
-export function summarize(replay: StateReplay, recording: Recording, { coverage, notes }: Summary): void {
+export function summarize(replay: StateReplay, recording: Recording, summary: Summary): void {
+  const { coverage, notes } = summary;
   const { requests, replayed, failures, lost, blocked, diverging, withOneUser } = replay;
   const writes = requests.filter(isWriting);
   const { size: kinds } = new Set(writes.map(({ kind }) => kind));
@@ -50,6 +51,12 @@ export function summarize(replay: StateReplay, recording: Recording, { coverage,
     if (isWriteless && succeeded.length > 0 && !/^(GET|HEAD) /.test(route)) coverage.writeless.push(route);
   }
   for (const { route, kind } of lost) coverage.addLost(route, failures.get(kind)![0]!);
+  for (const { route, exchange, observation } of requests)
+    summary.writes.addRequest(route, exchange.response.status, observation.changes);
+  for (const [write, at] of recording.writes) {
+    const exchange = recording.exchanges[at];
+    summary.writes.addSeen(write, exchange && routeOfTest(exchange));
+  }
   coverage.addRequests([], recording.leftOut);
 }
 

@@ -1,6 +1,7 @@
 /** Chooses the requests of a test suite that are worth replaying. Most repeat the same few kinds. */
 import { isSafeMethod, type RecordedExchange } from '../recording.ts';
 import { routeOf } from '../routes.ts';
+import { isRaceable } from '../write-ledger.ts';
 import type { Observation } from './observation.ts';
 import type { State } from './states.ts';
 
@@ -45,12 +46,19 @@ export function selected(requests: readonly TestRequest[]): Set<TestRequest> {
     if (!seen.has(key)) for (const request of group) chosen.add(request);
     seen.add(key);
   }
+  const usual = new Set(
+    requests
+      .filter(isWriting)
+      .flatMap(({ route, observation }) => Array.from(observation.changes, (one) => `${route} ${one}`)),
+  );
   let writers: TestRequest[] = [];
   for (const request of requests) {
     const isRead = isSafeMethod(request.exchange.request.method) && !isWriting(request);
     writers = writers.filter(({ state }) => state.epoch === request.state.epoch).slice(-maxPredecessors);
     for (const earlier of writers.filter((writer) => affects(writer, request)))
       offer(isRead ? request.route : `${earlier.kind}\n${request.kind}`, earlier, request);
+    const isUnusual = [...request.observation.changes].some((change) => !usual.has(`${request.route} ${change}`));
+    if (isUnusual && isRaceable(request.exchange.response.status)) offer(request.kind, request);
     if (!isWriting(request)) continue;
     offer(request.kind, request);
     writers.push(request);

@@ -9,9 +9,10 @@ import type { RecordedExchange } from '../recording.ts';
 import { type ScriptedRequest, scriptOf } from '../script.ts';
 import { credentialsOf, Sessions } from '../sessions.ts';
 import { type SurveyedRequest, Surveyor } from '../survey.ts';
+import { includesWrite } from '../writes.ts';
 import { csrfStatuses, withTokenPages, withTokens } from './csrf.ts';
 import { stateWithLaterUser } from './later-users.ts';
-import { changesIn, digestOf } from './observation.ts';
+import { digestOf } from './observation.ts';
 import { tablesIn } from './saved-rows.ts';
 import { isWriting, selected, type TestRequest, testRequestsIn } from './selection.ts';
 import { areRelated, type State } from './states.ts';
@@ -201,8 +202,7 @@ const withCsrfTokens = ({ state, exchanges }: Attempt): Attempt[] =>
 function differenceOf({ exchange, observation }: TestRequest, replay: SurveyedRequest): string | undefined {
   const { status } = exchange.response;
   if (status >= 400 && status !== replay.status) return `recorded with ${status}, but replayed with ${replay.status}`;
-  const made = new Set([...replay.written].flatMap(changesIn));
-  const missing = [...observation.changes].filter((change) => !made.has(change));
+  const missing = [...observation.changes].filter((change) => !includesWrite(replay.written, change));
   return missing.length === 0 ? undefined : `the replay lacked the recorded ${formatList(missing)}`;
 }
 

@@ -125,6 +125,12 @@ async function read(database: Database, seesTransactions: boolean): Promise<Cont
   const { reader, uncommitted } = database;
   for (const endMs = performance.now() + maxBusyMs; performance.now() < endMs; await wait(1)) {
     const { changed } = database;
+    // PostgreSQL's Sync ends an implicit transaction without a statement.
+    for (const [connection, names] of uncommitted) {
+      if (connection.isInTransaction) continue;
+      for (const name of names) changed.add(name);
+      uncommitted.delete(connection);
+    }
     const open = seesTransactions && [...uncommitted.keys()].findLast(({ protocol }) => protocol !== 'redis');
     const reading = open ? open.borrow!((query) => reader.read(changed, query)) : reader.read(changed);
     if (reading === undefined) continue;

@@ -1,12 +1,12 @@
 /** The proxies through which the test command reaches the run's databases. They only observe. */
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server } from 'node:net';
-import { roleOf, serviceRoles } from '../../../../system-under-test/contract/topology.ts';
+import { serviceRoles } from '../../../../system-under-test/contract/topology.ts';
 import { protocolOf, StatementProxy } from '../../../databases/proxy/statement-proxy.ts';
 import type { Exchange, ProxiedConnection, ProxyListener } from '../../../databases/statements/exchange.ts';
 import { UsageError } from '../../../support/errors.ts';
 import type { Testbed } from '../../application/testbed.ts';
-import { forward, type Step, stepOf } from '../../traffic/step.ts';
+import { forward, type Step } from '../../traffic/step.ts';
 import type { Recorder } from './recorder.ts';
 
 export class TestConnections implements ProxyListener {
@@ -45,9 +45,7 @@ export class TestConnections implements ProxyListener {
   }
 
   onExchange(exchange: Exchange): void {
-    const { topology, traffic } = this.#testbed;
-    const { name } = roleOf(topology, exchange.connection.link.to)!;
-    const step = stepOf(exchange, name, traffic.databases.get(name)!.accessOf);
+    const step = this.#testbed.traffic.classify(exchange, 'unknown');
     this.#steps.set(exchange, step);
     if (/^(create|drop|alter) database/i.test(step.shape)) exchange.delay(this.#recorder.disconnectFor(step));
     forward(step);

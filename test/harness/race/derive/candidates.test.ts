@@ -22,6 +22,7 @@ function request(
       status,
       kind: status === 200 ? 'ok' : 'failed',
       shape: `${route} ${status}`,
+      written: new Set(writes),
       needs: [],
       cookiesFrom: [],
     },

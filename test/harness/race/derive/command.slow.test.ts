@@ -92,9 +92,9 @@ const cases = {
     expect(races, explanation).toMatchObject([
       {
         verdict: 'undecided',
-        why: expect.stringContaining('2 requests could not be replayed'),
-        notes: [/left out 1 request/, /only the recording had, .*views/, /no write of POST \/memory/].map((note) =>
-          expect.stringMatching(note),
+        why: expect.stringMatching(/POST \/signed: no race executed its update counter.signed.*1 request could not be/),
+        notes: expect.arrayContaining(
+          [/left out 1 request/, /no write of .*POST \/memory/].map((note) => expect.stringMatching(note)),
         ),
       },
     ]);

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { isSameResponse, withMissingWrites } from '../../../../harness/race/derive/divergence.ts';
+import { isSameResponse } from '../../../../harness/race/derive/divergence.ts';
 
 test.each([
   ['https://shop.test/orders/7#top', '/orders/12', true],
@@ -14,17 +14,4 @@ test.each([
 ])('a redirect to %s is repeated by one to %s: %s', (redirect, location, isSame) => {
   const answer = { kind: 'ok', status: 302, request: '', body: { location } } as const;
   expect(isSameResponse({ status: 302, hasErrors: false, redirect }, answer)).toBe(isSame);
-});
-
-test('a missing write fails only a request that should write and no longer does', () => {
-  const request = (method: 'GET' | 'POST', ...written: string[]) => ({
-    ...{ entry: { method, path: '/' }, recorded: { status: 200, hasErrors: false } },
-    ...{ route: method, failure: undefined, written: new Set(written) },
-  });
-  const { script, others } = withMissingWrites(
-    [request('POST', 'late'), request('POST'), request('POST'), request('GET')],
-    new Map(Object.entries({ timer: 0, late: 1, refused: 2, cache: 3, last: 4 })),
-  );
-  expect(script.map(({ failure }) => failure !== undefined)).toEqual([false, false, true, false]);
-  expect(others).toEqual(['at the start: timer', 'after POST: cache', 'after GET: last']);
 });

@@ -1,0 +1,29 @@
+/** Names the writes of a step, so that those of a recording, of its replay and of a race can be compared. */
+import type { Step } from '../traffic/step.ts';
+
+const change =
+  /\b(insert|replace|(?<!(?:for|do|key) )update|delete)(?: ignore| into| from| only)* (?:\S+\.)?["`]?(\w+)/gi;
+const maxChangeLength = 60;
+
+/** As in `update cards`. Empty unless the step writes. */
+export function changesOf({ kind, shape }: Step): string[] {
+  if (kind !== 'write') return [];
+  const changes = Array.from(shape.matchAll(change), ([, verb, table]) => `${verb!.toLowerCase()} ${table}`);
+  // A Redis command with the prefix of its key, or a call of a function.
+  return changes.length > 0 ? changes : [shape.slice(0, maxChangeLength).replace(/(?<=:).*/, '*')];
+}
+
+/**
+ * Likewise, but with an entry for each column that an update is known to assign, as in `update cards.balance`. Shapes
+ * would be too fine, because an ORM sends only the columns that differ.
+ */
+export function writesOf(step: Step): string[] {
+  const changes = changesOf(step);
+  if (changes.length !== 1 || !changes[0]!.startsWith('update ')) return changes;
+  const columns = step.access.knownRows?.find(({ kind }) => kind === 'update')?.columns;
+  return columns?.length ? columns.map((column) => `${changes[0]}.${column}`) : changes;
+}
+
+/** An update without a column stands for any of its table. */
+export const includesWrite = (writes: Iterable<string>, write: string): boolean =>
+  [...writes].some((other) => other === write || other.startsWith(`${write}.`) || write.startsWith(`${other}.`));
