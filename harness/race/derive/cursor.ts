@@ -2,7 +2,8 @@
 import type { StateReaders } from '../../../system-under-test/contract/application.ts';
 import type { PreparedRace, Race, RaceClient } from '../../../system-under-test/contract/race.ts';
 import { EnvironmentError } from '../../support/errors.ts';
-import type { SystemData, Testbed } from '../application/testbed.ts';
+import type { SystemData } from '../application/stored-state.ts';
+import type { Testbed } from '../application/testbed.ts';
 import { NothingToRace, Undecided } from '../errors.ts';
 import type { Candidate, Start } from './candidates.ts';
 import { isSafeMethod } from './recording.ts';
@@ -44,22 +45,22 @@ export class Cursor {
   async moveTo(candidate: Candidate): Promise<void> {
     const { position, early, requests } = candidate;
     const testbed = this.#testbed;
-    await testbed.startKilled();
+    await testbed.processes.startKilled();
     const generation = this.#script[position]!.start?.generation;
     if (generation !== this.#generation) this.invalidate();
     this.#generation = generation;
     const isAhead =
-      this.#incarnation === testbed.incarnation &&
+      this.#incarnation === testbed.processes.incarnation &&
       (position === this.#position || (position > this.#position && this.dataOf(candidate) === undefined)) &&
       !requests.some((at) => this.#early.has(at));
-    if (isAhead && position === this.#position && early.length === 0) return testbed.restore();
+    if (isAhead && position === this.#position && early.length === 0) return testbed.state.restore();
     const keepsProcesses = isAhead || (this.ignoresMemory && !this.#needsRestart);
     this.invalidate();
     if (!(keepsProcesses && (await this.#moveInPlace(candidate, isAhead))))
       await testbed.reset((http) => this.replay(candidate, http), 'new', this.dataOf(candidate));
     this.#needsRestart = false;
-    await testbed.checkpoint();
-    this.#incarnation = testbed.incarnation;
+    await testbed.state.checkpoint();
+    this.#incarnation = testbed.processes.incarnation;
     if (this.#hasFailedEarly) throw new NothingToRace('a request that it needs cannot be sent earlier');
   }
 
@@ -79,7 +80,7 @@ export class Cursor {
   async setUp(race: Race): Promise<PreparedRace> {
     const refused = ({ message }: Error): Promise<never> => Promise.reject(new NothingToRace(message));
     const prepared = await this.#testbed.reset((http) => race.setUp(http).catch(refused), 'same', await race.rows?.());
-    await this.#testbed.checkpoint();
+    await this.#testbed.state.checkpoint();
     return prepared;
   }
 

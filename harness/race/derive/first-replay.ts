@@ -51,9 +51,9 @@ export async function recordAndReplay(
   const context = { source, recording, client, options, summary };
   const needsStates = recording.isInProcess || recording.hasDirectWrites;
   const { script, ignoresMemory, ownCrashes } = needsStates ? (await fromStates(context))! : await inSequence(context);
-  for (const { node, how } of testbed.crashes.filter((crash) => !ownCrashes.includes(crash)).slice(0, 1))
+  for (const { node, how } of testbed.processes.crashes.filter((crash) => !ownCrashes.includes(crash)).slice(0, 1))
     doubts.push(`${node} terminated with ${how} without any concurrency`);
-  for (const { message } of testbed.takeFailedAssertions())
+  for (const { message } of testbed.assertions.takeFailed())
     doubts.push(`the assertion "${message}" failed without any concurrency`);
   const unselected = recording.exchanges.splice(0).filter(() => script[0]?.start !== undefined);
   const reads = new Set([
@@ -152,15 +152,15 @@ async function surveyOf(
     return replayOn(processes);
   }
   // An assertion may compare the data with the process's memory.
-  if (!settings.reduces || testbed.hasAssertions)
+  if (!settings.reduces || testbed.assertions.exist)
     return { script: await replayOn('new'), ignoresMemory: false, ownCrashes: [] };
 
   const first = recording.writeCount === 0 ? await replayOn('new') : undefined;
-  const { length } = testbed.crashes;
+  const { length } = testbed.processes.crashes;
   const again = await replayOn('same').catch((error: unknown) =>
     error instanceof Undecided || error instanceof EnvironmentError ? [] : Promise.reject(error),
   );
-  const ownCrashes = testbed.crashes.slice(length);
+  const ownCrashes = testbed.processes.crashes.slice(length);
   const reference = first ?? (ownCrashes.length === 0 && repeats(recording, again) ? again : await replayOn('new'));
   return {
     script: reference,

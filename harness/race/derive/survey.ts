@@ -119,7 +119,7 @@ export class Surveyor {
 
   async #observe({ entry, route }: ScriptedRequest, http: Http, isLast: boolean) {
     const testbed = this.#testbed;
-    const nodes = [...testbed.servers, ...testbed.helpers, ...testbed.traffic.queues.workers];
+    const nodes = [...testbed.servers, ...testbed.processes.helpers, ...testbed.traffic.queues.workers];
     const steps: Step[] = [];
     let lastWriteMs = 0;
     testbed.traffic.onServed = (step) => {
@@ -131,7 +131,7 @@ export class Surveyor {
     const answer = await this.#client.send(entry, http);
     const answeredMs = performance.now();
     const { length } = steps;
-    const callsBack = testbed.mocks.some(
+    const callsBack = testbed.state.mocks.some(
       ({ name, hasWebhooks }) => hasWebhooks && steps.some(({ role }) => role === name),
     );
     const knownMs = callsBack ? undefined : this.#lateness.get(route);

@@ -7,19 +7,10 @@ import type { SerialProfile } from './serial-profile.ts';
 
 export interface ExecutionOptions {
   readonly time: RaceTime;
-  readonly testbed: Pick<
-    Testbed,
-    | 'traffic'
-    | 'hangMs'
-    | 'seesCpu'
-    | 'isBusy'
-    | 'untilIdle'
-    | 'areBlocked'
-    | 'kill'
-    | 'startKilled'
-    | 'mocks'
-    | 'nodesOf'
-  >;
+  readonly testbed: Pick<Testbed, 'traffic' | 'hangMs' | 'isBusy' | 'untilIdle' | 'areBlocked'> & {
+    readonly processes: Pick<Testbed['processes'], 'seesCpu' | 'kill' | 'startKilled' | 'nodesOf'>;
+    readonly state: Pick<Testbed['state'], 'mocks'>;
+  };
   readonly profile: SerialProfile;
   readonly requests: readonly (RaceRequest & { readonly node: string })[];
   /** How long after its response a request is first awaited, to see whether it does more. */

@@ -313,12 +313,12 @@ export class Execution implements Scheduler, Trace {
       kind === 'lost-reply' ? 'this reply is lost, and its connection closed' : `${from} is killed and restarted`;
     this.transcript.note(lane.request, 'fault', kind === 'kill-after' ? `before this reply arrives, ${what}` : what);
     if (kind === 'lost-reply') return exchange.connection.close();
-    await testbed.kill([from]);
+    await testbed.processes.kill([from]);
     await this.#recover();
   }
 
   async #recover(): Promise<void> {
-    await this.#options.testbed.startKilled();
+    await this.#options.testbed.processes.startKilled();
     this.#options.testbed.traffic.mode = this;
   }
 

@@ -1,5 +1,5 @@
-import type { Testbed } from '../application/testbed.ts';
 import { type RaceTime, whileBusy } from '../traffic/race-time.ts';
+import type { ExecutionOptions } from './execution-options.ts';
 
 /** The factor for silences where the harness cannot see whether the application computes. */
 const blindFactor = 5;
@@ -8,11 +8,11 @@ const blindFactor = 5;
 export class Progress {
   count = 0;
   readonly #time: RaceTime;
-  readonly #testbed: Pick<Testbed, 'seesCpu' | 'isBusy'>;
+  readonly #testbed: ExecutionOptions['testbed'];
   readonly #nodes: () => string[];
   #wake: () => void = () => undefined;
 
-  constructor(time: RaceTime, testbed: Pick<Testbed, 'seesCpu' | 'isBusy'>, nodes: () => string[]) {
+  constructor(time: RaceTime, testbed: ExecutionOptions['testbed'], nodes: () => string[]) {
     this.#time = time;
     this.#testbed = testbed;
     this.#nodes = nodes;
@@ -36,7 +36,7 @@ export class Progress {
   async staysSilent(baseMs: number, gapMs: number): Promise<boolean> {
     const { count } = this;
     const nodes = [...new Set(this.#nodes())];
-    if (await this.comesWithin(baseMs * (this.#testbed.seesCpu ? 1 : blindFactor) + gapMs)) return false;
+    if (await this.comesWithin(baseMs * (this.#testbed.processes.seesCpu ? 1 : blindFactor) + gapMs)) return false;
     await whileBusy(this.#time, () => count === this.count && this.#testbed.isBusy(nodes));
     return count === this.count;
   }

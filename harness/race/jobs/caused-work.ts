@@ -101,7 +101,8 @@ export class CausedWork {
 
   /** Looks for what an answered step has caused. Never rejects. */
   async inspect(step: Step): Promise<void> {
-    const { traffic, mocks } = this.#options.testbed;
+    const { traffic } = this.#options.testbed;
+    const { mocks } = this.#options.testbed.state;
     const queues = traffic.queues.all.filter(({ role }) => role === step.role);
     try {
       for (const webhook of (await mocks.find(({ name }) => name === step.role)?.takeWebhooks()) ?? [])
@@ -210,7 +211,7 @@ export class CausedWork {
       body as Data,
     )!;
     // As through a load balancer, it need not reach the instance that made the call.
-    const nodes = testbed.nodesOf(webhook.to);
+    const nodes = testbed.processes.nodesOf(webhook.to);
     const node = nodes[(nodes.indexOf(origin.cause.node) + 1) % nodes.length]!;
     this.#add(new WebhookLane(profile.laneOf(origin.key), node, origin, webhook));
   }

@@ -3,7 +3,7 @@ import { nowMs, sleep, type Time } from '../../support/time.ts';
 import type { Traffic } from '../traffic/traffic.ts';
 import type { Queue } from './queue.ts';
 
-interface Observed {
+export interface Observed {
   readonly time: Time;
   readonly traffic: Traffic;
   readonly hangMs: number;

@@ -21,7 +21,7 @@ export class Scope {
     this.#testbed = testbed;
     this.#topology = files.system.topology!;
     this.#files = files;
-    this.#jobs = new Jobs(this.#topology, [...testbed.servers, ...testbed.helpers]);
+    this.#jobs = new Jobs(this.#topology, [...testbed.servers, ...testbed.processes.helpers]);
     testbed.traffic.observer = {
       onStep: (step, sender) => this.#jobs.observe(step, sender),
       onClaimed: (step) => this.#jobs.onClaimed(step),
@@ -31,15 +31,15 @@ export class Scope {
 
   /** Uses the evidence since the previous result. */
   async addTo(result: RaceVerdict, redactor: Redactor): Promise<RaceVerdict> {
-    const { running, servers, helpers, traffic } = this.#testbed;
+    const { processes, servers, traffic } = this.#testbed;
     // The start was interrupted.
-    if (running === undefined) return result;
+    if (processes.started === undefined) return result;
     const redact = (text: string): string => redactor.text(text);
     const list = listing(redact);
-    const files = this.#files.take([...servers, ...helpers.filter((node) => traffic.nodes.has(node))]);
+    const files = this.#files.take([...servers, ...processes.helpers.filter((node) => traffic.nodes.has(node))]);
     const jobs = this.#jobs.take(list, files !== undefined, traffic.queues);
     if (result.verdict === 'violation') return result;
-    const outside = canIdentifySocketOwners ? running.outsideServers?.() : undefined;
+    const outside = canIdentifySocketOwners ? processes.running.outsideServers?.() : undefined;
     const unobserved = [
       ...(files === undefined ? ['files'] : canIdentifySocketOwners ? [] : ['open files']),
       ...(outside === undefined ? ['outside servers'] : []),
@@ -62,7 +62,8 @@ export class Scope {
 
   /** A role that uses a tracked store is part of the application. Where links are not observed, any role may be used. */
   async #untrackedRoles(): Promise<string[]> {
-    const { running, traffic } = this.#testbed;
+    const { traffic } = this.#testbed;
+    const { running } = this.#testbed.processes;
     const { roles, clientsUse } = this.#topology;
     const links = await running.usedLinks?.().catch(() => undefined);
     return roles

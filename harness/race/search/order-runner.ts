@@ -7,7 +7,8 @@ import { timeoutSetting } from '../../client/request-timeout.ts';
 import type { AssertionResult } from '../../cluster/assertions/tally.ts';
 import type { Crash } from '../../cluster/environment.ts';
 import type { RaceOrder } from '../../store/race-record.ts';
-import type { SystemData, Testbed } from '../application/testbed.ts';
+import type { SystemData } from '../application/stored-state.ts';
+import type { Testbed } from '../application/testbed.ts';
 import { NeedsNewProcesses, Undecided, Undrained } from '../errors.ts';
 import { Execution } from '../execution/execution.ts';
 import type { ExecutionOptions } from '../execution/execution-options.ts';
@@ -56,7 +57,11 @@ export class OrderRunner {
 
   constructor(options: RunnerOptions) {
     this.#options = options;
-    this.profile = new SerialProfile(options.testbed.helpers, options.requests.length, options.shortcuts?.timing);
+    this.profile = new SerialProfile(
+      options.testbed.processes.helpers,
+      options.requests.length,
+      options.shortcuts?.timing,
+    );
   }
 
   get invariants(): readonly Invariant[] {
@@ -78,10 +83,10 @@ export class OrderRunner {
     checkLimits();
     const setUpMs = Date.now();
     // A restore may have tripped the assertions of processes that are about to be replaced.
-    if (restarts || this.#prepared === undefined) testbed.takeFailedAssertions();
+    if (restarts || this.#prepared === undefined) testbed.assertions.takeFailed();
     await this.#prepare();
     const startMs = restarts ? setUpMs : Date.now();
-    const crashes = testbed.crashes.length;
+    const crashes = testbed.processes.crashes.length;
     onExecution();
     const { execution, turns } = await this.#run(order);
     testbed.requireIntact();
@@ -96,7 +101,7 @@ export class OrderRunner {
       await testbed.untilIdle();
     const outcome = await this.outcomeOf(execution, startMs);
     for (const [at, response] of outcome.responses.entries()) if (response && isRead(response)) this.#readers.add(at);
-    const failedAssertions = testbed.takeFailedAssertions();
+    const failedAssertions = testbed.assertions.takeFailed();
     if (failedAssertions.length > 0 && (!restarts || this.#options.keepsProcesses))
       throw new NeedsNewProcesses(`the assertion "${failedAssertions[0]!.message}" failed`);
     this.work.add(execution, order);
@@ -106,7 +111,7 @@ export class OrderRunner {
       execution,
       outcome,
       turns,
-      crash: testbed.crashes[crashes],
+      crash: testbed.processes.crashes[crashes],
       failedAssertions,
     };
   }
@@ -119,7 +124,7 @@ export class OrderRunner {
 
   async #run(order: RaceOrder): Promise<Pick<Executed, 'execution' | 'turns'>> {
     const { testbed, race, requests } = this.#options;
-    const crashes = testbed.crashes.length;
+    const crashes = testbed.processes.crashes.length;
     const turns: Turn[] = [];
     const addTurn = async ({ request: lane, root, origin, answer }: Lane): Promise<void> => {
       const isLate = origin !== undefined || turns.some((turn) => turn.lane === lane);
@@ -145,7 +150,7 @@ export class OrderRunner {
     } catch (error) {
       if (!(error instanceof Undrained)) throw error;
       error.evidence = { ...lanesOf(execution, race), sections: [] };
-      const crash = testbed.crashes[crashes];
+      const crash = testbed.processes.crashes[crashes];
       if (crash !== undefined) error.message = `${crash.node} terminated with ${crash.how}, and ${error.message}`;
       // If only concurrency causes it, the crash is a finding of its own.
       if (crash === undefined || order.isSerial) throw error;
@@ -178,7 +183,7 @@ export class OrderRunner {
 
   /** As of now. */
   async outcomeOf({ lanes, steps, faulted, work }: Execution, startMs: number): Promise<Outcome> {
-    const all = (await this.#options.testbed.changes()).filter(
+    const all = (await this.#options.testbed.state.changes()).filter(
       ({ role, after }) => !this.counters.get(role)?.includes(String(after?.key)),
     );
     const { changes, ids: jobIds } = work.withoutQueues(all);
@@ -188,7 +193,7 @@ export class OrderRunner {
         : { ...answer, isRetry: attempts > 1, ...dataUseOf(steps.filter((step) => step.request === request)) },
     );
     const ids = [...drawnIds(steps, this.counters), ...jobIds];
-    const idsMayCoincide = !this.#options.testbed.hasIdRanges;
+    const idsMayCoincide = !this.#options.testbed.idRanges.areOn;
     return {
       responses,
       changes,
@@ -210,12 +215,12 @@ export class OrderRunner {
         this.#options.data ?? (await race.rows?.()),
       );
       // Otherwise the rows of the setup are part of each outcome, so that their generated values are renamed too.
-      if (!restarts) await testbed.checkpoint();
+      if (!restarts) await testbed.state.checkpoint();
     } else {
-      if (this.#isStuck) await testbed.kill();
-      await testbed.restore();
+      if (this.#isStuck) await testbed.processes.kill();
+      await testbed.state.restore();
     }
-    await testbed.endFetches();
-    await testbed.spreadCounters(this.counters);
+    await testbed.state.endFetches();
+    await testbed.idRanges.spreadCounters(this.counters);
   }
 }

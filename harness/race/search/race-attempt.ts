@@ -72,7 +72,7 @@ export class RaceAttempt {
     const { complete } = this.#serial;
     this.#options.checkLimits();
     testbed.requireIntact();
-    await testbed.setIdRanges(this.#options.hasIdRanges);
+    await testbed.idRanges.set(this.#options.hasIdRanges);
     await this.#serial.calibrate(this.#options.isFirstAttempt);
     this.#isCalibrated = true;
     const canRace = requests.length > 1 || this.work.raced.length > 0;
@@ -90,7 +90,7 @@ export class RaceAttempt {
       if (canRace) await this.#search();
       await this.#checkSerial([...this.oracle.lateOrders]);
       for (const [order, { execution }] of [...this.#serial.latest]) await this.#injectFaults(order, execution.steps);
-      if (this.faults > 0) await testbed.kill();
+      if (this.faults > 0) await testbed.processes.kill();
       const [doubt = overlap] = this.#undrained.values();
       if (doubt !== undefined) throw doubt;
       // A rate limit or an expired session would have refused all later requests, which is legal but tests nothing.
@@ -174,7 +174,7 @@ export class RaceAttempt {
     // A wrong reference needs the ranges to be seen, but does not depend on the size of an id.
     if (anomaly === 'wrong reference' || ![executed, ...this.#serial.latest.values()].some(mayDrawIds))
       return undefined;
-    if (!testbed.hasIdRanges) {
+    if (!testbed.idRanges.areOn) {
       // These ids are the same in every execution, so they are not recognized as generated.
       const idsRepeat = restarts || idCountersIn(executed.execution).size > 0;
       return idsRepeat && finding.heldAfter !== undefined
@@ -189,7 +189,7 @@ export class RaceAttempt {
   }
 
   async #showsWithoutRanges(finding: RaceFinding): Promise<boolean | undefined> {
-    if (!(await this.#options.testbed.setIdRanges(false))) return undefined;
+    if (!(await this.#options.testbed.idRanges.set(false))) return undefined;
     const plain = new RaceAttempt({ ...this.#options, enter: async () => this.#runner.prepared });
     // An order cannot always be forced at the first attempt.
     return (await plain.oracle.shows(finding)) || plain.oracle.shows(finding);
@@ -307,7 +307,7 @@ export class RaceAttempt {
       (await this.#check({ isSerial: true, requests, fault })).execution.faulted !== undefined;
     this.faults++;
     // An application without a pool may not reconnect after an earlier fault.
-    if (!(await isInjected()) && !(await this.#options.testbed.kill().then(isInjected)))
+    if (!(await isInjected()) && !(await this.#options.testbed.processes.kill().then(isInjected)))
       throw new Unrepeatable(`after a restart, the requests no longer reach their step ${fault.step + 1}`);
   }
 }

@@ -87,7 +87,7 @@ export class SerialOrders {
       leader!.counts.has(shape) || this.#shortcuts?.late[request]?.shapes.has(shape) === true;
     if (suspectsLate && followers.some(({ request, late }) => [...late].some((shape) => !isExplained(request, shape))))
       throw new LateStatements('statements came after a response');
-    if (this.#testbed.hasIdRanges) {
+    if (this.#testbed.idRanges.areOn) {
       await this.#requireHarmlessRanges(first);
       await this.#findIdCounters(first);
     }
@@ -192,8 +192,8 @@ export class SerialOrders {
     if (this.#outcomes.some(({ settledBy }) => settledBy === after)) return;
     for (const order of [...this.#all, ...this.#all]) {
       const { execution, outcome } = await this.#runner.execute({ isSerial: true, requests: order });
-      if (isKilled) await testbed.kill(testbed.servers.slice(0, 1));
-      await testbed.startKilled();
+      if (isKilled) await testbed.processes.kill(testbed.servers.slice(0, 1));
+      await testbed.processes.startKilled();
       await testbed.runBackground();
       await sleep(testbed.time, ms);
       await testbed.traffic.pause();
@@ -226,11 +226,11 @@ export class SerialOrders {
   async #requireHarmlessRanges({ order, outcome, execution }: Executed): Promise<void> {
     const failed = order.requests.find((at) => outcome.responses[at]!.kind !== 'ok');
     if (!execution.steps.some(({ request, exchange }) => request === failed && exchange.reply?.isError)) return;
-    if (!(await this.#testbed.setIdRanges(false))) return;
+    if (!(await this.#testbed.idRanges.set(false))) return;
     const plain = await this.#runner.execute(order);
     if (plain.outcome.responses[failed!]!.kind === 'ok')
       throw new CausedByIdRanges(`${this.#race.requests[failed!]!.name} failed only with high ids`);
-    await this.#testbed.setIdRanges(true);
+    await this.#testbed.idRanges.set(true);
   }
 
   /** A counter generates ids only if the requests behave the same when it is much higher. */

@@ -175,7 +175,7 @@ export class Oracle {
       const outcome = await runner.outcomeOf(executed.execution, executed.outcome.startMs);
       executed = this.#excusingRepeatedCalls({ ...executed, outcome });
     }
-    await testbed.startKilled();
+    await testbed.processes.startKilled();
     // An interleaving that passes leaves the data of a serial order, so it need not wait for the deadlines again.
     const broken = await invariants.firstBroken(runner.invariants, order.isSerial);
     if (serial.sendsReads) executed = await runner.withLaterReads(executed);
@@ -248,7 +248,7 @@ export class Oracle {
       throw new Unrepeatable('statements of an execution also came without a request');
     const repeated: Examined[] = [];
     for (;;) {
-      if (order.fault !== undefined) await testbed.kill();
+      if (order.fault !== undefined) await testbed.processes.kill();
       // More samples may show that a value is generated, or that the application has changed its behaviour.
       if (!isKnown || repeated.length > 0) await serial.repeat();
       // They may also show that only later reads can judge the outcome.

@@ -28,7 +28,7 @@ export async function recordCommand(command: string, options: CommandOptions): P
   await testbed.untilIdle();
   const recorder = new Recorder(testbed);
   const { recording, states, failure } = recorder;
-  const proxy = new RecordingProxy(testbed.hostOf(servers[0]!)!, {
+  const proxy = new RecordingProxy(testbed.processes.hostOf(servers[0]!)!, {
     recording,
     begin: () => recorder.beginProxied(),
     check: () => testbed.requireIntact(),
@@ -82,10 +82,10 @@ export async function recordCommand(command: string, options: CommandOptions): P
 
 /** Undoes what the tests did to the databases. If they changed the schema, only a new start can. */
 async function reclaim(testbed: Testbed, { isInProcess }: Recording): Promise<void> {
-  await testbed.kill();
+  await testbed.processes.kill();
   await testbed.setOutsideBlocked(isInProcess);
   const resets = await Promise.allSettled(Array.from(testbed.traffic.databases.values(), (one) => one.reset()));
-  await (resets.some(({ status }) => status === 'rejected') ? testbed.renew() : testbed.startKilled());
+  await (resets.some(({ status }) => status === 'rejected') ? testbed.renew() : testbed.processes.startKilled());
 }
 
 function databaseVariables({ topology }: Testbed, launch: Launch, ports: ReadonlyMap<string, number>) {

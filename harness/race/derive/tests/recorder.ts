@@ -36,7 +36,8 @@ export class Recorder {
 
   /** Until the tests need the application, it is paused. Its workers would run their jobs, without their mocks. */
   async onConnection(): Promise<void> {
-    const { traffic, running, programs } = this.#testbed;
+    const { traffic } = this.#testbed;
+    const { running, programs } = this.#testbed.processes;
     this.recording.hasDirectAccess = true;
     if (this.hasProxied) return;
     const nodes = programs.filter((node) => traffic.nodes.has(node));
@@ -55,7 +56,7 @@ export class Recorder {
       await this.states.disconnect();
       if (name !== servers.postgres.login.database) return;
       this.#pausing = Promise.resolve([]);
-      await testbed.kill();
+      await testbed.processes.kill();
       await testbed.traffic.databases.get(role)!.close();
     } catch (error) {
       this.failure.abort(error);
@@ -64,13 +65,14 @@ export class Recorder {
 
   /** Before a request to the application. */
   async beginProxied(): Promise<Observation> {
-    const { traffic, running } = this.#testbed;
+    const { traffic } = this.#testbed;
+    const { running } = this.#testbed.processes;
     const paused = this.hasProxied ? undefined : this.#pausing;
     // The earlier requests were for stubs.
     if (!this.hasProxied && !this.recording.isInProcess) this.recording.exchanges.length = 0;
     this.hasProxied = true;
     for (const node of (await paused) ?? []) await running.cluster.processes!.resume(node);
-    if (this.recording.hasDirectAccess) await this.#testbed.startKilled();
+    if (this.recording.hasDirectAccess) await this.#testbed.processes.startKilled();
     traffic.mode = 'serving';
     this.#proxied = new Observation(await this.states.capture(false), false);
     return this.#proxied;

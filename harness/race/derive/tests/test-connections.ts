@@ -23,7 +23,8 @@ export class TestConnections implements ProxyListener {
 
   /** Resolves to their ports, by role. */
   async listen(): Promise<Map<string, number>> {
-    const { topology, running } = this.#testbed;
+    const { topology } = this.#testbed;
+    const { running } = this.#testbed.processes;
     const ports = new Map<string, number>();
     for (const role of serviceRoles(topology)) {
       const link = { from: 'the tests', to: role.nodes[0]! };
