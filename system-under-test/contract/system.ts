@@ -47,6 +47,8 @@ export interface System<Connection = unknown> extends StartSteps {
   readonly logErrors?: readonly string[];
   /** How long a client waits for a response. Default: the timeout of the workload. */
   readonly requestTimeoutMs?: number;
+  /** In races, how long work without a hook must send no statement to count as ended. */
+  readonly silenceMs?: number;
   readonly jobs?: JobGuarantees;
   readonly watch?: WatchGuarantees;
   /** Present if it declares `requests`. It holds the state of one run. */

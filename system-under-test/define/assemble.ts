@@ -56,6 +56,7 @@ export function assemble(
   const membersFor = compileMembers(definition, compiler);
   const adminFor = compileAdmin(definition, declared, compiler);
   const requestTimeoutMs = parseDurationMs(definition.requestTimeout);
+  const silenceMs = parseDurationMs(definition.silence);
   const { reads, logErrors } = definition;
   const progress = progressOf(definition);
   const inFolder = directory === undefined ? {} : { folder: directory };
@@ -97,6 +98,7 @@ export function assemble(
       ...tls,
       ...(isolation && { isolation: typeof isolation === 'function' ? isolation(setting.options) : isolation }),
       ...(requestTimeoutMs !== undefined && { requestTimeoutMs }),
+      ...(silenceMs !== undefined && { silenceMs }),
       ...(membersFor && { members: membersFor({ globals, redact }) }),
       ...(adminFor && { admin: adminFor({ globals, redact }) }),
       ...(definition.ownOperations?.delete !== undefined && { hasOwnDelete: true }),

@@ -212,6 +212,9 @@ export const commonFields = {
   requestTimeout: duration
     .optional()
     .describe('how long a client waits for a response, such as 5s; default: set by the workload'),
+  silence: duration
+    .optional()
+    .describe('in races, how long work without a hook must send no statement to count as ended; default: 1500ms'),
   jobs: fields({
     effects: z
       .enum(['at-least-once', 'at-most-once', 'exactly-once'])

@@ -353,6 +353,8 @@ interface SystemParts<Client, Role extends string> {
   readonly readyWithinMs?: number;
   /** How long a client waits for a response, as in `'5s'`. Default: set by the workload. */
   readonly requestTimeout?: string;
+  /** In races, how long work without a hook must send no statement to count as ended. Default: `'1500ms'`. */
+  readonly silence?: string;
   /**
    * The isolation level that the system guarantees, such as `'snapshot-isolation'`, or a function that returns it for the
    * options of a run. Default: `'strict-serializable'`.

@@ -80,6 +80,7 @@ const optionalFields = {
   ...{ ownOperations: true, options: true, probe: true },
   ...{ headers: true, setup: true, requests: true, invariants: true, races: true },
   requestTimeout: true,
+  silence: true,
   reads: true,
   progress: true,
   logErrors: true,

@@ -11,7 +11,11 @@ import { protocolOf, StatementProxy } from '../../databases/proxy/statement-prox
 import type { StartedSystem } from '../../run/started-system.ts';
 import type { OpenReaders } from '../../run/state-readers.ts';
 import { realTime } from '../../support/real-time.ts';
-import { sleep } from '../../support/time.ts';
+import { nowMs, sleep } from '../../support/time.ts';
+import { Contexts, contextHeader } from '../attribution/contexts.ts';
+import { withHooks } from '../attribution/hooked-system.ts';
+import { type Silence, silenceOf } from '../attribution/silence.ts';
+import type { WorkContext } from '../attribution/work-context.ts';
 import { Undecided } from '../errors.ts';
 import { Drain } from '../queues/waits.ts';
 import { SourceLines } from '../sources/source-lines.ts';
@@ -29,8 +33,6 @@ import { StoredState, type SystemData } from './stored-state.ts';
 
 /** Long enough to see work that runs every second. */
 const idleMs = 1100;
-/** For what a request does after its response. */
-const graceMs = 50;
 export const minHangMs = 10_000;
 /** A request is held while the others run, so it times out long after `Execution` would notice a hang. */
 const hangsPerTimeout = 12;
@@ -43,7 +45,9 @@ export class Testbed {
   readonly idRanges: IdRanges;
   readonly assertions: Assertions;
   readonly drain: Drain;
+  readonly contexts: Contexts;
   readonly sources: SourceLines;
+  readonly silence: Silence;
   readonly outside = new OutsideAccess();
   /** How long the requests of an execution may make no progress. */
   readonly hangMs: number;
@@ -59,16 +63,15 @@ export class Testbed {
   #isFresh = true;
 
   constructor(plan: TestbedPlan, signal: AbortSignal) {
-    this.sources = new SourceLines(plan.system);
-    this.#plan = { ...plan, system: this.sources.system, outside: this.outside };
     this.#signal = signal;
     this.hangMs = timeoutOfAtLeast(minHangMs, plan.system);
+    this.silence = silenceOf(plan.system.silenceMs);
+    this.contexts = new Contexts(this.hangMs / 2);
+    this.sources = new SourceLines(this.contexts, plan.system.processes?.folder);
+    this.#plan = { ...plan, system: withHooks(plan.system, this.contexts), outside: this.outside };
     this.servers = clientNodes(plan.system.topology, plan.nodes);
-    this.traffic = new Traffic(plan.system.topology!, this.time);
-    this.traffic.onArrival = (exchange) => {
-      this.sources.onExchange(exchange);
-      this.#schema.onExchange(exchange);
-    };
+    this.traffic = new Traffic(plan.system.topology!, this.time, this.contexts);
+    this.traffic.onArrival = (exchange) => this.#schema.onExchange(exchange);
     this.drain = new Drain(this, signal);
     this.#proxy = new StatementProxy(this.traffic);
     const intercept: ClusterPlan['intercept'] = (link, client, server) =>
@@ -155,7 +158,8 @@ export class Testbed {
     if (failure !== undefined) throw new Undecided(failure);
   }
 
-  http(client: number, node: string): StateReaders['http'] {
+  /** Without `given`, each request gets a context of its own. */
+  http(client: number, node: string, given?: WorkContext): StateReaders['http'] {
     return async (request) => {
       // Each further request could change a database that is not the run's.
       this.requireIntact();
@@ -164,10 +168,14 @@ export class Testbed {
       // A check against request forgery compares these with the node's address, which no file can know.
       for (const name of ['origin', 'referer'].filter((name) => headers[name]?.startsWith('/')))
         headers[name] = `http://${this.processes.hostOf(node)}${name === 'origin' ? '' : headers[name]}`;
+      const work = given ?? this.contexts.begin();
+      this.contexts.read();
+      if (this.contexts.areReported) headers[contextHeader] = work.id;
       // Only a fault can truncate a response, and that one is not compared.
-      return this.#clients.use(client, (transport) =>
+      const response = this.#clients.use(client, (transport) =>
         new RequestContext({ ...context, transport }).http({ ...request, headers, acceptsUnframed: true }),
       );
+      return response.finally(() => this.contexts.onResponse(work));
     };
   }
 
@@ -222,13 +230,16 @@ export class Testbed {
     return this.#serve(setUp, 0);
   }
 
-  async #serve<Result>(setUp: (http: StateReaders['http']) => Promise<Result>, lateMs = graceMs): Promise<Result> {
+  async #serve<Result>(setUp: (http: StateReaders['http']) => Promise<Result>, lateMs?: number): Promise<Result> {
+    this.contexts.end();
     await this.runBackground();
     this.traffic.mode = 'serving';
     const http = this.http(0, this.servers[0]!);
     const result = await setUp((request) => http(request).finally(() => this.drain.wait()));
     await this.untilIdle(lateMs);
+    await this.untilWorkEnds();
     await this.drain.wait();
+    this.contexts.end();
     const written = new Footprint();
     for (const change of this.traffic.background.shapes.length === 0 ? [] : await this.state.changes())
       written.writes.add(nameOf(change));
@@ -247,14 +258,32 @@ export class Testbed {
     this.traffic.onServed = (step) => steps.push(step);
     try {
       const answer = await send();
-      await this.untilIdle(0);
+      await this.untilWorkEnds();
       return { answer, steps };
     } finally {
       this.traffic.onServed = undefined;
     }
   }
 
-  async untilIdle(minMs = graceMs): Promise<void> {
+  /** Outside an execution, waits for what the hooks report, and for as long as `isOwed` says that a known write is missing. */
+  async untilWorkEnds(isOwed: () => boolean = () => false): Promise<void> {
+    const endMs = nowMs(this.time) + this.hangMs;
+    const isWorking = (): boolean =>
+      (this.contexts.hasOpenWork || isOwed()) && nowMs(this.time) < endMs && !this.#signal.aborted;
+    do {
+      while (isWorking()) await sleep(this.time, 2);
+      await this.untilIdle(0);
+    } while (isWorking());
+  }
+
+  /** Lets the application run after an execution. Resolves to whether it writes anything other than known background work. */
+  async breaksSilence(): Promise<boolean> {
+    const { steps } = await this.trace(() => sleep(this.time, this.silence.fullMs, this.#signal));
+    await this.traffic.pause();
+    return steps.some(({ kind }) => kind === 'write');
+  }
+
+  async untilIdle(minMs = this.silence.graceMs / 2): Promise<void> {
     if (minMs > 0) await sleep(this.time, minMs);
     await whileBusy(this.time, () => this.isBusy(this.processes.application));
   }

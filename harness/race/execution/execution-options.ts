@@ -7,7 +7,7 @@ import type { SerialProfile } from './serial-profile.ts';
 
 export interface ExecutionOptions {
   readonly time: RaceTime;
-  readonly testbed: Pick<Testbed, 'traffic' | 'hangMs' | 'isBusy' | 'untilIdle' | 'areBlocked'> & {
+  readonly testbed: Pick<Testbed, 'traffic' | 'hangMs' | 'silence' | 'isBusy' | 'untilIdle' | 'areBlocked'> & {
     readonly processes: Pick<Testbed['processes'], 'seesCpu' | 'kill' | 'startKilled' | 'nodesOf'>;
     readonly state: Pick<Testbed['state'], 'mocks'>;
   };

@@ -1,11 +1,13 @@
 /**
- * Runs the lanes of a race once, one step at a time. Only one lane moves at any time, which is how a statement is
- * attributed to it. A wrong guess can hide an order but cannot invent one: the application only ever sees delays.
+ * Runs the lanes of a race once, one step at a time. A statement belongs to the lane that its hook names, and otherwise
+ * probably to the only one that moves. A wrong guess can hide an order but cannot invent one: the application only ever
+ * sees delays.
  */
 
 import type { Exchange, ProxiedConnection } from '../../databases/statements/exchange.ts';
 import type { RaceFault, RaceOrder } from '../../store/race-record.ts';
 import { nowMs, sleep } from '../../support/time.ts';
+import { settleMs } from '../attribution/silence.ts';
 import { CausedWork } from '../jobs/caused-work.ts';
 import { JobLane } from '../jobs/job-lane.ts';
 import { isLateOrder, Turns } from '../jobs/turns.ts';
@@ -24,7 +26,7 @@ import { Progress } from './progress.ts';
 import { Transcript } from './transcript.ts';
 
 /** How long the application must be silent before the next decision. Its known gaps and its CPU time are added. */
-const silenceMs = { parallel: 3, afterResponse: 10, waiting: 15 };
+const silenceMs = { parallel: 3, afterResponse: settleMs, waiting: 15 };
 /** For a request that is expected to move. */
 const patienceMs = 1000;
 const retryDelayMs = 100;
@@ -66,10 +68,13 @@ export class Execution implements Scheduler, Trace {
       ({ node }, request) => new Lane(request, node, undefined, options.shortcuts?.codes[request]),
     );
     for (const [at, { after = -1 }] of requests.entries()) this.lanes[at]!.after = this.lanes[after];
-    this.#progress = new Progress(time, testbed, () => [
-      ...this.allLanes.flatMap((lane) => (lane instanceof JobLane ? [...lane.queue.workers] : lane.node)),
-      ...profile.helpers,
-    ]);
+    this.#progress = new Progress(time, testbed, {
+      nodes: () => [
+        ...this.allLanes.flatMap((lane) => (lane instanceof JobLane ? [...lane.queue.workers] : lane.node)),
+        ...profile.helpers,
+      ],
+      readReports: () => this.#readReports(),
+    });
     this.work = new CausedWork(options, {
       transcript: this.transcript,
       current: () => this.#current,
@@ -98,6 +103,7 @@ export class Execution implements Scheduler, Trace {
   async run(): Promise<void> {
     const { testbed, checkLimits, onTurn } = this.#options;
     const { traffic } = testbed;
+    traffic.contexts.end();
     traffic.gate.inspect = (step) => this.work.inspect(step);
     traffic.mode = this;
     try {
@@ -114,11 +120,14 @@ export class Execution implements Scheduler, Trace {
     } finally {
       traffic.mode = 'held';
       traffic.gate.inspect = undefined;
+      traffic.contexts.end();
+      for (const { context } of this.allLanes) if (context !== undefined) context.isClosed = context.open.size === 0;
       for (const { steps } of this.#transactions.values()) widenFootprints(steps);
     }
   }
 
   claim(step: Step): boolean {
+    this.#readReports();
     const lane = this.#senderOf(step);
     if (lane === undefined) return false;
     if (!this.#transactions.has(step.exchange.connection) && this.#lateReads.includes(step, lane))
@@ -157,12 +166,30 @@ export class Execution implements Scheduler, Trace {
     return (fair.length > 0 ? fair : ready).map(({ request }) => request);
   }
 
+  /** Returns whether a hook may report a change. */
+  #readReports(): boolean {
+    const { contexts } = this.#options.testbed.traffic;
+    if (!contexts.areReported) return false;
+    contexts.read();
+    for (const lane of this.allLanes) {
+      if (lane instanceof JobLane && lane.isTaken) lane.context ??= contexts.claimJob(lane.job.id);
+      const { context, isInApplication, isDone } = lane;
+      if (context === undefined) continue;
+      context.isHeld = lane.hasSteps;
+      lane.hasOpenWork = contexts.isOpen(context);
+      if (lane.isInApplication !== isInApplication || lane.isDone !== isDone) this.#progress.notify();
+    }
+    return true;
+  }
+
   #senderOf(step: Step): Lane | undefined {
     const { profile, testbed } = this.#options;
     const { connection } = step.exchange;
     const owner = this.#transactions.get(connection)?.lane;
     if (step.kind === 'end') return owner;
     if (connection.isInTransaction && owner !== undefined && !owner.isDone) return owner;
+    const named = this.allLanes.find(({ context }) => context === step.context);
+    if (named !== undefined && testbed.traffic.contexts.isCurrent(step.context)) return named;
     const { from } = connection.link;
     const isKnown = testbed.traffic.background.recognizes(step);
     if (isKnown && !profile.adopted.has(step.shape)) return undefined;
@@ -178,7 +205,11 @@ export class Execution implements Scheduler, Trace {
     this.sharesConnection ||= others.some(({ exchange }) => exchange.connection === connection);
     if (lane instanceof JobLane) this.#workers.onStep(lane, step, this.#isAlone);
     lane.held.add(step);
-    if (lane.answer !== undefined) lane.late.add(step.shape);
+    const isNamed = step.context !== undefined && step.context === lane.context;
+    if (isNamed) lane.senders.add('own context');
+    // A library may end a transaction, or acknowledge a job, from its own callback.
+    else if (step.context === 'none' && step.kind !== 'end' && step.queue === undefined) lane.senders.add('no context');
+    if (lane.answer !== undefined && !isNamed) lane.late.add(step.shape);
     if (this.#transactions.get(connection)?.lane !== lane) this.#transactions.set(connection, { lane, steps: [] });
     this.#transactions.get(connection)!.steps.push(step);
     this.#options.testbed.traffic.background.addToForeground(step);
@@ -228,11 +259,13 @@ export class Execution implements Scheduler, Trace {
 
   #start(lane: Lane): void {
     lane.answer = undefined;
+    lane.context = this.#options.testbed.traffic.contexts.begin();
     const respond = this.transcript.request(lane.request, lane.attempts++ > 0);
     void this.#options.send(lane).then((answer) => {
       if (this.hasHung) return;
       lane.answer = answer;
       respond(answer);
+      this.#readReports();
       this.#progress.notify();
     });
   }
@@ -346,11 +379,16 @@ export class Execution implements Scheduler, Trace {
       const isAnyWaiting = this.allLanes.some(({ isInApplication }) => isInApplication);
       const whole = isAnyWaiting ? this.allLanes.map(({ state }) => state).join('\0') : state;
       const owesJob = profile.expectsLateEnqueue(lane);
-      if (!isInApplication && !owesJob && profile.settled.has(whole)) return;
+      if (!isInApplication && !owesJob && profile.settled.has(whole)) {
+        // Its hook may be about to report something that the earlier executions did not start.
+        if (!isDone || !lane.context?.isHooked || (await this.#progress.staysSilent(0, 0))) return;
+        continue;
+      }
       const beganMs = nowMs(time);
       // On a busy machine, a response and the work after it can be seen together, which makes the known gap too short.
       const mayContinue = isDone && (this.#isAlone || (lane.origin === undefined && profile.expectsMore(lane)));
-      const expectedMs = Math.max(2 * profile.gapMs(state), owesJob || mayContinue ? lateMs : 0);
+      const patientMs = isInApplication && lane.hasOpenWork ? patienceMs : owesJob || mayContinue ? lateMs : 0;
+      const expectedMs = Math.max(2 * profile.gapMs(state), patientMs);
       const awaited = isInApplication ? 'waiting' : isDone ? 'afterResponse' : 'parallel';
       if (isInApplication && this.#enabled.length === 0) await this.#untilProgress();
       else if (await this.#progress.staysSilent(silenceMs[awaited], expectedMs)) {

@@ -1,5 +1,6 @@
 import type { Data } from '../../../checkers/races/outcome.ts';
 import type { RaceAnswer } from '../../../system-under-test/contract/race.ts';
+import type { WorkContext } from '../attribution/work-context.ts';
 import type { Step } from '../traffic/step.ts';
 import { ended, labelOf } from './follower.ts';
 
@@ -31,8 +32,14 @@ export class Lane {
   readonly counts = new Map<string, number>();
   /** Likewise, since another request last did something new. */
   readonly repeats = new Map<string, number>();
-  /** The shapes that came after its response. */
+  /** The shapes that came after its response, and that no hook has assigned to it. */
   readonly late = new Set<string>();
+  /** Of its latest attempt. */
+  context: WorkContext | undefined;
+  /** Its hook reports a timer, task or call that may lead to further statements. */
+  hasOpenWork = false;
+  /** What the hooks have said about its steps. */
+  readonly senders = new Set<'own context' | 'no context'>();
   attempts = 0;
   answer: RaceAnswer | undefined;
   /** Identifies its place in its code across executions. */
@@ -63,11 +70,16 @@ export class Lane {
 
   /** It computes, sleeps, or waits for something other than the database. */
   get isInApplication(): boolean {
-    return this.attempts > 0 && this.answer === undefined && !this.hasSteps;
+    return this.attempts > 0 && (this.answer === undefined || this.hasOpenWork) && !this.hasSteps;
   }
 
   get isDone(): boolean {
-    return this.answer !== undefined && !this.hasSteps;
+    return this.answer !== undefined && !this.hasOpenWork && !this.hasSteps;
+  }
+
+  /** Its hook has followed it to its statements, so the hook's report of its end counts. */
+  get isFollowed(): boolean {
+    return this.senders.has('own context') && !this.senders.has('no context');
   }
 
   /** Parallel statements arrive in any order, so they are sorted. */

@@ -1,10 +1,9 @@
 import { sleep } from '../../support/time.ts';
+import { settleMs } from '../attribution/silence.ts';
 import type { LateWork } from '../search/search-shortcuts.ts';
 import { forward, type Step } from '../traffic/step.ts';
 import type { ExecutionOptions } from './execution-options.ts';
 import type { Lane } from './lane.ts';
-
-const silenceMs = 10;
 
 /** Recognizes the reads that follow a response and lead to no write. They run without being scheduled. */
 export class LateReads {
@@ -34,15 +33,15 @@ export class LateReads {
 
   /** Once a lane is done, waits for its reads. The next lane would otherwise be taken for their sender. */
   async untilEnded(lane: Lane): Promise<void> {
-    if (!lane.isDone || !this.#work[lane.request]?.onlyReads || this.#awaited.has(lane)) return;
+    if (!lane.isDone || lane.isFollowed || !this.#work[lane.request]?.onlyReads || this.#awaited.has(lane)) return;
     this.#awaited.add(lane);
     const { testbed, time, lateMs, checkLimits } = this.#options;
-    await sleep(time, lateMs - silenceMs);
+    await sleep(time, lateMs - settleMs);
     let previous: Step | undefined;
     do {
       checkLimits();
       previous = this.#latest;
-      await testbed.untilIdle(silenceMs);
+      await testbed.untilIdle(settleMs);
     } while (this.#latest !== previous);
   }
 }

@@ -1,39 +1,38 @@
-/** Logs each call of a database driver with its origin, while the log exists. See ../calls.ts for the format. */
+/** Logs each call of a database driver with its context and, on demand, its origin. See ../attribution/calls.ts. */
 'use strict';
 const { channel } = require('node:diagnostics_channel');
-const { appendFileSync, existsSync } = require('node:fs');
 const Module = require('node:module');
+const contexts = require('./contexts.cjs');
+const { append, attempt, wantsOrigins } = require('./log.cjs');
 
-const logFile = process.env.FAULTLINE_CALL_LOG;
+/** A longer value is logged as unknown, which keeps the log small. */
+const maxValueLength = 200;
 let origins;
 let stopTracking;
 
-function isActive() {
-  const exists = existsSync(logFile);
-  if (exists) {
+function tracksOrigins() {
+  const isWanted = wantsOrigins();
+  if (isWanted) {
     origins ??= require('./origins.cjs');
     stopTracking ??= origins.track();
   } else {
     stopTracking?.();
     stopTracking = undefined;
   }
-  return exists;
+  return isWanted;
 }
 
-function attempt(action) {
-  try {
-    action();
-  } catch {
-    // The statement only lacks its line.
-  }
+const currentCaller = () => ({ context: contexts.current(), origin: tracksOrigins() ? origins.current() : undefined });
+
+/** Converting any other value could run the application's code. */
+function plain(value) {
+  const isShort = typeof value === 'string' && value.length <= maxValueLength;
+  return isShort || Number.isSafeInteger(value) ? String(value) : null;
 }
 
-function log(text, values, origin = origins.current()) {
+function log(text, values, caller = currentCaller()) {
   if (typeof text !== 'string') return;
-  // Converting any other value could run the application's code.
-  const plain = (value) => (typeof value === 'string' || Number.isSafeInteger(value) ? String(value) : null);
-  const call = { parts: [text], values: Array.isArray(values) ? values.map(plain) : [], origin };
-  appendFileSync(logFile, `${JSON.stringify(call)}\n`);
+  append({ parts: [text], values: Array.isArray(values) ? values.map(plain) : [], ...caller });
 }
 
 /** A proxy keeps the method's name, length and properties. */
@@ -41,7 +40,7 @@ function before({ prototype }, name, observe) {
   if (!Object.hasOwn(prototype, name)) return;
   prototype[name] = new Proxy(prototype[name], {
     apply(method, self, args) {
-      attempt(() => isActive() && observe(args));
+      attempt(() => observe(args));
       return Reflect.apply(method, self, args);
     },
   });
@@ -49,7 +48,7 @@ function before({ prototype }, name, observe) {
 
 /** A pool calls back from the stack of the request that releases the connection. */
 function bindCallback(args) {
-  if (typeof args[0] === 'function') args[0] = origins.bind(args[0]);
+  if (typeof args[0] === 'function') args[0] = contexts.bind(tracksOrigins() ? origins.bind(args[0]) : args[0]);
 }
 
 /** ioredis passes a command on from a pipeline, and again after it has connected. */
@@ -61,12 +60,28 @@ function logCommand([command]) {
   logged.add(command);
 }
 
-const logQuery = ([query, values]) =>
+function logQuery(args) {
+  const [query, values] = args;
   log(query.text ?? query.sql ?? query, Array.isArray(values) ? values : query.values);
+  if (typeof args.at(-1) === 'function') args.push(contexts.bind(args.pop()));
+}
+
+function logMysqlCommand([command]) {
+  if (command.constructor.name !== 'Query') return;
+  log(command.sql);
+  if (typeof command.onResult === 'function') command.onResult = contexts.bind(command.onResult);
+}
 
 function observeMysql(Connection) {
-  before(Connection, 'addCommand', ([command]) => command.constructor.name === 'Query' && log(command.sql));
+  before(Connection, 'addCommand', logMysqlCommand);
   before(Connection, 'execute', logQuery);
+}
+
+function observeBullmq({ Worker: { prototype } }) {
+  prototype.callProcessJob = new Proxy(prototype.callProcessJob, {
+    apply: (method, worker, args) =>
+      contexts.runJob(worker.toKey(args[0].id), () => Reflect.apply(method, worker, args)),
+  });
 }
 
 const observeMysqlPool = (Pool) => before(Pool, 'getConnection', bindCallback);
@@ -80,9 +95,10 @@ const drivers = new Map(
     'mysql2/lib/base/connection.js': observeMysql,
     'mysql2/lib/pool.js': observeMysqlPool,
     'mysql2/lib/base/pool.js': observeMysqlPool,
+    'bullmq/dist/cjs/classes/worker.js': observeBullmq,
     'ioredis/built/Redis.js': observeIoredis,
     'ioredis/built/Pipeline.js': (exported) =>
-      before(exported.default, 'sendCommand', ([command]) => pipelined.set(command, origins.current())),
+      before(exported.default, 'sendCommand', ([command]) => pipelined.set(command, currentCaller())),
     '@redis/client/dist/lib/client/commands-queue.js': (exported) =>
       before(exported.default, 'addCommand', ([[name, ...values]]) => log(name.toUpperCase(), values)),
   }),
@@ -97,4 +113,4 @@ Module.prototype._compile = function (...args) {
 
 // An ORM creates promises before it calls the driver. The channel is exported, or it could be garbage collected.
 module.exports = channel('http.server.request.start');
-module.exports.subscribe(() => attempt(isActive));
+module.exports.subscribe(() => attempt(tracksOrigins));

@@ -3,5 +3,5 @@ try {
   const isSupported = parseInt(process.versions.node, 10) >= 18 && !process.versions.bun && !process.versions.deno;
   if (isSupported && process.env.FAULTLINE_CALL_LOG) require('./drivers.cjs');
 } catch (_error) {
-  // The statements only lack their lines.
+  // The harness falls back to silence, and statements lack their lines.
 }

@@ -5,13 +5,8 @@
 'use strict';
 const { promiseHooks } = require('node:v8');
 const { placeOf } = require('./places.cjs');
+const { callSites, dataLibraries } = require('./stack.cjs');
 
-/** These send statements on behalf of their caller. Above any other library, the user's frame may be a mere middleware. */
-const dataLibraries = new Set(
-  `pg pg-pool mysql2 ioredis redis @redis standard-as-callback
-   knex tarn drizzle-orm @prisma .prisma kysely typeorm tslib sequelize sequelize-pool retry-as-promised
-   @opentelemetry`.split(/\s+/),
-);
 const maxDepth = 30;
 const maxFrames = 4;
 const detached = { why: 'detached' };
@@ -21,20 +16,6 @@ const returned = { why: 'returned' };
 let inherited = detached;
 /** Prisma sends all queries of one tick from the callback that the first one has scheduled. */
 const batches = new Set();
-
-function callSites(above) {
-  const { prepareStackTrace, stackTraceLimit } = Error;
-  try {
-    Error.prepareStackTrace = (_, sites) => sites;
-    Error.stackTraceLimit = maxDepth;
-    const holder = {};
-    Error.captureStackTrace(holder, above);
-    return holder.stack;
-  } finally {
-    Error.prepareStackTrace = prepareStackTrace;
-    Error.stackTraceLimit = stackTraceLimit;
-  }
-}
 
 /** As Knex does with the result of a transaction's callback. */
 const runsLazyQuery = (caller, callee) =>
@@ -61,7 +42,7 @@ function originIn(sites) {
 /** Describes the code that has called `above`. Never throws, since an error in a promise hook would end the process. */
 function inspect(above) {
   try {
-    const sites = callSites(above);
+    const sites = callSites(above, maxDepth);
     const caller = sites.find((site) => placeOf(site) !== undefined);
     return {
       origin: originIn(sites) ?? inherited,

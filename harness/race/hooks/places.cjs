@@ -4,7 +4,7 @@ const { createHash } = require('node:crypto');
 const { readFileSync, statSync } = require('node:fs');
 const { SourceMap } = require('node:module');
 const { dirname, relative, resolve } = require('node:path');
-const { fileURLToPath } = require('node:url');
+const { libraryOf, pathOf } = require('./stack.cjs');
 
 const outputDirectory = /(^|\/)(dist|build|out|\.next|\.output)\//;
 const compilerOutput =
@@ -22,15 +22,7 @@ function placeOf(site) {
   return translators.get(name)(site);
 }
 
-const pathOf = (name) => (name.startsWith('file:') ? fileURLToPath(name) : name);
 const read = (file) => readFileSync(file, 'utf8');
-
-function libraryOf(path) {
-  const subject = /.*\bnode_modules\/([^/]+)/.exec(path)?.[1];
-  if (subject !== undefined) return { why: 'library', subject };
-  // Prisma can copy its runtime into the project.
-  return /\/prisma\/(.*\/)?runtime\//.test(path) ? { why: 'library', subject: '@prisma' } : undefined;
-}
 
 function translatorOf(name, first) {
   const library = libraryOf(name);

@@ -40,12 +40,18 @@ export class JobLane extends Lane {
   }
 
   override get isInApplication(): boolean {
-    return this.isTaken && !this.isQuiet && !this.hasSteps && !(this.isSettled && this.queue.format.showsEnd);
+    return this.isTaken && !this.isQuiet && !this.hasSteps && !this.isKnownToHaveEnded;
+  }
+
+  /** Its queue or its hook has reported that. */
+  get isKnownToHaveEnded(): boolean {
+    const hasReturned = this.context?.deadlineMs !== undefined && !this.senders.has('no context');
+    return this.isSettled && !this.hasOpenWork && (this.queue.format.showsEnd || hasReturned);
   }
 
   /** It occupies a slot of its worker. */
   get isRunning(): boolean {
-    return this.hasSteps || this.isInApplication || (this.isTaken && this.stored === 'active');
+    return this.hasSteps || this.isInApplication || this.hasOpenWork || (this.isTaken && this.stored === 'active');
   }
 
   override get isDone(): boolean {
@@ -62,6 +68,7 @@ export class JobLane extends Lane {
 
   take(nowMs: number): void {
     this.attempts++;
+    this.context = undefined;
     this.isTaken = true;
     this.waitsForWorker = false;
     this.restart();

@@ -5,7 +5,6 @@ import type { Execution, LaneStep } from '../execution/execution.ts';
 import type { Lane } from '../execution/lane.ts';
 import type { SerialProfile } from '../execution/serial-profile.ts';
 import { JobLane } from './job-lane.ts';
-import { firstSilenceMs } from './workers.ts';
 
 const reasons = {
   delayed: 'which is delayed, and was compared by its payload',
@@ -14,7 +13,8 @@ const reasons = {
 const minShownWaitMs = 2000;
 
 export const oneAtATimeTitle = 'some jobs could not overlap, because the worker took no further job while it was busy';
-export const silenceTitle = `jobs were taken to have ended after ${firstSilenceMs.otherwise / 1000} s without a statement`;
+export const silenceTitle = "taken to have ended after the system's 'silence', because no hook reports their work";
+export const unawaitedTitle = 'left running, because they take too long or have led to no statement before';
 export const pollTitle = 'waiting for polls';
 
 export const claimsTitle = 'the statements that claim and finish a job were not raced';
@@ -43,12 +43,15 @@ export class WorkLog {
   readonly #unrun = new Set<string>();
   readonly #byPayload = new Set<string>();
   readonly #silent = new Set<string>();
+  readonly #unawaited = new Set<string>();
   readonly #full = new Set<string>();
   readonly #tables = new Set<string>();
 
   add(execution: Execution, { isSerial, fault }: RaceOrder): void {
     const { work, steps } = execution;
     if (fault !== undefined) return;
+    for (const { context } of execution.allLanes) for (const what of context?.running ?? []) this.#unawaited.add(what);
+    if (execution.lanes.some(({ isFollowed, counts }) => counts.size > 0 && !isFollowed)) this.#silent.add('requests');
     for (const lane of work.lanes.filter(({ attempts }) => attempts > 0)) {
       const { name } = lane.origin;
       const isJob = lane instanceof JobLane;
@@ -57,7 +60,7 @@ export class WorkLog {
       else if (steps.some(({ request }) => request === lane.request)) this.#raced.add(name);
       else this.#whyNot.set(name, 'which sent no statement');
       if (!isJob) continue;
-      if (!lane.queue.format.showsEnd) this.#silent.add(lane.queue.name);
+      if (lane.isSettled && !lane.isKnownToHaveEnded) this.#silent.add(`jobs of ${lane.queue.name}`);
       if (lane.hasWaitedForWorker) this.#full.add(name);
       if (lane.queue.format.custom === 'table') this.#tables.add(lane.queue.name);
       const symptom = symptomOf(lane, execution);
@@ -88,6 +91,7 @@ export class WorkLog {
       [oneAtATimeTitle]: [...this.#full],
       [claimsTitle]: [...this.#tables],
       [silenceTitle]: [...this.#silent],
+      [unawaitedTitle]: [...this.#unawaited],
       'compared by their payloads, because they wrote nothing': [...this.#byPayload],
       'ran within a request in the serial orders too, because it seemed to wait for them':
         waitsForOthers.size > 0 ? this.raced : [],

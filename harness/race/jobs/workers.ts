@@ -1,6 +1,7 @@
 /** Lets the real workers take the jobs of an execution, one fetch at a time, and waits for what they do. */
 
 import { nowMs } from '../../support/time.ts';
+import { settleMs } from '../attribution/silence.ts';
 import { Undrained } from '../errors.ts';
 import type { ExecutionOptions } from '../execution/execution-options.ts';
 import type { Lane } from '../execution/lane.ts';
@@ -12,16 +13,9 @@ import type { Step } from '../traffic/step.ts';
 import type { CausedWork } from './caused-work.ts';
 import type { JobLane } from './job-lane.ts';
 
-/** The first time that a job is silent at some point, it is awaited for this long. */
-export const firstSilenceMs = { ifEndIsShown: 300, otherwise: 1500 };
-const silenceMs = 10;
-/** Where a job has ended in one execution, and continued in another. */
-const branchMs = 150;
 /** Polls that overlap, as with setInterval, would pile up until they use all connections of a pool. */
 const maxHeldPolls = 5;
 const tickMs = 2;
-/** Beyond the interval of its polls, for a busy worker to ask for another job. */
-const freeSlotMs = 300;
 
 export class Workers {
   /** After a fault, a worker may be silent because it is reconnecting. */
@@ -48,6 +42,11 @@ export class Workers {
     return Math.max(this.#options.testbed.hangMs, this.#options.withinMs ?? 0);
   }
 
+  /** Beyond the interval of its polls, for a busy worker to ask for another job. */
+  get #freeSlotMs(): number {
+    return this.#options.testbed.silence.briefMs;
+  }
+
   /** Lets the worker fetch until it has the job, or has to wait. It may also take older jobs, or a batch. @throws Undrained */
   async start(lane: JobLane): Promise<void> {
     const { time, testbed } = this.#options;
@@ -66,7 +65,7 @@ export class Workers {
       if (count !== this.#progress.count) changedMs = nowMs(time);
       if (lane.isTaken || !isWorkerFree) continue;
       // A scheduled job may occupy the worker.
-      if (nowMs(time) - fetchedMs > freeSlotMs + lane.queue.pollMs) testbed.traffic.release();
+      if (nowMs(time) - fetchedMs > this.#freeSlotMs + lane.queue.pollMs) testbed.traffic.release();
       lane.isLeft = lane.stored === 'ready' && lane.queue.isExhaustedSince(changedMs) && lane.origin.cause.isDone;
       if (nowMs(time) - startMs > this.limitMs) throw this.#undrained(lane);
     }
@@ -93,13 +92,9 @@ export class Workers {
       job.name,
       running.length === 0 ? position : running.map((other) => other.job.channel).sort(),
     ].join('\n');
-    const overdueMs = waitedMs - (fullWorkers.has(load) ? 0 : freeSlotMs + queue.pollMs);
+    const overdueMs = waitedMs - (fullWorkers.has(load) ? 0 : this.#freeSlotMs + queue.pollMs);
     if (overdueMs < 0 || (job.dueMs ?? 0) > Date.now()) return false;
-    if (
-      !(await this.#progress.staysSilent(silenceMs, 0)) ||
-      this.#canFetch(lane, overdueMs) ||
-      this.#isBehindStep(lane)
-    )
+    if (!(await this.#progress.staysSilent(settleMs, 0)) || this.#canFetch(lane, overdueMs) || this.#isBehindStep(lane))
       return false;
     fullWorkers.add(load);
     if (running.length === 0) return waitUntil(() => origin.cause.position !== position || origin.cause.isDone);
@@ -126,7 +121,8 @@ export class Workers {
 
   /** Waits until each job that has started has sent a statement, has ended, or is silent. */
   async settle(): Promise<void> {
-    const { time, profile } = this.#options;
+    const { time, profile, testbed } = this.#options;
+    const { fullMs, briefMs, graceMs } = testbed.silence;
     for (;;) {
       this.#passIdlePolls(maxHeldPolls);
       if (this.#gate.isBusy) await whileBusy(time, () => this.#gate.isBusy);
@@ -137,16 +133,17 @@ export class Workers {
       const isCrowded = jobs.some((other) => other !== lane && other.isRunning);
       // At its start, a job may be silent only because it waits for another.
       const place = `${lane.position}\n${lane.counts.size === 0 && isCrowded}`;
-      const firstMs = firstSilenceMs[lane.isSettled || lane.stored !== 'active' ? 'otherwise' : 'ifEndIsShown'];
-      const knownMs = lane.isSettled && profile.expectsMore(lane) ? branchMs : 0;
+      const firstMs = lane.isSettled || lane.stored !== 'active' ? fullMs : briefMs;
+      // The job may have ended here in one execution, and continued in another.
+      const knownMs = lane.isSettled && profile.expectsMore(lane) ? graceMs : 0;
       const isKnown = profile.quiet.has(place) && !this.isFaulted;
       if (
-        !(await this.#progress.staysSilent(silenceMs, 2 * profile.gapMs(lane.position) + (isKnown ? knownMs : firstMs)))
+        !(await this.#progress.staysSilent(settleMs, 2 * profile.gapMs(lane.position) + (isKnown ? knownMs : firstMs)))
       )
         continue;
       if (!isKnown && !isCrowded && this.#occupiesFetcher(lane)) continue;
       lane.isQuiet = true;
-      if (!this.isFaulted && (lane.stored !== 'active' || isCrowded)) profile.quiet.add(place);
+      if (!this.isFaulted && ((lane.stored !== 'active' && !lane.hasOpenWork) || isCrowded)) profile.quiet.add(place);
     }
     for (const [lane, isOver] of this.#waiting) if (isOver() && this.#waiting.delete(lane)) lane.waitsForWorker = false;
   }
@@ -227,7 +224,9 @@ export class Workers {
 
   /** A worker that keeps asking without taking the job has a limit of its own. */
   #canFetch({ queue, job }: JobLane, overdueMs: number): boolean {
-    return overdueMs < freeSlotMs && this.#gate.held.some((step) => queue.mayTake(step, job) && step.exchange.isNext);
+    return (
+      overdueMs < this.#freeSlotMs && this.#gate.held.some((step) => queue.mayTake(step, job) && step.exchange.isNext)
+    );
   }
 
   /** A statement of the worker waits behind a lane's held step, on the connection that they share. */
@@ -244,7 +243,7 @@ export class Workers {
     this.#work.requireIntact();
   }
 
-  #undrained({ origin, queue, attempts, stored }: JobLane): Undrained {
+  #undrained({ origin, queue, attempts, stored, hasOpenWork }: JobLane): Undrained {
     const { poll, retry } = queue.format.settings;
     const limit = `${this.limitMs / 1000} s`;
     if (attempts === 0)
@@ -252,7 +251,7 @@ export class Workers {
         `no worker took ${origin.name} within ${limit}; see the worker's log${poll ? `, or lower ${poll}` : ''}`,
         queue,
       );
-    if (stored === 'active' && !this.isFaulted)
+    if ((stored === 'active' || hasOpenWork) && !this.isFaulted)
       return new Undrained(
         `${origin.name} was silent for ${limit} without ending; if it is only slow, raise the race's 'within' or --request-timeout`,
         queue,

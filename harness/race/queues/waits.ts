@@ -1,5 +1,6 @@
 /** Waits for workers outside an execution, where they run freely. */
 import { nowMs, sleep, type Time } from '../../support/time.ts';
+import type { Silence } from '../attribution/silence.ts';
 import type { Traffic } from '../traffic/traffic.ts';
 import type { Queue } from './queue.ts';
 
@@ -7,6 +8,7 @@ export interface Observed {
   readonly time: Time;
   readonly traffic: Traffic;
   readonly hangMs: number;
+  readonly silence: Silence;
   isBusy(nodes: readonly string[]): boolean;
 }
 
@@ -14,8 +16,6 @@ const pollMs = 10;
 /** A worker may pause in its start, as Celery does for a second. */
 const maxPauseMs = 1500;
 const maxStartMs = 60_000;
-/** For a job whose queue does not show its end. */
-const silenceMs = 300;
 
 /** A worker has no readiness check. It has started when it fetches, or if it has no known queue, when it stays idle. */
 export async function untilFetching(testbed: Observed, nodes: readonly string[], signal: AbortSignal): Promise<void> {
@@ -50,18 +50,18 @@ export class Drain {
   }
 
   async wait(): Promise<void> {
-    const { time, traffic, hangMs } = this.#testbed;
+    const { time, traffic, hangMs, silence } = this.#testbed;
     const { queues } = traffic;
     const startMs = nowMs(time);
     let pending = await this.#pending(startMs);
     if (pending.length === 0 && this.#enqueues === traffic.servedEnqueues) return;
     this.count++;
-    const neededMs = queues.all.every(({ format }) => format.showsEnd) ? 0 : silenceMs;
+    const neededMs = queues.all.every(({ format }) => format.showsEnd) ? 0 : silence.briefMs;
     let { servedSteps } = traffic;
     for (let idleMs = 0; pending.length > 0 || idleMs < neededMs; pending = await this.#pending(startMs)) {
       if (this.#signal.aborted || nowMs(time) - startMs > hangMs) break;
       await sleep(time, pollMs);
-      if (pending.length > 0 || servedSteps !== traffic.servedSteps) idleMs = 0;
+      if (pending.length > 0 || traffic.contexts.hasOpenWork || servedSteps !== traffic.servedSteps) idleMs = 0;
       else if (!this.#testbed.isBusy(queues.workers)) idleMs += pollMs;
       servedSteps = traffic.servedSteps;
     }

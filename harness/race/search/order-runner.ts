@@ -9,7 +9,7 @@ import type { Crash } from '../../cluster/environment.ts';
 import type { RaceOrder } from '../../store/race-record.ts';
 import type { SystemData } from '../application/stored-state.ts';
 import type { Testbed } from '../application/testbed.ts';
-import { NeedsNewProcesses, Undecided, Undrained } from '../errors.ts';
+import { LateStatements, NeedsNewProcesses, Undecided, Undrained } from '../errors.ts';
 import { Execution } from '../execution/execution.ts';
 import type { ExecutionOptions } from '../execution/execution-options.ts';
 import type { Lane } from '../execution/lane.ts';
@@ -90,6 +90,8 @@ export class OrderRunner {
     onExecution();
     const { execution, turns } = await this.#run(order);
     testbed.requireIntact();
+    const missed = testbed.traffic.contexts.takeMissedWork();
+    if (missed !== undefined) throw new LateStatements(missed);
     const unreadable = execution.lanes.find(({ answer }) => answer?.isUnreadable)?.answer;
     if (unreadable !== undefined) throw new Undecided(`${unreadable.request}: ${unreadable.body}`);
     if (execution.hasHung && execution.faulted === undefined)
@@ -160,7 +162,7 @@ export class OrderRunner {
 
   #send(lane: Lane): Promise<RaceAnswer> {
     const { testbed, race } = this.#options;
-    const http = testbed.http(lane.request, lane.node);
+    const http = testbed.http(lane.request, lane.node, lane.context);
     return lane instanceof WebhookLane ? lane.send(http, race.redactor) : this.prepared.send(lane.request, http);
   }
 

@@ -11,9 +11,6 @@ import {
 } from '../errors.ts';
 import type { ExecutionOptions } from '../execution/execution-options.ts';
 
-const defaultLateMs = 100;
-/** How long to look for late statements and for more background work. */
-const observeMs = 1500;
 const maxFailures = 4;
 
 export const oneInstanceNote = 'sent all requests to one instance';
@@ -63,7 +60,7 @@ export class ResetPolicy {
     this.#testbed = testbed;
     this.#isTrial = hints.isTrial === true;
     this.#incurable = hints.incurable;
-    this.#initialLateMs = Math.max(defaultLateMs, hints.lateMs ?? 0);
+    this.#initialLateMs = Math.max(testbed.silence.graceMs, hints.lateMs ?? 0);
     this.lateMs = this.#initialLateMs;
     this.keepsProcesses = hints.ignoresMemory === true;
     this.restarts = restart || (this.keepsProcesses && hints.repeatsSetup === true);
@@ -116,7 +113,8 @@ export class ResetPolicy {
   }
 
   async #strengthen(isLate: boolean): Promise<string | undefined> {
-    const { traffic } = this.#testbed;
+    const { traffic, silence } = this.#testbed;
+    const observeMs = silence.fullMs;
     this.lateMs = this.#initialLateMs;
     await this.#testbed.observe(observeMs);
     const hasLearned = traffic.background.revision > this.#revision;

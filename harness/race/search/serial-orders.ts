@@ -87,6 +87,10 @@ export class SerialOrders {
       leader!.counts.has(shape) || this.#shortcuts?.late[request]?.shapes.has(shape) === true;
     if (suspectsLate && followers.some(({ request, late }) => [...late].some((shape) => !isExplained(request, shape))))
       throw new LateStatements('statements came after a response');
+    // A recording has shown what follows its requests.
+    const isBlind = this.#knownReads === undefined && first.execution.lanes.some(({ isFollowed }) => !isFollowed);
+    if (suspectsLate && isBlind && (await this.#testbed.breaksSilence()))
+      throw new LateStatements('a write came after the last response');
     if (this.#testbed.idRanges.areOn) {
       await this.#requireHarmlessRanges(first);
       await this.#findIdCounters(first);

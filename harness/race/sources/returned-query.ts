@@ -3,7 +3,7 @@
  * Its end is found by indentation, which works for every dialect that compiles to JavaScript.
  */
 import { existsSync, readFileSync } from 'node:fs';
-import type { CallOrigin } from './calls.ts';
+import type { CallOrigin } from '../attribution/calls.ts';
 
 const mayReturnQuery = /\breturn\b(?!\s*(?:(?:null|undefined|true|false|\d+|\[\])?;?\s*$|\{))/;
 

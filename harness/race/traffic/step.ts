@@ -4,6 +4,7 @@ import type { TableUse } from '../../databases/sql/table-uses.ts';
 import type { Exchange, Protocol, ProxiedConnection, Statement } from '../../databases/statements/exchange.ts';
 import type { RowUse } from '../../databases/tracking/row-use.ts';
 import type { Access } from '../../databases/tracking/tracked-database.ts';
+import type { WorkContext } from '../attribution/work-context.ts';
 import type { QueueStep } from '../queues/queue.ts';
 import { Footprint } from './footprint.ts';
 
@@ -24,6 +25,8 @@ export interface Step extends QueueStep {
   readonly verb: string;
   /** The tables that its SQL names. `access` also has those that it reaches in other ways. */
   readonly tables: readonly TableUse[];
+  /** The request or job whose hook has logged it. `none` outside any, and undefined if no hook has. */
+  readonly context?: WorkContext | 'none' | undefined;
   /** The statements that opened its transaction, if it is the first step in it. */
   readonly opening?: readonly Statement[];
 }

@@ -3,6 +3,7 @@
 import { roleOf, type Topology } from '../../../system-under-test/contract/topology.ts';
 import type { Exchange, ProxiedConnection, ProxyListener, Statement } from '../../databases/statements/exchange.ts';
 import type { Access, TrackedDatabase } from '../../databases/tracking/tracked-database.ts';
+import type { Contexts } from '../attribution/contexts.ts';
 import { Gate } from '../queues/gate.ts';
 import { mayBlock } from '../queues/queue.ts';
 import { Queues } from '../queues/queues.ts';
@@ -44,6 +45,7 @@ export class Traffic implements ProxyListener {
   readonly nodes = new Set<string>();
   readonly queues: Queues;
   readonly gate: Gate;
+  readonly contexts: Contexts;
   /** Counts of the mode `serving`. */
   servedSteps = 0;
   servedEnqueues = 0;
@@ -64,7 +66,8 @@ export class Traffic implements ProxyListener {
   #mode: Mode = 'free';
   #hasServed = false;
 
-  constructor(topology: Topology, time: RaceTime) {
+  constructor(topology: Topology, time: RaceTime, contexts: Contexts) {
+    this.contexts = contexts;
     this.#time = time;
     this.#topology = topology;
     this.queues = new Queues(topology);
@@ -102,7 +105,7 @@ export class Traffic implements ProxyListener {
     const { name } = roleOf(this.#topology, exchange.connection.link.to)!;
     const database = this.databases.get(name);
     const step = stepOf(exchange, name, (statement) => database?.accessOf(statement) ?? callAccess);
-    return this.queues.mark(step, sender);
+    return this.queues.mark({ ...step, context: this.contexts.senderOf(exchange) }, sender);
   }
 
   onExchange(exchange: Exchange): void {
@@ -112,6 +115,7 @@ export class Traffic implements ProxyListener {
     const database = this.databases.get(name);
     const sender = this.#mode === 'idle' ? 'idle' : this.#hasServed ? 'unknown' : 'starting';
     const step = this.classify(exchange, sender);
+    if (typeof step.context === 'object' && step.kind === 'write') this.contexts.onWrite(step.context);
     this.observer?.onStep(step, sender);
     this.gate.observe(step);
     if (step.queue?.use !== 'fetch') this.gate.releaseOn(connection);
@@ -138,7 +142,7 @@ export class Traffic implements ProxyListener {
     if (mode === 'idle' && step.kind !== 'end') this.background.learn(step);
     // A transaction that is left open would block the restore.
     const mayHold = typeof mode === 'object' || (mode === 'held' && !isContinued);
-    if (mode === 'serving' && !this.background.recognizes(step)) {
+    if (mode === 'serving' && (this.contexts.isCurrent(step.context) || !this.background.recognizes(step))) {
       this.servedSteps++;
       if (step.queue?.use === 'enqueue') this.servedEnqueues++;
       this.onServed?.(step);
@@ -190,6 +194,7 @@ export class Traffic implements ProxyListener {
   }
 
   closeConnectionsOf(node: string): void {
+    this.contexts.onDown(node);
     this.gate.fetchers.delete(node);
     for (const queue of this.queues.all) queue.onKilled();
     for (const connection of [...this.#connections]) if (connection.link.from === node) connection.close();

@@ -2,7 +2,7 @@
 import { comparedDecimals } from '../../../checkers/races/generated.ts';
 import { formatList } from '../../diagnosis/grammar.ts';
 import { counted } from '../../support/format.ts';
-import { claimsTitle, oneAtATimeTitle, silenceTitle } from '../jobs/work-log.ts';
+import { claimsTitle, oneAtATimeTitle, silenceTitle, unawaitedTitle } from '../jobs/work-log.ts';
 import { maxFreeLanes, type SearchCounts } from '../search/search.ts';
 import { maxTrailingReads } from '../search/search-shortcuts.ts';
 import type { OpaqueValues } from './opaque-values.ts';
@@ -38,6 +38,7 @@ export const seriousLimits = [
   judgedByReadsTitle,
   oneAtATimeTitle,
   silenceTitle,
+  unawaitedTitle,
   claimsTitle,
 ];
 

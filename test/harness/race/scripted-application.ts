@@ -1,4 +1,6 @@
 import type { Exchange, ProxiedConnection, Statement } from '../../../harness/databases/statements/exchange.ts';
+import { Contexts } from '../../../harness/race/attribution/contexts.ts';
+import { silenceOf } from '../../../harness/race/attribution/silence.ts';
 import { Execution } from '../../../harness/race/execution/execution.ts';
 import { SerialProfile } from '../../../harness/race/execution/serial-profile.ts';
 import { Traffic } from '../../../harness/race/traffic/traffic.ts';
@@ -26,7 +28,7 @@ function accessOf({ text }: Statement) {
 /** An application and its database in memory, behind the real scheduler and on virtual time. */
 export class ScriptedApplication {
   readonly time = new ScriptedTime();
-  readonly traffic = new Traffic(topology as never, this.time);
+  readonly traffic = new Traffic(topology as never, this.time, new Contexts(1500));
   data: Record<string, number> = {};
   /** The true sender of each statement that reached the database. */
   senders: number[] = [];
@@ -66,6 +68,7 @@ export class ScriptedApplication {
           traffic: this.traffic,
           state: { mocks: [] },
           hangMs: 3000,
+          silence: silenceOf(),
           isBusy: () => false,
           untilIdle: async () => undefined,
           areBlocked: async (steps) => steps.every(({ exchange }) => this.#blocked.has(exchange)),

@@ -4,7 +4,7 @@ import { execa } from 'execa';
 import { build } from 'rolldown';
 import { afterAll, describe, expect, test } from 'vitest';
 import { preloadVariables } from '../../../../harness/processes/preload/preload.ts';
-import { hooks } from '../../../../harness/race/sources/source-lines.ts';
+import { hooks } from '../../../../harness/race/attribution/hooked-system.ts';
 import { root } from '../../../../harness/support/installation.ts';
 import { temporaryStore } from '../../../support/command-line.ts';
 
@@ -29,8 +29,9 @@ describe('TypeScript', () => {
 
   async function originWith(...args: string[]): Promise<unknown> {
     writeFileSync(at('log'), '');
+    writeFileSync(at('log.lines'), '');
     expect(await run([process.execPath, ...args])).toBe('');
-    return JSON.parse(readFileSync(at('log'), 'utf8')).origin;
+    return JSON.parse(readFileSync(at('log'), 'utf8').trim().split('\n').at(-1)!).origin;
   }
 
   const bundle = (input: string, sourcemap: boolean) =>

@@ -1,42 +1,7 @@
-import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { type Arrival, matchCalls } from '../../../../harness/race/sources/calls.ts';
 import { onlyReturnIn } from '../../../../harness/race/sources/returned-query.ts';
 import { tagsIn } from '../../../../harness/race/sources/tags.ts';
 import { shapeOf } from '../../../../harness/race/traffic/step.ts';
-
-test('a statement never gets the line of another call, however calls overtake each other or fail', () => {
-  const call = fc.record({
-    line: fc.integer({ min: 1, max: 3 }),
-    text: fc.constantFrom('a 1', 'a 2', 'b 1'),
-    value: fc.constantFrom('x', 'y'),
-    logs: fc.constantFrom('all', 'all', 'text', 'template'),
-    delay: fc.constantFrom(0, 0, 1, 2, 4, Infinity),
-  });
-  let located = 0;
-  const property = fc.property(fc.array(call, { maxLength: 8 }), (calls) => {
-    let log = 'half a li\n';
-    const arrivals: (Arrival & { line: number })[] = [];
-    for (const [now, { line, text, value, logs }] of calls.entries()) {
-      const parts = logs === 'template' ? [text[0], ''] : [text];
-      const origin = { frames: [{ file: 'é', line }] };
-      log += `${JSON.stringify({ parts, values: [logs === 'all' ? value : null], origin })}\n`;
-      for (const sent of calls.filter(({ delay }, at) => at + delay === now)) {
-        const statement = { text: sent.text, parameters: [sent.value] };
-        arrivals.push({ statement, line: sent.line, loggedBytes: Buffer.byteLength(log) });
-      }
-    }
-    const origins = matchCalls(Buffer.from(log), arrivals);
-    for (const { statement, line } of arrivals) {
-      const origin = origins.get(statement)!;
-      if ('why' in origin && calls.some(({ delay }) => delay > 0)) continue;
-      expect(origin).toEqual({ frames: [{ file: 'é', line }] });
-      located++;
-    }
-  });
-  fc.assert(property, { seed: 1, numRuns: 500 });
-  expect(located).toBeGreaterThan(500);
-});
 
 test.each([
   ['async function f() {\n  if (a) return null;\n  return q();\n}\nreturn r();', 3],

@@ -1,4 +1,4 @@
-/** Matches the calls that a node's hooks have logged with the statements that the proxy has received from it. */
+/** Matches the driver calls that a process's hooks have logged with the statements that the proxy has received from it. */
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import type { Statement } from '../../databases/statements/exchange.ts';
@@ -15,53 +15,49 @@ const origin = z.union([
 ]);
 
 /** One line of the log. A hook writes it before the driver sends the statement. */
-const call = z.object({
+export const callSchema = z.object({
   /** The text, split where the driver inserts values. */
   parts: z.array(z.string()).min(1),
   /** The parameters. Null stands for any value. */
   values: z.array(z.string().nullable()).default([]),
-  origin,
+  /** The id of the request or job. Absent outside any, and null if calls of several could have sent the statement. */
+  context: z.string().nullish(),
+  /** Only while source lines are wanted. */
+  origin: origin.optional(),
 });
 
 export type Frame = z.infer<typeof frame>;
 export type CallOrigin = z.infer<typeof origin>;
-type Call = z.infer<typeof call>;
+export type Call = z.infer<typeof callSchema>;
 
-export interface Arrival {
-  readonly statement: Statement;
-  /** The size of the log at that moment. */
-  readonly loggedBytes: number;
-}
+/** Some calls never match, because the driver rewrites them or fails to send them. */
+const maxPending = 1000;
 
-export function matchCalls(log: Buffer, arrivals: readonly Arrival[]): Map<Statement, CallOrigin> {
-  const origins = new Map<Statement, CallOrigin>();
-  const pending = new Set<Call>();
-  let offset = 0;
-  for (const { statement, loggedBytes } of arrivals) {
-    const end = log.subarray(0, loggedBytes).lastIndexOf('\n') + 1;
-    for (const one of log.toString('utf8', offset, end).split('\n').flatMap(parseCall)) pending.add(one);
-    offset = end;
-    const candidates = [...pending].filter((one) => mayHaveSent(one, statement));
+export class PendingCalls {
+  readonly #calls = new Set<Call>();
+
+  add(call: Call): void {
+    this.#calls.add(call);
+    if (this.#calls.size > maxPending) this.#calls.delete(this.#calls.values().next().value!);
+  }
+
+  clear(): void {
+    this.#calls.clear();
+  }
+
+  take(statement: Statement): Pick<Call, 'context' | 'origin'> | undefined {
+    const candidates = [...this.#calls].filter((one) => mayHaveSent(one, statement));
     const [first] = candidates;
-    if (first === undefined) continue;
+    if (first === undefined) return undefined;
     // Calls on different connections may overtake each other, so it is also unknown which of them remain.
     if (candidates.some((one) => !isDeepStrictEqual(one.origin, first.origin)))
       for (const one of candidates) one.origin = { why: 'ambiguous' };
-    origins.set(statement, first.origin);
+    if (candidates.some((one) => one.context !== first.context)) for (const one of candidates) one.context = null;
     // The remaining calls must cover the statement of whichever has not been sent yet.
     for (const one of candidates)
       one.values = one.values.map((value, at) => (value === first.values[at] ? value : null));
-    if (candidates.every(({ parts }) => isDeepStrictEqual(parts, first.parts))) pending.delete(first);
-  }
-  return origins;
-}
-
-/** A killed process may leave half a line. */
-function parseCall(line: string): Call[] {
-  try {
-    return line === '' ? [] : [call.parse(JSON.parse(line))];
-  } catch {
-    return [];
+    if (candidates.every(({ parts }) => isDeepStrictEqual(parts, first.parts))) this.#calls.delete(first);
+    return { context: first.context, origin: first.origin };
   }
 }
 

@@ -1,0 +1,178 @@
+/** Carries the id of the running request or job, and reports what it starts and has not finished. */
+'use strict';
+const { AsyncLocalStorage, createHook } = require('node:async_hooks');
+const { randomUUID } = require('node:crypto');
+const { channel } = require('node:diagnostics_channel');
+const { Socket } = require('node:net');
+const { relative } = require('node:path');
+const { threadId } = require('node:worker_threads');
+const { append, attempt } = require('./log.cjs');
+const { callSites, dataLibraries, libraryOf, pathOf } = require('./stack.cjs');
+
+const header = 'x-faultline-context';
+const storage = new AsyncLocalStorage();
+/** The functions that close the open activities. */
+const closers = new Set();
+let tokens = 0;
+
+const current = () => storage.getStore();
+const run = (context, callback) => storage.run(context, callback);
+
+/** Returns the function that closes the activity. */
+function open(context, details) {
+  track();
+  const token = `${process.pid}.${threadId}.${tokens++}`;
+  const close = () => closers.delete(close) && append({ context, close: token });
+  closers.add(close);
+  append({ context, open: token, ...details });
+  return close;
+}
+
+/** For a callback that a driver calls from a connection or pool that requests share. */
+function bind(callback) {
+  const context = current();
+  return function (...args) {
+    return run(context, () => callback.apply(this, args));
+  };
+}
+
+/** Undefined if Node.js or a driver is its direct caller: that is the upkeep of connections, and not the work of a request. */
+function callerOf(above, ownModules) {
+  const sites = callSites(above, 12).filter((site) => site.getFileName() && !ownModules.test(site.getFileName()));
+  const name = sites[0]?.getFileName() ?? 'node:';
+  const library = libraryOf(name)?.subject;
+  if (name.startsWith('node:') || dataLibraries.has(library) || library === 'undici') return undefined;
+  // The first frame is often a helper such as `sleep`.
+  const places = sites
+    .filter((site) => !site.getFileName().startsWith('node:') && !site.getFileName().startsWith(__dirname))
+    .slice(0, 2)
+    .map((site) => `${relative('.', pathOf(site.getFileName()))}:${site.getLineNumber()}`);
+  return places.join(', called at ');
+}
+
+const timerModules = /^node:(internal\/)?(timers|async_hooks|async_local_storage|util|abort_controller)|race\/hooks\//;
+const socketModules = /^node:(net|tls|_tls_wrap|internal\/tls)|race\/hooks\//;
+const waitingResources = new Map([
+  ['FSREQCALLBACK', 'file operation'],
+  ['FSREQPROMISE', 'file operation'],
+  ['GETADDRINFOREQWRAP', 'DNS lookup'],
+  ['PROCESSWRAP', 'child process'],
+]);
+/** By async id. */
+const resources = new Map();
+
+/** Work in the thread pool needs no report, because the harness sees that a thread is runnable. */
+function init(id, type, _trigger, resource) {
+  if (type !== 'Timeout' && !waitingResources.has(type)) return;
+  const context = current();
+  if (context === undefined) return;
+  attempt(() => {
+    if (type !== 'Timeout') return void resources.set(id, open(context, { what: waitingResources.get(type) }));
+    const caller = callerOf(init, timerModules);
+    if (caller === undefined) return;
+    const close = open(context, { what: `timer at ${caller}`, dueMs: Date.now() + resource._idleTimeout });
+    resources.set(id, close);
+    if (resource._repeat) intervals.add(id);
+  });
+}
+
+/** An interval stays open until it is cleared. */
+const intervals = new Set();
+
+function destroy(id) {
+  resources.get(id)?.();
+  resources.delete(id);
+  intervals.delete(id);
+}
+
+/** The report of a timer's end must precede that of the statements that it sends. */
+function before(id) {
+  if (resources.has(id) && !intervals.has(id)) destroy(id);
+}
+
+/** A connection outlives the request that opens it, so its events have no context. */
+Socket.prototype.connect = new Proxy(Socket.prototype.connect, {
+  apply(connect, socket, args) {
+    const context = current();
+    if (context === undefined) return Reflect.apply(connect, socket, args);
+    const caller = attempt(() => callerOf(undefined, socketModules));
+    if (caller !== undefined) socket.once('close', open(context, { what: `connection opened at ${caller}` }));
+    return run(undefined, () => Reflect.apply(connect, socket, args));
+  },
+});
+
+/** Node.js emits the events of a request's body from its connection. */
+function bindEvents(emitter, context) {
+  const { emit } = emitter;
+  const value = function (...args) {
+    return run(context, () => emit.apply(this, args));
+  };
+  Object.defineProperty(emitter, 'emit', { value, configurable: true, writable: true });
+}
+
+function takeHeader(request) {
+  const id = request.headers[header];
+  if (id === undefined) return undefined;
+  // Both objects are built from the raw headers when they are first read.
+  for (const headers of [request.headers, request.headersDistinct ?? {}]) delete headers[header];
+  const at = request.rawHeaders.findIndex((name, index) => index % 2 === 0 && name.toLowerCase() === header);
+  request.rawHeaders.splice(at, 2);
+  return id;
+}
+
+/** Opens the context of a request that is about to be handled. */
+function beginRequest(context, request, response) {
+  const close = open(context, { what: 'request' });
+  response.once('finish', close).once('close', close);
+  bindEvents(request, context);
+  bindEvents(response, context);
+}
+
+function runJob(job, work) {
+  const context = randomUUID();
+  const close = open(context, { what: 'job', job });
+  return (async () => run(context, work))().finally(close);
+}
+
+/** By request of fetch, the function that closes it. */
+const fetches = new WeakMap();
+const endFetch = ({ request }) => fetches.get(request)?.();
+
+const subscribers = {
+  'http.server.request.start'({ request, response }) {
+    const context = takeHeader(request) ?? randomUUID();
+    beginRequest(context, request, response);
+    storage.enterWith(context);
+  },
+  'http.client.request.start'({ request }) {
+    if (current() !== undefined)
+      request.once('close', open(current(), { what: `call of ${request.method} over HTTP` }));
+  },
+  'undici:request:create'({ request }) {
+    if (current() !== undefined) fetches.set(request, open(current(), { what: `call of ${request.method} over HTTP` }));
+  },
+  'undici:request:trailers': endFetch,
+  'undici:request:error': endFetch,
+};
+
+/** They are exported, or they could be garbage collected. */
+const channels = Object.entries(subscribers).map(([name, subscriber]) => {
+  const named = channel(name);
+  named.subscribe((message) => attempt(() => subscriber(message)));
+  return named;
+});
+
+let isTracking = false;
+
+/** Async hooks slow a process down, so they start with its first request or job. */
+function track() {
+  if (!isTracking) createHook({ init, before, destroy }).enable();
+  isTracking = true;
+}
+
+process.on('exit', () => {
+  for (const close of closers) close();
+});
+append({ hook: 'node' });
+
+module.exports = { beginRequest, bind, channels, current, run, runJob };

@@ -1,0 +1,30 @@
+/** Appends reports to the harness's log. See ../attribution/hook-log.ts for the format. */
+'use strict';
+const { constants, closeSync, existsSync, openSync, writeSync } = require('node:fs');
+
+const path = process.env.FAULTLINE_CALL_LOG;
+
+/** A hook must never fail the application. Without its reports, the harness falls back to silence. */
+function attempt(action) {
+  try {
+    return action();
+  } catch {
+    return undefined;
+  }
+}
+
+/** The file is not kept open, because the application may close or count its descriptors. */
+function append(report) {
+  attempt(() => {
+    const descriptor = openSync(path, constants.O_WRONLY | constants.O_APPEND);
+    try {
+      writeSync(descriptor, `${JSON.stringify(report)}\n`);
+    } finally {
+      closeSync(descriptor);
+    }
+  });
+}
+
+const wantsOrigins = () => existsSync(`${path}.lines`);
+
+module.exports = { append, attempt, wantsOrigins };
