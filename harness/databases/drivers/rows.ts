@@ -1,4 +1,4 @@
-/** What the drivers share: which statements are queries, and how values become JSON. */
+/** What the drivers share: their limits, and how values become JSON. */
 import { isUtf8 } from 'node:buffer';
 import type { Json } from '../../../system-under-test/contract/json.ts';
 import type { Row } from '../../../system-under-test/contract/role-state.ts';
@@ -10,13 +10,6 @@ export const tooManyRows = (): Error =>
   new Error(`expected at most ${maxRows} rows: select only the offending ones, or aggregate them`);
 
 export const notAQuery = (found: string): Error => new Error(`expected a query such as SELECT, got ${found}`);
-
-/** A read-only transaction still allows statements such as SET and KILL. MySQL executes comments that start with `!`. */
-export function requireQuery(statement: string): void {
-  const code = statement.replace(/^(?:[\s(]|(?:--|#).*|\/\*(?!M?!)[\s\S]*?\*\/)*/, '');
-  if (/^(select|with|values|table|show|explain)\b/i.test(code)) return;
-  throw notAQuery(code === '' ? 'an empty statement' : `'${code.split(/\s/, 1)[0]}'`);
-}
 
 /** A repeated column name gets a suffix, as in `id_2`, so that no value is lost. */
 export function rowsOf(columns: readonly string[], rows: readonly (readonly Json[])[]): Row[] {

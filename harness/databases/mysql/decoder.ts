@@ -2,7 +2,9 @@
  * The client/server protocol of MySQL and MariaDB. mysql2 does not export its packet parsers, which need one of its own
  * connections and lack MariaDB's extensions.
  */
+
 import type { Json } from '../../../system-under-test/contract/json.ts';
+import { firstWordOf } from '../sql/tokens.ts';
 import { type ByteQueue, Fields, type Parsing } from '../statements/byte-queue.ts';
 import { type Call, Decoder, usesTls } from '../statements/decoder.ts';
 import type { Reply, Row, Statement } from '../statements/exchange.ts';
@@ -257,7 +259,8 @@ export class MysqlDecoder extends Decoder<Command> {
     const [affected, insertId = 0] = isEof ? fields.bytes(2) : fields.list(2, () => readLength(fields));
     this.#status = fields.littleEndian(2);
     if (this.#status & statuses.cursor) return success('cursor opened');
-    const isWrite = affected! > 0 || /^\s*(insert|update|delete)/i.test(this.current?.statements[0]?.text ?? '');
+    const verb = firstWordOf(this.current?.statements[0]?.text ?? '', 'mysql');
+    const isWrite = affected! > 0 || verb === 'insert' || verb === 'update' || verb === 'delete';
     const reply = success(isWrite ? `${counted(affected!, 'row')} affected` : 'OK');
     return rows ?? (insertId > 0 && !isEof ? { ...reply, insertId } : reply);
   }

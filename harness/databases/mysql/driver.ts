@@ -1,18 +1,10 @@
 import { connect } from 'node:net';
 import mysql, { type Connection, type FieldPacket } from 'mysql2';
 import type { Json } from '../../../system-under-test/contract/json.ts';
-import {
-  bytesAsText,
-  exactNumber,
-  isoTime,
-  maxRows,
-  notAQuery,
-  requireQuery,
-  rowsOf,
-  tooManyRows,
-} from '../drivers/rows.ts';
+import { bytesAsText, exactNumber, isoTime, maxRows, notAQuery, rowsOf, tooManyRows } from '../drivers/rows.ts';
 import type { Driver } from '../drivers/server.ts';
 import { tlsOf } from '../drivers/tls.ts';
+import { requireQuery } from '../sql/require-query.ts';
 
 const { DECIMAL, NEWDECIMAL, LONGLONG, DATETIME, TIMESTAMP, BIT } = mysql.Types;
 
@@ -49,7 +41,7 @@ export const open: Driver['open'] = async (target, signal) => {
   return {
     client,
     async read(text, parameters) {
-      requireQuery(text);
+      requireQuery(text, 'mysql');
       await client.query('SET TRANSACTION ISOLATION LEVEL REPEATABLE READ');
       await client.query('START TRANSACTION READ ONLY');
       const rows = await Promise.race([select(connection, text, parameters), lost]);

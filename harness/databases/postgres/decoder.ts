@@ -2,6 +2,7 @@
  * PostgreSQL's frontend/backend protocol, version 3. pg-protocol does not fit: it parses only the server's messages,
  * reports no offsets, and reads binary columns as UTF-8.
  */
+import { firstWordOf } from '../sql/tokens.ts';
 import { type ByteQueue, Fields, type Parsing } from '../statements/byte-queue.ts';
 import { type Call, Decoder, usesTls } from '../statements/decoder.ts';
 import type { Reply, Row, Statement } from '../statements/exchange.ts';
@@ -129,7 +130,7 @@ export class PostgresDecoder extends Decoder<Batch> {
 
   /** Drivers ping with an empty query, or with a comment. */
   #execute(statement: Statement): void {
-    if (!/^[\s;]*(--.*)?$/.test(statement.text)) this.#batch.statements.push(statement);
+    if (firstWordOf(statement.text, 'postgres') !== undefined) this.#batch.statements.push(statement);
   }
 
   /** SQL's PREPARE and DECLARE also create statements and portals. */

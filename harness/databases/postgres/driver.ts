@@ -1,18 +1,10 @@
 import { Socket } from 'node:net';
 import pg from 'pg';
 import type { Json } from '../../../system-under-test/contract/json.ts';
-import {
-  bytesAsText,
-  exactNumber,
-  isoTime,
-  maxRows,
-  queryTimeoutMs,
-  requireQuery,
-  rowsOf,
-  tooManyRows,
-} from '../drivers/rows.ts';
+import { bytesAsText, exactNumber, isoTime, maxRows, queryTimeoutMs, rowsOf, tooManyRows } from '../drivers/rows.ts';
 import type { Driver } from '../drivers/server.ts';
 import { tlsOf } from '../drivers/tls.ts';
+import { requireQuery } from '../sql/require-query.ts';
 
 type Parser = (text: string) => Json;
 
@@ -71,7 +63,7 @@ export const open: Driver['open'] = async ({ host, port, user, password, databas
   return {
     client,
     async read(text, parameters) {
-      requireQuery(text);
+      requireQuery(text, 'postgres');
       await client.query(begin);
       const rows = await select(client, text, parameters);
       await client.query('ROLLBACK');

@@ -6,6 +6,7 @@ import { contentOf, joined, type Syntax, type Token, tokensOf, wordOf } from './
 export interface Literal {
   /** The content of a string, or the digits of a number. */
   readonly value: string;
+  readonly isString: boolean;
   /** The keyword or symbol before it. */
   readonly before: string;
 }
@@ -46,9 +47,19 @@ export class Sql {
     return this.tokens.flatMap((token, at) => {
       const word = wordOf(token);
       const before = wordOf(this.tokens[at - 1]);
-      if (word === "'") return { value: contentOf(token, this.syntax), before };
-      return /^[\d.]*\d$/.test(word) ? { value: word, before } : [];
+      if (token.isUnreadable) return [];
+      if (word === "'") return { value: contentOf(token, this.syntax), isString: true, before };
+      return /^[\d.]*\d$/.test(word) ? { value: word, isString: false, before } : [];
     });
+  }
+
+  get strings(): string[] {
+    return this.literals.flatMap(({ value, isString }) => (isString ? value : []));
+  }
+
+  /** It begins a transaction, or sets the properties of one. */
+  get opensTransaction(): boolean {
+    return this.startsWith('begin', 'start transaction', 'set transaction');
   }
 
   /** Whether it has one of the phrases outside its strings and quoted names. A phrase is as in `skip locked` or `now (`. */

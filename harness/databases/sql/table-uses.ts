@@ -1,11 +1,13 @@
 /** Finds the verb of a statement and the tables that it names, from the positions of its tokens. It needs no catalog. */
 import { wordSet } from '../../support/word-set.ts';
-import { type Syntax, type Token, wordOf } from './tokens.ts';
+import { nameOf, type Syntax, type Token, wordOf } from './tokens.ts';
 
 export interface TableUse {
   /** Without quotes, with its schema if the statement names one. PostgreSQL's unquoted names are in lower case. */
   readonly name: string;
   readonly verb: 'select' | 'insert' | 'replace' | 'update' | 'delete' | 'merge' | 'truncate';
+  /** It is in parentheses, as in a subquery or in a query of WITH. */
+  readonly isNested: boolean;
   /** Of an insert: the columns that it lists, in lower case. */
   readonly columns?: readonly string[];
 }
@@ -94,7 +96,7 @@ export class TableUses {
   #define(scope: Scope): void {
     if (scope.defining !== undefined) scope.queries.add(scope.defining);
     scope.isRecursive ||= this.#word(0) === 'recursive';
-    scope.defining = this.#word(0) === 'recursive' ? undefined : this.#nameOf(this.#tokens[this.#at]!);
+    scope.defining = this.#word(0) === 'recursive' ? undefined : nameOf(this.#tokens[this.#at]!, this.#syntax);
     if (scope.isRecursive && scope.defining !== undefined) scope.queries.add(scope.defining);
   }
 
@@ -151,17 +153,18 @@ export class TableUses {
     const parts = [this.#tokens[this.#at]!];
     for (; this.#word(1) === '.' && isName(this.#tokens[this.#at + 2]); this.#at += 2)
       parts.push(this.#tokens[this.#at + 2]!);
-    return parts.map((part) => this.#nameOf(part)).join('.');
+    return parts.map((part) => nameOf(part, this.#syntax)).join('.');
   }
 
   #add(verb: TableUse['verb'], name: string): void {
+    const isNested = this.#scopes.length > 1;
     if (verb === 'insert' || verb === 'replace') {
-      this.all.push({ name, verb, columns: this.#columns() });
+      this.all.push({ name, verb, isNested, columns: this.#columns() });
       return;
     }
     const isQuery = verb === 'select' && this.#scopes.some(({ queries }) => queries.has(name));
     const isDual = this.#syntax === 'mysql' && this.#word(0) === 'dual';
-    if (this.#word(1) !== '(' && !isQuery && !isDual) this.all.push({ name, verb });
+    if (this.#word(1) !== '(' && !isQuery && !isDual) this.all.push({ name, verb, isNested });
   }
 
   #columns(): string[] {
@@ -169,11 +172,6 @@ export class TableUses {
     for (let distance = 2; this.#word(distance - 1) === (distance === 2 ? '(' : ','); distance += 2)
       if (!startsQuery.has(this.#word(distance))) columns.push(this.#tokens[this.#at + distance]?.text ?? '');
     return columns;
-  }
-
-  #nameOf({ text, source, isQuoted }: Token): string {
-    if (isQuoted) return source.slice(1, -1).replaceAll(source[0]!.repeat(2), source[0]!);
-    return this.#syntax === 'mysql' ? source : text;
   }
 }
 

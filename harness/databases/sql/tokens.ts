@@ -122,3 +122,9 @@ export function contentOf({ source }: Token, syntax: Syntax): string {
   const escapes = syntax === 'mysql' || /^e/i.test(source) ? /['\\](['"\\])/g : /'(')/g;
   return source.replaceAll(/^e?'|'$/gi, '').replaceAll(escapes, '$1');
 }
+
+/** Without quotes, and in the case in which the server looks it up. */
+export function nameOf({ text, source, isQuoted }: Token, syntax: Syntax): string {
+  if (isQuoted) return source.slice(1, -1).replaceAll(source[0]!.repeat(2), source[0]!);
+  return syntax === 'mysql' ? source : text;
+}

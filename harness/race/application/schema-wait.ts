@@ -1,4 +1,5 @@
 /** Many applications create their tables just after they start to listen, and a later change cannot be tracked. */
+import { type Sql, sqlOf } from '../../databases/sql/reader.ts';
 import type { Exchange } from '../../databases/statements/exchange.ts';
 import { nowMs, sleep, type Time } from '../../support/time.ts';
 
@@ -8,6 +9,10 @@ const maxWaitMs = { forFirstTable: 3000, total: 30_000 };
 export const findTable = `SELECT 1 FROM information_schema.tables
   WHERE table_schema NOT IN ('pg_catalog', 'information_schema', 'mysql', 'sys', 'performance_schema') LIMIT 1`;
 
+const changesSchema = (sql: Sql | undefined): boolean =>
+  sql?.startsWith('create', 'alter', 'drop') === true &&
+  !sql.startsWith('create temp', 'create temporary', 'drop temporary');
+
 export class SchemaWait {
   readonly #time: Time;
   #changedMs = Number.NEGATIVE_INFINITY;
@@ -16,8 +21,8 @@ export class SchemaWait {
     this.#time = time;
   }
 
-  onExchange({ statements }: Exchange): void {
-    if (statements.some(({ text }) => /^\s*(create|alter|drop)\s+(?!temp)/i.test(text)))
+  onExchange({ statements, connection }: Exchange): void {
+    if (statements.some((statement) => changesSchema(sqlOf(statement, connection.protocol))))
       this.#changedMs = nowMs(this.#time);
   }
 

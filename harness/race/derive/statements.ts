@@ -4,7 +4,7 @@ import { contentOf } from '../execution/lane.ts';
 import { haveDependentRows } from '../traffic/footprint.ts';
 import type { Step } from '../traffic/step.ts';
 
-export interface SurveyedStatement extends Pick<Step, 'shape' | 'kind'> {
+export interface SurveyedStatement extends Pick<Step, 'shape' | 'kind' | 'verb'> {
   /** Without their filters, because a request may choose other rows in the state of a race. */
   readonly uses: readonly RowUse[];
   /** Of an update that stores the current time: the row, and the statement with its other values. */
@@ -23,10 +23,11 @@ const minShare = 0.6;
 export function statementsOf(steps: readonly Step[]): SurveyedStatement[] {
   const phase = steps.some(({ kind }) => kind === 'end') && { phase: 'commit' as const };
   return steps.map((step) => {
-    const { shape, kind, access } = step;
+    const { shape, kind, verb, access } = step;
     return {
       shape,
       kind,
+      verb,
       touch: touchOf(step),
       uses: access.rows.map((use) => ({ ...use, ...phase, filter: anyRow })),
     };

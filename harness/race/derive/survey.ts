@@ -174,30 +174,30 @@ function lateWorkOf(early: readonly Step[], late: readonly Step[], causesWork: b
 /** The statements that decide whether a request has a race: its writes, and the reads, locks and transactions for them. */
 function decisiveShapes(steps: readonly Step[], whole: Footprint): string[] {
   const decisive = steps.filter(
-    ({ kind, shape, footprint }) =>
+    ({ kind, sql, footprint }) =>
       kind === 'write' ||
       kind === 'lock' ||
-      /^(begin|start transaction|set transaction)\b/i.test(shape) ||
+      sql[0]?.opensTransaction ||
       [...footprint.reads].some((name) => whole.mayWrite(name)),
   );
   return [...new Set(decisive.map(({ shape }) => shape))].sort();
 }
 
-const sqlLiteral = /\b(?:limit|offset|select)\s+\d+|'((?:[^'\\]|''|\\.){1,200})'|(?<![\w"`$.])(\d+)\b/gi;
+/** The numbers after these select no row. */
+const beforeCount = ['limit', 'offset', 'select'];
 
 function accessOf(steps: readonly Step[]): Pick<SurveyedRequest, 'footprint' | 'values' | 'readsFirst'> {
   const footprint = new Footprint();
   const values = new Map<string, Set<string>>();
   let readsFirst = false;
-  for (const { footprint: own, exchange, kind } of steps) {
+  for (const { footprint: own, exchange, kind, sql } of steps) {
     readsFirst ||= kind === 'write' && [...footprint.reads].some((name) => own.mayWrite(name));
     footprint.add(own);
     // A key or a mock has no rows.
-    const statements = ['redis', 'http'].includes(exchange.connection.protocol) ? [] : exchange.statements;
-    const found = statements
-      .flatMap(({ text, parameters }) => [
-        ...parameters.flat(),
-        ...Array.from(text.matchAll(sqlLiteral), ([, text, number]) => text ?? number),
+    const found = sql
+      .flatMap(({ literals }, at) => [
+        ...exchange.statements[at]!.parameters.flat(),
+        ...literals.flatMap(({ value, isString, before }) => (isString || !beforeCount.includes(before) ? value : [])),
       ])
       .flatMap((value) => (typeof value === 'string' || typeof value === 'number' ? [String(value).slice(0, 200)] : []))
       .filter((value) => !/^(|0|t|f|true|false)$/.test(value));

@@ -1,14 +1,12 @@
 /** Names the writes of a step, so that those of a recording, of its replay and of a race can be compared. */
 import type { Step } from '../traffic/step.ts';
 
-const change =
-  /\b(insert|replace|(?<!(?:for|do|key) )update|delete)(?: ignore| into| from| only)* (?:\S+\.)?["`]?(\w+)/gi;
 const maxChangeLength = 60;
 
 /** As in `update cards`. Empty unless the step writes. */
-export function changesOf({ kind, shape }: Step): string[] {
+export function changesOf({ kind, shape, tables }: Step): string[] {
   if (kind !== 'write') return [];
-  const changes = Array.from(shape.matchAll(change), ([, verb, table]) => `${verb!.toLowerCase()} ${table}`);
+  const changes = tables.flatMap(({ verb, name }) => (verb === 'select' ? [] : `${verb} ${name.split('.').at(-1)}`));
   // A Redis command with the prefix of its key, or a call of a function.
   return changes.length > 0 ? changes : [shape.slice(0, maxChangeLength).replace(/(?<=:).*/, '*')];
 }

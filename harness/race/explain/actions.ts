@@ -1,5 +1,8 @@
 /** What a statement does to which rows and columns, as far as its text and its reply show. */
+
+import { sqlOf } from '../../databases/sql/reader.ts';
 import { constantOf, outlineOf, type SqlOutline } from '../../report/race/sql-outline.ts';
+import { wordSet } from '../../support/word-set.ts';
 import type { Move } from './moves.ts';
 
 export interface Action extends Move {
@@ -11,15 +14,18 @@ export interface Action extends Move {
   readonly words: ReadonlySet<string>;
 }
 
+const transactionControl = wordSet('MULTI EXEC WATCH UNWATCH BEGIN COMMIT');
 const redisRead = /^([HM]*GET(ALL)?|H?EXISTS|[SZ]CARD|[HLX]LEN|S(IS)?MEMBERS?|[LZX](REV)?RANGE|ZSCORE|P?TTL)$/;
 
 export function actionsOf(moves: readonly Move[]): Action[] {
   return moves.flatMap((move): Action[] => {
     const { protocol, text, parameters, kind, role } = move;
-    if (!['read', 'lock', 'write'].includes(kind) || /^(MULTI|EXEC|(UN)?WATCH|BEGIN|COMMIT)$/i.test(text)) return [];
+    const read = sqlOf(move, protocol);
+    const isControl = transactionControl.has(read?.text.toUpperCase() ?? text);
+    if (!['read', 'lock', 'write'].includes(kind) || isControl) return [];
     if (protocol === 'http' || move.enqueues)
       return [{ ...move, sql: undefined, target: text, isWrite: kind === 'write', words: new Set([text]) }];
-    if (protocol === 'redis') {
+    if (read === undefined) {
       const names = new Set([...move.reads, ...move.writes]);
       const keys = parameters.map(String).filter((word) => names.has(`${role}/${word}`));
       return [
@@ -32,9 +38,10 @@ export function actionsOf(moves: readonly Move[]): Action[] {
         },
       ];
     }
-    const sql = withReturnedId(outlineOf(text, parameters, protocol === 'mysql'), move);
+    const sql = withReturnedId(outlineOf(read, parameters), move);
     const isWrite = kind === 'write' && (sql.verb !== 'select' || sql.table === undefined);
-    return [{ ...move, sql, target: sql.table, isWrite, words: new Set(sql.text.match(/\w+|(?<!\()\*/g)) }];
+    const words = new Set([...sql.tables, ...(sql.text.match(/\w+|(?<!\()\*/g) ?? [])]);
+    return [{ ...move, sql, target: sql.table, isWrite, words }];
   });
 }
 

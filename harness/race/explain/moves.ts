@@ -47,6 +47,6 @@ function endOf({ exchange }: Step, later: readonly SentStatement[]): Move['end']
   // PostgreSQL answers the COMMIT of a failed transaction with ROLLBACK.
   return {
     line: last.line,
-    isRollback: /^\s*rollback/i.test(last.statement.text) || reply?.summary === 'ROLLBACK' || reply?.isError === true,
+    isRollback: last.step.verb === 'rollback' || reply?.summary === 'ROLLBACK' || reply?.isError === true,
   };
 }

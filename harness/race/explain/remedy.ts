@@ -11,7 +11,7 @@ export function kindOf(guess: Anomaly, { reads, writes, columns }: Conflict): An
   if (guess !== 'lost update' || reads.length === 0 || writes.length === 0) return guess;
   const overwrites = (write: Action): boolean =>
     write.sql?.verb !== 'delete' &&
-    (write.sql?.verb !== 'insert' || /\bupdate\b/i.test(write.sql.text)) &&
+    (write.sql?.verb !== 'insert' || write.sql.has('update')) &&
     incrementOf(write, columnOf(write, columns)) === undefined;
   return writes.some(overwrites) ? guess : 'check-then-act';
 }
@@ -99,7 +99,7 @@ function forInsert(read: Action, own: Action | undefined, code: Code): string {
     return `run the INSERT into ${code(own.target!)} first, and stop if it inserts no row`;
   const keys = [...read.sql!.filter.keys()];
   const isLookup =
-    own !== undefined && rowCountOf(read) === 0 && keys.length > 0 && !/[<>]|\bbetween\b/i.test(read.sql!.text);
+    own !== undefined && rowCountOf(read) === 0 && keys.length > 0 && !read.sql!.has('<', '>', 'between');
   const hasOtherConditions = read.sql!.text.split(/ and /i).length > keys.length;
   const scope = hasOtherConditions ? ' for the rows that the check covers (a partial index)' : '';
   return isLookup

@@ -36,13 +36,12 @@ export class Wording {
     if (enqueues) return 'enqueued a job';
     if (protocol === 'http') return `called ${this.#code(text)}`;
     if (sql === undefined) return this.#command(action);
-    const isPlain = /^(select|insert|update|delete)$/.test(sql.verb) && !sql.text.includes(';');
+    const isPlain = ['select', 'insert', 'update', 'delete'].includes(sql.verb) && !sql.text.includes(';');
     if (target === undefined || !isPlain) return `sent ${this.#code(this.brief(action)!.text)}`;
     const table = this.#code(target);
     if (reply?.isError)
       return `failed to ${{ insert: 'insert into', delete: 'delete from', update: 'update' }[sql.verb] ?? 'read'} ${table}`;
-    if (!action.isWrite)
-      return this.#read(action, / join /i.test(sql.text) ? `a join on ${table}` : table) + this.#row(action);
+    if (!action.isWrite) return this.#read(action, sql.has('join') ? `a join on ${table}` : table) + this.#row(action);
     return this.#write(action, table) + this.#row(action) + (action.end?.isRollback ? ' (later rolled back)' : '');
   }
 
@@ -108,12 +107,12 @@ export class Wording {
   }
 
   #write(action: Action, table: string): string {
-    const { verb, assigned, values, text } = action.sql!;
+    const { verb, assigned, values, has } = action.sql!;
     const count = rowCountOf(action);
     if (count === undefined) return `sent a write to ${table}`;
     const rows = count === 0 ? 'no row' : count === 1 ? 'a row' : `${count} rows`;
     if (verb === 'insert')
-      return /\b(do|key) update\b/i.test(text) ? `upserted into ${table}` : `inserted ${rows} into ${table}`;
+      return has('do update', 'key update') ? `upserted into ${table}` : `inserted ${rows} into ${table}`;
     if (verb === 'delete') return `deleted ${rows} from ${table}`;
     const column = columnOf(action, assigned.size === 1 ? assigned.keys() : this.#columns);
     if (column === undefined || count === 0) return `updated ${rows} in ${table}`;

@@ -1,8 +1,10 @@
 /** Finds the application's queues in its traffic, and marks their statements. A queue counts once a worker fetches from it. */
+
 import type { Topology } from '../../../system-under-test/contract/topology.ts';
+import { type Sql, sqlOf } from '../../databases/sql/reader.ts';
 import type { ProxiedConnection, Statement } from '../../databases/statements/exchange.ts';
 import { Footprint } from '../traffic/footprint.ts';
-import { type Sender, type Step, shapeOf } from '../traffic/step.ts';
+import type { Sender, Step } from '../traffic/step.ts';
 import type { QueueFormat, QueueUse, Recognizer } from './format.ts';
 import { bullmq } from './formats/bullmq.ts';
 import { celery } from './formats/celery.ts';
@@ -28,8 +30,8 @@ type Mark = NonNullable<Step['queue']>;
 export class Queues {
   readonly #topology: Topology;
   readonly #byName = new Map<string, Queue>();
-  /** By the name of a queue in a table, the shapes of its polls. */
-  readonly #polls = new Map<string, Set<string>>();
+  /** By the name of a queue in a table, its polls by shape. */
+  readonly #polls = new Map<string, Map<string, Sql>>();
   readonly #dismissed = new Set<Queue>();
   /** The mark for the step that ends each open transaction. Undefined once it has a statement of no queue. */
   readonly #transactions = new WeakMap<ProxiedConnection, Mark | undefined>();
@@ -139,8 +141,8 @@ export class Queues {
     );
     // From then on, the statement may be a request's.
     if (this.#hasServed && !isWorker) return undefined;
-    const isRedis = connection.protocol === 'redis';
-    const names = isRedis ? poppedLists(statement).sort() : [polledTable(statement) ?? []].flat();
+    const sql = sqlOf(statement, connection.protocol);
+    const names = sql === undefined ? poppedLists(statement).sort() : [polledTable(sql) ?? []].flat();
     const [name] = names;
     if (name === undefined || libraryData.test(name)) return undefined;
     if (this.all.some((one) => one.role === role && one.format.custom !== 'table' && one.format.owns(name)))
@@ -149,18 +151,18 @@ export class Queues {
     const isDedicated = isDeclared || isNamedLikeQueue(name);
     // The start of a server, or a job, may use a table or list once for another reason.
     const isPoll = !this.#hasServed && (sender === 'idle' || isWorker || isDeclared);
-    if (isRedis)
+    if (sql === undefined)
       return statement.text.startsWith('B') || isDeclared || (isPoll && sender === 'idle')
         ? customList(names)
         : undefined;
-    const polls = this.#polls.get(`${role}/${name}`) ?? new Set<string>();
-    const skipsLocked = /\bskip\s+locked\b/i.test(statement.text);
+    const polls = this.#polls.get(`${role}/${name}`) ?? new Map<string, Sql>();
+    const skipsLocked = sql.has('skip locked');
     const isFetch = isDedicated
       ? isPoll || skipsLocked || (isDeclared && polls.size === 0)
       : skipsLocked && !this.#hasServed;
     if (!isFetch) return undefined;
-    this.#polls.set(`${role}/${name}`, polls.add(shapeOf(statement, connection.protocol)));
-    return customTable({ table: name, polls, isDedicated });
+    this.#polls.set(`${role}/${name}`, polls.set(sql.shape, sql));
+    return customTable({ table: name, syntax: sql.syntax, polls, isDedicated });
   }
 
   #declaredIn(role: string): readonly string[] | false {

@@ -1,5 +1,7 @@
 /** Recognizes the statements of job queues that have no known worker. This only words what a pass left out, and never affects a verdict. */
 
+import { readSql, type Sql } from '../../databases/sql/reader.ts';
+import { nameOf } from '../../databases/sql/tokens.ts';
 import type { Protocol, Statement } from '../../databases/statements/exchange.ts';
 import { isNamedLikeQueue } from '../queues/formats/custom-table.ts';
 
@@ -15,10 +17,12 @@ export interface QueueUse {
   readonly name: string;
 }
 
-const maxTextLength = 20_000;
-
 export const queueUses = (statement: Statement, protocol: Protocol): QueueUse[] =>
-  protocol === 'http' ? [] : protocol === 'redis' ? redisUses(statement) : sqlUses(statement);
+  protocol === 'http'
+    ? []
+    : protocol === 'redis'
+      ? redisUses(statement)
+      : sqlUses(readSql(statement.text, protocol), statement);
 
 /** The messages of Sidekiq and of Celery. */
 const jobPayload = /"(jid|delivery_tag)"\s*:/;
@@ -47,26 +51,25 @@ function scriptUses(keys: readonly string[]): QueueUse[] {
 
 const libraryTable = /^pgboss\.j|\b((delayed|good|oban|que|solid_queue)_jobs|river_job|django_q_ormq)$/;
 const queueColumn = /\b(run_?at|run_?after|available_?at|next_?attempt\w*|max_?attempts|queue(_?name)?)\b/i;
-const sqlPatterns = [
-  ['enqueue', /\b(graphile_worker(?=\.add_job)|procrastinate(?=_defer_job)|pgmq(?=\.send))/i],
-  ['offer', /^\s*notify\s+(\w+)/i],
-  ['await', /^\s*listen\s+([\w:.-]+)/i],
-] as const;
+const enqueueFunction = /^(graphile_worker(?=\.add_job)|procrastinate(?=_defer_job)|pgmq(?=\.send))/;
 
-function sqlUses({ text, parameters }: Statement): QueueUse[] {
-  const unquoted = text.slice(0, maxTextLength).replaceAll(/["`]/g, '');
-  const sql = unquoted.replaceAll(/'[^']*'/g, "''");
+function sqlUses(sql: Sql, { parameters }: Statement): QueueUse[] {
+  const { tokens, tables, verb } = sql;
   const uses: QueueUse[] = [];
   const add = (kind: QueueUse['kind'], name: string | undefined): void => void (name && uses.push({ kind, name }));
-  for (const [kind, pattern] of sqlPatterns) add(kind, pattern.exec(sql)?.[1]);
-  for (const [, channel, number] of unquoted.matchAll(/\bpg_notify\(\s*(?:'([^']+)'|\$(\d+))/gi))
-    add('offer', channel ?? String(parameters[Number(number) - 1]));
-  if (/^\s*(select|with|update|delete)\b.*\bskip\s+locked\b/is.test(sql))
-    add('await', /\bfrom\s+([\w.]+)/i.exec(sql)?.[1]);
-  for (const [, table = '', columns = ''] of sql.matchAll(/\binsert\s+(?:ignore\s+)?into\s+([\w.]+)\s*(\([^)]*)?/gi)) {
-    const isTask = /task/i.test(table) && /\b(payload|args|attempts)\b/i.test(columns);
-    if (libraryTable.test(table)) add('enqueue', table);
-    else if (isNamedLikeQueue(table) || queueColumn.test(columns) || isTask) add('offer', table);
+  if (verb === 'notify' || verb === 'listen')
+    add(verb === 'notify' ? 'offer' : 'await', tokens[1] && nameOf(tokens[1], sql.syntax));
+  for (const [at, { text }] of tokens.entries()) {
+    const argument = tokens[at + 2];
+    add('enqueue', enqueueFunction.exec(`${text}${tokens[at + 1]?.text}${argument?.text}`)?.[1]);
+    if (text === 'pg_notify' && argument !== undefined)
+      add('offer', (argument.value ?? parameters[Number(argument.text.slice(1)) - 1])?.toString());
+  }
+  if (sql.has('skip locked') && verb !== 'insert') add('await', tables[0]?.name);
+  for (const { name, columns = [] } of tables.filter((table) => table.verb === 'insert')) {
+    const isTask = /task/i.test(name) && columns.some((column) => ['payload', 'args', 'attempts'].includes(column));
+    if (libraryTable.test(name)) add('enqueue', name);
+    else if (isNamedLikeQueue(name) || columns.some((column) => queueColumn.test(column)) || isTask) add('offer', name);
   }
   return uses;
 }

@@ -318,4 +318,4 @@ const statusesOf = ({ outcome }: Executed): string =>
 const mayDrawIds = ({ outcome, execution }: Executed): boolean =>
   idsOf(outcome).length > 0 ||
   outcome.changes.some(({ table, before }) => table !== undefined && before === undefined) ||
-  execution.steps.some(({ shape }) => /\b(insert|nextval|next value)\b/i.test(shape));
+  execution.steps.some(({ sql }) => sql.some((one) => one.verb === 'do' || one.has('insert', 'nextval', 'next value')));

@@ -129,7 +129,7 @@ export class Traffic implements ProxyListener {
     } else if (service !== undefined && database === undefined) forward(step);
     else if (step.kind !== 'none') this.#route({ ...step, opening });
     else {
-      const own = exchange.statements.filter(({ text }) => /^\s*(begin|start|multi|set\s+transaction)/i.test(text));
+      const own = exchange.statements.filter(({ text }, at) => step.sql[at]?.opensTransaction ?? text === 'MULTI');
       this.#openings.set(connection, [...opening, ...own].slice(-3));
       this.#run(step);
     }

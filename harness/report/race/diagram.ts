@@ -1,6 +1,6 @@
 /** The short form of an execution, which the terminal and the report both draw. */
 import type { RaceEvidence, RaceLine, RaceVerdict } from '../../store/race-record.ts';
-import { outlineOf, shortened, shortSql, valueText } from './sql-outline.ts';
+import { outlineOf, readStoredSql, shortened, shortSql, valueText } from './sql-outline.ts';
 
 export interface DiagramRow extends Pick<RaceLine, 'kind' | 'text' | 'result' | 'isConflicting'> {
   /** An index into `lanes`. */
@@ -20,7 +20,12 @@ export interface Diagram {
 
 const maxUnmarked = 8;
 const maxLength = { request: 120, response: 50, result: 160, command: 160 };
-const ending = /^(commit|rollback(?! to)|exec$)/i;
+const changing = ['insert', 'update', 'delete'];
+
+function endsTransaction(text: string): boolean {
+  const sql = readStoredSql(text);
+  return text === 'EXEC' || (sql.startsWith('commit', 'rollback') && !sql.has('to'));
+}
 
 export const laneTitle = ({ name, node }: RaceVerdict['requests'][number]): string =>
   node ? `${name} on ${node}` : name;
@@ -92,9 +97,9 @@ function withContext(lines: readonly RaceLine[], chosen: ReadonlySet<RaceLine>):
         : chosen.has(latest.get(request)!);
     if (kind !== 'statement') return true;
     latest.set(request, line);
-    const endsChosen = ending.test(text) && uncommitted.delete(request);
-    if (/^(begin|start transaction|multi$)/i.test(text)) uncommitted.delete(request);
-    else if (chosen.has(line) && !ending.test(text)) uncommitted.add(request);
+    const endsChosen = endsTransaction(text) && uncommitted.delete(request);
+    if (text === 'MULTI' || readStoredSql(text).opensTransaction) uncommitted.delete(request);
+    else if (chosen.has(line) && !endsTransaction(text)) uncommitted.add(request);
     return chosen.has(line) || endsChosen || lines[at + 1]?.kind === 'fault';
   });
 }
@@ -104,11 +109,12 @@ function likelyConflict({ lines, sections }: RaceEvidence): RaceLine[] {
   const statements = lines.filter(({ kind }) => kind === 'statement');
   if (statements.length <= maxUnmarked) return statements;
   const subjects = new Set(sections.flatMap(({ items }) => items.map(({ subject }) => subject)));
-  const working = statements.filter(({ text }) => !ending.test(text));
+  const working = statements.filter(({ text }) => !endsTransaction(text));
   const atSwitch = working.filter(({ request }, at) => request !== working[at + 1]?.request);
-  const writes = working.filter(
-    ({ text }) => /^(insert|update|delete)\b/i.test(text) && subjects.has(outlineOf(text, [], false).table!),
-  );
+  const writes = working.filter(({ text }) => {
+    const { verb, table } = outlineOf(readStoredSql(text), []);
+    return changing.includes(verb) && subjects.has(table!);
+  });
   const twin = working.findLast(({ text, request }) => text === atSwitch[0]!.text && request !== atSwitch[0]!.request);
   return [
     ...new Set([
@@ -122,7 +128,7 @@ function likelyConflict({ lines, sections }: RaceEvidence): RaceLine[] {
 function rowOf(line: RaceLine, lane: number): DiagramRow {
   const { kind, text, brief, isConflicting } = line;
   const result = brief?.result ?? line.result;
-  const isObvious = ending.test(text) && (result === 'OK' || result === text.toUpperCase().replace(';', ''));
+  const isObvious = endsTransaction(text) && (result === 'OK' || result === readStoredSql(text).verb.toUpperCase());
   return {
     lane,
     kind,
@@ -145,8 +151,10 @@ const resultText = (result: string): string =>
   );
 
 function statementText({ text, parameters = [] }: RaceLine): string {
-  if (/^(select|insert|update|delete|with) (?!\/[^*])/i.test(text))
-    return shortSql(outlineOf(text, parameters, !text.includes('$1') && /[`?]/.test(text)), new Set());
+  const sql = readStoredSql(text);
+  // SELECT alone is a command of Redis, and DELETE with a path is a call.
+  const isSql = sql.tokens.length > 1 && sql.tokens[1]!.source !== '/';
+  if (isSql && sql.startsWith('select', 'with', ...changing)) return shortSql(outlineOf(sql, parameters), new Set());
   const words = parameters.map((value) =>
     typeof value === 'string' && /^\S{1,60}$/.test(value) ? value : valueText(value, 60),
   );

@@ -1,5 +1,8 @@
 /** The clauses of common SQL statements, for display only. Any other statement has just its text and values. */
 
+import { readSql, type Sql } from '../../databases/sql/reader.ts';
+import { contentOf, joined } from '../../databases/sql/tokens.ts';
+
 export interface SqlOutline {
   /** Without comments and the quotes of names. Each value is `$N`, an index into `values`. */
   readonly text: string;
@@ -7,37 +10,36 @@ export interface SqlOutline {
   readonly verb: string;
   /** The table that it writes, or the first one that it reads. */
   readonly table: string | undefined;
+  /** All that it names, without their schemas. */
+  readonly tables: readonly string[];
+  readonly has: Sql['has'];
   /** By column: the expression that an UPDATE, or an INSERT of one row, stores. */
   readonly assigned: ReadonlyMap<string, string>;
   /** By column: the value that all of its rows have. */
   readonly filter: ReadonlyMap<string, unknown>;
 }
 
-const maxLength = { parsed: 100_000, list: 40, value: 40, statement: 200 };
+const maxLength = { tokens: 20_000, list: 40, value: 40, statement: 200 };
 const uuid = /\b([\da-f]{4})[\da-f]{4}(?:-[\da-f]{4}){3}-[\da-f]{8}([\da-f]{4})\b/g;
 const minInsertedColumns = 3;
-const tokensWith = (string: string): RegExp =>
-  new RegExp(
-    String.raw`/\*.*?(?:\*/|$)|--\s[^\n]*|${string}|"[^"]*"|\x60[^\x60]*\x60|\$\d+|\?|(?<![\w.])\d+(?:\.\d+)?\b`,
-    'gs',
-  );
-const escapedString = String.raw`'(?:[^'\\]|''|\\.)*(?:'|$)`;
-const tokens = {
-  mysql: tokensWith(escapedString),
-  standard: tokensWith(String.raw`\bE${escapedString}|'(?:[^']|'')*(?:'|$)`),
-};
 
-export function outlineOf(sql: string, parameters: readonly unknown[], isMysql: boolean): SqlOutline {
-  const { text, values } = withoutValues(sql.slice(0, maxLength.parsed), parameters, isMysql);
-  const verb = /\w+/.exec(text)?.[0].toLowerCase() ?? '';
-  const table = /(?:^update|\binto|\bfrom) (?:only )?(?:\w+\.)?(\w+)/i.exec(topLevel(text))?.[1];
+/** A record does not have the protocol of a statement, so its text must show the dialect. */
+export const readStoredSql = (text: string): Sql =>
+  readSql(text, !text.includes('$1') && /[`?]|^\s*#/.test(text) ? 'mysql' : 'postgres');
+
+export function outlineOf(sql: Sql, parameters: readonly unknown[]): SqlOutline {
+  const { text, values } = withoutValues(sql, parameters);
+  // The clauses below are not those of a statement with WITH.
+  const verb = sql.startsWith('with') ? 'with' : sql.verb;
+  const tables = sql.tables.map(({ name }) => name.split('.').at(-1)!);
+  const table = tables.find((_, at) => !sql.tables[at]!.isNested);
   const assigned = new Map(verb === 'update' ? listIn(text, setList).map(assignmentOf) : insertedBy(text));
   const filter = new Map<string, unknown>();
   for (const [column, expression] of verb === 'insert' ? assigned : equalitiesIn(text)) {
     const value = constantOf(expression, values);
     if (value !== undefined) filter.set(column, value);
   }
-  return { text, values, verb, table, assigned, filter };
+  return { text, values, verb, table, tables, assigned, filter, has: (...phrases) => sql.has(...phrases) };
 }
 
 /** Undefined unless the expression is a single value. */
@@ -46,20 +48,20 @@ export function constantOf(expression: string, values: readonly unknown[]): unkn
   return values[Number(/^\$(\d+)(::\w+)?$/.exec(expression)?.[1])];
 }
 
-function withoutValues(sql: string, parameters: readonly unknown[], isMysql: boolean) {
+function withoutValues({ tokens, syntax }: Sql, parameters: readonly unknown[]) {
   const values: unknown[] = [];
   const add = (value: unknown): string => `$${values.push(value) - 1}`;
   let next = 0;
-  const text = sql.replaceAll(isMysql ? tokens.mysql : tokens.standard, (token) => {
-    if (/^[/-]/.test(token)) return ' ';
-    if (/^["`]/.test(token)) return /^.\w+.$/.test(token) ? token.slice(1, -1) : token;
-    if (token === '?') return isMysql ? add(parameters[next++]) : token;
-    if (token[0] === '$') return add(parameters[Number(token.slice(1)) - 1]);
-    if (/^\d/.test(token)) return add(String(Number(token)) === token ? Number(token) : token);
-    const escapes = isMysql || token[0] === 'E' ? /['\\](['"\\])/g : /'(')/g;
-    return add(token.replaceAll(/^E?'|'$/g, '').replaceAll(escapes, '$1'));
+  const text = joined(tokens.slice(0, maxLength.tokens), (token) => {
+    const { source, isQuoted } = token;
+    if (isQuoted) return /^.\w+.$/.test(source) ? source.slice(1, -1) : source;
+    if (token.text === "'") return add(contentOf(token, syntax));
+    if (source === '?') return syntax === 'mysql' ? add(parameters[next++]) : source;
+    if (/^\$\d+$/.test(source)) return add(parameters[Number(source.slice(1)) - 1]);
+    if (/^[\d.]*\d$/.test(source)) return add(String(Number(source)) === source ? Number(source) : source);
+    return source;
   });
-  return { text: text.replaceAll(/\s+/g, ' ').trim().replace(/ ?;$/, ''), values };
+  return { text: text.replace(/ ?;$/, ''), values };
 }
 
 /** Blanks what is in brackets, and keeps the offsets. */
@@ -119,7 +121,8 @@ export function shortSql(
   redact = { value: (value: unknown): unknown => value, text: (text: string): string => text },
 ): string {
   let text = outline.text.replaceAll(/\bpublic\./g, '');
-  if (!/.\b(join|select|conflict)\b/i.test(text)) text = text.replaceAll(new RegExp(`\\b${outline.table}\\.`, 'g'), '');
+  if (!/.\b(join|select|conflict)\b/i.test(text))
+    text = text.replaceAll(/\b(\w+)\./g, (whole, name) => (name === outline.table ? '' : whole));
   if (text.length > maxLength.statement) text = text.replaceAll(joinCondition, '$1 …');
   function fold(list: RegExp, isKept: (item: string, at: number) => boolean): void {
     const [span, items] = [spanOf(text, list), listIn(text, list)];

@@ -33,7 +33,7 @@ test.each([
   ['select id from mails for update skip locked', 'await mails'],
   ['select * from jobs', ''],
 ])('the queue of %s', (text, expected) => {
-  const uses = queueUses({ text, parameters: ['first'] }, 'postgres');
+  const uses = queueUses({ text, parameters: ['first'] }, text.includes('`') ? 'mysql' : 'postgres');
   expect(uses.map(({ kind, name }) => `${kind} ${name}`).join()).toBe(expected);
 });
 

@@ -15,25 +15,31 @@ const beforeDatabase = wordSet('create alter drop replace');
 const beforeObject = wordSet(
   'table tables into join exists view to references procedure function trigger event call truncate',
 );
-const literal = /'((?:[^'\\]|\\.|'')*)'/gs;
-const dynamicSql = /^\s*(alter|call|create|delete|drop|insert|rename|replace|select|truncate|update)\s/i;
+const dynamicVerbs = wordSet('alter call create delete drop insert rename replace select truncate update');
 
 /** Such a statement makes PostgreSQL open a connection of its own. */
-export const opensConnection = (sql: string): boolean =>
-  /\bdblink\w*\s*\(|\b(create|alter)\s+(server|subscription)\b/i.test(sql);
+export function opensConnection(text: string): boolean {
+  const sql = readSql(text, 'postgres');
+  const callsDblink = sql.tokens.some(({ text }, at) => text.startsWith('dblink') && sql.tokens[at + 1]?.text === '(');
+  if (callsDblink || sql.has('create server', 'alter server', 'create subscription', 'alter subscription')) return true;
+  // A string may be the body of DO or of a function.
+  return sql.strings.some(opensConnection);
+}
 
 /** Undefined if the text cannot be read. */
-export function namedDatabases(sql: string, syntax: Syntax): NamedDatabases | undefined {
-  const { statements } = readSql(sql, syntax);
+export function namedDatabases(text: string, syntax: Syntax): NamedDatabases | undefined {
+  const sql = readSql(text, syntax);
+  const { statements } = sql;
   if (statements === undefined) return undefined;
   const named: NamedDatabases = { used: [], created: [], dropped: [] };
   for (const tokens of statements) {
     addSubjects(tokens, syntax, named);
     if (syntax === 'mysql') named.used.push(...new Set(qualifiers(tokens)));
   }
-  if (syntax === 'mysql' && /\b(prepare\s+\S+\s+from|execute\s+immediate|set\s+@)/i.test(sql))
-    for (const [, text] of sql.matchAll(literal))
-      if (dynamicSql.test(text!)) named.used.push(...(namedDatabases(text!, syntax)?.used ?? []));
+  if (syntax === 'mysql' && sql.has('prepare', 'execute immediate', 'set @'))
+    for (const value of sql.strings)
+      if (dynamicVerbs.has(readSql(value, syntax).verb))
+        named.used.push(...(namedDatabases(value, syntax)?.used ?? []));
   return named;
 }
 

@@ -38,8 +38,10 @@ export class Observation {
       this.branch.add(digestOf(shape));
     if (kind !== 'read' && kind !== 'lock') return;
     for (const name of access.reads) this.reads.add(name);
-    for (const { text, parameters } of this.lookups.size < maxLookups ? exchange.statements : [])
-      for (const value of [...parameters, ...(text.match(/(?<== ?')[\w-]+(?=')/g) ?? [])])
-        if (typeof value === 'string' && /^\D{1,60}$/.test(value)) this.lookups.add(value);
+    if (this.lookups.size >= maxLookups) return;
+    const compared = step.sql.flatMap(({ literals }) => literals.filter(({ before }) => before === '='));
+    const parameters = exchange.statements.flatMap((statement) => statement.parameters);
+    for (const value of [...parameters, ...compared.map((literal) => literal.value)])
+      if (typeof value === 'string' && /^\D{1,60}$/.test(value)) this.lookups.add(value);
   }
 }

@@ -49,9 +49,10 @@ export class Recorder {
   }
 
   /** PostgreSQL neither drops nor copies a database that has a connection. Rails drops the run's own to load its schema. */
-  async disconnectFor({ role, shape }: Step): Promise<void> {
+  async disconnectFor({ role, sql: [sql] }: Step): Promise<void> {
     const testbed = this.#testbed;
-    const name = /(?:drop database(?: if exists)?|template(?: =)?) ["`]?(\w+)/i.exec(shape)?.[1];
+    const words = sql!.tokens.map(({ text }) => text).filter((text) => !['=', 'if', 'exists'].includes(text));
+    const name = words.find((_, at) => words[at - 1] === (sql!.verb === 'drop' ? 'database' : 'template'));
     try {
       await this.states.disconnect();
       if (name !== servers.postgres.login.database) return;

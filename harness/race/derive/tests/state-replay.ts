@@ -210,7 +210,7 @@ function differenceOf({ exchange, observation }: TestRequest, replay: SurveyedRe
 function hasOtherStatements({ observation: { branch } }: TestRequest, { statements }: SurveyedRequest): boolean {
   const sent = new Set(statements.map(({ shape }) => digestOf(shape)));
   const hasNewLock = statements.some(
-    ({ kind, shape }) => kind === 'lock' && /^select/i.test(shape) && !branch.has(digestOf(shape)),
+    ({ kind, verb, shape }) => kind === 'lock' && verb === 'select' && !branch.has(digestOf(shape)),
   );
   return hasNewLock || [...branch].some((digest) => !sent.has(digest));
 }

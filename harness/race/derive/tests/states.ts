@@ -1,5 +1,7 @@
 /** Copies the data that a request is about to see. The statements that have passed show what must be read again. */
+
 import { setTimeout as wait } from 'node:timers/promises';
+import type { Sql } from '../../../databases/sql/reader.ts';
 import type { ProxiedConnection } from '../../../databases/statements/exchange.ts';
 import {
   type ContentReader,
@@ -8,6 +10,7 @@ import {
   TooManyRows,
 } from '../../../databases/tracking/contents.ts';
 import type { TrackedDatabase } from '../../../databases/tracking/tracked-database.ts';
+import { wordSet } from '../../../support/word-set.ts';
 import type { Step } from '../../traffic/step.ts';
 
 export interface State {
@@ -34,7 +37,11 @@ interface Database {
 
 const maxBusyMs = 10_000;
 /** These could do anything as far as a race is concerned, and some frameworks send them for every test. */
-const keepsRows = /^(set constraints|alter table \S+ (en|dis)able trigger)/i;
+const keepsRows = (sql: Sql | undefined): boolean =>
+  sql !== undefined &&
+  (sql.startsWith('set constraints') ||
+    (sql.startsWith('alter table') && sql.has('enable trigger', 'disable trigger')));
+const removesRows = wordSet('rollback truncate delete drop flush flushall flushdb');
 
 export class States {
   readonly #tracked: ReadonlyMap<string, TrackedDatabase>;
@@ -57,18 +64,18 @@ export class States {
   }
 
   /** `isDirect`: a test has sent it outside any request. */
-  onStep({ role, kind, shape, access, exchange: { connection } }: Step, isDirect: boolean): void {
+  onStep({ role, kind, sql, verb, access, exchange: { connection } }: Step, isDirect: boolean): void {
     if (!this.#tracked.has(role)) return;
     const { changed, uncommitted } = this.#databaseOf(role, connection.database);
     const namesIn = (all: Iterable<string>): string[] => Array.from(all, (name) => name.slice(role.length + 1));
     if (namesIn(access.reads).some((name) => name !== '*')) this.#current.set(role, connection.database);
     const open = uncommitted.get(connection) ?? new Set<string>();
-    const written = kind === 'write' && !keepsRows.test(shape) ? namesIn(access.writes) : [];
-    const isEnded = /\brollback\b/i.test(shape) || !connection.isInTransaction;
+    const written = kind === 'write' && !keepsRows(sql[0]) ? namesIn(access.writes) : [];
+    const isEnded = sql.some((one) => one.has('rollback')) || !connection.isInTransaction;
     for (const name of [...written, ...(isEnded ? open : [])]) changed.add(name);
     for (const name of written) open.add(name);
-    if (isDirect && open.size > 0 && /^(rollback|truncate|delete|drop|flush)/i.test(shape)) this.#beginEpoch();
-    if (isDirect && /^insert/i.test(shape) && [...access.writes].some((name) => !this.#filled.has(name)))
+    if (isDirect && open.size > 0 && removesRows.has(verb)) this.#beginEpoch();
+    if (isDirect && verb === 'insert' && [...access.writes].some((name) => !this.#filled.has(name)))
       this.#filled = new Set([...this.#filled, ...access.writes]);
     uncommitted.delete(connection);
     if (connection.isInTransaction && open.size > 0) uncommitted.set(connection, open);

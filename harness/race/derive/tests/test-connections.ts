@@ -48,7 +48,8 @@ export class TestConnections implements ProxyListener {
   onExchange(exchange: Exchange): void {
     const step = this.#testbed.traffic.classify(exchange, 'unknown');
     this.#steps.set(exchange, step);
-    if (/^(create|drop|alter) database/i.test(step.shape)) exchange.delay(this.#recorder.disconnectFor(step));
+    if (step.sql[0]?.startsWith('create database', 'drop database', 'alter database'))
+      exchange.delay(this.#recorder.disconnectFor(step));
     forward(step);
   }
 

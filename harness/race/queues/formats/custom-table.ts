@@ -1,8 +1,9 @@
 /** A team's own queue or outbox in a table. The states of its jobs are read from the usual names of columns. */
+
 import type { Data, Fields } from '../../../../checkers/races/outcome.ts';
-import type { Statement } from '../../../databases/statements/exchange.ts';
-import { shapeOf } from '../../traffic/step.ts';
-import { isDueSoon, type Job, literalsIn, parsed, type QueueFormat, timeIn } from '../format.ts';
+import { readSql, type Sql } from '../../../databases/sql/reader.ts';
+import { type Syntax, wordOf } from '../../../databases/sql/tokens.ts';
+import { isDueSoon, type Job, parsed, type QueueFormat, timeIn } from '../format.ts';
 
 const columns = {
   name: /^((job|task|event)_?)?(name|type|kind|class)$|^(job|task|event|topic|queue_?name)$/i,
@@ -35,50 +36,48 @@ function stateOf(row: Fields): Job['state'] {
 export const isNamedLikeQueue = (name: string): boolean =>
   /(^|[^a-z])(jobs?|queues?|outbox)([^a-z]|$)/i.test(name.replaceAll(/(?<=[a-z])(?=[A-Z])/g, '_'));
 
-const maxTextLength = 20_000;
-const codeOf = ({ text }: Statement): string =>
-  text
-    .slice(0, maxTextLength)
-    .replaceAll(/["`]|'[^']*'|\/\*.*?\*\//gs, '')
-    .replaceAll(/\bpublic\./g, '');
-
-function tablesIn(statement: Statement): string[] {
-  const code = codeOf(statement).replaceAll(/\b(for|do|key)\s+update\b/gi, '');
-  const aliases = Array.from(code.matchAll(/(\w+)\s+as\s+(?:materialized\s+)?\(/gi), ([, name]) => name);
-  const names = Array.from(code.matchAll(/\b(?:from|update|into|join)\s+([\w.]+)/gi), ([, name]) => name!);
-  return names.filter((name) => !aliases.includes(name));
-}
+/** As in a `RowChange`. */
+const tablesIn = ({ tables }: Sql): string[] => tables.map(({ name }) => name.replace(/^public\./, ''));
 
 /** The table in which the statement may be looking for work. */
-export function polledTable(statement: Statement): string | undefined {
-  const code = codeOf(statement);
-  const mayFetch = /^\s*(select|with)\b/i.test(code) || /^\s*(update|delete)\b.*\b(returning|limit)\b/is.test(code);
-  return mayFetch ? tablesIn(statement)[0] : undefined;
+export function polledTable(sql: Sql): string | undefined {
+  const returnsRows = sql.startsWith('update', 'delete') && sql.has('returning', 'limit');
+  return sql.verb === 'select' || sql.startsWith('with') || returnsRows ? tablesIn(sql)[0] : undefined;
+}
+
+function selectsChannel({ tokens }: Sql): boolean {
+  const whereAt = tokens.findIndex((token) => wordOf(token) === 'where');
+  const condition = whereAt < 0 ? [] : tokens.slice(whereAt);
+  return condition.some(
+    ({ text }, at) => columns.channel.test(text) && ['=', 'in'].includes(wordOf(condition[at + 1])),
+  );
 }
 
 export interface TableOptions {
   readonly table: string;
-  /** The shapes of its polls. More may be added. */
-  readonly polls: ReadonlySet<string>;
+  readonly syntax: Syntax;
+  /** By shape. More may be added. */
+  readonly polls: ReadonlyMap<string, Sql>;
   /** It holds nothing but jobs. Otherwise its rows are compared, and the worker's statements on it are steps. */
   readonly isDedicated: boolean;
 }
 
-export const customTable = ({ table, polls, isDedicated }: TableOptions): QueueFormat => ({
+export const customTable = ({ table, syntax, polls, isDedicated }: TableOptions): QueueFormat => ({
   name: table,
   showsEnd: false,
   custom: 'table',
   settings: { poll: "the worker's sleep between polls", retry: 'its delay before a retry, or its lease' },
   owns: (name) => isDedicated && name === table,
-  useOf(statement) {
-    const tables = tablesIn(statement);
+  useOf({ text }) {
+    const sql = readSql(text, syntax);
+    const tables = tablesIn(sql);
     if (!tables.includes(table)) return undefined;
-    if (polls.has(shapeOf(statement, 'postgres'))) return 'fetch';
-    if (/\binsert\b/i.test(codeOf(statement))) return 'enqueue';
+    if (polls.has(sql.shape)) return 'fetch';
+    if (sql.tables.some(({ verb }) => verb === 'insert')) return 'enqueue';
     return isDedicated && tables.every((name) => name === table) ? 'other' : undefined;
   },
   channelsOf: ({ text, parameters }) => [
-    ...literalsIn(text),
+    ...readSql(text, syntax).strings,
     ...parameters.flatMap((value) => String(value).split(/[{}",]/)),
   ],
   jobsIn: (data) =>
@@ -86,9 +85,7 @@ export const customTable = ({ table, polls, isDedicated }: TableOptions): QueueF
       id: String(row.id ?? valueIn(row, /id$/i) ?? Object.values(row)[0]),
       name: (isDedicated ? jobNameIn(row) : undefined) ?? table,
       payload: parsed(valueIn(row, columns.payload) ?? row),
-      channel: [...polls].every((poll) => /\bwhere\b.*\bqueue(_?name)?\W? ?(=|in\b)/i.test(poll))
-        ? valueIn(row, columns.channel)?.toString()
-        : undefined,
+      channel: [...polls.values()].every(selectsChannel) ? valueIn(row, columns.channel)?.toString() : undefined,
       dueMs: timeIn(valueIn(row, columns.due)),
       state: stateOf(row),
     })),

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { exactNumber, isoTime, requireQuery } from '../../../../harness/databases/drivers/rows.ts';
+import { exactNumber, isoTime } from '../../../../harness/databases/drivers/rows.ts';
+import { requireQuery } from '../../../../harness/databases/sql/require-query.ts';
 import { loginOf } from '../../../../harness/environments/compose/databases.ts';
 
 test.each([
@@ -20,10 +21,12 @@ test.each([
 ])('the time %s becomes %s', (text, iso) => expect(isoTime(text)).toBe(iso));
 
 test('only a query passes, whatever comments precede it', () => {
-  expect(() => requireQuery('-- a\n/* b */ (SELECT 1)')).not.toThrow();
-  expect(() => requireQuery('-- select 1')).toThrow('an empty statement');
-  expect(() => requireQuery('/* select */ set global x = 1')).toThrow("got 'set'");
-  expect(() => requireQuery('/*! kill 1 */ select 1')).toThrow('expected a query');
+  expect(() => requireQuery('-- a\n/* b */ (SELECT 1)', 'mysql')).not.toThrow();
+  expect(() => requireQuery('-- select 1', 'mysql')).toThrow('an empty statement');
+  expect(() => requireQuery('/* select */ set global x = 1', 'mysql')).toThrow("got 'set'");
+  expect(() => requireQuery('/*!99999 select */ kill 1', 'mysql')).toThrow("got 'kill'");
+  expect(() => requireQuery('/* /* */ select */ set a = 1', 'postgres')).toThrow("got 'set'");
+  expect(() => requireQuery('/*! kill 1 */ select 1', 'mysql')).toThrow('expected a query');
 });
 
 test("a Compose service's credentials follow the official images", () => {
