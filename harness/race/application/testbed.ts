@@ -89,6 +89,8 @@ export class Testbed {
     await started.applyRowSecurity();
     this.#readers = started.openReaders();
     await this.state.track(this.topology);
+    // A worker then shows what it does between two blocking pops, however long their timeout is.
+    for (const database of this.traffic.databases.values()) await database.unblock?.();
     await this.#watch(idleMs);
   }
 

@@ -17,6 +17,10 @@ import type { JobLane } from './job-lane.ts';
 const maxHeldPolls = 5;
 const tickMs = 2;
 
+/** A worker that is about to claim a job needs no waking. */
+const claimsFirst = (fetches: readonly Step[]): Step[] =>
+  fetches.toSorted((a, b) => Number(mayBlock(a)) - Number(mayBlock(b)));
+
 export class Workers {
   /** After a fault, a worker may be silent because it is reconnecting. */
   isFaulted = false;
@@ -85,7 +89,7 @@ export class Workers {
     if (this.#isBehindStep(lane)) return waitUntil(() => !this.#isBehindStep(lane));
     const running = this.#runningBeside(lane);
     // Its cause may have yet to notify the worker.
-    if (running.length === 0 && !(queue.format.custom === 'table' && origin.cause.hasSteps)) return false;
+    if (running.length === 0 && !(queue.format.custom !== undefined && origin.cause.hasSteps)) return false;
     const { position } = origin.cause;
     const load = [
       job.channel,
@@ -193,8 +197,9 @@ export class Workers {
   }
 
   #heldPops(queue: Queue): number {
-    return [...this.#gate.held, ...this.#gate.fetching].filter((step) => step.queue!.queue === queue && mayBlock(step))
-      .length;
+    return [...this.#gate.held, ...this.#gate.fetching].filter(
+      (step) => step.queue!.queue === queue && queue.isWait(step),
+    ).length;
   }
 
   #recordPollWait({ queue }: JobLane, ms: number): void {
@@ -208,7 +213,7 @@ export class Workers {
     const gate = this.#gate;
     const wanted = gate.held.filter((step) => queue.mayTake(step, job));
     // The workers of several channels may share a connection.
-    const fetch = gate.held.find(
+    const fetch = claimsFirst(gate.held).find(
       ({ exchange }) => exchange.isNext && wanted.some((step) => step.exchange.connection === exchange.connection),
     );
     if (fetch === undefined || gate.isBusy) return false;

@@ -40,6 +40,8 @@ export interface QueueFormat {
   readonly custom?: 'table' | 'list';
   /** The settings that shorten the wait for a poll, and for a retry or redelivery. */
   readonly settings: { readonly poll?: string; readonly retry: string };
+  /** The Redis lists of a queue that is known only by what its workers pop. Another worker's fetch may add to them. */
+  readonly lists?: Set<string>;
   /** Whether a table, key or notification channel is the queue's own, and so is not compared. */
   owns(name: string): boolean;
   /** Undefined if the statement is not the queue's. */
@@ -53,8 +55,8 @@ export interface QueueFormat {
   jobsIn(data: QueueData): Job[];
 }
 
-/** Recognizes a queue by a worker's fetch. */
-export type Recognizer = (statement: Statement) => QueueFormat | undefined;
+/** Recognizes a queue by a worker's fetch. `earlier` are the first Redis commands of that worker. */
+export type Recognizer = (statement: Statement, earlier: readonly Statement[]) => QueueFormat | undefined;
 
 /** A job with a delay up to this is awaited, since it could otherwise start in some executions only. */
 export const maxAwaitedDelayMs = 2000;
@@ -77,11 +79,16 @@ export function membersOf(data: QueueData, key: string): string[] {
   return Array.isArray(value) ? value.map(String) : Object.keys(fieldsIn(value));
 }
 
+export const isScript = ({ text }: Statement): boolean => /^(EVAL(SHA)?|FCALL)$/.test(text);
+
 /** The keys of a script or a blocking pop, and otherwise the first argument. */
 export function keysOf({ text, parameters }: Statement): string[] {
   const values = parameters.map(String);
-  if (/^(EVAL|BLMPOP)/.test(text)) return values.slice(2, 2 + Number(values[1]));
+  if (/^(EVAL|FCALL|BLMPOP)/.test(text)) return values.slice(2, 2 + Number(values[1]));
   return /^B[LR]POP$/.test(text) ? values.slice(0, -1) : values.slice(0, 1);
 }
+
+/** As in a `RowChange`. */
+export const tablePrefixOf = (schema: string): string => (schema === 'public' ? '' : `${schema}.`);
 
 export const literalsIn = (sql: string): string[] => Array.from(sql.matchAll(/'([^']*)'/g), ([, text]) => text!);

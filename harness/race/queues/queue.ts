@@ -1,6 +1,6 @@
 import type { RowChange } from '../../../checkers/races/outcome.ts';
 import type { Exchange, Statement } from '../../databases/statements/exchange.ts';
-import type { Job, QueueFormat, QueueUse } from './format.ts';
+import { type Job, keysOf, type QueueFormat, type QueueUse } from './format.ts';
 
 export interface QueueStep {
   readonly exchange: Exchange;
@@ -11,6 +11,7 @@ export interface QueueStep {
 /** One empty poll says little, because it may have begun before the job was visible. */
 const minEmptyPolls = 3;
 const maxChannels = 10_000;
+const maxWaits = 3;
 
 /** The rows that a statement returned or changed. */
 export const rowCountOf = ({ exchange: { reply } }: QueueStep): number =>
@@ -28,6 +29,12 @@ export class Queue {
   readonly workers = new Set<string>();
   /** The names of the jobs that have ever written something. The others are compared by their payloads. */
   readonly writingJobs = new Set<string>();
+  /** The kinds of job that its workers have left alone while they ran freely. */
+  readonly unservedJobs = new Set<string>();
+  /** What its first workers wait on, in words. */
+  readonly waits = new Set<string>();
+  fetches = 0;
+  hasShownJobs = false;
   /** The longest wait for a poll. */
   pollMs = 0;
   /** The rows of finished jobs look like those of waiting ones, as with a relay that keeps a cursor. */
@@ -36,6 +43,8 @@ export class Queue {
   /** By poller, when its last poll was answered, if that found nothing. */
   readonly #idleSinceMs = new Map<string, number>();
   #emptyPollsMs: number[] = [];
+  /** By node, how many blocking pops have come back empty and have not been repeated yet. */
+  readonly #endedPops = new Map<string, number>();
 
   constructor(role: string, format: QueueFormat) {
     this.role = role;
@@ -61,10 +70,13 @@ export class Queue {
   }
 
   jobsIn(changes: readonly RowChange[], side: 'before' | 'after'): Job[] {
-    const own = changes.filter(
-      (change) => change[side] && !isMessage(change) && (this.owns(change) || change.table === this.format.name),
-    );
-    return this.format.jobsIn(own.map((change) => ({ name: subjectOf(change), row: change[side]! })));
+    // A list may only wake the worker for jobs in other keys.
+    const mayHoldJobs = (change: RowChange): boolean =>
+      this.owns(change) || change.table === this.format.name || this.format.custom === 'list';
+    const own = changes.filter((change) => change[side] && !isMessage(change) && mayHoldJobs(change));
+    const jobs = this.format.jobsIn(own.map((change) => ({ name: subjectOf(change), row: change[side]! })));
+    this.hasShownJobs ||= jobs.length > 0;
+    return jobs;
   }
 
   hasWorkerFor({ channel }: Job): boolean {
@@ -77,6 +89,9 @@ export class Queue {
 
   onFetch(fetch: QueueStep, nowMs: number): void {
     this.workers.add(fetch.exchange.connection.link.from);
+    this.fetches++;
+    if (this.waits.size < maxWaits) this.waits.add(waitOf(fetch));
+    if (mayBlock(fetch)) this.#countEndedPops(fetch, -1);
     if (this.#channels.size < maxChannels) for (const channel of this.#channelsOf(fetch)) this.#channels.add(channel);
     this.pollMs = Math.max(this.pollMs, nowMs - (this.#idleSinceMs.get(this.#pollerOf(fetch)) ?? nowMs));
     this.#idleSinceMs.delete(this.#pollerOf(fetch));
@@ -84,10 +99,25 @@ export class Queue {
 
   onFetched(fetch: QueueStep, nowMs: number): void {
     const { connection, reply } = fetch.exchange;
+    if (mayBlock(fetch) && reply!.summary === 'null') this.#countEndedPops(fetch, 1);
     if (this.format.settings.poll === undefined || mayBlock(fetch)) return;
     const isEmpty = connection.protocol === 'redis' ? reply!.summary === 'null' : rowCountOf(fetch) === 0;
     if (isEmpty) this.#idleSinceMs.set(this.#pollerOf(fetch), nowMs);
     this.#emptyPollsMs = isEmpty ? [...this.#emptyPollsMs, nowMs].slice(-minEmptyPolls) : [];
+  }
+
+  /** Whether a worker waits in this fetch when it has a free slot. One that a list wakes may wait in its claim instead. */
+  isWait(fetch: QueueStep): boolean {
+    return mayBlock(fetch) || (this.format.custom === 'list' && this.#endedPops.size > 0);
+  }
+
+  isBetweenPops(node: string): boolean {
+    return (this.#endedPops.get(node) ?? 0) > 0;
+  }
+
+  adoptWorkersOf(other: Queue): void {
+    for (const worker of other.workers) this.workers.add(worker);
+    for (const channel of other.#channels) this.#channels.add(channel);
   }
 
   /** The time until the next poll is no interval if the worker restarts in between. */
@@ -103,6 +133,11 @@ export class Queue {
     );
   }
 
+  #countEndedPops({ exchange }: QueueStep, change: number): void {
+    const { from } = exchange.connection.link;
+    this.#endedPops.set(from, Math.max(0, (this.#endedPops.get(from) ?? 0) + change));
+  }
+
   #channelsOf({ exchange }: QueueStep): string[] {
     const isFetch = (statement: Statement): boolean => this.format.useOf(statement) === 'fetch';
     return exchange.statements.filter(isFetch).flatMap((statement) => this.format.channelsOf(statement));
@@ -111,6 +146,14 @@ export class Queue {
   #pollerOf(fetch: QueueStep): string {
     return `${fetch.exchange.connection.link.from} ${this.#channelsOf(fetch).filter((channel) => !/\d/.test(channel))}`;
   }
+}
+
+function waitOf({ exchange: { connection, statements } }: QueueStep): string {
+  const { from, to } = connection.link;
+  if (connection.protocol !== 'redis') return `${from} polls ${to}`;
+  // The priorities of Celery contain control characters.
+  const keys = keysOf(statements[0]!).filter((key) => !/\p{Cc}/u.test(key));
+  return `${from} waits on ${keys.sort().join(', ')}`;
 }
 
 const isMessage = ({ table = '' }: RowChange): boolean => /^(PUBLISH|NOTIFY) /.test(table);

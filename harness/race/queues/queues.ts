@@ -5,7 +5,8 @@ import { type Sql, sqlOf } from '../../databases/sql/reader.ts';
 import type { ProxiedConnection, Statement } from '../../databases/statements/exchange.ts';
 import { Footprint } from '../traffic/footprint.ts';
 import type { Sender, Step } from '../traffic/step.ts';
-import type { QueueFormat, QueueUse, Recognizer } from './format.ts';
+import { Claims } from './claims.ts';
+import { isScript, type QueueFormat, type QueueUse, type Recognizer } from './format.ts';
 import { bullmq } from './formats/bullmq.ts';
 import { celery } from './formats/celery.ts';
 import { customList, poppedLists } from './formats/custom-list.ts';
@@ -24,6 +25,7 @@ const libraries: Readonly<Record<string, readonly Recognizer[]>> = {
 /** Libraries use these before their first fetch. Bull's list has only ids, and its scripts are unknown. */
 const libraryData = /^(pgboss|graphile_worker)\.|^bull:|\.celery\.pidbox/;
 const byPrecedence: readonly QueueUse[] = ['enqueue', 'fetch', 'other', 'upkeep'];
+const maxFirstCommands = 500;
 
 type Mark = NonNullable<Step['queue']>;
 
@@ -37,10 +39,15 @@ export class Queues {
   readonly #transactions = new WeakMap<ProxiedConnection, Mark | undefined>();
   /** The connections between MULTI and EXEC, as of their requests. */
   readonly #inMulti = new WeakSet<ProxiedConnection>();
+  /** By node. */
+  readonly #firstCommands = new Map<string, Statement[]>();
+  /** By role. */
+  readonly #claims: ReadonlyMap<string, Claims>;
   #hasServed = false;
 
   constructor(topology: Topology) {
     this.#topology = topology;
+    this.#claims = new Map(topology.roles.map(({ name }) => [name, new Claims()]));
   }
 
   get all(): Queue[] {
@@ -72,12 +79,17 @@ export class Queues {
     const { connection, statements } = step.exchange;
     this.#hasServed ||= sender === 'unknown';
     if (connection.protocol === 'http' || this.#declaredIn(step.role) === false) return step;
-    for (const statement of statements) this.#discover(step, statement, sender);
+    for (const statement of statements) {
+      this.#discover(step, statement, sender);
+      if (connection.protocol === 'redis')
+        this.#claims.get(step.role)!.observe(connection.link.from, statement, sender);
+    }
     const mark = this.#inTransaction(step, this.#markOf(step));
     if (mark?.use !== 'enqueue') return mark === undefined ? step : { ...step, queue: mark };
     const access = Footprint.of(step.role, [{ reads: [], writes: [mark.queue.format.name] }]);
-    // A script or a transaction would otherwise count as a write of every key.
-    if (!mark.isPure || connection.protocol !== 'redis') access.add(step.access);
+    // A library's script, or a transaction, would otherwise count as a write of every key.
+    const isOwnScript = mark.queue.format.custom !== undefined && statements.some(isScript);
+    if (!mark.isPure || isOwnScript || connection.protocol !== 'redis') access.add(step.access);
     const shape = mark.isPure && connection.protocol === 'redis' ? `enqueue in ${mark.queue.format.name}` : step.shape;
     return { ...step, queue: mark, shape, access, footprint: new Footprint().add(access) };
   }
@@ -123,12 +135,34 @@ export class Queues {
   }
 
   #discover(step: Step, statement: Statement, sender: Sender): void {
-    const { protocol } = step.exchange.connection;
-    const known = libraries[protocol]?.map((recognize) => recognize(statement)).find(Boolean);
+    const { protocol, link } = step.exchange.connection;
+    const earlier = this.#firstCommands.get(link.from) ?? [];
+    if (protocol === 'redis' && earlier.length < maxFirstCommands) {
+      earlier.push(statement);
+      this.#firstCommands.set(link.from, earlier);
+    }
+    const known = libraries[protocol]?.map((recognize) => recognize(statement, earlier)).find(Boolean);
     if (known !== undefined && known.useOf(statement) !== 'fetch') return;
     const format = known ?? this.#customFormat(step, statement, sender);
-    const queue = format && new Queue(step.role, format);
-    if (queue !== undefined && !this.#byName.has(queue.name)) this.#byName.set(queue.name, queue);
+    if (format !== undefined) this.#add(new Queue(step.role, format));
+  }
+
+  /** Workers may pop overlapping sets of lists. Those form one queue, so that each job and each fetch has only one. */
+  #add(queue: Queue): void {
+    const { lists = [], custom } = queue.format;
+    const [first, ...others] = this.all.filter(
+      ({ role, format }) =>
+        role === queue.role && format.custom === custom && [...lists].some((list) => format.lists?.has(list)),
+    );
+    if (first === undefined) {
+      if (!this.#byName.has(queue.name)) this.#byName.set(queue.name, queue);
+      return;
+    }
+    for (const { format } of [queue, ...others]) for (const list of format.lists!) first.format.lists!.add(list);
+    for (const other of others) {
+      first.adoptWorkersOf(other);
+      this.#byName.delete(other.name);
+    }
   }
 
   #customFormat(
@@ -142,19 +176,28 @@ export class Queues {
     // From then on, the statement may be a request's.
     if (this.#hasServed && !isWorker) return undefined;
     const sql = sqlOf(statement, connection.protocol);
+    const { from } = connection.link;
+    const claims = this.#claims.get(role)!;
+    if (sql === undefined && !this.#hasServed) {
+      const lists = this.all.filter((one) => one.role === role && one.format.custom === 'list');
+      const isBetweenPops = lists.some((list) => list.isBetweenPops(from));
+      if (isBetweenPops || sender === 'idle') claims.observeIdle(from, statement, isBetweenPops);
+    }
+    if (claims.listOf(statement) !== undefined) return undefined;
     const names = sql === undefined ? poppedLists(statement).sort() : [polledTable(sql) ?? []].flat();
     const [name] = names;
     if (name === undefined || libraryData.test(name)) return undefined;
-    if (this.all.some((one) => one.role === role && one.format.custom !== 'table' && one.format.owns(name)))
+    if (this.all.some((one) => one.role === role && one.format.custom === undefined && one.format.owns(name)))
       return undefined;
     const isDeclared = (this.#declaredIn(role) || []).includes(name);
     const isDedicated = isDeclared || isNamedLikeQueue(name);
     // The start of a server, or a job, may use a table or list once for another reason.
     const isPoll = !this.#hasServed && (sender === 'idle' || isWorker || isDeclared);
-    if (sql === undefined)
-      return statement.text.startsWith('B') || isDeclared || (isPoll && sender === 'idle')
-        ? customList(names)
-        : undefined;
+    if (sql === undefined) {
+      const isWait = statement.text.startsWith('B');
+      if (isWait && !this.#hasServed) claims.observeWait(from, names);
+      return isWait || isDeclared || (isPoll && sender === 'idle') ? customList(names, claims) : undefined;
+    }
     const polls = this.#polls.get(`${role}/${name}`) ?? new Map<string, Sql>();
     const skipsLocked = sql.has('skip locked');
     const isFetch = isDedicated

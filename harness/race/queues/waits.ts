@@ -12,9 +12,9 @@ export interface Observed {
   isBusy(nodes: readonly string[]): boolean;
 }
 
-const pollMs = 10;
+export const pollMs = 10;
 /** A worker may pause in its start, as Celery does for a second. */
-const maxPauseMs = 1500;
+export const maxPauseMs = 1500;
 const maxStartMs = 60_000;
 
 /** A worker has no readiness check. It has started when it fetches, or if it has no known queue, when it stays idle. */

@@ -14,6 +14,7 @@ import { Execution } from '../execution/execution.ts';
 import type { ExecutionOptions } from '../execution/execution-options.ts';
 import type { Lane } from '../execution/lane.ts';
 import { SerialProfile } from '../execution/serial-profile.ts';
+import { LeftJobs } from '../jobs/left-jobs.ts';
 import { isLateOrder } from '../jobs/turns.ts';
 import { WebhookLane } from '../jobs/webhook-lane.ts';
 import { WorkLog } from '../jobs/work-log.ts';
@@ -49,6 +50,7 @@ export class OrderRunner {
   counters: Counters = new Map();
   readonly profile: SerialProfile;
   readonly work = new WorkLog();
+  readonly leftJobs: LeftJobs;
   readonly #options: RunnerOptions;
   #prepared: PreparedRace | undefined;
   #isStuck = false;
@@ -57,6 +59,7 @@ export class OrderRunner {
 
   constructor(options: RunnerOptions) {
     this.#options = options;
+    this.leftJobs = new LeftJobs(options.testbed);
     this.profile = new SerialProfile(
       options.testbed.processes.helpers,
       options.requests.length,
@@ -107,6 +110,7 @@ export class OrderRunner {
     if (failedAssertions.length > 0 && (!restarts || this.#options.keepsProcesses))
       throw new NeedsNewProcesses(`the assertion "${failedAssertions[0]!.message}" failed`);
     this.work.add(execution, order);
+    this.leftJobs.add(execution, order);
     const caused = this.profile.caused.length > 0 && { caused: [...this.profile.caused] };
     return {
       order: { ...order, ...caused },

@@ -35,17 +35,25 @@ export const bullmq: Recognizer = (fetch) => {
     },
     channelsOf: (statement) => [fetchedQueue(statement)!],
     counterOf: (channel) => `${channel}:id`,
-    jobsIn: (data) => jobsIn(data, prefix),
+    jobsIn: (data) => jobsIn(data),
   };
 };
 
-function jobsIn(data: QueueData, prefix: string): Job[] {
+/** Both a prefix and the id of a job may contain colons. Each change of a job also appends to its queue's events. */
+function queueOf(key: string, data: QueueData): string {
+  const queues = data.flatMap(({ name }) => /^(.+):events$/.exec(name)?.[1] ?? []);
+  const [longest] = queues.filter((queue) => key.startsWith(`${queue}:`)).sort((a, b) => b.length - a.length);
+  return longest ?? key.slice(0, key.lastIndexOf(':'));
+}
+
+function jobsIn(data: QueueData): Job[] {
   const jobs = data.flatMap(({ name: key, row }): Job | [] => {
     const { name, data: payload, opts, deid, delay, timestamp, finishedOn, returnvalue } = fieldsIn(row.value);
-    const channel = prefix === 'bull' ? key.split(':', 2).join(':') : prefix;
+    if (opts === undefined) return [];
+    const channel = queueOf(key, data);
     const id = key.slice(channel.length + 1);
     // A scheduler's jobs have no cause in a request.
-    if (opts === undefined || id.startsWith('repeat:')) return [];
+    if (id.startsWith('repeat:')) return [];
     const isIn = (list: string): boolean => membersOf(data, `${channel}:${list}`).includes(id);
     const job = {
       id: key,

@@ -1,8 +1,8 @@
 import type { Fields } from '../../../../checkers/races/outcome.ts';
-import { isDueSoon, type Job, parsed, type Recognizer, timeIn } from '../format.ts';
+import { isDueSoon, type Job, parsed, type Recognizer, tablePrefixOf, timeIn } from '../format.ts';
 
 const fetchedSchema = (text: string): string | undefined =>
-  /update "?(\w+)"?\._private_jobs as jobs\s+set\s+attempts = jobs\.attempts \+ 1/.exec(text)?.[1];
+  /update "?([^"\s][^"\n]*?)"?\._private_jobs as jobs\s+set\s+attempts = jobs\.attempts \+ 1/.exec(text)?.[1];
 
 function stateOf(row: Fields): Job['state'] {
   if (row.locked_at !== null) return 'active';
@@ -18,7 +18,7 @@ export const graphileWorker: Recognizer = ({ text: fetch }) => {
     name: schema === 'graphile_worker' ? 'graphile-worker' : `graphile-worker ${schema}`,
     showsEnd: true,
     settings: { retry: 'maxAttempts; the job of a killed worker stays locked for four hours' },
-    owns: (name) => name.startsWith(`${schema}._private_`) || name === 'jobs:insert',
+    owns: (name) => name.startsWith(`${tablePrefixOf(schema)}_private_`) || name === 'jobs:insert',
     useOf({ text }) {
       if (!text.includes(schema)) return undefined;
       if (/\badd_jobs?\s*\(/.test(text)) return 'enqueue';
@@ -33,7 +33,7 @@ export const graphileWorker: Recognizer = ({ text: fetch }) => {
     },
     jobsIn: (data) =>
       data
-        .filter(({ name }) => name.endsWith('._private_jobs'))
+        .filter(({ name }) => name.endsWith('_private_jobs'))
         .map(({ row }) => ({
           id: String(row.id),
           name: `task ${row.task_id}`,

@@ -1,10 +1,11 @@
 // Each queue has `add(name, data, options)` and `work(run)`. Those in tables enqueue within the current transaction.
 import { AsyncLocalStorage } from 'node:async_hooks';
+import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Redis } from 'ioredis';
 import pg from 'pg';
 
-const { DATABASE_URL, REDIS_URL, SLOTS = '4', POLL_SECONDS = '0.5' } = process.env;
+const { DATABASE_URL, REDIS_URL, PREFIX = 'bull', SCHEMA, SLOTS = '4', POLL_SECONDS = '0.5' } = process.env;
 const slots = Number(SLOTS);
 const pool = new pg.Pool({ connectionString: DATABASE_URL });
 pool.on('error', console.error).on('connect', (client) => client.on('error', console.error));
@@ -46,16 +47,27 @@ const relayOf = (table) => () => ({
     }),
 });
 
+const addScript = `
+  redis.call('HSET', KEYS[2], ARGV[1], ARGV[2])
+  redis.call('RPUSH', KEYS[1], ARGV[1])
+  redis.call('RPUSH', KEYS[3], 1)`;
+const claimScript = `
+  local id = redis.call('LPOP', KEYS[1])
+  if not id then return nil end
+  redis.call('SADD', KEYS[3], id)
+  return {id, redis.call('HGET', KEYS[2], id)}`;
+
 export const queues = {
   async bullmq() {
     const { Queue, QueueEvents, Worker } = await import('bullmq');
-    const queue = new Queue('work', { connection: redis });
+    const shared = { connection: redis, prefix: PREFIX };
+    const queue = new Queue('work', shared);
     let events;
-    const settings = { connection: redis, concurrency: slots, lockDuration: 2000, stalledInterval: 300 };
+    const settings = { ...shared, concurrency: slots, lockDuration: 2000, stalledInterval: 300 };
     return {
       add: (name, data, options) => queue.add(name, data, options),
       wait(job) {
-        events ??= new QueueEvents('work', { connection: redis });
+        events ??= new QueueEvents('work', shared);
         return job.waitUntilFinished(events);
       },
       work: (run) => new Worker('work', ({ name, data }) => run(name, data), settings),
@@ -63,7 +75,9 @@ export const queues = {
   },
   async 'pg-boss'() {
     const { PgBoss } = await import('pg-boss');
-    const boss = await new PgBoss(DATABASE_URL).on('error', console.error).start();
+    const boss = await new PgBoss({ connectionString: DATABASE_URL, schema: SCHEMA ?? 'pgboss' })
+      .on('error', console.error)
+      .start();
     await boss.createQueue('work');
     const settings = { batchSize: slots, pollingIntervalSeconds: Number(POLL_SECONDS) };
     return {
@@ -73,12 +87,12 @@ export const queues = {
   },
   async 'graphile-worker'() {
     const { makeWorkerUtils, run: start } = await import('graphile-worker');
-    const utils = await makeWorkerUtils({ connectionString: DATABASE_URL });
+    const utils = await makeWorkerUtils({ connectionString: DATABASE_URL, schema: SCHEMA });
     return {
       add: (name, data, { attempts = 1 } = {}) => utils.addJob(name, data, { maxAttempts: attempts }),
       work(run, names) {
         const taskList = Object.fromEntries(names.map((name) => [name, async (data) => void (await run(name, data))]));
-        return start({ connectionString: DATABASE_URL, concurrency: slots, taskList });
+        return start({ connectionString: DATABASE_URL, schema: SCHEMA, concurrency: slots, taskList });
       },
     };
   },
@@ -91,6 +105,25 @@ export const queues = {
           // Without a timeout, the reply is never empty.
           const [, job] = (await connection.brpop('todo', 0)) ?? process.exit(1);
           await run(...Object.values(JSON.parse(job)));
+          return true;
+        });
+      }),
+  }),
+  /** Scripts move the jobs. The list on which the workers block only wakes them. */
+  'woken list': () => ({
+    add: (name, data) =>
+      redis.eval(addScript, 3, 'q:ready', 'q:payloads', 'q:wake', randomUUID(), JSON.stringify({ name, data })),
+    work: (run) =>
+      inEachSlot(() => {
+        const connection = redis.duplicate();
+        void repeat(async () => {
+          const claimed = await connection.eval(claimScript, 3, 'q:ready', 'q:payloads', 'q:running');
+          if (claimed === null) await connection.blpop('q:wake', 5);
+          else {
+            const [id, job] = claimed;
+            await run(...Object.values(JSON.parse(job)));
+            await connection.multi().srem('q:running', id).hdel('q:payloads', id).exec();
+          }
           return true;
         });
       }),

@@ -58,6 +58,7 @@ export const groups: Readonly<Record<string, Group>> = {
   embedded: {
     queue: 'bullmq',
     workers: 'embedded',
+    environment: { PREFIX: 'bull:shop' },
     cases: withRequest,
   },
   'no worker': {
@@ -71,6 +72,7 @@ export const groups: Readonly<Record<string, Group>> = {
   'celery with one slot': {
     queue: 'celery',
     slots: 1,
+    environment: { TRANSPORT: JSON.stringify({ global_keyprefix: 'shop:', sep: ':', priority_steps: [0, 1, 2] }) },
     cases: { 'two-jobs': ['pass: job tag', race('twoTags')] },
   },
   rq: { queue: 'rq', workers: 2, cases: perQueue },
@@ -82,6 +84,7 @@ export const groups: Readonly<Record<string, Group>> = {
       'slow-job': ['check-then-act in tags', race('enqueue?job=slowTag', 'tag')],
     },
   },
+  'woken list': { queue: 'woken list', slots: 2, cases: perQueue },
   table: {
     queue: 'table',
     cases: { ...jobsOfOneRequest, 'in-transaction': ['pass: job mail', race('invoice')] },
@@ -124,6 +127,7 @@ export const groups: Readonly<Record<string, Group>> = {
   },
   'kills with slow redelivery': {
     queue: 'graphile-worker',
+    environment: { SCHEMA: 'my-jobs' },
     nemesis: ['kill'],
     cases: { idempotent: ['undecided: after a kill, the queue did not drain', idempotent[1]] },
   },

@@ -1,4 +1,5 @@
 """The routes `invoice` and `twoTags` of app.mjs, with Celery or RQ."""
+import json
 import os
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from urllib.parse import parse_qs, urlparse
@@ -25,6 +26,7 @@ if os.environ["QUEUE"] == "celery":
     from celery import Celery
 
     app = Celery("tasks", broker=REDIS_URL)
+    app.conf.broker_transport_options = json.loads(os.environ.get("TRANSPORT", "{}"))
     tasks = {job.__name__: app.task(job, name=job.__name__) for job in [mail, tag]}
 
     def enqueue(name, argument):
