@@ -1,6 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { servers } from '../harness/databases/catalogue.ts';
 import { environments } from '../harness/environments/catalogue.ts';
 import { diagram, layers } from './layers.ts';
 
@@ -77,6 +78,9 @@ const banned: readonly { readonly what: string; readonly pattern: RegExp }[] = [
 
 const files = folders.flatMap((folder) => sources(folder));
 
+const databaseNames = Object.keys(servers).join('|');
+const inDatabase = new RegExp(`^harness/databases/(${databaseNames})/`);
+
 describe('the architecture', () => {
   test('every directory has source files', () => {
     for (const folder of folders)
@@ -95,6 +99,18 @@ describe('the architecture', () => {
       .flatMap((file) => [...read(file).matchAll(comparison)].map(([, name]) => ({ file, name })))
       .filter(({ file, name }) => !file.startsWith(`harness/environments/${name}/`));
     expect(strays).toEqual([]);
+  });
+
+  test("the shared code of the databases reaches a database's directory only through the catalogue", () => {
+    const shared = files.filter((file) => file.startsWith('harness/databases/') && !inDatabase.test(file));
+    const importers = shared.filter((file) => resolved(file, imports(read(file))).some((to) => inDatabase.test(to)));
+    expect(importers).toEqual(['harness/databases/catalogue.ts']);
+  });
+
+  test('in the shared code of the databases, only the SQL reader compares the name of one', () => {
+    const comparison = new RegExp(`(?:[!=]==|case) '(${databaseNames})'|servers\\.(${databaseNames})`);
+    const naming = files.filter((file) => file.startsWith('harness/databases/') && comparison.test(read(file)));
+    expect(naming.filter((file) => !inDatabase.test(file) && !file.startsWith('harness/databases/sql/'))).toEqual([]);
   });
 
   test('every entry has a layer, and every layer exists', () => {

@@ -6,7 +6,8 @@ export const layers: Readonly<Record<string, string>> = {
   '.': 'harness checkers|nemesis|system-under-test',
   harness:
     'package cli api serve campaign race system-check run report environments simulator|tracer processes databases network cluster diagnosis store schedule config in-process client workloads support',
-  'harness/databases': 'track.ts services proxy catalogue.ts mysql|postgres|redis sql tracking drivers statements',
+  'harness/databases':
+    'track.ts services proxy catalogue.ts mysql|postgres|redis descriptor.ts existing-dialect.ts sql tracking drivers statements',
   'harness/simulator': 'clients programs lockstep runtime core',
   'harness/environments': 'catalogue.ts compose|docker|external|local|simulated|ssh control|engine|maelstrom',
   'system-under-test': 'catalogue.ts|load-one.ts reference plug-in define kit contract',

@@ -6,21 +6,13 @@ import { Connection } from './drivers/connection.ts';
 import type { TrackedServer } from './tracking/admin-session.ts';
 import type { TrackedDatabase } from './tracking/tracked-database.ts';
 
-const redis = () => import('./redis/tracking/tracked-redis.ts');
-const trackers = {
-  postgres: () => import('./postgres/tracking/server.ts'),
-  mysql: () => import('./mysql/tracking/dialect.ts'),
-  redis,
-  valkey: redis,
-};
-
 /** @throws EnvironmentError, as do the methods of the result */
 export async function trackDatabase(role: Role, running: RunningCluster): Promise<TrackedDatabase> {
   const cannot = (what: string) => (cause: Error) => {
     throw new EnvironmentError(`role '${role.name}': cannot ${what}: ${cause.message}`, { cause });
   };
   const server = await serverOf(role, running).catch(cannot('connect to its database'));
-  const database: TrackedDatabase & { start(): Promise<void> } = (await trackers[role.service!.kind]()).track(server);
+  const database = (await servers[role.service!.kind].tracking()).track(server);
   await database.start().catch(async (error: Error) => {
     await database.close();
     cannot('track its changes')(error);

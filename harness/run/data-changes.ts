@@ -2,18 +2,12 @@
 import type { Json } from '../../system-under-test/contract/json.ts';
 import type { Row } from '../../system-under-test/contract/role-state.ts';
 import type { ServiceKind } from '../../system-under-test/contract/service.ts';
+import { servers } from '../databases/catalogue.ts';
 
 type Query = (statement: string) => Promise<Json>;
 
 /** A larger table is assumed to change. */
 const maxRows = 1000;
-
-const tableQueries = {
-  postgres: `select format('%I.%I', schemaname, tablename) as name from pg_tables
-    where schemaname not in ('pg_catalog', 'information_schema')`,
-  mysql: `select concat('\`', replace(table_name, '\`', '\`\`'), '\`') as name from information_schema.tables
-    where table_schema = database() and table_type = 'BASE TABLE'`,
-};
 
 export class DataChanges {
   readonly #kind: ServiceKind;
@@ -32,10 +26,10 @@ export class DataChanges {
   }
 
   async #differs(query: Query): Promise<boolean> {
-    const kind = this.#kind;
-    if (kind === 'redis' || kind === 'valkey') return (await query('DBSIZE')) !== 0;
+    const { listTables } = servers[this.#kind];
+    if (listTables === undefined) return (await query('DBSIZE')) !== 0;
     const tables = new Map<string, string>();
-    for (const { name } of (await query(tableQueries[kind])) as readonly Row[]) {
+    for (const { name } of (await query(listTables)) as readonly Row[]) {
       const rows = (await query(`select * from ${name} limit ${maxRows}`)) as readonly Row[];
       const content = JSON.stringify(rows);
       if (rows.length === maxRows || (this.#first && this.#first.get(String(name)) !== content)) return true;

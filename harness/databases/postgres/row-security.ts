@@ -3,6 +3,7 @@
  * application's user becomes an ordinary owner once the application has started, if a table forces its policies.
  */
 import type { Row } from '../../../system-under-test/contract/role-state.ts';
+import type { RowSecurityControl } from '../descriptor.ts';
 import { Connection, withConnection } from '../drivers/connection.ts';
 import type { Server, Target } from '../drivers/server.ts';
 
@@ -28,7 +29,7 @@ const demotion = (user: string): string => `
   END $$;
   ALTER ROLE ${user} NOSUPERUSER`;
 
-export class RowSecurity {
+export class RowSecurity implements RowSecurityControl {
   readonly #server: Server;
   #isDemoted = false;
 
@@ -36,7 +37,7 @@ export class RowSecurity {
     this.#server = server;
   }
 
-  /** See `Role.applyRowSecurity`. A target without `admin` is the account of an existing server, which stays as it is. */
+  /** A target without `admin` is the account of an existing server, which stays as it is. */
   async apply(target: Target): Promise<string | undefined> {
     const { isSuperuser, forced, others } = await this.#inspect(target);
     let table = forced;
@@ -59,7 +60,7 @@ export class RowSecurity {
       : `${fact}, which may hide rows from invariants, because their user is no superuser`;
   }
 
-  /** Lets a session see every row. A view has the policies of its owner, so it fails instead of hiding rows. */
+  /** A view has the policies of its owner, so it fails instead of hiding rows. */
   async exempt(connection: Connection): Promise<Connection> {
     if (!this.#isDemoted) return connection;
     const admin = connection.target.admin!.user.replaceAll('"', '""');

@@ -1,15 +1,12 @@
 import type { Link } from '../../../nemesis/cluster.ts';
 import { type Role, roleOf, routesOf, type Topology } from '../../../system-under-test/contract/topology.ts';
-import { MysqlDecoder } from '../mysql/decoder.ts';
-import { PostgresDecoder } from '../postgres/decoder.ts';
-import { RedisDecoder } from '../redis/decoder.ts';
+import { servers } from '../catalogue.ts';
 import type { Decoder, DecoderSink } from '../statements/decoder.ts';
 import type { Protocol } from '../statements/exchange.ts';
 import { HttpDecoder } from './http.ts';
 
-const decoders = { postgres: PostgresDecoder, mysql: MysqlDecoder, redis: RedisDecoder, http: HttpDecoder };
-
-export const createDecoder = (protocol: Protocol, sink: DecoderSink): Decoder => new decoders[protocol](sink);
+export const createDecoder = (protocol: Protocol, sink: DecoderSink): Decoder =>
+  protocol === 'http' ? new HttpDecoder(sink) : servers[protocol].createDecoder(sink);
 
 /** The routes to services and mocks. */
 export const decodableRoutes = (topology: Topology | undefined): { link: Link; protocol: Protocol }[] =>
@@ -20,5 +17,5 @@ export const decodableRoutes = (topology: Topology | undefined): { link: Link; p
 
 /** For a `service` or a mock. */
 export function protocolOf({ service }: Role): Protocol {
-  return service === undefined ? 'http' : service.kind === 'valkey' ? 'redis' : service.kind;
+  return service === undefined ? 'http' : servers[service.kind].protocol;
 }

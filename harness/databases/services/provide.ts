@@ -14,7 +14,6 @@ import { UsageError } from '../../support/errors.ts';
 import { servers } from '../catalogue.ts';
 import { Connection, withConnection } from '../drivers/connection.ts';
 import type { Target } from '../drivers/server.ts';
-import { RowSecurity } from '../postgres/row-security.ts';
 import { ExistingServer } from './existing/existing-server.ts';
 import { openGuarded } from './existing/guard.ts';
 import { findServer, imageOf, osUserOf, serverCommand } from './server-command.ts';
@@ -97,9 +96,10 @@ function sessionsOf(
   { service }: Role,
   targetAt: (endpoint: Endpoint) => Target | Promise<Target>,
 ): Pick<Role, 'connect' | 'applyRowSecurity'> {
-  const connect = async (endpoint: Endpoint) => Connection.open(servers[service!.kind], await targetAt(endpoint));
-  if (service!.kind !== 'postgres') return { connect };
-  const security = new RowSecurity(servers.postgres);
+  const server = servers[service!.kind];
+  const connect = async (endpoint: Endpoint) => Connection.open(server, await targetAt(endpoint));
+  const security = server.createRowSecurity?.();
+  if (security === undefined) return { connect };
   return {
     connect: async (endpoint) => security.exempt(await connect(endpoint)),
     applyRowSecurity: async (endpoint) => security.apply(await targetAt(endpoint)),
@@ -112,12 +112,14 @@ function installOf(roles: readonly Role[], own = ''): string {
   for (const { name, service } of started) {
     if (service!.image !== undefined)
       throw new UsageError(`role '${name}' has an 'image', which needs --environment local`);
-    if (service!.kind === 'valkey' && own === '')
+    const { isInDebian, title, protocol } = servers[service!.kind];
+    const substitute = protocol === service!.kind ? '' : `use service: ${protocol}, `;
+    if (!isInDebian && own === '')
       throw new UsageError(
-        `role '${name}': the Debian release in the containers lacks Valkey: install it with 'install', use service: redis, or use --environment local`,
+        `role '${name}': the Debian release in the containers lacks ${title}: install it with 'install', ${substitute}or use --environment local`,
       );
   }
-  const kinds = new Set(started.map(({ service }) => service!.kind).filter((kind) => kind !== 'valkey'));
+  const kinds = new Set(started.map(({ service }) => service!.kind).filter((kind) => servers[kind].isInDebian));
   const packages = Array.from(kinds, (kind) => servers[kind].packages.apt).join(' ');
   // docker/base.sh deletes the time zones, which PostgreSQL needs.
   const install = `DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends --reinstall tzdata ${packages}`;

@@ -1,8 +1,10 @@
 /** What the statement proxy reports of the traffic between an application and its databases and mocks. */
 import type { Link } from '../../../nemesis/cluster.ts';
 import type { Json } from '../../../system-under-test/contract/json.ts';
+import type { ServiceKind } from '../../../system-under-test/contract/service.ts';
 
-export type Protocol = 'postgres' | 'mysql' | 'redis' | 'http';
+/** Valkey uses the protocol of Redis, and mocks use HTTP. */
+export type Protocol = Exclude<ServiceKind, 'valkey'> | 'http';
 
 export interface Statement {
   /** SQL, the name of a Redis command in upper case, or `POST /charges`. */

@@ -1,40 +1,31 @@
 /** Forwards a connection to an existing server. The last bytes of a message wait until it has been checked. */
 import type { Socket } from 'node:net';
 import { Transform } from 'node:stream';
-import { createDecoder } from '../../proxy/protocols.ts';
-import type { Syntax } from '../../sql/tokens.ts';
+import type { DatabaseDescriptor } from '../../descriptor.ts';
 import { ByteQueue } from '../../statements/byte-queue.ts';
 import type { Side } from '../../statements/decoder.ts';
 import type { Reply, Statement } from '../../statements/exchange.ts';
-import { loginBarrier } from './dialects.ts';
-import { selectedDatabases } from './selected-databases.ts';
 
 /** A rejection closes the connection. */
 export interface Checks {
-  readonly syntax: Syntax;
+  readonly database: DatabaseDescriptor;
   /** A client that only prefers TLS then continues without it. */
   readonly declinesTls: boolean;
   onSelect(database: string): Promise<void>;
   onStatement(statement: Statement): Promise<void>;
   onReply(statements: readonly Statement[], reply: Reply): Promise<void>;
-  /** The server has refused a login of its own, as for dblink. Only the error's detail shows why. */
+  /** The server has refused a login to a foreign database. */
   onBarrier(): Promise<void>;
   /** As with TLS or compression. The traffic passes unchecked from now on. */
   onUnreadable(): void;
   onRejection(error: Error): void;
 }
 
-const postgresTlsRequest = Buffer.from('0000000804d2162f', 'hex');
-
-/** Clears CLIENT_SSL in the capabilities of MySQL's greeting, which follow the version and 13 other bytes. */
-function hideTls(greeting: Buffer): void {
-  if (greeting[4] === 10) greeting[greeting.indexOf(0, 5) + 15]! &= ~0x08;
-}
-
 export function forwardChecked(client: Socket, server: Socket, checks: Checks): void {
-  const { syntax, declinesTls } = checks;
+  const { database, declinesTls } = checks;
+  const { readSelections, declineTls, refusedLogin } = database.existing!;
   const due: (() => Promise<void>)[] = [];
-  const decoder = createDecoder(syntax, {
+  const decoder = database.createDecoder({
     request(_, call) {
       if (call === undefined) return;
       call.isSent = true;
@@ -43,7 +34,7 @@ export function forwardChecked(client: Socket, server: Socket, checks: Checks): 
     reply: ({ statements }, reply) => due.push(() => checks.onReply(statements, reply)),
   });
   const requests = new ByteQueue();
-  const selections = selectedDatabases[syntax](requests, {
+  const selections = readSelections(requests, {
     onSelect: (database) => due.push(() => checks.onSelect(database)),
     onPrepare: (text) => due.push(() => checks.onStatement({ text, parameters: [] })),
   });
@@ -63,11 +54,11 @@ export function forwardChecked(client: Socket, server: Socket, checks: Checks): 
 
   async function check(side: Side, chunk: Buffer): Promise<Buffer | undefined> {
     if (declinesTls && isReadable && decoder.sessionId === undefined) {
-      if (syntax === 'postgres' && chunk.equals(postgresTlsRequest)) return void client.write('N');
-      if (syntax === 'mysql' && side === 'server') hideTls(chunk);
+      const reply = declineTls(side, chunk);
+      if (reply !== undefined) return void client.write(reply);
     }
     if (isReadable) decode(side, chunk);
-    if (side === 'server' && chunk.includes(`plugins/${loginBarrier}`)) due.push(checks.onBarrier);
+    if (side === 'server' && refusedLogin !== undefined && chunk.includes(refusedLogin)) due.push(checks.onBarrier);
     for (const run of due.splice(0)) await run();
     return chunk;
   }

@@ -3,29 +3,23 @@ import { randomBytes } from 'node:crypto';
 import { parseServiceUrl, passwordPrefix, type Service } from '../../../../system-under-test/contract/service.ts';
 import { EnvironmentError } from '../../../support/errors.ts';
 import { servers } from '../../catalogue.ts';
+import type { DatabaseDescriptor } from '../../descriptor.ts';
 import { Connection, withConnection } from '../../drivers/connection.ts';
 import type { Target } from '../../drivers/server.ts';
-import { tlsOf } from '../../drivers/tls.ts';
-import type { Syntax } from '../../sql/tokens.ts';
-import { dialects } from './dialects.ts';
+import type { ExistingDialect, Named } from '../../existing-dialect.ts';
 
 /** Dropping a database waits for a checkpoint. */
 const timeoutMs = 30_000;
 
-/** Objects from 16384 on are not built in (FirstNormalObjectId). */
-const listUserObjects = `SELECT lower(relname) AS name FROM pg_class WHERE oid >= 16384
-  UNION SELECT lower(proname) FROM pg_proc WHERE oid >= 16384`;
-
-type Named = { readonly name: string; readonly owner?: string };
-
 export class ExistingServer {
   readonly role: string;
-  readonly syntax: Syntax;
+  readonly database: DatabaseDescriptor;
+  readonly dialect: ExistingDialect;
   /** The name of the run's first database, and of its user. */
   readonly name = `faultline_${randomBytes(8).toString('hex')}`;
   /** The databases that are neither the run's nor the system's. */
   foreign: readonly string[] = [];
-  /** The tables and functions in PostgreSQL's database `postgres`, in lower case. */
+  /** The tables and functions in the maintenance database, in lower case. */
   maintenanceObjects: ReadonlySet<string> = new Set();
   /** Why the application has the account in `url`, if it does. */
   whyNoUser: string | undefined;
@@ -38,7 +32,8 @@ export class ExistingServer {
 
   constructor(role: string, service: Service) {
     this.role = role;
-    this.syntax = service.kind as Syntax;
+    this.database = servers[service.kind];
+    this.dialect = this.database.existing!;
     this.#service = service;
   }
 
@@ -61,9 +56,10 @@ export class ExistingServer {
       await this.drop(() => undefined);
       failure('create a database on')(error);
     });
-    if (this.syntax === 'postgres') {
+    const { maintenance } = this.dialect;
+    if (maintenance !== undefined) {
       // If the account cannot connect to it, the application cannot either.
-      const objects = await this.#list(listUserObjects, 'postgres').catch(() => []);
+      const objects = await this.#list(maintenance.listObjects, maintenance.database).catch(() => []);
       this.maintenanceObjects = new Set(objects.map(({ name }) => name));
     }
     await this.#createUser().catch((error: Error) => {
@@ -81,7 +77,7 @@ export class ExistingServer {
   }
 
   async #classify(): Promise<string[]> {
-    const { listDatabases, systemDatabases } = dialects[this.syntax];
+    const { listDatabases, systemDatabases } = this.dialect;
     const all = (await this.#list(listDatabases)).filter(({ name }) => !systemDatabases.includes(name));
     const isOwn = ({ name, owner }: Named): boolean =>
       !this.foreign.includes(name) &&
@@ -93,7 +89,7 @@ export class ExistingServer {
 
   /** Lets the run's user create and use a database that is not foreign. If that fails, it gets the server's refusal. */
   async grant(name: string): Promise<void> {
-    const { grantDatabase, systemDatabases } = dialects[this.syntax];
+    const { grantDatabase, systemDatabases } = this.dialect;
     if (this.#password === undefined || systemDatabases.includes(name.toLowerCase())) return;
     await this.#execute(grantDatabase(this.name, name, this.foreign)).catch(() => undefined);
   }
@@ -115,7 +111,7 @@ export class ExistingServer {
 
   /** Never rejects. */
   async drop(notify: (line: string) => void): Promise<void> {
-    const { dropDatabase, dropUser } = dialects[this.syntax];
+    const { dropDatabase, dropUser } = this.dialect;
     const own = await this.refresh().catch(() => [this.name]);
     for (const statement of [...own.map(dropDatabase), ...(this.#mustDropUser ? [dropUser(this.name)] : [])])
       await this.#execute([statement]).catch(({ message }: Error) =>
@@ -125,12 +121,8 @@ export class ExistingServer {
   }
 
   async #createUser(): Promise<void> {
-    const { createUser, optionalGrants } = dialects[this.syntax];
-    // Such a user could not act as the account, as in `OWNER TO`. That is worth it only if statements cannot be checked.
-    if (this.syntax === 'postgres' && tlsOf((await this.#account()).search) === undefined) {
-      const superusers = await this.#list(`SELECT user AS name WHERE current_setting('is_superuser') = 'on'`);
-      if (superusers.length === 0) throw new Error('the account is no superuser');
-    }
+    const { createUser, optionalGrants } = this.dialect;
+    await this.dialect.requireOwnUser?.(await this.#account(), (query) => this.#list(query));
     // The suffix satisfies password policies.
     this.#password = `${passwordPrefix}${randomBytes(16).toString('hex')}-X`;
     const [create, ...grants] = createUser(this.name, this.#password, this.foreign);
@@ -139,18 +131,17 @@ export class ExistingServer {
     await this.#execute(grants);
     for (const grant of optionalGrants(this.name)) await this.#execute([grant]).catch(() => undefined);
     // The server or a pooler may admit only certain users.
-    await (await Connection.open(servers[this.syntax], await this.target(), timeoutMs)).close();
+    await (await Connection.open(this.database, await this.target(), timeoutMs)).close();
   }
 
   async #account(): Promise<Target> {
-    return parseServiceUrl(this.syntax, await this.#service.url!());
+    return parseServiceUrl(this.#service.kind, await this.#service.url!());
   }
 
   async #connect(name?: string): Promise<Connection> {
     const account = await this.#account();
-    // PostgreSQL has no connection without a database.
-    const database = name ?? (this.syntax === 'postgres' ? account.database || 'postgres' : '');
-    return Connection.open(servers[this.syntax], { ...account, database }, timeoutMs);
+    const database = name ?? this.dialect.adminDatabase(account.database);
+    return Connection.open(this.database, { ...account, database }, timeoutMs);
   }
 
   #list(query: string, database?: string): Promise<Named[]> {

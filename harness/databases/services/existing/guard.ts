@@ -8,14 +8,10 @@ import { listenOnFreePort } from '../../../network/link-proxy.ts';
 import { isLoopback } from '../../../network/socket-table.ts';
 import type { Target } from '../../drivers/server.ts';
 import { tlsOf } from '../../drivers/tls.ts';
+import { namedDatabases } from '../../sql/named-databases.ts';
 import type { Reply, Statement } from '../../statements/exchange.ts';
 import { forwardChecked } from './checked-connection.ts';
-import { dialects } from './dialects.ts';
 import type { ExistingServer } from './existing-server.ts';
-import { inConnectionStrings, namedDatabases, onlyAdministers, opensConnection } from './named-databases.ts';
-
-/** ER_DBACCESS_DENIED_ERROR, ER_TABLEACCESS_DENIED_ERROR and ER_PROCACCESS_DENIED_ERROR. */
-const accessDenied = /\((1044|1142|1370)\)$/;
 
 /** Its message names what the application tried to reach. */
 class Trespass extends Error {}
@@ -64,12 +60,12 @@ class Guard implements GuardedDatabase {
 
   #accept(role: string, client: net.Socket): void {
     const { host, port, search = '' } = this.#target;
-    const { syntax, role: service } = this.#server;
+    const { role: service } = this.#server;
     const server = `the server of '${service}' (${host}:${port})`;
     let database = '';
     this.#clients.add(client.on('close', () => this.#clients.delete(client)));
     forwardChecked(client, net.connect({ host, port, allowHalfOpen: true, noDelay: true }), {
-      syntax,
+      database: this.#server.database,
       declinesTls: isLoopback(host) && tlsOf(search) === undefined && !/[?&](tls|useSSL|sslMode)=/.test(search),
       onSelect: (name) => {
         database = name;
@@ -92,9 +88,7 @@ class Guard implements GuardedDatabase {
   /** What holds for statements that are not checked. */
   get #fallback(): string {
     if (this.#target.admin === undefined) return 'nothing kept them from other databases';
-    return this.#server.syntax === 'mysql'
-      ? 'an attempt to reach another database would have failed unnoticed'
-      : "the server only kept the run's user from logging in to other databases, apart from 'postgres'";
+    return this.#server.dialect.withoutChecks;
   }
 
   async #checkSelection(name: string): Promise<void> {
@@ -107,13 +101,14 @@ class Guard implements GuardedDatabase {
   }
 
   async #checkStatement(statement: Statement, database: string): Promise<void> {
-    const { text, parameters } = statement;
-    const { syntax, maintenanceObjects } = this.#server;
-    const { systemDatabases } = dialects[syntax];
-    if (syntax === 'postgres' && systemDatabases.includes(database) && !onlyAdministers(text, maintenanceObjects))
+    const { text } = statement;
+    const { dialect, maintenanceObjects } = this.#server;
+    const { syntax, systemDatabases, maintenance } = dialect;
+    if (maintenance && systemDatabases.includes(database) && !maintenance.onlyAdministers(text, maintenanceObjects))
       throw new Trespass(`the database '${database}'`);
-    if (syntax === 'postgres' && opensConnection(text)) {
-      this.#refuseForeign(inConnectionStrings(`${text} ${parameters.join(' ')}`), systemDatabases);
+    const connected = dialect.connectsTo?.(statement);
+    if (connected !== undefined) {
+      this.#refuseForeign(connected, systemDatabases);
       this.#note(`statements over dblink or to a foreign server were not checked, and ${this.#fallback}`);
     }
     const named = namedDatabases(text, syntax);
@@ -131,13 +126,8 @@ class Guard implements GuardedDatabase {
   async #checkReply(statements: readonly Statement[], { summary, isError }: Reply): Promise<void> {
     const changed = statements.flatMap((statement) => this.#changing.get(statement) ?? []);
     if (changed.length > 0) await this.#server.release(changed);
-    if (!isError) return;
-    // Grants and the system's own tables are denied for other reasons.
-    const isDenied =
-      accessDenied.test(summary) &&
-      summary.includes(`user '${this.#target.user}'`) &&
-      statements.some(({ text }) => !/\b(grant|revoke|mysql|sys|(information|performance)_schema)\b/i.test(text));
-    if (isDenied) throw new Trespass(`another database (${summary})`);
+    if (isError && this.#server.dialect.isRefusal?.(summary, this.#target.user, statements))
+      throw new Trespass(`another database (${summary})`);
   }
 
   #refuseForeign(names: readonly string[], others: readonly string[] = []): void {

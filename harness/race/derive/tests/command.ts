@@ -1,6 +1,7 @@
 /** Runs a test command, and records the requests that it sends to the application or serves in its own processes. */
 import { execa } from 'execa';
 import { serviceRoles } from '../../../../system-under-test/contract/topology.ts';
+import { servers as databases } from '../../../databases/catalogue.ts';
 import { formatList } from '../../../diagnosis/grammar.ts';
 import { UsageError } from '../../../support/errors.ts';
 import { killOrphans } from '../../../support/process-table.ts';
@@ -9,7 +10,7 @@ import type { Launch } from '../../scope/written-files.ts';
 import type { Recording } from '../recording.ts';
 import { RecordingProxy } from '../recording-proxy.ts';
 import { guardDatabases } from './database-guard.ts';
-import { applicationVariables, driverDefaults, withHooks } from './environment.ts';
+import { applicationVariables, withHooks } from './environment.ts';
 import { HookServer } from './hook-server.ts';
 import { Recorder } from './recorder.ts';
 import { TestConnections } from './test-connections.ts';
@@ -89,7 +90,9 @@ async function reclaim(testbed: Testbed, { isInProcess }: Recording): Promise<vo
 }
 
 function databaseVariables({ topology }: Testbed, launch: Launch, ports: ReadonlyMap<string, number>) {
-  const defaults = serviceRoles(topology).map(({ name, service }) => driverDefaults(service!.kind, ports.get(name)!));
+  const defaults = serviceRoles(topology).map(({ name, service }) =>
+    databases[service!.kind].clientDefaults?.(ports.get(name)!),
+  );
   return Object.assign({}, ...defaults, applicationVariables(launch, ports)) as Record<string, string>;
 }
 

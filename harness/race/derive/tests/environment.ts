@@ -34,13 +34,6 @@ export function applicationVariables(launch: Launch, ports: ReadonlyMap<string, 
   return variables;
 }
 
-/** Without a host, the drivers would use the Unix socket of the developer's server. */
-export const driverDefaults = (kind: string, port: number): Record<string, string> =>
-  ({
-    postgres: { PGHOST: '127.0.0.1', PGPORT: String(port) },
-    mysql: { MYSQL_UNIX_PORT: '/dev/null' },
-  })[kind] ?? {};
-
 export function withHooks(
   command: string,
   environment: Record<string, string>,

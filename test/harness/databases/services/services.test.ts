@@ -33,6 +33,6 @@ test("a Compose service's credentials follow the official images", () => {
   const postgres = loginOf('postgres', { POSTGRES_USER: 'shop', POSTGRES_PASSWORD: 'p' }, []);
   expect(postgres).toEqual({ user: 'shop', password: 'p', database: 'shop' });
   const mysql = loginOf('mysql', { MARIADB_ROOT_PASSWORD: 'r', MYSQL_DATABASE: 'shop' }, []);
-  expect(mysql).toEqual({ user: 'root', password: 'r', database: 'shop' });
+  expect(mysql).toEqual({ user: 'root', password: 'r', database: 'shop', admin: { user: 'root', password: 'r' } });
   expect(loginOf('redis', {}, ['redis-server', '--requirepass', 'p']).password).toBe('p');
 });

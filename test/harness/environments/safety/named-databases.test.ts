@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { namedDatabases, onlyAdministers } from '../../../../harness/databases/services/existing/named-databases.ts';
+import { namedDatabases, onlyAdministers } from '../../../../harness/databases/sql/named-databases.ts';
 import { databaseUrlsIn } from '../../../../harness/environments/local/known-databases.ts';
 
 test.for([

@@ -1,8 +1,8 @@
 /** Finds the databases that SQL names. All names are in lower case. */
 
-import { wordSet } from '../../../support/word-set.ts';
-import { readSql } from '../../sql/reader.ts';
-import { type Syntax, type Token, wordOf } from '../../sql/tokens.ts';
+import { wordSet } from '../../support/word-set.ts';
+import { readSql } from './reader.ts';
+import { type Syntax, type Token, wordOf } from './tokens.ts';
 
 export interface NamedDatabases {
   /** Used, created, altered or dropped. It may contain other names too, but never that of a table or column. */
