@@ -1,10 +1,9 @@
-/** Guesses the kind of a race from its outcome. The statements may correct it, and it never affects the verdict. */
+/** Guesses the kind of a race from its outcome. The statements may correct it. It does not decide whether the outcome is legal. */
 
 import { isExpiring } from './compare.ts';
 import type { Item } from './items.ts';
 import type { Outcome } from './outcome.ts';
 import type { Mismatch } from './specification.ts';
-import { gainedCookies } from './winners.ts';
 
 export const anomalies = {
   'lost update': {
@@ -118,7 +117,8 @@ export interface Conduct {
   readonly ofWork?: Anomaly | undefined;
 }
 
-export function anomalyOf(outcome: Outcome, { serial, difference, inLaterReads }: Mismatch, conduct: Conduct): Anomaly {
+export function anomalyOf(outcome: Outcome, mismatch: Mismatch, conduct: Conduct): Anomaly {
+  const { serial, difference, inLaterReads, cookies = [] } = mismatch;
   if (inLaterReads !== undefined && difference.places.length === 0) return 'wrong later read';
   if (conduct.ofWork !== undefined) return conduct.ofWork;
   const { responses, changes, faulted } = outcome;
@@ -136,8 +136,7 @@ export function anomalyOf(outcome: Outcome, { serial, difference, inLaterReads }
     return updates(outcome) > updates(serial) && inserts(found) === 0 ? 'write skew' : 'check-then-act';
   // GraphQL refuses with the status of a success.
   const wasRefused = responses.some((one, at) => one?.kind === 'ok' && serial.responses[at]?.kind !== 'ok');
-  const gainsCookie =
-    difference.found.length === 0 && serial.order.some((at) => gainedCookies(outcome, serial, at).length > 0);
+  const gainsCookie = difference.found.length === 0 && cookies.length > 0;
   if (rows.length === 0) return wasRefused || gainsCookie || conduct.isLenient ? 'check-then-act' : 'inconsistent read';
   if (responses.some((one) => one?.kind === 'unknown')) return 'partial write';
   if (responses.some((one) => one?.kind === 'failed')) return 'effect of a refusal';

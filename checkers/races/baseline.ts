@@ -4,6 +4,7 @@ import { GeneratedValues } from './generated.ts';
 import type { Ignored } from './items.ts';
 import { outcomeTrimmer } from './large-values.ts';
 import { type Outcome, type SerialOutcome, withoutChanges } from './outcome.ts';
+import type { Tolerances } from './tolerances.ts';
 
 export type Scope = Pick<Comparison, 'requests' | 'withoutExpiring' | 'withoutQueueOrder'>;
 
@@ -11,26 +12,30 @@ export class Baseline {
   /** The repetitions of each order. Orders with more requests come first. */
   readonly groups: readonly (readonly SerialOutcome[])[];
   readonly generated: GeneratedValues;
-  /** The expiries and the fields of responses that differ between repetitions, and are not compared. */
-  readonly varying = new Set<string>();
+  /** The durations, expiries and fields of responses that differ between repetitions, and are not compared. */
+  readonly varying: Set<string>;
   /** The requests whose bodies differ in more than single fields, and are not compared. */
   readonly varyingBodies = new Set<number>();
   /** An outcome must pass through this before it is compared. */
   readonly trim: (outcome: Outcome) => Outcome;
   readonly ignored: Ignored;
+  readonly tolerances: Tolerances;
 
   constructor(
     serial: readonly SerialOutcome[],
     ignored: Ignored,
+    tolerances: Tolerances,
     bodiesMayVary: boolean,
     knownClocks?: Iterable<string>,
   ) {
     this.ignored = ignored;
-    this.trim = outcomeTrimmer(serial);
+    this.tolerances = tolerances;
+    this.trim = outcomeTrimmer(serial, !tolerances.has('list-order'));
     const sorted = serial.map((one) => ({ ...one, ...this.trim(one) })).sort((a, b) => b.order.length - a.order.length);
     this.groups = [...Map.groupBy(sorted, ({ order, lanes, settledBy }) => `${order} ${lanes} ${settledBy}`).values()];
-    this.generated = new GeneratedValues(this.groups, ignored, knownClocks);
-    for (const [first, other] of this.repetitions) {
+    this.generated = new GeneratedValues(this.groups, ignored, tolerances, knownClocks);
+    this.varying = new Set(this.generated.durations);
+    for (const [first, other] of tolerances.has('varying') ? this.repetitions : []) {
       this.#learnExpiries(first, other);
       if (bodiesMayVary) this.#learnBodies(first, other);
     }
@@ -47,15 +52,19 @@ export class Baseline {
   }
 
   compare(found: Outcome, expected: Outcome, scope: Scope): Difference | undefined {
-    const { generated, ignored, varying } = this;
-    const uncompared = new Set([...generated.durations, ...varying]);
-    return compare(found, expected, { ...scope, generated, ignored, uncompared });
+    const { generated, ignored, tolerances, varying } = this;
+    return compare(found, expected, { ...scope, generated, ignored, tolerances, uncompared: varying });
   }
 
   /** Without the rows, and so without references to them. */
   compareResponses(found: Outcome, expected: Outcome, requests: readonly number[]): Difference | undefined {
     const all = (): boolean => true;
     return this.compare(withoutChanges(found, all), withoutChanges(expected, all), { requests });
+  }
+
+  /** Two short random values may be equal by chance, and then look like a reference. */
+  unlessByChance(difference: Difference | undefined): Difference | undefined {
+    return difference?.isInReferences && this.tolerances.has('coincidence') ? undefined : difference;
   }
 
   /** Caches often add a random time to an expiry. */

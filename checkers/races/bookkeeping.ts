@@ -1,13 +1,9 @@
-/** Recognizes logs, sessions and times of change. A name only selects the candidates; each also needs evidence. */
+/** Recognizes logs, sessions and times of change. */
 import { isFields, itemOfResponse, itemOfRow, leavesOf } from './items.ts';
 import { type Data, type Fields, idsOf, isAmong, nameOf, type Outcome, type RowChange } from './outcome.ts';
 import { Tokenizer } from './tokens.ts';
+import type { Tolerances } from './tolerances.ts';
 
-const timeOfChange = /^_?(date_?|last_?)?(updated|modified)_?(at|on|date|time|unix)?$/i;
-/** The last noun says what a table holds: `booking_history`, but not `activity_bookings`. */
-const logName =
-  /^([\w.]*[_.])?(logs?|audits?|histor(y|ies)|activit(y|ies))(_(entr(y|ies)|events?|records?|trails?))?$|(?<!b|cata)logentr(y|ies)$/i;
-const sessionName = /^(\w+\.)?((django|user)_)?sessions?$/i;
 const sessionColumns = ['sess', 'data', 'payload', 'session_data'];
 
 const slackMs = 1000;
@@ -24,12 +20,12 @@ function isCurrentTime(value: Data, outcome: Outcome): boolean {
 }
 
 /** Undoes the changes of columns such as `updated_at` that were set to the time of the execution. */
-export function withoutTimesOfChange(outcome: Outcome): Outcome {
+export function withoutTimesOfChange(outcome: Outcome, tolerances: Tolerances): Outcome {
   function undo(change: RowChange): RowChange {
     const { before, after } = change;
     if (after === undefined) return change;
     const columns = Object.keys(after).filter(
-      (name) => timeOfChange.test(name) && isCurrentTime(after[name]!, outcome),
+      (name) => tolerances.matches('time-of-change', name) && isCurrentTime(after[name]!, outcome),
     );
     const oldValues = Object.fromEntries(columns.map((name) => [name, before?.[name] ?? null]));
     return { ...change, after: { ...after, ...oldValues } };
@@ -38,13 +34,15 @@ export function withoutTimesOfChange(outcome: Outcome): Outcome {
 }
 
 /** Removes the times in fields such as `updated_at` from the responses. */
-export function withoutReportedTimesOfChange(outcome: Outcome): Outcome {
+export function withoutReportedTimesOfChange(outcome: Outcome, tolerances: Tolerances): Outcome {
   const tokenizer = new Tokenizer(outcome);
   const isTime = (value: Data): boolean => !isFields(value) && tokenizer.tokensOf(String(value))[0]?.kind === 'time';
   function strip(value: Data): Data {
     if (Array.isArray(value)) return value.map(strip);
     if (!isFields(value)) return value;
-    const kept = Object.entries(value).filter(([name, field]) => !(timeOfChange.test(name) && isTime(field)));
+    const kept = Object.entries(value).filter(
+      ([name, field]) => !(tolerances.matches('time-of-change', name) && isTime(field)),
+    );
     return Object.fromEntries(kept.map(([name, field]) => [name, strip(field)]));
   }
   return { ...outcome, responses: outcome.responses.map((one) => one && { ...one, body: strip(one.body) }) };
@@ -54,19 +52,18 @@ export function withoutReportedTimesOfChange(outcome: Outcome): Outcome {
  * The names of the tables that are only appended to, that no known request reads, and whose new ids occur in no
  * response and no other table.
  */
-export function logsIn(outcomes: readonly Outcome[], knownReads: readonly string[]): string[] {
+export function logsIn(outcomes: readonly Outcome[], knownReads: readonly string[], tolerances: Tolerances): string[] {
   const reads = [...knownReads, ...outcomes.flatMap(({ responses }) => responses.flatMap((one) => one?.reads ?? []))];
   const byName = Map.groupBy(
     outcomes.flatMap(({ changes }) => changes),
     nameOf,
   );
-  const isEntry = (change: RowChange): boolean =>
-    change.before === undefined &&
-    logName.test(change.table?.replaceAll(/(?<=[a-z])(?=[A-Z])/g, '_') ?? '') &&
-    !isAmong(change, reads);
-  return [...byName.keys()].filter(
-    (name) => byName.get(name)!.every(isEntry) && !outcomes.some((outcome) => isReferenced(name, outcome)),
-  );
+  const isUnreadEntry = (change: RowChange): boolean => change.before === undefined && !isAmong(change, reads);
+  const isLog = (name: string, changes: readonly RowChange[]): boolean =>
+    changes.every(isUnreadEntry) &&
+    !outcomes.some((outcome) => isReferenced(name, outcome)) &&
+    tolerances.matches('log', changes[0]!.table ?? '');
+  return [...byName].flatMap(([name, changes]) => (isLog(name, changes) ? name : []));
 }
 
 function isReferenced(name: string, { changes, responses }: Outcome): boolean {
@@ -85,17 +82,17 @@ function isReferenced(name: string, { changes, responses }: Outcome): boolean {
 }
 
 /** Frameworks load and save a session whole, so concurrent requests overwrite each other's flash messages. */
-export function withoutSessionContent(outcome: Outcome): Outcome {
+export function withoutSessionContent(outcome: Outcome, tolerances: Tolerances): Outcome {
   function undo(change: RowChange): RowChange {
-    const column = sessionColumnOf(change);
+    const column = sessionColumnOf(change, tolerances);
     return column === undefined ? change : { ...change, after: { ...change.after, [column]: change.before![column]! } };
   }
   return { ...outcome, changes: outcome.changes.map(undo) };
 }
 
 /** The column with the serialized content, if the change updates a session. */
-export function sessionColumnOf({ table = '', before, after }: RowChange): string | undefined {
-  if (before === undefined || after === undefined || !sessionName.test(table)) return undefined;
+export function sessionColumnOf({ table = '', before, after }: RowChange, tolerances: Tolerances): string | undefined {
+  if (before === undefined || after === undefined || !tolerances.matches('session', table)) return undefined;
   return sessionColumns.find((column) => isSerialized(after, column));
 }
 

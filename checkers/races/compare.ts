@@ -7,6 +7,7 @@ import type { GeneratedValues } from './generated.ts';
 import { type Ignored, type Item, itemOfResponse, itemOfRow, type Part, partsOf } from './items.ts';
 import type { Fields, Outcome, RowChange } from './outcome.ts';
 import { Tokenizer } from './tokens.ts';
+import type { Tolerances } from './tolerances.ts';
 
 export interface Difference {
   /** Only in the first outcome. */
@@ -24,6 +25,7 @@ export interface Difference {
 export interface Comparison {
   readonly generated: GeneratedValues;
   readonly ignored: Ignored;
+  readonly tolerances: Tolerances;
   /** The requests whose responses are compared. */
   readonly requests: readonly number[];
   /** Locations whose values are left out. `expiryOf` gives that of an expiry. */
@@ -57,7 +59,7 @@ export const expiryOf = (subject: string): string => `the expiry of ${subject}`;
 type Match = (found: Fact, expected: Fact) => boolean;
 
 /** Two times are equal if they are the same, or equally far from their executions. */
-function timeMatcher(found: Outcome, expected: Outcome): Match {
+function timeMatcher(found: Outcome, expected: Outcome, tolerances: Tolerances): Match {
   const shiftMs = found.startMs - expected.startMs;
   const isNear = (differenceMs: number): boolean =>
     differenceMs >= expected.startMs - expected.endMs - slackMs &&
@@ -65,15 +67,15 @@ function timeMatcher(found: Outcome, expected: Outcome): Match {
   const isSameTime = (a: number, b: number): boolean => a === b || isNear(a - b - shiftMs);
   // An expiry that is computed from the remaining time is never exactly the same.
   const isSameExpiry = (a: number | undefined, b: number | undefined): boolean =>
-    a === undefined || b === undefined || isNear(a - b) || isNear(a - b + shiftMs);
+    a === undefined || b === undefined || isNear(a - b + shiftMs) || (tolerances.has('clock') && isNear(a - b));
   return (a, b) => a.times.every((ms, at) => isSameTime(ms, b.times[at]!)) && isSameExpiry(a.lifetimeMs, b.lifetimeMs);
 }
 
 /** Undefined if they are equal. */
 export function compare(found: Outcome, expected: Outcome, how: Comparison): Difference | undefined {
-  const isSameTime = timeMatcher(found, expected);
+  const isSameTime = timeMatcher(found, expected, how.tolerances);
   let sides: Sides = [factsOf(found, expected, how), factsOf(expected, found, how)];
-  if (how.withoutExpiring === 'missing') {
+  if (how.withoutExpiring === 'missing' && how.tolerances.has('cache')) {
     const [extra, lacking] = unmatched(sides, isSameTime).map((facts) => facts.map(({ item }) => item));
     const missing = new Set(
       lacking!.filter((key) => isExpiring(key) && !extra!.some(({ subject }) => subject === key.subject)),
@@ -115,12 +117,15 @@ function rowsOf({ changes: own, startMs }: Outcome, { changes: other }: Outcome)
 }
 
 function factsOf(own: Outcome, other: Outcome, how: Comparison): Fact[] {
-  const { generated, ignored, requests, uncompared, withoutQueueOrder, withoutExpiring } = how;
+  const { generated, ignored, tolerances, requests, uncompared, withoutQueueOrder, withoutExpiring } = how;
+  const unordered = withoutQueueOrder ? 'queues' : 'responses';
+  const renames = tolerances.has('generated');
+  const shiftsTimes = tolerances.has('clock');
   const tokenizer = new Tokenizer(own);
   const responses = requests.flatMap((at) => (own.responses[at] ? [itemOfResponse(own.responses[at], at)] : []));
   const rows = rowsOf(own, other).filter((row) => withoutExpiring !== 'all' || !isExpiring(row));
   return [...rows, ...responses]
-    .flatMap((item) => partsOf(item, ignored, withoutQueueOrder))
+    .flatMap((item) => partsOf(item, ignored, tolerances.has('list-order') ? unordered : 'none'))
     .map((part) => {
       const { item, parent, leaves } = part;
       const variables: (string | Part)[] = parent === undefined ? [part] : [part, parent];
@@ -134,10 +139,10 @@ function factsOf(own: Outcome, other: Outcome, how: Comparison): Fact[] {
         let cell = '';
         for (const { kind, text, ms } of tokenizer.tokensOf(String(value))) {
           const isNewId = generated.isPreliminary && !own.idsMayCoincide && text.length > 4 && tokenizer.ids.has(text);
-          const isVariable = kind === 'word' && (isNewId || generated.has(location, text));
-          const isTime = kind === 'time' && (text.includes(':') || generated.clocks.has(location));
+          const isVariable = renames && kind === 'word' && (isNewId || generated.has(location, text));
+          const isTime = shiftsTimes && kind === 'time' && (text.includes(':') || generated.clocks.has(location));
           const mayCoincide = generated.recurring.has(location) || (own.idsMayCoincide && /^\d+$/.test(text));
-          if (isVariable && !mayCoincide) variables.push(text);
+          if (isVariable && !(mayCoincide && tolerances.has('coincidence'))) variables.push(text);
           if (isVariable) cell += generated.fixedPartOf(location, text);
           if (isTime) times.push(ms!);
           cell += isVariable || isTime ? `\0${kind}` : generated.withoutDrift(location, text);

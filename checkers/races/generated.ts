@@ -2,12 +2,9 @@
 import { type Ignored, type Item, itemOfResponse, itemOfRow, leavesOf } from './items.ts';
 import type { Outcome } from './outcome.ts';
 import { Tokenizer } from './tokens.ts';
+import type { Tolerances } from './tolerances.ts';
 
 type Words = Map<string, Set<string>>;
-
-const idName =
-  /(^|[._-])(ids?|code|otp|pin|token|nonce|number|no|seq|ref|reference|random|salt|slug)$|[a-z](I[dD]s?|Code|Number|Token)$/;
-const durationName = /(took|elapsed|duration|latency|time|ttl|expires_?in|[._]ms)(_?ms|_?seconds)?$/i;
 
 export class GeneratedValues {
   /** The locations whose values are compared up to a renaming. */
@@ -28,7 +25,12 @@ export class GeneratedValues {
   readonly #constants: Words = new Map();
 
   /** Each group has the repetitions of one order. */
-  constructor(groups: readonly (readonly Outcome[])[], ignored: Ignored, knownClocks: Iterable<string> = []) {
+  constructor(
+    groups: readonly (readonly Outcome[])[],
+    ignored: Ignored,
+    tolerances: Tolerances,
+    knownClocks: Iterable<string> = [],
+  ) {
     this.clocks = new Set(knownClocks);
     this.isPreliminary = groups.every(({ length }) => length === 1);
     const samples = groups
@@ -60,10 +62,12 @@ export class GeneratedValues {
     for (const { location, words } of candidates) {
       // Whatever its name, such a value comes from state that a restore does not reach.
       if (all.some(({ oldWords }) => oldWords.has(location)) && movesInSteps(words)) continue;
-      if (durationName.test(location) && words.every((word) => /^[\d.]+[mµn]?s?$/.test(word)))
-        this.durations.add(location);
-      else if (words.every(isLongFraction) && isConstant(location, rounded)) this.drifting.add(location);
-      else if (idName.test(location) || looksRandom(words)) for (const word of words) generated.add(word);
+      const isKnown = words.every((word) => generated.has(word));
+      if (words.every(isDuration) && tolerances.matches('duration', location)) this.durations.add(location);
+      else if (tolerances.has('drift') && words.every(isLongFraction) && isConstant(location, rounded))
+        this.drifting.add(location);
+      else if (!isKnown && (looksRandom(words) || tolerances.matches('id', location)))
+        for (const word of words) generated.add(word);
     }
     // Any other difference, such as a balance that keeps falling, shows state that a restore does not reach.
     for (const { location, words } of candidates.filter(({ words }) => words.some((word) => generated.has(word)))) {
@@ -91,6 +95,8 @@ export class GeneratedValues {
 const prefixOf = (word: string): string => /^([a-z]+[-_/])*(\d+[-_/])+/i.exec(word)?.[0] ?? '';
 
 export const comparedDecimals = 3;
+
+const isDuration = (word: string): boolean => /^[\d.]+[mµn]?s?$/.test(word);
 
 /** An amount of money has fewer decimal places. */
 const isLongFraction = (word: string): boolean => /^-?\d+\.\d{9,}$/.test(word);

@@ -89,10 +89,14 @@ export class Ignored {
 const maxDepth = 40;
 
 /**
- * The lists of a response have no order, because it may follow generated ids or the position of rows on disk.
- * `withoutQueueOrder` does the same for Redis lists and streams.
+ * By default, the lists of a response have no order, because it may follow generated ids or the position of rows on
+ * disk. `queues` does the same for Redis lists and streams too.
  */
-export function partsOf(item: Item, ignored: Ignored, withoutQueueOrder = false): Part[] {
+export function partsOf(
+  item: Item,
+  ignored: Ignored,
+  unordered: 'none' | 'responses' | 'queues' = 'responses',
+): Part[] {
   const isResponse = typeof item.owner === 'number';
   const fields = item.value as Fields;
   const parts: Part[] = [];
@@ -116,7 +120,9 @@ export function partsOf(item: Item, ignored: Ignored, withoutQueueOrder = false)
       }
     else {
       const isCollection = item.isKey && given === fields.value && fields.type !== 'string';
-      const isUnordered = isResponse || (isCollection && (fields.type === 'set' || withoutQueueOrder));
+      const isUnordered = isResponse
+        ? unordered !== 'none'
+        : isCollection && (fields.type === 'set' || unordered === 'queues');
       for (const [at, element] of value.entries())
         add(element, isUnordered ? newPart(part, path) : part, isUnordered ? '' : `${path}[${at}]`, field, depth + 1);
     }

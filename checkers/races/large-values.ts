@@ -16,12 +16,12 @@ const maxDepth = 8;
 const maxNamedFields = 1000;
 const omission = '… as in every serial order …';
 
-export function outcomeTrimmer(samples: readonly Outcome[]): (outcome: Outcome) => Outcome {
+export function outcomeTrimmer(samples: readonly Outcome[], haveBodiesOrder: boolean): (outcome: Outcome) => Outcome {
   const tableOf = ({ role, table }: RowChange): string => `${role}/${table}`;
   const ofBodies = (samples[0]?.responses ?? []).map((_, at) =>
     trimmerOf(
       samples.map(({ responses }) => responses[at]?.body ?? null),
-      false,
+      haveBodiesOrder,
     ),
   );
   const byTable = Map.groupBy(

@@ -13,16 +13,17 @@ import {
   type SerialOutcome,
   withoutChanges,
 } from './outcome.ts';
+import type { Tolerances } from './tolerances.ts';
 
 export class LaterReads {
   readonly baseline: Baseline;
   /** The answers whose status differs between repetitions. */
   readonly #unstable = new Set<number>();
 
-  constructor(serial: readonly SerialOutcome[], ignored: Ignored) {
+  constructor(serial: readonly SerialOutcome[], ignored: Ignored, tolerances: Tolerances) {
     const samples = serial.flatMap(({ later, order, lanes }) => (later ? [{ ...later, order, lanes }] : []));
-    this.baseline = new Baseline(samples, ignored, true);
-    for (const [first, other] of this.baseline.repetitions)
+    this.baseline = new Baseline(samples, ignored, tolerances, true);
+    for (const [first, other] of tolerances.has('varying') ? this.baseline.repetitions : [])
       for (const [at, answer] of other.responses.entries())
         if (answer!.status !== first.responses[at]!.status) this.#unstable.add(at);
   }
@@ -89,8 +90,7 @@ export class LaterReads {
     const hasOtherStatus = (at: number): boolean =>
       !this.#unstable.has(at) && found.responses[at]!.status !== expected.responses[at]!.status;
     const compared = reads.filter((at) => this.#isCompared(found, at) || hasOtherStatus(at));
-    const difference = this.baseline.compareResponses(found, expected, compared);
-    return difference?.isInReferences ? undefined : difference;
+    return this.baseline.unlessByChance(this.baseline.compareResponses(found, expected, compared));
   }
 }
 

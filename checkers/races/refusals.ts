@@ -1,5 +1,6 @@
 /** What a response other than a success says about the effect of its request. */
 import type { Outcome, RaceResponse } from './outcome.ts';
+import type { Tolerances } from './tolerances.ts';
 
 export interface ErrorRemark {
   readonly kind: 'other-error' | 'server-error' | 'new-refusal';
@@ -10,12 +11,15 @@ export interface ErrorRemark {
 const contentionStatuses = [409, 412, 423, 429];
 
 /** Whether the client's response allows that the request did what it does in `serial`. */
-export function mayStandFor(outcome: Outcome, serial: Outcome, request: number): boolean {
+export function mayStandFor(outcome: Outcome, serial: Outcome, request: number, tolerances: Tolerances): boolean {
   const found = outcome.responses[request]!;
   const expected = serial.responses[request]?.kind;
-  if (found.kind !== 'failed') return found.kind === 'unknown' || expected === 'ok';
+  if (found.kind === 'ok') return expected === 'ok';
+  if (!tolerances.has('error')) return found.kind === expected && found.status === serial.responses[request]!.status;
+  if (found.kind === 'unknown') return true;
   // A retry may be refused as a duplicate, but then the first attempt must have happened.
-  return found.isRetry ? expected !== undefined || isTemporary(found, outcome) : expected !== 'ok';
+  if (found.isRetry && tolerances.has('fault')) return expected !== undefined || isTemporary(found, outcome);
+  return expected !== 'ok';
 }
 
 /** The client can log in again, or wait until the lock of its first attempt expires. */

@@ -6,19 +6,21 @@ import { LaterReads } from './later-reads.ts';
 import { type OpaqueValue, opaqueValuesIn } from './opaque.ts';
 import type { Outcome, SerialOutcome } from './outcome.ts';
 import { type ErrorRemark, errorRemarks, mayStandFor } from './refusals.ts';
-import { bookkeepingTolerances, cacheTolerances, jobTolerances, type Tolerance } from './tolerances.ts';
+import { withoutRepeatedCalls } from './repeated-calls.ts';
+import { type GuessName, Tolerances } from './tolerances.ts';
+import { type Unobserved, unobservedIn } from './unobserved.ts';
 import { gainedCookies, hasRemovedRow, isPlainRemoval, isSecondWinner } from './winners.ts';
 
 /** A harmless difference from the serial order. */
 export type Remark =
   | ErrorRemark
   | { readonly kind: 'other-response' | 'repeated-removal'; readonly request: number }
-  | { readonly kind: 'queue-order' | 'expiring-keys' | Tolerance['kind']; readonly places: readonly string[] };
+  | { readonly kind: 'queue-order' | 'expiring-keys' | Unobserved['kind']; readonly places: readonly string[] };
 
 interface Match {
   readonly serial: SerialOutcome;
   readonly remarks: readonly Remark[];
-  readonly tolerance?: Tolerance | undefined;
+  readonly tolerance?: Unobserved | undefined;
 }
 
 export interface Mismatch {
@@ -28,6 +30,8 @@ export interface Mismatch {
   readonly difference: Difference;
   /** How later reads differ from those after an order that would otherwise explain the outcome. */
   readonly inLaterReads?: Difference | undefined;
+  /** Those that a request gets only in this outcome. */
+  readonly cookies?: readonly { readonly request: number; readonly name: string }[];
 }
 
 export type Judgement = (Mismatch | (Match & { readonly isLegal: true; readonly opaque: readonly OpaqueValue[] })) & {
@@ -48,40 +52,44 @@ export class Specification {
   readonly baseline: Baseline;
   readonly laterReads: LaterReads;
   readonly #judgements = new WeakMap<Outcome, Judgement>();
-  readonly #isLenient: boolean;
+  readonly #tolerances: Tolerances;
+  readonly #withRules: (tolerances: Tolerances) => Specification;
+  /** By the guesses that they lack. Undefined if the serial orders then do not repeat. */
+  readonly #variants = new Map<string, Specification | undefined>();
   readonly #knownReads: readonly string[];
 
   /**
    * A mismatch counts only if each order is in `serial` at least twice. Orders of fewer requests make refusals legal.
-   * With `isLenient`, a difference that is only in responses or bookkeeping is a remark. `knownReads` names what other
-   * requests read.
+   * `knownReads` names what other requests read.
    */
   constructor(
     serial: readonly SerialOutcome[],
     ignore: readonly string[],
-    isLenient = false,
+    tolerances = new Tolerances(),
     knownReads: readonly string[] = [],
     knownClocks: Iterable<string> = [],
   ) {
     const ignored = new Ignored(ignore);
-    this.baseline = new Baseline(serial, ignored, isLenient, knownClocks);
-    this.laterReads = new LaterReads(serial, ignored);
-    this.#isLenient = isLenient;
+    this.baseline = new Baseline(serial, ignored, tolerances, tolerances.isLenient, knownClocks);
+    this.laterReads = new LaterReads(serial, ignored, tolerances);
+    this.#tolerances = tolerances;
+    this.#withRules = (others) => new Specification(serial, ignore, others, knownReads, knownClocks);
     this.#knownReads = knownReads;
   }
 
   /** Two repetitions of an order that differ. Nothing can be judged then. */
   unrepeatable(): Mismatch | undefined {
+    const bodiesMayVary = this.#tolerances.isLenient && this.#tolerances.has('varying');
     for (const [serial, other] of this.baseline.repetitions) {
       const requests = other.order.filter(
         (at) =>
-          (!this.#isLenient && other.responses[at]!.kind === 'ok') ||
+          (!bodiesMayVary && other.responses[at]!.kind === 'ok') ||
           other.responses[at]!.kind !== serial.responses[at]!.kind ||
           other.responses[at]!.status !== serial.responses[at]!.status,
       );
-      const difference = this.baseline.compare(other, serial, { requests, withoutQueueOrder: true });
-      // Two short random values may be equal by chance.
-      if (difference?.isInReferences === false) return { isLegal: false, serial, difference };
+      const scope = { requests, withoutQueueOrder: true };
+      const difference = this.baseline.unlessByChance(this.baseline.compare(other, serial, scope));
+      if (difference !== undefined) return { isLegal: false, serial, difference };
     }
     return undefined;
   }
@@ -91,14 +99,44 @@ export class Specification {
     return this.#judgements.get(outcome)!;
   }
 
+  /** The guesses without which the outcome would be judged otherwise, or not at all. `known` ones are not tried. */
+  guessesBehind(outcome: Outcome, known: ReadonlySet<GuessName> = new Set()): GuessName[] {
+    const { isLegal } = this.judge(outcome);
+    const matter = (guesses: readonly GuessName[]): boolean =>
+      this.#without(guesses)?.judge(outcome).isLegal !== isLegal;
+    const matched = [...this.#tolerances.matched.keys()].filter((guess) => !known.has(guess));
+    if (matched.length === 0 || !matter(matched)) return [];
+    const needed = matched.filter((guess) => matter([guess]));
+    // Otherwise each of several guesses is enough by itself.
+    return needed.length > 0 ? needed : matched;
+  }
+
+  #without(guesses: readonly GuessName[]): Specification | undefined {
+    const key = guesses.join();
+    if (!this.#variants.has(key)) {
+      const variant = this.#withRules(this.#tolerances.without(guesses));
+      this.#variants.set(key, variant.unrepeatable() ? undefined : variant);
+    }
+    return this.#variants.get(key);
+  }
+
+  /** For a job after a fault: the legal outcome that remains of an illegal one without the calls that were repeated. */
+  withoutRepeatedCalls(outcome: Outcome): { outcome: Outcome; routes: string[] } | undefined {
+    if (!this.#tolerances.has('repeated-call') || this.judge(outcome).isLegal) return undefined;
+    for (const rest of withoutRepeatedCalls(outcome)) if (this.judge(rest.outcome).isLegal) return rest;
+    return undefined;
+  }
+
   #judge(whole: Outcome): Judgement {
     const outcome = this.baseline.trim(whole);
     const { later, faulted } = outcome;
+    const tolerances = this.#tolerances;
     const opaque = opaqueValuesIn(outcome, this.baseline);
     const candidates = this.baseline.latest.map((serial) => ({
       serial,
       clashing: sentIn(outcome).filter(
-        (at) => !mayStandFor(outcome, serial, at) || gainedCookies(outcome, serial, at).length > 0,
+        (at) =>
+          !mayStandFor(outcome, serial, at, tolerances) || gainedCookies(outcome, serial, at, tolerances).length > 0,
       ),
     }));
     let wantsReads = false;
@@ -155,22 +193,16 @@ export class Specification {
   #tolerantMatch(outcome: Outcome, { serial, clashing }: Candidate): Match | undefined {
     const { baseline } = this;
     const isRemoval = (at: number): boolean =>
-      this.#isLenient &&
-      serial.responses[at] !== null &&
-      hasRemovedRow(outcome, at) &&
-      isPlainRemoval(outcome, at, baseline);
+      serial.responses[at] !== null && hasRemovedRow(outcome, at) && isPlainRemoval(outcome, at, baseline);
     if (!clashing.every(isRemoval)) return undefined;
     const { requests, withoutExpiring } = this.#scopeOf(outcome);
     const scope = { requests: [], withoutExpiring, withoutQueueOrder: true };
     const inRows = baseline.compare(outcome, serial, scope);
     const tolerance =
       inRows &&
-      [
-        ...(this.#isLenient ? bookkeepingTolerances(outcome, serial, this.#knownReads) : []),
-        ...(outcome.faulted === undefined
-          ? [...cacheTolerances(outcome, serial), ...jobTolerances(outcome, serial)]
-          : []),
-      ].find(({ reduce }) => !baseline.compare(reduce(outcome), reduce(serial), scope));
+      unobservedIn(outcome, serial, this.#knownReads, this.#tolerances).find(
+        ({ reduce }) => !baseline.compare(reduce(outcome), reduce(serial), scope),
+      );
     if (inRows !== undefined && tolerance === undefined) return undefined;
 
     const remarks: Remark[] = [];
@@ -187,7 +219,7 @@ export class Specification {
       if (gains && isSecondWinner(outcome, serial, request, baseline)) return undefined;
       remarks.push({ kind: isRemoval(request) ? 'repeated-removal' : 'other-response', request });
     }
-    if (remarks.length > 0 && !this.#isLenient) return undefined;
+    if (remarks.some(({ kind }) => kind === 'other-response') && !this.#tolerances.has('response')) return undefined;
     if (tolerance !== undefined) remarks.push({ kind: tolerance.kind, places: inRows!.places });
     return { serial, remarks, tolerance };
   }
@@ -201,11 +233,16 @@ export class Specification {
       const distance = isLeftOut ? Infinity : difference.found.length + difference.expected.length;
       return { isLegal: false as const, serial, difference, distance };
     });
-    return mismatches.reduce((nearest, one) => (one.distance < nearest.distance ? one : nearest));
+    const nearest = mismatches.reduce((best, one) => (one.distance < best.distance ? one : best));
+    const cookies = nearest.serial.order.flatMap((request) =>
+      gainedCookies(outcome, nearest.serial, request, this.#tolerances).map((name) => ({ request, name })),
+    );
+    return { ...nearest, cookies };
   }
 
   #scopeOf(outcome: Outcome): Required<Omit<Scope, 'withoutQueueOrder'>> {
-    const { responses, faulted } = outcome;
+    const { responses } = outcome;
+    const faulted = this.#tolerances.has('fault') ? outcome.faulted : undefined;
     return {
       // After a fault, a correct application may well answer that the work was already done.
       requests: sentIn(outcome).filter(

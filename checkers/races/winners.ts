@@ -5,11 +5,7 @@ import { sessionColumnOf, withoutReportedTimesOfChange } from './bookkeeping.ts'
 import { itemOfResponse, itemOfRow, leavesOf, partsOf } from './items.ts';
 import { isAmong, isRead, nameOf, type Outcome, type RowChange, type SerialOutcome } from './outcome.ts';
 import { Tokenizer } from './tokens.ts';
-
-const removalVerb =
-  /(?<![a-z])(del(ete)?|remove|destroy|drop|trash|discard|purge|clear|cancel|revoke|leave|accounts?[/_-]close|close[_-]account|(log|sign)[-_]?out|un(publish|follow|like|star|sub(scribe)?|assign|link|block|watch|favou?rite))(?![a-z])/i;
-
-const csrfName = /[cx]srf|authenticity_token/i;
+import type { Tolerances } from './tolerances.ts';
 
 const wordsIn = (text: string): string[] => text.match(/[\w@.-]+/g) ?? [];
 
@@ -20,10 +16,12 @@ export const hasRemovedRow = (outcome: Outcome, request: number): boolean => rem
  * Whether the request asked to remove something, and got only an acknowledgement or the row that it named. Otherwise it
  * has been given something, as for a one-time code that is deleted when it is used.
  */
-export function isPlainRemoval(outcome: Outcome, request: number, { generated }: Baseline): boolean {
+export function isPlainRemoval(outcome: Outcome, request: number, { generated, tolerances }: Baseline): boolean {
   const response = outcome.responses[request]!;
   const { kind, request: sent = '' } = response;
-  if (kind !== 'ok' || !removalVerb.test(sent.replaceAll(/(?<=[a-z])(?=[A-Z])/g, '_'))) return false;
+  const phrases = sent.match(/[\w-]+(\/close)?/gi) ?? [];
+  if (kind !== 'ok' || !phrases.some((phrase) => tolerances.matches('removal', phrase))) return false;
+  const isRequestToken = (name: string): boolean => tolerances.matches('request-token', name);
 
   const removed = removedRows(outcome, request);
   const named = new Set(wordsIn(sent));
@@ -40,9 +38,9 @@ export function isPlainRemoval(outcome: Outcome, request: number, { generated }:
     if (ofRows.has(String(value))) return isEcho;
     if (typeof value === 'number')
       return [0, removed.length, 1, response.status].includes(value) || generated.clocks.has(location);
-    if (!generated.renamed.has(location) || /(request|trace|correlation)_?id$/i.test(location)) return true;
+    if (!generated.renamed.has(location) || isRequestToken(location)) return true;
     // Every page with a form has a new token against request forgery.
-    const rest = value.replaceAll(/<(input|meta) [^<>]*>/gi, (tag) => (csrfName.test(tag) ? '' : tag));
+    const rest = value.replaceAll(/<(input|meta) [^<>]*>/gi, (tag) => (wordsIn(tag).some(isRequestToken) ? '' : tag));
     const tokens = new Tokenizer(outcome).tokensOf(rest);
     return rest !== value && !tokens.some(({ kind, text }) => kind === 'word' && generated.has(location, text));
   });
@@ -65,18 +63,18 @@ export function isSecondWinner(outcome: Outcome, serial: SerialOutcome, request:
   const response = outcome.responses[request]!;
   const { writes = [] } = response;
   const written = outcome.changes.filter((change) => isAmong(change, writes));
-  const fillsCache = isRead(response) && written.every(({ table, after }) => table === undefined && after);
+  const { latest, tolerances } = baseline;
+  const isCached = ({ table, after }: RowChange): boolean => tolerances.has('cache') && !table && after !== undefined;
   // A page removes the flash message that it shows.
-  const isPageView = isRead(response) && written.every(sessionColumnOf);
-  if (written.length === 0 || fillsCache || isPageView) return false;
+  const isSession = (change: RowChange): boolean => sessionColumnOf(change, tolerances) !== undefined;
+  if (written.length === 0 || (isRead(response) && (written.every(isCached) || written.every(isSession)))) return false;
   if (writesMore(outcome, serial, request)) return true;
   // Its token differs only in that another request has replaced it, where a serial order hands out the same one.
   if (!baseline.compareResponses(outcome, serial, [request]))
     return serial.order.some((at) => writesMore(outcome, serial, at));
-  const [found, expected] = [outcome, serial].map(withoutReportedTimesOfChange);
+  const [found, expected] = [outcome, serial].map((one) => withoutReportedTimesOfChange(one, tolerances));
   if (!baseline.compareResponses(found!, expected!, [request])) return false;
 
-  const { latest } = baseline;
   if (!latest.some((one) => one.order[0] === request && !baseline.compareResponses(outcome, one, [request])))
     return false;
   const rest = `${serial.order.filter((other) => other !== request)}`;
@@ -120,12 +118,12 @@ function isDeniedIn(serial: SerialOutcome, outcome: Outcome, request: number, ba
   });
 }
 
-const harmlessCookie = /flash|message|notice|[cx]srf/i;
-
 /** The cookies, such as a login, that the request got for a write that it does not make in `serial`. */
-export function gainedCookies(outcome: Outcome, serial: Outcome, request: number): string[] {
-  const { kind, cookies = [] } = outcome.responses[request]!;
+export function gainedCookies(outcome: Outcome, serial: Outcome, request: number, tolerances: Tolerances): string[] {
+  const { kind, cookies = [] } = outcome.responses[request] ?? {};
   const expected = serial.responses[request];
   if (kind !== 'ok' || !expected || request === outcome.faulted || !writesMore(outcome, serial, request)) return [];
-  return cookies.filter((name) => !harmlessCookie.test(name) && !expected.cookies?.includes(name));
+  return cookies
+    .filter((name) => !expected.cookies?.includes(name))
+    .filter((name) => !tolerances.matches('request-token', name) && !tolerances.matches('flash-cookie', name));
 }

@@ -26,6 +26,8 @@ export interface RaceOptions {
   readonly ignore?: readonly string[];
   /** In derived races: the titles of known findings, which do not fail. */
   readonly accept?: readonly string[];
+  /** In derived races: the rules that must not excuse a difference, such as `'log'`. */
+  readonly disable?: readonly string[];
   /** Faults to inject, one at every step. Default: none. */
   readonly nemesis?: OneOrMore<'kill' | 'lost-reply'>;
   /** Max switches away from a request that could continue. Default: 2, or 1 in derived races. */

@@ -57,6 +57,10 @@ export const race: Command = {
         type: 'string',
         describe: 'in derived races, tolerate the finding with this title; repeatable',
       })
+      .option('disable', {
+        type: 'string',
+        describe: 'in derived races, do not let this rule excuse a difference; repeatable',
+      })
       .option('nemesis', {
         type: 'string',
         default: raceDefaults.nemesis,
@@ -107,8 +111,13 @@ export const race: Command = {
       ...{ reduces: !flag(args, 'all-orders'), strict: flag(args, 'strict') },
       requestTimeout: text(args, 'request-timeout'),
       recording: {
-        ...{ record: text(args, 'record'), har: text(args, 'har'), origin: text(args, 'origin') },
-        ...{ fromRequests: flag(args, 'from-requests'), ignore: texts(args, 'ignore'), accept: texts(args, 'accept') },
+        record: text(args, 'record'),
+        har: text(args, 'har'),
+        origin: text(args, 'origin'),
+        fromRequests: flag(args, 'from-requests'),
+        ignore: texts(args, 'ignore'),
+        accept: texts(args, 'accept'),
+        disable: texts(args, 'disable'),
       },
     };
     const plan = planRaces(request, texts(args, 'name'));

@@ -6,7 +6,7 @@ import { type Args, texts } from './command.ts';
 /** Positionals and options that accumulate when repeated. For all others, the last value wins. */
 const accumulating: readonly string[] = ['_', 'file', 'what', 'name', 'stores', 'bug', 'option', 'accept'];
 /** In `check`, `--ignore` takes a list instead. */
-const accumulatingInRace: readonly string[] = [...accumulating, 'ignore'];
+const accumulatingInRace: readonly string[] = [...accumulating, 'ignore', 'disable'];
 
 /** Its value is optional, and may contain a password. */
 const queue = 'queue';

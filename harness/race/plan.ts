@@ -1,4 +1,5 @@
 /** Validates what `faultline race` is asked to do, before anything starts. */
+import { rules } from '../../checkers/races/tolerances.ts';
 import { clientNodes, mockRoles, serviceRoles } from '../../system-under-test/contract/topology.ts';
 import { withRequestTimeout } from '../client/request-timeout.ts';
 import { environmentNamed, environments } from '../environments/catalogue.ts';
@@ -49,13 +50,14 @@ export function planRaces({ nemesis, recording = {}, ...request }: RaceRequest, 
   if (source === undefined) return planOf(settings, names);
   if (names.length > 0)
     throw new UsageError(`expected no names of races with a recording, found '${names[0]}'; put a command in quotes`);
+  const { ignore = [], accept = [], disable = [] } = recording;
+  requireRules(disable, '--disable');
   const cluster = clusterFor(settings);
   requireRestorable(cluster);
   const { name, application, raceClient } = cluster.system;
   if (source.kind === 'requests' && application === undefined)
     throw new UsageError(`--from-requests: system '${name}' has no 'requests'`);
-  const { ignore = [], accept = [] } = recording;
-  return { settings, cluster, tasks: [], audit: { source, ignore, accept, client: raceClient!() } };
+  return { settings, cluster, tasks: [], audit: { source, ignore, accept, disable, client: raceClient!() } };
 }
 
 /** Repeats the orders of the stored findings. @throws UsageError */
@@ -95,6 +97,13 @@ function clusterFor(settings: RaceSettings): RacePlan['cluster'] {
   return { ...cluster, system: withRequestTimeout(cluster.system, settings.requestTimeout) };
 }
 
+function requireRules(names: readonly string[], place: string): void {
+  const known = Object.keys(rules);
+  const unknown = names.find((name) => !known.includes(name));
+  if (unknown !== undefined)
+    throw new UsageError(`${place}: unknown rule '${unknown}'; expected one of ${known.join(', ')}`);
+}
+
 function requireRestorable(cluster: RacePlan['cluster']): void {
   const { name, topology } = cluster.system;
   if (serviceRoles(topology).length + mockRoles(topology).length === 0)
@@ -114,6 +123,7 @@ function planOf(settings: RaceSettings, names: readonly string[], derived: reado
       `system '${name}' has no 'races'; derive them with faultline race --record, --har or --from-requests, or list them as in docs/guide/races.md`,
     );
   requireRestorable(cluster);
+  for (const race of races) requireRules(race.disable ?? [], `races.${race.name}.disable`);
   const known = races.map((race) => race.name);
   const unknown = names.find((one) => !known.includes(one));
   if (unknown !== undefined) throw unknownName('race', unknown, known);

@@ -27,6 +27,8 @@ export interface Race {
   readonly restart: boolean;
   /** A difference that is only in responses or log tables is a note. */
   readonly lenient: boolean;
+  /** The names of the rules that must not excuse a difference. */
+  readonly disable?: readonly string[];
   /** The application must not connect to anything outside the system. */
   readonly blockOutside?: boolean;
   readonly redactor: Redactor;
@@ -82,7 +84,8 @@ export interface RequestEntry extends Pick<HttpRequest, 'method' | 'path' | 'hea
 }
 
 /** An entry of `races`. */
-export interface RaceEntry extends Partial<Pick<Race, 'ignore' | 'accept' | 'restart' | 'lenient' | 'blockOutside'>> {
+export interface RaceEntry
+  extends Partial<Pick<Race, 'ignore' | 'accept' | 'restart' | 'lenient' | 'disable' | 'blockOutside'>> {
   readonly rows?: RaceRows;
   readonly setup?: readonly RequestEntry[];
   readonly concurrent: readonly RequestEntry[];

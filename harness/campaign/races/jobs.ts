@@ -19,7 +19,9 @@ export type JobPlan = RunPlan | RaceJob;
 export function jobOf(races: RacePlan, selection: Selection, recording: RecordingRequest = {}): RaceJob {
   const { system, nodes } = races.cluster;
   const { faults, timeLimitMs, ...settings } = races.settings;
-  const { origin, ignore = [], accept = [] } = recording;
+  const { origin, ignore = [], accept = [], disable = [] } = recording;
+  // Without it, the job is the one that earlier releases resume and accept.
+  const disabled = disable.length > 0 && { disable };
   const nemesis = faults.join(',') || 'none';
   const request: RaceUnit['request'] = {
     ...settings,
@@ -29,7 +31,7 @@ export function jobOf(races: RacePlan, selection: Selection, recording: Recordin
     nodes: nodes.length,
     timeLimit: `${timeLimitMs / 1000}s`,
     ...selection,
-    ...(races.audit && { derived: { source: digestOfSource(recording), origin, ignore, accept } }),
+    ...(races.audit && { derived: { source: digestOfSource(recording), origin, ignore, accept, ...disabled } }),
   };
   const { environment } = settings;
   return { races, request, system, workload: { name: 'races' }, nemesis, environment, nodes, seed: 0, bugs: [] };

@@ -79,7 +79,13 @@ const raceRequest = request
     race: name.optional(),
     part: z.strictObject({ index: z.int().positive(), of: z.int().positive(), finished: z.array(name) }).optional(),
     derived: z
-      .strictObject({ source: name, origin: z.string().optional(), ignore: patterns, accept: patterns })
+      .strictObject({
+        source: name,
+        origin: z.string().optional(),
+        ignore: patterns,
+        accept: patterns,
+        disable: patterns.optional(),
+      })
       .optional(),
   })
   .refine(({ race, derived }) => (race === undefined) !== (derived === undefined), 'expected a race or a recording');

@@ -31,7 +31,7 @@ import { rowsFor } from './tests/saved-rows.ts';
 import { SecretsFile } from './tests/secrets-file.ts';
 import { writesOf } from './writes.ts';
 
-export interface AuditPlan extends Pick<Race, 'ignore' | 'accept'> {
+export interface AuditPlan extends Pick<Race, 'ignore' | 'accept' | 'disable'> {
   readonly source: Source;
   readonly client: RaceClient;
 }
@@ -297,7 +297,7 @@ export class Audit {
   }
 
   #entryOf({ requests, isChained }: Candidate, reads: readonly number[]): RaceEntry {
-    const { ignore, accept } = this.#plan;
+    const { ignore, accept, disable = [] } = this.#plan;
     const unnamed = (at: number): RequestEntry => {
       const { name: _, ...entry } = this.#script[at]!.entry;
       return entry;
@@ -311,6 +311,7 @@ export class Audit {
       ...(this.#replay.blockOutside && { blockOutside: true }),
       ...(ignore.length > 0 && { ignore }),
       ...(accept.length > 0 && { accept }),
+      ...(disable.length > 0 && { disable }),
     };
   }
 

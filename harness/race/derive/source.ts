@@ -20,6 +20,7 @@ export interface RecordingRequest {
   readonly fromRequests?: boolean;
   readonly ignore?: readonly string[];
   readonly accept?: readonly string[];
+  readonly disable?: readonly string[] | undefined;
 }
 
 export type Source =
@@ -35,13 +36,14 @@ export function sourceOf({
   fromRequests,
   ignore = [],
   accept = [],
+  disable = [],
 }: RecordingRequest): Source | undefined {
   const { length } = [record !== undefined, har !== undefined, fromRequests].filter(Boolean);
   if (length > 1) throw new UsageError('expected only one of --record, --har and --from-requests');
   if (origin !== undefined && har === undefined) throw new UsageError('--origin needs --har');
-  if (length === 0 && ignore.length + accept.length > 0)
+  if (length === 0 && ignore.length + accept.length + disable.length > 0)
     throw new UsageError(
-      "--ignore and --accept are for derived races; a listed race has the fields 'ignore' and 'accept'",
+      '--ignore, --accept and --disable are for derived races; a listed race has fields of those names',
     );
   for (const [flag, values] of Object.entries({ record: [record], har: [har], ignore, accept }))
     if (values.some((value) => value?.trim() === '')) throw new UsageError(`--${flag}: expected a value`);

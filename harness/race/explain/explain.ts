@@ -1,4 +1,4 @@
-/** Explains a finding or a warning on one screen. Nothing here affects a verdict. */
+/** Explains a finding or a warning on one screen. Nothing here decides whether an outcome is legal. */
 import type { Anomaly } from '../../../checkers/races/anomaly.ts';
 import type { Redactor } from '../../../system-under-test/contract/application.ts';
 import { formatList } from '../../diagnosis/grammar.ts';

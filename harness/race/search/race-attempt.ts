@@ -143,6 +143,7 @@ export class RaceAttempt {
       runner: this.#runner,
       invariants: this.#invariants,
       opaque: this.oracle.opaque,
+      guesses: this.oracle.guesses,
       counts: this.counts,
       unconfirmed: this.#unconfirmed,
       ignoredPatterns: this.ignored,
@@ -177,7 +178,7 @@ export class RaceAttempt {
       return undefined;
     if (!testbed.idRanges.areOn) {
       // These ids are the same in every execution, so they are not recognized as generated.
-      const idsRepeat = restarts || idCountersIn(executed.execution).size > 0;
+      const idsRepeat = restarts || idCountersIn(executed.execution, this.#serial.tolerances).size > 0;
       return idsRepeat && finding.heldAfter !== undefined
         ? new Undecided(`a possible ${title} may be only another order of generated ids`, evidenceIn(finding))
         : undefined;

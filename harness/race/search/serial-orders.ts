@@ -2,6 +2,7 @@
 
 import { nameOf, type Outcome, type SerialOutcome, withoutChanges } from '../../../checkers/races/outcome.ts';
 import { Specification } from '../../../checkers/races/specification.ts';
+import { Tolerances } from '../../../checkers/races/tolerances.ts';
 import type { Race } from '../../../system-under-test/contract/race.ts';
 import { sleep } from '../../support/time.ts';
 import type { Testbed } from '../application/testbed.ts';
@@ -49,6 +50,7 @@ export class SerialOrders {
   sendsReads = false;
   /** The orders with late work that the application could not follow, as with a worker that has one slot. */
   readonly impossible = new Set<string>();
+  readonly tolerances: Tolerances;
   readonly #race: Race;
   readonly #testbed: Testbed;
   readonly #knownReads: SerialOptions['knownReads'];
@@ -65,6 +67,7 @@ export class SerialOrders {
     this.#testbed = testbed;
     this.#knownReads = knownReads;
     this.#race = race;
+    this.tolerances = new Tolerances(race.lenient, race.disable);
     this.#runner = runner;
     this.#all = arrangements([...race.requests.keys()]).filter((order) =>
       order.every((request, at) => [undefined, ...order.slice(0, at)].includes(race.requests[request]!.after)),
@@ -110,9 +113,9 @@ export class SerialOrders {
     for (const order of orders) await this.#sample(order);
     const clocks = this.#shortcuts?.clocks;
     this.#specification = new Specification(
-      this.#outcomes,
+      [...this.#outcomes],
       this.#race.ignore,
-      this.#race.lenient,
+      this.tolerances,
       this.#knownReads,
       clocks,
     );
@@ -240,12 +243,14 @@ export class SerialOrders {
   /** A counter generates ids only if the requests behave the same when it is much higher. */
   async #findIdCounters(first: Executed): Promise<void> {
     const conductOf = ({ execution, outcome }: Executed): string =>
-      JSON.stringify([outcome.responses.map((one) => one?.status), [...idCountersIn(execution)]]);
-    this.#runner.counters = idCountersIn(first.execution);
+      JSON.stringify([outcome.responses.map((one) => one?.status), [...idCountersIn(execution, this.tolerances)]]);
+    this.#runner.counters = idCountersIn(first.execution, this.tolerances);
     if (this.#runner.counters.size === 0) return;
     const isSame = conductOf(await this.#sample(first.order.requests)) === conductOf(first);
     this.#outcomes.splice(isSame ? 0 : 1, 1);
-    if (!isSame) this.#runner.counters = new Map();
+    if (isSame) return;
+    this.#runner.counters = new Map();
+    this.tolerances.matched.delete('id-counter');
   }
 
   #requireTested(request: number): void {

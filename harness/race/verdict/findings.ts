@@ -5,7 +5,6 @@ import type { Difference } from '../../../checkers/races/compare.ts';
 import { type Item, isFields } from '../../../checkers/races/items.ts';
 import type { Data, Fields, RaceResponse, SerialOutcome } from '../../../checkers/races/outcome.ts';
 import type { Mismatch, Remark } from '../../../checkers/races/specification.ts';
-import { gainedCookies } from '../../../checkers/races/winners.ts';
 import type { Race } from '../../../system-under-test/contract/race.ts';
 import type { AssertionResult } from '../../cluster/assertions/tally.ts';
 import { exitMessage } from '../../cluster/node-log.ts';
@@ -114,7 +113,7 @@ export function mismatchFinding(race: Race, executed: Executed, mismatch: Mismat
   const anomaly = race.accept.includes(`${guess} in ${places}`) ? guess : explained.anomaly;
   const finding = findingOf(race, executed, { ...explained, anomaly }, `${anomaly} in ${places}`, () => [
     ...(difference.found.length + difference.expected.length === 0 ? [] : dataSections()),
-    ...cookieSections(race, executed, mismatch),
+    ...cookieSections(race, mismatch),
     ...(inLaterReads === undefined ? [] : readSections(race, executed, inLaterReads)),
   ]);
   const held = executed.order.isSerial
@@ -123,10 +122,8 @@ export function mismatchFinding(race: Race, executed: Executed, mismatch: Mismat
   return { ...finding, heldAfter: held && race.redactor.text(held.shape) };
 }
 
-function cookieSections({ requests }: Race, { outcome }: Executed, { serial }: Mismatch): Section[] {
-  const items = serial.order.flatMap((at) =>
-    gainedCookies(outcome, serial, at).map((text) => ({ subject: requests[at]!.name, text })),
-  );
+function cookieSections({ requests }: Race, { cookies = [] }: Mismatch): Section[] {
+  const items = cookies.map(({ request, name }) => ({ subject: requests[request]!.name, text: name }));
   return items.length === 0 ? [] : [{ title: 'Cookies that are set only here', items }];
 }
 

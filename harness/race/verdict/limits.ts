@@ -1,5 +1,6 @@
 /** Lists what an exploration has guessed, ignored or left out. */
 import { comparedDecimals } from '../../../checkers/races/generated.ts';
+import { type GuessName, rules } from '../../../checkers/races/tolerances.ts';
 import { formatList } from '../../diagnosis/grammar.ts';
 import { counted } from '../../support/format.ts';
 import { claimsTitle, oneAtATimeTitle, silenceTitle, unawaitedTitle } from '../jobs/work-log.ts';
@@ -10,6 +11,7 @@ import type { OracleParts } from './oracle.ts';
 
 interface Explored extends OracleParts {
   readonly opaque: OpaqueValues;
+  readonly guesses: ReadonlySet<GuessName>;
   readonly counts: SearchCounts;
   /** The titles of findings. */
   readonly unconfirmed: readonly string[];
@@ -27,8 +29,10 @@ const varyingTitle = 'not compared, because they differ between serial execution
 const driftingTitle = `rounded to ${comparedDecimals} decimal places, because the others differ between serial executions`;
 const unjudgedTitle = 'could not be judged, because they are random or encrypted and no later read shows them';
 const judgedByReadsTitle = 'random or encrypted, and judged only by what later reads show of them';
+const guessTitle = 'guessed from a name';
 /** The limits that can change a verdict. */
 export const seriousLimits = [
+  guessTitle,
   heuristicTitle,
   untrackedTitle,
   unconfirmedTitle,
@@ -53,7 +57,7 @@ export function limitsOf(parts: Explored): string[] {
   const lists: Readonly<Record<string, readonly string[]>> = {
     'generated, and compared up to renaming': [...generated.renamed, ...[...runner.counters.values()].flat()],
     'generated values that recur, so references to them were not compared': [...generated.recurring],
-    'not compared': [...parts.ignoredPatterns, ...generated.durations],
+    'not compared': parts.ignoredPatterns,
     [varyingTitle]: [
       ...new Set([...varying, ...laterReads.baseline.varying]),
       ...(varyingBodies.size > 0 ? ['the bodies of responses'] : []),
@@ -87,8 +91,20 @@ export function limitsOf(parts: Explored): string[] {
       : [],
     ...runner.work.limits(runner.profile),
   };
-  return Object.entries(lists).flatMap(([title, all]) => {
-    const shown = all.length > maxListed + 1 ? [...all.slice(0, maxListed), `${all.length - maxListed} more`] : all;
-    return all.length === 0 ? [] : [`${title}: ${formatList(shown)}`];
+  const listed = Object.entries(lists).flatMap(([title, all]) =>
+    all.length === 0 ? [] : `${title}: ${shortList(all)}`,
+  );
+  return [...guessesOf(parts), ...listed];
+}
+
+function guessesOf({ race, serial, guesses }: Explored): string[] {
+  return [...serial.tolerances.matched].flatMap(([guess, names]) => {
+    if (!guesses.has(guess)) return [];
+    const shown = shortList(Array.from(names, (name) => `'${race.redactor.text(name)}'`).sort());
+    const remedy = `add 'disable: [${guess}]' to the race, or --disable ${guess} to a recording`;
+    return `${guessTitle}: the rule '${guess}' took ${shown} for ${rules[guess].allows}; to turn it off, ${remedy}`;
   });
 }
+
+const shortList = (all: readonly string[]): string =>
+  formatList(all.length > maxListed + 1 ? [...all.slice(0, maxListed), `${all.length - maxListed} more`] : all);

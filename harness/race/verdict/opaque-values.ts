@@ -5,10 +5,6 @@ import { Undecided } from '../errors.ts';
 import type { Executed } from '../search/order-runner.ts';
 import { isOverwrittenUnseen } from '../traffic/data-use.ts';
 
-/** Usually replaced without regard to their old value. The result still says that they were not judged. */
-const tokenName =
-  /(token|hash|digest|salt|nonce|etag|stamp|password|secret|key|code|otp|session_data|sessions\.payload|[._]id)$/i;
-
 /** Keeps track of the values in legal outcomes that could not be compared. */
 export class OpaqueValues {
   /** Their locations. */
@@ -16,12 +12,12 @@ export class OpaqueValues {
   readonly unjudged = new Set<string>();
   readonly #suspect = new Set<string>();
 
-  add(values: readonly OpaqueValue[], { execution, outcome }: Executed, { laterReads }: Specification): void {
+  add(values: readonly OpaqueValue[], { execution, outcome }: Executed, { laterReads, baseline }: Specification): void {
     for (const [location, [value]] of Map.groupBy(values, ({ location }) => location)) {
       const isShown = outcome.later !== undefined && laterReads.shows(outcome.later, value!.change);
       (isShown ? this.judgedByReads : this.unjudged).add(location);
-      if (!isShown && !tokenName.test(location) && isOverwrittenUnseen(value!, execution, outcome))
-        this.#suspect.add(location);
+      if (isShown || !isOverwrittenUnseen(value!, execution, outcome)) continue;
+      if (!baseline.tolerances.matches('token', location)) this.#suspect.add(location);
     }
   }
 

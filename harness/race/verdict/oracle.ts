@@ -1,8 +1,8 @@
 /** Executes one order and decides on it. A finding counts only if it repeats, between serial executions that do. */
 
 import { nameOf } from '../../../checkers/races/outcome.ts';
-import { withoutRepeatedCalls } from '../../../checkers/races/repeated-calls.ts';
 import { differingLogsOf } from '../../../checkers/races/specification.ts';
+import type { GuessName } from '../../../checkers/races/tolerances.ts';
 import type { Race } from '../../../system-under-test/contract/race.ts';
 import { formatList } from '../../diagnosis/grammar.ts';
 import type { RaceEvidence, RaceFinding, RaceOrder } from '../../store/race-record.ts';
@@ -50,6 +50,8 @@ export class Oracle {
   /** The serial orders with late work that have explained an outcome. */
   readonly lateOrders = new Set<readonly number[]>();
   readonly opaque = new OpaqueValues();
+  /** The guesses whose matches decide the verdict. These two are consulted only when nothing else helps. */
+  readonly guesses = new Set<GuessName>(['token', 'id-counter']);
   readonly #parts: OracleParts;
   readonly #withinMs: number;
   readonly #unreadLogs = new Set<string>();
@@ -195,14 +197,11 @@ export class Oracle {
     const lane = lanes.find(({ origin }) => origin !== undefined);
     const isRequestsOwn = lanes.some(({ origin, request }) => origin === undefined && request === execution.faulted);
     if (execution.faulted === undefined || lane === undefined || isRequestsOwn) return executed;
-    if (serial.specification.judge(executed.outcome).isLegal) return executed;
-    for (const { outcome, routes } of withoutRepeatedCalls(executed.outcome)) {
-      if (!serial.specification.judge(outcome).isLegal) continue;
-      const note = `after a fault, ${nameOfLane(lane, race)} repeats the outside call ${formatList(routes)}; only an idempotency key makes that harmless`;
-      this.notes.set(note, note);
-      return { ...executed, outcome };
-    }
-    return executed;
+    const rest = serial.specification.withoutRepeatedCalls(executed.outcome);
+    if (rest === undefined) return executed;
+    const note = `after a fault, ${nameOfLane(lane, race)} repeats the outside call ${formatList(rest.routes)}; only an idempotency key makes that harmless`;
+    this.notes.set(note, note);
+    return { ...executed, outcome: rest.outcome };
   }
 
   #lateFindings(examined: Examined): RaceFinding[] {
@@ -229,10 +228,12 @@ export class Oracle {
     }
     if (judgement.isLegal && judgement.serial.lanes !== undefined) this.lateOrders.add(judgement.serial.lanes);
     if (judgement.isLegal) this.opaque.add(judgement.opaque, examined, serial.specification);
-    if (crash !== undefined && outcome.faulted !== undefined)
+    for (const guess of serial.specification.guessesBehind(outcome, this.guesses)) this.guesses.add(guess);
+    const mayExit = outcome.faulted !== undefined && serial.tolerances.has('fault');
+    if (crash !== undefined && mayExit)
       this.notes.set('crash', `${crash.node} terminated with ${crash.how} after a fault, and was restarted`);
     const findings = [
-      ...(crash === undefined || outcome.faulted !== undefined ? [] : [crashFinding(race, examined, scene())]),
+      ...(crash === undefined || mayExit ? [] : [crashFinding(race, examined, scene())]),
       ...failedAssertions.map((assertion) => assertionFinding(race, examined, assertion, scene())),
       ...(judgement.isLegal ? this.#lateFindings(examined) : [mismatchFinding(race, examined, judgement, serial)]),
       ...(broken === undefined ? [] : [invariantFinding(race, examined, broken, scene())]),
@@ -270,7 +271,7 @@ export class Oracle {
       if (repeated.length < repetitions.max) continue;
       if (titles.length === 0 && this.#isAccident(first, repeated)) return this.check(first.order);
       // Two values that are derived from the time can be equal by chance.
-      if (titles.length === 0 && finding.anomaly === 'wrong reference') {
+      if (titles.length === 0 && finding.anomaly === 'wrong reference' && serial.tolerances.has('coincidence')) {
         this.notes.set(
           'chance',
           `a possible wrong reference did not recur in ${repetitions.max} repetitions of its order`,

@@ -126,6 +126,8 @@ export interface RaceDefinition {
   readonly restart?: boolean;
   /** Makes a difference that is only in responses or log tables a note. */
   readonly lenient?: boolean;
+  /** The rules that must not excuse a difference, such as `'log'` or `'removal'`. */
+  readonly disable?: readonly string[];
 }
 
 /** The argument of an invariant that is a function. */

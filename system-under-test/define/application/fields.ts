@@ -150,6 +150,10 @@ const raceOf = <Request extends z.ZodType>(request: Request) =>
       .boolean()
       .default(false)
       .describe('report a difference only in responses or log tables as a note instead of a violation'),
+    disable: z
+      .array(z.string())
+      .default([])
+      .describe('the rules that must not excuse a difference, such as log or removal'),
   });
 
 export const raceWithFunctions = raceOf(orFunction(racingRequest, racingFunction, 'send'));

@@ -29,7 +29,7 @@ export interface SharedParts {
 export function compileRace(
   compiler: Compiler,
   name: string,
-  { rows, setup, concurrent, reads, ignore, accept, within, restart, lenient, blockOutside }: ValidRace,
+  { rows, setup, concurrent, reads, ignore, accept, within, restart, lenient, disable, blockOutside }: ValidRace,
   shared: SharedParts,
 ): (newScope: () => RunScope) => Race {
   const field = ['races', name];
@@ -72,6 +72,7 @@ export function compileRace(
       accept,
       restart,
       lenient,
+      disable,
       blockOutside,
       rows: fillRows && (async () => (await fillRows(globals)) as RaceRows),
       redactor: redaction,

@@ -1,5 +1,6 @@
 import type { Data, Fields, Outcome, RaceResponse, RowChange } from '../../../checkers/races/outcome.ts';
 import { Specification } from '../../../checkers/races/specification.ts';
+import { Tolerances } from '../../../checkers/races/tolerances.ts';
 
 export const epochMs = Date.UTC(2026, 0, 1);
 export const ok = (body: Data = {}): RaceResponse => ({ kind: 'ok', status: 200, body });
@@ -38,5 +39,5 @@ export const specificationOf = (
       [0, 1].map((run) => ({ ...at(run), order: Array.from(order, Number) })),
     ),
     ignore,
-    isLenient,
+    new Tolerances(isLenient),
   );

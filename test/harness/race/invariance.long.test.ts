@@ -1,18 +1,22 @@
-/** The verdicts on the suite's recorded outcomes must not depend on names, statuses or encodings. */
+/** The verdicts on the suite's recorded outcomes depend on no status or encoding, and on a name only visibly. */
 
 import { brotliCompressSync, deflateSync, gzipSync } from 'node:zlib';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Fields, Outcome, RaceResponse, RowChange } from '../../../checkers/races/outcome.ts';
 import { Specification } from '../../../checkers/races/specification.ts';
+import { rules, Tolerances } from '../../../checkers/races/tolerances.ts';
 import { decodeResponse } from '../../../harness/client/response-body.ts';
 import { sweep } from '../../checkers/sweep.ts';
 import { type Recorded, recordedRaces } from './suite/recorded.ts';
 
 const recorded = recordedRaces();
 
-const logNames = ['audit', 'history', 'activities', 'event_log'];
-const tableNames = [...logNames, 'sessions', 'activity_bookings', 'cache', 'things'];
+const guessNames = Object.entries(rules).flatMap(([name, rule]) => ('names' in rule ? name : []));
+const routeNames = ['/tickets/cancel', '/tickets/void', '/deleteItem', '/logout', '/things'];
+const tableNames = 'audit history activities event_log sessions activity_bookings credit_grants cache things'.split(
+  ' ',
+);
 const columnNames = 'data payload sess updated_at modified id code token number duration ttl value'.split(' ');
 const compressors = {
   identity: (bytes: Buffer) => bytes,
@@ -35,6 +39,7 @@ function afterRoundTrip(json: string, encoding: keyof typeof compressors): RaceR
 
 const shuffled = (names: string[]) => fc.shuffledSubarray(names, { minLength: names.length });
 const disguises = fc.record({
+  routes: shuffled(routeNames),
   tables: shuffled(tableNames),
   columns: shuffled(columnNames),
   status: fc.constantFrom(400, 401, 403, 404, 409, 410, 412, 422, 423, 429),
@@ -42,17 +47,22 @@ const disguises = fc.record({
 });
 type Disguise = typeof disguises extends fc.Arbitrary<infer Value> ? Value : never;
 
-function disguised(race: Recorded, { tables, columns, status, encoding }: Disguise): Recorded {
+const path = /\/[^\s?]*/;
+
+function disguised(race: Recorded, { routes, tables, columns, status, encoding }: Disguise): Recorded {
   const changes = [...race.serial, ...race.outcomes].flatMap((one) => one.changes).filter(({ table }) => table);
   const renaming = (old: string[], names: string[]) => {
     const distinct = [...new Set(old)];
     return (name: string) => names[distinct.indexOf(name)] ?? name;
   };
-  // Without the name of a log, a second row that nothing reads is reported.
-  const allowed = race.name === 'evidence/log' ? tables.filter((name) => logNames.includes(name)) : tables;
+  const responses = race.serial.flatMap((one) => [...one.responses, ...(one.later?.responses ?? [])]);
+  const routeOf = renaming(
+    responses.flatMap((one) => one?.request?.match(path) ?? []),
+    routes,
+  );
   const tableOf = renaming(
     changes.map(({ table }) => table!),
-    allowed,
+    tables,
   );
   const columnOf = renaming(
     changes.flatMap(({ before, after }) => Object.keys({ ...before, ...after })),
@@ -77,6 +87,7 @@ function disguised(race: Recorded, { tables, columns, status, encoding }: Disgui
     return {
       ...response,
       ...(response.kind === 'failed' && { status }),
+      ...(response.request && { request: response.request.replace(path, routeOf) }),
       body: afterRoundTrip(JSON.stringify(response.body), encoding),
       reads: namesOf(response.reads),
       writes: namesOf(response.writes),
@@ -91,18 +102,43 @@ function disguised(race: Recorded, { tables, columns, status, encoding }: Disgui
   return { ...race, serial: race.serial.map(outcomeOf), outcomes: race.outcomes.map(outcomeOf) };
 }
 
-function verdictOf({ serial, outcomes }: Recorded, isLenient: boolean): string {
-  const specification = new Specification(serial, [], isLenient);
-  if (specification.unrepeatable()) return 'undecided';
-  return outcomes.every((outcome) => specification.judge(outcome).isLegal) ? 'pass' : 'violation';
+function resultOf({ serial, outcomes }: Recorded, isLenient: boolean, disabled: string[] = []) {
+  const specification = new Specification(serial, [], new Tolerances(isLenient, disabled));
+  if (specification.unrepeatable()) return { verdict: 'undecided', guesses: [] };
+  return {
+    verdict: outcomes.every((outcome) => specification.judge(outcome).isLegal) ? 'pass' : 'violation',
+    guesses: [...new Set(outcomes.flatMap((outcome) => specification.guessesBehind(outcome)))],
+  };
 }
 
-test.each(recorded.map((race, seed) => [race.name, race, seed] as const))('%s', (_, race, seed) => {
+/** The cases whose verdict a name can change, with the guesses that it then takes. */
+const decidedBy: Readonly<Record<string, readonly string[]>> = {
+  'evidence/log': ['log'],
+  'evidence/log-with-two-winners': ['log', 'removal'],
+  'evidence/refused-with-200': ['removal'],
+  'evidence/removed-twice': ['removal'],
+  'evidence/deleted-when-used': ['removal'],
+};
+
+test.each(recorded.map((race, seed) => [race.name, race, seed] as const))('%s', (name, race, seed) => {
   const expected = ['pass', 'note'].includes(race.expected) ? 'pass' : 'violation';
+  const needed = decidedBy[name];
   // A lenient race makes an inconsistent read a note.
   const modes = new Set([race.lenient, race.expected !== 'inconsistent read']);
+  expect(resultOf(race, race.lenient).verdict).toBe(expected);
+  const seen = new Set<string>();
   const property = fc.property(disguises, (disguise) => {
-    for (const isLenient of modes) expect(verdictOf(disguised(race, disguise), isLenient)).toBe(expected);
+    const renamed = disguised(race, disguise);
+    for (const isLenient of modes) {
+      const { verdict, guesses } = resultOf(renamed, isLenient);
+      seen.add(verdict);
+      if (needed === undefined) expect(verdict).toBe(expected);
+      else {
+        expect(guesses.toSorted()).toEqual(verdict === 'pass' ? needed : []);
+        expect(resultOf(renamed, isLenient, guessNames).verdict).toBe('violation');
+      }
+    }
   });
-  fc.assert(property, { seed, numRuns: sweep(5) });
+  fc.assert(property, { seed, numRuns: sweep(needed === undefined ? 5 : 20) });
+  expect(seen.size).toBe(needed === undefined ? 1 : 2);
 });

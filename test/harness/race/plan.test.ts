@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { settingsOf } from '../../../harness/api/run.ts';
 import { planRaces, planReplay, raceDefaults } from '../../../harness/race/plan.ts';
 import { racePage } from '../../../harness/report/race/page.ts';
 import { raceLines } from '../../../harness/report/race/text.ts';
@@ -18,6 +19,12 @@ test.each([
   [{ recording: { record: 'npm' } }, ['test'], 'put a command in quotes'],
   [{ recording: { record: 'a', fromRequests: true } }, [], 'expected only one of'],
   [{ recording: { ignore: ['logs'] } }, [], 'are for derived races'],
+  [{ recording: { disable: ['log'] } }, [], 'are for derived races'],
+  [
+    { recording: { record: 'a', disable: ['logs'] } },
+    [],
+    "--disable: unknown rule 'logs'; expected one of generated, ",
+  ],
   [{ system: 'raft-kv' }, [], "system 'raft-kv' has no 'races'"],
 ])('%o %o is refused before anything starts', (changed, names, message) => {
   expect(() => planRaces({ ...request, ...changed }, names)).toThrow(message);
@@ -29,6 +36,13 @@ test.each([
   [{ concurent: [] }, 'races.one.concurent: unknown field'],
 ])('an invalid race is refused with its place', (one, message) => {
   expect(() => systemOf(groups.traps!, { races: { one } })).toThrow(message);
+});
+
+test('a misspelt rule of a listed race is refused with the names of all rules', () => {
+  const definition = systemOf(groups.traps!, { races: { one: { ...all('a', 'b'), disable: ['logs'] } } });
+  expect(() => planRaces({ ...request, ...settingsOf({ system: definition }) }, [])).toThrow(
+    /^races.one.disable: unknown rule 'logs'; expected one of .*, log, /,
+  );
 });
 
 test('a stored record of version 1 is shown, and its orders can be replayed', () => {

@@ -35,6 +35,9 @@ const onServers: Readonly<Record<string, readonly string[]>> = {
   evidence: [
     'compressed',
     'unknown-encoding',
+    'removed-twice',
+    'log',
+    'log-disabled',
     'encrypted',
     'encrypted-and-not-shown',
     'misspelt-read',
@@ -72,5 +75,15 @@ describe.each(Object.entries(onServers))(
       const answers = result.races.filter((one) => one.race === name).map(answerOf);
       expect(answers, result.explanation).toEqual([expect.stringMatching(`^${expected}`)]);
     });
+
+    if (title === 'evidence')
+      test.runIf(canRun(group)).each([
+        ['removal', 'remove'],
+        ['log', 'credit_history'],
+      ])('a pass that needs the guess %s names it, and how to turn it off', (rule, name) => {
+        const text = result.explanation.replaceAll(/\s+/g, ' ');
+        expect(text).toContain(`guessed from a name: the rule '${rule}' took '${name}' for`);
+        expect(text).toContain(`add 'disable: [${rule}]' to the race`);
+      });
   },
 );

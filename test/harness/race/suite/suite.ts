@@ -190,6 +190,7 @@ export const evidence: Group = {
     'removed-twice': ['note', lenient('remove')],
     'popped-twice': ['check-then-act', lenient('removeNext')],
     log: ['note', lenient('spend?logged=1&silent=1')],
+    'log-disabled': ['check-then-act in credit_history', { ...lenient('spend?logged=1&silent=1'), disable: ['log'] }],
     'log-with-two-winners': ['check-then-act in credit_history', lenient('spend?logged=1')],
     'log-that-is-read': [
       'check-then-act in credit_history',
