@@ -6,6 +6,7 @@ import type { DerivedRace, RaceSettings, RaceVerdict } from '../../store/race-re
 import { CutShort, NothingToRace, Postponed, Unrepeatable } from '../errors.ts';
 import { asUndecided, type Decision, decide, type RaceTask } from '../search/decide.ts';
 import type { ResetHints, ResetLevel } from '../search/reset-policy.ts';
+import type { Step } from '../traffic/step.ts';
 import { laterReadsTitle } from '../verdict/findings.ts';
 import {
   type Candidate,
@@ -29,7 +30,7 @@ import { reductionNotes, Summary } from './summary.ts';
 import type { SurveyedRequest } from './survey.ts';
 import { rowsFor } from './tests/saved-rows.ts';
 import { SecretsFile } from './tests/secrets-file.ts';
-import { writesOf } from './writes.ts';
+import { isOutsideRequests, writesOf } from './writes.ts';
 
 export interface AuditPlan extends Pick<Race, 'ignore' | 'accept' | 'disable'> {
   readonly source: Source;
@@ -71,10 +72,11 @@ export class Audit {
 
   /** Resolves to the summary. */
   async run(part = whole): Promise<RaceVerdict> {
-    const { signal: interrupt, settings } = this.#options;
+    const { signal: interrupt, settings, testbed } = this.#options;
     const limit = new AbortController();
     const signal = AbortSignal.any([interrupt, limit.signal]);
     const timer = setTimeout(() => limit.abort(outOfTime), Math.min(settings.timeLimitMs, 2 ** 31 - 1));
+    testbed.traffic.onStray = (step) => this.#onStray(step);
     try {
       await this.#prepare(part, signal);
       while (this.#queue.length > 0 && !signal.aborted) await this.#explore(this.#queue.shift()!, signal);
@@ -87,11 +89,24 @@ export class Audit {
       this.#summary.doubts.push(asUndecided(error, signal).message);
     } finally {
       clearTimeout(timer);
+      testbed.traffic.onStray = undefined;
     }
     if (signal.aborted && this.#queue.length > 0) this.#summary.doubts.push(String(signal.reason));
     for (const candidate of this.#queue)
       this.#summary.coverage.addRace(this.#routesOf(candidate), String(signal.reason));
     return this.#summary.result(this.#findings.all);
+  }
+
+  /** Without a hook, the write of a timer cannot be told from one that follows a request after a long pause. */
+  #onStray(step: Step): void {
+    const { servers, processes } = this.#options.testbed;
+    const { writes } = this.#summary;
+    const mayFollowRequest =
+      [...servers, ...processes.helpers].includes(step.exchange.connection.link.from) && !isOutsideRequests(step);
+    for (const write of writesOf(step)) {
+      if (mayFollowRequest) writes.addSeen(write);
+      else writes.addBackground(write);
+    }
   }
 
   async #prepare(part: Part, signal: AbortSignal): Promise<void> {
@@ -193,8 +208,9 @@ export class Audit {
   }
 
   #hintsFor(candidate: Candidate): ResetHints {
+    const lateMs = Math.max(...candidate.requests.map((at) => this.#script[at]!.lateMs));
     return {
-      lateMs: Math.max(...candidate.requests.map((at) => this.#script[at]!.lateMs)),
+      lateMs: lateMs + this.#options.testbed.silence.graceMs,
       ignoresMemory: this.#cursor.mayKeepProcesses,
       incurable: this.#incurable,
       repeatsSetup: this.#learned?.hasNeeded('setup', candidate) === true,

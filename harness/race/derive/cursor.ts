@@ -145,9 +145,11 @@ export class Cursor {
 
   async #send(at: number, http: Http): Promise<boolean> {
     this.#signal.throwIfAborted();
-    const { entry, status, kind, lateMs } = this.#script[at]!;
+    const { entry, status, kind, lateMs, late } = this.#script[at]!;
     const answer = await this.#client.send(entry, http);
-    if (lateMs > 0) await this.#testbed.untilIdle(lateMs).then(() => this.#testbed.drain.wait());
+    const testbed = this.#testbed;
+    if (lateMs > 0) await testbed.untilIdle(lateMs + testbed.silence.graceMs);
+    if (lateMs > 0 || late.shapes.size > 0) await testbed.untilWorkEnds().then(() => testbed.drain.wait());
     const isSame = answer.status === status && answer.kind === kind;
     if (isSame) this.sent.push(at);
     return isSame;

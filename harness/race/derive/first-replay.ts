@@ -11,7 +11,7 @@ import { isSafeMethod, type Recording } from './recording.ts';
 import type { ScriptedRequest } from './script.ts';
 import { type AuditOptions, record, type Source } from './source.ts';
 import type { Summary } from './summary.ts';
-import { type SurveyedRequest, type SurveyOptions, survey } from './survey.ts';
+import { type SurveyedRequest, type SurveyOptions, Surveyor } from './survey.ts';
 import { summarize } from './tests/replay-summary.ts';
 import { StateReplay } from './tests/state-replay.ts';
 import { includesWrite } from './writes.ts';
@@ -48,6 +48,7 @@ export async function recordAndReplay(
   if (recording.omitted > 0)
     notes.add(`left out ${counted(recording.omitted, 'request')} for images, scripts, styles or OPTIONS`);
   if (recording.doubt !== undefined) doubts.push(recording.doubt);
+  for (const write of recording.backgroundWrites) summary.writes.addBackground(write);
   const context = { source, recording, client, options, summary };
   const needsStates = recording.isInProcess || recording.hasDirectWrites;
   const { script, ignoresMemory, ownCrashes } = needsStates ? (await fromStates(context))! : await inSequence(context);
@@ -114,7 +115,8 @@ async function inSequence(context: Context): Promise<Checked> {
   );
   const better = isLost && hasStates ? await fromStates(context, 0) : undefined;
   if (better !== undefined) return { ...better, ownCrashes: replay.ownCrashes };
-  for (const [write, at] of recording.writes) writes.addSeen(write, checked[at]?.route);
+  for (const [write, sender] of recording.writes)
+    writes.addSeen(write, checked[recording.exchanges.findIndex(({ observation }) => observation === sender)]?.route);
   coverage.addRequests(checked, recording.leftOut);
   return { ...replay, script: [...checked, ...surveyedCopies(checked, copies)] };
 }
@@ -143,13 +145,13 @@ async function surveyOf(
     signal.throwIfAborted();
     onProgress(`replaying request ${at + 1} of ${script.length}`);
   }
-  let wait: SurveyOptions['wait'] = 'usual';
+  const surveyor = new Surveyor(testbed, client);
+  // The recording of a command has already waited for what follows its last request.
+  let awaitsSilence = recording.exchanges.at(-1)?.observation === undefined;
   async function replayOn(processes: SurveyOptions['processes']): Promise<SurveyedRequest[]> {
-    const replay = await survey(script, testbed, client, { processes, wait, onRequest });
-    if (wait === 'patient' || !replay.some(({ writesLate }) => writesLate)) return replay;
-    // Only longer waits show which request a late write belongs to.
-    wait = 'patient';
-    return replayOn(processes);
+    const replay = await surveyor.sendAll(script, { processes, awaitsSilence, onRequest });
+    awaitsSilence = false;
+    return replay;
   }
   // An assertion may compare the data with the process's memory.
   if (!settings.reduces || testbed.assertions.exist)

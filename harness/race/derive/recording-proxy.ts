@@ -19,10 +19,17 @@ import type { Observation } from './tests/observation.ts';
 /** A long poll may be waiting for the next request. */
 const maxTurnMs = 2000;
 
+export interface ProxiedRequest {
+  readonly observation: Observation;
+  /** They are forwarded, but not recorded. */
+  readonly headers: Readonly<Record<string, string>>;
+  onResponse(): void;
+}
+
 interface ProxyOptions {
   readonly recording?: Recording;
   /** Before each request is forwarded. */
-  begin?(): Promise<Observation>;
+  begin?(): Promise<ProxiedRequest>;
   /** After each response. Throws to end the recording. */
   check?(): void;
 }
@@ -69,10 +76,11 @@ export class RecordingProxy {
   async #serve(incoming: IncomingMessage, outgoing: ServerResponse): Promise<void> {
     const request = requestOf(incoming, await beginningOf(incoming));
     this.#turn = this.#turn.then(async () => {
-      const observation = await this.#options.begin?.().catch((error: unknown) => void this.failure.abort(error));
-      const done = this.#forward(request, incoming, outgoing)
+      const begun = await this.#options.begin?.().catch((error: unknown) => void this.failure.abort(error));
+      const done = this.#forward({ ...request, headers: { ...request.headers, ...begun?.headers } }, incoming, outgoing)
         .catch(() => void outgoing.destroy())
-        .then((response) => this.#record(request, response, observation));
+        .finally(() => begun?.onResponse())
+        .then((response) => this.#record(request, response, begun?.observation));
       return Promise.race([done, wait(maxTurnMs, undefined, { ref: false })]);
     });
   }

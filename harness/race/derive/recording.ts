@@ -48,8 +48,10 @@ export class Recording {
   /** The requests that cannot be sent again. */
   readonly leftOut: { readonly method: string; readonly path: string; readonly why: string }[] = [];
   readonly notes: string[] = [];
-  /** By write of the started application, the exchange during or before which it was first sent. Only for a command. */
-  readonly writes = new Map<string, number>();
+  /** By write of the started application, the request that probably sent it first. Only for a command. */
+  readonly writes = new Map<string, Observation | undefined>();
+  /** Those that a hook saw outside any request. */
+  readonly backgroundWrites = new Set<string>();
   /** The number of writing statements, if they were observed. */
   writeCount = 0;
   /** The number of requests for assets, and with the method OPTIONS. */

@@ -4,10 +4,11 @@ import type { Json } from '../../../system-under-test/contract/json.ts';
 import type { HttpExchange, RaceClient, RequestEntry } from '../../../system-under-test/contract/race.ts';
 import { CarriedValues, looksGenerated } from './carried-values.ts';
 import { Credentials } from './credentials.ts';
-import { isSafeMethod } from './recording.ts';
+import { isSafeMethod, type RecordedExchange } from './recording.ts';
 import { RequestWriter } from './request-writer.ts';
 import { namesOfRoute, operationOf, routeOf } from './routes.ts';
 import type { State } from './tests/states.ts';
+import type { LateWrites } from './writes.ts';
 
 interface RecordedStart {
   readonly state: State;
@@ -34,6 +35,8 @@ export interface ScriptedRequest {
   /** It was not recorded, but repeats this request as another user. */
   readonly copyOf?: number;
   readonly test?: string | undefined;
+  /** The replay waits for them. */
+  readonly lateWrites?: LateWrites | undefined;
   readonly recorded: { readonly status: number; readonly hasErrors: boolean; readonly redirect?: string };
 }
 
@@ -41,7 +44,7 @@ const identifyingField = /^(id|slug|name|identifier|key|code|sku|handle|login|us
 
 /** `first` is the index that the first request gets in a longer script. */
 export function scriptOf(
-  exchanges: readonly HttpExchange[],
+  exchanges: readonly RecordedExchange[],
   client: Pick<RaceClient, 'secrets' | 'addSecret'>,
   first = 0,
 ): ScriptedRequest[] {
@@ -89,6 +92,7 @@ export function scriptOf(
         },
         needs: [...writer.needs].flatMap((from) => (from < offset ? [] : [first + from - offset])),
         ambiguous: ambiguous.filter((field) => !looksGenerated(field)),
+        lateWrites: exchange.observation?.lateWrites,
         recorded: {
           status: response.status,
           hasErrors: hasErrors(response.body),

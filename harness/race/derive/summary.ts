@@ -37,7 +37,11 @@ export class Summary {
   readonly #titles = new Set<string>();
   readonly #effort = { executions: 0, faults: 0, restarts: false, orders: { executed: 0, skipped: 0 } };
 
-  constructor(given: Pick<Race, 'ignore' | 'accept'>, settings: RaceSettings, redactor: Pick<RaceClient['redactor'], 'excerpt'>) {
+  constructor(
+    given: Pick<Race, 'ignore' | 'accept'>,
+    settings: RaceSettings,
+    redactor: Pick<RaceClient['redactor'], 'excerpt'>,
+  ) {
     this.writes = new WriteLedger(given.ignore, (write) => redactor.excerpt(write));
     this.#given = given;
     this.#settings = settings;
@@ -90,7 +94,7 @@ export class Summary {
     const [{ route, why }] = unraced as [Gap];
     const others = unraced.length > 1 ? `, and likewise in ${counted(unraced.length - 1, 'other route')}` : '';
     this.doubts.push(`${route === undefined ? '' : `${route}: `}${why}${others}`);
-    this.notes.add(unracedAdvice());
+    this.notes.add(unracedAdvice);
   }
 
   result(findings: readonly RaceFinding[]): RaceVerdict {

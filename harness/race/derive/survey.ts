@@ -1,7 +1,6 @@
 /** Sends a script once, and notes what each request reads and writes. */
 
 import type { RaceAnswer, RaceClient } from '../../../system-under-test/contract/race.ts';
-import type { Http } from '../../../system-under-test/define/application/http-session.ts';
 import type { Testbed } from '../application/testbed.ts';
 import { responseText } from '../execution/transcript.ts';
 import type { LateWork } from '../search/search-shortcuts.ts';
@@ -9,6 +8,7 @@ import { dataUseOf } from '../traffic/data-use.ts';
 import { Footprint } from '../traffic/footprint.ts';
 import type { Step } from '../traffic/step.ts';
 import { isSameResponse } from './divergence.ts';
+import { ObservedSender } from './observed-sender.ts';
 import type { ScriptedRequest } from './script.ts';
 import { undecided } from './source.ts';
 import { type SurveyedStatement, statementsOf } from './statements.ts';
@@ -32,45 +32,21 @@ export interface SurveyedRequest extends ScriptedRequest, Pick<RaceAnswer, 'kind
   readonly statements: readonly SurveyedStatement[];
   /** It writes a table that an earlier statement of it has read. */
   readonly readsFirst: boolean;
-  /** How long to wait for the statements after its response. 0 if it has none. */
+  /** The delay of its last statement after the response, unless a hook waits for that. 0 if it has none. */
   readonly lateMs: number;
   readonly late: LateWork;
-  /** A write came after its response, outside any job. It may belong to an earlier request. */
-  readonly writesLate?: boolean;
   /** It causes jobs or webhooks. Their statements count as its own. */
   readonly causesWork?: boolean;
   /** Equal for requests that probably run the same code. */
   readonly shape: string;
 }
 
-/** After the first request of a route. The last request always gets the longer wait. */
-const waitsMs = { usual: 120, patient: 600 };
-
 export interface SurveyOptions {
   readonly processes: 'new' | 'same';
-  readonly wait: keyof typeof waitsMs;
+  /** After the last request, unless a hook follows it. */
+  readonly awaitsSilence: boolean;
   /** Throws to end the survey. */
   onRequest(at: number): void;
-}
-
-/** @throws Undecided */
-export function survey(
-  script: readonly ScriptedRequest[],
-  testbed: Testbed,
-  client: RaceClient,
-  { processes, wait, onRequest }: SurveyOptions,
-): Promise<SurveyedRequest[]> {
-  const surveyor = new Surveyor(testbed, client, wait);
-  const surveyed: SurveyedRequest[] = [];
-  return testbed.reset(async (http) => {
-    await client.begin(http).catch(undecided('the setup failed: '));
-    await testbed.untilIdle();
-    for (const [at, request] of script.entries()) {
-      onRequest(at);
-      surveyed.push(await surveyor.send(request, at, http, at === script.length - 1));
-    }
-    return surveyed;
-  }, processes);
 }
 
 export class Surveyor {
@@ -78,20 +54,40 @@ export class Surveyor {
   readonly setters = new Map<string | undefined, Map<string, number>>();
   readonly #testbed: Testbed;
   readonly #client: RaceClient;
-  readonly #waitMs: number;
-  /** By route. Waiting after every request would take most of the time. */
-  readonly #lateness = new Map<string, number>();
+  readonly #sender: ObservedSender;
 
-  constructor(testbed: Testbed, client: RaceClient, wait: SurveyOptions['wait']) {
+  constructor(testbed: Testbed, client: RaceClient) {
     this.#testbed = testbed;
     this.#client = client;
-    this.#waitMs = waitsMs[wait];
+    this.#sender = new ObservedSender(testbed, client);
   }
 
-  /** `at` is its index in the script. @throws Undecided */
-  async send(request: ScriptedRequest, at: number, http: Http, isLast = false): Promise<SurveyedRequest> {
+  /** Some request was not followed by a hook. */
+  get reliesOnSilence(): boolean {
+    return this.#sender.reliesOnSilence;
+  }
+
+  /** From the migrated database. @throws Undecided */
+  sendAll(script: readonly ScriptedRequest[], options: SurveyOptions): Promise<SurveyedRequest[]> {
+    const testbed = this.#testbed;
+    const surveyed: SurveyedRequest[] = [];
+    this.setters.clear();
+    return testbed.reset(async (http) => {
+      await this.#client.begin(http).catch(undecided('the setup failed: '));
+      await testbed.untilIdle();
+      await testbed.untilWorkEnds();
+      for (const [at, request] of script.entries()) {
+        options.onRequest(at);
+        surveyed.push(await this.send(request, at, options.awaitsSilence && at === script.length - 1));
+      }
+      return surveyed;
+    }, options.processes);
+  }
+
+  /** Within `Testbed.reset`. `at` is its index in the script. @throws Undecided */
+  async send(request: ScriptedRequest, at: number, awaitsSilence = false): Promise<SurveyedRequest> {
     const { entry, route, recorded } = request;
-    const { answer, steps, ...lateWork } = await this.#observe(request, http, isLast);
+    const { answer, steps, ...lateWork } = await this.#sender.send(request, awaitsSilence);
     const { kind, status, cookies } = answer;
     const own = this.setters.get(entry.client) ?? new Map<string, number>();
     const cookiesFrom = [...new Set(own.values())];
@@ -116,36 +112,6 @@ export class Surveyor {
       shape: [route, request.fields, kind, status, ...decisiveShapes(steps, access.footprint)].join('\n'),
     };
   }
-
-  async #observe({ entry, route }: ScriptedRequest, http: Http, isLast: boolean) {
-    const testbed = this.#testbed;
-    const nodes = [...testbed.servers, ...testbed.processes.helpers, ...testbed.traffic.queues.workers];
-    const steps: Step[] = [];
-    let lastWriteMs = 0;
-    testbed.traffic.onServed = (step) => {
-      if (!nodes.includes(step.exchange.connection.link.from)) return;
-      steps.push(step);
-      if (step.kind === 'write') lastWriteMs = performance.now();
-    };
-    const { count } = testbed.drain;
-    const answer = await this.#client.send(entry, http);
-    const answeredMs = performance.now();
-    const { length } = steps;
-    const callsBack = testbed.state.mocks.some(
-      ({ name, hasWebhooks }) => hasWebhooks && steps.some(({ role }) => role === name),
-    );
-    const knownMs = callsBack ? undefined : this.#lateness.get(route);
-    await testbed.untilIdle(isLast ? waitsMs.patient : (knownMs ?? this.#waitMs));
-    if (steps.length > length) await testbed.drain.wait();
-    testbed.traffic.onServed = undefined;
-    testbed.requireIntact();
-    const causesWork = callsBack || testbed.drain.count > count;
-    const writesLate = lastWriteMs > answeredMs && !causesWork;
-    const lateMs = callsBack || steps.length > length ? waitsMs.usual + (writesLate ? lastWriteMs - answeredMs : 0) : 0;
-    if (answer.kind === 'ok') this.#lateness.set(route, Math.max(lateMs, this.#lateness.get(route) ?? 0));
-    const late = lateWorkOf(steps.slice(0, length), steps.slice(length), causesWork);
-    return { answer, steps, causesWork, writesLate, lateMs, late };
-  }
 }
 
 function failureOf(
@@ -158,17 +124,6 @@ function failureOf(
     ? 'an earlier response now lacks a value that it needs'
     : `replayed with ${responseText(answer, redactor)}`;
   return `recorded with ${recorded.status}${recorded.redirect ? ' to another page' : ''}, but ${now}`;
-}
-
-function lateWorkOf(early: readonly Step[], late: readonly Step[], causesWork: boolean): LateWork {
-  return {
-    shapes: new Set(late.map(({ shape }) => shape)),
-    earlyShapes: new Set(early.map(({ shape }) => shape)),
-    onlyReads:
-      !causesWork &&
-      late.some(({ kind }) => kind === 'read') &&
-      late.every(({ kind }) => kind === 'read' || kind === 'end'),
-  };
 }
 
 /** The statements that decide whether a request has a race: its writes, and the reads, locks and transactions for them. */

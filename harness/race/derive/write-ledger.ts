@@ -26,8 +26,7 @@ type Replayed = Pick<SurveyedRequest, 'route' | 'status' | 'written' | 'isPrepar
 /** A race refuses a request that fails, or that looks mistaken, in each of its serial orders. */
 export const isRaceable = (status: number): boolean => status < 500 && !mistakenStatuses.includes(status);
 
-export const unracedAdvice = (): string =>
-  `a write that no race executed may come long after its response, or only once; have the test wait for it, or list its table or key in --ignore`;
+export const unracedAdvice = `a write that no race executed may come long after its response, or only once; have the test wait for it, raise the system's 'silence', or list its table or key in --ignore`;
 
 /** Sets of writes, by route. */
 class Writes<Route> extends Map<Route, Set<string>> {
@@ -89,7 +88,8 @@ export class WriteLedger {
     const explained = [...raced, ...this.#expected.all];
     const missing = new Writes<string | undefined>();
     for (const [route, writes] of this.#expected) missing.add(route, without(writes, this.#raced.get(route)));
-    for (const [route, writes] of this.#seen) missing.add(route, without(writes, [...explained, ...(this.#refused.get(route) ?? [])]));
+    for (const [route, writes] of this.#seen)
+      missing.add(route, without(writes, [...explained, ...(this.#refused.get(route) ?? [])]));
     const gaps = Array.from(missing, ([route, writes]) => ({
       route,
       why: `no race executed ${route === undefined ? "the application's" : 'its'} ${listed([...writes])}`,

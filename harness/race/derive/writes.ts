@@ -25,3 +25,14 @@ export function writesOf(step: Step): string[] {
 /** An update without a column stands for any of its table. */
 export const includesWrite = (writes: Iterable<string>, write: string): boolean =>
   [...writes].some((other) => other === write || other.startsWith(`${write}.`) || write.startsWith(`${other}.`));
+
+/** The writes that followed a recorded response. */
+export interface LateWrites {
+  /** For each, how often the request sent it, also before its response. */
+  readonly counts: Map<string, number>;
+  /** Of the last one. */
+  delayMs: number;
+}
+
+/** A hook saw it outside any context, or in a job that no race has claimed. */
+export const isOutsideRequests = ({ context }: Step): boolean => context === 'none' || context?.job !== undefined;

@@ -52,6 +52,8 @@ export class Traffic implements ProxyListener {
   unreadable: string | undefined;
   /** Receives the steps of requests in the mode `serving`. */
   onServed: ((step: Step) => void) | undefined;
+  /** Receives the writes that belong neither to a request nor to the known work of the starting or idle application. */
+  onStray: ((step: Step) => void) | undefined;
   onArrival: ((exchange: Exchange) => void) | undefined;
   observer: Observer | undefined;
   readonly #topology: Topology;
@@ -62,6 +64,8 @@ export class Traffic implements ProxyListener {
   readonly #openings = new WeakMap<ProxiedConnection, readonly Statement[]>();
   /** Their latest step ran as background work. */
   readonly #inBackground = new WeakSet<ProxiedConnection>();
+  /** The shapes that the application sent before the first request. */
+  readonly #startup = new Set<string>();
   #initial: Background | undefined;
   #mode: Mode = 'free';
   #hasServed = false;
@@ -116,6 +120,7 @@ export class Traffic implements ProxyListener {
     const sender = this.#mode === 'idle' ? 'idle' : this.#hasServed ? 'unknown' : 'starting';
     const step = this.classify(exchange, sender);
     if (typeof step.context === 'object' && step.kind === 'write') this.contexts.onWrite(step.context);
+    if (!this.#hasServed) this.#startup.add(step.shape);
     this.observer?.onStep(step, sender);
     this.gate.observe(step);
     if (step.queue?.use !== 'fetch') this.gate.releaseOn(connection);
@@ -139,6 +144,7 @@ export class Traffic implements ProxyListener {
     const mode = this.#mode;
     const { connection } = step.exchange;
     const isContinued = this.#inBackground.has(connection);
+    const isNew = step.kind === 'write' && mode !== 'free' && !this.#startup.has(step.shape);
     if (mode === 'idle' && step.kind !== 'end') this.background.learn(step);
     // A transaction that is left open would block the restore.
     const mayHold = typeof mode === 'object' || (mode === 'held' && !isContinued);
@@ -152,7 +158,10 @@ export class Traffic implements ProxyListener {
       // Replies keep their order, so a held statement would hold the request's too.
       this.release(connection);
       this.#inBackground.delete(connection);
-    } else if (!(mayHold && this.background.hold(step))) this.#run(step);
+    } else {
+      if (isNew && step.queue?.use !== 'other') this.onStray?.(step);
+      if (!(mayHold && this.background.hold(step))) this.#run(step);
+    }
   }
 
   onReply(exchange: Exchange): void {

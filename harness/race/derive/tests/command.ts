@@ -12,7 +12,7 @@ import { RecordingProxy } from '../recording-proxy.ts';
 import { guardDatabases } from './database-guard.ts';
 import { applicationVariables, withHooks } from './environment.ts';
 import { HookServer } from './hook-server.ts';
-import { Recorder } from './recorder.ts';
+import { Recorder, testsNode } from './recorder.ts';
 import { TestConnections } from './test-connections.ts';
 
 export interface CommandOptions {
@@ -45,7 +45,9 @@ export async function recordCommand(command: string, options: CommandOptions): P
     const url = await proxy.listen();
     const variables = launch ? databaseVariables(testbed, launch, await connections.listen()) : {};
     // Vitest overwrites BASE_URL with Vite's base path.
-    const env = withHooks(command, { ...variables, BASE_URL: url, FAULTLINE_URL: url }, await hookServer.listen());
+    const urls = { BASE_URL: url, FAULTLINE_URL: url };
+    const { path: log } = testbed.contexts.addLog(testsNode, hookServer.logPath);
+    const env = withHooks(command, { ...variables, ...urls }, { socket: await hookServer.listen(), log });
     traffic.onServed = (step) => recorder.onApplicationStep(step);
     const guard = await guardDatabases({
       command,
@@ -58,11 +60,15 @@ export async function recordCommand(command: string, options: CommandOptions): P
       ending = await run([...(await guard.launcher()), '/bin/sh', '-c', command], env, signal).finally(() =>
         guard.end(),
       );
+    if (!signal.aborted) await recorder.finish();
     if (typeof guard === 'string' && recording.hasDirectAccess)
       recording.notes.push(`the test command was not kept from other databases, because ${guard}`);
   } finally {
     await Promise.all([proxy.close(), hookServer.close()]);
     connections.close();
+    testbed.contexts.onDown(testsNode);
+    testbed.contexts.end();
+    testbed.contexts.logs.delete(testsNode);
     await states.disconnect();
     traffic.onServed = undefined;
   }

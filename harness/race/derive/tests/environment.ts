@@ -1,5 +1,6 @@
 /** The environment of a test command: that of the application, with the tests' own ways to the run's databases. */
 import { preloadVariables } from '../../../processes/preload/preload.ts';
+import { hooks as applicationHooks } from '../../attribution/hooked-system.ts';
 import type { Launch } from '../../scope/written-files.ts';
 
 export const hooks = {
@@ -34,11 +35,14 @@ export function applicationVariables(launch: Launch, ports: ReadonlyMap<string, 
   return variables;
 }
 
+/** The tests also get the application's hooks, which name the request of each statement in the file `log`. */
 export function withHooks(
   command: string,
   environment: Record<string, string>,
-  socket: string,
+  { socket, log }: { readonly socket: string; readonly log: string },
 ): Record<string, string> {
-  const preload = preloadVariables(hooks, { words: [command], environment });
-  return { ...oneWorker, ...environment, ...preload, FAULTLINE_RECORDER: socket };
+  const words = [command];
+  const recording = { ...environment, ...preloadVariables(hooks, { words, environment }) };
+  const attributing = preloadVariables(applicationHooks, { words, environment: recording });
+  return { ...oneWorker, ...recording, ...attributing, FAULTLINE_RECORDER: socket, FAULTLINE_CALL_LOG: log };
 }

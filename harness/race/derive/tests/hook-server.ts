@@ -29,6 +29,7 @@ const beginning = z.strictObject({
   headers,
   test: z.string().nullish(),
   worker: z.string().nullish(),
+  context: z.string().nullish(),
 });
 const ending = z.strictObject({ body, response: z.strictObject({ status: z.int(), headers, body }).nullish() });
 
@@ -46,6 +47,11 @@ export class HookServer {
       this.#served.set(socket, served);
       void served.then(() => this.#served.delete(socket.destroy()));
     });
+  }
+
+  /** For the reports of the application's hooks in the tests. They have the values of statements. */
+  get logPath(): string {
+    return join(this.#directory, 'calls');
   }
 
   /** Resolves to the path of its socket. */
@@ -76,7 +82,11 @@ export class HookServer {
     }
     const first = await next(beginning, 'first');
     if (first === undefined) return;
-    const end = await this.#recorder.beginInProcess(first.test ?? undefined, first.worker ?? '');
+    const end = await this.#recorder.beginInProcess(
+      first.test ?? undefined,
+      first.worker ?? '',
+      first.context ?? undefined,
+    );
     socket.write('\n');
     const second = await next(ending, 'second');
     const request = { ...first, method: first.method.toUpperCase(), body: second?.body ?? Buffer.alloc(0) };

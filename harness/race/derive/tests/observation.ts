@@ -1,8 +1,9 @@
 /** What a request of the tests saw and did in the databases. */
 
 import { createHash } from 'node:crypto';
+import type { WorkContext } from '../../attribution/work-context.ts';
 import type { Step } from '../../traffic/step.ts';
-import { changesOf } from '../writes.ts';
+import { changesOf, type LateWrites, writesOf } from '../writes.ts';
 import type { State } from './states.ts';
 
 const maxLookups = 200;
@@ -21,7 +22,12 @@ export class Observation {
   readonly reads = new Set<string>();
   /** The words that it has looked up. In its path, they are data. */
   readonly lookups = new Set<string>();
+  readonly lateWrites: LateWrites = { counts: new Map(), delayMs: 0 };
+  /** What it had started and not finished at its response, such as a timer. Undefined if no hook follows it. */
+  pending: readonly string[] | undefined;
   hasStatements = false;
+  readonly #counts = new Map<string, number>();
+  #answeredMs: number | undefined;
 
   constructor(state: State | Error, isInProcess: boolean, test?: string) {
     this.state = state;
@@ -29,11 +35,17 @@ export class Observation {
     this.test = test;
   }
 
+  onResponse(context: WorkContext | undefined): void {
+    this.#answeredMs = performance.now();
+    this.pending = context && [...new Set(context.running)].sort();
+  }
+
   add(step: Step): void {
     const { kind, shape, access, exchange } = step;
     if (kind === 'none' || kind === 'session' || exchange.connection.protocol === 'http') return;
     this.hasStatements = true;
     for (const one of changesOf(step)) this.changes.add(one);
+    for (const write of writesOf(step)) this.#count(write);
     if ((kind === 'write' || kind === 'lock') && exchange.connection.protocol !== 'redis')
       this.branch.add(digestOf(shape));
     if (kind !== 'read' && kind !== 'lock') return;
@@ -43,5 +55,13 @@ export class Observation {
     const parameters = exchange.statements.flatMap((statement) => statement.parameters);
     for (const value of [...parameters, ...compared.map((literal) => literal.value)])
       if (typeof value === 'string' && /^\D{1,60}$/.test(value)) this.lookups.add(value);
+  }
+
+  #count(write: string): void {
+    const count = (this.#counts.get(write) ?? 0) + 1;
+    this.#counts.set(write, count);
+    if (this.#answeredMs === undefined) return;
+    this.lateWrites.counts.set(write, count);
+    this.lateWrites.delayMs = performance.now() - this.#answeredMs;
   }
 }

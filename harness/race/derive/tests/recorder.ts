@@ -3,15 +3,20 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { servers } from '../../../databases/catalogue.ts';
 import type { Testbed } from '../../application/testbed.ts';
+import { contextHeader } from '../../attribution/contexts.ts';
 import type { Step } from '../../traffic/step.ts';
 import { type RawRequest, type RawResponse, Recording } from '../recording.ts';
-import { writesOf } from '../writes.ts';
+import type { ProxiedRequest } from '../recording-proxy.ts';
+import { isOutsideRequests, writesOf } from '../writes.ts';
 import { Observation } from './observation.ts';
 import { States } from './states.ts';
 
 /** A request without a statement for this long may be waiting for the next one, as for a stub in its own process. */
 const maxSilenceMs = 300;
 const maxTurnMs = 5000;
+
+/** Stands for the test command, where a node is expected. */
+export const testsNode = 'the tests';
 
 export class Recorder {
   readonly recording = new Recording();
@@ -22,7 +27,12 @@ export class Recorder {
   hookedRequests = 0;
   hasProxied = false;
   readonly #testbed: Testbed;
-  readonly #running = new Set<Observation>();
+  /** The requests that the tests are serving, each with its context. */
+  readonly #running = new Map<Observation, string | undefined>();
+  readonly #byContext = new Map<string, Observation>();
+  /** Of the requests in process that have no statement yet. */
+  readonly #workers = new Map<Observation, string>();
+  /** The latest request to the application. */
   #proxied: Observation | undefined;
   #turn: Promise<unknown> = Promise.resolve();
   #activeMs = 0;
@@ -65,71 +75,118 @@ export class Recorder {
   }
 
   /** Before a request to the application. */
-  async beginProxied(): Promise<Observation> {
-    const { traffic } = this.#testbed;
+  async beginProxied(): Promise<ProxiedRequest> {
+    const { traffic, contexts, servers } = this.#testbed;
     const { running } = this.#testbed.processes;
     const paused = this.hasProxied ? undefined : this.#pausing;
-    // The earlier requests were for stubs.
-    if (!this.hasProxied && !this.recording.isInProcess) this.recording.exchanges.length = 0;
     this.hasProxied = true;
     for (const node of (await paused) ?? []) await running.cluster.processes!.resume(node);
     if (this.recording.hasDirectAccess) await this.#testbed.processes.startKilled();
     traffic.mode = 'serving';
-    this.#proxied = new Observation(await this.states.capture(false), false);
-    return this.#proxied;
+    const observation = new Observation(await this.states.capture(false), false);
+    const context = contexts.begin();
+    this.#proxied = observation;
+    this.#byContext.set(context.id, observation);
+    contexts.read();
+    return {
+      observation,
+      headers: contexts.logs.get(servers[0]!)?.isUsed ? { [contextHeader]: context.id } : {},
+      onResponse() {
+        contexts.read();
+        contexts.onResponse(context);
+        observation.onResponse(context.isHooked ? context : undefined);
+      },
+    };
   }
 
   /** Admits one request at a time. Resolves to the function that records it. */
   async beginInProcess(
     test: string | undefined,
     worker: string,
+    context: string | undefined,
   ): Promise<(request: RawRequest, response: RawResponse | undefined) => void> {
     this.hookedRequests++;
-    const admitted = this.#turn.then(() => this.#admit(test));
+    const admitted = this.#turn.then(() => this.#admit(test, context));
     this.#turn = admitted;
     const observation = await admitted;
+    const { contexts } = this.#testbed;
+    this.#workers.set(observation, worker);
     return (request, response) => {
       this.#running.delete(observation);
-      if (observation.hasStatements) this.#noteWorker(worker);
-      // Without a statement it may be for a stub, but it may also have issued a session.
-      else if (this.hasProxied || response === undefined) return;
+      contexts.read();
+      observation.onResponse(context === undefined ? undefined : contexts.named(context));
       this.recording.add(`http://${request.headers.host}`, request, response, undefined, observation);
     };
   }
 
   onTestStep(step: Step): void {
-    const isDirect = this.#running.size === 0;
-    this.#activeMs = performance.now();
+    const senders = this.#sendersInTests(step);
+    if (senders.length > 0) this.#activeMs = performance.now();
     this.recording.hasDirectWrites ||= step.kind === 'write';
-    this.states.onStep(step, isDirect);
-    for (const observation of this.#running) observation.add(step);
+    this.states.onStep(step, senders.length === 0 && typeof step.context !== 'object');
+    for (const observation of senders) {
+      observation.add(step);
+      if (observation.hasStatements) this.#noteWorker(observation);
+    }
+  }
+
+  /** Empty for a statement of the test itself, of a job, or of other background work. */
+  #sendersInTests(step: Step): Observation[] {
+    const { context, queue } = step;
+    const named = typeof context === 'object' ? this.#byContext.get(context.id) : undefined;
+    if (named !== undefined) return [named];
+    if (queue?.use === 'fetch' || queue?.use === 'upkeep' || this.#testbed.traffic.background.recognizes(step))
+      return [];
+    // The hook would have named a request that has a context, if it had seen the statement.
+    return [...this.#running].flatMap(([one, own]) => (context === undefined || own === undefined ? one : []));
   }
 
   onApplicationStep(step: Step): void {
     const { recording } = this;
-    const { kind, exchange } = step;
+    const { context } = step;
     this.states.onStep(step, false);
-    if (!this.#testbed.servers.includes(exchange.connection.link.from)) return;
-    this.#proxied?.add(step);
-    if (kind !== 'write') return;
-    recording.writeCount++;
-    for (const write of writesOf(step))
-      if (!recording.writes.has(write)) recording.writes.set(write, recording.exchanges.length);
+    if (!this.#testbed.servers.includes(step.exchange.connection.link.from)) return;
+    const named = typeof context === 'object' ? this.#byContext.get(context.id) : undefined;
+    if (named === undefined && isOutsideRequests(step)) {
+      for (const write of writesOf(step)) recording.backgroundWrites.add(write);
+      return;
+    }
+    const sender = named ?? this.#proxied;
+    sender?.add(step);
+    if (step.kind === 'write') recording.writeCount++;
+    for (const write of writesOf(step)) if (!recording.writes.has(write)) recording.writes.set(write, sender);
   }
 
-  async #admit(test: string | undefined): Promise<Observation> {
+  /** After the command, which may have ended before the work of its last requests. */
+  async finish(): Promise<void> {
+    const testbed = this.#testbed;
+    const { exchanges, isInProcess } = this.recording;
+    if (!this.hasProxied) return;
+    // The requests in process were for stubs.
+    if (!isInProcess) exchanges.splice(0, Infinity, ...exchanges.filter((one) => !one.observation!.isInProcess));
+    testbed.contexts.onDown(testsNode);
+    await testbed.untilWorkEnds();
+    if (this.#proxied?.pending === undefined) await testbed.untilIdle(testbed.silence.fullMs);
+  }
+
+  async #admit(test: string | undefined, context: string | undefined): Promise<Observation> {
     const endMs = performance.now() + maxTurnMs;
     const isBusy = (): boolean => performance.now() < Math.min(endMs, this.#activeMs + maxSilenceMs);
     while (this.#running.size > 0 && this.recording.hasDirectAccess && isBusy()) await wait(1);
     // A stream may never end.
-    for (const earlier of this.#running) if (earlier.test !== test) this.#running.delete(earlier);
+    for (const earlier of this.#running.keys()) if (earlier.test !== test) this.#running.delete(earlier);
     const observation = new Observation(await this.states.capture(true), true, test);
-    this.#running.add(observation);
+    this.#running.set(observation, context);
+    if (context !== undefined) this.#byContext.set(context, observation);
     this.#activeMs = performance.now();
     return observation;
   }
 
-  #noteWorker(worker: string): void {
+  /** A request without a statement may be for a stub. */
+  #noteWorker(observation: Observation): void {
+    const worker = this.#workers.get(observation);
+    if (worker === undefined) return;
+    this.#workers.delete(observation);
     const { workers } = this.recording;
     this.recording.isInProcess = true;
     if (!workers.includes(worker)) workers.push(worker);

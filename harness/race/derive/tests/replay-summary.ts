@@ -47,14 +47,16 @@ export function summarize(replay: StateReplay, recording: Recording, summary: Su
     for (const { state, changes } of succeeded.map(({ observation }) => observation!))
       if (state instanceof Error && changes.size > 0)
         coverage.addLost(route, `its data was not copied: ${state.message}`);
-    const isWriteless = succeeded.every(({ observation }) => observation!.changes.size === 0);
+    const isWriteless =
+      succeeded.every(({ observation }) => observation!.changes.size === 0) &&
+      !replay.script.some((one) => one.route === route && one.writes);
     if (isWriteless && succeeded.length > 0 && !/^(GET|HEAD) /.test(route)) coverage.writeless.push(route);
   }
   for (const { route, kind } of lost) coverage.addLost(route, failures.get(kind)![0]!);
   for (const { route, exchange, observation } of requests)
     summary.writes.addRequest(route, exchange.response.status, observation.changes);
-  for (const [write, at] of recording.writes) {
-    const exchange = recording.exchanges[at];
+  for (const [write, sender] of recording.writes) {
+    const exchange = recording.exchanges.find(({ observation }) => observation === sender);
     summary.writes.addSeen(write, exchange && routeOfTest(exchange));
   }
   coverage.addRequests([], recording.leftOut);

@@ -25,10 +25,16 @@ export function routeOfTest({ request, observation }: RecordedExchange): string 
   return routeOf(request, (segment) => observation?.lookups.has(segment) === true);
 }
 
+/** The test may have ended before a late write, or no hook may have told that write from the test's own. */
+function mayWriteUnseen({ request, response, observation }: RecordedExchange): boolean {
+  return response.status < 400 && (observation!.pending?.length !== 0 || !isSafeMethod(request.method));
+}
+
 export function testRequestsIn(exchanges: readonly RecordedExchange[]): TestRequest[] {
   return exchanges.flatMap((exchange) => {
     const { observation, response } = exchange;
-    if (!observation?.hasStatements || observation.state instanceof Error) return [];
+    if (observation === undefined || observation.state instanceof Error) return [];
+    if (!observation.hasStatements && !mayWriteUnseen(exchange)) return [];
     const route = routeOfTest(exchange);
     const kind = [route, response.status, ...[...observation.changes, ...observation.branch].sort()].join();
     return [{ exchange, observation, state: observation.state, route, kind }];
@@ -38,7 +44,7 @@ export function testRequestsIn(exchanges: readonly RecordedExchange[]): TestRequ
 export const isWriting = ({ exchange, observation }: TestRequest): boolean =>
   exchange.response.status < 400 && observation.changes.size > 0;
 
-/** The first request of each kind that writes, and the first two requests of each pair of kinds within a test. */
+/** The first request of each kind that may write, and the first two requests of each pair of kinds within a test. */
 export function selected(requests: readonly TestRequest[]): Set<TestRequest> {
   const chosen = new Set<TestRequest>();
   const seen = new Set<string>();
@@ -59,6 +65,7 @@ export function selected(requests: readonly TestRequest[]): Set<TestRequest> {
       offer(isRead ? request.route : `${earlier.kind}\n${request.kind}`, earlier, request);
     const isUnusual = [...request.observation.changes].some((change) => !usual.has(`${request.route} ${change}`));
     if (isUnusual && isRaceable(request.exchange.response.status)) offer(request.kind, request);
+    if (mayWriteUnseen(request.exchange)) offer(`${request.kind} ${request.observation.pending}`, request);
     if (!isWriting(request)) continue;
     offer(request.kind, request);
     writers.push(request);

@@ -1,7 +1,6 @@
 /** Replays each chosen request of a test suite from the data that it saw. */
 
 import type { RaceClient } from '../../../../system-under-test/contract/race.ts';
-import type { Http } from '../../../../system-under-test/define/application/http-session.ts';
 import { formatList } from '../../../diagnosis/grammar.ts';
 import { EnvironmentError } from '../../../support/errors.ts';
 import type { DecideOptions } from '../../search/decide.ts';
@@ -58,7 +57,7 @@ export class StateReplay {
     this.#sessions = new Sessions(exchanges);
     this.#client = client;
     this.#options = options;
-    this.#surveyor = new Surveyor(options.testbed, client, 'usual');
+    this.#surveyor = new Surveyor(options.testbed, client);
   }
 
   /** The first request of each kind that wrote in the tests, but not in any replay. */
@@ -91,6 +90,9 @@ export class StateReplay {
       else this.failures.set(kind, [...failures, failure]);
       if (failure === undefined && isWriting(request)) await this.#addAsAnotherUser(extended ?? request);
     }
+    // The tests may have ended before a write, or have seemed to send it themselves. It now arrives as a stray.
+    const { testbed } = this.#options;
+    if (this.#surveyor.reliesOnSilence) await testbed.untilIdle(testbed.silence.fullMs);
   }
 
   /** Resolves to the request with its new state, if it does the same there. */
@@ -176,10 +178,10 @@ export class StateReplay {
     );
     this.#client.forget();
     this.#surveyor.setters.clear();
-    const sendAll = async (http: Http): Promise<SurveyedRequest[]> => {
+    const sendAll = async (): Promise<SurveyedRequest[]> => {
       const sent: SurveyedRequest[] = [];
       this.#noteRefused('the idle application');
-      for (const request of script) sent.push(await this.#surveyor.send(request, start.at + sent.length, http));
+      for (const request of script) sent.push(await this.#surveyor.send(request, start.at + sent.length));
       return sent;
     };
     const processes = this.#needsRestart ? 'new' : 'same';

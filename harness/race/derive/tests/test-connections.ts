@@ -7,7 +7,7 @@ import type { Exchange, ProxiedConnection, ProxyListener } from '../../../databa
 import { UsageError } from '../../../support/errors.ts';
 import type { Testbed } from '../../application/testbed.ts';
 import { forward, type Step } from '../../traffic/step.ts';
-import type { Recorder } from './recorder.ts';
+import { type Recorder, testsNode } from './recorder.ts';
 
 export class TestConnections implements ProxyListener {
   readonly #testbed: Testbed;
@@ -27,7 +27,7 @@ export class TestConnections implements ProxyListener {
     const { running } = this.#testbed.processes;
     const ports = new Map<string, number>();
     for (const role of serviceRoles(topology)) {
-      const link = { from: 'the tests', to: role.nodes[0]! };
+      const link = { from: testsNode, to: role.nodes[0]! };
       const endpoint = running.cluster.addressOf!(link.to)!;
       const server = createServer({ allowHalfOpen: true, noDelay: true }, (socket) => {
         socket.on('error', () => undefined);

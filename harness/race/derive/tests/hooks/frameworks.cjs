@@ -30,12 +30,13 @@ function collect(stream, ...methods) {
   return () => Buffer.concat(chunks).toString('base64');
 }
 
-async function observe(request, response) {
-  if (seen.has(request)) return;
+async function observe(request, response, handle, isServed) {
+  if (seen.has(request)) return void handle();
   seen.add(request);
   const body = collect(request, 'push');
   const responseBody = collect(response, 'write', 'end');
-  const report = await begin({ method: request.method, path: request.url, headers: Object.entries(request.headers) });
+  const head = { method: request.method, path: request.url, headers: Object.entries(request.headers) };
+  const { run, report } = await begin(head, { isServed, request, response });
   const { end } = response;
   response.end = function (...args) {
     const result = end.apply(this, args);
@@ -44,20 +45,21 @@ async function observe(request, response) {
     report({ body: body(), response: { status: this.statusCode, headers, body: responseBody() } });
     return result;
   };
+  run(handle);
 }
 
 // supertest, and any server that a test starts.
 Server.prototype.emit = function (event, ...args) {
   const emit = () => Object.getPrototypeOf(Server.prototype).emit.call(this, event, ...args);
   if (event !== 'request') return emit();
-  void observe(...args).then(emit);
+  void observe(args[0], args[1], emit, true);
   return true;
 };
 
 // Fastify's inject opens no socket. The channel is exported, or it could be garbage collected.
 module.exports = channel('fastify.initialization');
 module.exports.subscribe(({ fastify }) =>
-  fastify.addHook('onRequest', (request, reply, next) => void observe(request.raw, reply.raw).then(() => next())),
+  fastify.addHook('onRequest', (request, reply, next) => void observe(request.raw, reply.raw, next, false)),
 );
 
 require('./hono.cjs');

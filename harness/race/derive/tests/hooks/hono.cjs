@@ -8,10 +8,14 @@ const base64Of = async (message) => Buffer.from(await message.clone().arrayBuffe
 async function observe(request, serve) {
   const { pathname, search } = new URL(request.url);
   const body = await base64Of(request);
-  const report = await begin({ method: request.method, path: pathname + search, headers: [...request.headers] });
+  const { run, report } = await begin({
+    method: request.method,
+    path: pathname + search,
+    headers: [...request.headers],
+  });
   let result = { body };
   try {
-    const response = await serve();
+    const response = await run(serve);
     const { status, headers } = response;
     const isWhole = /json$|json;|html/.test(headers.get('content-type'));
     result = { body, response: { status, headers: [...headers], body: isWhole ? await base64Of(response) : '' } };

@@ -25,6 +25,13 @@ def current_test():
     return name or None
 
 
+def current_context():
+    """The application's hook is loaded after this one, so it wraps it, and has opened the request's context."""
+    contexts = sys.modules.get("faultline_hook.contexts")
+    context = contexts and contexts.current()
+    return context and context.id
+
+
 class Exchange:
     """Its block starts when the request may run. The block fills in the bodies, the status and the headers."""
 
@@ -39,7 +46,7 @@ class Exchange:
         self.socket = socket(AF_UNIX)
         self.socket.settimeout(None)
         self.socket.connect(RECORDER)
-        self.send(**self.request, test=current_test(), worker=str(os.getpid()))
+        self.send(**self.request, test=current_test(), worker=str(os.getpid()), context=current_context())
         return self
 
     def __exit__(self, *_):

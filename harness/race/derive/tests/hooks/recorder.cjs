@@ -1,8 +1,13 @@
 // The client of the protocol in docs/reference/test-recording.md.
+const { randomUUID } = require('node:crypto');
 const { connect } = require('node:net');
 const { posix } = require('node:path');
 const { threadId } = require('node:worker_threads');
 const currentTest = require('./test-name.cjs');
+
+/** Missing if the application's hook has not loaded, as in an old version of Node.js. */
+const contexts = require.cache[require.resolve('../../../hooks/contexts.cjs')]?.exports;
+const runIn = (context, callback) => (contexts ? contexts.run(context, callback) : callback());
 
 const socketPath = process.env.FAULTLINE_RECORDER;
 const prefix = posix.join('/', process.env.FAULTLINE_PATH_PREFIX ?? '', '/');
@@ -10,16 +15,28 @@ const prefix = posix.join('/', process.env.FAULTLINE_PATH_PREFIX ?? '', '/');
 /** The tests of NestJS build the application without its main file, which sets the prefix. Some set it themselves. */
 const withPrefix = (path) => (`${path.split('?')[0]}/`.startsWith(prefix) ? path : path.replace(/^\//, () => prefix));
 
-/** Resolves when the request may run, to the function that reports its end. */
-module.exports = function begin(request) {
+/** A server has opened the context of its request. Any other request gets a new one. */
+function contextOf({ isServed, request, response }) {
+  if (contexts === undefined) return undefined;
+  if (isServed) return contexts.current();
+  const context = randomUUID();
+  if (response !== undefined) contexts.beginRequest(context, request, response);
+  return context;
+}
+
+/** Resolves when the request may run. `run` calls its handler, and `report` takes its end. */
+module.exports = function begin(request, source = {}) {
+  const context = contextOf(source);
   return new Promise((resolve) => {
-    const socket = connect(socketPath);
-    const end = (result) => socket.end(`${JSON.stringify(result)}\n`);
-    for (const event of ['data', 'error', 'close']) socket.on(event, () => resolve(end));
+    // This connection is no work of the request.
+    const socket = runIn(undefined, () => connect(socketPath));
+    const report = (result) => socket.end(`${JSON.stringify(result)}\n`);
+    const run = (handler) => runIn(context, handler);
+    for (const event of ['data', 'error', 'close']) socket.on(event, () => resolve({ run, report }));
     // A response that never ends must not keep the tests from exiting.
     socket.once('data', () => socket.unref());
     const path = withPrefix(request.path);
     const worker = `${process.pid}.${threadId}`;
-    socket.write(`${JSON.stringify({ ...request, path, test: currentTest(), worker })}\n`);
+    socket.write(`${JSON.stringify({ ...request, path, test: currentTest(), worker, context })}\n`);
   });
 };

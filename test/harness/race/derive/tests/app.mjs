@@ -5,7 +5,7 @@ import { createServer } from 'node:http';
 import { buffer } from 'node:stream/consumers';
 import { setTimeout as wait } from 'node:timers/promises';
 
-const { DATABASE_URL, REDIS_URL, PORT = 3000, PAYMENTS_URL, MAILBOX } = process.env;
+const { DATABASE_URL, REDIS_URL, PORT = 3000, PAYMENTS_URL, MAILBOX, POLLS } = process.env;
 
 export async function connect(url = DATABASE_URL, connections = 5) {
   if (url.startsWith('mysql')) {
@@ -24,6 +24,9 @@ export async function migrate(query) {
 }
 
 export const sessions = REDIS_URL ? new (await import('ioredis')).Redis(REDIS_URL) : new Map();
+
+const bullmq = POLLS && (await import('bullmq'));
+const queue = bullmq && new bullmq.Queue('bonuses', { connection: sessions });
 
 /** A route resolves to its status, or to a body for the status 200. */
 function routesOf(query, { isTest }) {
@@ -53,6 +56,13 @@ function routesOf(query, { isTest }) {
       if (!isTest) await fetch(PAYMENTS_URL);
       return add(request);
     },
+    later(request) {
+      setTimeout(() => spend(request).catch(() => undefined), request.headers['x-pause']);
+      return 202;
+    },
+    bonus: ({ id }) => queue.add('bonus', { id }).then(() => 202),
+    // The statements of the worker arrive while it runs.
+    slow: (request) => query('select pg_sleep(0.06)').then(() => add(request)),
     rebuilt: isTest ? spend : add,
     flagged: (request) => (isTest ? add(request) : 204),
     async codes() {
@@ -79,6 +89,8 @@ function routesOf(query, { isTest }) {
 
 export function createApp(query, options = {}) {
   const routes = routesOf(query, options);
+  const poll = () => query('update codes set used = true where code is null').catch(() => undefined);
+  if (POLLS) setInterval(poll, 25).unref();
   return createServer(async (request, response) => {
     const { headers, url } = request;
     const [, name, id] = url.split('/');
@@ -94,6 +106,9 @@ export function createApp(query, options = {}) {
 if (process.argv[1] === import.meta.filename) {
   const query = await connect();
   createApp(query).listen(PORT, '127.0.0.1');
+  const addBonus = ({ data }) => query('update cards set likes = likes + 1 where id = $1', data.id);
+  if (bullmq)
+    new bullmq.Worker('bonuses', addBonus, { connection: sessions.duplicate({ maxRetriesPerRequest: null }) });
   // As an ORM that synchronizes its schema in the background.
   await wait(300);
   // Two instances can collide despite `if not exists`.

@@ -19,21 +19,26 @@ const isInstalled = async (command: string) => process.env.CI || !(await run(com
 async function listen() {
   const reported: object[] = [];
   const failure = new AbortController();
-  const beginInProcess: Recorder['beginInProcess'] = async (test) => (request, response) => {
+  const beginInProcess: Recorder['beginInProcess'] = async (test, _, context) => (request, response) => {
     const bodies = `${request.body} ${response?.body}`.replaceAll(/\s/g, '');
     const cookie = response?.headers['set-cookie']?.[0]?.split(';')[0];
-    reported.push({ test, exchange: `${request.method} ${request.path} ${response?.status} ${cookie} ${bodies}` });
+    reported.push({
+      test,
+      hasContext: context !== undefined,
+      exchange: `${request.method} ${request.path} ${response?.status} ${cookie} ${bodies}`,
+    });
   };
   const server = new HookServer({ beginInProcess, failure } as Recorder);
   onTestFinished(() => server.close());
-  return { socket: await server.listen(), reported, failure };
+  writeFileSync(server.logPath, '');
+  return { socket: await server.listen(), log: server.logPath, reported, failure };
 }
 
-async function expectReports(command: string, tests: readonly string[]) {
-  const { socket, reported } = await listen();
-  await run(command, { env: withHooks(command, {}, socket) });
+async function expectReports(command: string, tests: readonly string[], hasContext = true) {
+  const { socket, log, reported } = await listen();
+  await run(command, { env: withHooks(command, {}, { socket, log }) });
   const exchange = 'POST /orders?page=2 201 session=1 {"sent":1}{"got":1}';
-  expect(reported).toEqual(tests.map((test) => ({ test, exchange })));
+  expect(reported).toEqual(tests.map((test) => ({ test, hasContext, exchange })));
 }
 
 test.for([
@@ -47,7 +52,7 @@ test.for([
 
 test('Rack::Test is recorded', async (context) => {
   context.skip(!(await isInstalled('ruby -rrack/test -e 0')));
-  await expectReports('ruby rack_test.rb', ['rack_test.rb:5']);
+  await expectReports('ruby rack_test.rb', ['rack_test.rb:5'], false);
 });
 
 test("a mistake in a user's hook is named", async () => {

@@ -76,6 +76,27 @@ describe.runIf([groups.traps!, groups['mysql-isolation']!, groups.redis!].every(
     expect(explanation).not.toMatch(/no second user|differ from those/);
   });
 
+  test('get the statements of their requests however late, and not those of a worker', async () => {
+    const options = {
+      roles: { cache: { service: 'redis' } },
+      environment: { POLLS: 'yes', REDIS_URL: '{{urls.cache}}' },
+    };
+    const { summary, explanation } = await audit(suite('with a worker, a flush, a late write and a job'), options);
+    expect(summary.notes, explanation).toContainEqual(expect.stringContaining('replayed 3 of 3 kinds of write'));
+    expect(summary.routes, explanation).toMatchObject([
+      { route: 'POST /slow/:id', why: undefined },
+      { route: 'POST /later/:id', why: undefined, findings: [expect.stringContaining('later')] },
+      { route: 'POST /bonus/:id', why: undefined },
+    ]);
+  });
+
+  test('that end before a late write are no pass, also if the application has no hook', async () => {
+    vi.stubEnv('FAULTLINE_SOURCE_LINES', 'off');
+    const { verdict, explanation } = await audit(suite('that end before a late write', '800'));
+    expect(verdict, explanation).toBe('undecided');
+    expect(explanation).toMatch(/no race executed .*update cards.balance/);
+  });
+
   test('get notes for a stale build and a single user', async () => {
     const notes = (await audit(suite('with one user and newer code'))).summary.notes.join();
     expect(notes).toContain('the writes or locks of POST /rebuilt/:id differ from those in the tests');

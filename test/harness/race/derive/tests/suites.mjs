@@ -9,8 +9,8 @@ const { DATABASE_URL, MAILBOX } = process.env;
 const [, , name, rows = 400, count = 1] = process.argv;
 let origin = process.env.BASE_URL;
 
-async function post(path, token, body) {
-  const headers = token && { authorization: `Bearer ${token}` };
+async function post(path, token, body, more = {}) {
+  const headers = { ...more, ...(token && { authorization: `Bearer ${token}` }) };
   const response = await fetch(origin + path, { method: 'POST', headers, body });
   assert(response.ok, `${path}: ${response.status}`);
   return response.json().catch(() => undefined);
@@ -72,6 +72,27 @@ const suites = {
     await post('/upload/1', undefined, form);
     await post('/pay/1');
     await post('/flagged/1');
+  },
+  async 'with a worker, a flush, a late write and a job'() {
+    const query = await connect();
+    await serve(query);
+    // With `rows`, pg sends Flush, and Sync only after the reply.
+    const client = new (await import('pg')).Client(DATABASE_URL);
+    await client.connect();
+    await client.query({ text: 'insert into cards (balance) values ($1)', values: [10], rows: 10 });
+    await post('/slow/1');
+    // The write comes during or after the next request.
+    await post('/later/1', undefined, undefined, { 'x-pause': 150 });
+    for (let count = 0; count < 4; count++) await post('/slow/1');
+    // In other data, so that it is paired with no other request.
+    await query('delete from cards');
+    await post('/bonus/1');
+  },
+  async 'that end before a late write'() {
+    const query = await connect();
+    await serve(query);
+    await post('/cards');
+    await post('/later/1', undefined, undefined, { 'x-pause': rows });
   },
   async 'with a factory'() {
     const query = await connect();
