@@ -1,0 +1,48 @@
+import { afterAll, afterEach, describe, expect, test, vi } from 'vitest';
+import { defineSystem, race } from '../../../../harness/api/index.ts';
+import { silenceTitle, unawaitedTitle } from '../../../../harness/race/jobs/work-log.ts';
+import { temporaryStore } from '../../../support/command-line.ts';
+import { canRun } from '../suite/installed.ts';
+import { evidence, pair } from '../suite/suite.ts';
+
+const store = temporaryStore();
+afterAll(store.remove);
+afterEach(() => void vi.unstubAllEnvs());
+
+async function resultsOf(paths: readonly string[], silence: string) {
+  const roles = {
+    db: { service: 'postgres' },
+    app: {
+      dependsOn: ['db'],
+      command: [process.execPath, 'late-app.mjs'],
+      environment: { PORT: '{{clientPort}}', DATABASE_URL: '{{urls.db}}' },
+    },
+  };
+  const races = Object.fromEntries(paths.map((path, at) => [`race-${at}`, pair(path)]));
+  const definition = { name: 'late', directory: import.meta.dirname, roles, clientsUse: 'app', races, silence };
+  const result = await race({ system: defineSystem(definition as never), preemptions: 1, store: store.path });
+  return result.races.map(({ verdict, why, limits }) => [`${verdict}: ${why}`, ...limits].join('\n'));
+}
+
+const found = /^violation: check-then-act in bonuses/;
+
+describe.runIf(canRun(evidence))('work after a response', () => {
+  test('is awaited for as long as the hook reports it, although the silence is shorter', async () => {
+    const buggy = ['timer', 'call', 'child', 'callback'];
+    const results = await resultsOf(['timer?code=1', 'guarded', 'tomorrow', ...buggy], '150ms');
+    const [fixed, guarded, tomorrow, ...violations] = results;
+    expect(violations).toEqual(buggy.map(() => expect.stringMatching(found)));
+    expect(fixed).toMatch(/^pass/);
+    expect(fixed).not.toContain(unawaitedTitle);
+    for (const result of [guarded, tomorrow])
+      expect(result).toMatch(new RegExp(`^pass.*${unawaitedTitle}: timer at late-app.mjs:`, 's'));
+    expect(results.join()).not.toContain(silenceTitle);
+  });
+
+  test('is found by silence without a hook, and the result says so', async () => {
+    vi.stubEnv('FAULTLINE_SOURCE_LINES', 'off');
+    const [late, plain] = await resultsOf(['timer', 'guarded'], '500ms');
+    expect(late).toMatch(found);
+    expect(plain).toMatch(new RegExp(`^pass.*${silenceTitle}: requests`, 's'));
+  });
+});
