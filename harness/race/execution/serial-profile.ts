@@ -1,3 +1,4 @@
+import type { Protocol } from '../../databases/statements/exchange.ts';
 import { JobLane } from '../jobs/job-lane.ts';
 import type { Queue } from '../queues/queue.ts';
 import type { Step } from '../traffic/step.ts';
@@ -5,7 +6,7 @@ import { contentOf, type Lane } from './lane.ts';
 
 /** When the application sends something, by the state of a lane. Races with the same requests can share it. */
 export class Timing {
-  /** The states in which nothing more came from the application. */
+  /** The states of requests, and the positions of jobs, after which nothing more came from the application. */
   readonly settled = new Set<string>();
   readonly gapsMs = new Map<string, number>();
 }
@@ -19,8 +20,6 @@ export class SerialProfile {
   readonly adopted = new Set<string>();
   /** The keys of the jobs and webhooks, in the order of their lanes. */
   readonly caused: string[] = [];
-  /** The positions after which a job has stayed silent. */
-  readonly quiet = new Set<string>();
   /** The sets of running jobs with which a worker has taken no further one. */
   readonly fullWorkers = new Set<string>();
   /** The states in which a request waits for another lane, such as its own job. */
@@ -29,12 +28,9 @@ export class SerialProfile {
   readonly pollWaitsMs = new Map<Queue, number>();
   readonly #requests: number;
   readonly #gapsMs: Timing['gapsMs'];
-  readonly #successors = new Set<string>();
-  /** The positions after which a request sends a Redis command. */
-  readonly #beforeRedis = new Set<string>();
+  /** By position, the shapes that have followed it, each with its protocol. */
+  readonly #successors = new Map<string, Map<string, Protocol>>();
   readonly #contents = new Set<string>();
-  /** The positions after which a lane has sent anything. */
-  readonly #continued = new Set<string>();
   /** By request, its last enqueue after its response. */
   readonly #lateEnqueues = new Map<number, [shape: string, count: number]>();
   readonly #maxCounts = new Map<string, number>();
@@ -53,12 +49,11 @@ export class SerialProfile {
 
   /** In a serial execution, where the sender is certain. */
   recordStep(lane: Lane, step: Step): void {
-    this.#successors.add(`${lane.position}\n${step.shape}`);
-    if (step.exchange.connection.protocol === 'redis') this.#beforeRedis.add(lane.position);
+    const successors = this.#successors.get(lane.position) ?? new Map<string, Protocol>();
+    this.#successors.set(lane.position, successors.set(step.shape, step.exchange.connection.protocol));
     this.#contents.add(`${lane.request}\n${contentOf(step)}`);
     const count =
       (lane.counts.get(step.shape) ?? 0) + [...lane.held].filter(({ shape }) => shape === step.shape).length;
-    this.#continued.add(lane.position);
     if (step.queue?.use === 'enqueue' && lane.answer !== undefined)
       this.#lateEnqueues.set(lane.request, [step.shape, count]);
     this.#maxCounts.set(step.shape, Math.max(count, this.#maxCounts.get(step.shape) ?? 0));
@@ -75,7 +70,7 @@ export class SerialProfile {
   }
 
   expectsMore({ position }: Lane): boolean {
-    return this.#continued.has(position);
+    return this.#successors.has(position);
   }
 
   /** A debounced enqueue follows a timer, and not the previous statement, so no gap predicts it. */
@@ -85,11 +80,11 @@ export class SerialProfile {
   }
 
   expectsRedis({ position }: Lane): boolean {
-    return this.#beforeRedis.has(position);
+    return [...(this.#successors.get(position)?.values() ?? [])].includes('redis');
   }
 
   expects(lane: Lane, { shape }: Step): boolean {
-    return this.#successors.has(`${lane.position}\n${shape}`);
+    return this.#successors.get(lane.position)?.has(shape) === true;
   }
 
   /** The lane that most likely sent the step. Several are possible if one has released a mutex that another awaited. */

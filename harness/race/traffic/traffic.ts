@@ -148,7 +148,9 @@ export class Traffic implements ProxyListener {
     if (mode === 'idle' && step.kind !== 'end') this.background.learn(step);
     // A transaction that is left open would block the restore.
     const mayHold = typeof mode === 'object' || (mode === 'held' && !isContinued);
-    if (mode === 'serving' && (this.contexts.isCurrent(step.context) || !this.background.recognizes(step))) {
+    // A job may be a scheduled one, which is background work.
+    const isRequest = this.contexts.isCurrent(step.context) && step.context.job === undefined;
+    if (mode === 'serving' && (isRequest || !this.background.recognizes(step))) {
       this.servedSteps++;
       if (step.queue?.use === 'enqueue') this.servedEnqueues++;
       this.onServed?.(step);
