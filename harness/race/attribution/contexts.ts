@@ -22,6 +22,8 @@ const maxCheapWaitMs = 100;
 /** An event loop measures a timer from the start of its turn, so it can fire a little before its due time. */
 const timerSlackMs = 20;
 
+const isDue = ({ dueMs = 0 }: Activity): boolean => dueMs <= Date.now() + timerSlackMs;
+
 export class Contexts {
   /** By node. */
   readonly logs = new Map<string, HookLog>();
@@ -169,13 +171,13 @@ export class Contexts {
     context.open.delete(token);
     if (activity.what === 'job') this.onResponse(context);
     // A timer that was cancelled shows nothing about what it would have done.
-    else if (!isOwnActivity(activity) && (activity.dueMs ?? 0) <= Date.now() + timerSlackMs)
+    else if (!isOwnActivity(activity) && isDue(activity))
       context.finished.set(activity.what, Date.now() - activity.sinceMs);
   }
 
-  /** The statement may come from a timer that has fired, or from a thread or task that is running. */
+  /** The statement may come from a timer that has fired, or from a thread, task or timer that is running. */
   #onCall(context: WorkContext): void {
-    const running = [...context.open.values()].filter((one) => one.dueMs === undefined && !isOwnActivity(one));
+    const running = [...context.open.values()].filter((one) => isDue(one) && !isOwnActivity(one));
     for (const what of [...context.finished.keys(), ...running.map((one) => one.what)]) {
       const effect = this.#effects.get(what);
       if (effect === 'endless') continue;
