@@ -10,6 +10,7 @@ import { durationMs } from '../support/units.ts';
 import type { AuditPlan } from './derive/audit.ts';
 import { storedRaces } from './derive/saved-races.ts';
 import { type RecordingRequest, sourceOf } from './derive/source.ts';
+import { orderToReplay } from './execution/stored-order.ts';
 import type { RaceTask } from './search/decide.ts';
 
 export const raceDefaults = { environment: 'local', nemesis: 'none', preemptions: 2, timeLimit: '5m' } as const;
@@ -74,7 +75,7 @@ export function planReplay(
   );
   const tasks = plan.tasks.map(({ race }): RaceTask => {
     const { findings, restarts, requests } = found.find((result) => result.race === race.name)!;
-    const orders = findings.map(({ order }) => order);
+    const orders = findings.map(orderToReplay);
     const size = Math.max(
       requests.length,
       ...orders.flatMap((order) => order.requests.map((lane) => lane + 1 - (order.caused?.length ?? 0))),

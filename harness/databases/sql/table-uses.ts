@@ -23,16 +23,22 @@ interface Scope {
   readonly queries: Set<string>;
   /** The query that is being defined. Within its own definition, its name is still that of a table. */
   defining?: string | undefined;
-  isRecursive?: boolean;
+  /** After WITH RECURSIVE: the number of uses before it. Its queries may refer to themselves and to later ones. */
+  recursiveFrom?: number;
 }
 
 const changing = wordSet('insert replace update delete merge truncate');
 /** Another statement follows these. */
 const prefixes = wordSet('with explain prepare');
-const beforeTable = wordSet('into only lateral table low_priority high_priority delayed quick ignore');
+const beforeTable: Readonly<Record<Syntax, ReadonlySet<string>>> = {
+  postgres: wordSet('into only lateral table'),
+  mysql: wordSet('into lateral table low_priority high_priority delayed ignore'),
+};
+const beforeNewTable = wordSet('local global temp temporary unlogged');
 const afterList = wordSet(
   'where group having window order limit offset fetch for union intersect except returning set into when conflict duplicate',
 );
+const beforeQuery = wordSet('union intersect except all distinct');
 const startsQuery = wordSet('select with values table');
 const isName = (token: Token | undefined): boolean =>
   token !== undefined && (token.isQuoted || /^[\w$]*[a-z_\x80-\uffff]/.test(token.text));
@@ -66,8 +72,9 @@ export class TableUses {
     const word = this.#word(0);
     const before = this.#word(-1);
     if (word === '(' || word === '[') this.#open(scope);
-    else if (word === ')' || word === ']') this.#close();
-    else if (scope.verb === 'with' && (before === 'with' || before === 'recursive' || before === ','))
+    else if (word === ')' || word === ']') {
+      if (this.#scopes.length > 1) this.#scopes.pop();
+    } else if (scope.verb === 'with' && (before === 'with' || before === 'recursive' || before === ','))
       this.#define(scope);
     else if (scope.expectsTable) this.#readTable(scope);
     // A keyword is a valid name after a dot, and a valid alias after AS.
@@ -81,23 +88,26 @@ export class TableUses {
   }
 
   #open(scope: Scope): void {
+    // The main query after WITH may be in parentheses.
+    if (this.#word(-1) === ')') endDefinition(scope);
     const isJoin = scope.expectsTable === true && !startsQuery.has(this.#word(1));
     const verb = isJoin ? 'join' : '';
     this.#scopes.push({ verb, list: isJoin ? scope.list : undefined, expectsTable: isJoin, queries: new Set() });
     scope.expectsTable = false;
   }
 
-  #close(): void {
-    const inner = this.#scopes.length > 1 ? this.#scopes.pop() : undefined;
-    const scope = this.#scopes.at(-1)!;
-    if (scope.defining !== undefined && inner?.verb !== '') scope.queries.add(scope.defining);
-  }
-
   #define(scope: Scope): void {
-    if (scope.defining !== undefined) scope.queries.add(scope.defining);
-    scope.isRecursive ||= this.#word(0) === 'recursive';
-    scope.defining = this.#word(0) === 'recursive' ? undefined : nameOf(this.#tokens[this.#at]!, this.#syntax);
-    if (scope.isRecursive && scope.defining !== undefined) scope.queries.add(scope.defining);
+    endDefinition(scope);
+    if (this.#word(0) === 'recursive') {
+      scope.recursiveFrom = this.all.length;
+      return;
+    }
+    const query = nameOf(this.#tokens[this.#at]!, this.#syntax);
+    scope.defining = query;
+    if (scope.recursiveFrom === undefined) return;
+    scope.queries.add(query);
+    for (const use of this.all.splice(scope.recursiveFrom))
+      if (use.verb !== 'select' || use.name !== query) this.all.push(use);
   }
 
   #readKeyword(scope: Scope, word: string, before: string): void {
@@ -112,10 +122,11 @@ export class TableUses {
       begin(scope, verb);
       if (this.#scopes.length === 1) this.#change = verb;
       if (verb !== 'delete') expect(scope, verb);
-    } else if (word === 'table' && (isFirst || scope.verb !== '')) {
+    } else if (word === 'table' && (isFirst || scope.verb !== '' || beforeQuery.has(before))) {
       begin(scope, word);
       expect(scope, 'select');
     } else if (word === 'from') this.#readFrom(scope, before);
+    else if (word === 'into' && scope.verb === 'select' && this.#syntax === 'postgres') expect(scope, 'insert');
     else if (scope.list === undefined) return;
     else if (word === ',' || word === 'join' || word === 'straight_join') scope.expectsTable = true;
     else if (word === 'using' && (scope.list === 'delete' || scope.list === 'merge')) {
@@ -142,7 +153,8 @@ export class TableUses {
 
   #readTable(scope: Scope): void {
     const word = this.#word(0);
-    if (beforeTable.has(word) && (isName(this.#tokens[this.#at + 1]) || word === 'lateral' || word === 'only')) return;
+    const isNew = scope.verb === 'select' && scope.list === 'insert';
+    if (beforeTable[this.#syntax].has(word) || (isNew && beforeNewTable.has(word))) return;
     scope.expectsTable = false;
     if (word === 'rows' && this.#word(1) === 'from') this.#at++;
     else if (isName(this.#tokens[this.#at])) this.#add(scope.list!, this.#readPath());
@@ -178,6 +190,11 @@ export class TableUses {
 function begin(scope: Scope, verb: string): void {
   scope.verb = verb;
   scope.list = undefined;
+  endDefinition(scope);
+}
+
+function endDefinition(scope: Scope): void {
+  if (scope.defining !== undefined) scope.queries.add(scope.defining);
   scope.defining = undefined;
 }
 

@@ -1,7 +1,7 @@
 /** Confirms the findings of a recording's races, and reports each cause once. */
 
 import type { RaceEntry } from '../../../system-under-test/contract/race.ts';
-import { readStoredSql } from '../../report/race/sql-outline.ts';
+import { readInAnyDialect } from '../../report/race/sql-outline.ts';
 import type { RaceEvidence, RaceFinding, RaceVerdict } from '../../store/race-record.ts';
 import { evidenceIn } from '../verdict/evidence.ts';
 import { takenForLog } from '../verdict/findings.ts';
@@ -24,7 +24,7 @@ export interface Confirmation {
 
 /** A part of a path that the application looks up, or reads as a name, is data and no word of the route. */
 function namesIn(evidence: RaceEvidence | undefined): Set<unknown> {
-  const lookups = evidence?.lines.filter(({ text }) => readStoredSql(text).verb === 'select') ?? [];
+  const lookups = evidence?.lines.filter(({ text }) => readInAnyDialect(text).verb === 'select') ?? [];
   const named = /(?<=(name|slug|login)=)[\w.-]+/g;
   return new Set(lookups.flatMap(({ parameters = [], result }) => [...parameters, ...(result?.match(named) ?? [])]));
 }

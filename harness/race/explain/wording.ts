@@ -66,7 +66,8 @@ export class Wording {
     });
     if (reply?.row === undefined) return { text };
     const count = rowCountOf(action)!;
-    if (/^(update|delete)$/.test(sql.verb)) return { text, result: `${counted(count, 'row')} ${sql.verb}d` };
+    if (sql.verb === 'update' || sql.verb === 'delete')
+      return { text, result: `${counted(count, 'row')} ${sql.verb}d` };
     if (reply.row.length <= maxCells) return { text };
     const cells = this.#cells(action).map(
       ([name, value]) => `${this.#redactor.text(name)}=${this.#cell(action, name, value)}`,

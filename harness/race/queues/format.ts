@@ -1,6 +1,8 @@
 /** Describes one kind of job queue: its statements, and how it stores its jobs. */
+
 import { isFields } from '../../../checkers/races/items.ts';
 import type { Data, Fields } from '../../../checkers/races/outcome.ts';
+import type { Sql } from '../../databases/sql/reader.ts';
 import type { Statement } from '../../databases/statements/exchange.ts';
 import { exactJson } from '../../databases/tracking/values.ts';
 
@@ -91,4 +93,8 @@ export function keysOf({ text, parameters }: Statement): string[] {
 /** As in a `RowChange`. */
 export const tablePrefixOf = (schema: string): string => (schema === 'public' ? '' : `${schema}.`);
 
-export const literalsIn = (sql: string): string[] => Array.from(sql.matchAll(/'([^']*)'/g), ([, text]) => text!);
+/** The schema of the table that a statement updates. */
+export function updatedSchemaIn({ tables }: Sql): string | undefined {
+  const name = tables.find(({ verb }) => verb === 'update')?.name ?? '';
+  return name.includes('.') ? name.slice(0, name.lastIndexOf('.')) : undefined;
+}

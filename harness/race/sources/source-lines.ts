@@ -1,14 +1,18 @@
 /** Finds the code that sends each statement, from the origins that the hooks log on demand. */
+
+import type { Sql } from '../../databases/sql/reader.ts';
 import type { Statement } from '../../databases/statements/exchange.ts';
+import { readInAnyDialect } from '../../report/race/sql-outline.ts';
+import { wordSet } from '../../support/word-set.ts';
 import type { CallOrigin } from '../attribution/calls.ts';
 import type { Contexts } from '../attribution/contexts.ts';
-import { shapeOf } from '../traffic/step.ts';
 import { locations } from './locations.ts';
 import { Project } from './project.ts';
 import { atReturn } from './returned-query.ts';
 
 /** Libraries send these on their own, so the nearest line of the user's would often be unrelated. */
-const transactionControl = /^\s*(begin|start|commit|rollback|savepoint|release|multi|exec|set transaction)\b/i;
+const transactionControl = wordSet('begin start commit rollback savepoint release multi exec');
+const controlsTransaction = (sql: Sql): boolean => transactionControl.has(sql.verb) || sql.opensTransaction;
 const unhooked = { whyNoSource: 'whose driver is unsupported or bundled' };
 
 interface Arrival {
@@ -36,7 +40,7 @@ export class SourceLines {
     const contexts = this.#contexts;
     const arrivals: Arrival[] = [];
     contexts.onStatement = (node, statement, origin) => {
-      if (!transactionControl.test(statement.text)) arrivals.push({ node, statement, origin });
+      if (!controlsTransaction(readInAnyDialect(statement.text))) arrivals.push({ node, statement, origin });
     };
     for (const log of contexts.logs.values()) log.wantsOrigins = true;
     try {
@@ -55,7 +59,7 @@ export class SourceLines {
 function locate(arrivals: readonly Arrival[], project: Project): void {
   for (const { statement } of arrivals) locations.set(statement, unhooked);
   const all = arrivals.flatMap(({ statement, origin }) =>
-    origin === undefined ? [] : { statement, origin: atReturn(origin), shape: shapeOf(statement, 'postgres') },
+    origin === undefined ? [] : { statement, origin: atReturn(origin), shape: readInAnyDialect(statement.text).shape },
   );
   for (const { statement, origin, shape } of all) {
     const others = all.filter((other) => other.shape !== shape).map((other) => other.origin);

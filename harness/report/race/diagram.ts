@@ -1,6 +1,6 @@
 /** The short form of an execution, which the terminal and the report both draw. */
 import type { RaceEvidence, RaceLine, RaceVerdict } from '../../store/race-record.ts';
-import { outlineOf, readStoredSql, shortened, shortSql, valueText } from './sql-outline.ts';
+import { outlineOf, readInAnyDialect, shortened, shortSql, valueText } from './sql-outline.ts';
 
 export interface DiagramRow extends Pick<RaceLine, 'kind' | 'text' | 'result' | 'isConflicting'> {
   /** An index into `lanes`. */
@@ -23,7 +23,7 @@ const maxLength = { request: 120, response: 50, result: 160, command: 160 };
 const changing = ['insert', 'update', 'delete'];
 
 function endsTransaction(text: string): boolean {
-  const sql = readStoredSql(text);
+  const sql = readInAnyDialect(text);
   return text === 'EXEC' || (sql.startsWith('commit', 'rollback') && !sql.has('to'));
 }
 
@@ -98,7 +98,7 @@ function withContext(lines: readonly RaceLine[], chosen: ReadonlySet<RaceLine>):
     if (kind !== 'statement') return true;
     latest.set(request, line);
     const endsChosen = endsTransaction(text) && uncommitted.delete(request);
-    if (text === 'MULTI' || readStoredSql(text).opensTransaction) uncommitted.delete(request);
+    if (text === 'MULTI' || readInAnyDialect(text).opensTransaction) uncommitted.delete(request);
     else if (chosen.has(line) && !endsTransaction(text)) uncommitted.add(request);
     return chosen.has(line) || endsChosen || lines[at + 1]?.kind === 'fault';
   });
@@ -112,7 +112,7 @@ function likelyConflict({ lines, sections }: RaceEvidence): RaceLine[] {
   const working = statements.filter(({ text }) => !endsTransaction(text));
   const atSwitch = working.filter(({ request }, at) => request !== working[at + 1]?.request);
   const writes = working.filter(({ text }) => {
-    const { verb, table } = outlineOf(readStoredSql(text), []);
+    const { verb, table } = outlineOf(readInAnyDialect(text), []);
     return changing.includes(verb) && subjects.has(table!);
   });
   const twin = working.findLast(({ text, request }) => text === atSwitch[0]!.text && request !== atSwitch[0]!.request);
@@ -128,7 +128,7 @@ function likelyConflict({ lines, sections }: RaceEvidence): RaceLine[] {
 function rowOf(line: RaceLine, lane: number): DiagramRow {
   const { kind, text, brief, isConflicting } = line;
   const result = brief?.result ?? line.result;
-  const isObvious = endsTransaction(text) && (result === 'OK' || result === readStoredSql(text).verb.toUpperCase());
+  const isObvious = endsTransaction(text) && (result === 'OK' || result === readInAnyDialect(text).verb.toUpperCase());
   return {
     lane,
     kind,
@@ -151,7 +151,7 @@ const resultText = (result: string): string =>
   );
 
 function statementText({ text, parameters = [] }: RaceLine): string {
-  const sql = readStoredSql(text);
+  const sql = readInAnyDialect(text);
   // SELECT alone is a command of Redis, and DELETE with a path is a call.
   const isSql = sql.tokens.length > 1 && sql.tokens[1]!.source !== '/';
   if (isSql && sql.startsWith('select', 'with', ...changing)) return shortSql(outlineOf(sql, parameters), new Set());

@@ -23,8 +23,8 @@ const maxLength = { tokens: 20_000, list: 40, value: 40, statement: 200 };
 const uuid = /\b([\da-f]{4})[\da-f]{4}(?:-[\da-f]{4}){3}-[\da-f]{8}([\da-f]{4})\b/g;
 const minInsertedColumns = 3;
 
-/** A record does not have the protocol of a statement, so its text must show the dialect. */
-export const readStoredSql = (text: string): Sql =>
+/** For display, where the protocol is unknown, as in a record. The text must then show its dialect. */
+export const readInAnyDialect = (text: string): Sql =>
   readSql(text, !text.includes('$1') && /[`?]|^\s*#/.test(text) ? 'mysql' : 'postgres');
 
 export function outlineOf(sql: Sql, parameters: readonly unknown[]): SqlOutline {

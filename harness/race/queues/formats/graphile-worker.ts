@@ -1,8 +1,13 @@
 import type { Fields } from '../../../../checkers/races/outcome.ts';
-import { isDueSoon, type Job, parsed, type Recognizer, tablePrefixOf, timeIn } from '../format.ts';
+import { readSql, type Sql } from '../../../databases/sql/reader.ts';
+import { wordSet } from '../../../support/word-set.ts';
+import { isDueSoon, type Job, parsed, type Recognizer, tablePrefixOf, timeIn, updatedSchemaIn } from '../format.ts';
 
-const fetchedSchema = (text: string): string | undefined =>
-  /update "?([^"\s][^"\n]*?)"?\._private_jobs as jobs\s+set\s+attempts = jobs\.attempts \+ 1/.exec(text)?.[1];
+const fetchedSchema = (sql: Sql): string | undefined =>
+  sql.has('_private_jobs as jobs set attempts = jobs . attempts + 1') ? updatedSchemaIn(sql) : undefined;
+
+/** The first argument of `add_job` may have its name. */
+const beforeName = wordSet('( identifier = > :');
 
 function stateOf(row: Fields): Job['state'] {
   if (row.locked_at !== null) return 'active';
@@ -12,7 +17,7 @@ function stateOf(row: Fields): Job['state'] {
 
 /** A job that succeeds is deleted. */
 export const graphileWorker: Recognizer = ({ text: fetch }) => {
-  const schema = fetchedSchema(fetch);
+  const schema = fetchedSchema(readSql(fetch, 'postgres'));
   if (schema === undefined) return undefined;
   return {
     name: schema === 'graphile_worker' ? 'graphile-worker' : `graphile-worker ${schema}`,
@@ -20,16 +25,19 @@ export const graphileWorker: Recognizer = ({ text: fetch }) => {
     settings: { retry: 'maxAttempts; the job of a killed worker stays locked for four hours' },
     owns: (name) => name.startsWith(`${tablePrefixOf(schema)}_private_`) || name === 'jobs:insert',
     useOf({ text }) {
-      if (!text.includes(schema)) return undefined;
-      if (/\badd_jobs?\s*\(/.test(text)) return 'enqueue';
-      if (fetchedSchema(text) !== undefined) return 'fetch';
-      return text.includes('._private_') ? 'upkeep' : undefined;
+      const sql = readSql(text, 'postgres');
+      if (!sql.mentions(schema)) return undefined;
+      if (sql.has('add_job (', 'add_jobs (')) return 'enqueue';
+      if (fetchedSchema(sql) !== undefined) return 'fetch';
+      return sql.tokens.some((token) => token.text.startsWith('_private_')) ? 'upkeep' : undefined;
     },
     channelsOf: ({ parameters }) => String(parameters[1]).match(/\d+/g) ?? [],
     nameIn({ text, parameters }) {
-      const [, literal, position] =
-        /\badd_job\s*\(\s*(?:identifier\s*(?:=>|:=)\s*)?(?:'([^']+)'|\$(\d+))/.exec(text) ?? [];
-      return literal ?? parameters[Number(position) - 1]?.toString();
+      const { tokens } = readSql(text, 'postgres');
+      const callAt = tokens.findIndex((token) => token.text === 'add_job');
+      const name = tokens.slice(callAt + 1).find((token) => !beforeName.has(token.text));
+      if (callAt < 0 || name === undefined) return undefined;
+      return name.value ?? parameters[Number(name.text.slice(1)) - 1]?.toString();
     },
     jobsIn: (data) =>
       data

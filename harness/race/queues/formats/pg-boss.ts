@@ -1,4 +1,6 @@
-import { isDueSoon, type Job, literalsIn, parsed, type Recognizer, tablePrefixOf, timeIn } from '../format.ts';
+import { readSql, type Sql } from '../../../databases/sql/reader.ts';
+import { nameOf } from '../../../databases/sql/tokens.ts';
+import { isDueSoon, type Job, parsed, type Recognizer, tablePrefixOf, timeIn, updatedSchemaIn } from '../format.ts';
 
 const states: Readonly<Record<string, Job['state']>> = {
   active: 'active',
@@ -15,28 +17,34 @@ const ownObject =
 const ownChannel = /^pgboss_[\da-f]{24}$/;
 
 export const pgBoss: Recognizer = ({ text: fetch }) => {
-  const written = fetchedSchema(fetch);
-  if (written === undefined) return undefined;
-  const schema = written.startsWith('"') ? written.slice(1, -1) : written.toLowerCase();
+  const schema = fetchedSchema(readSql(fetch, 'postgres'));
+  if (schema === undefined) return undefined;
   const prefix = tablePrefixOf(schema);
   const isOwn = (name: string): boolean => schema === 'pgboss' || ownObject.test(name);
-  const isUsedIn = (text: string): boolean =>
-    text
-      .split(`${written}.`)
-      .slice(1)
-      .some((rest) => isOwn(rest.split(/\W/, 1)[0]!));
+  const isUsedIn = ({ tokens, strings }: Sql): boolean =>
+    tokens.some(
+      (token, at) =>
+        nameOf(token, 'postgres') === schema && tokens[at + 1]?.text === '.' && isOwn(tokens[at + 2]?.text ?? ''),
+    ) ||
+    // As in the body of DO, or the argument of to_regclass.
+    strings.some(
+      (string) => string.toLowerCase().includes(schema.toLowerCase()) && isUsedIn(readSql(string, 'postgres')),
+    );
   return {
     name: schema === 'pgboss' ? 'pg-boss' : `pg-boss ${schema}`,
     showsEnd: true,
     settings: { poll: 'pollingIntervalSeconds', retry: 'retryDelay, or expireInSeconds and superviseIntervalSeconds' },
     owns: (name) => (name.startsWith(prefix) && isOwn(name.slice(prefix.length))) || ownChannel.test(name),
     useOf({ text, parameters }) {
-      if (!isUsedIn(text)) return undefined;
-      if (`${text} ${parameters[0]}`.includes(internal)) return 'upkeep';
-      if (fetchedSchema(text) !== undefined) return 'fetch';
-      return /^\s*(with \w+ as \(\s*)?insert into (\w+|"[^"]+")\.j/i.test(text) ? 'enqueue' : 'upkeep';
+      const sql = readSql(text, 'postgres');
+      if (!isUsedIn(sql)) return undefined;
+      if ([...sql.strings, String(parameters[0])].some((value) => value.includes(internal))) return 'upkeep';
+      if (fetchedSchema(sql) !== undefined) return 'fetch';
+      // The statements that retry a job begin with its deletion.
+      const [first] = sql.tables;
+      return first?.verb === 'insert' && first.name.startsWith(`${schema}.j`) ? 'enqueue' : 'upkeep';
     },
-    channelsOf: ({ text, parameters }) => [...literalsIn(text), String(parameters[0])],
+    channelsOf: ({ text, parameters }) => [...readSql(text, 'postgres').strings, String(parameters[0])],
     jobsIn: (data) =>
       data
         .filter(({ row }) => 'start_after' in row && !String(row.name).startsWith(internal))
@@ -52,5 +60,5 @@ export const pgBoss: Recognizer = ({ text: fetch }) => {
   };
 };
 
-const fetchedSchema = (text: string): string | undefined =>
-  /\bupdate (\w+|"[^"]+")\.\w+ j set\s+state = 'active',\s+started_on\b/i.exec(text)?.[1];
+const fetchedSchema = (sql: Sql): string | undefined =>
+  sql.has("j set state = ' , started_on") && sql.strings.includes('active') ? updatedSchemaIn(sql) : undefined;

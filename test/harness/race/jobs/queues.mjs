@@ -134,7 +134,9 @@ export const queues = {
       inEachSlot(() =>
         repeat(() =>
           transaction(async () => {
-            const [job] = await query('select * from jobs order by id limit 1 for update skip locked');
+            const [job] = await query(
+              '-- name: Claim :one, from the oldest\nselect * from jobs order by id limit 1 for update skip locked',
+            );
             if (job === undefined) return false;
             await run(job.name, job.payload);
             return query('delete from jobs where id = $1', job.id);

@@ -51,7 +51,7 @@ serve({
       return silent ? {} : { state: 'spent' };
     }
     await query('update coupons set spent = true');
-    if (logged) await query('insert into credit_history (worth) values (5)');
+    if (logged) await query('-- name: Log :exec\ninsert into credit_history (worth) values (5)');
     return silent ? {} : { state: 'granted' };
   },
   credit: () => one('select sum(worth) from credit_history'),

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { outlineOf, readStoredSql, shortSql } from '../../../../harness/report/race/sql-outline.ts';
+import { outlineOf, readInAnyDialect, shortSql } from '../../../../harness/report/race/sql-outline.ts';
 
 const wide = 'first_column, second_column, n, last_of_the_columns';
 
@@ -19,7 +19,7 @@ test.each([
   ['insert into t (a) values (1), (9007199254740993)', [], 'insert into t (a) values (1), (9007199254740993)'],
   ['delete from t where id = $21', [], 'delete from t where id = …'],
 ])('%s is shortened', (sql, parameters, short) => {
-  expect(shortSql(outlineOf(readStoredSql(sql), parameters), new Set(['n']))).toBe(short);
+  expect(shortSql(outlineOf(readInAnyDialect(sql), parameters), new Set(['n']))).toBe(short);
 });
 
 test.each([
@@ -29,5 +29,5 @@ test.each([
   ['select * from t where a = 1 + b', {}],
   ['delete from t where a in (select a from u where c = 1 and b = 2)', {}],
 ])('the filter of %s holds for all of its rows', (sql, filter) => {
-  expect(Object.fromEntries(outlineOf(readStoredSql(sql), []).filter)).toEqual(filter);
+  expect(Object.fromEntries(outlineOf(readInAnyDialect(sql), []).filter)).toEqual(filter);
 });
