@@ -122,7 +122,16 @@ export class Testbed {
   async #stopSystem(): Promise<void> {
     this.traffic.mode = 'free';
     await Promise.allSettled([this.state.close(), this.#clients.close(), this.#readers?.close()]);
+    await this.#killWorkers();
     await this.processes.started?.running.stop();
+  }
+
+  /** A worker that is asked to stop first lets its blocking pop time out, which takes seconds. */
+  async #killWorkers(): Promise<void> {
+    const workers = this.traffic.queues.workers.filter((node) => !this.servers.includes(node));
+    // Reading the failure scans their connections once more. Stopping also ends what could not be killed.
+    if (this.processes.started !== undefined && workers.length > 0 && this.failure === undefined)
+      await this.processes.kill(workers).catch(() => undefined);
   }
 
   /** Resolves to the environment's notes. */

@@ -4,11 +4,12 @@
  */
 import type { RaceOrder } from '../../store/race-record.ts';
 import { nowMs, sleep } from '../../support/time.ts';
+import { settleMs } from '../attribution/silence.ts';
 import { Undecided } from '../errors.ts';
 import type { Execution } from '../execution/execution.ts';
 import type { Job } from '../queues/format.ts';
 import type { Queue } from '../queues/queue.ts';
-import { maxPauseMs, type Observed, pollMs } from '../queues/waits.ts';
+import type { Observed } from '../queues/waits.ts';
 
 interface LeftJob {
   readonly queue: Queue;
@@ -54,20 +55,20 @@ export class LeftJobs {
   }
 
   async #offer(left: readonly LeftJob[]): Promise<void> {
-    const { time, traffic, hangMs } = this.#testbed;
+    const { time, traffic, hangMs, silence } = this.#testbed;
     const waiting = [...traffic.gate.held, ...traffic.gate.fetching].map(({ queue }) => queue!.queue);
     const fetches = new Map(left.map(({ queue }) => [queue, queue.fetches]));
     const isUnasked = ({ queue }: LeftJob): boolean => !waiting.includes(queue) && queue.fetches === fetches.get(queue);
-    const neededMs = maxPauseMs + 2 * Math.max(...left.map(({ queue }) => queue.pollMs));
+    const neededMs = silence.fullMs + 2 * Math.max(...left.map(({ queue }) => queue.pollMs));
     const writers = new Set<string>();
     traffic.onServed = ({ kind, exchange }) => kind === 'write' && writers.add(exchange.connection.link.from);
     traffic.mode = 'serving';
     try {
       const endMs = nowMs(time) + neededMs + hangMs;
       for (let idleMs = 0; idleMs < neededMs && nowMs(time) < endMs; ) {
-        await sleep(time, pollMs);
+        await sleep(time, settleMs);
         for (const one of left) if (await this.#isTaken(one, writers)) throw misread(one);
-        if (!left.some(isUnasked) && !this.#testbed.isBusy(traffic.queues.workers)) idleMs += pollMs;
+        if (!left.some(isUnasked) && !this.#testbed.isBusy(traffic.queues.workers)) idleMs += settleMs;
       }
       const unasked = left.find(isUnasked);
       if (unasked !== undefined) throw unpolled(unasked, hangMs);

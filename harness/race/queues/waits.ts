@@ -1,6 +1,6 @@
 /** Waits for workers outside an execution, where they run freely. */
 import { nowMs, sleep, type Time } from '../../support/time.ts';
-import type { Silence } from '../attribution/silence.ts';
+import { type Silence, settleMs } from '../attribution/silence.ts';
 import type { Traffic } from '../traffic/traffic.ts';
 import type { Queue } from './queue.ts';
 
@@ -12,20 +12,17 @@ export interface Observed {
   isBusy(nodes: readonly string[]): boolean;
 }
 
-export const pollMs = 10;
-/** A worker may pause in its start, as Celery does for a second. */
-export const maxPauseMs = 1500;
 const maxStartMs = 60_000;
 
-/** A worker has no readiness check. It has started when it fetches, or if it has no known queue, when it stays idle. */
+/** A worker has no readiness check. It has started when it fetches, or if it has no known queue, when it stays silent. */
 export async function untilFetching(testbed: Observed, nodes: readonly string[], signal: AbortSignal): Promise<void> {
   const { time, traffic } = testbed;
   const startMs = nowMs(time);
-  for (let idleMs = 0; !signal.aborted && nowMs(time) - startMs < maxStartMs; await sleep(time, pollMs)) {
+  for (let idleMs = 0; !signal.aborted && nowMs(time) - startMs < maxStartMs; await sleep(time, settleMs)) {
     const starting = nodes.filter((node) => !traffic.gate.fetchers.has(node));
     const isExpected = starting.some((node) => traffic.queues.workers.includes(node));
-    if (!testbed.isBusy(starting)) idleMs += pollMs;
-    if (starting.length === 0 || idleMs > (isExpected ? testbed.hangMs : maxPauseMs)) return;
+    if (!testbed.isBusy(starting)) idleMs += settleMs;
+    if (starting.length === 0 || idleMs > (isExpected ? testbed.hangMs : testbed.silence.fullMs)) return;
   }
 }
 
@@ -60,9 +57,9 @@ export class Drain {
     let { servedSteps } = traffic;
     for (let idleMs = 0; pending.length > 0 || idleMs < neededMs; pending = await this.#pending(startMs)) {
       if (this.#signal.aborted || nowMs(time) - startMs > hangMs) break;
-      await sleep(time, pollMs);
+      await sleep(time, settleMs);
       if (pending.length > 0 || traffic.contexts.hasOpenWork || servedSteps !== traffic.servedSteps) idleMs = 0;
-      else if (!this.#testbed.isBusy(queues.workers)) idleMs += pollMs;
+      else if (!this.#testbed.isBusy(queues.workers)) idleMs += settleMs;
       servedSteps = traffic.servedSteps;
     }
     for (const id of pending) this.#left.add(id);

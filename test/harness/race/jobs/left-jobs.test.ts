@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { silenceOf } from '../../../../harness/race/attribution/silence.ts';
 import { LeftJobs } from '../../../../harness/race/jobs/left-jobs.ts';
 import type { Step } from '../../../../harness/race/traffic/step.ts';
 import { VirtualTime } from '../../../support/virtual-time.ts';
@@ -37,7 +38,7 @@ function sceneOf({ worker, isFetchHeld = true, isJobVisible = true }: Scene) {
   };
   const time = new VirtualTime();
   function race(): Promise<void> {
-    const leftJobs = new LeftJobs({ time, traffic, hangMs: 1000, isBusy: () => false } as never);
+    const leftJobs = new LeftJobs({ time, traffic, hangMs: 1000, silence: silenceOf(100), isBusy: () => false } as never);
     leftJobs.add(ended, { isSerial: true, requests: [0] });
     return time.run(leftJobs.requireNoWorker(async () => ended));
   }
