@@ -34,7 +34,11 @@ export const pgBoss: Recognizer = ({ text: fetch }) => {
     name: schema === 'pgboss' ? 'pg-boss' : `pg-boss ${schema}`,
     showsEnd: true,
     settings: { poll: 'pollingIntervalSeconds', retry: 'retryDelay, or expireInSeconds and superviseIntervalSeconds' },
-    owns: (name) => (name.startsWith(prefix) && isOwn(name.slice(prefix.length))) || ownChannel.test(name),
+    owns(name) {
+      // Until the database is tracked, a name keeps `public.` as it was written.
+      const qualifier = [`${schema}.`, prefix].find((one) => name.startsWith(one));
+      return (qualifier !== undefined && isOwn(name.slice(qualifier.length))) || ownChannel.test(name);
+    },
     useOf({ text, parameters }) {
       const sql = readSql(text, 'postgres');
       if (!isUsedIn(sql)) return undefined;

@@ -38,7 +38,13 @@ function sceneOf({ worker, isFetchHeld = true, isJobVisible = true }: Scene) {
   };
   const time = new VirtualTime();
   function race(): Promise<void> {
-    const leftJobs = new LeftJobs({ time, traffic, hangMs: 1000, silence: silenceOf(100), isBusy: () => false } as never);
+    const leftJobs = new LeftJobs({
+      time,
+      traffic,
+      hangMs: 1000,
+      silence: silenceOf(100),
+      isBusy: () => false,
+    } as never);
     leftJobs.add(ended, { isSerial: true, requests: [0] });
     return time.run(leftJobs.requireNoWorker(async () => ended));
   }

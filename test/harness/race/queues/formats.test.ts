@@ -132,6 +132,7 @@ test.each([
   const after = { id: 'a', name: 'mail/eu', state: 'created', start_after: '2020-01-01', singleton_key: null };
   expect(scripted.jobsIn({ role: 'store', table: `${prefix}job_common`, after })).toEqual(['mail/eu ready']);
   expect(scripted.owns('pgboss_notes')).toBe(false);
+  expect(scripted.owns(`${prefix || 'public.'}bam`)).toBe(true);
   if (schema === 'pgboss') return;
   expect(scripted.owns(`${prefix}job_offers`)).toBe(false);
   expect(scripted.useOf('app1', { text: `update ${schema}.orders set paid = true`, parameters: [] })).toBeUndefined();
