@@ -40,7 +40,7 @@ function bind(callback) {
 function callerOf(above, ownModules) {
   const sites = callSites(above, 12).filter((site) => site.getFileName() && !ownModules.test(site.getFileName()));
   const name = sites[0]?.getFileName() ?? 'node:';
-  const library = libraryOf(name)?.subject;
+  const library = libraryOf(name)?.subject ?? '';
   if (name.startsWith('node:') || dataLibraries.has(library) || library === 'undici') return undefined;
   // The first frame is often a helper such as `sleep`.
   const places = sites
@@ -158,7 +158,7 @@ const subscribers = {
 /** They are exported, or they could be garbage collected. */
 const channels = Object.entries(subscribers).map(([name, subscriber]) => {
   const named = channel(name);
-  named.subscribe((message) => attempt(() => subscriber(message)));
+  named.subscribe((/** @type {any} */ message) => attempt(() => subscriber(message)));
   return named;
 });
 

@@ -104,8 +104,9 @@ const drivers = new Map(
   }),
 );
 
-const compile = Module.prototype._compile;
-Module.prototype._compile = function (...args) {
+const loader = /** @type {Module & { _compile: Function }} */ (Module.prototype);
+const compile = loader._compile;
+loader._compile = function (...args) {
   const result = compile.apply(this, args);
   attempt(() => drivers.get(args[1].split('/node_modules/').pop())?.(this.exports));
   return result;

@@ -2,7 +2,7 @@
 'use strict';
 const { constants, closeSync, existsSync, openSync, writeSync } = require('node:fs');
 
-const path = process.env.FAULTLINE_CALL_LOG;
+const path = /** @type {string} */ (process.env.FAULTLINE_CALL_LOG);
 
 /** A hook must never fail the application. Without its reports, the harness falls back to silence. */
 function attempt(action) {

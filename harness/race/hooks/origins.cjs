@@ -74,7 +74,10 @@ function bind(callback) {
   };
 }
 
-/** A promise without a parent runs code only if it is resolved with a lazy query, which no hook reports. */
+/**
+ * A promise without a parent runs code only if it is resolved with a lazy query, which no hook reports.
+ * @param {ReturnType<typeof inspect>} creator
+ */
 function originOfResolution({ origin, library, builtin }) {
   if (origin.frames === undefined) return origin;
   if (library !== undefined || builtin === 'Promise' || builtin === 'withResolvers') return returned;

@@ -72,9 +72,13 @@ function runningCode(file) {
       if (unlessFailing(() => pathOf(params.url)) === file) ids.push(params.scriptId);
     });
     session.post('Debugger.enable');
-    session.post('Debugger.getScriptSource', { scriptId: ids.sort((a, b) => b - a)[0] }, (_, result) => {
-      code = result?.scriptSource;
-    });
+    session.post(
+      'Debugger.getScriptSource',
+      { scriptId: ids.sort((a, b) => b - a)[0] },
+      (_, /** @type {any} */ result) => {
+        code = result?.scriptSource;
+      },
+    );
     return code;
   } finally {
     session.disconnect();
@@ -84,11 +88,14 @@ function runningCode(file) {
 function mapTranslator(script, url) {
   const isInline = url.startsWith('data:');
   const mapFile = isInline ? script : resolve(dirname(script), decodeURIComponent(url));
-  const payload = JSON.parse(isInline ? Buffer.from(url.slice(url.indexOf(',') + 1), 'base64') : read(mapFile));
+  const payload = JSON.parse(
+    isInline ? Buffer.from(url.slice(url.indexOf(',') + 1), 'base64').toString() : read(mapFile),
+  );
   const map = new SourceMap(payload);
   return (site) => {
     const line = site.getLineNumber() - 1;
-    const { generatedLine, originalSource, originalLine } = map.findEntry(line, site.getColumnNumber() - 1);
+    const entry = map.findEntry(line, site.getColumnNumber() - 1);
+    const { generatedLine, originalSource, originalLine } = /** @type {import('node:module').SourceMapping} */ (entry);
     // A compiler's own helpers have no entry, so the search ends in the code before them.
     if (generatedLine !== line) return undefined;
     const library = libraryOf(originalSource);

@@ -16,7 +16,8 @@ function collect(stream, ...methods) {
     stream[method] = function (...args) {
       const [chunk, encoding] = args;
       if (depth === 0 && length <= maxBytes && (typeof chunk === 'string' || ArrayBuffer.isView(chunk))) {
-        chunks.push(Buffer.from(chunk, typeof encoding === 'string' ? encoding : undefined));
+        const named = typeof encoding === 'string' ? /** @type {BufferEncoding} */ (encoding) : undefined;
+        chunks.push(Buffer.from(/** @type {string} */ (chunk), named));
         length += chunks.at(-1).length;
       }
       depth++;
@@ -58,7 +59,7 @@ Server.prototype.emit = function (event, ...args) {
 
 // Fastify's inject opens no socket. The channel is exported, or it could be garbage collected.
 module.exports = channel('fastify.initialization');
-module.exports.subscribe(({ fastify }) =>
+module.exports.subscribe((/** @type {any} */ { fastify }) =>
   fastify.addHook('onRequest', (request, reply, next) => void observe(request.raw, reply.raw, next, false)),
 );
 

@@ -45,7 +45,7 @@ function extendCopiesOf(path) {
   const { compileFunction } = vm;
   vm.compileFunction = (code, names, options) => {
     const load = compileFunction(code, names, options);
-    if (options?.filename !== path) return load;
+    if (options?.filename !== path || names === undefined) return load;
     return function (...args) {
       load.apply(this, args);
       extend(args[names.indexOf('module')].exports);

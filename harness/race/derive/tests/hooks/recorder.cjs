@@ -9,13 +9,16 @@ const currentTest = require('./test-name.cjs');
 const contexts = require.cache[require.resolve('../../../hooks/contexts.cjs')]?.exports;
 const runIn = (context, callback) => (contexts ? contexts.run(context, callback) : callback());
 
-const socketPath = process.env.FAULTLINE_RECORDER;
+const socketPath = /** @type {string} */ (process.env.FAULTLINE_RECORDER);
 const prefix = posix.join('/', process.env.FAULTLINE_PATH_PREFIX ?? '', '/');
 
 /** The tests of NestJS build the application without its main file, which sets the prefix. Some set it themselves. */
 const withPrefix = (path) => (`${path.split('?')[0]}/`.startsWith(prefix) ? path : path.replace(/^\//, () => prefix));
 
-/** A server has opened the context of its request. Any other request gets a new one. */
+/**
+ * A server has opened the context of its request. Any other request gets a new one.
+ * @param {{ isServed?: boolean, request?: object, response?: object }} source
+ */
 function contextOf({ isServed, request, response }) {
   if (contexts === undefined) return undefined;
   if (isServed) return contexts.current();

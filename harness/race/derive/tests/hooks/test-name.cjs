@@ -21,8 +21,9 @@ observe(AsyncResource.prototype, 'runInAsyncScope', (resource) => {
   if (resource.constructor.name === 'Test') started = [process.argv[1], resource.name];
 });
 
-const compile = Module.prototype._compile;
-Module.prototype._compile = function (...args) {
+const loader = /** @type {Module & { _compile: Function }} */ (Module.prototype);
+const compile = loader._compile;
+loader._compile = function (...args) {
   const result = compile.apply(this, args);
   if (/\/mocha\/lib\/mocha\.c?js$/.test(args[1]) && this.exports.Runnable)
     observe(this.exports.Runnable.prototype, 'run', (test) => {
