@@ -1,6 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 import type { StreamMessage, StreamRequest, StreamResponse, Tls } from '../../system-under-test/contract/http.ts';
-import { bodyOf, checkSize, jsonLines, serverSentEvents } from './stream-formats.ts';
+import { jsonOrText } from '../support/exact-json.ts';
+import { checkSize, jsonLines, serverSentEvents } from './stream-formats.ts';
 import type { StreamOptions } from './transport.ts';
 
 interface Target {
@@ -47,7 +48,7 @@ export async function openStream(
     }
     const text = await wholeText(response);
     close();
-    const parsed = bodyOf(text);
+    const parsed = jsonOrText(text);
     return parsed === text ? { ...head, text } : { ...head, body: parsed };
   } catch (error) {
     close();

@@ -1,11 +1,11 @@
 /** Decodes the bytes of a response. Different content never yields the same result. */
+
 import { isUtf8 } from 'node:buffer';
 import { createHash } from 'node:crypto';
 import zlib from 'node:zlib';
-import { parseJson } from '../../checkers/history/tables/exact-number.ts';
 import type { HttpResponse } from '../../system-under-test/contract/http.ts';
-import type { Json } from '../../system-under-test/contract/json.ts';
 import { isJsonNestedTooDeeply, maxNesting } from '../../system-under-test/contract/nesting.ts';
+import { parseExactJson } from '../support/exact-json.ts';
 
 type Headers = Readonly<Record<string, string | readonly string[] | undefined>>;
 export type Content = Pick<HttpResponse, 'body' | 'text' | 'binary'>;
@@ -96,7 +96,7 @@ export function contentOf(bytes: Buffer, headers: Headers): Content {
   if (text === undefined) return { body: undefined, binary: hexOrDigest(bytes) };
   if (isJsonNestedTooDeeply(text)) throw tooLarge(`is nested more than ${maxNesting} levels deep (the nesting limit)`);
   try {
-    return { body: parseJson(text.startsWith('\ufeff') ? text.slice(1) : text) as Json };
+    return { body: parseExactJson(text.startsWith('\ufeff') ? text.slice(1) : text) };
   } catch {
     return { body: undefined, text };
   }

@@ -1,8 +1,8 @@
 /** Splits the bytes of a response into messages. */
+
 import { isUtf8 } from 'node:buffer';
-import { parseJson } from '../../checkers/history/tables/exact-number.ts';
 import type { StreamMessage } from '../../system-under-test/contract/http.ts';
-import type { Json } from '../../system-under-test/contract/json.ts';
+import { jsonOrText } from '../support/exact-json.ts';
 
 /** A larger message ends the stream, so that a broken server cannot exhaust the harness's memory. */
 export const maxMessageBytes = 32 * 1024 * 1024;
@@ -15,14 +15,6 @@ export function checkSize(bytes: number): void {
 export function textOf(bytes: Buffer): string {
   if (!isUtf8(bytes)) throw new Error('bad-response: a message is not valid UTF-8');
   return bytes.toString();
-}
-
-export function bodyOf(text: string): Json {
-  try {
-    return parseJson(text) as Json;
-  } catch {
-    return text;
-  }
 }
 
 const [lineFeed, carriageReturn] = [10, 13];
@@ -52,7 +44,7 @@ async function* lines(chunks: AsyncIterable<Buffer>, endsAtReturn: boolean): Asy
 export async function* jsonLines(chunks: AsyncIterable<Buffer>): AsyncGenerator<StreamMessage> {
   for await (const line of lines(chunks, false)) {
     const text = textOf(line).trim();
-    if (text !== '') yield { body: bodyOf(text) };
+    if (text !== '') yield { body: jsonOrText(text) };
   }
 }
 
@@ -67,7 +59,8 @@ export async function* serverSentEvents(chunks: AsyncIterable<Buffer>): AsyncGen
     const text = isFirst ? textOf(line).replace(/^\ufeff/, '') : textOf(line);
     isFirst = false;
     if (text === '') {
-      if (data.length > 0) yield { body: bodyOf(data.join('\n')), event: event || 'message', ...(id !== '' && { id }) };
+      if (data.length > 0)
+        yield { body: jsonOrText(data.join('\n')), event: event || 'message', ...(id !== '' && { id }) };
       [data, event, bytes] = [[], '', 0];
     }
     const [, field, value = ''] = /^([^:]*)(?:: ?(.*))?$/s.exec(text)!;

@@ -1,10 +1,12 @@
 /** Uses `ws`, because the standard `WebSocket` cannot stop reading, as a slow reader must. */
+
 import { on } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import { type ClientOptions, WebSocket } from 'ws';
 import type { StreamMessage } from '../../system-under-test/contract/http.ts';
 import type { Json } from '../../system-under-test/contract/json.ts';
-import { bodyOf, maxMessageBytes, textOf } from './stream-formats.ts';
+import { jsonOrText } from '../support/exact-json.ts';
+import { maxMessageBytes, textOf } from './stream-formats.ts';
 
 /** The response has no messages if the server refuses the upgrade. Binary messages are read as UTF-8 too. */
 export function openWebSocket(
@@ -20,7 +22,7 @@ export function openWebSocket(
   const received = on(socket, 'message', { close: ['close'], highWaterMark: 1 });
   const closeCode = new Promise((resolve) => socket.on('close', resolve));
   async function* messages(): AsyncGenerator<StreamMessage> {
-    for await (const [bytes] of received) yield { body: bodyOf(textOf(bytes)) };
+    for await (const [bytes] of received) yield { body: jsonOrText(textOf(bytes)) };
     if ((await closeCode) === 1006) throw new Error('reset: the connection closed without a close frame');
   }
   return new Promise((resolve, reject) => {

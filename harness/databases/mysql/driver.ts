@@ -1,6 +1,7 @@
 import { connect } from 'node:net';
 import mysql, { type Connection, type FieldPacket } from 'mysql2';
 import type { Json } from '../../../system-under-test/contract/json.ts';
+import { jsonOrText } from '../../support/exact-json.ts';
 import { bytesAsText, exactNumber, isoTime, maxRows, notAQuery, rowsOf, tooManyRows } from '../drivers/rows.ts';
 import type { Driver } from '../drivers/server.ts';
 import { tlsOf } from '../drivers/tls.ts';
@@ -8,10 +9,12 @@ import { requireQuery } from '../sql/require-query.ts';
 
 const { DECIMAL, NEWDECIMAL, LONGLONG, DATETIME, TIMESTAMP, BIT } = mysql.Types;
 
-function jsonOf(value: unknown, { columnType }: FieldPacket): Json {
+function jsonOf(value: unknown, { columnType, extendedFormat }: FieldPacket): Json {
   if (Buffer.isBuffer(value))
     return columnType === BIT ? exactNumber(String(BigInt(`0x${value.toString('hex')}`))) : bytesAsText(value);
   if (typeof value !== 'string') return value as Json;
+  // MariaDB sends JSON as text, and accepts more than JSON.
+  if (columnType === mysql.Types.JSON || extendedFormat === 'json') return jsonOrText(value);
   if ([DECIMAL, NEWDECIMAL, LONGLONG].includes(columnType!)) return exactNumber(value);
   return [DATETIME, TIMESTAMP].includes(columnType!) ? isoTime(value) : value;
 }
@@ -31,6 +34,8 @@ export const open: Driver['open'] = async (target, signal) => {
   const connection = mysql.createConnection({
     ...{ host, user, password, database, ...(ssl && { ssl }), allowPublicKeyRetrieval: mayRetrieveKey(host, search) },
     ...{ rowsAsArray: true, dateStrings: true, supportBigNumbers: true, bigNumberStrings: true, multipleStatements },
+    // The library rounds long decimals in JSON, and on Node 20 also integers.
+    jsonStrings: true,
     stream: connect({ host, port, signal, noDelay: true }),
   });
   // A query without a callback reports a lost connection only here.

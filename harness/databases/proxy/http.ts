@@ -1,5 +1,7 @@
 /** The framing of HTTP/1.1 (RFC 9112). Node's parser has no public interface that reports where a message ends. */
+
 import type { Json } from '../../../system-under-test/contract/json.ts';
+import { parseExactJson } from '../../support/exact-json.ts';
 import type { ByteQueue, Parsing } from '../statements/byte-queue.ts';
 import { Decoder } from '../statements/decoder.ts';
 import type { Reply } from '../statements/exchange.ts';
@@ -78,7 +80,7 @@ function* readBody(queue: ByteQueue, headers: Headers): Parsing<Buffer> {
 function parsed(body: Buffer, headers: Headers): Json {
   const text = textOrHex(body);
   try {
-    return JSON.parse(text) as Json;
+    return parseExactJson(text);
   } catch {
     return headers.get('content-type')?.includes('urlencoded') ? Object.fromEntries(new URLSearchParams(text)) : text;
   }

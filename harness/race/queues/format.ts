@@ -4,7 +4,7 @@ import { isFields } from '../../../checkers/races/items.ts';
 import type { Data, Fields } from '../../../checkers/races/outcome.ts';
 import type { Sql } from '../../databases/sql/reader.ts';
 import type { Statement } from '../../databases/statements/exchange.ts';
-import { exactJson } from '../../databases/tracking/values.ts';
+import { jsonOrText } from '../../support/exact-json.ts';
 
 export interface Job {
   readonly id: string;
@@ -68,7 +68,7 @@ export const timeIn = (value: Data | undefined): number | undefined => Date.pars
 export const isDueSoon = (time: Data | undefined): boolean => (timeIn(time) ?? 0) <= Date.now() + maxAwaitedDelayMs;
 
 export const parsed = (value: Data | undefined): Data =>
-  typeof value === 'string' ? exactJson(value) : (value ?? null);
+  typeof value === 'string' ? jsonOrText(value) : (value ?? null);
 
 export function fieldsIn(value: Data | undefined): Fields {
   const data = parsed(value);

@@ -1,7 +1,7 @@
 /** Runs a user's action on a node: HTTP requests, commands or a function. */
 
 import type { HttpResponse } from '../../contract/http.ts';
-import type { Json } from '../../contract/json.ts';
+import { type Json, quoteLargeIntegers } from '../../contract/json.ts';
 import type { OperatorContext } from '../../contract/operator.ts';
 import { StepMistake } from '../../contract/start-steps.ts';
 import { type ClientSlot, messageOf, withTimeout } from '../client-slot.ts';
@@ -172,11 +172,8 @@ function commandStep(field: Field, step: Step, scope: ActionScope): Send {
 
 /** Integers that a number would round become text, because member ids often have 64 bits. */
 function jsonOrText(output: string): Json {
-  const exact = output.replaceAll(/"(?:[^"\\]|\\.)*"|[-+.\deE]+/g, (token) =>
-    /^-?\d+$/.test(token) && !Number.isSafeInteger(Number(token)) ? `"${token}"` : token,
-  );
   try {
-    return JSON.parse(exact) as Json;
+    return JSON.parse(quoteLargeIntegers(output)) as Json;
   } catch {
     return output;
   }

@@ -1,5 +1,5 @@
 /** Parses the bodies and query strings that a mock receives. */
-import type { Json } from '../../contract/json.ts';
+import { type Json, quoteLargeIntegers } from '../../contract/json.ts';
 
 /** A form or JSON, and otherwise the text. An empty body is null. */
 export function parseBody(text: string, contentType = ''): Json {
@@ -8,18 +8,11 @@ export function parseBody(text: string, contentType = ''): Json {
   const isForm = /^application\/x-www-form-urlencoded\b/i.test(contentType) && !/^\s*[[{]/.test(text);
   if (isForm) return parseForm(text);
   try {
-    const parsed: Json = JSON.parse(text);
-    return /\d{16}/.test(text) ? JSON.parse(text.replaceAll(stringOrNumber, quoteLargeInteger)) : parsed;
+    return JSON.parse(quoteLargeIntegers(text));
   } catch {
     return text;
   }
 }
-
-const stringOrNumber = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
-
-/** As doubles, two 64-bit ids could be equal. */
-const quoteLargeInteger = (token: string): string =>
-  /^-?\d+$/.test(token) && !Number.isSafeInteger(Number(token)) ? `"${token}"` : token;
 
 type Fields = { [name: string]: string | string[] | Fields };
 

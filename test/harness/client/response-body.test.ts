@@ -53,7 +53,7 @@ test('other bytes stay distinct', () => {
   expect(other).not.toBe(first);
 });
 
-test.each(['9007199254740993', '12345678901234567.89'])('%s is not rounded', (numeral) => {
+test.each(['9007199254740993', '9007199254741000', '12345678901234567.89'])('%s is not rounded', (numeral) => {
   expect(decode(numeral).body).toBe(numeral);
   expect(decode(gzipSync(`{"a":${numeral}}`), 'gzip').body).toEqual({ a: numeral });
 });

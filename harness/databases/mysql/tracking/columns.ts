@@ -1,8 +1,10 @@
 /** An image is a list of hexadecimal values, in which `N` is NULL. That depends on no character set or SQL mode. */
+
 import type { Data } from '../../../../checkers/races/outcome.ts';
+import { jsonOrText } from '../../../support/exact-json.ts';
 import { exactNumber, isoTime } from '../../drivers/rows.ts';
 import type { Cells, Column } from '../../sql/table.ts';
-import { dataOfBytes, exactJson } from '../../tracking/values.ts';
+import { dataOfBytes } from '../../tracking/values.ts';
 
 export interface Codec extends Pick<Column, 'literal' | 'data' | 'toText' | 'fromText'> {
   /** The SQL for the bytes of a value. */
@@ -71,7 +73,7 @@ function sqlOfJsonToken(token: string): string {
 
 /** MySQL's JSON holds decimals, but its parser turns 9.90 into the double 9.9. So such a document is built in SQL. */
 const binaryJson: Codec = {
-  ...text(exactJson),
+  ...text(jsonOrText),
   literal(cell) {
     const document = textOf(cell);
     if (!/\d[.e]|\d{19}/.test(document)) return `_utf8mb4 X'${cell}'`;
@@ -79,7 +81,7 @@ const binaryJson: Codec = {
   },
 };
 
-export const jsonInText = text(exactJson);
+export const jsonInText = text(jsonOrText);
 
 export function codecOf(type: string): Codec {
   if (type === 'json') return binaryJson;

@@ -3,7 +3,7 @@ import pg from 'pg';
 import type { Data } from '../../../../checkers/races/outcome.ts';
 import type { Relation } from '../../sql/access.ts';
 import type { Cells, Column, Table } from '../../sql/table.ts';
-import { dataOfBytes, exactJson } from '../../tracking/values.ts';
+import { dataOfBytes } from '../../tracking/values.ts';
 import { parserOf } from '../driver.ts';
 import { imageFunction } from './undo-log.ts';
 
@@ -124,14 +124,10 @@ function arrayOf(parse: Column['data']): Column['data'] {
   return (text) => deep(parserOf(textArray)(text));
 }
 
-/** By OID: bytea, json and jsonb, each with its array type. */
-const exactParsers: Readonly<Record<number, Column['data']>> = {
+/** By OID: bytea and its array type. */
+const binaryParsers: Readonly<Record<number, Column['data']>> = {
   17: bytea,
   1001: arrayOf(bytea),
-  114: exactJson,
-  199: arrayOf(exactJson),
-  3802: exactJson,
-  3807: arrayOf(exactJson),
 };
 
 export const tableOf = ({ name, word, schema, sql, columns }: CatalogRelation): Table => ({
@@ -149,7 +145,7 @@ export const tableOf = ({ name, word, schema, sql, columns }: CatalogRelation): 
   columns: columns.map((column) => ({
     ...column,
     literal: (cell) => `${pg.escapeLiteral(cell)}::${column.typeName}`,
-    data: exactParsers[column.type] ?? parserOf(column.type),
+    data: binaryParsers[column.type] ?? parserOf(column.type),
   })),
   insert: (names, rows) => `INSERT INTO ${sql} (${names}) OVERRIDING SYSTEM VALUE VALUES ${rows}`,
   deleteOne: (image) =>

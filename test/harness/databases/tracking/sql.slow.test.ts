@@ -43,10 +43,10 @@ describe.for(['postgres', 'mariadb', 'mysql'] as const)('%s', { timeout: 600_000
   /** Tracks a new database, for which the shared server is an existing one. */
   async function migrated(context: TestContext, ...migrations: string[]) {
     const defer = context.onTestFinished;
-    const { url, track } = await startServer(kind, defer, (await sharedServer(context)).adminUrl);
+    const { url, track, query } = await startServer(kind, defer, (await sharedServer(context)).adminUrl);
     const app = await connectSql(url, defer);
     for (const migration of migrations) await app(migration);
-    return { app, database: await track() };
+    return { app, query, database: await track() };
   }
 
   test('an existing server is tracked, but not configured', async (context) => {
@@ -56,6 +56,27 @@ describe.for(['postgres', 'mariadb', 'mysql'] as const)('%s', { timeout: 600_000
     expect(await app(schema.setting[0])).toEqual([{ setting: schema.setting[1] }]);
     await app('alter table t add b int');
     await expect(database.changes()).rejects.toThrow(/t was altered/);
+  });
+
+  test('invariants and changes have the numbers in JSON as they have a bigint', async (context) => {
+    const more = kind === 'postgres' ? ', binary_doc jsonb, docs json[], binary_docs jsonb[]' : '';
+    const { app, query, database } = await migrated(context, `create table t (id bigint, doc json${more})`);
+    const expected = [];
+    // A double rounds the first two to one value, and prints the third with its own digits.
+    for (const id of [7, '9007199254740992', '9007199254740993', '9007199254741000']) {
+      const text = `'{"ids": [${id}], "price": 1.5}'`;
+      await app(
+        `insert into t values (${id}, ${text}${more && `, ${text}, array[${text}::json], array[${text}::jsonb]`})`,
+      );
+      const doc = { ids: [id], price: 1.5 };
+      expected.push({ id, doc, ...(more && { binary_doc: doc, docs: [doc], binary_docs: [doc] }) });
+    }
+    expect.soft(await query('select * from t order by id')).toEqual(expected);
+    const build = kind === 'postgres' ? 'json_build_array' : 'json_array';
+    expect
+      .soft(await query(`select ${build}(id) ids from t order by id`))
+      .toEqual(expected.map(({ id }) => ({ ids: [id] })));
+    expect((await database.changes()).map(({ after }) => after)).toEqual(expect.arrayContaining(expected));
   });
 
   test('listing changes does not wait for an open transaction', async (context) => {

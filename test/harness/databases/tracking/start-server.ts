@@ -7,6 +7,7 @@ import type { Connection } from '../../../../harness/databases/drivers/connectio
 import { serviceProvider } from '../../../../harness/databases/services/provide.ts';
 import { trackDatabase } from '../../../../harness/databases/track.ts';
 import { localEnvironment } from '../../../../harness/environments/local/local.ts';
+import type { Json } from '../../../../system-under-test/contract/json.ts';
 import type { ServiceKind } from '../../../../system-under-test/contract/service.ts';
 import type { System } from '../../../../system-under-test/contract/system.ts';
 import { managedNodes } from '../../../../system-under-test/contract/topology.ts';
@@ -50,7 +51,12 @@ export async function startServer(service: ServiceKind, defer: Defer, existingUr
   const { user: username, password } = connection.target.admin ?? connection.target;
   const direct = Object.assign(new URL(url), { hostname: host, port }).href;
   const adminUrl = Object.assign(new URL(direct), { username, password }).href;
-  return { url: direct, adminUrl, track, stop: () => running.stop() };
+  /** Reads as an invariant does. */
+  async function query(statement: string, parameters?: Json[]): Promise<Json> {
+    const reader = await role.connect!({ host, port });
+    return reader.query(statement, parameters).finally(() => reader.close());
+  }
+  return { url: direct, adminUrl, track, query, stop: () => running.stop() };
 }
 
 export type Query = (sql: string) => Promise<Record<string, unknown>[]>;

@@ -1,0 +1,19 @@
+/** Parses the JSON of the system under test: responses, messages, calls and stored values. */
+import { parseJson } from '../../checkers/history/tables/exact-number.ts';
+import { type Json, quoteLargeIntegers } from '../../system-under-test/contract/json.ts';
+
+/**
+ * A number becomes a string where the value of a `bigint` or `numeric` column does: if it is an integer beyond 2^53, or
+ * has more digits than a double holds. So different numbers stay different, and an id is the same wherever it is read.
+ * @throws SyntaxError
+ */
+export const parseExactJson = (text: string): Json => parseJson(quoteLargeIntegers(text)) as Json;
+
+/** Returns a text that is not JSON as it is. */
+export function jsonOrText(text: string): Json {
+  try {
+    return parseExactJson(text);
+  } catch {
+    return text;
+  }
+}
