@@ -8,6 +8,9 @@ import { readTextFile } from '../support/text-file.ts';
 import { files } from './names.ts';
 import { parseRecord } from './run-record.ts';
 
+/** Starts each entry of `limits` that names a guess which the verdict needs. */
+export const guessTitle = 'guessed from a name';
+
 const index = z.int().min(0);
 const texts = z.array(z.string()).readonly();
 

@@ -2,6 +2,7 @@
 import { comparedDecimals } from '../../../checkers/races/generated.ts';
 import { type GuessName, rules } from '../../../checkers/races/tolerances.ts';
 import { formatList } from '../../diagnosis/grammar.ts';
+import { guessTitle } from '../../store/race-record.ts';
 import { counted } from '../../support/format.ts';
 import { claimsTitle, oneAtATimeTitle, silenceTitle, unawaitedTitle } from '../jobs/work-log.ts';
 import { maxFreeLanes, type SearchCounts } from '../search/search.ts';
@@ -29,10 +30,8 @@ const varyingTitle = 'not compared, because they differ between serial execution
 const driftingTitle = `rounded to ${comparedDecimals} decimal places, because the others differ between serial executions`;
 const unjudgedTitle = 'could not be judged, because they are random or encrypted and no later read shows them';
 const judgedByReadsTitle = 'random or encrypted, and judged only by what later reads show of them';
-const guessTitle = 'guessed from a name';
 /** The limits that can change a verdict. */
 export const seriousLimits = [
-  guessTitle,
   heuristicTitle,
   untrackedTitle,
   unconfirmedTitle,

@@ -1,5 +1,5 @@
 /** The result of a race in the terminal. */
-import type { RaceFinding, RaceVerdict, RouteCoverage } from '../../store/race-record.ts';
+import { guessTitle, type RaceFinding, type RaceVerdict, type RouteCoverage } from '../../store/race-record.ts';
 import { counted, shellCommand } from '../../support/format.ts';
 import { oneLine, painter, table, verdictStyle } from '../../support/terminal.ts';
 import { briefLine } from '../brief.ts';
@@ -86,9 +86,12 @@ function warningLines(result: RaceVerdict, layout: Layout): string[] {
 function summaryLines(result: RaceVerdict, layout: Layout): string[] {
   const { limits, routes = [] } = result;
   const notes = plainNotesOf(result);
+  const guesses = limits.filter((limit) => limit.startsWith(guessTitle));
   return [
     ...notes.slice(0, maxNotes).flatMap((note) => plainNoteLines(note, layout)),
     ...(notes.length > maxNotes ? [`  the report has ${counted(notes.length - maxNotes, 'more note')}`] : []),
+    ...guesses.slice(0, maxNotes).flatMap((guess) => wrap('  ', guess, layout)),
+    ...(guesses.length > maxNotes ? [`  the report has ${guesses.length - maxNotes} more of these guesses`] : []),
     ...(limits.length > 0 ? [layout.paint('dim', '  the report lists what was renamed or left out')] : []),
     ...(routes.length === 0 ? [] : ['', ...table(routeTable(routes), layout.paint)]),
   ];

@@ -6,7 +6,8 @@ import { orderToReplay } from '../../../harness/race/execution/stored-order.ts';
 import { planRaces, planReplay, raceDefaults } from '../../../harness/race/plan.ts';
 import { racePage } from '../../../harness/report/race/page.ts';
 import { raceLines } from '../../../harness/report/race/text.ts';
-import { type RaceFinding, readRaceRecord } from '../../../harness/store/race-record.ts';
+import { guessTitle, type RaceFinding, readRaceRecord } from '../../../harness/store/race-record.ts';
+import { painter } from '../../../harness/support/terminal.ts';
 import { all, groups, systemOf } from './suite/suite.ts';
 
 const root = join(import.meta.dirname, '../../..');
@@ -45,6 +46,15 @@ test('a misspelt rule of a listed race is refused with the names of all rules', 
   expect(() => planRaces({ ...request, ...settingsOf({ system: definition }) }, [])).toThrow(
     /^races.one.disable: unknown rule 'logs'; expected one of .*, log, /,
   );
+});
+
+test('the summary of a recording shows a guess whole, even after many notes', () => {
+  const [result] = readRaceRecord(join(root, 'test/testdata/races/races.json')).results;
+  const guess = `${guessTitle}: ${'and so on '.repeat(20)}--disable log`;
+  const notes = Array.from({ length: 20 }, (_, at) => `note ${at}`);
+  const layout = { width: 120, paint: painter(false), isBrief: true } as const;
+  const lines = raceLines({ ...result!, routes: [], notes, limits: [guess] }, layout);
+  expect(lines.join(' ').replaceAll(/ +/g, ' ')).toContain(guess);
 });
 
 test('a stored record of version 1 is shown, and its orders can be replayed', () => {
