@@ -62,6 +62,8 @@ export interface RaceResult {
     readonly verdict: RaceResult['verdict'];
     readonly why: string;
     readonly notes: readonly string[];
+    /** What was guessed, ignored or left out. */
+    readonly limits: readonly string[];
     /** The jobs, webhooks, files and stores that the verdict does not cover. */
     readonly notRaced?: readonly string[] | undefined;
     /** The jobs and webhooks that ran in lanes of their own. */

@@ -6,7 +6,7 @@ import { contentOf, type Lane } from './lane.ts';
 
 /** When the application sends something, by the state of a lane. Races with the same requests can share it. */
 export class Timing {
-  /** The states of requests, and the positions of jobs, after which nothing more came from the application. */
+  /** The states in which nothing more came from the application. */
   readonly settled = new Set<string>();
   readonly gapsMs = new Map<string, number>();
 }
@@ -20,6 +20,8 @@ export class SerialProfile {
   readonly adopted = new Set<string>();
   /** The keys of the jobs and webhooks, in the order of their lanes. */
   readonly caused: string[] = [];
+  /** The positions after which a job has stayed silent. Unlike `settled`, they are learned again before a finding is reported. */
+  readonly quiet = new Set<string>();
   /** The sets of running jobs with which a worker has taken no further one. */
   readonly fullWorkers = new Set<string>();
   /** The states in which a request waits for another lane, such as its own job. */

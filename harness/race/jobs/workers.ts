@@ -140,14 +140,14 @@ export class Workers {
       const firstMs = lane.isSettled || lane.stored !== 'active' ? fullMs : briefMs;
       // The job may have ended here in one execution, and continued in another.
       const knownMs = lane.isSettled && profile.expectsMore(lane) ? graceMs : 0;
-      const isKnown = profile.settled.has(place) && !this.isFaulted;
+      const isKnown = profile.quiet.has(place) && !this.isFaulted;
       if (
         !(await this.#progress.staysSilent(settleMs, 2 * profile.gapMs(lane.position) + (isKnown ? knownMs : firstMs)))
       )
         continue;
       if (!isKnown && !isCrowded && this.#occupiesFetcher(lane)) continue;
       lane.isQuiet = true;
-      if (!this.isFaulted && ((lane.stored !== 'active' && !lane.hasOpenWork) || isCrowded)) profile.settled.add(place);
+      if (!this.isFaulted && ((lane.stored !== 'active' && !lane.hasOpenWork) || isCrowded)) profile.quiet.add(place);
     }
     for (const [lane, isOver] of this.#waiting) if (isOver() && this.#waiting.delete(lane)) lane.waitsForWorker = false;
   }

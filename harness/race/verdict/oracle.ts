@@ -257,7 +257,7 @@ export class Oracle {
       const finding = this.#findingOf(first);
       if (finding === undefined) return first;
       // A job may only seem to have ended.
-      this.#parts.runner.profile.settled.clear();
+      this.#parts.runner.profile.quiet.clear();
       // Tracing slows the application, so the other repetitions must suffice to confirm the finding.
       const repeat = (): Promise<Examined> => this.#examine(order);
       repeated.push(await (repeated.length === 0 ? testbed.sources.trace(repeat) : repeat()));
