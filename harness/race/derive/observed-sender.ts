@@ -36,6 +36,7 @@ export class ObservedSender {
     const context = contexts.begin();
     const steps: Step[] = [];
     let unnamedMs = 0;
+    const { onServed } = traffic;
     traffic.onServed = (step) => {
       const { from } = step.exchange.connection.link;
       if (serving.includes(from) || traffic.queues.workers.includes(from)) steps.push(step);
@@ -55,12 +56,14 @@ export class ObservedSender {
     const owed = answer.status === recorded.status ? lateWrites : undefined;
     const owedUntilMs = answeredMs + (owed?.delayMs ?? 0) + silence.fullMs;
     await testbed.untilWorkEnds(() => owed !== undefined && nowMs(time) < owedUntilMs && !hasAll(steps, owed));
-    const silentMs =
-      awaitsSilence && !context.isHooked ? silence.fullMs : this.#silenceFor(route, context.isHooked, callsBack);
+    const silentMs = Math.max(
+      this.#silenceFor(route, context.isHooked, callsBack),
+      context.isHooked ? 0 : this.#silenceWithoutHook(owed?.suspectedMs ?? 0, awaitsSilence),
+    );
     const leftMs = answeredMs + silentMs - nowMs(time);
     if (leftMs > 0) await testbed.untilIdle(leftMs);
     if (steps.length > length) await drain.wait();
-    traffic.onServed = undefined;
+    traffic.onServed = onServed;
     contexts.end();
     testbed.requireIntact();
     const causesWork = callsBack || drain.count > count;
@@ -73,6 +76,13 @@ export class ObservedSender {
       lateMs,
       late: lateWorkOf(steps.slice(0, length), steps.slice(length), causesWork),
     };
+  }
+
+  /** A write after a shorter pause is most likely the start of the next test, and the usual silence covers it. */
+  #silenceWithoutHook(suspectedMs: number, awaitsSilence: boolean): number {
+    const { silence, hangMs } = this.#testbed;
+    const isSuspect = suspectedMs > silence.graceMs && suspectedMs < hangMs;
+    return Math.max(isSuspect ? 2 * suspectedMs + silence.graceMs : 0, awaitsSilence ? silence.fullMs : 0);
   }
 
   /** A hook does not follow a request into a webhook, or into a queue in memory. */

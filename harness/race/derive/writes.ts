@@ -32,6 +32,8 @@ export interface LateWrites {
   readonly counts: Map<string, number>;
   /** Of the last one. */
   delayMs: number;
+  /** When a write may have come that the recording could not attribute, or did not last long enough to see. */
+  suspectedMs: number;
 }
 
 /** A hook saw it outside any context, or in a job that no race has claimed. */

@@ -22,7 +22,7 @@ export class Observation {
   readonly reads = new Set<string>();
   /** The words that it has looked up. In its path, they are data. */
   readonly lookups = new Set<string>();
-  readonly lateWrites: LateWrites = { counts: new Map(), delayMs: 0 };
+  readonly lateWrites: LateWrites = { counts: new Map(), delayMs: 0, suspectedMs: 0 };
   /** What it had started and not finished at its response, such as a timer. Undefined if no hook follows it. */
   pending: readonly string[] | undefined;
   hasStatements = false;
@@ -38,6 +38,13 @@ export class Observation {
   onResponse(context: WorkContext | undefined): void {
     this.#answeredMs = performance.now();
     this.pending = context && [...new Set(context.running)].sort();
+    for (const { dueMs = 0 } of context?.open.values() ?? [])
+      this.lateWrites.suspectedMs = Math.max(this.lateWrites.suspectedMs, dueMs - Date.now());
+  }
+
+  /** No hook has seen the write, so it may be the test's own, or the request's. */
+  onFollowingWrite(): void {
+    if (this.#answeredMs !== undefined) this.lateWrites.suspectedMs ||= performance.now() - this.#answeredMs;
   }
 
   add(step: Step): void {

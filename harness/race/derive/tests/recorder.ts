@@ -34,6 +34,8 @@ export class Recorder {
   readonly #workers = new Map<Observation, string>();
   /** The latest request to the application. */
   #proxied: Observation | undefined;
+  /** The request in process that has ended last. */
+  #answered: Observation | undefined;
   #turn: Promise<unknown> = Promise.resolve();
   #activeMs = 0;
   /** Resolves to the paused nodes. */
@@ -113,6 +115,7 @@ export class Recorder {
     this.#workers.set(observation, worker);
     return (request, response) => {
       this.#running.delete(observation);
+      this.#answered = observation;
       contexts.read();
       observation.onResponse(context === undefined ? undefined : contexts.named(context));
       this.recording.add(`http://${request.headers.host}`, request, response, undefined, observation);
@@ -124,6 +127,7 @@ export class Recorder {
     if (senders.length > 0) this.#activeMs = performance.now();
     this.recording.hasDirectWrites ||= step.kind === 'write';
     this.states.onStep(step, senders.length === 0 && typeof step.context !== 'object');
+    if (senders.length === 0 && step.kind === 'write' && step.context === undefined) this.#answered?.onFollowingWrite();
     for (const observation of senders) {
       observation.add(step);
       if (observation.hasStatements) this.#noteWorker(observation);

@@ -76,6 +76,18 @@ export class StateReplay {
 
   /** @throws Undecided */
   async run(): Promise<void> {
+    const { testbed } = this.#options;
+    // Between two requests, the application may still be working for an earlier one.
+    testbed.traffic.onServed = testbed.traffic.onStray;
+    try {
+      await this.#addChosen();
+      if (this.#surveyor.reliesOnSilence) await testbed.untilIdle(testbed.silence.fullMs);
+    } finally {
+      testbed.traffic.onServed = undefined;
+    }
+  }
+
+  async #addChosen(): Promise<void> {
     const chosen = selected(this.requests);
     for (const [at, request] of this.requests.entries()) {
       const { kind } = request;
@@ -90,9 +102,6 @@ export class StateReplay {
       else this.failures.set(kind, [...failures, failure]);
       if (failure === undefined && isWriting(request)) await this.#addAsAnotherUser(extended ?? request);
     }
-    // The tests may have ended before a write, or have seemed to send it themselves. It now arrives as a stray.
-    const { testbed } = this.#options;
-    if (this.#surveyor.reliesOnSilence) await testbed.untilIdle(testbed.silence.fullMs);
   }
 
   /** Resolves to the request with its new state, if it does the same there. */

@@ -92,7 +92,10 @@ const cases = {
     expect(races, explanation).toMatchObject([
       {
         verdict: 'undecided',
-        why: expect.stringMatching(/POST \/signed: no race executed its update counter.signed.*1 request could not be/),
+        why: expect.stringMatching(/application's update counter.views.*1 request could not be replayed/),
+        routes: expect.arrayContaining([
+          expect.objectContaining({ route: 'POST /signed', why: 'no race executed its update counter.signed' }),
+        ]),
         notes: expect.arrayContaining(
           [/left out 1 request/, /no write of .*POST \/memory/].map((note) => expect.stringMatching(note)),
         ),

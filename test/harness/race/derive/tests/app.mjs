@@ -87,10 +87,11 @@ function routesOf(query, { isTest }) {
   };
 }
 
+/** A worker that has nothing to do with the requests. */
+export const poll = (query) => setInterval(() => query('update codes set used = true where code is null'), 25);
+
 export function createApp(query, options = {}) {
   const routes = routesOf(query, options);
-  const poll = () => query('update codes set used = true where code is null').catch(() => undefined);
-  if (POLLS) setInterval(poll, 25).unref();
   return createServer(async (request, response) => {
     const { headers, url } = request;
     const [, name, id] = url.split('/');
@@ -106,11 +107,13 @@ export function createApp(query, options = {}) {
 if (process.argv[1] === import.meta.filename) {
   const query = await connect();
   createApp(query).listen(PORT, '127.0.0.1');
-  const addBonus = ({ data }) => query('update cards set likes = likes + 1 where id = $1', data.id);
-  if (bullmq)
-    new bullmq.Worker('bonuses', addBonus, { connection: sessions.duplicate({ maxRetriesPerRequest: null }) });
   // As an ORM that synchronizes its schema in the background.
   await wait(300);
   // Two instances can collide despite `if not exists`.
   while (await migrate(query).catch(() => true)) await wait(20);
+  if (POLLS) {
+    poll(query);
+    const addBonus = ({ data }) => query('update cards set likes = likes + 1 where id = $1', data.id);
+    new bullmq.Worker('bonuses', addBonus, { connection: sessions.duplicate({ maxRetriesPerRequest: null }) });
+  }
 }

@@ -90,11 +90,10 @@ describe.runIf([groups.traps!, groups['mysql-isolation']!, groups.redis!].every(
     ]);
   });
 
-  test('that end before a late write are no pass, also if the application has no hook', async () => {
+  test('may end before a late write, also if the application has no hook', async () => {
     vi.stubEnv('FAULTLINE_SOURCE_LINES', 'off');
-    const { verdict, explanation } = await audit(suite('that end before a late write', '800'));
-    expect(verdict, explanation).toBe('undecided');
-    expect(explanation).toMatch(/no race executed .*update cards.balance/);
+    const { titles, explanation } = await audit(suite('that end before a late write', '400'));
+    expect(titles, explanation).toEqual(['lost update in cards.balance']);
   });
 
   test('get notes for a stale build and a single user', async () => {

@@ -3,7 +3,7 @@ import assert from 'node:assert';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { connect, createApp, migrate, sessions } from './app.mjs';
+import { connect, createApp, migrate, poll, sessions } from './app.mjs';
 
 const { DATABASE_URL, MAILBOX } = process.env;
 const [, , name, rows = 400, count = 1] = process.argv;
@@ -76,6 +76,7 @@ const suites = {
   async 'with a worker, a flush, a late write and a job'() {
     const query = await connect();
     await serve(query);
+    poll(query);
     // With `rows`, pg sends Flush, and Sync only after the reply.
     const client = new (await import('pg')).Client(DATABASE_URL);
     await client.connect();
