@@ -3,7 +3,7 @@ import { threadProgram } from '../api/thread-program.ts';
 import { connect } from '../campaign/queue/connection.ts';
 import { Performer } from '../campaign/queue/performer.ts';
 import { QueueWorker } from '../campaign/queue/worker.ts';
-import { digestOfSource } from '../race/derive/source.ts';
+import { digestOfSource } from '../race/derive/record/source.ts';
 import { exitCodes } from '../support/exit-codes.ts';
 import { onInterrupt } from '../support/interrupt.ts';
 import { durationMs } from '../support/units.ts';

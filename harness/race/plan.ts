@@ -7,9 +7,9 @@ import { clusterOf } from '../run/plan.ts';
 import type { RaceRecord, RaceSettings, RaceVerdict } from '../store/race-record.ts';
 import { UsageError, unknownName } from '../support/errors.ts';
 import { durationMs } from '../support/units.ts';
-import type { AuditPlan } from './derive/audit.ts';
-import { storedRaces } from './derive/saved-races.ts';
-import { type RecordingRequest, sourceOf } from './derive/source.ts';
+import type { DerivationPlan } from './derive/derived-races.ts';
+import { type RecordingRequest, sourceOf } from './derive/record/source.ts';
+import { storedRaces } from './derive/report/saved-races.ts';
 import { orderToReplay } from './execution/stored-order.ts';
 import type { RaceTask } from './search/decide.ts';
 
@@ -32,7 +32,7 @@ export interface RacePlan {
   readonly cluster: ReturnType<typeof clusterOf>;
   readonly tasks: readonly RaceTask[];
   /** In place of `tasks`. */
-  readonly audit?: AuditPlan;
+  readonly audit?: DerivationPlan;
 }
 
 /** Without `names`, all races. @throws UsageError */

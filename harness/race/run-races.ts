@@ -7,7 +7,7 @@ import { createRunDirectory, markLatest } from '../store/layout.ts';
 import { files } from '../store/names.ts';
 import type { RaceRecord, RaceVerdict } from '../store/race-record.ts';
 import { now, requireWritable } from '../support/host.ts';
-import { saveRaces } from './derive/saved-races.ts';
+import { saveRaces } from './derive/report/saved-races.ts';
 import type { RacePlan } from './plan.ts';
 import { RaceSession } from './session.ts';
 

@@ -1,8 +1,8 @@
 import type { RaceVerdict } from '../store/race-record.ts';
 import { Testbed } from './application/testbed.ts';
-import { Audit } from './derive/audit.ts';
-import type { Part } from './derive/parts.ts';
-import type { AuditOptions } from './derive/source.ts';
+import type { Part } from './derive/choose/parts.ts';
+import { DerivedRaces } from './derive/derived-races.ts';
+import type { DerivationOptions } from './derive/record/source.ts';
 import type { RacePlan } from './plan.ts';
 import { Scope } from './scope/scope.ts';
 import { WrittenFiles } from './scope/written-files.ts';
@@ -27,7 +27,7 @@ export interface Selection {
 /** One copy of the application and its databases. It starts for its first race, and decides one race at a time. */
 export class RaceSession {
   readonly #plan: RacePlan;
-  readonly #options: AuditOptions & SessionOptions;
+  readonly #options: DerivationOptions & SessionOptions;
   readonly #scope: Scope;
   #started: Promise<void> | undefined;
 
@@ -54,7 +54,7 @@ export class RaceSession {
       return [await this.#scope.addTo(result, task.race.redactor)];
     }
     const found: RaceVerdict[] = [];
-    const summary = await new Audit(audit, this.#options, (result) => {
+    const summary = await new DerivedRaces(audit, this.#options, (result) => {
       found.push(result);
       this.#options.onFinding?.(result);
     }).run(part);

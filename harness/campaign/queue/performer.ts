@@ -4,7 +4,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { environmentNamed } from '../../environments/catalogue.ts';
-import type { RecordingRequest } from '../../race/derive/source.ts';
+import type { RecordingRequest } from '../../race/derive/record/source.ts';
 import { clusterOf, plan } from '../../run/plan.ts';
 import { EnvironmentError, UsageError } from '../../support/errors.ts';
 import { durationMs } from '../../support/units.ts';

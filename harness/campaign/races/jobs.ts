@@ -1,7 +1,7 @@
 /** Turns a plan of races into jobs, and a job back into a plan. */
 import { configArguments } from '../../config/in-use.ts';
 import { outlivesRun } from '../../environments/catalogue.ts';
-import { digestOfSource, type RecordingRequest } from '../../race/derive/source.ts';
+import { digestOfSource, type RecordingRequest } from '../../race/derive/record/source.ts';
 import type { RacePlan, RaceRequest } from '../../race/plan.ts';
 import type { Selection } from '../../race/session.ts';
 import { commandOf, type RunPlan } from '../../run/plan.ts';

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { joinParts } from '../../race/derive/parts.ts';
+import { joinParts } from '../../race/derive/choose/parts.ts';
 import type { RacePlan, RaceRequest } from '../../race/plan.ts';
 import { createRaceDirectory, type StoredRaces, storeRaces, undecidedRace } from '../../race/run-races.ts';
 import { files } from '../../store/names.ts';

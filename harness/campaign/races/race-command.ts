@@ -3,8 +3,8 @@
 import { mkdirSync, mkdtempSync } from 'node:fs';
 import { readdir, rename, rm } from 'node:fs/promises';
 import { join, relative } from 'node:path';
-import { Findings } from '../../race/derive/findings.ts';
-import { finishedOf, joinParts, whole } from '../../race/derive/parts.ts';
+import { finishedOf, joinParts, whole } from '../../race/derive/choose/parts.ts';
+import { Findings } from '../../race/derive/report/findings.ts';
 import type { RacePlan, RaceRequest } from '../../race/plan.ts';
 import {
   createRaceDirectory,

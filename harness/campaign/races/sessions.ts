@@ -1,4 +1,4 @@
-import type { RecordingRequest } from '../../race/derive/source.ts';
+import type { RecordingRequest } from '../../race/derive/record/source.ts';
 import { planRaces, type RacePlan } from '../../race/plan.ts';
 import { createRaceDirectory, recordOf, storeRaces } from '../../race/run-races.ts';
 import type { RaceSession } from '../../race/session.ts';

@@ -1,7 +1,7 @@
 /** The unit of work of `simulate`, `campaign`, `race` and `scorecard`, and the interface of whatever executes it. */
 
 import { createHash } from 'node:crypto';
-import type { RecordingRequest } from '../../race/derive/source.ts';
+import type { RecordingRequest } from '../../race/derive/record/source.ts';
 import type { RaceRequest } from '../../race/plan.ts';
 import type { Selection } from '../../race/session.ts';
 import type { RunRequest } from '../../run/plan.ts';

@@ -1,6 +1,6 @@
 /** Tests usually turn off the check against request forgery. A replay then needs a token from one of the pages. */
-import { isSafeMethod, type RecordedExchange } from '../recording.ts';
-import type { ScriptedRequest } from '../script.ts';
+import { isSafeMethod, type RecordedExchange } from '../record/recording.ts';
+import type { ScriptedRequest } from '../script/script.ts';
 
 /** Those of Flask-WTF, most Node.js libraries, Laravel and Rails. */
 export const csrfStatuses = [400, 403, 419, 422];

@@ -10,7 +10,7 @@ import { z } from 'zod';
 import { parseRecord } from '../../../store/run-record.ts';
 import { UsageError } from '../../../support/errors.ts';
 import { oneLine } from '../../../support/terminal.ts';
-import type { RawMessage } from '../recording.ts';
+import type { RawMessage } from '../record/recording.ts';
 import type { Recorder } from './recorder.ts';
 
 const headers = z.array(z.tuple([z.string(), z.coerce.string()])).transform((pairs): RawMessage['headers'] => {

@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto';
 import type { WorkContext } from '../../attribution/work-context.ts';
 import type { Step } from '../../traffic/step.ts';
-import { changesOf, type LateWrites, writesOf } from '../writes.ts';
+import { changesOf, type LateWrites, writesOf } from '../replay/writes.ts';
 import type { State } from './states.ts';
 
 const maxLookups = 200;

@@ -5,9 +5,9 @@ import { servers } from '../../../databases/catalogue.ts';
 import type { Testbed } from '../../application/testbed.ts';
 import { contextHeader } from '../../attribution/contexts.ts';
 import type { Step } from '../../traffic/step.ts';
-import { type RawRequest, type RawResponse, Recording } from '../recording.ts';
-import type { ProxiedRequest } from '../recording-proxy.ts';
-import { isOutsideRequests, writesOf } from '../writes.ts';
+import { type RawRequest, type RawResponse, Recording } from '../record/recording.ts';
+import type { ProxiedRequest } from '../record/recording-proxy.ts';
+import { isOutsideRequests, writesOf } from '../replay/writes.ts';
 import { Observation } from './observation.ts';
 import { States } from './states.ts';
 

@@ -1,8 +1,8 @@
 /** Reports which requests of a test suite could be replayed. */
 import { formatList } from '../../../diagnosis/grammar.ts';
 import { count, counted } from '../../../support/format.ts';
-import type { Recording } from '../recording.ts';
-import type { Summary } from '../summary.ts';
+import type { Recording } from '../record/recording.ts';
+import type { Summary } from '../report/summary.ts';
 import { serializingFlags } from './environment.ts';
 import { isWriting, routeOfTest } from './selection.ts';
 import type { StateReplay } from './state-replay.ts';

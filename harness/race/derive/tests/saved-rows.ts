@@ -2,9 +2,9 @@
 import type { NamedRow, RaceClient, RaceRows } from '../../../../system-under-test/contract/race.ts';
 import { secretPathOf } from '../../../../system-under-test/define/application/secret-names.ts';
 import type { Testbed } from '../../application/testbed.ts';
-import { Credentials } from '../credentials.ts';
-import { template } from '../request-writer.ts';
-import type { SurveyedRequest } from '../survey.ts';
+import type { SurveyedRequest } from '../replay/survey.ts';
+import { Credentials } from '../script/credentials.ts';
+import { template } from '../script/request-writer.ts';
 import type { State } from './states.ts';
 
 interface StateTable {

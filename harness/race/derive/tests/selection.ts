@@ -1,7 +1,7 @@
 /** Chooses the requests of a test suite that are worth replaying. Most repeat the same few kinds. */
-import { isSafeMethod, type RecordedExchange } from '../recording.ts';
-import { routeOf } from '../routes.ts';
-import { isRaceable } from '../write-ledger.ts';
+import { isSafeMethod, type RecordedExchange } from '../record/recording.ts';
+import { isRaceable } from '../report/write-ledger.ts';
+import { routeOf } from '../script/routes.ts';
 import type { Observation } from './observation.ts';
 import type { State } from './states.ts';
 

@@ -4,11 +4,11 @@ import type { RaceClient } from '../../../../system-under-test/contract/race.ts'
 import { formatList } from '../../../diagnosis/grammar.ts';
 import { EnvironmentError } from '../../../support/errors.ts';
 import type { DecideOptions } from '../../search/decide.ts';
-import type { RecordedExchange } from '../recording.ts';
-import { type ScriptedRequest, scriptOf } from '../script.ts';
-import { credentialsOf, Sessions } from '../sessions.ts';
-import { type SurveyedRequest, Surveyor } from '../survey.ts';
-import { includesWrite } from '../writes.ts';
+import type { RecordedExchange } from '../record/recording.ts';
+import { type SurveyedRequest, Surveyor } from '../replay/survey.ts';
+import { includesWrite } from '../replay/writes.ts';
+import { type ScriptedRequest, scriptOf } from '../script/script.ts';
+import { credentialsOf, Sessions } from '../script/sessions.ts';
 import { csrfStatuses, withTokenPages, withTokens } from './csrf.ts';
 import { stateWithLaterUser } from './later-users.ts';
 import { digestOf } from './observation.ts';

@@ -5,9 +5,9 @@ import {
   maxPartners,
   postponing,
   withProbesFirst,
-} from '../../../../harness/race/derive/candidates.ts';
-import { setupsOf } from '../../../../harness/race/derive/setups.ts';
-import type { SurveyedRequest } from '../../../../harness/race/derive/survey.ts';
+} from '../../../../harness/race/derive/choose/candidates.ts';
+import { setupsOf } from '../../../../harness/race/derive/choose/setups.ts';
+import type { SurveyedRequest } from '../../../../harness/race/derive/replay/survey.ts';
 import { Footprint } from '../../../../harness/race/traffic/footprint.ts';
 
 function request(

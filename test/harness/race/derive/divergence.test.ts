@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { isSameResponse } from '../../../../harness/race/derive/divergence.ts';
+import { isSameResponse } from '../../../../harness/race/derive/replay/divergence.ts';
 
 test.each([
   ['https://shop.test/orders/7#top', '/orders/12', true],

@@ -1,5 +1,11 @@
 import { expect, test } from 'vitest';
-import { finishedOf, isInPart, joinParts, keyOfShapes, type Part } from '../../../../harness/race/derive/parts.ts';
+import {
+  finishedOf,
+  isInPart,
+  joinParts,
+  keyOfShapes,
+  type Part,
+} from '../../../../harness/race/derive/choose/parts.ts';
 import { undecidedRace } from '../../../../harness/race/run-races.ts';
 import type { DerivedRace, RaceFinding, RaceSettings, RaceVerdict } from '../../../../harness/store/race-record.ts';
 

@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { addMissingCookies } from '../../../../harness/race/derive/missing-cookies.ts';
-import { Recording } from '../../../../harness/race/derive/recording.ts';
-import { routeOf } from '../../../../harness/race/derive/routes.ts';
-import { scriptOf } from '../../../../harness/race/derive/script.ts';
+import { addMissingCookies } from '../../../../harness/race/derive/record/missing-cookies.ts';
+import { Recording } from '../../../../harness/race/derive/record/recording.ts';
+import { routeOf } from '../../../../harness/race/derive/script/routes.ts';
+import { scriptOf } from '../../../../harness/race/derive/script/script.ts';
 import { clusterOf } from '../../../../harness/run/plan.ts';
 import type { HttpRequest } from '../../../../system-under-test/contract/http.ts';
 

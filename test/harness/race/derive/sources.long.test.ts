@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { WebSocket, WebSocketServer } from 'ws';
-import { readHar } from '../../../../harness/race/derive/har.ts';
-import { RecordingProxy } from '../../../../harness/race/derive/recording-proxy.ts';
+import { readHar } from '../../../../harness/race/derive/record/har.ts';
+import { RecordingProxy } from '../../../../harness/race/derive/record/recording-proxy.ts';
 import { temporaryStore } from '../../../support/command-line.ts';
 
 const store = temporaryStore();

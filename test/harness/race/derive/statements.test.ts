@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { progressLine } from '../../../../harness/race/derive/progress-line.ts';
-import { canInteract, routineOf, statementsOf } from '../../../../harness/race/derive/statements.ts';
+import { canInteract, routineOf, statementsOf } from '../../../../harness/race/derive/replay/statements.ts';
+import { progressLine } from '../../../../harness/race/derive/report/progress-line.ts';
 import { likeliestOrder } from '../../../../harness/race/search/first-orders.ts';
 import { stepsOf } from '../sql-steps.ts';
 

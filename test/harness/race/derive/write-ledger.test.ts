@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { joinParts } from '../../../../harness/race/derive/parts.ts';
-import { Summary } from '../../../../harness/race/derive/summary.ts';
-import type { WriteLedger } from '../../../../harness/race/derive/write-ledger.ts';
+import { joinParts } from '../../../../harness/race/derive/choose/parts.ts';
+import { Summary } from '../../../../harness/race/derive/report/summary.ts';
+import type { WriteLedger } from '../../../../harness/race/derive/report/write-ledger.ts';
 import type { RaceSettings } from '../../../../harness/store/race-record.ts';
 
 const settings = { strict: false, preemptions: 1 } as RaceSettings;

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { formatRaceTotals, resultsOfRaces } from '../../../../harness/cli/race-output.ts';
-import { joinParts } from '../../../../harness/race/derive/parts.ts';
+import { joinParts } from '../../../../harness/race/derive/choose/parts.ts';
 import { raceLines } from '../../../../harness/report/race/text.ts';
 import { recordedAudit } from './records.ts';
 
