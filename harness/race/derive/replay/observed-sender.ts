@@ -62,6 +62,10 @@ export class ObservedSender {
     );
     const leftMs = answeredMs + silentMs - nowMs(time);
     if (leftMs > 0) await testbed.untilIdle(leftMs);
+    // A late statement may lead to another.
+    const isRecent = (): boolean => unnamedMs > answeredMs && nowMs(time) < unnamedMs + silence.graceMs;
+    for (const endMs = nowMs(time) + silence.fullMs; isRecent() && nowMs(time) < endMs; )
+      await testbed.untilIdle(silence.graceMs);
     if (steps.length > length) await drain.wait();
     traffic.onServed = onServed;
     contexts.end();

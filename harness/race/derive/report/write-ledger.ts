@@ -64,7 +64,7 @@ export class WriteLedger {
       if (status !== undefined && failure === undefined && !isPreparation) this.addRequest(route, status, written);
   }
 
-  /** Its sender is at most a guess, so a race of any route may execute it. */
+  /** Its sender is at most a guess, so it may be the write of any replayed request. */
   addSeen(write: string, likelyRoute?: string): void {
     this.#seen.add(likelyRoute, [write]);
   }
@@ -84,8 +84,8 @@ export class WriteLedger {
       [...writes].filter((write) => !includesWrite(done, write) && !isIgnored(write, ignored));
     const listed = (writes: readonly string[]): string => formatList(writes.map(this.#redact));
     const raced = this.#raced.all;
-    // What a route is known to send has its own entry.
-    const explained = [...raced, ...this.#expected.all];
+    // Only the write of a replayed request gets a race with itself. A pair that happens to execute it is not enough.
+    const explained = this.#expected.all;
     const missing = new Writes<string | undefined>();
     for (const [route, writes] of this.#expected) missing.add(route, without(writes, this.#raced.get(route)));
     for (const [route, writes] of this.#seen)

@@ -27,6 +27,8 @@ export class Observation {
   pending: readonly string[] | undefined;
   hasStatements = false;
   readonly #counts = new Map<string, number>();
+  /** On the wall clock, as the hooks' timers are. */
+  readonly #beganMs = Date.now();
   #answeredMs: number | undefined;
 
   constructor(state: State | Error, isInProcess: boolean, test?: string) {
@@ -39,7 +41,7 @@ export class Observation {
     this.#answeredMs = performance.now();
     this.pending = context && [...new Set(context.running)].sort();
     for (const { dueMs = 0 } of context?.open.values() ?? [])
-      this.lateWrites.suspectedMs = Math.max(this.lateWrites.suspectedMs, dueMs - Date.now());
+      this.lateWrites.suspectedMs = Math.max(this.lateWrites.suspectedMs, dueMs - this.#beganMs);
   }
 
   /** No hook has seen the write, so it may be the test's own, or the request's. */

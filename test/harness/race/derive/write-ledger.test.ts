@@ -40,6 +40,14 @@ test.each<[string, (writes: WriteLedger) => void, string]>([
     'POST /spend: no race executed its insert orders',
   ],
   [
+    'a write that no replay had, although a pair happened to execute it',
+    (writes) => {
+      writes.addSeen('insert credits');
+      writes.addRaced('POST /orders', ['insert credits']);
+    },
+    "the application's insert credits",
+  ],
+  [
     'a write of an unknown sender',
     (writes) => writes.addSeen('insert credits'),
     "no race executed the application's insert credits",
@@ -68,7 +76,7 @@ test('a route with a write that was not raced is not explored, and its races sta
 });
 
 test.each<[string, (writes: WriteLedger) => void, string[]]>([
-  ['a write that some race executed', (writes) => writes.addSeen('insert orders', 'POST /spend'), []],
+  ['a write that another route sends', (writes) => writes.addSeen('insert orders', 'POST /spend'), []],
   ['an update whose columns are unknown', (writes) => writes.addRequest('POST /spend', 200, ['update cards']), []],
   [
     'background work',
