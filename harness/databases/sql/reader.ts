@@ -25,6 +25,7 @@ export class Sql {
   /** Without its values, which is the same in every execution. */
   readonly shape: string;
   readonly #code: string;
+  #text: string | undefined;
 
   constructor(text: string, syntax: Syntax) {
     this.syntax = syntax;
@@ -40,7 +41,8 @@ export class Sql {
 
   /** Without comments, and with single spaces between tokens that had any. */
   get text(): string {
-    return joined(this.tokens, ({ source }) => source);
+    this.#text ??= joined(this.tokens, ({ source }) => source);
+    return this.#text;
   }
 
   get literals(): Literal[] {

@@ -1,7 +1,7 @@
 import type { Data } from '../../../checkers/races/outcome.ts';
 import type { RaceAnswer } from '../../../system-under-test/contract/race.ts';
 import type { WorkContext } from '../attribution/work-context.ts';
-import type { Step } from '../traffic/step.ts';
+import { type Step, withoutComments } from '../traffic/step.ts';
 import { ended, labelOf } from './follower.ts';
 
 /** Where a job or a webhook comes from. */
@@ -122,4 +122,4 @@ export class Lane {
   }
 }
 
-export const contentOf = ({ exchange }: Step): string => JSON.stringify(exchange.statements);
+export const contentOf = (step: Step): string => JSON.stringify(withoutComments(step));

@@ -2,7 +2,7 @@ import { leavesOf } from '../../../checkers/races/items.ts';
 import { Lane, type Origin } from '../execution/lane.ts';
 import type { Job } from '../queues/format.ts';
 import type { Queue } from '../queues/queue.ts';
-import type { Step } from '../traffic/step.ts';
+import { type Step, withoutComments } from '../traffic/step.ts';
 
 /** One job in one execution, with all of its attempts. */
 export class JobLane extends Lane {
@@ -96,8 +96,8 @@ export class JobLane extends Lane {
     ).length;
   }
 
-  override affinityTo({ exchange }: Step): number {
+  override affinityTo(step: Step): number {
     // The jobs of a batch start at once, and only their values tell them apart.
-    return this.counts.size === 0 ? 1 + this.valuesIn(JSON.stringify(exchange.statements)) : 0;
+    return this.counts.size === 0 ? 1 + this.valuesIn(JSON.stringify(withoutComments(step))) : 0;
   }
 }

@@ -1,6 +1,8 @@
 /** Redis has no sequences, so applications take their ids from `INCR`. Such a key is treated like a sequence. */
+
 import type { Tolerances } from '../../../checkers/races/tolerances.ts';
 import type { Execution } from '../execution/execution.ts';
+import { withoutComments } from '../traffic/step.ts';
 
 /** Keys by role. */
 export type Counters = ReadonlyMap<string, readonly string[]>;
@@ -31,7 +33,7 @@ export function idCountersIn({ steps, lanes }: Pick<Execution, 'steps' | 'lanes'
         .split(/\D+/)
         .some((digits) => digits.replace(/^0+/, '') === id);
     if (isIn(later.flatMap(({ access }) => [...access.writes]))) return true;
-    const values = [lanes[request]?.answer?.body, ...later.map(({ exchange }) => exchange.statements)];
+    const values = [lanes[request]?.answer?.body, ...later.map(withoutComments)];
     return isIn(values) && tolerances.matches('id-counter', key);
   });
   const byRole = Map.groupBy(draws, ({ role }) => role);

@@ -1,7 +1,7 @@
 import { nameOf, type RowChange } from '../../../checkers/races/outcome.ts';
 import type { ProxiedConnection } from '../../databases/statements/exchange.ts';
 import { Footprint } from './footprint.ts';
-import { forward, type Step } from './step.ts';
+import { forward, type Step, withoutComments } from './step.ts';
 
 /** The text and the parameters of a background statement. Those that have varied are undefined. */
 interface Pattern {
@@ -9,8 +9,8 @@ interface Pattern {
   readonly sightings: number;
 }
 
-const valuesOf = ({ exchange }: Step): string[] =>
-  exchange.statements.flatMap(({ text, parameters }) => [text, ...parameters.map((value) => JSON.stringify(value))]);
+const valuesOf = (step: Step): string[] =>
+  withoutComments(step).flatMap(({ text, parameters }) => [text, ...parameters.map((value) => JSON.stringify(value))]);
 
 /**
  * The statements that belong to no request. During an execution, those that conflict with the requests are held. The

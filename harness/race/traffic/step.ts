@@ -94,6 +94,10 @@ export function shapeOf(statement: Statement, protocol: Protocol): string {
   return `${command} ${String(key).slice(0, 200).replaceAll(generatedWord, '?')}`.trim();
 }
 
+/** For comparing its values, since a comment may have the id of a trace. */
+export const withoutComments = ({ exchange, sql }: Pick<Step, 'exchange' | 'sql'>): Statement[] =>
+  exchange.statements.map(({ text, parameters }, at) => ({ text: sql[at]?.text ?? text, parameters }));
+
 export function forward({ exchange }: Step): void {
   exchange.send();
   exchange.deliver();

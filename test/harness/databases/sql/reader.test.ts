@@ -6,7 +6,7 @@ import type { Syntax } from '../../../../harness/databases/sql/tokens.ts';
 import { polledTable } from '../../../../harness/race/queues/formats/custom-table.ts';
 import { queueUses } from '../../../../harness/race/scope/queues.ts';
 import { dataUseOf } from '../../../../harness/race/traffic/data-use.ts';
-import { stepOf } from '../../../../harness/race/traffic/step.ts';
+import { stepOf, withoutComments } from '../../../../harness/race/traffic/step.ts';
 import { outlineOf, shortSql } from '../../../../harness/report/race/sql-outline.ts';
 import { parsed, piecesOf } from './oracle.ts';
 import { statement } from './statements.ts';
@@ -34,6 +34,7 @@ function conclusionsFrom(text: string, syntax: Syntax) {
     verb: step.verb,
     tables: step.tables,
     shape: step.shape,
+    content: withoutComments(step),
     rows: step.access.rows,
     levels: access.levels,
     dataUse: dataUseOf([step]),
