@@ -20,7 +20,7 @@ export const callSchema = z.object({
   parts: z.array(z.string()).min(1),
   /** The parameters. Null stands for any value. */
   values: z.array(z.string().nullable()).default([]),
-  /** The id of the request or job. Absent outside any, and null if calls of several could have sent the statement. */
+  /** The id of the request or job. Absent outside any, and null if it is unknown, as when several calls match. */
   context: z.string().nullish(),
   /** Only while source lines are wanted. */
   origin: origin.optional(),

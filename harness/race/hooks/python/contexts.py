@@ -26,7 +26,10 @@ def unique_id():
 
 
 class Context:
+    has_been_used = False
+
     def __init__(self, id=None, job=None):
+        Context.has_been_used = True
         self.id = id or unique_id()
         self.job = job
         self.tokens = set()

@@ -4,16 +4,18 @@ import functools
 import gc
 import re
 
-from . import log
+from . import contexts, log
 from .code import origin
-from .contexts import current
 
 
 def log_calls(calls):
     shared = {}
-    context = current()
+    context = contexts.current()
     if context is not None:
         shared["context"] = context.id
+    elif not contexts.Context.has_been_used:
+        # The server or worker may be one that is not followed, so this may be a request's call after all.
+        shared["context"] = None
     if log.wants_origins():
         shared["origin"] = origin()
     log.write(*(dict(call, **shared) for call in calls))

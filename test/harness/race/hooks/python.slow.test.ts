@@ -87,6 +87,10 @@ describe.runIf(isInstalled)('the Python hook', () => {
     expect(entries.flatMap(({ job }) => job ?? [])).toEqual(['7']);
   });
 
+  test('leaves the context unknown in a process whose requests it does not see', async () => {
+    expect((await logOf('unknown_server'))[1]).toEqual({ parts: ['GET'], values: ['view'], context: null });
+  });
+
   test('names what is open, and logs origins only on demand', async () => {
     const entries = await logOf('threads');
     expect(entries[0]).toEqual({ hook: 'python' });

@@ -80,6 +80,10 @@ def http_server():
     serve_function(lambda: send("view"), "a", "b", None)
 
 
+def unknown_server():
+    send("view")
+
+
 def threads():
     def view():
         threading.Thread(target=late, args=["thread"]).start()
