@@ -100,13 +100,22 @@ const objectsIn = (values: readonly unknown[]) =>
 const present = (values: readonly unknown[]): unknown[] =>
   values.flat(Number.POSITIVE_INFINITY).filter((value) => value !== null && value !== undefined);
 
+/** `$parse` reaches the fields of JSON in a text, such as a value of Redis. */
+function parsed(value: unknown): unknown {
+  try {
+    return typeof value === 'string' ? JSON.parse(value) : value;
+  } catch {
+    return value;
+  }
+}
+
 function describeMissing(subject: string, name: string, fields: Iterable<string>): string {
   const listed = [...new Set(fields)].slice(0, 20).join(', ') || 'none';
   return `${subject} has no field '${name}' (its fields: ${listed}); for an optional field, use $exists`;
 }
 
 /** Describes the first field that none of the values at its place has. An empty list has every field. */
-export function missingField(root: object, { paths, looseFields }: NamesRead): string | undefined {
+export function missingField(root: object, { paths, looseFields, freeVariables }: NamesRead): string | undefined {
   const reached: unknown[][] = [];
   for (const path of paths) {
     let values: unknown[] = [root];
@@ -120,11 +129,9 @@ export function missingField(root: object, { paths, looseFields }: NamesRead): s
   }
   if (looseFields.length === 0 || reached.some(({ length }) => length === 0)) return undefined;
   const fields = new Set<string>();
-  for (
-    let objects = objectsIn(reached.flat());
-    objects.length > 0;
-    objects = objectsIn(present(objects.flatMap(Object.values)))
-  )
+  const parses = freeVariables.includes('parse');
+  const readable = (values: readonly unknown[]) => objectsIn(present(parses ? present(values).map(parsed) : values));
+  for (let objects = readable(reached.flat()); objects.length > 0; objects = readable(objects.flatMap(Object.values)))
     for (const name of objects.flatMap(Object.keys)) fields.add(name);
   const name = looseFields.find((one) => !fields.has(one));
   return name && describeMissing('the data', name, fields);

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { quoteLargeIntegers } from '../../../system-under-test/contract/json.ts';
+import { missingField, namesIn } from '../../../system-under-test/define/application/field-paths.ts';
 import { program } from '../../../system-under-test/define/compiler.ts';
 
 test.each([
@@ -20,4 +21,11 @@ test.each([
 test('$parse keeps two 64-bit ids apart, as in the JSON values of Redis', async () => {
   const rows = ['{"id":9007199254740992}', '{"id":9007199254740993}'];
   expect(await program('$count($distinct(rows.$parse($).id))')({ rows })).toBe(2);
+});
+
+test('an invariant may read the fields of JSON in a text, but only through $parse', () => {
+  const data = { rows: ['{"id":1}', 'plain'] };
+  expect(missingField(data, namesIn('rows.$parse($).id'))).toBeUndefined();
+  expect(missingField(data, namesIn('rows.$parse($).di'))).toContain("no field 'di' (its fields: id)");
+  expect(missingField(data, namesIn('rows.$string($).id'))).toContain("no field 'id'");
 });
