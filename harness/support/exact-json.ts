@@ -9,10 +9,13 @@ import { type Json, quoteLargeIntegers } from '../../system-under-test/contract/
  */
 export const parseExactJson = (text: string): Json => parseJson(quoteLargeIntegers(text)) as Json;
 
+/** For the JSON columns that invariants read. They compute with decimals, such as an average, so those stay numbers. */
+export const parseWithExactIntegers = (text: string): Json => JSON.parse(quoteLargeIntegers(text));
+
 /** Returns a text that is not JSON as it is. */
-export function jsonOrText(text: string): Json {
+export function jsonOrText(text: string, parse = parseExactJson): Json {
   try {
-    return parseExactJson(text);
+    return parse(text);
   } catch {
     return text;
   }

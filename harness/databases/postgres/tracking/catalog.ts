@@ -3,6 +3,7 @@ import pg from 'pg';
 import type { Data } from '../../../../checkers/races/outcome.ts';
 import type { Relation } from '../../sql/access.ts';
 import type { Cells, Column, Table } from '../../sql/table.ts';
+import { parseExactJson } from '../../../support/exact-json.ts';
 import { dataOfBytes } from '../../tracking/values.ts';
 import { parserOf } from '../driver.ts';
 import { imageFunction } from './undo-log.ts';
@@ -124,10 +125,14 @@ function arrayOf(parse: Column['data']): Column['data'] {
   return (text) => deep(parserOf(textArray)(text));
 }
 
-/** By OID: bytea and its array type. */
-const binaryParsers: Readonly<Record<number, Column['data']>> = {
+/** By OID: bytea, json and jsonb, each with its array type. */
+const exactParsers: Readonly<Record<number, Column['data']>> = {
   17: bytea,
   1001: arrayOf(bytea),
+  114: parseExactJson,
+  199: arrayOf(parseExactJson),
+  3802: parseExactJson,
+  3807: arrayOf(parseExactJson),
 };
 
 export const tableOf = ({ name, word, schema, sql, columns }: CatalogRelation): Table => ({
@@ -145,7 +150,7 @@ export const tableOf = ({ name, word, schema, sql, columns }: CatalogRelation): 
   columns: columns.map((column) => ({
     ...column,
     literal: (cell) => `${pg.escapeLiteral(cell)}::${column.typeName}`,
-    data: binaryParsers[column.type] ?? parserOf(column.type),
+    data: exactParsers[column.type] ?? parserOf(column.type),
   })),
   insert: (names, rows) => `INSERT INTO ${sql} (${names}) OVERRIDING SYSTEM VALUE VALUES ${rows}`,
   deleteOne: (image) =>

@@ -77,6 +77,7 @@ describe.for(['postgres', 'mariadb', 'mysql'] as const)('%s', { timeout: 600_000
       .soft(await query(`select ${build}(id) ids from t order by id`))
       .toEqual(expected.map(({ id }) => ({ ids: [id] })));
     expect((await database.changes()).map(({ after }) => after)).toEqual(expect.arrayContaining(expected));
+    expect(await query(`select ${build}(0.33333333333333333333) mean`)).toEqual([{ mean: [1 / 3] }]);
   });
 
   test('listing changes does not wait for an open transaction', async (context) => {
