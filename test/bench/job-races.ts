@@ -8,6 +8,7 @@
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import type * as Api from '../../harness/api/index.ts';
+import type { RaceVerdict } from '../../harness/store/race-record.ts';
 import { root } from '../../harness/support/installation.ts';
 import type * as Suite from '../harness/race/jobs/suite.ts';
 import { type Group, race as raceOf } from '../harness/race/jobs/suite.ts';
@@ -26,7 +27,7 @@ async function explore(group: Group, checkout = root) {
   if (verdict !== 'pass') throw new Error(explanation);
   return {
     executions: races.reduce((sum, one) => sum + one.executions, 0),
-    seconds: rounded(races.reduce((sum, one) => sum + one.seconds, 0)),
+    seconds: +(races as RaceVerdict[]).reduce((sum, one) => sum + one.seconds, 0).toFixed(1),
     'with start and stop': rounded((performance.now() - startMs) / 1000),
   };
 }
@@ -40,7 +41,7 @@ async function compareQueues(): Promise<void> {
     'pg-boss, polling every 0.5 s': { queue: 'pg-boss', cases },
     'pg-boss, polling every 2 s': { queue: 'pg-boss', cases, environment: { POLL_SECONDS: '2' } },
   };
-  const rows: { queue: string; seconds: number; ratio: number }[] = [];
+  const rows: { queue: string; seconds: number; ratio: string | number }[] = [];
   for (const [queue, group] of Object.entries(groups)) {
     const figures = await explore(group);
     rows.push({ queue, ...figures, ratio: rounded(figures.seconds / (rows[0] ?? figures).seconds) });
