@@ -99,7 +99,8 @@ export class DerivedRaces {
 
   /** Without a hook, the write of a timer cannot be told from one that follows a request after a long pause. */
   #onStray(step: Step): void {
-    const { servers, processes } = this.#options.testbed;
+    const { servers, processes, traffic } = this.#options.testbed;
+    if (traffic.repeatsStartup(step)) return;
     const { writes } = this.#summary;
     const mayFollowRequest =
       [...servers, ...processes.helpers].includes(step.exchange.connection.link.from) && !isOutsideRequests(step);

@@ -93,6 +93,11 @@ export class Traffic implements ProxyListener {
     return this.#mode === 'held' || this.gate.inspect !== undefined;
   }
 
+  /** A restarted application may still migrate when it is ready. Without a hook, only a change of the schema is certain. */
+  repeatsStartup({ shape, context, verb }: Step): boolean {
+    return this.#startup.has(shape) && (context === 'none' || ['create', 'alter', 'drop'].includes(verb));
+  }
+
   /** Keeps only the background work that the application showed before the first request. */
   forgetBackground(): void {
     this.release();

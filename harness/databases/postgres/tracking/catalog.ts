@@ -1,9 +1,9 @@
 /** The queries expect a `search_path` of only `pg_catalog`, so that names are printed with their schema. */
 import pg from 'pg';
 import type { Data } from '../../../../checkers/races/outcome.ts';
+import { parseExactJson } from '../../../support/exact-json.ts';
 import type { Relation } from '../../sql/access.ts';
 import type { Cells, Column, Table } from '../../sql/table.ts';
-import { parseExactJson } from '../../../support/exact-json.ts';
 import { dataOfBytes } from '../../tracking/values.ts';
 import { parserOf } from '../driver.ts';
 import { imageFunction } from './undo-log.ts';

@@ -38,6 +38,7 @@ export class ObservedSender {
     let unnamedMs = 0;
     const { onServed } = traffic;
     traffic.onServed = (step) => {
+      if (step.kind === 'write' && traffic.repeatsStartup(step)) return;
       const { from } = step.exchange.connection.link;
       if (serving.includes(from) || traffic.queues.workers.includes(from)) steps.push(step);
       if (serving.includes(from) && !contexts.isCurrent(step.context)) unnamedMs = nowMs(time);
