@@ -35,7 +35,7 @@ serve({
   tomorrow: after(() => sleep(86_400_000)),
   callback: () =>
     new Promise((resolve) => {
-      pool.query('insert into orders values (1)', () => {
+      void pool.query('insert into orders values (1)', () => {
         setTimeout(grant, pauseMs);
         resolve();
       });
