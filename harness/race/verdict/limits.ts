@@ -100,7 +100,7 @@ function guessesOf({ race, serial, guesses }: Explored): string[] {
   return [...serial.tolerances.matched].flatMap(([guess, names]) => {
     if (!guesses.has(guess)) return [];
     const shown = shortList(Array.from(names, (name) => `'${race.redactor.text(name)}'`).sort());
-    const remedy = `add 'disable: [${guess}]' to the race, or --disable ${guess} to a recording`;
+    const remedy = `add 'disable: [${guess}]' to the race, or use faultline race --disable ${guess} with a recording`;
     return `${guessTitle}: the rule '${guess}' took ${shown} for ${rules[guess].allows}; to turn it off, ${remedy}`;
   });
 }

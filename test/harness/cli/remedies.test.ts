@@ -32,7 +32,7 @@ const withNodes = [...withRuns, 'system'];
 const readers: readonly (readonly [RegExp, readonly string[]])[] = [
   // Scripts and arguments of other programs.
   [
-    /\/(ssh\/script|inside)\/|^harness\/(package\/|network\/chains|databases\/services\/servers|cli\/init\/(?!init|cluster))/,
+    /\/(ssh\/script|inside)\/|^harness\/(package\/|network\/chains|databases\/\w+\/descriptor|cli\/init\/(?!init|cluster))/,
     [],
   ],
   // A template, a style sheet, and the hidden flag of a child process.
