@@ -144,7 +144,12 @@ export class Queues {
     const known = libraries[protocol]?.map((recognize) => recognize(statement, earlier)).find(Boolean);
     if (known !== undefined && known.useOf(statement) !== 'fetch') return;
     const format = known ?? this.#customFormat(step, statement, sender);
-    if (format !== undefined) this.#add(new Queue(step.role, format));
+    if (format === undefined) return;
+    // What the library read during its start may have looked like the poll of a team's own table.
+    for (const other of known === undefined ? [] : this.all)
+      if (other.role === step.role && other.format.custom === 'table' && format.owns(other.format.name))
+        this.#byName.delete(other.name);
+    this.#add(new Queue(step.role, format));
   }
 
   /** Workers may pop overlapping sets of lists. Those form one queue, so that each job and each fetch has only one. */

@@ -23,7 +23,8 @@ export const graphileWorker: Recognizer = ({ text: fetch }) => {
     name: schema === 'graphile_worker' ? 'graphile-worker' : `graphile-worker ${schema}`,
     showsEnd: true,
     settings: { retry: 'maxAttempts; the job of a killed worker stays locked for four hours' },
-    owns: (name) => name.startsWith(`${tablePrefixOf(schema)}_private_`) || name === 'jobs:insert',
+    owns: (name) =>
+      name.startsWith(`${tablePrefixOf(schema)}_private_`) || name === `${schema}.migrations` || name === 'jobs:insert',
     useOf({ text }) {
       const sql = readSql(text, 'postgres');
       if (!sql.mentions(schema)) return undefined;

@@ -145,7 +145,10 @@ test.each([
 ])('graphile-worker in the schema %s', (schema, prefix) => {
   const scripted = new ScriptedQueues();
   const text = `update "${schema}"._private_jobs as jobs set attempts = jobs.attempts + 1 returning *`;
+  const version = { text: `select id from "${schema}".migrations order by id desc limit 1`, parameters: [] };
+  scripted.send('worker1', version);
   scripted.send('worker1', { text, parameters: ['pool', '{3,4}'] });
+  expect(scripted.useOf('app1', version)).toBeUndefined();
   expect(scripted.useOf('app1', { text: `select "${schema}".add_job('mail')`, parameters: [] })).toBe('enqueue');
   const after = { id: 1, task_id: 3, locked_at: null, attempts: 0, max_attempts: 1, key: null };
   expect(scripted.jobsIn({ role: 'store', table: `${prefix}_private_jobs`, after })).toEqual(['task 3 ready']);
