@@ -60,5 +60,8 @@ export class Unrepeatable extends Undecided {}
 /** Statements of one request may have been taken for those of the next. */
 export class LateStatements extends Unrepeatable {}
 
+/** Work that had seemed harmless has sent a statement. It is awaited from now on. */
+export class SkippedWork extends Undecided {}
+
 /** Its likeliest order showed nothing, and other races come before its remaining ones. */
 export class Postponed extends Undecided {}

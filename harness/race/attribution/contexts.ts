@@ -24,6 +24,11 @@ const timerSlackMs = 20;
 
 const isDue = ({ dueMs = 0 }: Activity): boolean => dueMs <= Date.now() + timerSlackMs;
 
+interface MissedWork {
+  readonly why: string;
+  readonly isNowAwaited: boolean;
+}
+
 export class Contexts {
   /** By node. */
   readonly logs = new Map<string, HookLog>();
@@ -34,8 +39,9 @@ export class Contexts {
   readonly #all = new Map<string, WorkContext>();
   /** The harness's requests and the jobs that have begun since the last `end`. */
   readonly #current = new Set<WorkContext>();
+  readonly #skipped = new Set<WorkContext>();
   readonly #effects = new Map<string, Effect>();
-  #missed: string | undefined;
+  #missed: MissedWork | undefined;
 
   constructor(limitMs: number) {
     this.limitMs = limitMs;
@@ -110,6 +116,19 @@ export class Contexts {
     return [...context.open.values()].some((activity) => this.#isAwaited(activity, context));
   }
 
+  /** Until its last awaited timer fires. */
+  untilDueMs(context: WorkContext): number {
+    const awaited = [...context.open.values()].filter((activity) => this.#isAwaited(activity, context));
+    return Math.max(0, ...awaited.map(({ dueMs = 0 }) => dueMs - Date.now()));
+  }
+
+  /** Whether something is still running that was not awaited because it seemed harmless. */
+  get hasSkippedWork(): boolean {
+    this.read();
+    for (const context of this.#skipped) if (!this.#skips(context)) this.#skipped.delete(context);
+    return this.#skipped.size > 0;
+  }
+
   /** Whether any current context is open. */
   get hasOpenWork(): boolean {
     this.read();
@@ -120,6 +139,7 @@ export class Contexts {
   end(): void {
     this.read();
     for (const context of this.#current) {
+      if (this.#skips(context)) this.#skipped.add(context);
       for (const [what, ms] of context.finished)
         if (ms > maxCheapWaitMs && !this.#effects.has(what)) this.#effects.set(what, 'harmless');
       for (const activity of context.isOverdue ? context.open.values() : [])
@@ -130,12 +150,13 @@ export class Contexts {
   }
 
   onWrite(context: WorkContext): void {
-    if (context.isClosed) this.#missed ??= 'a request or job wrote after its hook had reported its end';
+    if (context.isClosed)
+      this.#missed ??= { why: 'a request or job wrote after its hook had reported its end', isNowAwaited: false };
     context.isClosed = false;
   }
 
   /** Why earlier executions may have ended too early. Each reason is returned once. */
-  takeMissedWork(): string | undefined {
+  takeMissedWork(): MissedWork | undefined {
     const missed = this.#missed;
     this.#missed = undefined;
     return missed;
@@ -143,8 +164,12 @@ export class Contexts {
 
   onDown(node: string): void {
     this.read();
-    for (const { open } of this.#current)
+    for (const { open } of [...this.#current, ...this.#skipped])
       for (const [token, activity] of open) if (activity.node === node) open.delete(token);
+  }
+
+  #skips({ open, isOverdue }: WorkContext): boolean {
+    return !isOverdue && [...open.values()].some(({ what }) => this.#effects.get(what) === 'harmless');
   }
 
   #isAwaited(activity: Activity, { deadlineMs, isOverdue }: WorkContext): boolean {
@@ -182,7 +207,7 @@ export class Contexts {
       const effect = this.#effects.get(what);
       if (effect === 'endless') continue;
       if (effect === 'harmless' && context.deadlineMs !== undefined)
-        this.#missed ??= `a statement followed the ${what}, which had not been awaited`;
+        this.#missed ??= { why: `a statement followed the ${what}, which had not been awaited`, isNowAwaited: true };
       this.#effects.set(what, 'statements');
     }
     context.finished.clear();

@@ -20,6 +20,7 @@ import { type Step, widenFootprints } from '../traffic/step.ts';
 import type { Scheduler } from '../traffic/traffic.ts';
 import type { ExecutionOptions } from './execution-options.ts';
 import { Follower } from './follower.ts';
+import { Handovers } from './handovers.ts';
 import { Lane } from './lane.ts';
 import { LateReads } from './late-reads.ts';
 import { Progress } from './progress.ts';
@@ -59,6 +60,7 @@ export class Execution implements Scheduler, Trace {
   readonly #turns: Turns;
   readonly #follower: Follower;
   readonly #lateReads: LateReads;
+  readonly #handovers: Handovers;
 
   constructor(options: ExecutionOptions, order: RaceOrder) {
     const { time, testbed, profile, requests } = options;
@@ -83,6 +85,7 @@ export class Execution implements Scheduler, Trace {
     });
     this.#workers = new Workers(options, this.work, this.#progress, () => this.allLanes);
     this.#lateReads = new LateReads(options);
+    this.#handovers = new Handovers(options);
     this.#turns = new Turns(order.requests, profile, requests.length);
     this.#follower = new Follower(order.isSerial ? { requests: [] } : order, (lane) => this.laneOf(lane)?.label ?? '');
   }
@@ -176,7 +179,7 @@ export class Execution implements Scheduler, Trace {
       const { context, isInApplication, isDone } = lane;
       if (context === undefined) continue;
       context.isHeld = lane.hasSteps;
-      lane.hasOpenWork = contexts.isOpen(context);
+      lane.hasOpenWork = this.#handovers.keepsOpen(lane, contexts.isOpen(context));
       if (lane.isInApplication !== isInApplication || lane.isDone !== isDone) this.#progress.notify();
     }
     return true;
@@ -206,7 +209,9 @@ export class Execution implements Scheduler, Trace {
     if (lane instanceof JobLane) this.#workers.onStep(lane, step, this.#isAlone);
     lane.held.add(step);
     const isNamed = step.context !== undefined && step.context === lane.context;
-    if (isNamed) lane.senders.add('own context');
+    // No hook matches a call of a mock, or a script that a queue's library rewrites.
+    const isUnmatchable = step.queue !== undefined || connection.protocol === 'http';
+    if (isNamed || (isUnmatchable && lane.context?.isHooked)) lane.senders.add('own context');
     // A library may end a transaction, or acknowledge a job, from its own callback.
     else if (step.context === 'none' && step.kind !== 'end' && step.queue === undefined) lane.senders.add('no context');
     if (lane.answer !== undefined && !isNamed) lane.late.add(step.shape);
@@ -372,6 +377,7 @@ export class Execution implements Scheduler, Trace {
   /** Waits until the application has sent everything that it can. */
   async #settle(lane: Lane): Promise<void> {
     const { profile, lateMs, time } = this.#options;
+    const { contexts } = this.#options.testbed.traffic;
     while (!this.hasHung) {
       if (lane instanceof JobLane) await this.#workers.settle();
       await this.#lateReads.untilEnded(lane);
@@ -387,7 +393,12 @@ export class Execution implements Scheduler, Trace {
       const beganMs = nowMs(time);
       // On a busy machine, a response and the work after it can be seen together, which makes the known gap too short.
       const mayContinue = isDone && (this.#isAlone || (lane.origin === undefined && profile.expectsMore(lane)));
-      const patientMs = isInApplication && lane.hasOpenWork ? patienceMs : owesJob || mayContinue ? lateMs : 0;
+      const patientMs =
+        isInApplication && lane.hasOpenWork
+          ? patienceMs + contexts.untilDueMs(lane.context!)
+          : owesJob || mayContinue
+            ? lateMs
+            : 0;
       const expectedMs = Math.max(2 * profile.gapMs(state), patientMs);
       const awaited = isInApplication ? 'waiting' : isDone ? 'afterResponse' : 'parallel';
       if (isInApplication && this.#enabled.length === 0) await this.#untilProgress();

@@ -98,7 +98,8 @@ export class Lane {
   }
 
   get state(): string {
-    return [this.position, this.answer?.status, ...Array.from(this.held, ({ shape }) => shape).sort()].join('\n');
+    const held = Array.from(this.held, ({ shape }) => shape).sort();
+    return [this.position, this.answer?.status, this.hasOpenWork, ...held].join('\n');
   }
 
   advance({ shape }: Step): void {

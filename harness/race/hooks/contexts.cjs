@@ -38,16 +38,16 @@ function bind(callback) {
 
 /** Undefined if Node.js or a driver is its direct caller: that is the upkeep of connections, and not the work of a request. */
 function callerOf(above, ownModules) {
-  const sites = callSites(above, 12).filter((site) => site.getFileName() && !ownModules.test(site.getFileName()));
+  const sites = callSites(above, 16).filter((site) => site.getFileName() && !ownModules.test(site.getFileName()));
   const name = sites[0]?.getFileName() ?? 'node:';
   const library = libraryOf(name)?.subject ?? '';
   if (name.startsWith('node:') || dataLibraries.has(library) || library === 'undici') return undefined;
-  // The first frame is often a helper such as `sleep`.
+  // The first frames are often those of a helper such as `sleep`, which its callers use for different purposes.
   const places = sites
     .filter((site) => !site.getFileName().startsWith('node:') && !site.getFileName().startsWith(__dirname))
-    .slice(0, 2)
+    .slice(0, 4)
     .map((site) => `${relative('.', pathOf(site.getFileName()))}:${site.getLineNumber()}`);
-  return places.join(', called at ');
+  return [...new Set(places)].slice(0, 3).join(', called at ');
 }
 
 const timerModules = /^node:(internal\/)?(timers|async_hooks|async_local_storage|util|abort_controller)|race\/hooks\//;

@@ -9,7 +9,7 @@ import type { Crash } from '../../cluster/environment.ts';
 import type { RaceOrder } from '../../store/race-record.ts';
 import type { SystemData } from '../application/stored-state.ts';
 import type { Testbed } from '../application/testbed.ts';
-import { LateStatements, NeedsNewProcesses, Undecided, Undrained } from '../errors.ts';
+import { LateStatements, NeedsNewProcesses, SkippedWork, Undecided, Undrained } from '../errors.ts';
 import { Execution } from '../execution/execution.ts';
 import type { ExecutionOptions } from '../execution/execution-options.ts';
 import type { Lane } from '../execution/lane.ts';
@@ -93,8 +93,7 @@ export class OrderRunner {
     onExecution();
     const { execution, turns } = await this.#run(order);
     testbed.requireIntact();
-    const missed = testbed.traffic.contexts.takeMissedWork();
-    if (missed !== undefined) throw new LateStatements(missed);
+    this.#requireNoMissedWork();
     const unreadable = execution.lanes.find(({ answer }) => answer?.isUnreadable)?.answer;
     if (unreadable !== undefined) throw new Undecided(`${unreadable.request}: ${unreadable.body}`);
     if (execution.hasHung && execution.faulted === undefined)
@@ -120,6 +119,20 @@ export class OrderRunner {
       crash: testbed.processes.crashes[crashes],
       failedAssertions,
     };
+  }
+
+  /** Lets the work finish that was not awaited, to verify that it was harmless. @throws Undecided */
+  async verifySkippedWork(): Promise<void> {
+    const { testbed } = this.#options;
+    const { contexts } = testbed;
+    if (contexts.hasSkippedWork) await testbed.untilWorkEnds(() => contexts.hasSkippedWork);
+    contexts.read();
+    this.#requireNoMissedWork();
+  }
+
+  #requireNoMissedWork(): void {
+    const missed = this.#options.testbed.contexts.takeMissedWork();
+    if (missed !== undefined) throw missed.isNowAwaited ? new SkippedWork(missed.why) : new LateStatements(missed.why);
   }
 
   /** A stored order may have numbered the jobs differently. */

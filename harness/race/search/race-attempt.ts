@@ -89,6 +89,8 @@ export class RaceAttempt {
         await this.#checkSerial(latestOrders(execution, order));
       if (canRace) await this.#search();
       await this.#checkSerial([...this.oracle.lateOrders]);
+      // The many races of a recording cannot each wait for a timeout. Their writes are accounted for instead.
+      if (this.#options.knownReads === undefined) await this.#runner.verifySkippedWork();
       for (const [order, { execution }] of [...this.#serial.latest]) await this.#injectFaults(order, execution.steps);
       if (this.faults > 0) await testbed.processes.kill();
       const [doubt = overlap] = this.#undrained.values();

@@ -5,6 +5,7 @@ import {
   LateStatements,
   NeedsNewProcesses,
   NothingToRace,
+  SkippedWork,
   type Undecided,
   Undrained,
   Unrepeatable,
@@ -94,6 +95,7 @@ export class ResetPolicy {
   }
 
   async #remedyFor(doubt: Undecided): Promise<string | undefined> {
+    if (doubt instanceof SkippedWork) return 'started again';
     if (doubt instanceof NeedsNewProcesses) return this.#restart();
     if (
       doubt instanceof Undrained &&

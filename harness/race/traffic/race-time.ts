@@ -7,7 +7,7 @@ export interface RaceTime extends Time {
 }
 
 /** A blocking pop or a node that always computes must not stop the search. */
-const maxBusyMs = 1000;
+export const maxBusyMs = 1000;
 
 /** Work that has just ended may have sent something, so the condition must be false both before and after reading. */
 export async function whileBusy(time: RaceTime, isBusy: () => boolean): Promise<void> {

@@ -43,7 +43,7 @@ test('an activity that led to no statement is not awaited again, until one follo
   expect(contexts.hasOpenWork).toBe(false);
   expect(contexts.takeMissedWork()).toBeUndefined();
   second.query();
-  expect(contexts.takeMissedWork()).toContain('thread notify');
+  expect(contexts.takeMissedWork()?.why).toContain('thread notify');
   second.finish();
   contexts.end();
   request(thread).finish();

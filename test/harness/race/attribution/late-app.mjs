@@ -21,6 +21,8 @@ async function grant(code = null) {
     await pool.query('insert into bonuses values ($1) on conflict do nothing', [code]);
 }
 
+let chain = Promise.resolve();
+
 const after =
   (wait) =>
   async ({ code }) => {
@@ -40,6 +42,19 @@ serve({
         resolve();
       });
     }),
+  /** Its timer does nothing in a serial order. */
+  async contended() {
+    const count = async () => (await pool.query('select 1 from orders')).rowCount;
+    const before = await count();
+    await order();
+    const isContended = (await count()) > before + 1;
+    setTimeout(() => isContended && grant(), pauseMs);
+  },
+  /** The work of the second request has nothing open while it waits for that of the first. */
+  async chained() {
+    await order();
+    chain = chain.then(() => sleep(20)).then(() => grant());
+  },
   async guarded(_, request) {
     check(!JSON.stringify([request.headers, request.rawHeaders]).includes('faultline-context'), 400);
     await Promise.race([order(), sleep(900)]);

@@ -29,9 +29,12 @@ const found = /^violation: check-then-act in bonuses/;
 describe.runIf(canRun(evidence))('work after a response', () => {
   test('is awaited for as long as the hook reports it, although the silence is shorter', async () => {
     const buggy = ['timer', 'call', 'child', 'callback'];
-    const results = await resultsOf(['timer?code=1', 'guarded', 'tomorrow', ...buggy], '150ms');
-    const [fixed, guarded, tomorrow, ...violations] = results;
+    const results = await resultsOf(['timer?code=1', 'chained', 'guarded', 'tomorrow', 'contended', ...buggy], '150ms');
+    const [fixed, chained, guarded, tomorrow, contended, ...violations] = results;
     expect(violations).toEqual(buggy.map(() => expect.stringMatching(found)));
+    expect(contended).toMatch(/^violation: .* in bonuses/);
+    expect(chained).toMatch(/^pass/);
+    expect(chained).not.toContain('restarted');
     expect(fixed).toMatch(/^pass/);
     expect(fixed).not.toContain(unawaitedTitle);
     for (const result of [guarded, tomorrow])
