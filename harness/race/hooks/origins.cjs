@@ -36,13 +36,15 @@ function originIn(sites) {
     else if (runsLazyQuery(site, sites[at - 1])) return returned;
   }
   if (frames.length > 0) return { frames: frames.slice(0, maxFrames) };
-  return sites.length < maxDepth ? undefined : detached;
+  return sites.length < maxDepth - 1 ? undefined : detached;
 }
 
 /** Describes the code that has called `above`. Never throws, since an error in a promise hook would end the process. */
 function inspect(above) {
   try {
     const sites = callSites(above, maxDepth);
+    // Node.js calls a promise hook through a frame of its own if there are several, as with async hooks.
+    if (sites[0]?.getFileName() === 'node:internal/promise_hooks') sites.shift();
     const caller = sites.find((site) => placeOf(site) !== undefined);
     return {
       origin: originIn(sites) ?? inherited,
