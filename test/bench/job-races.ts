@@ -10,8 +10,7 @@ import { parseArgs } from 'node:util';
 import type * as Api from '../../harness/api/index.ts';
 import type { RaceVerdict } from '../../harness/store/race-record.ts';
 import { root } from '../../harness/support/installation.ts';
-import type * as Suite from '../harness/race/jobs/suite.ts';
-import { type Group, race as raceOf } from '../harness/race/jobs/suite.ts';
+import { type Group, race as raceOf, systemOf } from '../harness/race/jobs/suite.ts';
 import { temporaryStore } from '../support/command-line.ts';
 import { rounded } from './compare/measure.ts';
 import { print } from './print.ts';
@@ -21,7 +20,6 @@ const store = temporaryStore();
 
 async function explore(group: Group, checkout = root) {
   const { race }: typeof Api = await import(join(checkout, 'harness/api/index.ts'));
-  const { systemOf }: typeof Suite = await import(join(checkout, 'test/harness/race/jobs/suite.ts'));
   const startMs = performance.now();
   const { verdict, races, explanation } = await race({ system: systemOf(group), store: store.path });
   if (verdict !== 'pass') throw new Error(explanation);

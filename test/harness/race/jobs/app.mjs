@@ -55,9 +55,9 @@ const routes = {
     await (fixed ? transaction(newInvoice).then(enqueue) : transaction(() => newInvoice().then(enqueue)));
   },
   tag: jobs.tag,
-  async twoTags() {
-    await queue.add('tag', {});
-    await queue.add('tag', {});
+  async twoTags(parameters) {
+    await queue.add('tag', parameters);
+    await queue.add('tag', parameters);
   },
   async sell() {
     await query('update products set stock = stock - 1');
