@@ -97,7 +97,7 @@ export class DerivedRaces {
     return this.#summary.result(this.#findings.all);
   }
 
-  /** Without a hook, the write of a timer cannot be told from one that follows a request after a long pause. */
+  /** Without a hook, the write of a timer looks like one that follows a request after a long pause. */
   #onStray(step: Step): void {
     const { servers, processes, traffic } = this.#options.testbed;
     if (traffic.repeatsStartup(step)) return;

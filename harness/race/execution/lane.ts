@@ -38,7 +38,7 @@ export class Lane {
   context: WorkContext | undefined;
   /** Its hook reports a timer, task or call that may lead to further statements. */
   hasOpenWork = false;
-  /** What the hooks have said about its steps. */
+  /** The contexts that the hooks have reported for its steps. */
   readonly senders = new Set<'own context' | 'no context'>();
   attempts = 0;
   answer: RaceAnswer | undefined;

@@ -25,7 +25,7 @@ export function routeOfTest({ request, observation }: RecordedExchange): string 
   return routeOf(request, (segment) => observation?.lookups.has(segment) === true);
 }
 
-/** The test may have ended before a late write, or no hook may have told that write from the test's own. */
+/** The test may have ended before a late write, or no hook may have attributed that write to its request. */
 function mayWriteUnseen({ request, response, observation }: RecordedExchange): boolean {
   return response.status < 400 && (observation!.pending?.length !== 0 || !isSafeMethod(request.method));
 }
