@@ -18,8 +18,7 @@ const lossMs = 0.75 * retransmissionMs;
 const repliesNeeded: Readonly<Record<StreamDefect, number>> = { delay: 1, jitter: 12, loss: 50, bandwidth: 1 };
 const timeoutMs = 2000;
 const pollIntervalMs = 200;
-/** A link that stays slow for this many rounds was already slow before the fault. */
-const maxBaselineRounds = 5;
+const minBaselineRounds = 5;
 
 export async function verifyByRoundTrips(stage: Stage, target: Target, shape: () => Promise<void>): Promise<Evidence> {
   const before = await probeBaseline(stage, target, payloadOf(target));
@@ -45,14 +44,18 @@ const payloadOf = ({ bytesPerSecond }: Target): number =>
 
 /**
  * Measures the baseline on all links, since the target links may be silent for another reason. Retries while the
- * baseline already shows the defect, because a busy host is usually slow only briefly.
+ * baseline already shows the defect, because a busy host is usually slow only briefly. Links that stay slow
+ * until the timeout were already slow before the fault.
  */
-async function probeBaseline({ cluster, signal }: Stage, target: Target, payload: number): Promise<LinkProbe[]> {
+async function probeBaseline({ cluster, time, signal }: Stage, target: Target, payload: number): Promise<LinkProbe[]> {
+  const deadlineMs = time.nowMs() + timeoutMs;
   for (let round = 1; ; round++) {
     const probes = await cluster.linkQualities!.probe(linksIn(cluster), payload);
     const times = roundTrips(probes);
-    if (signal.aborted || round === maxBaselineRounds || (times.length > 0 && !showsDefect(target, times)))
-      return [...probes];
+    if (signal.aborted || (times.length > 0 && !showsDefect(target, times))) return [...probes];
+    if (round < minBaselineRounds) continue;
+    if (times.length === 0 || time.nowMs() >= deadlineMs) return [...probes];
+    await time.sleep(pollIntervalMs, signal);
   }
 }
 

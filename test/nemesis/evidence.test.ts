@@ -197,6 +197,20 @@ describe('a fault that has no effect is not proven', () => {
 });
 
 describe('evidence', () => {
+  test.each([
+    [1000, { proven: true }],
+    [60_000, { proven: false, unmeasurable: true }],
+  ])('of jitter, on links that are already erratic for %d ms', async (ms, expected) => {
+    const time = new VirtualTime();
+    const cluster = new FakeCluster(time, 3);
+    const stage = { cluster, time, signal: new AbortController().signal };
+    const { probe } = cluster.linkQualities;
+    cluster.linkQualities.probe = async (links) =>
+      (await probe(links)).map((one, at) => (time.nowMs() < ms ? { ...one, roundTripMs: 50 + 20 * at } : one));
+    const target = { trouble: 'jitter', delayMs: 10, jitterMs: 40, links: [['n1', 'n2']] } as const;
+    expect(await time.run(link().inject(stage, target))).toMatchObject(expected);
+  });
+
   test('of a partition: silence proves nothing if no other link replies and none did before', async () => {
     const { inject } = await injectAndHeal(
       partition('isolate-one'),
