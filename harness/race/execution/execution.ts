@@ -385,14 +385,16 @@ export class Execution implements Scheduler, Trace {
       const isAnyWaiting = this.allLanes.some(({ isInApplication }) => isInApplication);
       const whole = isAnyWaiting ? this.allLanes.map(({ state }) => state).join('\0') : state;
       const owesJob = profile.expectsLateEnqueue(lane);
-      if (!isInApplication && !owesJob && profile.settled.has(whole)) {
+      // On a busy machine, a response and the work after it can be seen together, which makes the known gap too short.
+      const mayContinue = isDone && (this.#isAlone || (lane.origin === undefined && profile.expectsMore(lane)));
+      // Work after a response may end here in one order and go on in another, depending on what it has read.
+      const mayDiffer = mayContinue && lane.late.size > 0 && !lane.isFollowed;
+      if (!isInApplication && !owesJob && !mayDiffer && profile.settled.has(whole)) {
         // Its hook may be about to report something that the earlier executions did not start.
         if (!isDone || !lane.context?.isHooked || (await this.#progress.staysSilent(0, 0))) return;
         continue;
       }
       const beganMs = nowMs(time);
-      // On a busy machine, a response and the work after it can be seen together, which makes the known gap too short.
-      const mayContinue = isDone && (this.#isAlone || (lane.origin === undefined && profile.expectsMore(lane)));
       const patientMs =
         isInApplication && lane.hasOpenWork
           ? patienceMs + contexts.untilDueMs(lane.context!)

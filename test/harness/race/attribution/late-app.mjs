@@ -16,22 +16,28 @@ await once(slowServer, 'listening');
 
 const order = () => pool.query('insert into orders values (1)');
 
-async function grant(code = null) {
-  if ((await pool.query('select 1 from bonuses')).rowCount === 0)
-    await pool.query('insert into bonuses values ($1) on conflict do nothing', [code]);
+async function grant(code = null, beforeWrite = undefined) {
+  if ((await pool.query('select 1 from bonuses')).rowCount > 0) return;
+  await beforeWrite?.();
+  await pool.query('insert into bonuses values ($1) on conflict do nothing', [code]);
 }
 
 let chain = Promise.resolve();
 
 const after =
-  (wait) =>
+  (wait, beforeWrite) =>
   async ({ code }) => {
     await order();
-    wait().then(() => grant(code));
+    wait().then(() => grant(code, beforeWrite));
   };
 
 serve({
   timer: after(() => sleep(pauseMs)),
+  /** Whether a write follows the read depends on the read's result, and the write cannot arrive with the reply. */
+  twoTimers: after(
+    () => sleep(pauseMs),
+    () => sleep(50),
+  ),
   call: after(() => fetch(`http://127.0.0.1:${slowServer.address().port}`).then((response) => response.text())),
   child: after(() => promisify(execFile)('sleep', [`${pauseMs / 1000}`])),
   tomorrow: after(() => sleep(86_400_000)),

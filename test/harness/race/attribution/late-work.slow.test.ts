@@ -44,7 +44,7 @@ describe.runIf(canRun(evidence))('work after a response', () => {
 
   test('is found by silence without a hook, and the result says so', async () => {
     vi.stubEnv('FAULTLINE_SOURCE_LINES', 'off');
-    const [late, plain] = await resultsOf(['timer', 'guarded'], '500ms');
+    const [late, plain] = await resultsOf(['twoTimers', 'guarded'], '500ms');
     expect(late).toMatch(found);
     expect(plain).toMatch(new RegExp(`^pass.*${silenceTitle}: requests`, 's'));
   });
