@@ -10,7 +10,7 @@ import type { Journal } from '../../nemesis/journal.ts';
 import type { NodeStatus } from '../../system-under-test/contract/health.ts';
 import type { Database } from '../../system-under-test/contract/role-state.ts';
 import type { System } from '../../system-under-test/contract/system.ts';
-import type { Endpoint, Role } from '../../system-under-test/contract/topology.ts';
+import type { Endpoint, Role, Upstream } from '../../system-under-test/contract/topology.ts';
 import type { Performer } from '../client/performer.ts';
 import type { Transport } from '../client/transport.ts';
 import type { ResolvedCompose } from '../config/compose-project.ts';
@@ -49,7 +49,7 @@ export interface ClusterPlan {
   /** The run needs `Cluster.fileDamage`. */
   readonly damagesFiles?: boolean;
   /** Takes over each connection of a node to a `service` or a mock, instead of the link's proxy. */
-  readonly intercept?: (link: Link, client: Duplex, server: Endpoint) => void;
+  readonly intercept?: (link: Link, client: Duplex, server: Upstream) => void;
   /** For local processes. One that starts while `isBlocked` is set cannot open TCP connections that leave the system. */
   readonly outside?: { readonly isBlocked: boolean; onRefused(address: string): void };
   readonly nodes: readonly string[];

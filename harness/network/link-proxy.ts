@@ -43,10 +43,17 @@ interface LinkView {
 /** Observes the bytes of one connection as they reach the proxy, before any fault. Must not throw. */
 export type Tap = (side: 'client' | 'server', chunk: Buffer) => void;
 
+/** Opens the far side of the connection from `near`. */
+export type Dial = (near: net.Socket, options: Address & net.SocketConstructorOpts) => net.Socket;
+
+const dialPlainly: Dial = (_, options) => net.connect({ ...options, noDelay: true });
+
 export class LinkProxy {
   readonly disruptor: ConnectionDisruptor;
   /** Called for each connection other than a probe. */
   createTap: (() => Tap) | undefined;
+  /** Likewise. */
+  dial = dialPlainly;
   readonly #server: net.Server;
   readonly #flows = new Set<Flow>();
   readonly #random: () => number;
@@ -121,7 +128,7 @@ export class LinkProxy {
    * `reverse`.
    */
   admit(socket: net.Socket, reverse: LinkProxy, target: Route['target']): void {
-    this.#carry(socket, reverse.#forward, [this, reverse], target, this.disruptor, this.createTap?.());
+    this.#carry(socket, reverse.#forward, [this, reverse], target, this.disruptor, this.createTap?.(), this.dial);
   }
 
   /** Admits the connections to this proxy's own port, and carries both of their directions. */
@@ -168,6 +175,7 @@ export class LinkProxy {
     target: Route['target'],
     disruptor?: ConnectionDisruptor,
     tap?: Tap,
+    dial = dialPlainly,
   ): void {
     this.#connections++;
     const flow: Flow = new Flow(socket, {
@@ -175,6 +183,7 @@ export class LinkProxy {
       reverse,
       target,
       tap,
+      dial,
       onReply: () => disruptor?.onReply(),
       ended: () => {
         if (this.#admitted.delete(flow)) this.#pastActivity += 1 + flow.bytesRead;
@@ -212,6 +221,7 @@ interface Route {
   readonly forward: LinkView;
   readonly reverse: LinkView;
   readonly tap: Tap | undefined;
+  readonly dial: Dial;
   target(): Address | undefined;
   onReply: ConnectionDisruptor['onReply'];
   ended(): void;
@@ -248,14 +258,14 @@ class Flow {
 
   /** A connection that arrives during a cut hangs until the heal. */
   connect(): void {
-    const { forward, reverse, target, tap } = this.#route;
+    const { forward, reverse, target, tap, dial } = this.#route;
     if (this.#closed || this.#far !== undefined || forward.isCut()) return;
     const address = target();
     if (address === undefined) {
       this.end();
       return;
     }
-    const far = net.connect({ ...address, noDelay: true, allowHalfOpen: true });
+    const far = dial(this.#near, { ...address, allowHalfOpen: true });
     this.#far = far;
     this.#watch(far, reverse);
     if (tap !== undefined) {

@@ -1,7 +1,7 @@
 /** Parses /proc/net/tcp, /proc/net/udp and their IPv6 variants (Linux, Documentation/networking/proc_net_tcp.rst). */
 import { closeSync, openSync, readSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
-import { SocketAddress } from 'node:net';
+import { type Socket, SocketAddress } from 'node:net';
 import { endianness } from 'node:os';
 import type { Endpoint } from '../../system-under-test/contract/topology.ts';
 import { textOf } from '../support/process-scan.ts';
@@ -42,6 +42,25 @@ export function tcpListenerAt(port: number): SocketRow | undefined {
       if (socket.state !== 'listening') break;
       if (socket.local.port === port) return socket;
     }
+  return undefined;
+}
+
+/**
+ * The user who created the other end of a connection. Undefined unless a process in this network namespace still holds
+ * that socket: the kernel reports a closed one with inode 0, and as root's.
+ */
+export function peerUidOf({ localAddress, localPort, remoteAddress, remotePort }: Socket): number | undefined {
+  const isPeer = ({ local, remote, inode }: SocketRow): boolean =>
+    inode !== '0' &&
+    local.port === remotePort &&
+    remote.port === localPort &&
+    local.host === withoutMapping(remoteAddress ?? '') &&
+    remote.host === withoutMapping(localAddress ?? '');
+  // An IPv6 socket can connect to an IPv4 address.
+  for (const path of tcpTables) {
+    const peer = parse([textOf(path)]).find(isPeer);
+    if (peer !== undefined) return peer.uid;
+  }
   return undefined;
 }
 
@@ -99,5 +118,7 @@ function hostOf(hex: string): string {
 export function hostOfBytes(bytes: Buffer): string {
   if (bytes.length === 4) return bytes.join('.');
   const { address } = new SocketAddress({ family: 'ipv6', address: bytes.toString('hex').match(/.{4}/g)!.join(':') });
-  return address.replace(/^::ffff:(?=\d+\.)/, '');
+  return withoutMapping(address);
 }
+
+const withoutMapping = (host: string): string => host.replace(/^::ffff:(?=\d+\.)/, '');

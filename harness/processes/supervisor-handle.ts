@@ -3,6 +3,7 @@
 import type { ChildProcess } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import type { Link, LinkQuality, NodeName } from '../../nemesis/cluster.ts';
+import type { ProxyLogin } from '../../system-under-test/contract/service.ts';
 import type { Address } from '../client/http-transport.ts';
 import { monotonicNs } from '../databases/proxy/recorder.ts';
 import type { RecordedStatement } from '../diagnosis/statements.ts';
@@ -127,6 +128,10 @@ export class SupervisorHandle implements Links {
 
   async unshape(): Promise<void> {
     await this.#request({ do: 'unshape' });
+  }
+
+  async setLogin(link: Link, login: ProxyLogin): Promise<void> {
+    await this.#request({ do: 'log-in', link, login });
   }
 
   async setTarget(node: NodeName, target: Address | undefined): Promise<void> {

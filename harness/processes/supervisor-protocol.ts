@@ -1,6 +1,7 @@
 /** The IPC protocol between the harness and its supervisor. Every request gets a response. */
 
 import type { Link, LinkQuality } from '../../nemesis/cluster.ts';
+import type { ProxyLogin } from '../../system-under-test/contract/service.ts';
 import type { Address } from '../client/http-transport.ts';
 import type { Protocol } from '../databases/statements/exchange.ts';
 import type { RecordedStatement } from '../diagnosis/statements.ts';
@@ -38,6 +39,8 @@ export type SupervisorRequest =
   | { readonly do: 'cut'; readonly links: readonly Link[] }
   | { readonly do: 'shape'; readonly links: readonly Link[]; readonly quality: LinkQuality }
   | { readonly do: 'unshape' }
+  /** Not part of the config, because every user of the machine can read command lines. */
+  | { readonly do: 'log-in'; readonly link: Link; readonly login: ProxyLogin }
   /** Sets the destination of all links to this node. Null while it is down. */
   | { readonly do: 'aim'; readonly node: string; readonly target: Address | null }
   /** A process is about to start, or failed to. Until it is registered, any unidentified connection may be its own. */

@@ -8,6 +8,7 @@ import type { Link } from '../../nemesis/cluster.ts';
 import { stream } from '../../nemesis/random.ts';
 import type { Address } from '../client/http-transport.ts';
 import { StatementRecorder } from '../databases/proxy/recorder.ts';
+import { connectWithLogin } from '../databases/redis/proxy-login.ts';
 import { startEchoServer } from '../network/echo-server.ts';
 import { Gate, type LinksOf, openRelay } from '../network/gate.ts';
 import { linkName } from '../network/link-capabilities.ts';
@@ -106,6 +107,9 @@ class Supervisor {
         return;
       case 'unshape':
         for (const { proxy } of this.#proxies.values()) proxy.shape({});
+        return;
+      case 'log-in':
+        this.#proxyOf(request.link).dial = (client, options) => connectWithLogin(client, options, request.login);
         return;
       case 'aim': {
         const probed =

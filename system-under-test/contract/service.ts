@@ -37,6 +37,13 @@ export interface ServiceLogin {
   readonly search?: string;
 }
 
+/** Lets a proxy log in to Redis or Valkey for a client that sends no password. */
+export interface ProxyLogin {
+  readonly password: string;
+  /** The operating-system users whose connections are logged in. */
+  readonly uids: readonly number[];
+}
+
 /** The first of each list is the one that applications get. */
 const urlSchemes: Readonly<Record<ServiceKind, readonly [string, ...string[]]>> = {
   postgres: ['postgresql', 'postgres'],

@@ -2,8 +2,9 @@
 import net from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { Link } from '../../../nemesis/cluster.ts';
-import type { Endpoint } from '../../../system-under-test/contract/topology.ts';
+import type { Upstream } from '../../../system-under-test/contract/topology.ts';
 import { linkName } from '../../network/link-capabilities.ts';
+import { connectWithLogin } from '../redis/proxy-login.ts';
 import type { Protocol, ProxyListener } from '../statements/exchange.ts';
 import { Relay } from './relay.ts';
 
@@ -24,11 +25,12 @@ export class StatementProxy {
     this.#listener = listener;
   }
 
-  accept(route: Link, protocol: Protocol, client: Duplex, { host, port }: Endpoint): void {
+  accept(route: Link, protocol: Protocol, client: Duplex, { host, port, login }: Upstream): void {
     const link = this.#links.get(linkName(route)) ?? route;
     this.#links.set(linkName(link), link);
     const listener = this.#listener;
-    const sockets = { client, server: net.connect({ host, port, noDelay: true }) };
+    const server = login ? connectWithLogin(client, { host, port }, login) : net.connect({ host, port, noDelay: true });
+    const sockets = { client, server };
     const relay: Relay = new Relay(link, protocol, sockets, {
       onExchange: (exchange) => listener.onExchange(exchange),
       onReply: (exchange) => listener.onReply(exchange),

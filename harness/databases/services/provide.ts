@@ -59,8 +59,10 @@ function onOwnServer(role: Role, nodes: EnvironmentDescriptor['nodes']): Provide
   const targetAt = (endpoint: Endpoint): Target => ({ ...endpoint, ...login, ...admin });
   const isReady = (_: string, endpoint: Endpoint) =>
     withConnection(Connection.open(server, targetAt(endpoint)), (one) => one.execute(server.probe)).then(() => true);
+  const uids = process.geteuid === undefined ? [] : [process.geteuid()];
+  const proxyLogin = server.protocol === 'redis' && { proxyLogin: { password: login.password, uids } };
   return {
-    role: { user: osUserOf(server), ...role, ...sessionsOf(role, targetAt), isReady },
+    role: { user: osUserOf(server), ...role, ...sessionsOf(role, targetAt), ...proxyLogin, isReady },
     login: async () => login,
     async command({ host, clientPort: port, dataDirectory: directory }, service) {
       const common = { host, port, directory, password: login.password, config: await service.config() };

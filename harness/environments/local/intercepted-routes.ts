@@ -1,7 +1,7 @@
 /** Implements `ClusterPlan.intercept`: listeners in the harness replace the supervisor's gates to services and mocks. */
 import net from 'node:net';
 import type { Link } from '../../../nemesis/cluster.ts';
-import type { Endpoint } from '../../../system-under-test/contract/topology.ts';
+import type { Upstream } from '../../../system-under-test/contract/topology.ts';
 import type { ClusterPlan } from '../../cluster/environment.ts';
 import { decodableRoutes } from '../../databases/proxy/protocols.ts';
 import { linkName } from '../../network/link-capabilities.ts';
@@ -12,13 +12,14 @@ export class InterceptedRoutes {
   readonly #servers = new Map<string, net.Server>();
   readonly #sockets = new Set<net.Socket>();
 
-  async open({ system, intercept }: ClusterPlan, host: string, endpointOf: (link: Link) => Endpoint): Promise<void> {
+  async open({ system, intercept }: ClusterPlan, host: string, upstreamOf: (link: Link) => Upstream): Promise<void> {
     if (intercept === undefined) return;
     for (const { link } of decodableRoutes(system.topology)) {
+      const upstream = upstreamOf(link);
       const server = net.createServer({ allowHalfOpen: true, noDelay: true }, (socket) => {
         this.used.add(link);
         this.#sockets.add(socket.on('close', () => this.#sockets.delete(socket)));
-        intercept(link, socket, endpointOf(link));
+        intercept(link, socket, upstream);
       });
       this.#servers.set(linkName(link), server);
       await listenOnFreePort(server, host);

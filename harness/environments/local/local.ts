@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import type { Cluster, Link, NodeName, Processes, ProcessState } from '../../../nemesis/cluster.ts';
 import { allLinks } from '../../../nemesis/faults/partition-shapes.ts';
 import type { NodeStatus } from '../../../system-under-test/contract/health.ts';
-import type { GuardedDatabase } from '../../../system-under-test/contract/service.ts';
+import type { GuardedDatabase, ProxyLogin } from '../../../system-under-test/contract/service.ts';
 import {
   dependenciesOf,
   dependencyAddresses,
@@ -303,7 +303,15 @@ export class LocalCluster implements RunningCluster {
       },
       join(runDirectory, 'keeper.log'),
     );
-    await this.#intercepted.open(this.#plan, host, (route) => ({ host, port: portOn(route) }));
+    for (const route of routes) {
+      const login = this.#loginOn(route);
+      if (login !== undefined) await this.#supervisor.setLogin(route, login);
+    }
+    await this.#intercepted.open(this.#plan, host, (route) => ({
+      host,
+      port: portOn(route),
+      login: this.#loginOn(route),
+    }));
     this.#clients = new LocalClients({
       plan: this.#plan,
       time: this.#time,
@@ -353,6 +361,14 @@ export class LocalCluster implements RunningCluster {
     await tolerate(starting, 'cluster');
     if (ofOnceRoles.length > 0) this.#onceNotes = unusedServiceNotes(system.topology!, await this.usedLinks());
     this.#cluster = this.#buildCluster();
+  }
+
+  /** The client's role may run as another user than the harness. */
+  #loginOn({ from, to }: Link): ProxyLogin | undefined {
+    const { topology } = this.#plan.system;
+    const login = roleOf(topology, to)?.proxyLogin;
+    const user = login && userIdsOf(roleOf(topology, from)?.user);
+    return user === undefined ? login : { ...login!, uids: [...login!.uids, user.uid] };
   }
 
   #portCheck(): PortCheck {

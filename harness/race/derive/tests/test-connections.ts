@@ -28,7 +28,7 @@ export class TestConnections implements ProxyListener {
     const ports = new Map<string, number>();
     for (const role of serviceRoles(topology)) {
       const link = { from: testsNode, to: role.nodes[0]! };
-      const endpoint = running.cluster.addressOf!(link.to)!;
+      const endpoint = { ...running.cluster.addressOf!(link.to)!, login: role.proxyLogin };
       const server = createServer({ allowHalfOpen: true, noDelay: true }, (socket) => {
         socket.on('error', () => undefined);
         void this.#recorder.onConnection().then(() => this.#proxy.accept(link, protocolOf(role), socket, endpoint));

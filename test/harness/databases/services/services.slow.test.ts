@@ -1,12 +1,15 @@
 /** Roles with a `service`, on real servers. */
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { connect as connectTcp } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { text as readText } from 'node:stream/consumers';
 import { execa } from 'execa';
 import { Redis } from 'ioredis';
 import mysql from 'mysql2/promise';
 import pg from 'pg';
 import { describe, expect, type TestContext, test } from 'vitest';
+import { encodeCommand } from '../../../../harness/databases/redis/decoder.ts';
 import { serviceProvider } from '../../../../harness/databases/services/provide.ts';
 import { localEnvironment } from '../../../../harness/environments/local/local.ts';
 import { allPids, textOf } from '../../../../harness/support/process-scan.ts';
@@ -75,6 +78,13 @@ async function start({ onTestFinished, expect }: TestContext, db: RoleDefinition
 }
 
 const withWrongPassword = (url: string): string => Object.assign(new URL(url), { password: 'wrong' }).href;
+
+/** Sends Redis commands and QUIT at once. */
+function replies(host: string, port: string | number, ...commands: string[][]): Promise<string> {
+  const socket = connectTcp(Number(port), host);
+  socket.write([...commands, ['QUIT']].map(encodeCommand).join(''));
+  return readText(socket);
+}
 
 const dialects = {
   postgres: {
@@ -165,6 +175,29 @@ describe('a service', () => {
   test('redis serves, survives a kill and is only read', async (context) => {
     needs('redis-server')(context);
     await tryRedis(context, { service: 'redis' });
+  });
+
+  test("redis needs no password from the run's own user, but from any other", async (context) => {
+    needs('redis-server')(context);
+    context.skip(process.platform !== 'linux', 'only Linux shows the owner of a connection');
+    const { url, running } = await start(context, { service: 'redis' });
+    const { port, password } = new URL(url);
+    const set = ['SET', 'key', '1'];
+    for (const host of ['127.0.0.1', '::ffff:127.0.0.1'].slice(0, existsSync('/proc/net/tcp6') ? 2 : 1))
+      expect(await replies(host, port, set, ['GET', 'key'])).toBe('+OK\r\n$1\r\n1\r\n+OK\r\n');
+    expect(await replies('127.0.0.1', port, ['HELLO', '3'])).toMatch(/^%7/);
+    expect(await replies('127.0.0.1', port, ['HELLO', '3', 'AUTH', 'default', password])).toMatch(/^%7/);
+    expect(await replies('127.0.0.1', port, ['PING'], ['AUTH', password])).toBe('+PONG\r\n+OK\r\n+OK\r\n');
+    expect(await replies('127.0.0.1', port, ['AUTH', 'wrong'], set)).toMatch(/^-WRONGPASS.*\r\n-NOAUTH/);
+    const direct = running.cluster.addressOf!('db1')!;
+    expect(await replies(direct.host, direct.port, set)).toMatch(/^-NOAUTH/);
+
+    // Only root can start a process of another user.
+    if (process.getuid!() !== 0) return;
+    const script = 'exec 3<> "/dev/tcp/127.0.0.1/$0"; cat >&3; cat <&3';
+    const input = [set, ['AUTH', password], set, ['QUIT']].map(encodeCommand).join('');
+    const { stdout } = await execa('bash', ['-c', script, port], { input, uid: 65534, cwd: '/' });
+    expect(stdout).toMatch(/^-NOAUTH .*belongs to uid 65534.*\r\n\+OK\r\n\+OK\r\n\+OK$/);
   });
 
   test('kills and pauses reach a server in a container, which is removed', async (context) => {

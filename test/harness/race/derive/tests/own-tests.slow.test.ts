@@ -79,7 +79,8 @@ describe.runIf([groups.traps!, groups['mysql-isolation']!, groups.redis!].every(
   test('get the statements of their requests however late, and not those of a worker', async () => {
     const options = {
       roles: { cache: { service: 'redis' } },
-      environment: { POLLS: 'yes', REDIS_URL: '{{urls.cache}}' },
+      // Neither the application nor its tests get the password.
+      environment: { POLLS: 'yes', REDIS_URL: 'redis://{{addresses.cache[0]}}' },
     };
     const { summary, explanation } = await audit(suite('with a worker, a flush, a late write and a job'), options);
     expect(summary.notes, explanation).toContainEqual(expect.stringContaining('replayed 3 of 3 kinds of write'));
