@@ -1,5 +1,6 @@
 import { resolve } from 'node:path';
 import type { DefinedSystem } from '../../system-under-test/define/defined-system.ts';
+import { withAccepted } from '../race/derive/report/accepted-file.ts';
 import { planRaces, raceDefaults } from '../race/plan.ts';
 import { runRaces } from '../race/run-races.ts';
 import { raceLines } from '../report/race/text.ts';
@@ -26,6 +27,8 @@ export interface RaceOptions {
   readonly ignore?: readonly string[];
   /** In derived races: the titles of known findings, which do not fail. */
   readonly accept?: readonly string[];
+  /** In derived races: the file of known findings. Default: `faultline-accepted.yaml` in the working directory, if present. */
+  readonly acceptFile?: string;
   /** In derived races: the rules that must not excuse a difference, such as `'log'`. */
   readonly disable?: readonly string[];
   /** Faults to inject, one at every step. Default: none. */
@@ -68,6 +71,8 @@ export interface RaceResult {
     readonly notRaced?: readonly string[] | undefined;
     /** The jobs and webhooks that ran in lanes of their own. */
     readonly racedWork?: readonly string[] | undefined;
+    /** Of a recording: the routes with a race that the time limit left undecided. */
+    readonly left?: readonly string[] | undefined;
     readonly executions: number;
   }[];
   /** The directory with the logs and the results, for `faultline replay`. */
@@ -91,7 +96,7 @@ export async function race(given: RaceOptions): Promise<RaceResult> {
   await useConfig(given.config);
   const { system, options, nemesis } = { ...raceDefaults, ...settingsOf(given) };
   const request = { system, options, nemesis, timeLimit, environment, preemptions, strict, reduces: !allOrders };
-  const plan = planRaces({ ...request, requestTimeout, recording: given }, asList(races));
+  const plan = planRaces({ ...request, requestTimeout, recording: withAccepted(given) }, asList(races));
   const { record, directory, report } = await runRaces(plan, {
     store: resolve(store),
     signal,

@@ -18,7 +18,7 @@ import { onInterrupt } from '../support/interrupt.ts';
 import { printable, wantsColour } from '../support/terminal.ts';
 import { CiReporter, ciOptions } from './ci-reporter.ts';
 import { type Command, flag, logToStderr, text, texts } from './command.ts';
-import { formatRace, formatRaceTotals, resultsOfRaces } from './race-output.ts';
+import { environmentNotes, formatRace, formatRaceTotals, resultsOfRaces } from './race-output.ts';
 import { storeOption } from './store-option.ts';
 
 /** `faultline merge STORE…`: merges the stores of several shards, as if one host had run everything. */
@@ -68,7 +68,7 @@ export const merge: Command = {
         flag(args, 'json') ? `${printable(JSON.stringify(summary))}\n` : `\n${printable(formatSeedsSummary(summary))}`,
       );
     for (const one of races) {
-      for (const note of one.record.notes) logToStderr(`note: ${note}`);
+      for (const note of environmentNotes(one.record, flag(args, 'json'))) logToStderr(note);
       const report = one.record.results.map(formatRace).join('') + formatRaceTotals(one);
       process.stdout.write(flag(args, 'json') ? `${printable(JSON.stringify(one.record))}\n` : report);
     }

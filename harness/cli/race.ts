@@ -9,12 +9,14 @@ import { atLeastOne } from '../campaign/simulate/seeds.ts';
 import { requiredCode } from '../campaign/work/admission.ts';
 import { defaultSystem } from '../config/default-system.ts';
 import { minHangMs } from '../race/application/testbed.ts';
+import { addAccepted, defaultAcceptedFile, withAccepted } from '../race/derive/report/accepted-file.ts';
 import { auditDefaults, planRaces, planReplay, type RacePlan, type RaceRequest, raceDefaults } from '../race/plan.ts';
 import { type RaceRun, runRaces, type StoredRaces } from '../race/run-races.ts';
 import { files } from '../store/names.ts';
-import { type RaceVerdict, readRaceRecord } from '../store/race-record.ts';
+import { type RaceRecord, type RaceVerdict, readRaceRecord } from '../store/race-record.ts';
 import { UsageError } from '../support/errors.ts';
 import { exitCodes, mostSevere } from '../support/exit-codes.ts';
+import { counted } from '../support/format.ts';
 import { clustersThatFit, now } from '../support/host.ts';
 import { onInterrupt } from '../support/interrupt.ts';
 import { adviseFor } from '../support/settings.ts';
@@ -23,7 +25,7 @@ import { printable } from '../support/terminal.ts';
 import { CiReporter, ciOptions } from './ci-reporter.ts';
 import { type Args, type Command, flag, logToStderr, number, text, texts, warn, warnIgnored } from './command.ts';
 import { endExecution, executionOptions, openCheckpoint, openResumable, queueUrl } from './execution.ts';
-import { formatRace, formatRaceTotals, resultsOfRaces, title } from './race-output.ts';
+import { environmentNotes, formatRace, formatRaceTotals, resultsOfRaces, title } from './race-output.ts';
 import { recordedFlags } from './replay-settings.ts';
 import { givenOptions } from './run-options.ts';
 import { storeOption } from './store-option.ts';
@@ -56,6 +58,15 @@ export const race: Command = {
       .option('accept', {
         type: 'string',
         describe: 'in derived races, tolerate the finding with this title; repeatable',
+      })
+      .option('accept-file', {
+        type: 'string',
+        defaultDescription: `${defaultAcceptedFile}, if present`,
+        describe: 'in derived races, tolerate the findings that this file lists',
+      })
+      .option('accept-all', {
+        type: 'boolean',
+        describe: 'in derived races, tolerate every finding, and add it to the file of accepted findings',
       })
       .option('disable', {
         type: 'string',
@@ -110,15 +121,17 @@ export const race: Command = {
       },
       ...{ reduces: !flag(args, 'all-orders'), strict: flag(args, 'strict') },
       requestTimeout: text(args, 'request-timeout'),
-      recording: {
+      recording: withAccepted({
         record: text(args, 'record'),
         har: text(args, 'har'),
         origin: text(args, 'origin'),
         fromRequests: flag(args, 'from-requests'),
         ignore: texts(args, 'ignore'),
         accept: texts(args, 'accept'),
+        acceptFile: text(args, 'accept-file'),
+        acceptAll: flag(args, 'accept-all'),
         disable: texts(args, 'disable'),
-      },
+      }),
     };
     const plan = planRaces(request, texts(args, 'name'));
     return execute(plan, args, (run) => runAsJobs(plan, request, args, run));
@@ -155,7 +168,8 @@ async function runAsJobs(
 function localJobs(job: RaceJob, args: Args): number {
   const wanted = atLeastOne(number(args, 'jobs') ?? 1, '--jobs');
   const conflict = wanted > 1 && whyOneCopy(job);
-  if (conflict) throw new UsageError(`--jobs: ${conflict}; use --shard on separate machines`);
+  const remedy = args.shard === undefined ? 'use --shard on separate machines' : 'run each shard with one job';
+  if (conflict) throw new UsageError(`--jobs: ${conflict}; ${remedy}`);
   const jobs = Math.min(wanted, clustersThatFit(job.nodes.length));
   if (jobs < wanted) warn(`--jobs is reduced to ${jobs}: no more copies of the application fit into memory`);
   return jobs;
@@ -170,6 +184,14 @@ export function replayRaces(path: string, args: Args): Promise<number> {
   const options = { ...record.settings.options, ...givenOptions(args) };
   const plan = planReplay(record, { environment, requestTimeout, options });
   return execute(plan, args, (run) => runRaces(plan, run));
+}
+
+/** Writes the file if that was requested. Resolves to what the user should know about it. */
+async function updateAccepted({ results }: RaceRecord, args: Args): Promise<string | undefined> {
+  const path = text(args, 'accept-file') ?? defaultAcceptedFile;
+  if (flag(args, 'accept-all')) return `added ${counted(await addAccepted(path, results), 'finding')} to ${path}`;
+  const hasNew = results.some(({ findings }) => findings.some(({ isAccepted }) => !isAccepted));
+  return hasNew ? `to list all findings in ${path}, so that only new ones fail, add --accept-all` : undefined;
 }
 
 async function execute(
@@ -208,9 +230,11 @@ async function execute(
     });
   const { record, error } = stored;
   const verdicts = record.results.map(({ verdict }) => verdict);
-  for (const note of record.notes) logToStderr(`note: ${note}`);
+  // `--resume` needs the file to be unchanged.
+  const acceptance = plan.audit && !signal.aborted ? await updateAccepted(record, args) : undefined;
+  for (const note of environmentNotes(record, json)) logToStderr(note);
   if (error !== undefined) logToStderr(`faultline: ${error}`);
-  if (!json) process.stdout.write(formatRaceTotals(stored));
+  if (!json) process.stdout.write(formatRaceTotals(stored, acceptance));
   const reported = await reporter.report(resultsOfRaces(record), 'race');
   return exitCodes[mostSevere([...verdicts, error === undefined ? reported : 'error'])];
 }

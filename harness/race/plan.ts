@@ -51,14 +51,15 @@ export function planRaces({ nemesis, recording = {}, ...request }: RaceRequest, 
   if (source === undefined) return planOf(settings, names);
   if (names.length > 0)
     throw new UsageError(`expected no names of races with a recording, found '${names[0]}'; put a command in quotes`);
-  const { ignore = [], accept = [], disable = [] } = recording;
+  const { ignore = [], accept: titles = [], accepted = [], acceptAll = false, disable = [] } = recording;
+  const accept = [...titles.map((finding) => ({ finding })), ...accepted];
   requireRules(disable, '--disable');
   const cluster = clusterFor(settings);
   requireRestorable(cluster);
   const { name, application, raceClient } = cluster.system;
   if (source.kind === 'requests' && application === undefined)
     throw new UsageError(`--from-requests: system '${name}' has no 'requests'`);
-  return { settings, cluster, tasks: [], audit: { source, ignore, accept, disable, client: raceClient!() } };
+  return { settings, cluster, tasks: [], audit: { source, ignore, accept, acceptAll, disable, client: raceClient!() } };
 }
 
 /** Repeats the orders of the stored findings. @throws UsageError */

@@ -3,6 +3,7 @@ import { configArguments } from '../config/in-use.ts';
 import { writeReport } from '../report/write-report.ts';
 import { replayCommand } from '../run/stored-run.ts';
 import { writeFileAtomic } from '../store/atomic-file.ts';
+import { saveAuditProgress } from '../store/audit-progress.ts';
 import { createRunDirectory, markLatest } from '../store/layout.ts';
 import { files } from '../store/names.ts';
 import type { RaceRecord, RaceVerdict } from '../store/race-record.ts';
@@ -67,5 +68,6 @@ export async function storeRaces(store: string, directory: string, given: RaceRe
   await writeFileAtomic(join(directory, files.races), `${JSON.stringify(record, null, 2)}\n`);
   const report = await writeReport(directory);
   await markLatest(store, directory);
+  await saveAuditProgress(store, record);
   return { record, directory, report, saved: await saveRaces(directory, record.results) };
 }

@@ -1,3 +1,4 @@
+import { readAuditProgress } from '../store/audit-progress.ts';
 import type { RaceVerdict } from '../store/race-record.ts';
 import { Testbed } from './application/testbed.ts';
 import type { Part } from './derive/choose/parts.ts';
@@ -45,7 +46,7 @@ export class RaceSession {
 
   /** @throws EnvironmentError if the system does not start */
   async decide({ race, part }: Selection): Promise<RaceVerdict[]> {
-    const { tasks, audit } = this.#plan;
+    const { tasks, audit, cluster, settings } = this.#plan;
     this.#started ??= this.#start();
     await this.#started;
     if (audit === undefined) {
@@ -53,11 +54,12 @@ export class RaceSession {
       const { result } = await decide(task, this.#options);
       return [await this.#scope.addTo(result, task.race.redactor)];
     }
+    const progress = await readAuditProgress(this.#options.store, { name: cluster.system.name, settings });
     const found: RaceVerdict[] = [];
     const summary = await new DerivedRaces(audit, this.#options, (result) => {
       found.push(result);
       this.#options.onFinding?.(result);
-    }).run(part);
+    }).run(part, progress);
     return [...found, await this.#scope.addTo(summary, audit.client.redactor)];
   }
 

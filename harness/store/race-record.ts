@@ -110,7 +110,16 @@ const derivedRace = z.object({
   /** An `open` race was left to another job. */
   state: z.enum(['open', 'skipped', 'undecided', 'decided']),
   findings: texts.optional(),
+  /** The titles of the accepted findings that it showed. */
+  accepted: texts.optional(),
+  /** Its search ended at a finding that is not accepted. */
+  isViolated: z.literal(true).optional(),
+  /** The time limit or an interrupt ended the audit before this race was decided. */
+  isLeft: z.literal(true).optional(),
 });
+
+/** `finding` is a title. Without `routes`, it is accepted in every race. */
+const acceptedFinding = z.object({ finding: z.string(), routes: texts.optional() });
 
 const result = z.object({
   race: z.string(),
@@ -149,7 +158,16 @@ const result = z.object({
   /** With `entry`: a shell script outside the store that sets its secrets, if the tests generated them. */
   secretsFile: z.string().optional(),
   /** With `routes`: what is needed to join the results of several jobs. `remarks` fail with `--strict`. */
-  derived: z.object({ races: z.array(derivedRace), doubts: texts, remarks: texts }).optional(),
+  derived: z
+    .object({
+      races: z.array(derivedRace),
+      doubts: texts,
+      remarks: texts,
+      accept: z.array(acceptedFinding).readonly().optional(),
+    })
+    .optional(),
+  /** With `routes`: those with a race that the time limit or an interrupt left undecided. */
+  left: texts.optional(),
 });
 
 const settings = z.object({
@@ -177,6 +195,7 @@ export const raceRecordSchema = z.object({
   sharding: z.object({ index, of: index.max(10_000), plan: z.string() }).optional(),
 });
 
+export type AcceptedFinding = z.infer<typeof acceptedFinding>;
 export type DerivedRace = z.infer<typeof derivedRace>;
 export type RaceFault = z.infer<typeof fault>;
 export type RaceOrder = z.infer<typeof order>;

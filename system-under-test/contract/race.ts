@@ -21,6 +21,8 @@ export interface Race {
   readonly ignore: readonly string[];
   /** The titles of findings that do not fail the race. */
   readonly accept: readonly string[];
+  /** No finding fails the race, so its search shows them all. */
+  readonly acceptsAll?: boolean;
   /** How long background work may take to complete or undo a request after a fault. */
   readonly withinMs: number | undefined;
   /** The application is restarted before every execution. */

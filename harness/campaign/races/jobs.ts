@@ -19,9 +19,13 @@ export type JobPlan = RunPlan | RaceJob;
 export function jobOf(races: RacePlan, selection: Selection, recording: RecordingRequest = {}): RaceJob {
   const { system, nodes } = races.cluster;
   const { faults, timeLimitMs, ...settings } = races.settings;
-  const { origin, ignore = [], accept = [], disable = [] } = recording;
-  // Without it, the job is the one that earlier releases resume and accept.
-  const disabled = disable.length > 0 && { disable };
+  const { origin, ignore = [], accept = [], accepted = [], acceptAll, disable = [] } = recording;
+  // Without these, the job is the one that earlier releases resume and accept.
+  const optional = {
+    ...(disable.length > 0 && { disable }),
+    ...(accepted.length > 0 && { accepted }),
+    ...(acceptAll && { acceptAll }),
+  };
   const nemesis = faults.join(',') || 'none';
   const request: RaceUnit['request'] = {
     ...settings,
@@ -31,7 +35,7 @@ export function jobOf(races: RacePlan, selection: Selection, recording: Recordin
     nodes: nodes.length,
     timeLimit: `${timeLimitMs / 1000}s`,
     ...selection,
-    ...(races.audit && { derived: { source: digestOfSource(recording), origin, ignore, accept, ...disabled } }),
+    ...(races.audit && { derived: { source: digestOfSource(recording), origin, ignore, accept, ...optional } }),
   };
   const { environment } = settings;
   return { races, request, system, workload: { name: 'races' }, nemesis, environment, nodes, seed: 0, bugs: [] };

@@ -34,7 +34,9 @@ export interface RunUnit {
 export type UnitRequest = Setup & Pick<RunRequest, 'workload' | 'nemesis' | 'timeLimit' | 'seed'>;
 
 /** For `source`, see `digestOfSource`. */
-type Derivation = Pick<RecordingRequest, 'origin' | 'ignore' | 'accept' | 'disable'> & { readonly source: string };
+type Derivation = Pick<RecordingRequest, 'origin' | 'ignore' | 'accept' | 'accepted' | 'acceptAll' | 'disable'> & {
+  readonly source: string;
+};
 
 /** One listed race, or a part of the races of a recording. */
 export interface RaceUnit extends Pick<RunUnit, 'place' | 'isRepetition'> {

@@ -19,6 +19,9 @@ const otherHostGraceMs = 1500;
 /** The usual ports of debuggers (Node, Java, Python, Go), JMX and metrics exporters. */
 const auxiliaryPorts = [9229, 9230, 5005, 5678, 2345, 6060, 9010, 9090, 9091, 9100, 9464];
 
+const addressInUse = /EADDRINUSE|\b(address|port)\b.{0,30} in use/i;
+const socketFileInUse = /in use\W+\S*(\/|\.sock)/i;
+
 export interface PortCheckOptions {
   readonly plan: Pick<ClusterPlan, 'system' | 'runDirectory'>;
   readonly time: Time;
@@ -53,17 +56,33 @@ export class PortCheck {
     const role = roleOf(plan.system.topology, node);
     if (role === undefined || isBuiltIn(role)) return message;
     const { port } = endpointOf(node);
-    const isInUse = /EADDRINUSE|(address|port)\b.{0,30} in use/i.test(message);
-    if (role.listens && isInUse && !message.includes(`:${port}`))
-      return `${message}. Each node must listen on a port of its own. ${this.#advice(node)}`;
+    const isInUse = addressInUse.test(message);
+    // Another program has taken the assigned port.
+    if (isInUse && message.includes(`:${port}`)) return message;
+    const working = this.#workingSibling(node);
+    if (working !== undefined)
+      return isInUse
+        ? `${message}. ${working} listens on its assigned port, so this is a further address; give each node its own, or set count: 1`
+        : `${message}. ${describeSibling(working)}`;
+    if (role.listens && isInUse && !socketFileInUse.test(message))
+      return `${message}. Each node must listen on ports of its own. ${this.#advice(node)}. If it also opens a fixed port, as for metrics, turn that off or set count: 1`;
     if (!message.includes('terminated with exit code 0')) return message;
     // With a callback for `listen`, Express 5 exits with 0 and without a message if the port is in use.
     for (const sibling of role.listens ? role.nodes : []) {
-      const listeners = listenersOf(sibling);
+      const listeners = listenersOf(sibling).filter((one) => !auxiliaryPorts.includes(one.port));
       if (listeners.length > 0 && !listeners.some((one) => one.port === endpointOf(sibling).port))
         return `${message}. ${sibling} listens on ${describePorts(listeners)}, which ${node} may have needed too. ${this.#advice(node)}`;
     }
     return `${message}. A server must stay in the foreground; for a migration or a script, set once: true`;
+  }
+
+  /** Another node of the role that listens on its assigned port, which shows that the application takes its port. */
+  #workingSibling(node: NodeName): NodeName | undefined {
+    const { plan, endpointOf, listenersOf } = this.#options;
+    const { nodes, listens } = roleOf(plan.system.topology, node)!;
+    const isListening = (other: NodeName): boolean =>
+      this.#listening.has(other) || listenersOf(other).some(({ port }) => port === endpointOf(other).port);
+    return listens ? nodes.find((other) => other !== node && isListening(other)) : undefined;
   }
 
   #isChecked(node: NodeName): boolean {
@@ -104,6 +123,11 @@ export class PortCheck {
           );
         if (waitedMs >= limitMs) {
           const others = listeners.filter((one) => one.port !== port);
+          const working = others.length === 0 ? this.#workingSibling(node) : undefined;
+          if (working !== undefined)
+            throw new EnvironmentError(
+              `node ${node} did not start within ${limitMs / 1000} s; ${describeWaitingLog(logOf(node))}. ${describeSibling(working)}${slowStartAdvice(plan.system)}`,
+            );
           const found = others.length === 0 ? '' : `, but on ${describePorts(others)}`;
           const worker =
             others.length === 0 ? 'If it is a worker, set ports: 0' : `If it cannot, set fixedPort: ${others[0]!.port}`;
@@ -145,6 +169,9 @@ export class PortCheck {
 
 /** faultline writes the commands of services and mocks itself. */
 const isBuiltIn = ({ service, recordedCalls }: Role): boolean => (service ?? recordedCalls) !== undefined;
+
+const describeSibling = (working: NodeName): string =>
+  `${working} started with the same command; if only one instance can run, set count: 1`;
 
 function describePorts(listeners: readonly Listener[]): string {
   const ports = [...new Set(listeners.map(({ port }) => port))].sort((a, b) => a - b);

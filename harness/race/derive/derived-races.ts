@@ -2,7 +2,8 @@
 
 import type { Race, RaceClient, RaceEntry, RequestEntry } from '../../../system-under-test/contract/race.ts';
 import { formatList } from '../../diagnosis/grammar.ts';
-import type { DerivedRace, RaceSettings, RaceVerdict } from '../../store/race-record.ts';
+import type { AuditProgress } from '../../store/audit-progress.ts';
+import type { AcceptedFinding, DerivedRace, RaceSettings, RaceVerdict } from '../../store/race-record.ts';
 import { CutShort, NothingToRace, Postponed, Unrepeatable } from '../errors.ts';
 import { asUndecided, type Decision, decide, type RaceTask } from '../search/decide.ts';
 import type { ResetHints, ResetLevel } from '../search/reset-policy.ts';
@@ -26,13 +27,16 @@ import { Cursor } from './replay/cursor.ts';
 import { type FirstReplay, recordAndReplay } from './replay/first-replay.ts';
 import type { SurveyedRequest } from './replay/survey.ts';
 import { isOutsideRequests, writesOf } from './replay/writes.ts';
+import { titlesFor } from './report/acceptance.ts';
 import { Findings } from './report/findings.ts';
 import { progressLine } from './report/progress-line.ts';
 import { reductionNotes, Summary } from './report/summary.ts';
 import { rowsFor } from './tests/saved-rows.ts';
 import { SecretsFile } from './tests/secrets-file.ts';
 
-export interface DerivationPlan extends Pick<Race, 'ignore' | 'accept' | 'disable'> {
+export interface DerivationPlan extends Pick<Race, 'ignore' | 'disable'> {
+  readonly accept: readonly AcceptedFinding[];
+  readonly acceptAll: boolean;
   readonly source: Source;
   readonly client: RaceClient;
 }
@@ -71,14 +75,14 @@ export class DerivedRaces {
   }
 
   /** Resolves to the summary. */
-  async run(part = whole): Promise<RaceVerdict> {
+  async run(part = whole, progress: AuditProgress = new Map()): Promise<RaceVerdict> {
     const { signal: interrupt, settings, testbed } = this.#options;
     const limit = new AbortController();
     const signal = AbortSignal.any([interrupt, limit.signal]);
     const timer = setTimeout(() => limit.abort(outOfTime), Math.min(settings.timeLimitMs, 2 ** 31 - 1));
     testbed.traffic.onStray = (step) => this.#onStray(step);
     try {
-      await this.#prepare(part, signal);
+      await this.#prepare(part, progress, signal);
       while (this.#queue.length > 0 && !signal.aborted) await this.#explore(this.#queue.shift()!, signal);
       if (!signal.aborted) this.#summary.accountForWrites();
       for (const at of this.#cursor.unreliable)
@@ -91,9 +95,12 @@ export class DerivedRaces {
       clearTimeout(timer);
       testbed.traffic.onStray = undefined;
     }
-    if (signal.aborted && this.#queue.length > 0) this.#summary.doubts.push(String(signal.reason));
-    for (const candidate of this.#queue)
+    // Even after the last race, since the writes have not been accounted for.
+    if (signal.aborted) this.#summary.doubts.push(String(signal.reason));
+    for (const candidate of this.#queue) {
+      candidate.race.isLeft = true;
       this.#summary.coverage.addRace(this.#routesOf(candidate), String(signal.reason));
+    }
     return this.#summary.result(this.#findings.all);
   }
 
@@ -110,7 +117,7 @@ export class DerivedRaces {
     }
   }
 
-  async #prepare(part: Part, signal: AbortSignal): Promise<void> {
+  async #prepare(part: Part, progress: AuditProgress, signal: AbortSignal): Promise<void> {
     const { testbed, settings } = this.#options;
     const { client } = this.#plan;
     const { notes } = this.#summary;
@@ -127,14 +134,14 @@ export class DerivedRaces {
     const related = all.filter((candidate) => !this.#learned?.isUnrelated(candidate));
     for (const note of reductionNotes(all.length - related.length, this.#learned?.routine.touches ?? []))
       notes.add(client.redactor.text(note));
-    for (const candidate of related) this.#enqueue(candidate, part);
+    for (const candidate of related) this.#enqueue(candidate, part, progress);
     this.#queue = withProbesFirst(script, this.#queue);
     this.#total = this.#queue.length;
     this.#cursor = new Cursor(script, testbed, client, signal);
     this.#cursor.ignoresMemory = ignoresMemory;
   }
 
-  #enqueue(candidate: Candidate, part: Part): void {
+  #enqueue(candidate: Candidate, part: Part, progress: AuditProgress): void {
     const { races, coverage, writes } = this.#summary;
     const { requests } = candidate;
     let key = keyOfShapes([
@@ -146,7 +153,7 @@ export class DerivedRaces {
     const isOwn = isInPart(key, part);
     const race: DerivedRace = { key, routes: this.#routesOf(candidate), state: isOwn ? 'undecided' : 'open' };
     races.set(key, race);
-    if (isOwn) return void this.#queue.push({ ...candidate, race });
+    if (isOwn) return void this.#queue.push({ ...candidate, race, exploredMs: progress.get(key) });
     coverage.leaveToOthers(race.routes);
     // The job that has the race with itself accounts for the request's writes.
     const { route, written } = this.#script[requests[0]!]!;
@@ -154,13 +161,17 @@ export class DerivedRaces {
   }
 
   async #explore(candidate: Queued, signal: AbortSignal): Promise<void> {
-    const { client } = this.#plan;
+    const { client, acceptAll } = this.#plan;
     const routes = this.#routesOf(candidate);
     const entry = this.#entryOf(candidate, laterReadsOf(this.#script, candidate));
     const race = client.continuedRace([...new Set(routes)].join(' and '), entry);
     const isAlone = new Set(candidate.requests).size === 1;
     const task: RaceTask = {
-      race: { ...race, setUp: (http) => this.#cursor.replay(candidate, http).then(() => race.setUp(http)) },
+      race: {
+        ...race,
+        acceptsAll: acceptAll,
+        setUp: (http) => this.#cursor.replay(candidate, http).then(() => race.setUp(http)),
+      },
       enter: () =>
         this.#cursor.moveTo(candidate).then(() => race.setUp(this.#options.testbed.readers.http).catch(missingValue)),
       isSymmetric: isAlone,
@@ -179,6 +190,10 @@ export class DerivedRaces {
         { ...task, hints: this.#hintsFor(candidate), shortcuts: undefined },
         signal,
       ));
+    }
+    for (const { title, isAccepted } of result.findings) {
+      if (isAccepted) candidate.race.accepted = [...new Set([...(candidate.race.accepted ?? []), title])];
+      else candidate.race.isViolated = true;
     }
     if (result.findings.length === 0) this.#durationsMs.push(1000 * result.seconds);
     if (doubt === undefined || doubt instanceof Postponed || level !== 'plain') this.#learned?.add(candidate, level);
@@ -204,6 +219,7 @@ export class DerivedRaces {
     const why = doubt instanceof CutShort ? 'a race needed more than its share of --time-limit' : result.why;
     this.#summary.coverage.addRace(routes, result.verdict === 'undecided' ? why : undefined);
     if (result.verdict !== 'undecided' && !signal.aborted) candidate.race.state = 'decided';
+    else if (signal.aborted) candidate.race.isLeft = true;
     candidate.race.findings = result.findings.map((finding) => this.#findings.causeOf(finding, routes)!.finding.title);
     if (result.evidence !== undefined) this.#findings.addUndecided(result, routes, entry);
   }
@@ -227,14 +243,14 @@ export class DerivedRaces {
     if (isError) this.#summary.erring.add(this.#routesOf(candidate)[request!]!);
     const fallback = fallbackOf(this.#script, candidate);
     if (fallback === undefined) candidate.race.state = 'skipped';
-    else this.#insert({ ...fallback, race: candidate.race });
+    else this.#insert({ ...fallback, race: candidate.race, exploredMs: candidate.exploredMs });
   }
 
   #insert(candidate: Queued): void {
     this.#queue.splice(this.#queue.findLastIndex((other) => inOrder(other, candidate) <= 0) + 1, 0, candidate);
   }
 
-  #confirm(found: RaceVerdict, candidate: Candidate, level: ResetLevel, signal: AbortSignal): Promise<RaceVerdict> {
+  #confirm(found: RaceVerdict, candidate: Queued, level: ResetLevel, signal: AbortSignal): Promise<RaceVerdict> {
     const orders = found.findings.map(({ order }) => order);
     const needsReads = found.findings.some(({ sections }) => sections.some(({ title }) => title === laterReadsTitle));
     const reads = needsReads ? laterReadsOf(this.#script, candidate) : [];
@@ -313,8 +329,9 @@ export class DerivedRaces {
     return decision;
   }
 
-  #entryOf({ requests, isChained }: Candidate, reads: readonly number[]): RaceEntry {
-    const { ignore, accept, disable = [] } = this.#plan;
+  #entryOf({ requests, isChained, race }: Queued, reads: readonly number[]): RaceEntry {
+    const { ignore, disable = [] } = this.#plan;
+    const accept = [...new Set([...titlesFor(this.#plan.accept, race.routes), ...(race.accepted ?? [])])];
     const unnamed = (at: number): RequestEntry => {
       const { name: _, ...entry } = this.#script[at]!.entry;
       return entry;

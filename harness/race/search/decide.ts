@@ -53,8 +53,9 @@ export async function decide(task: RaceTask, options: DecideOptions): Promise<De
     if (nowMs(testbed.time) < deadlineMs) return;
     const { completed } = attempt.counts;
     const done = completed < 1 ? '' : `, after all orders with up to ${counted(completed, 'preemption')}`;
+    const fewer = settings.preemptions > 1 ? ` or lower ${setting('preemptions', undefined, 'race')}` : '';
     throw new CutShort(
-      `the search was cut short${done}; raise ${setting('time-limit', undefined, 'race')} (${settings.timeLimitMs / 1000}s) or lower ${setting('preemptions', undefined, 'race')}`,
+      `the search was cut short${done}; raise ${setting('time-limit', undefined, 'race')} (${settings.timeLimitMs / 1000}s)${fewer}`,
     );
   }
 

@@ -80,7 +80,7 @@ export function findingOf(
     title,
     remedies,
     summary: `${meaning} It takes ${cause}.`,
-    isAccepted: race.accept.includes(title),
+    isAccepted: race.acceptsAll === true || race.accept.includes(title),
     ...explained,
     sections: sections(),
     order: order.isSerial ? order : { ...order, ...planOf(execution.events) },

@@ -9,7 +9,7 @@ import { details, each, list, muted, table } from './elements.ts';
 import { evidenceView } from './evidence-view.ts';
 import { plainNotesOf, warningsOf, warningTitle, worstFirst } from './problems.ts';
 import { styles } from './styles.ts';
-import { acceptHint, effortOf, routeTable } from './text.ts';
+import { acceptHint, effortOf, leftText, routeTable } from './text.ts';
 
 interface Card {
   readonly kind: RaceVerdict['verdict'] | 'warning' | 'accepted';
@@ -25,16 +25,17 @@ export function racePage(record: RaceRecord, css: string): string {
   const { name, startedAt, results, notes } = record;
   const { verdict, why } = verdictOfRaces(record);
   const cards = cardsOf(results);
+  const summary = results.find(({ routes }) => routes !== undefined);
   const banner = h('header', { class: `banner ${verdict}` }, [
     h('p', { class: 'subject' }, h('strong', null, verdict), ` · ${name} · ${startedAt}`),
     h('h1', null, why),
     index(cards),
+    summary?.left && h('p', null, h('strong', null, 'Left:'), ` ${leftText(summary.left)}`),
     notRaced(results),
     cards.some(({ kind }) => kind === 'violation' || kind === 'warning') && h('p', { class: 'hint' }, legend),
     replayHint(record),
     list(notes, 'problems'),
   ]);
-  const summary = results.find(({ routes }) => routes !== undefined);
   const main = h(
     'main',
     null,

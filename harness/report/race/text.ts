@@ -47,8 +47,12 @@ export function detailLines(result: RaceVerdict, layout = plain): string[] {
   ];
 }
 
-function scopeLines({ notRaced = [], racedWork = [], findings }: RaceVerdict, layout: Layout): string[] {
+export const leftText = (left: readonly string[]): string =>
+  `${left.join(', ')}; the next audit with this store starts with these routes and any new ones`;
+
+function scopeLines({ notRaced = [], racedWork = [], findings, left }: RaceVerdict, layout: Layout): string[] {
   return [
+    ...(left === undefined ? [] : wrap('  left: ', leftText(left), layout)),
     ...(racedWork.length === 0 || findings.length > 0 ? [] : wrap('  also raced: ', racedWork.join('; '), layout)),
     ...(notRaced.length === 0 ? [] : wrap('  not raced: ', notRaced.join('; '), layout)),
   ];

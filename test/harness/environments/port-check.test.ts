@@ -57,6 +57,36 @@ test('a node that exits because its fixed port is in use gets the same advice', 
     expect(check.explainExit('app2', message)).toBe(message);
 });
 
+test('a second instance that fails for another reason is not blamed on its port', async () => {
+  const { check } = checkOf(() => on(20_001));
+  for (const message of ['it terminated with exit code 0', 'the lock file is held', 'the report is in use'])
+    expect(check.explainExit('app2', message)).toBe(
+      `${message}. app1 started with the same command; if only one instance can run, set count: 1`,
+    );
+  expect(check.explainExit('app2', 'EADDRINUSE :::9464')).toMatch(/:9464\. app1 listens on its assigned port, so /);
+  const socket = 'listen EADDRINUSE: address already in use /tmp/app.sock';
+  expect(checkOf(() => []).check.explainExit('app2', socket)).toBe(socket);
+  expect(checkOf(() => on(9229)).check.explainExit('app2', 'it terminated with exit code 0')).not.toContain('port');
+});
+
+test('a second instance that hangs is not blamed on its port', async () => {
+  const time = new VirtualTime();
+  const check = new PortCheck({
+    plan,
+    time,
+    signal,
+    listenersOf: () => [],
+    firstCrash: () => undefined,
+    endpointOf: () => ({ host: '127.0.0.1', port: 20_001 }),
+    commandOf: () => undefined,
+    responds: async (node) => node === 'app1',
+    notify: () => undefined,
+  });
+  const { message } = await time.run(check.untilListening(['app1', 'app2'])).catch((error) => error);
+  expect(message).toMatch(/^node app2 did not start within 15 s; .*app1 started with the same command/);
+  expect(message).not.toMatch(/port/i);
+});
+
 test('a role with once that never exits is reported', async () => {
   const node = { name: 'seed1', runToCompletion: () => new Promise<never>(() => undefined) };
   const time = new VirtualTime();

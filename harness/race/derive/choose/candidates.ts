@@ -1,5 +1,6 @@
 /** Chooses the races of a recording, and their order. */
 
+import { neverExplored } from '../../../store/audit-progress.ts';
 import { type SurveyedRequest, sharedRows } from '../replay/survey.ts';
 import { isRaceable } from '../report/write-ledger.ts';
 import { testOf } from '../tests/selection.ts';
@@ -19,6 +20,8 @@ export interface Candidate extends Start {
   readonly isChained?: boolean;
   /** Only its likeliest order is tried now. */
   readonly isProbe?: boolean;
+  /** When an earlier audit last explored it. Undefined if it is new, which puts it first. */
+  readonly exploredMs?: number | undefined;
   /** The likeliest candidates have the lowest. */
   readonly rank: number;
   /** Equally likely pairs of the same shapes, for when a refused request of this one cannot succeed in any order. */
@@ -105,17 +108,31 @@ const passOf = ({ rank, early, requests, isProbe }: Candidate): number =>
   isProbe ? 3 * ranks.probe : 3 * rank + (requests.length === 1 ? 2 : Number(early.length > 0));
 
 export const inOrder = (a: Candidate, b: Candidate): number =>
-  passOf(a) - passOf(b) || a.position - b.position || a.requests.at(-1)! - b.requests.at(-1)!;
+  (a.exploredMs ?? -1) - (b.exploredMs ?? -1) ||
+  passOf(a) - passOf(b) ||
+  a.position - b.position ||
+  a.requests.at(-1)! - b.requests.at(-1)!;
 
-/** Moves each route's likeliest race with itself to the front, where it may try one interleaving. */
+/**
+ * Sorts the queue, and moves each route's likeliest race with itself to the front, where it may try one interleaving.
+ * The races that an earlier audit left get no probes, which could otherwise use up the time limit of every audit.
+ */
 export function withProbesFirst<One extends Candidate>(
   script: readonly SurveyedRequest[],
   queue: readonly One[],
 ): One[] {
-  const withItself = queue.filter(({ requests: [first, second] }) => first === second);
+  const latestMs = queue.reduce(
+    (latest, { exploredMs = neverExplored }) => Math.max(latest, exploredMs),
+    neverExplored,
+  );
+  const wasLeft = ({ exploredMs = Infinity }: Candidate): boolean =>
+    exploredMs === neverExplored || exploredMs < latestMs;
+  const withItself = queue.filter((one) => one.requests[0] === one.requests[1] && !wasLeft(one));
   const byRoute = Map.groupBy(withItself, ({ position }) => script[position]!.route);
   const probes = new Set(Array.from(byRoute.values(), ([first]) => first));
-  return probes.size < 2 ? [...queue] : queue.map((one) => ({ ...one, isProbe: probes.has(one) })).sort(inOrder);
+  return probes.size < 2
+    ? queue.toSorted(inOrder)
+    : queue.map((one) => ({ ...one, isProbe: probes.has(one) })).sort(inOrder);
 }
 
 /** The other races of a request that was too slow or unrepeatable in one will probably be so too. */

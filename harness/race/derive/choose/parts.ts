@@ -2,6 +2,7 @@
 import { createHash } from 'node:crypto';
 import type { DerivedRace, RaceSettings, RaceVerdict, RouteCoverage } from '../../../store/race-record.ts';
 import { count, counted } from '../../../support/format.ts';
+import { acceptanceNotes, isAboutAcceptance } from '../report/acceptance.ts';
 import { Findings } from '../report/findings.ts';
 import { conclusionOf, isAboutAbsence, skippedPairsNote } from '../report/summary.ts';
 
@@ -49,7 +50,9 @@ export function joinParts(results: readonly RaceVerdict[], settings: RaceSetting
     findings: findings.all,
     remarks,
     routes,
+    races,
   });
+  const { accept } = summaries[0]!.derived!;
   const isShared = (note: string): boolean => summaries.every(({ notes }) => notes.includes(note));
   const share = `this shard has ${count(races.length)} of ${counted(all.length, 'race')}; only faultline merge checks that the other shards derived the rest`;
   const summary: RaceVerdict = {
@@ -58,7 +61,9 @@ export function joinParts(results: readonly RaceVerdict[], settings: RaceSetting
     notes: [
       ...(expected.of > 1 ? [share] : []),
       ...skippedPairsNote(having('skipped')),
+      ...acceptanceNotes(accept ?? [], all),
       ...union(({ notes }) => notes)
+        .filter((note) => !isAboutAcceptance(note))
         .filter((note) => !/^(this shard has|skipped [\d,]+ pair)/.test(note))
         .filter((note) => !isAboutAbsence(note) || isShared(note)),
     ],
@@ -72,7 +77,7 @@ export function joinParts(results: readonly RaceVerdict[], settings: RaceSetting
     faults: sum(({ faults }) => faults),
     seconds: sum(({ seconds }) => seconds),
     routes,
-    derived: { races: all, doubts, remarks },
+    derived: { races: all, doubts, remarks, accept },
   };
   return [...found, summary];
 }
@@ -113,7 +118,7 @@ export function finishedOf(results: readonly RaceVerdict[]): { results: RaceVerd
   const kept = results.flatMap((result): RaceVerdict[] => {
     if (result.derived === undefined) return result.findings.length > 0 ? [result] : [];
     const races = result.derived.races.map(
-      (race): DerivedRace => (race.state === 'undecided' ? { ...race, state: 'open' } : race),
+      (race): DerivedRace => (race.state === 'undecided' ? { ...race, state: 'open', isLeft: undefined } : race),
     );
     keys.push(...races.filter(({ state }) => state !== 'open').map(({ key }) => key));
     return [{ ...result, derived: { ...result.derived, races, doubts: [] } }];

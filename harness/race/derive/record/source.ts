@@ -2,6 +2,7 @@
 import { createHash } from 'node:crypto';
 import type { StateReaders } from '../../../../system-under-test/contract/application.ts';
 import type { RaceClient } from '../../../../system-under-test/contract/race.ts';
+import type { AcceptedFinding } from '../../../store/race-record.ts';
 import { UsageError } from '../../../support/errors.ts';
 import { readTextFile } from '../../../support/text-file.ts';
 import { Undecided } from '../../errors.ts';
@@ -20,6 +21,9 @@ export interface RecordingRequest {
   readonly fromRequests?: boolean;
   readonly ignore?: readonly string[];
   readonly accept?: readonly string[];
+  /** The entries of the file of accepted findings. A job carries them, since its worker may not have the file. */
+  readonly accepted?: readonly AcceptedFinding[] | undefined;
+  readonly acceptAll?: boolean | undefined;
   readonly disable?: readonly string[] | undefined;
 }
 

@@ -2,16 +2,26 @@
 
 import type { Race, RaceClient } from '../../../../system-under-test/contract/race.ts';
 import { formatList } from '../../../diagnosis/grammar.ts';
-import type { DerivedRace, RaceFinding, RaceSettings, RaceVerdict, RouteCoverage } from '../../../store/race-record.ts';
+import type {
+  AcceptedFinding,
+  DerivedRace,
+  RaceFinding,
+  RaceSettings,
+  RaceVerdict,
+  RouteCoverage,
+} from '../../../store/race-record.ts';
 import { count, counted } from '../../../support/format.ts';
 import { pollTitle } from '../../jobs/work-log.ts';
 import { oneInstanceNote } from '../../search/reset-policy.ts';
 import { seriousLimits } from '../../verdict/limits.ts';
+import { acceptanceNotes, acceptedIn } from './acceptance.ts';
 import { Coverage } from './coverage.ts';
 import { type Gap, unracedAdvice, WriteLedger } from './write-ledger.ts';
 
 /** The terminal shows these too. */
 const shownLimits = [...seriousLimits, oneInstanceNote, pollTitle];
+
+type Given = Pick<Race, 'ignore'> & { readonly accept: readonly AcceptedFinding[] };
 
 export class Summary {
   readonly coverage = new Coverage();
@@ -25,7 +35,7 @@ export class Summary {
   readonly doubts: string[] = [];
   /** The routes that got only server errors in a skipped pair. */
   readonly erring = new Set<string>();
-  readonly #given: Pick<Race, 'ignore' | 'accept'>;
+  readonly #given: Given;
   readonly #settings: RaceSettings;
   readonly #startMs = performance.now();
   /** By route and kind of note. */
@@ -34,14 +44,9 @@ export class Summary {
   readonly #noted: NonNullable<RaceVerdict['noted']> = [];
   readonly #raced = new Set<string>();
   readonly #notRaced = new Set<string>();
-  readonly #titles = new Set<string>();
   readonly #effort = { executions: 0, faults: 0, restarts: false, orders: { executed: 0, skipped: 0 } };
 
-  constructor(
-    given: Pick<Race, 'ignore' | 'accept'>,
-    settings: RaceSettings,
-    redactor: Pick<RaceClient['redactor'], 'excerpt'>,
-  ) {
+  constructor(given: Given, settings: RaceSettings, redactor: Pick<RaceClient['redactor'], 'excerpt'>) {
     this.writes = new WriteLedger(given.ignore, (write) => redactor.excerpt(write));
     this.#given = given;
     this.#settings = settings;
@@ -57,10 +62,9 @@ export class Summary {
   }
 
   addDetails(result: RaceVerdict, routes: readonly string[]): void {
-    const { race, notes, noted, limits, findings, racedWork = [], notRaced = [] } = result;
+    const { race, notes, noted, limits, racedWork = [], notRaced = [] } = result;
     for (const name of racedWork) this.#raced.add(name);
     for (const text of notRaced) this.#notRaced.add(text);
-    for (const { title } of findings) this.#titles.add(title);
     for (const limit of limits) if (!limit.startsWith("in '")) this.#limits.add(limit);
     for (const note of notes) {
       const [, lane, rest = note] = /^(first|second) (.*)/s.exec(note) ?? [];
@@ -100,7 +104,10 @@ export class Summary {
   result(findings: readonly RaceFinding[]): RaceVerdict {
     const { explored, unexplored, lost, routes, writeless } = this.coverage;
     const { ignore, accept } = this.#given;
-    const doubts = [...this.doubts, ...(lost === 0 ? [] : [`${counted(lost, 'request')} could not be replayed`])];
+    const doubts = [
+      ...new Set(this.doubts),
+      ...(lost === 0 ? [] : [`${counted(lost, 'request')} could not be replayed`]),
+    ];
     const remarks = [...this.#remarks.keys()];
     const races = [...this.races.values()];
     const conclusion = conclusionOf(this.#settings, {
@@ -111,6 +118,7 @@ export class Summary {
       findings,
       remarks,
       routes,
+      races,
     });
     return {
       race: 'recording',
@@ -118,7 +126,7 @@ export class Summary {
       ...(this.#noted.length > 0 && { noted: this.#noted }),
       ...(this.#raced.size > 0 && { racedWork: [...this.#raced] }),
       ...(conclusion.verdict !== 'violation' && { notRaced: [...this.#notRaced] }),
-      derived: { races, doubts, remarks },
+      derived: { races, doubts, remarks, ...(accept.length > 0 && { accept }) },
       notes: [
         ...this.notes,
         ...skippedPairsNote(races.filter(({ state }) => state === 'skipped').length),
@@ -134,7 +142,7 @@ export class Summary {
         ...ignore.flatMap((pattern) =>
           this.ignored.has(pattern) ? [] : [`ignored, but matching nothing that changed: ${pattern}`],
         ),
-        ...accept.flatMap((title) => (this.#titles.has(title) ? [] : [`accepted, but not found: ${title}`])),
+        ...acceptanceNotes(accept, races),
         ...[...this.#limits].filter((limit) => shownLimits.some((title) => limit.startsWith(title))),
         ...this.#remarks.values(),
       ],
@@ -160,7 +168,7 @@ export const reductionNotes = (unrelated: number, touches: readonly string[]): s
 ];
 
 /** Such a note is true of a recording only if it is true of each part. */
-export const isAboutAbsence = (note: string): boolean => /^(ignored|accepted), but /.test(note);
+export const isAboutAbsence = (note: string): boolean => note.startsWith('ignored, but ');
 
 interface Totals extends Pick<Coverage, 'explored' | 'unexplored'> {
   /** The races of other shards. */
@@ -169,13 +177,14 @@ interface Totals extends Pick<Coverage, 'explored' | 'unexplored'> {
   readonly findings: readonly RaceFinding[];
   readonly remarks: readonly string[];
   readonly routes: readonly RouteCoverage[];
+  readonly races: readonly DerivedRace[];
 }
 
 export function conclusionOf(
   { strict, preemptions }: RaceSettings,
   totals: Totals,
-): Pick<RaceVerdict, 'verdict' | 'why'> {
-  const { explored, unexplored, elsewhere, findings, remarks, routes } = totals;
+): Pick<RaceVerdict, 'verdict' | 'why' | 'left'> {
+  const { explored, unexplored, elsewhere, findings, remarks, routes, races } = totals;
   const { length } = findings.filter(({ isAccepted }) => !isAccepted);
   const doubts = [...totals.doubts, ...(unexplored === 0 ? [] : [`${counted(unexplored, 'race')} left undecided`])];
   if (explored + elsewhere + doubts.length === 0) doubts.push('no request both succeeded and wrote through the proxy');
@@ -186,8 +195,12 @@ export function conclusionOf(
   ];
   const scope = `${counted(explored, 'race')} on ${count(routes.filter((one) => one.explored > 0).length)} of ${counted(routes.length, 'route')}`;
   const bounds = `${formatList(found)} in ${scope}, with up to ${counted(preemptions, 'preemption')}`;
+  const accepted = acceptedIn(races).length;
+  const known = accepted === 0 ? [] : [counted(accepted, 'accepted finding')];
+  const left = [...new Set(races.flatMap((race) => (race.isLeft ? race.routes : [])))];
   return {
     verdict: length + failingNotes > 0 ? 'violation' : doubts.length > 0 ? 'undecided' : 'pass',
-    why: [...(explored === 0 ? [] : [bounds]), ...doubts].join('; ') || 'this shard has no race to explore',
+    why: [...(explored === 0 ? [] : [bounds]), ...known, ...doubts].join('; ') || 'this shard has no race to explore',
+    left: left.length > 0 ? left : undefined,
   };
 }

@@ -181,6 +181,21 @@ describe.runIf(canRun(groups.traps!))('races from a recording', () => {
       });
   });
 
+  test('--accept-all writes a file with which the next audit passes in three lines', async () => {
+    const file = join(store.path, 'accepted.yaml');
+    const options = ['--system', system, '--record', record, '--accept-file', file, '--store', join(store.path, 'gate')];
+    const written = await faultline('race', ...options, '--accept-all');
+    expect(written, written.stderr).toMatchObject({ code: 0, stdout: expect.stringContaining('added 1 finding') });
+    expect(readFileSync(file, 'utf8')).toContain(`- finding: ${title}\n    routes: [POST /cards/:id/spend]\n`);
+    const { code, stdout, stderr } = await faultline('race', ...options);
+    expect(code, stdout + stderr).toBe(0);
+    expect(stdout.trimEnd().split('\n')).toEqual([
+      expect.stringMatching(/no new finding .*; 1 accepted finding$/),
+      expect.stringMatching(/the report has \d+ notes/),
+      expect.stringMatching(/^report /),
+    ]);
+  });
+
   test.each(Object.entries(cases))('%s', (_, run) => run());
 
   test('a lost update long after the response is found', async () => {
