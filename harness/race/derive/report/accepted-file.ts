@@ -17,11 +17,14 @@ const kind = 'file of accepted findings';
 const header = '# Known races, which do not fail `faultline race`. Delete an entry when its bug is fixed.\n';
 
 const route = z.string().regex(/^[A-Z-]+ \//, "expected a method and a path, as in 'POST /cards/:id/spend'");
-const entry = z.strictObject({
-  finding: z.string().trim().min(1),
-  routes: z.array(route).min(1).max(2),
-  reason: z.string().nullish(),
-}, { error: ({ code }) => (code === 'invalid_type' ? "expected a mapping with 'finding' and 'routes'" : undefined) });
+const entry = z.strictObject(
+  {
+    finding: z.string().trim().min(1),
+    routes: z.array(route).min(1).max(2),
+    reason: z.string().nullish(),
+  },
+  { error: ({ code }) => (code === 'invalid_type' ? "expected a mapping with 'finding' and 'routes'" : undefined) },
+);
 const schema = z.strictObject({ accept: z.array(entry).nullish() });
 
 /** Adds the entries of the file to a request for derived races. @throws UsageError */

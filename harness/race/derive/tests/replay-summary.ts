@@ -30,7 +30,9 @@ export function summarize(replay: StateReplay, recording: Recording, summary: Su
     notes.add(`the tests ran in several workers, which mix up their data if they run at once; use ${serializingFlags}`);
   // With those flags, too, a runner may start a process for each file.
   else if (hasFailures && recording.workers.length > 1)
-    notes.add('the tests ran in several processes, whose requests did not overlap; if their setups did, they mixed up their data');
+    notes.add(
+      'the tests ran in several processes, whose requests did not overlap; if their setups did, they mixed up their data',
+    );
   if (lost.length > 0)
     notes.add(
       'the routes show why the others failed; the application may need the settings of the tests, such as their secrets and features',

@@ -183,7 +183,16 @@ describe.runIf(canRun(groups.traps!))('races from a recording', () => {
 
   test('--accept-all writes a file with which the next audit passes in three lines', async () => {
     const file = join(store.path, 'accepted.yaml');
-    const options = ['--system', system, '--record', record, '--accept-file', file, '--store', join(store.path, 'gate')];
+    const options = [
+      '--system',
+      system,
+      '--record',
+      record,
+      '--accept-file',
+      file,
+      '--store',
+      join(store.path, 'gate'),
+    ];
     const written = await faultline('race', ...options, '--accept-all');
     expect(written, written.stderr).toMatchObject({ code: 0, stdout: expect.stringContaining('added 1 finding') });
     expect(readFileSync(file, 'utf8')).toContain(`- finding: ${title}\n    routes: [POST /cards/:id/spend]\n`);
