@@ -85,7 +85,9 @@ export function compileProcesses(
       },
     });
   }
-  const compiled = new Map(Object.keys(roles).map((name) => [name, compileRole(name, roles, certificates, compiler)]));
+  const compiled = new Map(
+    Object.keys(roles).map((name) => [name, compileRole(name, definition, certificates, compiler)]),
+  );
   return (globals) => ({
     topology: {
       ...declared,
@@ -105,17 +107,18 @@ export function compileProcesses(
 
 function compileRole(
   name: string,
-  roles: Readonly<Record<string, ValidRole>>,
+  definition: Definition,
   certificates: readonly string[],
   compiler: Compiler,
 ): { readonly start: Starter; readonly hooks: (globals: Globals) => RoleHooks } {
   const field = ['roles', name];
+  const roles = definition.roles!;
   const role = roles[name]!;
   const { dependsOn = [], address } = role;
   const start = role.mock
     ? mockStarter([...field, 'mock'], role.mock, compiler)
     : starterOf(field, role, [...dependencyNames(dependsOn, roles), ...certificates], compiler);
-  const service = compileService(name, role, compiler);
+  const service = compileService(name, definition, compiler);
   const addressIn = typeof address === 'string' ? compiler.template([...field, 'address'], address, []) : address;
   const isReady = readyCheckOf([...field, 'ready'], role, compiler);
   const hooks = (globals: Globals): RoleHooks => ({

@@ -155,6 +155,8 @@ export interface RoleDefinition<Role extends string = string> {
   readonly config?: Readonly<Record<string, string | number | boolean>>;
   /** With `service`: the URL of an existing server, in which faultline creates a database and drops it afterwards. */
   readonly url?: string;
+  /** With the `service` `postgres` or `mysql`: the name of the database. Default: `faultline` or `faultline_test`. */
+  readonly database?: string;
   /** With `service`: runs the server in a container of this image. */
   readonly image?: string;
   /** With `service`, for races: the tables or Redis lists that are job queues. `false` leaves all jobs unraced. */

@@ -3,6 +3,7 @@ import querystring from 'node:querystring';
 import type { NodeLaunch } from '../contract/nodes.ts';
 import {
   connectionUrl,
+  mayNameDatabase,
   parseServiceUrl,
   type Service,
   type ServiceKind,
@@ -16,11 +17,11 @@ import type { RoleLaunch } from './definition.ts';
 import { redactOperations } from './redact-operations.ts';
 import { RoleError } from './roles.ts';
 import { SecretValues } from './secret-values.ts';
-import type { ValidRole } from './validate-definition.ts';
+import type { Definition, ValidRole } from './validate-definition.ts';
 
 type Roles = Readonly<Record<string, ValidRole>>;
 
-const serviceFields = ['config', 'url', 'image', 'queues'] as const;
+const serviceFields = ['config', 'database', 'url', 'image', 'queues'] as const;
 const allowedFields: readonly string[] = ['service', 'user', ...serviceFields];
 
 const ofRedis = 'bind port dir daemonize requirepass unixsocket logfile include user aclfile';
@@ -32,10 +33,16 @@ const reservedSettings: Readonly<Record<ServiceKind, string>> = {
   valkey: ofRedis,
 };
 
+/** The server or faultline keeps its own data in these. */
+const reservedDatabases: Readonly<Partial<Record<ServiceKind, RegExp>>> = {
+  postgres: /^template[01]$/,
+  mysql: /^(mysql|sys|information_schema|performance_schema|faultline_undo)$/i,
+};
+
 /** @throws RoleError */
 export function requireService(name: string, role: ValidRole, clientsUse: string | undefined): void {
   const invalid = (field: readonly string[], message: string) => new RoleError(['roles', name, ...field], message);
-  const { service, url, config = {} } = role;
+  const { service, url, database, config = {} } = role;
   const given = Object.keys(role).filter((field) => role[field as keyof ValidRole] !== undefined);
   if (service === undefined) {
     const stray = serviceFields.find((field) => given.includes(field));
@@ -55,6 +62,10 @@ export function requireService(name: string, role: ValidRole, clientsUse: string
       ['url'],
       "this server cannot create a database, so a run could damage other data: remove 'url' for a disposable server, or replace 'service' and 'url' with 'address'",
     );
+  if (database !== undefined && (service === 'redis' || service === 'valkey'))
+    throw invalid(['database'], 'this server numbers its databases, and the application may select any; remove it');
+  if (database !== undefined && reservedDatabases[service]?.test(database))
+    throw invalid(['database'], `'${database}' is reserved; choose another name, such as shop_test`);
   for (const key of Object.keys(config)) {
     if (!/^[a-z][\w.-]*$/i.test(key)) throw invalid(['config', key], `expected the name of a setting, got '${key}'`);
     if (reservedSettings[service].split(' ').includes(key.toLowerCase().replaceAll('-', '_')))
@@ -62,11 +73,21 @@ export function requireService(name: string, role: ValidRole, clientsUse: string
   }
 }
 
+/** A `start` function has no templates, so it may rely on the default name. */
+function acceptsAnyName(name: string, { roles = {}, invariants }: Definition): boolean {
+  const textOf = (value: unknown): string =>
+    JSON.stringify(value, (_, one: unknown) => (typeof one === 'function' ? String(one) : one));
+  const template = new RegExp(String.raw`\{\{\s*(urls\.${name}|services\.${name}\.database)\s*\}\}`);
+  const dependents = Object.values(roles).filter(({ dependsOn }) => dependsOn?.includes(name));
+  return dependents.every((role) => template.test(textOf(role))) && !mayNameDatabase(textOf([roles, invariants]));
+}
+
 export function compileService(
   name: string,
-  { service: kind, config = {}, url, image, queues }: ValidRole,
+  definition: Definition,
   compiler: Compiler,
 ): ((globals: Context) => Pick<Role, 'service' | 'endpoint'>) | undefined {
+  const { service: kind, config = {}, database, url, image, queues } = definition.roles![name]!;
   if (kind === undefined) return undefined;
   const settings = compiler.template(['roles', name, 'config'], config, [], []);
   const urlIn = url === undefined ? undefined : compiler.template(['roles', name, 'url'], url, [], []);
@@ -74,6 +95,7 @@ export function compileService(
     typeof value !== 'boolean' ? String(value) : (kind === 'postgres' || kind === 'mysql' ? onOff : yesNo)(value);
   const serviceOf = (globals: Context): Service => ({
     kind,
+    ...(database === undefined ? { acceptsAnyName: acceptsAnyName(name, definition) } : { database }),
     ...(image === undefined ? {} : { image }),
     ...(queues === undefined ? {} : { queues }),
     async config() {

@@ -14,6 +14,8 @@ export interface Server {
   /** The operating-system user that its packages create. */
   readonly osUser: string;
   readonly login: Omit<ServiceLogin, 'password'>;
+  /** The default database under a test command, since many suites refuse a name without "test". */
+  readonly testDatabase?: string;
   /** A second user with the same password, which stays a superuser. */
   readonly admin?: string;
   /** A statement that succeeds once the server is ready. */
@@ -22,8 +24,8 @@ export interface Server {
   setting(key: string, value: string): string;
   /**
    * Shell code that creates the database on the first start and then replaces itself with the server. It runs in the
-   * node's data directory, with the variables `server`, `host`, `port` and `password`, and the settings as arguments.
-   * `flush` makes the new files durable where that matters.
+   * node's data directory, with the variables `server`, `host`, `port`, `password` and `database`, and the settings as
+   * arguments. `flush` makes the new files durable where that matters.
    */
   readonly script: string;
   /** Imports the client library, which takes too long for every command to do. */

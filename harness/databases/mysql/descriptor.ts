@@ -11,6 +11,7 @@ export const mysql: DatabaseDescriptor = {
   probe: 'SELECT 1',
   osUser: 'mysql',
   login: { user: 'faultline', database: 'faultline' },
+  testDatabase: 'faultline_test',
   setting: (key, value) => `--${key}=${value}`,
   // The socket's path is relative to the data directory, because an absolute one may be too long. A starting
   // server deletes the temporary tables in its temporary directory, also those of another server. MySQL runs the init
@@ -33,7 +34,8 @@ if [ ! -d data ]; then
   else
     "$server" --no-defaults "$@" --initialize-insecure --datadir="$PWD/new" > install.log 2>&1
   fi || { cat install.log; exit 1; }
-  printf '%s\\n' 'SET SESSION collation_server = @@GLOBAL.collation_server;' 'CREATE DATABASE IF NOT EXISTS faultline;' \\
+  printf '%s\\n' 'SET SESSION collation_server = @@GLOBAL.collation_server;' \\
+    'CREATE DATABASE IF NOT EXISTS \`'"$database"'\`;' \\
     "CREATE USER IF NOT EXISTS faultline@'%' IDENTIFIED BY '$password';" \\
     "GRANT ALL ON *.* TO faultline@'%' WITH GRANT OPTION;" \\
     'ALTER USER IF EXISTS root@localhost ACCOUNT LOCK;' > init.sql

@@ -15,6 +15,7 @@ export const postgres: DatabaseDescriptor = {
   probe: 'SELECT 1',
   osUser: 'postgres',
   login: { user: 'faultline', database: 'faultline' },
+  testDatabase: 'faultline_test',
   admin: 'faultline_admin',
   setting: (key, value) => `--${key}=${value}`,
   // A killed server would leak shared memory. So dynamic segments are files, and the one System V segment, whose id is
@@ -29,8 +30,10 @@ if [ ! -d data ]; then
   rm password
   echo 'host all all all scram-sha-256' >> new/pg_hba.conf
   printf '%s\\n' 'shared_buffers = 32MB' 'dynamic_shared_memory_type = mmap' >> new/postgresql.conf
+  own="CREATE DATABASE \\"$database\\" OWNER faultline"
+  [ "$database" != postgres ] || own='ALTER DATABASE postgres OWNER TO faultline'
   printf '%s\\n' "CREATE ROLE faultline LOGIN SUPERUSER CREATEDB CREATEROLE REPLICATION PASSWORD '$password'" \\
-    'CREATE DATABASE faultline OWNER faultline' |
+    "$own" |
     "$server" --single -D new -F -c exit_on_error=on -c log_checkpoints=off postgres > /dev/null
   mv new data
   flush

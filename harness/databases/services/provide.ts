@@ -26,14 +26,17 @@ interface Provided {
 }
 
 /** All systems that pass through the result share their databases, as the two sides of an upgrade must. */
-export function serviceProvider({ nodes }: Pick<EnvironmentDescriptor, 'nodes'>): (system: System) => System {
+export function serviceProvider(
+  { nodes }: Pick<EnvironmentDescriptor, 'nodes'>,
+  usesTestNames = false,
+): (system: System) => System {
   const provided = new Map<string, Provided>();
   return (system) => {
     const declared = serviceRoles(system.topology);
     if (declared.length === 0 || nodes === 'existing') return system;
     const inContainers = nodes === 'containers';
     for (const role of declared.filter(({ name }) => !provided.has(name)))
-      provided.set(role.name, role.service!.url ? onExistingServer(role) : onOwnServer(role, nodes));
+      provided.set(role.name, role.service!.url ? onExistingServer(role) : onOwnServer(role, nodes, usesTestNames));
     const [topology, processes] = [system.topology!, system.processes!];
     async function command(launch: NodeLaunch): Promise<Command> {
       const { name: role, service } = roleOf(topology, launch.id)!;
@@ -49,12 +52,15 @@ export function serviceProvider({ nodes }: Pick<EnvironmentDescriptor, 'nodes'>)
   };
 }
 
-function onOwnServer(role: Role, nodes: EnvironmentDescriptor['nodes']): Provided {
-  const server = servers[role.service!.kind];
+function onOwnServer(role: Role, nodes: EnvironmentDescriptor['nodes'], usesTestNames: boolean): Provided {
+  const { kind, database: given, acceptsAnyName } = role.service!;
+  const server = servers[kind];
+  const database =
+    given ?? (usesTestNames && acceptsAnyName ? server.testDatabase : undefined) ?? server.login.database;
   // A simulated server opens no port, and each run must be the same.
   const secret = nodes === 'virtual' ? Buffer.alloc(16) : randomBytes(16);
   // Letters and digits need no quoting in URLs, SQL or config files.
-  const login = { ...server.login, password: passwordPrefix + secret.toString('hex') };
+  const login = { ...server.login, database, password: passwordPrefix + secret.toString('hex') };
   const admin = server.admin && { admin: { user: server.admin, password: login.password } };
   const targetAt = (endpoint: Endpoint): Target => ({ ...endpoint, ...login, ...admin });
   const isReady = (_: string, endpoint: Endpoint) =>
@@ -65,7 +71,7 @@ function onOwnServer(role: Role, nodes: EnvironmentDescriptor['nodes']): Provide
     role: { user: osUserOf(server), ...role, ...sessionsOf(role, targetAt), ...proxyLogin, isReady },
     login: async () => login,
     async command({ host, clientPort: port, dataDirectory: directory }, service) {
-      const common = { host, port, directory, password: login.password, config: await service.config() };
+      const common = { host, port, directory, password: login.password, database, config: await service.config() };
       if (nodes === 'containers') return serverCommand(server, { ...common, mayLosePower: true });
       if (imageOf(service) === undefined) return serverCommand(server, { ...common, program: findServer(server) });
       return serverCommand(server, { ...common, ...inOwnContainer(service) });

@@ -58,12 +58,14 @@ export interface ServerLaunch {
   readonly port: number;
   readonly directory: string;
   readonly password: string;
+  /** Has no character that needs an escape within SQL's quotes. */
+  readonly database: string;
   readonly config: Readonly<Record<string, string>>;
 }
 
 /** The password is in the environment, because every user of the machine can read command lines. */
 export function serverCommand(server: Server, launch: ServerLaunch): Required<Omit<Command, 'files'>> {
-  const { program, host, port, directory, password, config } = launch;
+  const { program, host, port, directory, password, database, config } = launch;
   const lookUp = server.programs.map((name) => `command -v ${name}`).join(' || ');
   const prelude =
     program === undefined
@@ -72,17 +74,17 @@ server=$(${lookUp}) || { echo 'error: expected ${server.programs.join(' or ')} i
       : `[ -x "$server" ] || { echo "error: the user $(id -un) cannot run $server: install it elsewhere, or set the role's 'user'"; exit 1; }`;
   const script = `set -eu
 umask 077
-server=$1 host=$2 port=$3 password=$FAULTLINE_PASSWORD
+server=$1 host=$2 port=$3 database=$5 password=$FAULTLINE_PASSWORD
 unset FAULTLINE_PASSWORD
 mkdir -p "$4"
 cd "$4"
-shift 4
+shift 5
 flush() { ${launch.mayLosePower ? 'sync -f .' : ':'}; }
 ${prelude}${server.script}`;
   const settings = Object.entries(config).map(([key, value]) => server.setting(key, value));
   return {
     program: '/bin/sh',
-    arguments: ['-c', script, 'faultline', program ?? '', host, String(port), directory, ...settings],
+    arguments: ['-c', script, 'faultline', program ?? '', host, String(port), directory, database, ...settings],
     environment: { FAULTLINE_PASSWORD: password },
   };
 }

@@ -22,6 +22,10 @@ test.each([
   [{ db: { ...postgres, config: { 'a b': 1 } } }, /expected the name of a setting/],
   [{ db: { ...postgres, url: 'postgres://h', config: {} } }, /db\.config: .*neither starts nor configures/],
   [{ db: { service: 'redis', url: 'redis://h' } }, /db\.url: this server cannot create a database/],
+  [{ db: { ...postgres, database: 'a"; drop' } }, /db\.database: expected up to 63 letters/],
+  [{ db: { ...postgres, database: 'template1' } }, /db\.database: 'template1' is reserved/],
+  [{ db: { ...postgres, url: 'postgres://h', database: 'a' } }, /db\.database: .*neither starts nor configures/],
+  [{ db: { service: 'redis', database: '1' } }, /db\.database: this server numbers its databases/],
   [{ db: postgres, app: { command: ['{{urls.db}}'] } }, /unknown name 'urls\.db'/],
   [{ db: postgres, app: { ...app, command: ['{{services.db.name}}'] } }, /unknown name 'services\.db\.name'/],
   [{ db: { command: ['db'] }, app: { ...app, command: ['{{services.db.host}}'] } }, /unknown name/],
@@ -41,6 +45,17 @@ test('templates and start functions get the URL of each dependency, and the part
     const words = (await system.processes!.command(launch as never)).arguments;
     expect(words).toEqual(['postgresql://me:a%40b@h:5/shop?schema=s', 'http://h:6', '5', 'a@b']);
   }
+});
+
+test.each([
+  ['a URL', { command: ['/opt/faultline/app', '{{urls.db}}'] }, true],
+  ['its template', { command: ['app'], environment: { NAME: '{{ services.db.database }}' } }, true],
+  ['the name of the user', { command: ['psql', '-U', '{{services.db.user}}'] }, false],
+  ['a literal', { command: ['app', '{{urls.db}}', 'test_faultline'] }, false],
+  ['a function', { start: () => ['app'] }, false],
+])('the default name changes only if it comes from templates: %s', (_, role, expected) => {
+  const { topology } = define({ db: postgres, app: { dependsOn: ['db'], ...role } });
+  expect(topology!.roles[0]!.service!.acceptsAnyName).toBe(expected);
 });
 
 test('generated and given passwords are redacted from text and from the outcomes of operations', async () => {

@@ -118,8 +118,9 @@ describe('a service', () => {
   test.for(['postgres', 'mysql'] as const)('%s serves, survives a kill and is only read', async (service, context) => {
     const { program, execute, setting, privileged, values, hiddenWrite, databases } = dialects[service];
     needs(program)(context);
-    const db = await start(context, { service, config: { max_connections: '{{40 + 2}}' } });
+    const db = await start(context, { service, database: 'Shop-test', config: { max_connections: '{{40 + 2}}' } });
     const { url, query } = db;
+    expect(new URL(url).pathname).toBe('/Shop-test');
     await expect(execute(withWrongPassword(url), 'select 1')).rejects.toThrow(/password/);
     for (const text of [privileged, 'create table t (id bigint, price numeric(4, 2))']) await execute(url, text);
     await execute(url, 'insert into t values (1, 1.5), (9007199254740993, null)');
