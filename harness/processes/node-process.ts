@@ -59,6 +59,8 @@ export interface NodeProcessOptions {
   wipe(): void;
   /** Called before a process is spawned. */
   onStarting(): Promise<void>;
+  /** Takes the place of `onStarting` for a process that runs to completion. */
+  onStartingOnce?(): Promise<void>;
   /** Called right after the spawn, before the announcement. `pid` is undefined if the spawn failed. */
   onSpawn(pid: number | undefined): Promise<void>;
   /** Called with the node's peer address, or undefined once it has exited. */
@@ -163,6 +165,7 @@ export class NodeProcess {
     // execa's child is a thenable, so it is wrapped.
     const { child } = await this.exclusively(async () => {
       const command = await this.#options.command(this.#incarnation++, this.#generation);
+      await this.#options.onStartingOnce?.();
       if (this.#halted) return {};
       const spawned = this.#spawn(command);
       this.#expectedToExit = spawned;

@@ -55,6 +55,12 @@ export class StartedSystem {
   /** Doubts about what was tested. Complete once the nodes have stopped. */
   get notes(): string[] {
     const { running } = this;
-    return [...(running.notes?.() ?? []), ...(running.assertions?.().notes ?? []), ...this.#securityNotes];
+    const isUnguarded = this.#wait.system.isGuarded && !['local', 'simulated'].includes(this.#environment);
+    return [
+      ...(running.notes?.() ?? []),
+      ...(running.assertions?.().notes ?? []),
+      ...this.#securityNotes,
+      ...(isUnguarded ? [`'guard' has no effect in the ${this.#environment} environment`] : []),
+    ];
   }
 }

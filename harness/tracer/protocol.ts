@@ -44,7 +44,7 @@ export interface Rule {
    * - `change`: the thread waits for a reply at both. After `ignore` at the entry, there is no exit;
    * - `deadline`, `read-clock`: the tracer applies the shift of the clocks;
    * - `timeout`, `timer`: the tracer applies the drift to a duration;
-   * - `socket`, `datagram`: like `pass`, for TCP and UDP sockets, or only for UDP. The event's path is the protocol.
+   * - `socket`, `datagram`: like `pass`, for TCP, UDP and Unix sockets, or only for UDP. The event's path is the protocol.
    */
   readonly action: (typeof actions)[number];
   /** The kernel stops the thread only if all hold. */

@@ -33,6 +33,14 @@ export interface Interceptor {
   onEnd?(): void;
 }
 
+/** Sees its calls at their gate, before the interceptor that has a rule for them, if any. */
+export interface Screen {
+  readonly rules: readonly Rule[];
+  /** If it returns false, it must answer the call itself. */
+  admits(event: TraceEvent, tracer: Tracer): boolean;
+  onEnd(): void;
+}
+
 export class Tracer {
   /** Why the tree was killed, or not observed completely. */
   problem: string | undefined;
@@ -43,13 +51,16 @@ export class Tracer {
   readonly #input: Writable;
   readonly #ended: Promise<void>;
   readonly #rules = new Map<number, { readonly rule: Rule; readonly owner: Interceptor }>();
+  readonly #screen: Screen | undefined;
+  /** The calls that their interceptors have gated. */
+  readonly #gated = new Set<number>();
   readonly #filters: readonly CallFilter[];
   readonly #clockReaders: ((event?: TraceEvent) => void)[] = [];
   #chunks: Buffer[] = [];
   #missingBytes = headerBytes;
 
   /** `directory` is a real path. */
-  constructor(program: string, directory: string, interceptors: readonly Interceptor[]) {
+  constructor(program: string, directory: string, interceptors: readonly Interceptor[], screen?: Screen) {
     const sharedMemory = join(tmpdir(), `faultline-clocks-${randomUUID()}`);
     // In its own session, so that no signal for the node or the harness reaches it. It ends when its input closes.
     const child = spawn(program, ['serve', directory, sharedMemory], { detached: true });
@@ -58,7 +69,11 @@ export class Tracer {
     child.on('error', ({ message }) => errors.push(message));
     this.program = program;
     this.#pid = child.pid;
-    this.#filters = interceptors.flatMap(({ rules, unreportedCalls = [] }) => [...rules, ...unreportedCalls]);
+    this.#screen = screen;
+    this.#filters = [
+      ...interceptors.flatMap(({ rules, unreportedCalls = [] }) => [...rules, ...unreportedCalls]),
+      ...(screen?.rules ?? []),
+    ];
     this.#input = child.stdin.on('error', () => undefined);
     child.stdout.on('data', (chunk: Buffer) => this.#guard(() => this.#receive(chunk)));
     this.#ended = new Promise((resolve) => child.once('close', resolve)).then((exitCode) => {
@@ -67,7 +82,9 @@ export class Tracer {
         this.problem ??= `it ended with ${child.signalCode ?? `exit code ${exitCode}`} ${errors.join('')}`.trim();
       for (const resolve of this.#clockReaders.splice(0)) resolve();
       for (const one of interceptors) this.#guard(() => one.onEnd?.());
+      screen?.onEnd();
     });
+    this.setGated(screen?.rules ?? [], false);
     for (const owner of interceptors) {
       for (const rule of owner.rules) this.#rules.set(rule.call, { rule, owner });
       this.setGated(owner.rules, false);
@@ -89,8 +106,12 @@ export class Tracer {
    * other values of `shorten` are the argument with the length, and the most bytes to transfer.
    */
   setGated(rules: readonly Rule[], isGated: boolean): void {
-    for (const { call, action, file = -1, operand = -1, isArray = false } of rules)
-      this.send('set-rule', call, [actions.indexOf(action), Number(isGated), file, operand, Number(isArray)]);
+    for (const { call, action, file = -1, operand = -1, isArray = false } of rules) {
+      if (isGated) this.#gated.add(call);
+      else this.#gated.delete(call);
+      const waits = isGated || this.#isScreened(call);
+      this.send('set-rule', call, [actions.indexOf(action), Number(waits), file, operand, Number(isArray)]);
+    }
   }
 
   send(...command: Parameters<typeof encodeCommand>): void {
@@ -145,10 +166,23 @@ export class Tracer {
     else if (event.type === 'stall') this.stalledBy = this.#rules.get(event.call)!.rule.name;
     else if (event.type === 'paused') tracedStops.set(event.thread, 'paused');
     else if (event.type === 'resumed') tracedStops.delete(event.thread);
-    else {
-      const { rule, owner } = this.#rules.get(event.call)!;
-      owner.onEvent?.(event, rule);
-    }
+    else if (event.type === 'gate' && this.#isScreened(event.call)) this.#onScreened(event);
+    else this.#notifyOwner(event);
+  }
+
+  #isScreened(call: number): boolean {
+    return this.#screen?.rules.some((rule) => rule.call === call) === true;
+  }
+
+  #onScreened(event: TraceEvent): void {
+    if (!this.#screen!.admits(event, this)) return;
+    if (this.#gated.has(event.call)) this.#notifyOwner(event);
+    else this.send('proceed', event.thread);
+  }
+
+  #notifyOwner(event: TraceEvent): void {
+    const { rule, owner } = this.#rules.get(event.call)!;
+    owner.onEvent?.(event, rule);
   }
 }
 

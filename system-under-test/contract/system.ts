@@ -45,6 +45,8 @@ export interface System<Connection = unknown> extends StartSteps {
   readonly reads?: ReadGuarantee;
   /** Regular expressions for the lines of a node's log that are a violation. */
   readonly logErrors?: readonly string[];
+  /** Its local processes are stopped before they reach a database that is not the run's. */
+  readonly isGuarded?: boolean;
   /** How long a client waits for a response. Default: the timeout of the workload. */
   readonly requestTimeoutMs?: number;
   /** In races, how long work without a hook must send no statement to count as ended. */

@@ -93,6 +93,7 @@ export function assemble(
       ...(topology && { topology, ...echoProbe }),
       ...(reads && { reads }),
       ...(logErrors && { logErrors }),
+      ...(definition.guard && { isGuarded: true }),
       ...stepsOf(),
       ...(hasSteps && { savedSecrets: secrets }),
       ...tls,

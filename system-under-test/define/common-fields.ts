@@ -214,6 +214,10 @@ export const commonFields = {
     .array(regularExpression)
     .optional()
     .describe("regular expressions; a line of a node's stdout or stderr that matches one is a violation"),
+  guard: z
+    .boolean()
+    .optional()
+    .describe("stop a role's local process before it reaches a database that is not the run's (Linux); default: false"),
   requestTimeout: duration
     .optional()
     .describe('how long a client waits for a response, such as 5s; default: set by the workload'),

@@ -374,6 +374,8 @@ interface SystemParts<Client, Role extends string> {
   };
   /** Regular expressions, as strings. A line of a node's stdout or stderr that matches one is a violation. */
   readonly logErrors?: readonly string[];
+  /** Stops a role's local process before it reaches a database that is not the run's. Needs Linux. Default: false. */
+  readonly guard?: boolean;
   /** For the `job-queue` workload: what the queue guarantees. */
   readonly jobs?: JobGuarantees;
   /** For the `watch` workload: what the change feed guarantees. */

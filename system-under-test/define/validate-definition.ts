@@ -84,6 +84,7 @@ const optionalFields = {
   reads: true,
   progress: true,
   logErrors: true,
+  guard: true,
   members: true,
   admin: true,
   direct: true,

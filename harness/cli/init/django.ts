@@ -1,7 +1,7 @@
 import { basename, dirname } from 'node:path';
-import { type Configuration, connectionVariables, definitionsOf, excerpt, statementAt } from './connection.ts';
+import { type Configuration, connectionVariables, definitionsOf, statementAt } from './connection.ts';
 import { databasesOf, type Stack, type Table } from './findings.ts';
-import { captures, type Project, placeIn } from './project.ts';
+import { captures, type Project } from './project.ts';
 import { pythonOf, pythonPackages } from './python.ts';
 import { withImports } from './source-code.ts';
 
@@ -29,7 +29,7 @@ export function djangoStack(project: Project): Stack | undefined {
       ...configurations.flatMap(({ file, code }) => databasesOf(captures(code, /\.db\.backends\.([a-z]+)/g), file)),
       ...pythonPackages(project).flatMap((one) => databasesOf([one.name], one.from)),
     ],
-    variables: connectionVariables(project, configurations, context, implied),
+    variables: [...implied, ...connectionVariables(project, configurations, context)],
     // Otherwise the shell could select settings that were not inspected.
     environment: module === undefined ? {} : { DJANGO_SETTINGS_MODULE: module },
     migrate: { command: [...python, from, 'migrate', '--noinput'], from },
@@ -47,28 +47,22 @@ export function djangoStack(project: Project): Stack | undefined {
 function databaseSettings(project: Project, context: readonly string[]): Configuration[] {
   const statements = context.flatMap((file) => {
     const code = project.code(file);
-    return Array.from(code.matchAll(/^[ \t]*DATABASES\b/gm), ({ index }) =>
-      excerpt(file, code, index, statementAt(code, index).replace(/\]\s*=/, ':')),
-    );
+    return Array.from(code.matchAll(/^[ \t]*DATABASES\b/gm), ({ index }) => ({
+      file,
+      code: statementAt(code, index).replace(/\]\s*=/, ':'),
+    }));
   });
   const all = new Map(statements.map((one) => [one.file + one.code, one]));
-  for (const { file, code } of all.values())
-    for (const { 1: name, 2: next, index } of code.matchAll(wholeDatabase)) {
-      if (urlParser.test(name!) || name === 'DATABASES') continue;
-      const found = next === undefined ? definitionsOf(project, [name!], context) : [];
-      if (found.length === 0)
-        project.notes.hazards.push(
-          `cannot determine which database ${placeIn(file, code, index + 1)} takes from ${name}`,
-        );
-      for (const one of found) all.set(one.file + one.code, one);
-    }
+  for (const { code } of all.values()) {
+    const names = captures(code, wholeDatabase).filter((name) => name !== 'DATABASES');
+    for (const one of definitionsOf(project, names, context)) all.set(one.file + one.code, one);
+  }
   return [...all.values()];
 }
 
-/** An expression that yields all settings of a database, and its bracket if it is a call or a lookup. */
+/** A name that stands for all settings of a database. */
 const wholeDatabase =
-  /(?:^[ \t]*\w+ = |['"]default['"]\s*:|\*\*|\.update\(|[)}] if .* else )\s*([A-Za-z_][\w.]*)([([])?/gm;
-const urlParser = /^dj_database_url\.|\.db(_url)?$/;
+  /(?:^[ \t]*\w+ = |['"]default['"]\s*:|\*\*|\.update\(|[)}] if .* else )\s*([A-Za-z_][\w.]*)(?![\w.([])/gm;
 
 /** A table is named APP_MODEL by default, and a foreign key's column FIELD_id. */
 function tablesOf(code: string, from: string): Table[] {

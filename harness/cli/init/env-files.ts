@@ -25,8 +25,8 @@ export const variableOf = (name: string, value: string | undefined, from: string
 export function envFileVariables(project: Project): Variable[] {
   const files = project.find(/^(\.env(\.[^/]+|rc)?|env\.(example|sample)|[^/]+\.env|prisma\/\.env)$/);
   return [...files.filter(isExample), ...files.filter((file) => !isExample(file))].flatMap((from) => {
-    const { warnings, hazards } = project.notes;
-    const text = project.attempt(() => project.text(from), isExample(from) ? warnings : hazards) ?? '';
+    const { warnings } = project.notes;
+    const text = project.attempt(() => project.text(from)) ?? '';
     const rest = text.replace(assignment, (found) => found.replaceAll(/./g, ''));
     const stray = from === '.envrc' ? -1 : rest.search(/^[^\S\n]*[^#\s]/m);
     if (stray !== -1) warnings.push(`${placeIn(from, rest, stray)}: expected NAME=VALUE; such lines were ignored`);

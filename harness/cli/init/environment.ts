@@ -38,7 +38,7 @@ export function databaseEnvironment(
   shell: readonly Variable[],
   defaultScheme: string | undefined,
 ): Record<string, string> {
-  const { hazards, warnings } = project.notes;
+  const { warnings } = project.notes;
   const values = new Map<string, string>();
   const untouched: string[] = [];
   const connected = new Set<Service>();
@@ -65,7 +65,7 @@ export function databaseEnvironment(
   for (const service of services.filter((one) => !connected.has(one))) {
     const name = service.role === 'db' ? 'DATABASE_URL' : 'REDIS_URL';
     values.set(name, `{{urls.${service.role}}}`);
-    hazards.push(`found no variable for the address of ${service.engine}; make the application read ${name}`);
+    warnings.push(`found no variable for the address of ${service.engine}: ${name} is assumed`);
   }
   if (untouched.length > 0) warnings.push(`database settings that are not overridden: ${untouched.join(', ')}`);
   return Object.fromEntries(values);

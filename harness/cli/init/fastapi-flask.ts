@@ -26,11 +26,6 @@ export function fastApiOrFlaskStack(project: Project): Stack | undefined {
     command: [...pythonOf(project), '-m', ...command],
     from,
   });
-  // Neither framework has a fixed place for the connection, and Alembic's env.py may open another one.
-  for (const { from } of migrate === undefined ? [app] : [app, migrate])
-    project.notes.hazards.push(
-      `cannot determine which database ${from} uses; make sure that it takes the address from this file`,
-    );
   return {
     databases: packages.flatMap(({ name, from }) => databasesOf([name], from)),
     variables: files.flatMap((file) => settingsFields(project.code(file), file)),

@@ -78,6 +78,8 @@ export interface Findings {
   readonly tables: readonly Table[];
   readonly build: string | undefined;
   readonly test: string | undefined;
+  /** Known only for Node.js. */
+  readonly lacksPackages: boolean;
   readonly notes: Notes;
 }
 
@@ -85,7 +87,7 @@ export interface Notes {
   readonly guesses: { readonly what: string; readonly from: string }[];
   readonly missing: string[];
   readonly warnings: string[];
-  /** Reasons why the project's programs might reach a real database. With any, the file starts none of them. */
+  /** Reasons why the project's programs cannot be guarded. With any, the file starts none of them. */
   readonly hazards: string[];
 }
 

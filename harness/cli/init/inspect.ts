@@ -11,7 +11,7 @@ import { fastApiOrFlaskStack } from './fastapi-flask.ts';
 import { databasesOf, type Findings, isSql, type Stack } from './findings.ts';
 import { knexStack } from './knex.ts';
 import { nodeConnections } from './node-connections.ts';
-import { nodeStack, readNodePackage } from './node-package.ts';
+import { lacksPackages, nodeStack, readNodePackage } from './node-package.ts';
 import { prismaStack } from './prisma.ts';
 import { mapping, Project, string } from './project.ts';
 import { railsStack } from './rails.ts';
@@ -31,7 +31,7 @@ export interface Inspection {
 /** @throws UsageError if package.json or the given API description is invalid */
 export async function inspect({ directory, openApi, shell }: Inspection): Promise<Findings> {
   const project = new Project(directory);
-  const { missing, hazards } = project.notes;
+  const { missing } = project.notes;
   // The package.json of such a project only builds its assets.
   const fullStack = railsStack(project) ?? djangoStack(project);
   const node = fullStack ? undefined : readNodePackage(project);
@@ -47,7 +47,7 @@ export async function inspect({ directory, openApi, shell }: Inspection): Promis
   const inUrls: Stack = { databases: inFiles.flatMap(({ scheme, from }) => databasesOf([scheme], from)) };
   const stacks = [tool, ...composeStacks(project), inUrls, scripts].filter((stack) => stack !== undefined);
 
-  const connections = node ? nodeConnections(project, tool?.migrate?.from) : [];
+  const connections = node ? nodeConnections(project) : [];
   const variables = [
     ...stacks.flatMap((stack) => stack.variables ?? []),
     ...connections,
@@ -73,13 +73,6 @@ export async function inspect({ directory, openApi, shell }: Inspection): Promis
   const { app, workers: known = [], build } = framework ?? scripts ?? {};
   const listed = known.length > 0 ? known : procfileWorkers(project);
   const workers = listed.length > 0 || node === undefined ? listed : workerFiles(project);
-  const declared = tool?.databases?.find(({ engine }) => engine === 'other' || isSql(engine));
-  if (migrate !== undefined && (!hasSql || declared?.engine === 'other'))
-    hazards.push(`the migrations in ${migrate.from} may use a database other than PostgreSQL or MySQL`);
-  if (hazards.length === 0 && !project.traced.has(hasSql ? 'sql' : 'redis'))
-    hazards.push(
-      'cannot determine which database the application uses; make sure that it takes the address from this file',
-    );
   if (migrate === undefined && hasSql)
     missing.push('migrations: add a role with once: true if the database needs them');
   if (app === undefined) missing.push('the command that starts the application (for a cluster, use init --command)');
@@ -107,6 +100,7 @@ export async function inspect({ directory, openApi, shell }: Inspection): Promis
   return {
     name: string(node?.content.name) ?? basename(resolve(directory)),
     test: testCommand(project, mapping(node?.content.scripts)),
+    lacksPackages: node !== undefined && lacksPackages(project, node),
     portVariables: framework === undefined && ports.length === 0 ? ['PORT'] : ports,
     ...{ services, environment, migrate, app, workers, requests, tables, build, notes: project.notes },
   };

@@ -1,5 +1,5 @@
-/** Checks the connections that a Node.js application opens. They may differ from those of its migrations. */
-import { connectionVariables, definitionsOf, excerpt } from './connection.ts';
+/** Finds the variables of the SQL connections that a Node.js application opens. They may differ from those of its migrations. */
+import { connectionVariables, definitionsOf } from './connection.ts';
 import type { Variable } from './findings.ts';
 import { bracketed, captures, type Project } from './project.ts';
 import { sourceFiles, withImports } from './source-code.ts';
@@ -18,35 +18,23 @@ const drivers = [
   },
   { module: /^@prisma\/adapter/, call: /\bnew Prisma(?:Pg|MariaDb)(?=\()/g },
   { module: /^drizzle-orm\//, call: /\bdrizzle(?=\(\s*(?:process|\{\s*connection))/g },
-  { module: /^(io)?(redis|valkey)$/, call: /\b(?:new (?:IO)?(?:Redis|Valkey)|createClient)(?=\()/g, isRedis: true },
 ];
 
-const embedded = /^((node|bun):sqlite|(better-)?sqlite3?|@libsql\/client|@electric-sql\/pglite|lowdb|nedb|level)$/;
-
-/** `checked` is the configuration file of the migration tool. */
-export function nodeConnections(project: Project, checked: string | undefined): Variable[] {
+export function nodeConnections(project: Project): Variable[] {
   return sourceFiles(project)
     .filter((file) => /[jt]s$/.test(file))
     .flatMap((file) => {
       const code = project.code(file);
       const modules = captures(code, /\b(?:from|import|require)\s*\(?['"]([^'"]+)/g);
-      for (const name of modules.filter((one) => embedded.test(one)))
-        project.notes.hazards.push(`${file} uses ${name}; make sure that it opens a file in {{directory}}`);
       const calls = drivers
         .filter(({ module }) => modules.some((name) => module.test(name)))
-        .flatMap(({ call, isRedis }) => Array.from(code.matchAll(call), (match) => ({ match, isRedis })));
-      return calls.flatMap(({ match, isRedis }) => {
-        const start = match.index + match[0].length;
-        const given = bracketed(code, start);
+        .flatMap(({ call }) => [...code.matchAll(call)]);
+      return calls.flatMap(({ 0: call, index }) => {
+        const given = bracketed(code, index + call.length);
+        if (given === '()') return /Pool|new \S*Client/.test(call) ? libpqVariables(file) : [];
         const context = withImports(project, file);
-        if (!isRedis && checked !== undefined && context.includes(checked) && /^\([^{]+\)$/.test(given)) return [];
-        const call = excerpt(file, code, start, given);
-        const configurations = [
-          call,
-          ...definitionsOf(project, captures(given, /^\(\s*(?:\w+\.)*(\w+)\s*[,)]/g), context),
-        ];
-        const implied = given === '()' && /Pool|new \S*Client/.test(match[0]) ? libpqVariables(file) : [];
-        return connectionVariables(project, configurations, context, implied, isRedis ? 'redis' : 'sql');
+        const definitions = definitionsOf(project, captures(given, /^\(\s*(?:\w+\.)*(\w+)\s*[,)]/g), context);
+        return connectionVariables(project, [{ file, code: given }, ...definitions], context);
       });
     });
 }

@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { type Scripts, scriptsIn, scriptTexts } from '../../config/commands/package-scripts.ts';
 import { nestedWords } from '../../config/commands/shell.ts';
@@ -7,7 +8,6 @@ import { connectionVariables } from './connection.ts';
 import { databasesOf, type Program, type Stack } from './findings.ts';
 import { mapping, type Project, string } from './project.ts';
 import { withImports } from './source-code.ts';
-import { meaningOf } from './variable-names.ts';
 import { literal } from './yaml-text.ts';
 
 const from = 'package.json';
@@ -20,6 +20,15 @@ const lockFiles = {
 /** Each runs an installed program, and never downloads one. */
 const runners = { npm: ['npx', '--no', '--'], pnpm: ['pnpm', 'exec'], yarn: ['yarn', 'run'], bun: ['bun', 'run'] };
 type Manager = keyof typeof runners;
+
+/** To the guard, their connections look like calls of any other web API. */
+const httpDrivers = [
+  '@neondatabase/serverless',
+  '@planetscale/database',
+  '@prisma/extension-accelerate',
+  '@upstash/redis',
+  '@vercel/postgres',
+];
 
 export interface NodePackage {
   readonly content: Readonly<Record<string, unknown>>;
@@ -47,6 +56,10 @@ export function readNodePackage(project: Project): NodePackage | undefined {
   }
   if (content.workspaces !== undefined || project.has('pnpm-workspace.yaml'))
     project.notes.warnings.push("this is the root of a workspace; init guesses better in the application's directory");
+  for (const driver of dependencies.filter((name) => httpDrivers.includes(name)))
+    project.notes.hazards.push(
+      `${driver} (${from}) reaches its database over HTTPS, which the guard allows; make sure that it gets no real address`,
+    );
   const [manager, source] = managerOf(project, string(content.packageManager));
   project.guess(`package manager: ${manager}`, source);
   return { content, manager, dependencies, scripts: scriptsIn(content.scripts), runner: runners[manager] };
@@ -65,6 +78,14 @@ function managerOf(project: Project, declared = ''): readonly [Manager, string] 
     const directory = resolve(project.directory, up);
     if (project.has(join(up, '.git')) || dirname(directory) === directory) return ['npm', from];
   }
+}
+
+/** Whether the project has dependencies, and Node.js can find none of them. */
+export function lacksPackages({ directory }: Project, { dependencies }: NodePackage): boolean {
+  const paths = ['.pnp.cjs', ...dependencies.map((name) => join('node_modules', name))];
+  for (let above = resolve(directory); !paths.some((path) => existsSync(join(above, path))); above = dirname(above))
+    if (dirname(above) === above) return dependencies.length > 0;
+  return false;
 }
 
 /** With `needsMigration`, it also looks for a migration script. */
@@ -109,28 +130,25 @@ function prefersBuiltStart(scripts: Scripts): boolean {
   return isPlain && /\bnest start\b|--watch\b|\bnodemon\b/.test(String(scripts.get('start')));
 }
 
-/** Tools that replace variables that are already set, unlike dotenv and `node --env-file`. */
-const overridingLoader =
-  /\benv-cmd\b(?!.*--no-override)|\bdotenvx?\b.* (-o|--overload|--override)\b|dotenv_config_override|(\bsource|(^|[\s;&])\.) +\S*\.env|\b(cat|grep) [^|;]*\.env|\b(doppler|railway|infisical|heroku|op) run\b|\bdocker\b/i;
+/** These have a daemon or another machine run the command, where the guard cannot follow. */
+const remoteRunner = /^(\S*\/)?(docker|docker-compose|podman|podman-compose|kubectl|ssh|systemctl|pm2)$/;
 
 function checkScript(project: Project, node: NodePackage, name: string): void {
-  const text = scriptTexts(node.scripts, name).join('\n');
+  const texts = scriptTexts(node.scripts, name);
+  const text = texts.join('\n');
   const script = `the script '${name}' in ${from}`;
-  const assigned = [...text.matchAll(/\b([A-Z][A-Z\d_]*)=/g)].map(([, variable]) => variable!);
-  const setsDatabase = assigned.some((variable) => meaningOf({ name: variable, from })?.part !== undefined);
-  if (setsDatabase || overridingLoader.test(text) || /\b(postgres(ql)?|mysql):\/\//.test(text))
-    project.notes.hazards.push(`${script} may replace the database variables; use a command that does not`);
-  if (assigned.includes('PORT') || /(-p|--port)[ =]\d/.test(text))
+  const runner = texts.flatMap(nestedWords).find((word) => remoteRunner.test(word));
+  if (runner !== undefined)
+    project.notes.hazards.push(
+      `${script} calls ${runner}, whose programs cannot be guarded; use a command that starts the program itself`,
+    );
+  if (/\bPORT=|(-p|--port)[ =]\d/.test(text))
     project.notes.warnings.push(`${script} has a fixed port, but each node must listen on {{clientPort}}`);
 }
 
 function scriptConnection(project: Project, node: NodePackage, name: string) {
   const words = scriptTexts(node.scripts, name).flatMap(nestedWords);
   const files = words.map((word) => join(word)).filter((word) => project.files.includes(word) && /[jt]s$/.test(word));
-  if (files.length === 0) {
-    project.notes.hazards.push(`cannot determine which database the script '${name}' in ${from} migrates; check it`);
-    return [];
-  }
   const context = files.flatMap((file) => withImports(project, file));
   const configurations = context.map((file) => ({ file, code: project.code(file) }));
   return connectionVariables(project, configurations, context);

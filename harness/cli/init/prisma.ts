@@ -1,5 +1,5 @@
 import { dirname } from 'node:path';
-import { connectionVariables, excerpt } from './connection.ts';
+import { connectionVariables } from './connection.ts';
 import { databasesOf, type Stack, type Table } from './findings.ts';
 import type { NodePackage } from './node-package.ts';
 import { mapping, type Project } from './project.ts';
@@ -12,11 +12,11 @@ export function prismaStack(project: Project, node: NodePackage): Stack | undefi
   const schemas = project.find(/\.prisma$/).map((file) => ({ file, code: project.code(file) }));
   const main = schemas.find(({ code }) => datasource.test(code));
   if (main === undefined) return undefined;
-  const { 0: block, index } = datasource.exec(main.code)!;
+  const [block] = datasource.exec(main.code)!;
   // From Prisma 7 on, the URL is in this file instead of the schema.
   const [config] = project.find(/^(prisma\.config|\.config\/prisma)\.[cm]?[jt]s$/);
   const configurations = [
-    excerpt(main.file, main.code, index, block),
+    { file: main.file, code: block },
     ...(config === undefined ? [] : [{ file: config, code: project.code(config) }]),
   ];
   const isLocated = config !== undefined || mapping(node.content.prisma).schema !== undefined;

@@ -13,8 +13,6 @@ const skippedDirectories =
 export class Project {
   readonly directory: string;
   readonly notes: Notes = { guesses: [], missing: [], warnings: [], hazards: [] };
-  /** The kinds of database whose connection has been traced to environment variables. */
-  readonly traced = new Set<'sql' | 'redis'>();
   /** Shallow ones first. Omits dependencies, build output and tests. */
   readonly files: readonly string[];
 
@@ -52,12 +50,12 @@ export class Project {
   }
 
   /** Turns a file that cannot be read into a note. */
-  attempt<Result>(read: () => Result, notes = this.notes.warnings): Result | undefined {
+  attempt<Result>(read: () => Result): Result | undefined {
     try {
       return read();
     } catch (error) {
       if (!(error instanceof UsageError)) throw error;
-      notes.push(`cannot read ${error.message.replace(`file ${resolve(this.directory)}/`, '')}`);
+      this.notes.warnings.push(`cannot read ${error.message.replace(`file ${resolve(this.directory)}/`, '')}`);
       return undefined;
     }
   }

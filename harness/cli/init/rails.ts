@@ -9,10 +9,6 @@ export function railsStack(project: Project): Stack | undefined {
   const databases = Object.entries(developmentDatabases(project));
   const gems = project.has('Gemfile') ? captures(project.code('Gemfile'), /^\s*gem ['"]([\w-]+)/gm) : [];
   const server = ['server', '-b', '{{host}}', '-p', '{{clientPort}}', '--pid', '{{directory}}/server.pid'];
-  project.traced.add('sql');
-  for (const file of project.find(/^(app|config|lib)\/.*\.rb$/))
-    if (/\bestablish_connection(\(\s*| +)(?!ENV|if\b)[\w{]/.test(project.code(file)))
-      project.notes.hazards.push(`cannot determine which database establish_connection in ${file} uses; check it`);
   return {
     databases: [
       ...databases.flatMap(([, settings]) => databasesOf([string(mapping(settings).adapter)], from)),
@@ -20,11 +16,12 @@ export function railsStack(project: Project): Stack | undefined {
     ],
     variables: [
       ...(gems.includes('sidekiq') ? [{ name: 'REDIS_URL', from: 'Gemfile' }] : []),
-      ...databases.flatMap(([name, settings], at) => urlVariables(project, name, mapping(settings), at === 0)),
+      ...databases.flatMap(([name, settings], at) => urlVariables(name, mapping(settings), at === 0)),
       ...(project.has(from) ? variablesRead(project.code(from)).map((name) => ({ name, from })) : []),
     ],
     // Rails also prepares the test database in development, unless DATABASE_URL or SKIP_TEST_DATABASE is set.
-    environment: { RAILS_ENV: 'development', SKIP_TEST_DATABASE: 'true' },
+    // A Spring server that is already running would run the command outside the guard.
+    environment: { RAILS_ENV: 'development', SKIP_TEST_DATABASE: 'true', DISABLE_SPRING: '1' },
     migrate: { command: ['bin/rails', 'db:prepare'], from: 'bin/rails' },
     app: { command: ['bin/rails', ...server], from: 'bin/rails' },
     workers: gems.includes('sidekiq') ? [{ command: ['bundle', 'exec', 'sidekiq'], from: 'Gemfile' }] : [],
@@ -42,8 +39,7 @@ function developmentDatabases(project: Project): Readonly<Record<string, unknown
     });
     return project.data(from, text);
   };
-  const development = mapping(project.attempt(read, project.notes.hazards)).development;
-  if (!development) project.notes.hazards.push(`cannot determine which database ${from} uses: expected 'development'`);
+  const development = mapping(project.attempt(read)).development;
   if (typeof development === 'string') return { primary: { url: development } };
   const values = Object.values(mapping(development));
   const isSeveral = values.length > 0 && values.every((value) => Object.keys(mapping(value)).length > 0);
@@ -51,14 +47,12 @@ function developmentDatabases(project: Project): Readonly<Record<string, unknown
 }
 
 /** NAME_DATABASE_URL, or DATABASE_URL for `primary`, overrides a database's settings, unless they include `url`. */
-function urlVariables(project: Project, name: string, settings: Record<string, unknown>, isMain: boolean): Variable[] {
+function urlVariables(name: string, settings: Record<string, unknown>, isMain: boolean): Variable[] {
   const database = isMain || settings.replica === true ? undefined : name.replaceAll(/\W/g, '_');
   const common = { from, part: 'url', scheme: string(settings.adapter), database } as const;
   if (settings.url === undefined)
     return [{ ...common, name: name === 'primary' ? 'DATABASE_URL' : `${name.toUpperCase()}_DATABASE_URL` }];
   const names = /^ERB-([\w-]+)$/.exec(String(settings.url))?.[1]?.split('-') ?? [];
-  if (names.length === 0)
-    project.notes.hazards.push(`the url in ${from} takes precedence over DATABASE_URL; read it from a variable`);
   return names.map((variable) => ({ ...common, name: variable }));
 }
 

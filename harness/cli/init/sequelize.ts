@@ -15,7 +15,7 @@ export function sequelizeStack(project: Project, node: NodePackage): Stack | und
   const implied = names.map((name) => ({ name, from, part: 'url' as const }));
   return {
     databases: databasesOf(captures(code, /\bdialect['"]?\s*:\s*['"](\w+)/g), from),
-    variables: connectionVariables(project, [{ file: from, code }], withImports(project, from), implied),
+    variables: [...implied, ...connectionVariables(project, [{ file: from, code }], withImports(project, from))],
     migrate: { command: [...node.runner, 'sequelize-cli', 'db:migrate'], from },
     tables: project.find(/migrations\/.*\.[cm]?[jt]s$/).flatMap((file) => tablesOf(project.code(file), file)),
   };

@@ -3,7 +3,8 @@ import type { Json } from '../../../system-under-test/contract/json.ts';
 import { type Findings, isSql, type Program, placeholder } from './findings.ts';
 import { comment, flow } from './yaml-text.ts';
 
-export function systemFile(findings: Findings): string {
+/** `canGuard` is whether this machine has the guard. */
+export function systemFile(findings: Findings, canGuard: boolean): string {
   const { hazards, warnings } = findings.notes;
   const lines = [
     '# Written by faultline init from guesses: check each line. Commands run in the directory of this file.',
@@ -14,6 +15,7 @@ export function systemFile(findings: Findings): string {
       : [comment(`Run '${findings.build}' after each change, or you test the old code.`)]),
     `name: ${flow(systemName(findings.name))}`,
     'summary: an application under faults',
+    `guard: ${canGuard} # whether a role is stopped before it reaches a database that is not the run's`,
     '',
     'roles:',
     ...indented(roles(findings)),
@@ -86,7 +88,7 @@ function requests(findings: Findings): string[] {
     const line = `${name}: ${flow(request)}`;
     return line.length <= 118 ? [line] : [`${name}:`, ...indented(fields(request))];
   });
-  const example = { method: 'POST', path: `/${placeholder}`, body: { item: '{{$randomInt(1, 10)}}' } };
+  const example = { method: 'POST', path: '/YOUR/ROUTE', body: { item: '{{$randomInt(1, 10)}}' } };
   return [
     '# The load. Keep the requests that compete for the same data. {{NAME.body.id}} reads an earlier response.',
     'requests:',
@@ -99,7 +101,7 @@ function invariants(findings: Findings): string[] {
   const names = [...new Set(findings.tables.map(({ name }) => name))];
   const listed = `${names.slice(0, 20).join(', ')}${names.length > 20 ? ', ...' : ''}`;
   return [
-    `# ${placeholder}: what must always be true. Until there is an invariant, no run passes.`,
+    '# What must always be true. Until there is an invariant, faultline run cannot pass.',
     ...(names.length > 0 ? [comment(`The SQL must return no rows. Tables: ${listed}`)] : []),
     '# invariants:',
     `#   ${fields(exampleInvariant(findings))[0]}`,
@@ -109,7 +111,7 @@ function invariants(findings: Findings): string[] {
 function exampleInvariant({ services, tables, requests }: Findings): Record<string, Json> {
   const engine = services.find((service) => isSql(service.engine))?.engine;
   if (engine === undefined)
-    return { 'the count is not negative': { request: { path: `/${placeholder}` }, holds: 'body.count >= 0' } };
+    return { 'the count is not negative': { request: { path: '/YOUR/ROUTE' }, holds: 'body.count >= 0' } };
   const paths = Object.values(requests).map(({ path }) => String(path).toLowerCase());
   const isKey = (column: string): boolean => /.(_id|Id)$/.test(column);
   const candidates = tables

@@ -5,7 +5,7 @@ import { literal } from './yaml-text.ts';
 
 const from = 'Procfile';
 
-/** A command that sets variables or needs a shell could select another database, so it is left to the user. */
+/** A command that sets variables or needs a shell is left to the user. */
 export function procfileWorkers(project: Project): Program[] {
   const lines = project.has(from)
     ? project.code(from).matchAll(/^[\w-]*(?:worker|jobs|sidekiq|celery)[\w-]*:(.+)/gm)

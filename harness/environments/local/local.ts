@@ -76,6 +76,7 @@ import { LocalAssertions } from './assertions/local-assertions.ts';
 import { CpuActivity } from './cpu-activity.ts';
 import type { CrashPoints } from './crash-points.ts';
 import { assertFaultsCanReach } from './fault-reachability.ts';
+import { NodeGuard } from './guard/node-guard.ts';
 import { InterceptedRoutes } from './intercepted-routes.ts';
 import { host, LocalAddresses } from './local-addresses.ts';
 import { localFiles } from './local-files.ts';
@@ -154,6 +155,7 @@ export class LocalCluster implements RunningCluster {
   readonly #guarded = new Map<NodeName, GuardedDatabase>();
   readonly #outside: OutsideServers;
   readonly #sockets: SocketTracers;
+  readonly #guard: NodeGuard;
   readonly #livePath: string;
   readonly dataDirectory: string;
   #onceNotes: readonly string[] = [];
@@ -224,6 +226,7 @@ export class LocalCluster implements RunningCluster {
       },
     });
     this.#sockets = new SocketTracers(plan, this.#addresses, this.#outside);
+    this.#guard = new NodeGuard(plan, this.#outside, this.dataDirectory);
     this.#control = new NodeControl({
       system: plan.system,
       cluster: this.#clusterId,
@@ -267,6 +270,7 @@ export class LocalCluster implements RunningCluster {
 
   async #startProcesses(): Promise<void> {
     const { system, nodes, seed, runDirectory } = this.#plan;
+    await this.#guard.prepare();
     const services = await this.#reachServices();
     await this.#addresses.choosePorts();
     const portOf = (node: NodeName): number => services.get(node)?.port ?? this.#addresses.ports.get(node)!.clientPort;
@@ -466,6 +470,7 @@ export class LocalCluster implements RunningCluster {
       ...this.#mockNotes,
       ...(this.#hits?.notes ?? []),
       ...this.#outside.notes,
+      ...this.#guard.notes,
       ...ofGuards,
       ...this.#onceNotes,
       ...(this.#damaged?.notes ?? []),
@@ -645,12 +650,17 @@ export class LocalCluster implements RunningCluster {
       },
       onStarting: async () => {
         const user = userIdsOf((role ?? system.processes)?.user);
-        launcher = await (this.#traced?.start(name, user, this.#sockets.interceptorsOf(name)) ??
-          this.#sockets.start(name, user));
+        const screen = this.#guard.screenOf(name);
+        launcher = await (this.#traced?.start(name, user, this.#sockets.interceptorsOf(name), screen) ??
+          this.#sockets.start(name, user, screen));
         await this.#requireSupervisor().setStarting(name, true);
         // A node may connect to its own address as soon as it listens. MongoDB leaves its replica set if that fails.
         const port = this.#addresses.ports.get(name)?.peerPort;
         if (port !== undefined) await this.#requireSupervisor().setTarget(name, { host, port });
+      },
+      onStartingOnce: async () => {
+        const screen = this.#guard.screenOf(name);
+        if (screen !== undefined) launcher = await this.#sockets.start(name, userIdsOf(role?.user), screen);
       },
       onSpawn: async (pid) => {
         if (pid === undefined) return this.#requireSupervisor().setStarting(name, false);
@@ -675,6 +685,8 @@ export class LocalCluster implements RunningCluster {
           .catch(() => undefined); // irrelevant once the supervisor has exited
         const isExpected = expected || this.#flipped.has(name) || this.#control.isRemoved(name);
         if (isExpected || this.crashPoints?.allowsExits || this.#stopped !== undefined) return;
+        // An exit after the guard's refusal is no bug of the system.
+        if (system.isGuarded && this.#outside.hasError) return;
         if (excused) this.#excusedExits.add(excusedExitNote(name, how));
         else if (!this.#damaged?.excusesExit(name, how))
           this.#crashes.push({ node: name, atNs: this.#time.nowNs(), how, logTail: tailOf(this.logOf(name).text) });

@@ -1,6 +1,8 @@
 /** Finds the open connections of nodes to servers outside the run, in the kernel's tables. Linux only. */
+import { existsSync, realpathSync } from 'node:fs';
+import { isIPv4 } from 'node:net';
 import { networkInterfaces } from 'node:os';
-import { basename } from 'node:path';
+import { basename, dirname } from 'node:path';
 import { execaSync } from 'execa';
 import type { NodeName } from '../../../nemesis/cluster.ts';
 import type { Endpoint } from '../../../system-under-test/contract/topology.ts';
@@ -119,6 +121,34 @@ export function listeningDatabases(): Map<number, KnownDatabase | undefined> {
       databaseNamed(programOf(holders.get(inode)) ?? userNameOf(uid)) ?? publishedAt(port),
     ]),
   );
+}
+
+export interface LocalServer {
+  /** Undefined if the process belongs to another user. */
+  readonly pid: number | undefined;
+  readonly database: KnownDatabase | undefined;
+}
+
+/** The server of this host that would accept the connection, if any. */
+export function serverAt(to: Endpoint): LocalServer | undefined {
+  const accepts = (local: Endpoint): boolean =>
+    local.host === to.host || isWildcard(to) || local.host === '::' || (isWildcard(local) && isIPv4(to.host));
+  const listener = readTcpTableSync().find(
+    ({ state, local }) => state === 'listening' && local.port === to.port && accepts(local),
+  );
+  if (listener === undefined) return undefined;
+  const pid = holderOf(listener.inode);
+  return { pid, database: databaseNamed(programOf(pid) ?? userNameOf(listener.uid)) ?? publishedAt(to.port) };
+}
+
+/** The server of a Unix socket. Its name identifies a database whose process is hidden or not running. */
+export function serverAtPath(path: string): LocalServer {
+  const listeners = textOf('/proc/net/unix').matchAll(/^\S+ \S+ \S+ 00010000 \S+ \S+ +(\d+) (.+)$/gm);
+  const real = (one: string): string => (existsSync(one) ? realpathSync(one) : one);
+  const inode = [...listeners].find(([, , bound]) => real(bound!) === real(path))?.[1];
+  const pid = inode === undefined ? undefined : holderOf(inode);
+  const names = [programOf(pid), basename(path, '.sock'), basename(dirname(path))];
+  return { pid, database: names.map((name) => databaseNamed(name)).find((database) => database !== undefined) };
 }
 
 /** Undefined if the process belongs to another user. */

@@ -14,6 +14,7 @@ import { canIdentifySocketOwners, whySocketsHidden } from '../../network/socket-
 import { isLoopback } from '../../network/socket-table.ts';
 import { EnvironmentError } from '../../support/errors.ts';
 import { namesIn, type SessionLeader, textOf } from '../../support/process-scan.ts';
+import type { Trespass } from './guard/database-screen.ts';
 import {
   type DatabaseUrl,
   databaseAtPort,
@@ -59,6 +60,7 @@ export class OutsideServers {
   /** The URLs in the nodes' environments, which identify a database on any port. */
   readonly #urls = new Map<string, DatabaseUrl>();
   readonly #hidden = new Set<NodeName>();
+  readonly #refusals = new Set<string>();
   /** By pid. */
   #processes = new Map<number, NodeName>();
   #error: string | undefined;
@@ -88,6 +90,7 @@ export class OutsideServers {
     const used = this.connections.filter(({ database }) => database !== undefined && this.#error === undefined);
     return [
       ...new Set(used.map((one) => `${this.#describe(one)}, so its data may have changed`)),
+      ...(this.#error === undefined ? this.#refusals : []),
       ...(this.#scanner.lacksSs ? unwatched('on Unix sockets, because the program ss is missing') : []),
       ...[...this.#hidden].flatMap((node) => unwatched(`for a privileged process of ${node}`)),
     ];
@@ -122,6 +125,29 @@ export class OutsideServers {
     return this.#isAllowed(endpoint) || this.#isOfRun(endpoint);
   }
 
+  /** Whether the process is one of a node's. */
+  includes(pid: number): boolean {
+    return this.#processes.has(pid) || this.#options.processes().some((one) => one.pid === pid);
+  }
+
+  /** The guard has kept the node from a database. That ends the run, as a connection to one does. */
+  onStopped(node: NodeName, { action, database, remedy = this.#remedy(database) }: Trespass): void {
+    if (this.#error !== undefined) return;
+    this.#error = `${this.#nameOf(node)} was stopped before it ${action}: ${remedy}`;
+    this.#options.onError(node);
+  }
+
+  /** The guard has kept the node from a server that need not be a database. */
+  onRefused(node: NodeName, address: string): void {
+    this.#refusals.add(
+      `the guard kept ${this.#nameOf(node)} from the server at ${address}; to allow it, declare it as a role with 'address'`,
+    );
+  }
+
+  get hasError(): boolean {
+    return this.#error !== undefined;
+  }
+
   /** Starts watching a node's new process. */
   watch({ name, pid }: SessionLeader): void {
     if (!canIdentifySocketOwners || roleOf(this.#options.topology, name)?.service !== undefined) return;
@@ -138,11 +164,10 @@ export class OutsideServers {
   /** Returns its duration in milliseconds. */
   scan(): number {
     if (this.#isClosed || this.#processes.size === 0) return 0;
-    const { processes, harnessPids, hasPort } = this.#options;
+    const { harnessPids, hasPort } = this.#options;
     const nodes = this.#watchedProcesses();
     const startMs = performance.now();
-    const includes = (pid: number): boolean =>
-      harnessPids().includes(pid) || this.#processes.has(pid) || processes().some((one) => one.pid === pid);
+    const includes = (pid: number): boolean => harnessPids().includes(pid) || this.includes(pid);
     for (const connection of this.#scanner.scan({ nodes, includes, hasPort })) this.#add(connection);
     return performance.now() - startMs;
   }
@@ -216,12 +241,16 @@ export class OutsideServers {
   }
 
   #describe({ node, database, address }: OutsideConnection): string {
-    const role = roleOf(this.#options.topology, node);
-    return `${role ? `role '${role.name}'` : node} connected to the ${database!.title} server at ${address}, outside the run`;
+    return `${this.#nameOf(node)} connected to the ${database!.title} server at ${address}, outside the run`;
   }
 
-  #remedy(database: KnownDatabase): string {
-    const service = this.#serviceLike(database);
+  #nameOf(node: NodeName): string {
+    const role = roleOf(this.#options.topology, node);
+    return role ? `role '${role.name}'` : node;
+  }
+
+  #remedy(database: KnownDatabase | undefined): string {
+    const service = database === undefined ? this.#services[0] : this.#serviceLike(database);
     const replace = service
       ? `pass the role {{urls.${service.name}}} in the variable that it reads`
       : 'start one as a role';

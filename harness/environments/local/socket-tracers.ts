@@ -1,4 +1,4 @@
-/** The uses of the tracer that are no faults: `Role.fixedPort` and `ClusterPlan.outside`. */
+/** The uses of the tracer that are no faults: `Role.fixedPort`, `ClusterPlan.outside` and `System.isGuarded`. */
 import type { NodeName } from '../../../nemesis/cluster.ts';
 import { roleOf } from '../../../system-under-test/contract/topology.ts';
 import type { ClusterPlan } from '../../cluster/environment.ts';
@@ -7,7 +7,7 @@ import { EnvironmentError } from '../../support/errors.ts';
 import { buildTracer } from '../../tracer/build.ts';
 import { MovedPort } from '../../tracer/network/moved-port.ts';
 import { connectionFilter } from '../../tracer/network/traced-sockets.ts';
-import { type Interceptor, Tracer } from '../../tracer/tracer.ts';
+import { type Interceptor, type Screen, Tracer } from '../../tracer/tracer.ts';
 import type { LocalAddresses } from './local-addresses.ts';
 import { addressOf } from './outside-connections.ts';
 import type { OutsideServers } from './outside-servers.ts';
@@ -40,14 +40,14 @@ export class SocketTracers {
   }
 
   /** For a node that no fault traces. Resolves to the launcher of its next process. @throws EnvironmentError */
-  async start(node: NodeName, user: UserIds | undefined): Promise<string[]> {
+  async start(node: NodeName, user: UserIds | undefined, screen: Screen | undefined): Promise<string[]> {
     await this.#tracers.get(node)?.end();
     const interceptors = this.interceptorsOf(node);
-    if (interceptors.length === 0) return [];
+    if (interceptors.length === 0 && screen === undefined) return [];
     this.#program ??= buildTracer().catch((cause: Error) => {
       throw new EnvironmentError(`'fixedPort' needs the tracer, but ${cause.message}`, { cause });
     });
-    const tracer = new Tracer(await this.#program, '/', interceptors);
+    const tracer = new Tracer(await this.#program, '/', interceptors, screen);
     this.#tracers.set(node, tracer);
     return tracer.launcher(user);
   }

@@ -11,7 +11,7 @@ import { EnvironmentError } from '../../support/errors.ts';
 import { setting } from '../../support/settings.ts';
 import type { Time } from '../../support/time.ts';
 import { describeDistortion, TracedClock, tracedClockNote } from '../../tracer/traced-clock.ts';
-import { type Interceptor, Tracer } from '../../tracer/tracer.ts';
+import { type Interceptor, type Screen, Tracer } from '../../tracer/tracer.ts';
 import { CrashPoints } from './crash-points.ts';
 import { TracedDisks } from './traced-disks.ts';
 import { TracedNetwork, type TracedNetworkOptions } from './traced-network.ts';
@@ -56,7 +56,12 @@ export class TracedNodes {
   }
 
   /** Resolves to the launcher of the node's next process. */
-  async start(node: NodeName, user: UserIds | undefined, further: readonly Interceptor[]): Promise<string[]> {
+  async start(
+    node: NodeName,
+    user: UserIds | undefined,
+    further: readonly Interceptor[],
+    screen: Screen | undefined,
+  ): Promise<string[]> {
     await this.end(node);
     if (this.failure !== undefined) throw new EnvironmentError(this.failure);
     const interceptors = [
@@ -66,8 +71,8 @@ export class TracedNodes {
       this.network?.of(node),
       ...further,
     ].filter((one) => one !== undefined);
-    if (interceptors.length === 0) return [];
-    const tracer = new Tracer(this.#program, this.#directoryOf(node), interceptors);
+    if (interceptors.length === 0 && screen === undefined) return [];
+    const tracer = new Tracer(this.#program, this.#directoryOf(node), interceptors, screen);
     this.#tracers.set(node, tracer);
     return tracer.launcher(user);
   }

@@ -1,18 +1,8 @@
 /** Whether the application may connect to servers outside the system. */
 
+import { consent, isOutsideAllowed } from '../../environments/local/guard/consent.ts';
 import { UsageError } from '../../support/errors.ts';
 import { buildTracer } from '../../tracer/build.ts';
-
-export const consent = 'FAULTLINE_ALLOW_OUTSIDE=all';
-
-/** @throws UsageError */
-export function isOutsideAllowed(): boolean {
-  const value = process.env.FAULTLINE_ALLOW_OUTSIDE ?? '';
-  if (value === '' || value === 'all') return value === 'all';
-  throw new UsageError(
-    `FAULTLINE_ALLOW_OUTSIDE: expected 'all', found '${value}'; to allow one server, declare it as a role with 'address'`,
-  );
-}
 
 export class OutsideAccess {
   isBlocked = false;

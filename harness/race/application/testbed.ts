@@ -150,6 +150,10 @@ export class Testbed {
     return this.#plan.system.topology!;
   }
 
+  get isGuarded(): boolean {
+    return this.#plan.system.isGuarded === true;
+  }
+
   get readers(): StateReaders {
     const http: StateReaders['http'] = (request) => {
       this.traffic.mode = 'serving';

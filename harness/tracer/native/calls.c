@@ -71,12 +71,13 @@ void replace_argument(struct thread *thread, long index, const void *slot) {
   set_argument(thread, index, fill_slot(thread, slot));
 }
 
-// The kernel names a socket's protocol in an extended attribute, as in "TCP" or "UDPv6".
+// The kernel names a socket's protocol in an extended attribute, as in "TCP", "UDPv6" or "UNIX-STREAM".
 static void gate_socket(struct thread *thread, const struct rule *rule, bool needs_gate) {
   char path[64], protocol[64] = "";
   snprintf(path, sizeof path, "/proc/%d/fd/%d", thread->id, (int)thread->saved.rdi);
   if (needs_gate) getxattr(path, "system.sockprotoname", protocol, sizeof protocol - 1);
-  if (strstr(protocol, "UDP") || (rule->action == SOCKET && strstr(protocol, "TCP"))) {
+  bool has_connections = strstr(protocol, "TCP") || strstr(protocol, "UNIX");
+  if (strstr(protocol, "UDP") || (rule->action == SOCKET && has_connections)) {
     thread->state = AT_GATE;
     emit(event_of(thread, GATE), protocol, NULL);
   } else resume(thread, RUNNING, 0);

@@ -1,4 +1,4 @@
-/** `struct sockaddr_in` and `struct sockaddr_in6`. See ip(7) and ipv6(7). */
+/** `struct sockaddr_in`, `sockaddr_in6` and `sockaddr_un`. See ip(7), ipv6(7) and unix(7). */
 import { isIPv4 } from 'node:net';
 import type { Endpoint } from '../../../system-under-test/contract/topology.ts';
 import { hostOfBytes } from '../../network/socket-table.ts';
@@ -8,6 +8,7 @@ const inet = 2;
 const inet6 = 10;
 const minBytes = 16;
 const maxBytes = 28;
+const maxUnixBytes = 110;
 
 export interface SocketAddress extends Endpoint {
   /** An IPv6 socket can also have an IPv4 host. */
@@ -24,6 +25,12 @@ export function readAddress(thread: number, pointer: number, length: number): So
   if (family === inet) return { family, port, host: hostOfBytes(bytes.subarray(4, 8)) };
   if (family === inet6 && bytes.length >= 24) return { family, port, host: hostOfBytes(bytes.subarray(8, 24)) };
   return undefined;
+}
+
+/** The path of a Unix socket. An abstract name starts with `@`, as in /proc/net/unix. */
+export function readSocketPath(thread: number, pointer: number, length: number): string {
+  const path = readMemory(thread, pointer, Math.min(length, maxUnixBytes)).subarray(2).toString();
+  return path.replace(/^\0/, '@').split('\0', 1)[0]!;
 }
 
 /** A port on the loopback address, in the same family and IP version as the original. */

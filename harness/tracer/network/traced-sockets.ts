@@ -16,7 +16,7 @@ export interface Router {
   onUdpConnect(to: Endpoint): Promise<void>;
 }
 
-const connectRule: Rule = { name: 'connect', call: 42, action: 'socket' };
+export const connectRule: Rule = { name: 'connect', call: 42, action: 'socket' };
 const hasAddress = { argument: 5 };
 const sendRules: readonly Rule[] = [
   { name: 'sendto', call: 44, action: 'datagram', when: [hasAddress] },

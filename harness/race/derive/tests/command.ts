@@ -53,6 +53,7 @@ export async function recordCommand(command: string, options: CommandOptions): P
       command,
       topology,
       isLocal: launches.size > 0,
+      guarded: testbed.isGuarded ? Object.values(launch?.dependencies ?? {}).flat() : undefined,
       onRefused: (error) => failure.abort(error),
     });
     if (typeof guard === 'string') ending = await run(['/bin/sh', '-c', command], env, signal);

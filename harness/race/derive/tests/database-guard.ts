@@ -1,19 +1,23 @@
 /** Keeps a test command from the developer's databases, whose addresses its env files may have. */
 import { lookup } from 'node:dns/promises';
 import { type Endpoint, serviceRoles, type Topology } from '../../../../system-under-test/contract/topology.ts';
+import { consent, isOutsideAllowed } from '../../../environments/local/guard/consent.ts';
+import { DatabaseFiles } from '../../../environments/local/guard/database-files.ts';
+import { DatabaseScreen } from '../../../environments/local/guard/database-screen.ts';
 import { databaseAtPort } from '../../../environments/local/known-databases.ts';
 import { addressOf, isThisHost, listeningDatabases } from '../../../environments/local/outside-connections.ts';
 import { UsageError } from '../../../support/errors.ts';
-import { namesIn } from '../../../support/process-scan.ts';
+import { allPids, namesIn } from '../../../support/process-scan.ts';
 import { buildTracer } from '../../../tracer/build.ts';
 import { connectionFilter } from '../../../tracer/network/traced-sockets.ts';
-import { Tracer } from '../../../tracer/tracer.ts';
-import { consent, isOutsideAllowed } from '../../application/outside-access.ts';
+import { type Screen, Tracer } from '../../../tracer/tracer.ts';
 
 export interface GuardOptions {
   readonly command: string;
   readonly topology: Topology;
   readonly isLocal: boolean;
+  /** Present if the system has `guard`: the addresses that the application is given for the other roles. */
+  readonly guarded: readonly string[] | undefined;
   onRefused(error: UsageError): void;
 }
 
@@ -22,6 +26,7 @@ export async function guardDatabases({
   command,
   topology,
   isLocal,
+  guarded,
   onRefused,
 }: GuardOptions): Promise<Tracer | string> {
   if (isOutsideAllowed()) return `${consent} is set`;
@@ -45,7 +50,26 @@ export async function guardDatabases({
       );
     return role === undefined;
   }
-  return new Tracer(program, '/', [connectionFilter(isAllowed)]);
+  const screen = guarded && commandScreen(topology, [...declared, ...guarded], onRefused);
+  return new Tracer(program, '/', [connectionFilter(isAllowed)], screen);
+}
+
+/** Guards the command as the roles are guarded: against files, Unix sockets and servers of any kind too. */
+function commandScreen(topology: Topology, allowed: readonly string[], onRefused: GuardOptions['onRefused']): Screen {
+  const others = new Set(allPids().filter((pid) => pid !== process.pid));
+  const isFixedPort = ({ host, port }: Endpoint): boolean =>
+    isThisHost(host) && topology.roles.some(({ fixedPort }) => fixedPort === port);
+  const replace = `add the variable that the tests read to the environment of '${topology.clientsUse}', or set ${consent} if they may change that server`;
+  return new DatabaseScreen({
+    files: new DatabaseFiles('.', undefined),
+    isAllowed: (to) => allowed.includes(addressOf(to)) || isFixedPort(to),
+    isOwn: (pid) => !others.has(pid),
+    allowsHttp: () => true,
+    onStopped: ({ action, remedy = replace }) =>
+      onRefused(new UsageError(`--record: the command was stopped before it ${action}; ${remedy}`)),
+    // The command reports a connection that it has needed.
+    onRefused: () => undefined,
+  });
 }
 
 /** A traced process gains no privileges. */

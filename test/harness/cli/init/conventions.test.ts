@@ -129,25 +129,26 @@ test('an empty directory gets placeholders, and no active invariant', async () =
   const written = await initialized({});
   expect(written).toMatchObject({
     roles: { app: { command: ['FILL-IN'] } },
-    requests: { placeholder: { path: '/FILL-IN' } },
+    requests: { placeholder: { path: '/YOUR/ROUTE' } },
   });
   expect(written).not.toHaveProperty('invariants');
   expect(written.missing.join()).toContain('the command that starts the application');
 });
 
-test.each([
-  ["use_env_variable: 'DATABASE_URL'", ['npx', '--no', '--', 'sequelize-cli', 'db:migrate']],
-  ["host: 'db.example.com', database: 'shop'", ['FILL-IN']],
-])('Sequelize with %s', async (connection, command) => {
-  const { roles, text } = await initialized({
-    ...packageJson({ scripts: { start: 'node server.js' }, devDependencies: { 'sequelize-cli': '6' } }),
-    '.sequelizerc': "module.exports = { config: path.resolve('db', 'config.js') };",
-    'db/config.js': `module.exports = { development: { dialect: 'postgres', ${connection} } };`,
-    'db/migrations/1.js': "query.createTable('uses', { coupon_id: { allowNull: false, type: INTEGER } });",
-  });
-  expect(roles).toMatchObject({ db: { service: 'postgres' }, migrate: { command, environment: url } });
-  expect(text).toContain('select coupon_id from uses');
-});
+test.each(["use_env_variable: 'DATABASE_URL'", "host: 'db.example.com', database: 'shop'"])(
+  'Sequelize with %s',
+  async (connection) => {
+    const command = ['npx', '--no', '--', 'sequelize-cli', 'db:migrate'];
+    const { roles, text } = await initialized({
+      ...packageJson({ scripts: { start: 'node server.js' }, devDependencies: { 'sequelize-cli': '6' } }),
+      '.sequelizerc': "module.exports = { config: path.resolve('db', 'config.js') };",
+      'db/config.js': `module.exports = { development: { dialect: 'postgres', ${connection} } };`,
+      'db/migrations/1.js': "query.createTable('uses', { coupon_id: { allowNull: false, type: INTEGER } });",
+    });
+    expect(roles).toMatchObject({ db: { service: 'postgres' }, migrate: { command, environment: url } });
+    expect(text).toContain('select coupon_id from uses');
+  },
+);
 
 test.each<[object, string, string | undefined]>([
   [{ scripts: { dev: 'vite' } }, 'artisan', undefined],

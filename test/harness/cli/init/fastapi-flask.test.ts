@@ -21,7 +21,7 @@ test.each<[string, Files]>([
   expect(guesses.map(({ what }) => what)).toContain(guess);
 });
 
-test.each(['\n', '\r\n'])("Pydantic's settings are set, but start no program (%j)", async (lineEnd) => {
+test.each(['\n', '\r\n'])("Pydantic's settings are set (%j)", async (lineEnd) => {
   const settings = `class Settings(BaseSettings):
     model_config = SettingsConfigDict(env_prefix="shop_")
 
@@ -35,8 +35,7 @@ class Form(BaseModel):
     SHOP_POSTGRES_SERVER: '{{services.db.host}}',
     SHOP_POSTGRES_PORT: '{{services.db.port}}',
   });
-  expect(hazards.join()).toMatch(/app\/main\.py.*alembic\.ini/);
-  expect([roles.app?.command, roles.migrate?.command]).toEqual([['FILL-IN'], ['FILL-IN']]);
+  expect(hazards).toEqual([]);
 });
 
 test.each([

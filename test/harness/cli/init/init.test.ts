@@ -8,8 +8,9 @@ import { initialized, knexProject, projectWith } from './projects.ts';
 test('init prints its guesses and the next command, and overwrites nothing', async () => {
   const directory = projectWith(knexProject());
   const path = join(directory, 'faultline.yaml');
-  const { code, stdout } = await faultline('init', directory);
+  const { code, stdout } = await faultline('init', directory, '--no-trial');
   expect(code).toBe(0);
+  expect(stdout).toContain('No trial start: --no-trial was given.');
   expect(stdout).toMatch(/db: postgres {2}\(knexfile.js\).*Not found:.*an OpenAPI description/s);
   expect(stdout).toContain(`npx faultline run --system ${path} --nemesis kill:app`);
   expect(stdout).toContain(`npx faultline race --system ${path} --record`);
