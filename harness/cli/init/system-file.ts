@@ -69,7 +69,11 @@ function roles({ services, environment, portVariables, migrate, app, workers, no
     ];
   };
   return [
-    ...services.map(({ role, engine }) => `${role}: { service: ${engine} } # new and empty in every run`),
+    ...services.map(({ role, engine }) => {
+      // Many test suites refuse a database without "test" in its name.
+      const database = isSql(engine) ? ', database: faultline_test' : '';
+      return `${role}: { service: ${engine}${database} } # new and empty in every run`;
+    }),
     ...programs.flatMap(({ name, program, own }, at) => [
       `${name}:`,
       ...indented([...fields(own), command(program, notes.hazards.length > 0), ...environmentOf(name, at === 0)]),

@@ -29,7 +29,7 @@ export class SocketTracers {
     const { system, outside } = this.#plan;
     const { fixedPort, service, recordedCalls } = roleOf(system.topology, node) ?? {};
     const port = this.#addresses.ports.get(node)?.clientPort;
-    const moved = fixedPort === undefined || port === undefined ? [] : [new MovedPort(fixedPort, port)];
+    const moved = fixedPort === undefined || port === undefined ? [] : [new MovedPort(new Map([[fixedPort, port]]))];
     if (!outside?.isBlocked || (service ?? recordedCalls) !== undefined) return moved;
     const filter = connectionFilter((to) => {
       const isAllowed = this.#outside.belongsToSystem(to);

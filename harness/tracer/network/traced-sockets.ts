@@ -6,8 +6,8 @@ import type { Interceptor, Tracer } from '../tracer.ts';
 import { datagramsOf, reportAsSent } from './datagrams.ts';
 import { loopbackLike, readAddress } from './socket-address.ts';
 
-/** A number is a port on the loopback address of the destination's IP version. */
-export type Redirection = number | 'unchanged' | 'refused';
+/** A number is a port on the loopback address of the destination's IP version. An IPv6 socket can reach `ipv4Port` too. */
+export type Redirection = number | { readonly ipv4Port: number } | 'unchanged' | 'refused';
 
 export interface Router {
   redirect(to: Endpoint): Promise<Redirection>;
@@ -61,7 +61,8 @@ export class TracedSockets implements Interceptor {
     const port = await this.#router.redirect({ host: to.host, port: to.port });
     if (port === 'unchanged') tracer.send('proceed', thread);
     else if (port === 'refused') tracer.send('return', thread, [-constants.errno.ECONNREFUSED]);
-    else tracer.send('replace', thread, [1], loopbackLike(to, port));
+    else if (typeof port === 'number') tracer.send('replace', thread, [1], loopbackLike(to, port));
+    else tracer.send('replace', thread, [1], loopbackLike({ ...to, host: '127.0.0.1' }, port.ipv4Port));
   }
 
   /** A batch ends before the first datagram that is treated differently. The caller then sends the rest again. */
@@ -75,10 +76,13 @@ export class TracedSockets implements Interceptor {
   }
 }
 
-/** Refuses the TCP connections for which `isAllowed` is false, before any packet is sent. */
-export const connectionFilter = (isAllowed: (to: Endpoint) => boolean): Interceptor =>
+/** Refuses the TCP connections for which `isAllowed` is false, before any packet is sent. `redirect` comes first. */
+export const connectionFilter = (
+  isAllowed: (to: Endpoint) => boolean,
+  redirect?: (to: Endpoint) => Redirection | undefined,
+): Interceptor =>
   new TracedSockets({
-    redirect: async (to) => (isAllowed(to) ? 'unchanged' : 'refused'),
+    redirect: async (to) => redirect?.(to) ?? (isAllowed(to) ? 'unchanged' : 'refused'),
     drops: async () => false,
     onUdpConnect: async () => undefined,
   });

@@ -138,6 +138,9 @@ export class Recording {
 function headersOf({ method, headers }: RawRequest, origin: string): Record<string, string> {
   const kept = Object.entries(headers).flatMap(([name, given]) => {
     const value = [given].flat().join(name === 'cookie' ? '; ' : ', ');
+    // Tests that use the application's fixed port: a check against request forgery compares these headers with Host.
+    const isCompared = [headers.origin, headers.referer].some((url) => `${url}/`.startsWith(`http://${value}/`));
+    if (name === 'host' && isCompared && `http://${value}` !== origin) return [[name, value]];
     if (droppedHeader.test(name) || (name === 'if-none-match' && isSafeMethod(method))) return [];
     if (/^(accept \*\/\*|accept-language \*|user-agent (node|undici|curl\/.*))$/.test(`${name} ${value}`)) return [];
     const isOwn = (name === 'origin' || name === 'referer') && `${value}/`.startsWith(`${origin}/`);

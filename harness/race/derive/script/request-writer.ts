@@ -27,7 +27,7 @@ interface Reference {
 
 type Piece = string | Reference;
 
-const constantHeader = /^(accept|content-type|user-agent|origin)/;
+const constantHeader = /^(accept|content-type|user-agent|origin|host$)/;
 
 /** Each is compiled, and may search a whole response. */
 const maxReferences = 2000;

@@ -11,6 +11,7 @@ import type { Recording } from '../record/recording.ts';
 import { RecordingProxy } from '../record/recording-proxy.ts';
 import { guardDatabases } from './database-guard.ts';
 import { applicationVariables, withHooks } from './environment.ts';
+import { FixedPorts } from './fixed-ports.ts';
 import { HookServer } from './hook-server.ts';
 import { Recorder, testsNode } from './recorder.ts';
 import { TestConnections } from './test-connections.ts';
@@ -49,19 +50,23 @@ export async function recordCommand(command: string, options: CommandOptions): P
     const { path: log } = testbed.contexts.addLog(testsNode, hookServer.logPath);
     const env = withHooks(command, { ...variables, ...urls }, { socket: await hookServer.listen(), log });
     traffic.onServed = (step) => recorder.onApplicationStep(step);
+    const fixedPorts = launches.size > 0 ? await FixedPorts.of(topology, Number(new URL(url).port)) : undefined;
     const guard = await guardDatabases({
+      fixedPorts,
       command,
       topology,
       isLocal: launches.size > 0,
       guarded: testbed.isGuarded ? Object.values(launch?.dependencies ?? {}).flat() : undefined,
       onRefused: (error) => failure.abort(error),
     });
+    if (typeof guard === 'string') fixedPorts?.requireUnused(guard);
     if (typeof guard === 'string') ending = await run(['/bin/sh', '-c', command], env, signal);
     else
       ending = await run([...(await guard.launcher()), '/bin/sh', '-c', command], env, signal).finally(() =>
         guard.end(),
       );
     if (!signal.aborted) await recorder.finish();
+    recording.notes.push(...(fixedPorts?.notes ?? []));
     if (typeof guard === 'string' && recording.hasDirectAccess)
       recording.notes.push(`the test command was not kept from other databases, because ${guard}`);
   } finally {

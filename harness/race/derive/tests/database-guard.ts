@@ -11,6 +11,7 @@ import { allPids, namesIn } from '../../../support/process-scan.ts';
 import { buildTracer } from '../../../tracer/build.ts';
 import { connectionFilter } from '../../../tracer/network/traced-sockets.ts';
 import { type Screen, Tracer } from '../../../tracer/tracer.ts';
+import type { FixedPorts } from './fixed-ports.ts';
 
 export interface GuardOptions {
   readonly command: string;
@@ -18,6 +19,7 @@ export interface GuardOptions {
   readonly isLocal: boolean;
   /** Present if the system has `guard`: the addresses that the application is given for the other roles. */
   readonly guarded: readonly string[] | undefined;
+  readonly fixedPorts: FixedPorts | undefined;
   onRefused(error: UsageError): void;
 }
 
@@ -27,13 +29,17 @@ export async function guardDatabases({
   topology,
   isLocal,
   guarded,
+  fixedPorts,
   onRefused,
 }: GuardOptions): Promise<Tracer | string> {
-  if (isOutsideAllowed()) return `${consent} is set`;
+  if (isOutsideAllowed() && fixedPorts === undefined) return `${consent} is set`;
   if (!isLocal) return "the run's own may be published on the usual port";
   if (mayNeedSetuid(command)) return 'it may use sudo or a snap, which cannot be traced';
   const program = await buildTracer().catch((error: Error) => error);
   if (program instanceof Error) return program.message;
+  const moved = fixedPorts === undefined ? [] : [fixedPorts.moveListeners()];
+  const redirect = (to: Endpoint) => fixedPorts?.redirect(to);
+  if (isOutsideAllowed()) return new Tracer(program, '/', [connectionFilter(() => true, redirect), ...moved]);
   const declared = await declaredServers(topology);
   // A server that the command starts for itself is not the developer's.
   const localDatabases = listeningDatabases();
@@ -51,7 +57,7 @@ export async function guardDatabases({
     return role === undefined;
   }
   const screen = guarded && commandScreen(topology, [...declared, ...guarded], onRefused);
-  return new Tracer(program, '/', [connectionFilter(isAllowed)], screen);
+  return new Tracer(program, '/', [connectionFilter(isAllowed, redirect), ...moved], screen);
 }
 
 /** Guards the command as the roles are guarded: against files, Unix sockets and servers of any kind too. */

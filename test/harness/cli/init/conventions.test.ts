@@ -14,7 +14,7 @@ test('Knex, with Redis and a worker', async () => {
   const dependsOn = ['db', 'redis', 'migrate'];
   expect({ name, hazards }).toEqual({ name: 'tickets', hazards: [] });
   expect(roles).toEqual({
-    db: { service: 'postgres' },
+    db: { service: 'postgres', database: 'faultline_test' },
     redis: { service: 'redis' },
     migrate: {
       once: true,
@@ -54,7 +54,7 @@ test('Prisma 7, without migrations', async () => {
     'prisma.config.ts': "export default defineConfig({ datasource: { url: env('MAIN') } });",
   });
   expect(roles).toMatchObject({
-    db: { service: 'mysql' },
+    db: { service: 'mysql', database: 'faultline_test' },
     migrate: { command: ['yarn', 'run', 'prisma', 'db', 'push'], environment: { MAIN: '{{urls.db}}' } },
   });
 });
@@ -96,7 +96,7 @@ test('Django', async () => {
   });
   const python = ['uv', 'run', 'python'];
   expect(roles).toMatchObject({
-    db: { service: 'postgres' },
+    db: { service: 'postgres', database: 'faultline_test' },
     migrate: { command: [...python, 'manage.py', 'migrate', '--noinput'] },
     app: { environment: { ...url, DJANGO_SETTINGS_MODULE: 'site1.settings.dev' } },
     worker: { command: [...python, '-m', 'celery', '-A', 'site1', 'worker'] },
@@ -107,7 +107,7 @@ test('Django', async () => {
 test('Rails, with several databases', async () => {
   const { roles, text } = await initialized(railsProject('  primary: { <<: *default }\n  queue: { <<: *default }\n'));
   expect(roles).toMatchObject({
-    db: { service: 'mysql' },
+    db: { service: 'mysql', database: 'faultline_test' },
     migrate: { command: ['bin/rails', 'db:prepare'] },
     worker: { command: ['bundle', 'exec', 'sidekiq'] },
   });

@@ -95,6 +95,8 @@ export function createApp(query, options = {}) {
   return createServer(async (request, response) => {
     const { headers, url } = request;
     const [, name, id] = url.split('/');
+    // As a check against request forgery does.
+    if (headers.origin && headers.origin !== `http://${headers.host}`) return response.writeHead(403).end();
     const token = headers.authorization?.slice('Bearer '.length);
     const result = await buffer(request)
       .then((body) => routes[name]({ id, token, headers, body }))

@@ -35,6 +35,13 @@ async function paymentServer() {
   return { address, onConnection, environment: { PAYMENTS_URL: `http://${address}` } };
 }
 
+/** The application always listens on a port that the developer's own server has. */
+async function takenPort() {
+  const { address, onConnection } = await paymentServer();
+  const port = address.split(':')[1];
+  return { onConnection, options: { environment: { PORT: port, FIXED_PORT: port }, app: { fixedPort: Number(port) } } };
+}
+
 describe.runIf([groups.traps!, groups['mysql-isolation']!, groups.redis!].every(canRun))("a team's own tests", () => {
   test.each(['postgres', 'mysql'])('in a transaction on %s lead to an entry with a few rows', async (service) => {
     const { found, dir, system, explanation } = await audit(suite('in a transaction'), {
@@ -70,8 +77,17 @@ describe.runIf([groups.traps!, groups['mysql-isolation']!, groups.redis!].every(
     expect(titles, explanation).toEqual(['lost update in cards.balance', 'lost update in cards.likes']);
   });
 
-  test('may create their second user after the first request', async () => {
-    const { titles, explanation } = await audit(suite('with a later user'));
+  test("may have the fixed port in their URLs, and do not reach the developer's server there", async () => {
+    const { onConnection, options } = await takenPort();
+    const { titles, explanation } = await audit(suite('with a fixed port'), options);
+    expect(titles, explanation).toEqual(['lost update in cards.balance']);
+    expect(onConnection).not.toHaveBeenCalled();
+  });
+
+  test('may listen on the fixed port, and create their second user after the first request', async () => {
+    const { onConnection, options } = await takenPort();
+    const { titles, explanation } = await audit(suite('with a later user'), options);
+    expect(onConnection).not.toHaveBeenCalled();
     expect(titles, explanation).toEqual(['lost update in cards.likes']);
     expect(explanation).not.toMatch(/no second user|differ from those/);
   });

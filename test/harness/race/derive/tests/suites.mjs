@@ -2,10 +2,11 @@
 import assert from 'node:assert';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
+import { networkInterfaces } from 'node:os';
 import { test } from 'node:test';
 import { connect, createApp, migrate, poll, sessions } from './app.mjs';
 
-const { DATABASE_URL, MAILBOX } = process.env;
+const { DATABASE_URL, MAILBOX, FIXED_PORT } = process.env;
 const [, , name, rows = 400, count = 1] = process.argv;
 let origin = process.env.BASE_URL;
 
@@ -17,9 +18,9 @@ async function post(path, token, body, more = {}) {
 }
 
 async function serve(query) {
-  const server = createApp(query, { isTest: true }).listen(0, '127.0.0.1');
+  const server = createApp(query, { isTest: true }).listen(FIXED_PORT ?? 0, '127.0.0.1');
   await once(server, 'listening');
-  origin = `http://127.0.0.1:${server.address().port}`;
+  origin = `http://127.0.0.1:${FIXED_PORT ?? server.address().port}`;
 }
 
 async function inOwnDatabase() {
@@ -100,6 +101,13 @@ const suites = {
     const query = await connect();
     await query('truncate cards');
     await post(`/spend/${(await query('insert into cards (balance) values (10) returning id')).id}`);
+  },
+  async 'with a fixed port'() {
+    const hasIpv6 = Object.values(networkInterfaces()).some((all) => all.some(({ address }) => address === '::1'));
+    origin = `http://localhost:${FIXED_PORT}`;
+    const { id } = await post('/cards');
+    origin = `http://${hasIpv6 ? '[::1]' : '127.0.0.1'}:${FIXED_PORT}`;
+    await post(`/spend/${id}`, undefined, undefined, { origin });
   },
   async 'with a mailed code'() {
     await post('/codes');
