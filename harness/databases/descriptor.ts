@@ -1,5 +1,8 @@
 /** All that the shared code knows about one kind of database. Each directory has one, and `catalogue.ts` lists them. */
-import type { ServiceLogin } from '../../system-under-test/contract/service.ts';
+import type { Socket } from 'node:net';
+import type { Duplex } from 'node:stream';
+import type { ProxyLogin, ServiceLogin } from '../../system-under-test/contract/service.ts';
+import type { Endpoint } from '../../system-under-test/contract/topology.ts';
 import type { Connection } from './drivers/connection.ts';
 import type { Server, Target } from './drivers/server.ts';
 import type { ExistingDialect } from './existing-dialect.ts';
@@ -12,6 +15,8 @@ export interface DatabaseDescriptor extends Server {
   /** The kind of database that defines its wire protocol. */
   readonly protocol: Exclude<Protocol, 'http'>;
   createDecoder(sink: DecoderSink): Decoder;
+  /** Present if clients need no password: opens the server's side of a proxied connection, and logs in for them. */
+  connectWithLogin?(client: Duplex, server: Endpoint, login: ProxyLogin): Socket;
   /** Imports the tracking, which only races need. */
   tracking(): Promise<{ track(server: TrackedServer): TrackedDatabase & { start(): Promise<void> } }>;
   /** The Debian release in the containers of the `docker` environment has `packages.apt`. */

@@ -4,7 +4,7 @@ import type { Duplex } from 'node:stream';
 import type { Link } from '../../../nemesis/cluster.ts';
 import type { Upstream } from '../../../system-under-test/contract/topology.ts';
 import { linkName } from '../../network/link-capabilities.ts';
-import { connectWithLogin } from '../redis/proxy-login.ts';
+import { servers } from '../catalogue.ts';
 import type { Protocol, ProxyListener } from '../statements/exchange.ts';
 import { Relay } from './relay.ts';
 
@@ -29,7 +29,10 @@ export class StatementProxy {
     const link = this.#links.get(linkName(route)) ?? route;
     this.#links.set(linkName(link), link);
     const listener = this.#listener;
-    const server = login ? connectWithLogin(client, { host, port }, login) : net.connect({ host, port, noDelay: true });
+    const server =
+      login === undefined || protocol === 'http'
+        ? net.connect({ host, port, noDelay: true })
+        : servers[protocol].connectWithLogin!(client, { host, port }, login);
     const sockets = { client, server };
     const relay: Relay = new Relay(link, protocol, sockets, {
       onExchange: (exchange) => listener.onExchange(exchange),

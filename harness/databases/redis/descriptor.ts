@@ -1,5 +1,6 @@
 import { type DatabaseDescriptor, homebrew } from '../descriptor.ts';
 import { RedisDecoder } from './decoder.ts';
+import { connectWithLogin } from './proxy-login.ts';
 
 export const redis: DatabaseDescriptor = {
   title: 'Redis',
@@ -19,6 +20,7 @@ exec "$server" ./server.conf`,
   tracking: () => import('./tracking/tracked-redis.ts'),
   protocol: 'redis',
   createDecoder: (sink) => new RedisDecoder(sink),
+  connectWithLogin,
   isInDebian: true,
   containerLogin(variable, words) {
     const password = words.includes('--requirepass')

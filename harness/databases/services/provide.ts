@@ -66,7 +66,7 @@ function onOwnServer(role: Role, nodes: EnvironmentDescriptor['nodes'], usesTest
   const isReady = (_: string, endpoint: Endpoint) =>
     withConnection(Connection.open(server, targetAt(endpoint)), (one) => one.execute(server.probe)).then(() => true);
   const uids = process.geteuid === undefined ? [] : [process.geteuid()];
-  const proxyLogin = server.protocol === 'redis' && { proxyLogin: { password: login.password, uids } };
+  const proxyLogin = server.connectWithLogin && { proxyLogin: { password: login.password, uids } };
   return {
     role: { user: osUserOf(server), ...role, ...sessionsOf(role, targetAt), ...proxyLogin, isReady },
     login: async () => login,
