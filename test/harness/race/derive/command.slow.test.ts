@@ -194,12 +194,12 @@ describe.runIf(canRun(groups.traps!))('races from a recording', () => {
       join(store.path, 'gate'),
     ];
     const written = await faultline('race', ...options, '--accept-all');
-    expect(written, written.stderr).toMatchObject({ code: 0, stdout: expect.stringContaining('added 1 finding') });
+    expect(written, written.stderr).toMatchObject({ code: 0, stdout: expect.stringContaining('added 2 findings') });
     expect(readFileSync(file, 'utf8')).toContain(`- finding: ${title}\n    routes: [POST /cards/:id/spend]\n`);
     const { code, stdout, stderr } = await faultline('race', ...options);
     expect(code, stdout + stderr).toBe(0);
     expect(stdout.trimEnd().split('\n')).toEqual([
-      expect.stringMatching(/no new finding .*; 1 accepted finding$/),
+      expect.stringMatching(/no new finding .*; 2 accepted findings$/),
       expect.stringMatching(/the report has \d+ notes/),
       expect.stringMatching(/^report /),
     ]);
