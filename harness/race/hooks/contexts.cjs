@@ -61,8 +61,14 @@ const waitingResources = new Map([
 /** By async id. */
 const resources = new Map();
 
+const plainPromise = Promise.prototype;
+/** @type {{ onPromise?: (promise: object) => void }} It gets each new instance of a subclass. */
+const observers = {};
+
 /** Work in the thread pool needs no report, because the harness sees that a thread is runnable. */
 function init(id, type, _trigger, resource) {
+  if (type === 'PROMISE' && Object.getPrototypeOf(resource) !== plainPromise)
+    attempt(() => observers.onPromise?.(resource));
   if (type !== 'Timeout' && !waitingResources.has(type)) return;
   const context = current();
   if (context === undefined) return;
@@ -175,4 +181,4 @@ process.on('exit', () => {
 });
 append({ hook: 'node' });
 
-module.exports = { beginRequest, bind, channels, current, run, runJob };
+module.exports = { beginRequest, bind, channels, current, observers, run, runJob };

@@ -4,6 +4,7 @@ const { channel } = require('node:diagnostics_channel');
 const Module = require('node:module');
 const contexts = require('./contexts.cjs');
 const { append, attempt, wantsOrigins } = require('./log.cjs');
+const { observePromise } = require('./postgres-js.cjs');
 
 /** A longer value is logged as unknown, which keeps the log small. */
 const maxValueLength = 200;
@@ -103,6 +104,10 @@ const drivers = new Map(
       before(exported.default, 'addCommand', ([[name, ...values]]) => log(name.toUpperCase(), values)),
   }),
 );
+
+// A promise hook must not add or remove another, so this one does not ask whether origins are wanted by now.
+const creator = () => ({ context: contexts.current(), origin: stopTracking && origins.current() });
+contexts.observers.onPromise = (promise) => observePromise(promise, creator, log);
 
 const loader = /** @type {Module & { _compile: Function }} */ (Module.prototype);
 const compile = loader._compile;

@@ -4,7 +4,7 @@ const { fileURLToPath } = require('node:url');
 
 /** These send statements on behalf of their caller. Above any other library, the user's frame may be a mere middleware. */
 const dataLibraries = new Set(
-  `pg pg-pool mysql2 ioredis redis @redis standard-as-callback
+  `pg pg-pool postgres mysql2 ioredis redis @redis standard-as-callback
    knex tarn drizzle-orm @prisma .prisma kysely typeorm tslib sequelize sequelize-pool retry-as-promised
    @opentelemetry`.split(/\s+/),
 );

@@ -15,7 +15,8 @@ describe.runIf(canRun(groups.traps!))('a finding names the lines of', () => {
   beforeAll(async () => {
     const prisma = ['prisma@7', '@prisma/client@7', '@prisma/adapter-pg@7'];
     const builders = ['knex@3', 'drizzle-orm@0.45', 'kysely@0.28', 'sequelize@6', 'typeorm@1'];
-    await run`npm install --prefix . --ignore-scripts --no-audit pg@8 ${builders} ${prisma}`;
+    await run`npm install --prefix . --ignore-scripts --no-audit pg@8 postgres@3 ${builders} ${prisma}`;
+    await run`npm install --prefix v4 --ignore-scripts --no-audit postgres@4`;
     // Generating a client needs no engine, but would download one.
     const env = { PRISMA_SCHEMA_ENGINE_BINARY: '/usr/bin/true', CHECKPOINT_DISABLE: '1' };
     await run({ env })`${process.execPath} node_modules/.bin/prisma generate`;
@@ -24,6 +25,7 @@ describe.runIf(canRun(groups.traps!))('a finding names the lines of', () => {
   test.each([
     ['Knex, Drizzle, Kysely, Sequelize and TypeORM', 'builders.mjs'],
     ['Prisma', 'prisma.mjs'],
+    ['postgres.js, also under Drizzle', 'postgres-js.mjs'],
   ])('%s', async (_, file) => project.expectLines(await project.race([process.execPath, file]), file));
 });
 
