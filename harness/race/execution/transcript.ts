@@ -24,6 +24,8 @@ export class Transcript {
   readonly #waiting = new Set<Step['exchange']>();
 
   lines(redactor: Redactor): RaceLine[] {
+    // A later line may show that a value of an earlier one is a credential.
+    for (const entry of this.#entries) entry(redactor);
     return this.#entries.map((entry) => entry(redactor));
   }
 
@@ -31,7 +33,12 @@ export class Transcript {
   request(request: number, isRetry: boolean): (answer: RaceAnswer) => void {
     let text = 'the request is sent';
     let user: RaceAnswer['user'];
-    this.#entries.push(() => ({ request, kind: 'request', text: isRetry ? `retry: ${text}` : text, user: user?.() }));
+    this.#entries.push((redactor) => ({
+      request,
+      kind: 'request',
+      text: redactor.text(isRetry ? `retry: ${text}` : text),
+      user: user?.(),
+    }));
     return (answer) => {
       text = answer.request;
       user = answer.user;

@@ -1,6 +1,5 @@
 /** Puts single statements into words and into short lines. Every value passes through the redactor. */
 import type { Redactor } from '../../../system-under-test/contract/application.ts';
-import type { Json } from '../../../system-under-test/contract/json.ts';
 import { constantOf, shortened, shortSql, valueText } from '../../report/race/sql-outline.ts';
 import type { RaceLine } from '../../store/race-record.ts';
 import { counted } from '../../support/format.ts';
@@ -28,6 +27,8 @@ export class Wording {
     this.#shown = shown;
     this.#redactor = redactor;
     this.#columns = columns;
+    // Only a whole statement shows which of its values are credentials.
+    for (const { text, parameters, reply } of shown) redactor.statement({ text, parameters, result: reply?.summary });
   }
 
   /** As in "subtracted 1 from `stock`". */
@@ -53,11 +54,9 @@ export class Wording {
   brief(action: Action): RaceLine['brief'] {
     const { sql, reply } = action;
     if (sql === undefined) return undefined;
-    for (const [column, expression] of sql.assigned)
-      this.#redactor.value({ [column]: constantOf(expression, sql.values) });
-    this.#redactor.value(Object.fromEntries(sql.filter));
+    this.#redactor.statement({ text: action.text, parameters: action.parameters });
     const text = shortSql(sql, this.#columns, {
-      value: (value) => this.#value(action, value),
+      value: (value) => this.#redactor.value(value),
       text: (whole) =>
         whole
           .split(/(\$\d+)/)
@@ -69,9 +68,7 @@ export class Wording {
     if (sql.verb === 'update' || sql.verb === 'delete')
       return { text, result: `${counted(count, 'row')} ${sql.verb}d` };
     if (reply.row.length <= maxCells) return { text };
-    const cells = this.#cells(action).map(
-      ([name, value]) => `${this.#redactor.text(name)}=${this.#cell(action, name, value)}`,
-    );
+    const cells = this.#cells(action).map(([name, value]) => `${this.#redactor.text(name)}=${this.#cell(name, value)}`);
     return {
       text,
       result:
@@ -85,7 +82,7 @@ export class Wording {
     const key = [...(action.sql?.filter ?? [])].find(([column, value]) =>
       peers.some(({ sql }) => valueText(sql?.filter.get(column) ?? value) !== valueText(value)),
     );
-    return key === undefined ? '' : ` (${this.#redactor.text(key[0])} ${this.#cell(action, ...key)})`;
+    return key === undefined ? '' : ` (${this.#redactor.text(key[0])} ${this.#cell(...key)})`;
   }
 
   #read(action: Action, table: string): string {
@@ -104,7 +101,7 @@ export class Wording {
     const cell =
       isAggregate && only ? only : column === undefined ? undefined : ([column, cellOf(action, column)![1]] as const);
     if (cell === undefined) return isAggregate ? `read ${table}` : `found a row in ${table}`;
-    return `read ${this.#code(cell[0])} = ${this.#cell(action, ...cell)}${isAggregate ? ` from ${table}` : ''}`;
+    return `read ${this.#code(cell[0])} = ${this.#cell(...cell)}${isAggregate ? ` from ${table}` : ''}`;
   }
 
   #write(action: Action, table: string): string {
@@ -120,12 +117,12 @@ export class Wording {
     const name = this.#code(column);
     const amount = incrementOf(action, column);
     if (amount !== undefined) {
-      const shown = this.#cell(action, column, Math.abs(amount));
+      const shown = this.#cell(column, Math.abs(amount));
       return amount < 0 ? `subtracted ${shown} from ${name}` : `added ${shown} to ${name}`;
     }
     if (isRecomputed(action, column)) return `recomputed ${name} with a subquery`;
     const value = constantOf(assigned.get(column)!, values);
-    return value === undefined ? `updated ${name}` : `set ${name} to ${this.#cell(action, column, value)}`;
+    return value === undefined ? `updated ${name}` : `set ${name} to ${this.#cell(column, value)}`;
   }
 
   #command({ text, parameters: given, reply, target, isWrite }: Action): string {
@@ -147,13 +144,8 @@ export class Wording {
       .slice(0, maxCells);
   }
 
-  #cell(action: Action, column: string, value: unknown): string {
-    return valueText(this.#value(action, redactedField(column, value, this.#redactor)));
-  }
-
-  /** The whole statement decides whether a value may be a credential. */
-  #value({ text }: Action, value: unknown): unknown {
-    return this.#redactor.statement({ text, parameters: [value as Json] }).parameters[0];
+  #cell(column: string, value: unknown): string {
+    return valueText(redactedField(column, value, this.#redactor));
   }
 
   #code(name: string): string {

@@ -1,19 +1,24 @@
-/** What the history shows of requests, responses and rows. */
+/**
+ * What the history shows of requests, responses and rows. There is one rule: a value that is recognized as a credential
+ * in any place is remembered, and hidden in every place.
+ */
 import type { Redactor, ShownStatement } from '../../contract/application.ts';
 import type { Json } from '../../contract/json.ts';
 import { isTrivial, masked, minEmbeddedLength, SecretValues } from '../secret-values.ts';
 import type { AppResponse } from './definition.ts';
-import { isCredential, isSecretName, namedCredentialsIn, secretPathOf } from './secret-names.ts';
+import { isCredential, namedCredentialsIn, secretPathOf } from './secret-names.ts';
+import { credentialsIn, readingsOf } from './statement-values.ts';
 
 /** In the summary of a reply. */
 const column = /([\w-]+)=(.*?)(?=, |$)/g;
-const secretKey = /\b((?:sess|sessions?|tokens?):)[\w.~-]{16,}/gi;
+const secretKey = /\b((?:sess|sessions?|tokens?):)([\w.~-]{16,})/gi;
 const sqlLiteral = /'((?:[^'\\]|''|\\.)*)(?:'|$)|(?<![\w$.])\d+\b/g;
 const maxParameters = 20;
 
 /** The parts of a credential that are recognized when they appear under another name. */
 const longWord = /[\w.~-]{12,}/g;
-const minDistinctLength = 12;
+/** A value in a URL, JSON, SQL or the summary of a reply. Elsewhere, a short credential may be an ordinary word. */
+const delimitedValue = /(?<=["'=/:[,]|= )(?:(?<=")[^"\\]+(?=\\*"(?!:))|[\w.~@+!*-]+(?=["'\\](?!"?:)|[&/?,;)\]}\s]|$))/g;
 const maxKnownWords = 100_000;
 
 const maxLength = 2000;
@@ -26,7 +31,7 @@ export const isHtmlPage = (body: unknown): body is string =>
 
 export class Redaction implements Redactor {
   readonly #redact: (text: string) => string;
-  /** Oldest first. Short credentials are in it whole, and are recognized only as the values of a statement. */
+  /** Oldest first. Each credential, and its long words. */
   readonly #knownWords = new Set<string>();
   readonly #hidden = new SecretValues();
   /** Too short to be recognized in a text. */
@@ -39,11 +44,14 @@ export class Redaction implements Redactor {
 
   text(given: string): string {
     const text = this.#redact(beginningOf(given));
+    if (this.#isKnown(text) && !isCredentialName(text)) return '***';
     const named = namedCredentialsIn(text);
     for (const span of named) this.#remember(text.slice(...span));
+    for (const [, , id] of text.matchAll(secretKey)) this.#remember(id!);
+    const hideKnown = (word: string): string => (this.#isKnown(word) && !isCredentialName(word) ? '***' : word);
     return masked(text, [...named, ...this.#hidden.spansIn(text)])
-      .replaceAll(secretKey, '$1***')
-      .replaceAll(longWord, (word) => (this.#knownWords.has(word) ? '***' : word));
+      .replaceAll(longWord, hideKnown)
+      .replaceAll(delimitedValue, hideKnown);
   }
 
   /** A long value becomes the beginning of its JSON. */
@@ -76,34 +84,23 @@ export class Redaction implements Redactor {
     return json.length <= max ? value : `${(typeof value === 'string' ? value : json).slice(0, max)}…`;
   }
 
-  /** The values of a statement have no names. If it mentions a credential, each long one may be that credential. */
   statement({ text: whole, parameters, result }: ShownStatement): ShownStatement {
     const text = this.#redact(beginningOf(whole));
-    const isCommand = /^[A-Z]+$/.test(text);
-    const pathOf = (name: Json | undefined): string | undefined =>
-      isCommand && typeof name === 'string' && /^[\w:.@+-]+$/.test(name) ? secretPathOf(name) : undefined;
-    const mentionsSecret = `${text} ${isCommand ? beginningOf(String(parameters[0])) : ''}`
-      .split(/[^\w-]+/)
-      .some(isSecretName);
-    const isSecret = (value: Json): boolean =>
-      typeof value === 'string'
-        ? this.#knownWords.has(value) || (mentionsSecret && /\S{20}/.test(value))
-        : typeof value === 'number' && mentionsSecret && this.#knownWords.has(String(value));
+    const shown = parameters.slice(0, maxParameters);
+    const { named, suspected } = credentialsIn({ text, parameters, result });
+    for (const credential of named) this.#remember(credential);
+    // Its other words may be the names of fields, or the prefix of a key.
+    for (const credential of suspected) this.#remember(credential, /\d/);
+    const summary = result === undefined ? undefined : this.#summary(result);
     const hidden = text.replaceAll(sqlLiteral, (all, quoted?: string) => {
-      if (quoted === undefined) return isSecret(Number(all)) ? '***' : all;
-      const readings = [quoted.replaceAll("''", "'"), quoted.replaceAll(/['\\](.)/g, '$1')];
-      return readings.some(isSecret) ? "'***'" : all;
+      if (quoted === undefined) return this.#isKnown(all) ? '***' : all;
+      return readingsOf(quoted).some((value) => this.#isKnown(value)) ? "'***'" : all;
     });
-    const values = parameters
-      .slice(0, maxParameters)
-      .map((value, at) =>
-        isSecret(value) || isCredential(value, pathOf(parameters[at - 1])) ? '***' : this.value(value, 200),
-      );
-    const isSecretResult = text.includes('GET') && isCredential(result, pathOf(parameters[0]));
+    const values = shown.map((value) => this.value(value, 200));
     return {
       text: this.value(hidden.replaceAll(/\s+/g, ' ').trim()) as string,
       parameters: parameters.length > maxParameters ? [...values, '…'] : values,
-      ...(result !== undefined && { result: isSecretResult ? '***' : this.#summary(result) }),
+      ...(summary !== undefined && { result: summary }),
     };
   }
 
@@ -133,8 +130,7 @@ export class Redaction implements Redactor {
   /** Hides a credential whose name does not show that it is one. */
   hide(credential: string): void {
     this.#remember(credential);
-    // Tests like the password 'password', which would hide the column of that name.
-    if (credential.length >= minEmbeddedLength && credential !== 'password') this.#hidden.add(credential);
+    if (credential.length >= minEmbeddedLength && !isCredentialName(credential)) this.#hidden.add(credential);
     else if (!isTrivial(credential)) this.#hiddenValues.add(credential);
   }
 
@@ -150,10 +146,14 @@ export class Redaction implements Redactor {
   }
 
   #scalar(value: unknown, path: string | undefined): unknown {
-    if (isCredential(value, path) || this.#hiddenValues.has(String(value))) return '***';
+    if (isCredential(value, path)) this.#remember(String(value));
+    if (isCredential(value, path) || this.#isKnown(String(value))) return '***';
     if (typeof value === 'number') return this.#withoutSecrets(String(value)) === '***' ? '***' : value;
-    if (typeof value !== 'string') return value;
-    return value.length >= minDistinctLength && this.#knownWords.has(value) ? '***' : this.text(value);
+    return typeof value === 'string' ? this.text(value) : value;
+  }
+
+  #isKnown(value: string): boolean {
+    return this.#knownWords.has(value) || this.#hiddenValues.has(value);
   }
 
   #summary(result: string): string {
@@ -164,12 +164,13 @@ export class Redaction implements Redactor {
     return this.text(cells);
   }
 
-  #remember(credential: string): void {
+  /** Of its long words, only those that match `isPart`. */
+  #remember(credential: string, isPart = /./): void {
     if (isTrivial(credential)) return;
     // A slice would retain the whole text.
     const copy = Buffer.from(beginningOf(credential)).toString();
     if (copy.length <= maxLength) this.#knownWords.add(copy);
-    for (const word of copy.match(longWord) ?? []) this.#knownWords.add(word);
+    for (const word of copy.match(longWord) ?? []) if (isPart.test(word)) this.#knownWords.add(word);
     if (this.#knownWords.size <= maxKnownWords) return;
     // In batches, because a set finds its first element by skipping the deleted ones.
     for (const oldest of this.#knownWords) {
@@ -178,6 +179,9 @@ export class Redaction implements Redactor {
     }
   }
 }
+
+/** Tests like the password 'password', which would hide the column of that name. */
+const isCredentialName = (word: string): boolean => /^(password|secret|token)$/.test(word);
 
 /** Avoids a cut inside a word, since half a credential would not be recognized. */
 const beginningOf = (text: string): string =>

@@ -43,6 +43,32 @@ test('a long credential is hidden under other names and as a key, even if its ow
   expect(shown).toMatch(/^\{"\*\*\*":"\*\*\*","rest":\[1,[1,]+…$/);
 });
 
+const id = '0b5e1c7a-52f1-4c3d-9a77-3f6e8d2b4c10';
+
+test.each([
+  ['select password_hash from users where id = $1', id, false],
+  ['insert into users (id, password) values ($1, now()), ($1, now())', id, false],
+  ['update `users` set token = null where `users`.`id` in (1, ?)', id, false],
+  ['delete from refresh_tokens where user_id = $1', id, false],
+  ['select * from password_resets where id = $1', id, true],
+  ['select check_token($1)', id, true],
+  ['insert into users (name, "apiKey") values (lower(\'a,b\'), $1)', 'k-42', true],
+  ['update cards set pin = ? where id = 1', '4829', true],
+])('the value of %s is shown everywhere or nowhere', (text, value, isSecret) => {
+  const redaction = new Redaction(String);
+  const places = [
+    redaction.statement({ text, parameters: [value] }).parameters,
+    redaction.statement({ text: 'insert into log values ($1)', parameters: [value] }).parameters,
+    redaction.statement({ text: `select '${value}'`, parameters: [] }).text,
+    redaction.statement({ text: 'select a from log', parameters: [], result: `1 row: a=${value}` }).result,
+    redaction.text(`POST /things/${value}`),
+    redaction.text(`GET /?a=${value}&b=1`),
+    redaction.text(JSON.stringify({ a: value })),
+    redaction.value({ a: value }),
+  ];
+  expect(places.map((place) => JSON.stringify(place).includes(value))).toEqual(places.map(() => !isSecret));
+});
+
 test('amounts, flags and attributes stay visible', () => {
   const redaction = new Redaction(new SecretValues(['1', 'true']).redact);
   const value = {
