@@ -2,6 +2,9 @@
 import { shellCommand } from '../support/format.ts';
 import type { RaceVerdict } from './race-record.ts';
 
+/** Of the secrets that hold a variable of the tests. */
+export const variablePrefix = 'RACE_ENV_';
+
 const reference = /(?<=(\{\{|\()secrets\.)RACE_\w+/g;
 
 /** The names of the recorded credentials that these templates use. */

@@ -33,6 +33,8 @@ export interface Race {
   readonly disable?: readonly string[];
   /** The application must not connect to anything outside the system. */
   readonly blockOutside?: boolean;
+  /** The variables to add to the application's environment. */
+  readonly environment?: (() => Promise<Readonly<Record<string, string>>>) | undefined;
   readonly redactor: Redactor;
   /** The rows that some tables have before the race's setup. They replace the system's setup. */
   readonly rows?: (() => Promise<RaceRows>) | undefined;
@@ -88,6 +90,7 @@ export interface RequestEntry extends Pick<HttpRequest, 'method' | 'path' | 'hea
 /** An entry of `races`. */
 export interface RaceEntry
   extends Partial<Pick<Race, 'ignore' | 'accept' | 'restart' | 'lenient' | 'disable' | 'blockOutside'>> {
+  readonly environment?: Readonly<Record<string, string>>;
   readonly rows?: RaceRows;
   readonly setup?: readonly RequestEntry[];
   readonly concurrent: readonly RequestEntry[];

@@ -2,7 +2,7 @@
 
 import type { HttpRequest, HttpResponse } from './http.ts';
 import type { Database, MockCall } from './role-state.ts';
-import type { GuardedDatabase, ProxyLogin, Service } from './service.ts';
+import type { GuardedDatabase, ProxyLogin, Service, ServiceLogin } from './service.ts';
 import type { StartSteps } from './start-steps.ts';
 
 export interface Endpoint {
@@ -51,6 +51,8 @@ export interface Role extends StartSteps {
   readonly service?: Service;
   /** Present for a `service`, in the system of a run's plan, which has the run's password. */
   connect?(endpoint: Endpoint): Promise<Database>;
+  /** Likewise. */
+  login?(): Promise<ServiceLogin>;
   /** Likewise, for Redis and Valkey: how the proxies log in for the harness's own user. */
   readonly proxyLogin?: ProxyLogin;
   /** Likewise, for PostgreSQL: subjects the application to the policies that tables force. Resolves to a note, if any do. */

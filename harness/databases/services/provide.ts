@@ -44,9 +44,13 @@ export function serviceProvider(
       const logins = await Promise.all(Array.from(provided, async ([name, { login }]) => [name, await login()]));
       return processes.command({ ...launch, logins: Object.fromEntries(logins) });
     }
+    const roles = topology.roles.map((role) => {
+      const own = provided.get(role.name);
+      return own === undefined ? role : { ...own.role, login: own.login };
+    });
     return {
       ...system,
-      topology: { ...topology, roles: topology.roles.map((role) => provided.get(role.name)?.role ?? role) },
+      topology: { ...topology, roles },
       processes: { ...processes, command, ...(inContainers && { install: installOf(declared, processes.install) }) },
     };
   };

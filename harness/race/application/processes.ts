@@ -14,6 +14,10 @@ interface Activity extends Observed {
   untilIdle(): Promise<void>;
 }
 
+/** A trial start may take this many times as long as the previous restart. */
+const trialFactor = 3;
+const minTrialMs = 5000;
+
 export class Processes {
   /** Rises whenever processes lose their memory. */
   incarnation = 0;
@@ -27,6 +31,7 @@ export class Processes {
   readonly #signal: AbortSignal;
   readonly #killed = new Set<string>();
   #restartedCrashes = 0;
+  #restartMs: number | undefined;
 
   constructor(plan: TestbedPlan, activity: Activity, signal: AbortSignal) {
     this.#plan = plan;
@@ -96,7 +101,8 @@ export class Processes {
   }
 
   /** Also starts the nodes that have crashed. */
-  async startKilled(): Promise<void> {
+  async startKilled(limitMs?: number): Promise<void> {
+    const startMs = performance.now();
     const { traffic } = this.#activity;
     for (const { node } of this.crashes.slice(this.#restartedCrashes)) this.#onDown(node);
     this.#restartedCrashes = this.crashes.length;
@@ -108,10 +114,24 @@ export class Processes {
     for (const { nodes } of this.#topology.roles) {
       const own = nodes.filter((node) => killed.includes(node));
       await Promise.all(own.map((node) => this.running.cluster.processes!.start(node)));
-      if (own.length > 0) await this.#untilReady(own);
+      if (own.length > 0) await this.#untilReady(own, limitMs);
     }
     await this.#untilWorking(traffic.queues.workers.filter((node) => killed.includes(node)));
     await traffic.pause();
+    this.#restartMs = performance.now() - startMs;
+  }
+
+  /** Like `startKilled`, for an application that may never listen. Resolves to false, and kills it, if it does not start. */
+  async tryStart(): Promise<boolean> {
+    const { length } = this.crashes;
+    const limitMs = this.#restartMs && Math.max(minTrialMs, trialFactor * this.#restartMs);
+    const isReady = await this.startKilled(limitMs).then(
+      () => true,
+      () => false,
+    );
+    if (isReady && this.crashes.length === length) return true;
+    await this.kill(this.programs);
+    return false;
   }
 
   #onDown(node: string): void {
@@ -124,9 +144,10 @@ export class Processes {
     await this.#activity.untilIdle();
   }
 
-  async #untilReady(nodes: readonly string[]): Promise<void> {
+  async #untilReady(nodes: readonly string[], limitMs?: number): Promise<void> {
     const { system, runDirectory } = this.#plan;
-    const { missing } = await this.started!.untilReady({ nodes, health: { status: system.health.status } });
+    const health = { status: system.health.status };
+    const { missing } = await this.started!.untilReady({ nodes, health, ...(limitMs && { limitMs }) });
     if (missing === undefined) return;
     const crash = this.crashes[this.#restartedCrashes];
     const cause =

@@ -1,6 +1,7 @@
 /** The running application: joins its parts, sends it requests, and waits for their work. */
 
 import { setImmediate as afterIo } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
 import { nameOf } from '../../../checkers/races/outcome.ts';
 import type { StateReaders } from '../../../system-under-test/contract/application.ts';
 import { clientNodes, roleOf, serviceRoles, type Topology } from '../../../system-under-test/contract/topology.ts';
@@ -10,6 +11,7 @@ import type { ClusterPlan } from '../../cluster/environment.ts';
 import { protocolOf, StatementProxy } from '../../databases/proxy/statement-proxy.ts';
 import type { StartedSystem } from '../../run/started-system.ts';
 import type { OpenReaders } from '../../run/state-readers.ts';
+import { UsageError } from '../../support/errors.ts';
 import { realTime } from '../../support/real-time.ts';
 import { nowMs, sleep } from '../../support/time.ts';
 import { Contexts, contextHeader } from '../attribution/contexts.ts';
@@ -28,6 +30,7 @@ import { ClientConnections } from './client-connections.ts';
 import { IdRanges } from './id-ranges.ts';
 import { OutsideAccess } from './outside-access.ts';
 import { Processes, type TestbedPlan } from './processes.ts';
+import { RaceVariables, type Variables } from './race-variables.ts';
 import { findTable, SchemaWait } from './schema-wait.ts';
 import { StoredState, type SystemData } from './stored-state.ts';
 
@@ -49,6 +52,7 @@ export class Testbed {
   readonly sources: SourceLines;
   readonly silence: Silence;
   readonly outside = new OutsideAccess();
+  readonly variables = new RaceVariables();
   /** How long the requests of an execution may make no progress. */
   readonly hangMs: number;
   /** The nodes that receive requests. */
@@ -68,10 +72,17 @@ export class Testbed {
     this.silence = silenceOf(plan.system.silenceMs);
     this.contexts = new Contexts(this.hangMs / 2);
     this.sources = new SourceLines(this.contexts, plan.system.processes?.folder);
-    this.#plan = { ...plan, system: withHooks(plan.system, this.contexts), outside: this.outside };
+    this.#plan = {
+      ...plan,
+      system: withHooks(this.variables.addTo(plan.system), this.contexts),
+      outside: this.outside,
+    };
     this.servers = clientNodes(plan.system.topology, plan.nodes);
     this.traffic = new Traffic(plan.system.topology!, this.time, this.contexts);
-    this.traffic.onArrival = (exchange) => this.#schema.onExchange(exchange);
+    this.traffic.onArrival = (exchange) => {
+      this.#schema.onExchange(exchange);
+      this.variables.onExchange(exchange);
+    };
     this.drain = new Drain(this, signal);
     this.#proxy = new StatementProxy(this.traffic);
     const intercept: ClusterPlan['intercept'] = (link, client, server) =>
@@ -119,6 +130,16 @@ export class Testbed {
     await this.processes.kill(this.processes.programs);
   }
 
+  /** If that changes anything, the application is killed. @throws UsageError */
+  async setVariables(variables: Variables): Promise<void> {
+    if (isDeepStrictEqual(variables, this.variables.current)) return;
+    if (this.processes.running.outsideServers === undefined)
+      throw new UsageError(`the 'environment' of a race needs local processes, not '${this.#plan.environment}'`);
+    this.#isFresh = false;
+    await this.processes.kill(this.processes.programs);
+    this.variables.set(variables);
+  }
+
   async #stopSystem(): Promise<void> {
     this.traffic.mode = 'free';
     await Promise.allSettled([this.state.close(), this.#clients.close(), this.#readers?.close()]);
@@ -154,6 +175,11 @@ export class Testbed {
     return this.#plan.system.isGuarded === true;
   }
 
+  /** The application's working directory. */
+  get folder(): string {
+    return this.#plan.system.processes?.folder ?? '.';
+  }
+
   get readers(): StateReaders {
     const http: StateReaders['http'] = (request) => {
       this.traffic.mode = 'serving';
@@ -164,7 +190,7 @@ export class Testbed {
 
   /** Why statements may have bypassed the scheduler. */
   get failure(): string | undefined {
-    return this.traffic.unreadable ?? this.processes.running.infrastructureError();
+    return this.traffic.unreadable ?? this.variables.failure ?? this.processes.running.infrastructureError();
   }
 
   /** @throws Undecided */

@@ -31,6 +31,7 @@ import { titlesFor } from './report/acceptance.ts';
 import { Findings } from './report/findings.ts';
 import { progressLine } from './report/progress-line.ts';
 import { reductionNotes, Summary } from './report/summary.ts';
+import { withoutLateCredentials } from './script/late-credentials.ts';
 import { rowsFor } from './tests/saved-rows.ts';
 import { SecretsFile } from './tests/secrets-file.ts';
 
@@ -254,12 +255,13 @@ export class DerivedRaces {
     const orders = found.findings.map(({ order }) => order);
     const needsReads = found.findings.some(({ sections }) => sections.some(({ title }) => title === laterReadsTitle));
     const reads = needsReads ? laterReadsOf(this.#script, candidate) : [];
-    const entries = this.#startsOf(candidate, reads).map(({ rows, setup = [] }) => ({
+    const written = this.#startsOf(candidate, reads).map(({ rows, setup = [] }) => ({
       ...(rows && { rows }),
       ...(setup.length > 0 && { setup }),
       ...this.#entryOf(candidate, reads),
       ...(found.restarts && { restart: true }),
     }));
+    const entries = written.map((entry) => withoutLateCredentials(entry, this.#plan.client));
     const tests = new Set(candidate.requests.flatMap((at) => this.#script[at]!.test ?? []));
     const names = Array.from(tests, (test) => this.#plan.client.redactor.excerpt(test));
     return this.#findings.confirm(
@@ -332,6 +334,7 @@ export class DerivedRaces {
   #entryOf({ requests, isChained, race }: Queued, reads: readonly number[]): RaceEntry {
     const { ignore, disable = [] } = this.#plan;
     const accept = [...new Set([...titlesFor(this.#plan.accept, race.routes), ...(race.accepted ?? [])])];
+    const { environment } = this.#replay;
     const unnamed = (at: number): RequestEntry => {
       const { name: _, ...entry } = this.#script[at]!.entry;
       return entry;
@@ -343,6 +346,7 @@ export class DerivedRaces {
       ...(reads.length > 0 && { reads: reads.map(unnamed) }),
       ...(!this.#options.settings.strict && { lenient: true }),
       ...(this.#replay.blockOutside && { blockOutside: true }),
+      ...(Object.keys(environment).length > 0 && { environment }),
       ...(ignore.length > 0 && { ignore }),
       ...(accept.length > 0 && { accept }),
       ...(disable.length > 0 && { disable }),

@@ -60,6 +60,7 @@ export async function decide(task: RaceTask, options: DecideOptions): Promise<De
   }
 
   if (!signal.aborted) await testbed.setOutsideBlocked(race.blockOutside === true);
+  if (!signal.aborted) await testbed.setVariables((await race.environment?.()) ?? {});
   const policy = new ResetPolicy(testbed, race, task.hints);
   let doubt: Undecided | undefined;
   do {

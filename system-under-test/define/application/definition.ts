@@ -110,6 +110,8 @@ export interface RaceDefinition {
   readonly rows?: RaceRows;
   /** Refuses the application's connections that leave the system. */
   readonly blockOutside?: boolean;
+  /** Variables that the application gets for this race, except in place of its addresses and logins. */
+  readonly environment?: Readonly<Record<string, string>>;
   /** Sent in order, after the system's `setup`. */
   readonly setup?: readonly SetupRequest[];
   /** Two or three requests, or one to test with faults. A function counts as one request, however many it sends. */

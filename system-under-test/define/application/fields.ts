@@ -146,6 +146,10 @@ const raceOf = <Request extends z.ZodType>(request: Request) =>
       .describe('how long recovery may take after a fault (default: 2s), and the wait for a job (at least 10s)'),
     restart: z.boolean().default(false).describe('restart the application before every execution'),
     blockOutside: z.boolean().default(false).describe('refuse the connections that leave the system'),
+    environment: z
+      .record(z.string(), template)
+      .optional()
+      .describe('variables that the application gets for this race, except in place of its addresses and logins'),
     lenient: z
       .boolean()
       .default(false)

@@ -29,10 +29,13 @@ export interface SharedParts {
 export function compileRace(
   compiler: Compiler,
   name: string,
-  { rows, setup, concurrent, reads, ignore, accept, within, restart, lenient, disable, blockOutside }: ValidRace,
+  entry: ValidRace,
   shared: SharedParts,
 ): (newScope: () => RunScope) => Race {
+  const { rows, environment, setup, concurrent, reads } = entry;
+  const { ignore, accept, within, restart, lenient, disable, blockOutside } = entry;
   const field = ['races', name];
+  const variables = environment && compiler.template([...field, 'environment'], environment, [], []);
   const fillRows = rows && compiler.template([...field, 'rows'], rows, [], []);
   const setUp = compileSetup(compiler, { ...shared.definition, setup }, field, shared.names.setup);
   const earlier = [...new Set([...shared.names.setup, ...setup.flatMap(({ name }) => name ?? [])])];
@@ -74,6 +77,7 @@ export function compileRace(
       lenient,
       disable,
       blockOutside,
+      environment: variables && (async () => textsOf((await variables(globals)) as object)),
       rows: fillRows && (async () => (await fillRows(globals)) as RaceRows),
       redactor: redaction,
       withinMs: parseDurationMs(within),
@@ -114,6 +118,9 @@ export function compileRace(
     };
   };
 }
+
+const textsOf = (values: object): Record<string, string> =>
+  Object.fromEntries(Object.entries(values).map(([name, value]) => [name, String(value)]));
 
 /** A closure inside `send` would retain the body of every response. */
 const userLookup = (sent: AppRequest | undefined, scope: RunScope) => () => sent && userOf(sent, scope);

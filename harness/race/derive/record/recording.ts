@@ -10,6 +10,7 @@ import { UsageError } from '../../../support/errors.ts';
 import { count } from '../../../support/format.ts';
 import { routeOf } from '../script/routes.ts';
 import type { Observation } from '../tests/observation.ts';
+import { noVariables } from '../tests/test-variables.ts';
 
 export const maxRecordedRequests = 20_000;
 export const maxRecordedBodyBytes = 2 * 2 ** 20;
@@ -65,6 +66,8 @@ export class Recording {
   hasParallelWorkers = false;
   /** The processes and threads of the tests, in the order of their first requests. */
   readonly workers: string[] = [];
+  /** Those that tests in process have set. */
+  variables = noVariables;
 
   /** `origin` is the application's, as the client saw it. @throws UsageError beyond the limit */
   add(

@@ -75,7 +75,7 @@ export async function record(source: Source, client: RaceClient, options: Comman
     return source.recording;
   }
   return fromStart(async (http) => {
-    if (source.kind === 'command') return recordCommand(source.command, options);
+    if (source.kind === 'command') return recordCommand(source.command, client.redactor, options);
     const recording = new Recording();
     recording.exchanges.push(...(await client.sample(http).catch(undecided(''))));
     return recording;

@@ -2,6 +2,7 @@
 
 import type { RaceClient } from '../../../../system-under-test/contract/race.ts';
 import type { Crash } from '../../../cluster/environment.ts';
+import { variablePrefix } from '../../../store/race-secrets.ts';
 import { EnvironmentError } from '../../../support/errors.ts';
 import { counted } from '../../../support/format.ts';
 import { Undecided } from '../../errors.ts';
@@ -12,7 +13,7 @@ import type { Summary } from '../report/summary.ts';
 import { scriptWithCopies, surveyedCopies } from '../script/other-users.ts';
 import type { ScriptedRequest } from '../script/script.ts';
 import { summarize } from '../tests/replay-summary.ts';
-import { StateReplay } from '../tests/state-replay.ts';
+import { VariableTrials } from '../tests/variable-trials.ts';
 import { type SurveyedRequest, type SurveyOptions, Surveyor } from './survey.ts';
 import { includesWrite } from './writes.ts';
 
@@ -27,6 +28,8 @@ export interface FirstReplay extends Replay {
   readonly reads: readonly string[];
   /** The tests may have mocked the outside calls that a replay would make. */
   readonly blockOutside: boolean;
+  /** The tests' variables that the application has, as templates. */
+  readonly environment: Readonly<Record<string, string>>;
 }
 
 type Checked = Replay & { readonly ownCrashes: readonly Crash[] };
@@ -61,7 +64,14 @@ export async function recordAndReplay(
     ...script.flatMap((request) => request.reads),
     ...unselected.flatMap(({ observation }) => [...observation!.reads]),
   ]);
-  return { script, ignoresMemory, reads: [...reads], blockOutside: recording.isInProcess };
+  const environment = Object.fromEntries(
+    // A secret cannot be empty.
+    Object.entries(testbed.variables.current).map(([name, value]) => [
+      name,
+      value && `{{secrets.${variablePrefix}${name}}}`,
+    ]),
+  );
+  return { script, ignoresMemory, reads: [...reads], blockOutside: recording.isInProcess, environment };
 }
 
 interface Context {
@@ -77,18 +87,21 @@ async function fromStates(
   { recording, client, options, summary }: Context,
   maxLost = Infinity,
 ): Promise<Checked | undefined> {
-  const replay = new StateReplay(recording.exchanges, client, options);
-  await replay.run().catch((error: unknown) => {
-    const done = counted(replay.replayed.size, 'kind');
-    if (options.signal.aborted)
-      summary.notes.add(
-        `stopped before any race, after replaying ${done} of request; raise --time-limit, or record fewer tests`,
-      );
-    throw error;
-  });
+  const trials = new VariableTrials(recording, client, options, (replay) =>
+    replay.run().catch((error: unknown) => {
+      const done = counted(replay.replayed.size, 'kind');
+      if (options.signal.aborted)
+        summary.notes.add(
+          `stopped before any race, after replaying ${done} of request; raise --time-limit, or record fewer tests`,
+        );
+      throw error;
+    }),
+  );
+  const { replay, otherCrashes, notes } = await trials.choose();
   if (replay.lost.length > maxLost) return undefined;
   summarize(replay, recording, summary);
-  return { script: replay.script, ignoresMemory: options.settings.reduces, ownCrashes: [] };
+  for (const note of notes) summary.notes.add(note);
+  return { script: replay.script, ignoresMemory: options.settings.reduces, ownCrashes: otherCrashes };
 }
 
 /** Sends all requests again, with the values of the new responses. A finding then needs no rows. */

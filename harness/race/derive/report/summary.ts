@@ -14,6 +14,7 @@ import { count, counted } from '../../../support/format.ts';
 import { pollTitle } from '../../jobs/work-log.ts';
 import { oneInstanceNote } from '../../search/reset-policy.ts';
 import { seriousLimits } from '../../verdict/limits.ts';
+import { commandEnded } from '../tests/test-failure.ts';
 import { acceptanceNotes, acceptedIn } from './acceptance.ts';
 import { Coverage } from './coverage.ts';
 import { type Gap, unracedAdvice, WriteLedger } from './write-ledger.ts';
@@ -198,9 +199,14 @@ export function conclusionOf(
   const accepted = acceptedIn(races).length;
   const known = accepted === 0 ? [] : [counted(accepted, 'accepted finding')];
   const left = [...new Set(races.flatMap((race) => (race.isLeft ? race.routes : [])))];
+  // Failed tests may be the cause of all the rest.
+  const { failures = [], others = [] } = Object.groupBy(doubts, (one) =>
+    one.startsWith(commandEnded) ? 'failures' : 'others',
+  );
+  const reasons = [...failures, ...(explored === 0 ? [] : [bounds]), ...known, ...others];
   return {
     verdict: length + failingNotes > 0 ? 'violation' : doubts.length > 0 ? 'undecided' : 'pass',
-    why: [...(explored === 0 ? [] : [bounds]), ...known, ...doubts].join('; ') || 'this shard has no race to explore',
+    why: reasons.join('; ') || 'this shard has no race to explore',
     left: left.length > 0 ? left : undefined,
   };
 }

@@ -1,7 +1,8 @@
 /** Replaces the credentials that no response issued, such as passwords and API keys, by references to secrets. */
 import type { RaceClient } from '../../../../system-under-test/contract/race.ts';
 import { isCredential, isSecretName } from '../../../../system-under-test/define/application/secret-names.ts';
-import { SecretValues } from '../../../../system-under-test/define/secret-values.ts';
+import { isTrivial, minEmbeddedLength, SecretValues } from '../../../../system-under-test/define/secret-values.ts';
+import { variablePrefix } from '../../../store/race-secrets.ts';
 
 const prefix = 'RACE_';
 
@@ -12,7 +13,7 @@ export const namedValue =
 const minReusedLength = 8;
 
 export class Credentials {
-  /** The secrets of the system's file. */
+  /** The secrets of the system's file, and the variables of the tests. */
   readonly declared: SecretValues;
   readonly #client: Pick<RaceClient, 'secrets' | 'addSecret'>;
   /** By value. */
@@ -20,8 +21,12 @@ export class Credentials {
   readonly #counts = new Map<string, number>();
 
   constructor(client: Pick<RaceClient, 'secrets' | 'addSecret'>) {
+    const isDeclared = ([name, value]: [string, string]): boolean =>
+      name.startsWith(variablePrefix) ? value.length >= minEmbeddedLength : !name.startsWith(prefix);
     this.declared = new SecretValues(
-      Object.entries(client.secrets).flatMap(([name, value]) => (name.startsWith(prefix) ? [] : [value])),
+      Object.entries(client.secrets)
+        .filter(isDeclared)
+        .map(([, value]) => value),
     );
     this.#client = client;
     this.#names = new Map(Object.entries(client.secrets).map(([name, value]) => [value, name]));
@@ -32,8 +37,9 @@ export class Credentials {
     const isSecret = isCredential(value, secretPath);
     if (isSecret && !this.#names.has(value)) this.#add(value, isSecretName(field) ? field : secretPath!);
     const isDistinct = isSecret || value.length >= minReusedLength || this.declared.redact(value) !== value;
-    const name = isDistinct ? this.#names.get(value) : undefined;
-    return name && `secrets.${name}`;
+    const name = this.#names.get(value);
+    const isVariable = name?.startsWith(variablePrefix) && !isTrivial(value);
+    return name !== undefined && (isDistinct || isVariable) ? `secrets.${name}` : undefined;
   }
 
   /** An escaped form of a declared secret becomes a secret of its own. */

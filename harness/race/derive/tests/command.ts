@@ -1,10 +1,12 @@
 /** Runs a test command, and records the requests that it sends to the application or serves in its own processes. */
-import { execa } from 'execa';
+import { join } from 'node:path';
+import type { Redactor } from '../../../../system-under-test/contract/application.ts';
 import { serviceRoles } from '../../../../system-under-test/contract/topology.ts';
+import { minEmbeddedLength, SecretValues } from '../../../../system-under-test/define/secret-values.ts';
 import { servers as databases } from '../../../databases/catalogue.ts';
 import { formatList } from '../../../diagnosis/grammar.ts';
 import { UsageError } from '../../../support/errors.ts';
-import { killOrphans } from '../../../support/process-table.ts';
+import { wiringOf } from '../../application/race-variables.ts';
 import type { Testbed } from '../../application/testbed.ts';
 import type { Launch } from '../../scope/written-files.ts';
 import type { Recording } from '../record/recording.ts';
@@ -14,7 +16,10 @@ import { applicationVariables, withHooks } from './environment.ts';
 import { FixedPorts } from './fixed-ports.ts';
 import { HookServer } from './hook-server.ts';
 import { Recorder, testsNode } from './recorder.ts';
+import { type CommandFailure, runCommand } from './run-command.ts';
 import { TestConnections } from './test-connections.ts';
+import { commandEnded, failureIn } from './test-failure.ts';
+import { readEnvFile, type Surroundings, testVariablesOf } from './test-variables.ts';
 
 export interface CommandOptions {
   readonly testbed: Testbed;
@@ -24,7 +29,7 @@ export interface CommandOptions {
 }
 
 /** @throws UsageError if nothing was recorded */
-export async function recordCommand(command: string, options: CommandOptions): Promise<Recording> {
+export async function recordCommand(command: string, redactor: Redactor, options: CommandOptions): Promise<Recording> {
   const { testbed, launches } = options;
   const { topology, traffic, servers } = testbed;
   await testbed.untilIdle();
@@ -41,10 +46,11 @@ export async function recordCommand(command: string, options: CommandOptions): P
   // Tests create and drop databases, so they get no existing server.
   const isShared = serviceRoles(topology).some(({ service }) => service!.url !== undefined);
   const launch = isShared ? undefined : launches.get(servers[0]!);
-  let ending: string | undefined;
+  let failed: CommandFailure | undefined;
   try {
     const url = await proxy.listen();
-    const variables = launch ? databaseVariables(testbed, launch, await connections.listen()) : {};
+    const ports = launch ? await connections.listen() : new Map<string, number>();
+    const variables = launch ? databaseVariables(testbed, launch, ports) : {};
     // Vitest overwrites BASE_URL with Vite's base path.
     const urls = { BASE_URL: url, FAULTLINE_URL: url };
     const { path: log } = testbed.contexts.addLog(testsNode, hookServer.logPath);
@@ -60,13 +66,15 @@ export async function recordCommand(command: string, options: CommandOptions): P
       onRefused: (error) => failure.abort(error),
     });
     if (typeof guard === 'string') fixedPorts?.requireUnused(guard);
-    if (typeof guard === 'string') ending = await run(['/bin/sh', '-c', command], env, signal);
+    if (typeof guard === 'string') failed = await runCommand(['/bin/sh', '-c', command], env, signal);
     else
-      ending = await run([...(await guard.launcher()), '/bin/sh', '-c', command], env, signal).finally(() =>
+      failed = await runCommand([...(await guard.launcher()), '/bin/sh', '-c', command], env, signal).finally(() =>
         guard.end(),
       );
     if (!signal.aborted) await recorder.finish();
     recording.notes.push(...(fixedPorts?.notes ?? []));
+    if (launch !== undefined)
+      recording.variables = testVariablesOf(recorder.environments, await surroundingsOf(testbed, launch, env, ports));
     if (typeof guard === 'string' && recording.hasDirectAccess)
       recording.notes.push(`the test command was not kept from other databases, because ${guard}`);
   } finally {
@@ -79,11 +87,9 @@ export async function recordCommand(command: string, options: CommandOptions): P
     traffic.onServed = undefined;
   }
   signal.throwIfAborted();
-  if (!recorder.hasProxied && !recording.isInProcess)
-    throw new UsageError(
-      `--record: the command ended with ${ending ?? 'exit code 0'}, and ${whyNothing(recorder, launch, ending !== undefined)}`,
-    );
-  if (ending !== undefined) recording.doubt = `the command ended with ${ending}`;
+  if (failed !== undefined) recording.doubt = describe(failed, recording, redactor);
+  if (!recorder.hasProxied && !recording.isInProcess) throw new UsageError(`--record: ${whyNothing(recorder, launch)}`);
+  hideInRoutes(recording);
   const { unreadable } = states;
   if (unreadable.length > 0 && recording.hasDirectAccess)
     recording.notes.push(
@@ -108,30 +114,55 @@ function databaseVariables({ topology }: Testbed, launch: Launch, ports: Readonl
   return Object.assign({}, ...defaults, applicationVariables(launch, ports)) as Record<string, string>;
 }
 
-/** Resolves to the exit code or the signal, as text, unless the command succeeds. */
-async function run(
-  [program, ...words]: readonly string[],
-  env: Record<string, string>,
-  signal: AbortSignal,
-): Promise<string | undefined> {
-  signal.throwIfAborted();
-  // Standard output is for the results. The command leads a process group, so that its process tree can be ended.
-  const child = execa(program!, words, { env, stdio: ['ignore', 2, 2], detached: true, reject: false });
-  const stop = (): void => void (child.pid !== undefined && killOrphans(child.pid));
-  signal.addEventListener('abort', stop);
-  const { exitCode, signal: killedBy } = await child;
-  signal.removeEventListener('abort', stop);
-  stop();
-  return exitCode === 0 ? undefined : (killedBy ?? `exit code ${exitCode}`);
+/** `added` are the variables that the command got, and `ports` those of its databases, which close with it. */
+async function surroundingsOf(
+  { topology, folder }: Testbed,
+  launch: Launch,
+  added: Readonly<Record<string, string>>,
+  ports: ReadonlyMap<string, number>,
+): Promise<Surroundings> {
+  const own = launch.command.environment ?? {};
+  const isOfRun = await wiringOf(launch, topology);
+  const testPorts = [...ports.values(), new URL(added.FAULTLINE_URL!).port].map(String);
+  const isOfTests = (value = ''): boolean => value.split(/\W+/).some((word) => testPorts.includes(word));
+  return {
+    given: { ...process.env, ...added },
+    envFile: readEnvFile(join(folder, '.env')),
+    isWiring: (name, value) => (name in own && isOfRun(own[name]!)) || isOfTests(value) || isOfTests(added[name]),
+  };
 }
 
-function whyNothing({ hookedRequests, recording }: Recorder, launch: Launch | undefined, hasFailed: boolean): string {
+/** A segment of a path that is a secret must not become part of the route's name. */
+function hideInRoutes({ variables, exchanges }: Recording): void {
+  const secrets = variables.values.flatMap(Object.values).filter(({ length }) => length >= minEmbeddedLength);
+  for (const { request, observation } of exchanges)
+    for (const secret of secrets) if (request.path.includes(secret)) observation!.lookups.add(secret);
+}
+
+function describe({ ending, output }: CommandFailure, { variables }: Recording, redactor: Redactor): string {
+  // The short ones are words such as `test`, which any failure may have.
+  const reserves = variables.reserves.flatMap(Object.values).filter(({ length }) => length >= minEmbeddedLength);
+  const secrets = new SecretValues([...variables.values.flatMap(Object.values), ...reserves]);
+  const message = failureIn(output, (text) => redactor.text(secrets.redact(text)));
+  return `${commandEnded} ${ending}${message === '' ? '' : `: ${message}`}`;
+}
+
+const urlAdvice =
+  'under Vitest they must read FAULTLINE_URL instead, and a command that contains $BASE_URL needs single quotes';
+
+/** Tests that have failed may have stopped before their first request, so they are no evidence of any other cause. */
+function whyNothing({ hookedRequests, recording }: Recorder, launch: Launch | undefined): string {
+  const { doubt: failure, hasDirectAccess } = recording;
+  const ending = failure === undefined ? `${commandEnded} exit code 0, and` : `${failure}. It`;
   if (hookedRequests > 0 && launch === undefined)
-    return 'called the application in process, which can be recorded only with local processes and databases that faultline starts';
+    return `${ending} called the application in process, which can be recorded only with local processes and databases that faultline starts`;
+  if (failure !== undefined) {
+    const mayLackUrl = hookedRequests === 0 && !hasDirectAccess && /url|fetch|connect/i.test(failure);
+    return `${failure}. Nothing was recorded; correct that failure first${mayLackUrl ? `. If the tests use the URL in BASE_URL: ${urlAdvice}` : ''}`;
+  }
   if (hookedRequests > 0)
-    return "its requests sent no statement to the run's databases; the tests may use SQLite or mocks, or read another variable than the application does";
-  if (recording.hasDirectAccess)
-    return "used the run's database, but no request was seen; its framework may need a hook (see docs/reference/test-recording.md), or the command replaces NODE_OPTIONS, PYTHONPATH or RUBYOPT instead of adding to it";
-  const advice = hasFailed ? 'first correct the error in its output above' : 'see its output';
-  return `sent no request to the URL in BASE_URL, nor in process; ${advice}. If the tests use that URL: under Vitest they must read FAULTLINE_URL instead, and a command that contains $BASE_URL needs single quotes`;
+    return `${ending} its requests sent no statement to the run's databases; the tests may use SQLite or mocks, or read another variable than the application does`;
+  if (hasDirectAccess)
+    return `${ending} used the run's database, but no request was seen; its framework may need a hook (see docs/reference/test-recording.md), or the command replaces NODE_OPTIONS, PYTHONPATH or RUBYOPT instead of adding to it`;
+  return `${ending} sent no request to the URL in BASE_URL, nor in process; see its output. If the tests use that URL: ${urlAdvice}`;
 }

@@ -1,5 +1,6 @@
 /** The environment of a test command: that of the application, with the tests' own ways to the run's databases. */
 import { preloadVariables } from '../../../processes/preload/preload.ts';
+import { testAliasesOf } from '../../application/race-variables.ts';
 import { hooks as applicationHooks } from '../../attribution/hooked-system.ts';
 import type { Launch } from '../../scope/written-files.ts';
 
@@ -27,10 +28,7 @@ export function applicationVariables(launch: Launch, ports: ReadonlyMap<string, 
   for (const [name, value] of Object.entries(launch.command.environment ?? {})) {
     if (notPassed.test(name) || value === String(launch.clientPort)) continue;
     variables[name] = value.replaceAll(/\b\d+\b/g, (port) => String(replaced.get(port) ?? port));
-    // An env file does not override them, so its address of the developer's test database is not used.
-    if (variables[name] === value || !/_UR[LI]$/.test(name)) continue;
-    for (const alias of [`TEST_${name}`, `${name}_TEST`, name.replace(/(?=_UR[LI]$)/, '_TEST')])
-      variables[alias] ??= variables[name];
+    if (variables[name] !== value) for (const alias of testAliasesOf(name)) variables[alias] ??= variables[name];
   }
   return variables;
 }

@@ -30,6 +30,7 @@ const beginning = z.strictObject({
   test: z.string().nullish(),
   worker: z.string().nullish(),
   context: z.string().nullish(),
+  environment: z.record(z.string(), z.coerce.string()).nullish(),
 });
 const ending = z.strictObject({ body, response: z.strictObject({ status: z.int(), headers, body }).nullish() });
 
@@ -86,6 +87,7 @@ export class HookServer {
       first.test ?? undefined,
       first.worker ?? '',
       first.context ?? undefined,
+      first.environment ?? undefined,
     );
     socket.write('\n');
     const second = await next(ending, 'second');

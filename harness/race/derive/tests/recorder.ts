@@ -1,7 +1,9 @@
 /** Joins the requests of a test command with the data that they saw and the statements that they sent. */
 
 import { setTimeout as wait } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
 import { servers } from '../../../databases/catalogue.ts';
+import type { Variables } from '../../application/race-variables.ts';
 import type { Testbed } from '../../application/testbed.ts';
 import { contextHeader } from '../../attribution/contexts.ts';
 import type { Step } from '../../traffic/step.ts';
@@ -32,6 +34,9 @@ export class Recorder {
   readonly #byContext = new Map<string, Observation>();
   /** Of the requests in process that have no statement yet. */
   readonly #workers = new Map<Observation, string>();
+  /** Of the requests in process. Consecutive equal ones share an object. */
+  readonly #environments = new Map<Observation, Variables>();
+  #environment: Variables | undefined;
   /** The latest request to the application. */
   #proxied: Observation | undefined;
   /** The request in process that has ended last. */
@@ -106,6 +111,7 @@ export class Recorder {
     test: string | undefined,
     worker: string,
     context: string | undefined,
+    environment: Variables | undefined,
   ): Promise<(request: RawRequest, response: RawResponse | undefined) => void> {
     this.hookedRequests++;
     const admitted = this.#turn.then(() => this.#admit(test, context));
@@ -113,6 +119,8 @@ export class Recorder {
     const observation = await admitted;
     const { contexts } = this.#testbed;
     this.#workers.set(observation, worker);
+    if (!isDeepStrictEqual(environment, this.#environment)) this.#environment = environment;
+    if (this.#environment !== undefined) this.#environments.set(observation, this.#environment);
     return (request, response) => {
       this.#running.delete(observation);
       this.#answered = observation;
@@ -120,6 +128,11 @@ export class Recorder {
       observation.onResponse(context === undefined ? undefined : contexts.named(context));
       this.recording.add(`http://${request.headers.host}`, request, response, undefined, observation);
     };
+  }
+
+  /** Those of the requests in process. A request without a statement may be for a stub, in another process. */
+  get environments(): Variables[] {
+    return [...this.#environments].flatMap(([{ hasStatements }, environment]) => (hasStatements ? [environment] : []));
   }
 
   onTestStep(step: Step): void {

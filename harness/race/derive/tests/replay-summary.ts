@@ -9,7 +9,7 @@ import type { StateReplay } from './state-replay.ts';
 
 const maxListed = 5;
 
-const listed = (all: readonly string[]): string =>
+export const listed = (all: readonly string[]): string =>
   formatList(all.length > maxListed ? [...all.slice(0, maxListed), `${all.length - maxListed} more`] : all);
 
 export function summarize(replay: StateReplay, recording: Recording, summary: Summary): void {
@@ -35,7 +35,7 @@ export function summarize(replay: StateReplay, recording: Recording, summary: Su
     );
   if (lost.length > 0)
     notes.add(
-      'the routes show why the others failed; the application may need the settings of the tests, such as their secrets and features',
+      'the routes show why the others failed; the application may need settings that the tests make in their code, or their mocks',
     );
   if (new Set(writes.map(({ state, observation }) => `${state.epoch} ${observation.test}`)).size > 1)
     notes.add(

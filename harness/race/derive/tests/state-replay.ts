@@ -42,6 +42,8 @@ export class StateReplay {
   readonly blocked = new Map<string, Set<string>>();
   /** The routes that wrote the recorded tables, but with other statements. */
   readonly diverging = new Set<string>();
+  /** A request got a 5xx or no response, and no blocked call explains that. */
+  hasServerError = false;
   readonly #sessions: Sessions;
   readonly #client: RaceClient;
   readonly #options: DecideOptions;
@@ -85,6 +87,12 @@ export class StateReplay {
     } finally {
       testbed.traffic.onServed = undefined;
     }
+  }
+
+  /** Resolves to whether one of the requests does what it did in the tests. @throws Undecided */
+  async repeatsAny(requests: readonly TestRequest[]): Promise<boolean> {
+    for (const request of requests) if ((await this.#add(request)) === undefined) return true;
+    return false;
   }
 
   async #addChosen(): Promise<void> {
@@ -156,6 +164,7 @@ export class StateReplay {
         return undefined;
       }
       if (refused.length > 0) return `its call to ${refused[0]} was blocked; ${failure}`;
+      this.hasServerError ||= (last.status ?? 500) >= 500;
       const isFromBrowser = isWriting(request) && request.exchange.request.headers?.authorization === undefined;
       if (reason === undefined && isFromBrowser && csrfStatuses.includes(last.status!))
         attempts.push(...withCsrfTokens(attempts[1] ?? attempt));

@@ -49,7 +49,7 @@ const cases = {
   async 'correct handlers have no finding, but failing tests are no pass'() {
     const { races } = await race({ system, record: `${record}; exit 7`, options: { bug: 'none' }, store: store.path });
     expect(races).toMatchObject([
-      { verdict: 'undecided', why: expect.stringMatching(/^no finding .*; the command ended with exit code 7$/) },
+      { verdict: 'undecided', why: expect.stringMatching(/^the command ended with exit code 7\b.*; no finding /) },
     ]);
   },
   async "the system's own requests are checked for atomicity"() {

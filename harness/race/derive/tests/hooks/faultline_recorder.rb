@@ -37,7 +37,8 @@ module FaultlineRecorder
         path: text("#{env['PATH_INFO']}?#{env['QUERY_STRING']}").chomp('?'),
         headers: names.map { |name| [name.to_s.delete_prefix('HTTP_').tr('_', '-'), text(env[name])] },
         test: place && "#{place.path.delete_prefix("#{Dir.pwd}/")}:#{place.lineno}",
-        worker: Process.pid.to_s
+        worker: Process.pid.to_s,
+        environment: ENV.map { |name, value| [text(name), text(value)] }.to_h
       }
     end
 

@@ -46,7 +46,8 @@ class Exchange:
         self.socket = socket(AF_UNIX)
         self.socket.settimeout(None)
         self.socket.connect(RECORDER)
-        self.send(**self.request, test=current_test(), worker=str(os.getpid()), context=current_context())
+        sender = {"test": current_test(), "worker": str(os.getpid()), "context": current_context()}
+        self.send(**self.request, **sender, environment=dict(os.environ))
         return self
 
     def __exit__(self, *_):

@@ -40,6 +40,6 @@ module.exports = function begin(request, source = {}) {
     socket.once('data', () => socket.unref());
     const path = withPrefix(request.path);
     const worker = `${process.pid}.${threadId}`;
-    socket.write(`${JSON.stringify({ ...request, path, test: currentTest(), worker, context })}\n`);
+    socket.write(`${JSON.stringify({ ...request, path, ...currentTest(), worker, context })}\n`);
   });
 };

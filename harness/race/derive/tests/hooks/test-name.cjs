@@ -1,4 +1,4 @@
-// Finds the running test of Vitest, Jest, Mocha or node:test.
+// Finds the running test of Vitest, Jest, Mocha or node:test, and its environment.
 const { AsyncResource } = require('node:async_hooks');
 const Module = require('node:module');
 const { relative } = require('node:path');
@@ -50,5 +50,7 @@ module.exports = function currentTest() {
   // Jest warns about any access to the sandbox of a finished file, so the search must stop at the first match.
   const scope = [globalThis, ...sandboxes.map((one) => one.deref())].find(testIn);
   const [file, title] = testIn(scope) ?? started;
-  return [file && relative('.', file), title].filter(Boolean).join(' > ') || undefined;
+  const test = [file && relative('.', file), title].filter(Boolean).join(' > ') || undefined;
+  // Jest gives each file a copy of `process`.
+  return { test, environment: { ...(scope?.process ?? process).env } };
 };

@@ -5,7 +5,7 @@ import { createServer } from 'node:http';
 import { buffer } from 'node:stream/consumers';
 import { setTimeout as wait } from 'node:timers/promises';
 
-const { DATABASE_URL, REDIS_URL, PORT = 3000, PAYMENTS_URL, MAILBOX, POLLS } = process.env;
+const { DATABASE_URL, REDIS_URL, PORT = 3000, PAYMENTS_URL, MAILBOX, POLLS, IMPORTED, SCHEMA_OF } = process.env;
 
 export async function connect(url = DATABASE_URL, connections = 5) {
   if (url.startsWith('mysql')) {
@@ -63,6 +63,16 @@ function routesOf(query, { isTest }) {
     bonus: ({ id }) => queue.add('bonus', { id }).then(() => 202),
     // The statements of the worker arrive while it runs.
     slow: (request) => query('select pg_sleep(0.06)').then(() => add(request)),
+    async sited(request) {
+      const { SITE, APP_ENV } = process.env;
+      console.log(`serving ${SITE}`);
+      if (request.headers['x-site'] !== `site ${SITE}`) return 400;
+      if (request.headers['x-needs-mode'] && APP_ENV !== 'test') return 403;
+      const { ticket, owner } = JSON.parse(request.body);
+      await query('select code from codes where code in ($1, $2)', SITE, ticket);
+      await query('select token from users where token = $1 or ctid::text = $2', ticket, owner);
+      return (await (request.headers['x-needs-mode'] ? add : spend)(request)) && { site: SITE, ticket };
+    },
     rebuilt: isTest ? spend : add,
     flagged: (request) => (isTest ? add(request) : 204),
     async codes() {
@@ -106,8 +116,8 @@ export function createApp(query, options = {}) {
   });
 }
 
-if (process.argv[1] === import.meta.filename) {
-  const query = await connect();
+if (process.argv[1] === import.meta.filename && !IMPORTED && !process.env.JEST_WORKER_ID) {
+  const query = await connect(SCHEMA_OF && DATABASE_URL.replace(/\w+(?=\?|$)(?<=\/\w+)/, `${SCHEMA_OF}_cards`));
   createApp(query).listen(PORT, '127.0.0.1');
   // As an ORM that synchronizes its schema in the background.
   await wait(300);

@@ -19,12 +19,13 @@ const isInstalled = async (command: string) => process.env.CI || !(await run(com
 async function listen() {
   const reported: object[] = [];
   const failure = new AbortController();
-  const beginInProcess: Recorder['beginInProcess'] = async (test, _, context) => (request, response) => {
+  const beginInProcess: Recorder['beginInProcess'] = async (test, _, context, environment) => (request, response) => {
     const bodies = `${request.body} ${response?.body}`.replaceAll(/\s/g, '');
     const cookie = response?.headers['set-cookie']?.[0]?.split(';')[0];
     reported.push({
       test,
       hasContext: context !== undefined,
+      variable: environment?.SET_BY_TESTS,
       exchange: `${request.method} ${request.path} ${response?.status} ${cookie} ${bodies}`,
     });
   };
@@ -38,7 +39,7 @@ async function expectReports(command: string, tests: readonly string[], hasConte
   const { socket, log, reported } = await listen();
   await run(command, { env: withHooks(command, {}, { socket, log }) });
   const exchange = 'POST /orders?page=2 201 session=1 {"sent":1}{"got":1}';
-  expect(reported).toEqual(tests.map((test) => ({ test, hasContext, exchange })));
+  expect(reported).toEqual(tests.map((test) => ({ test, hasContext, variable: 'yes', exchange })));
 }
 
 test.for([

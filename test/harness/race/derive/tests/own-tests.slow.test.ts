@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { appendFileSync, readFileSync, statSync } from 'node:fs';
+import { appendFileSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
@@ -70,6 +70,42 @@ describe.runIf([groups.traps!, groups['mysql-isolation']!, groups.redis!].every(
     const copy = `${system}.saved.yaml`;
     for (const path of [system, join(dir, 'races.yaml')]) appendFileSync(copy, readFileSync(path));
     expect((await race({ system: copy, store: store.path })).races).toMatchObject([{ why: found[0]!.why }]);
+  });
+
+  test('pass their variables to the application as secrets, except those that would break it', async () => {
+    const site = 'hidden-site-value';
+    const command = `SITE=${site} ${suite('with variables')}; echo 'Error: no ${site}'; exit 1`;
+    const { found, summary, dir, system, explanation } = await audit(command, { environment: { SITE: 'live' } });
+    expect(found[0]?.why, explanation).toBe('lost update in cards.balance');
+    expect(Object.keys(Object(found[0]!.entry).environment)).toEqual(['LOCALE', 'SITE', 'APP_ENV']);
+    expect(summary.why).toContain('exit code 1: Error: no ***');
+    const notes = summary.notes.join('\n');
+    expect(notes).toContain('replayed 2 of 2 kinds');
+    expect(notes).toContain("without the tests' IMPORTED, SCHEMA_OF and JEST_WORKER_ID,");
+    expect(notes).toContain('different values of LOCALE');
+    expect(readFileSync(join(dir, 'app1.log'), 'utf8')).toContain('serving ***');
+    // Only a statement shows that the ticket is a credential.
+    const stored = readdirSync(dir).map((name) => readFileSync(join(dir, name), 'utf8'));
+    for (const text of [explanation, ...stored]) expect(text).not.toMatch(/hidden-(site|t\b)/);
+    expect(found[0]!.findings[0]!.lines.map(({ text, parameters }) => parameters ?? text)).toEqual(
+      expect.arrayContaining([
+        'POST /sited/1 {"ticket":"***","owner":"a-shown-value-of-some-length"}',
+        ['***', '***'],
+        ['***', 'a-shown-value-of-some-length'],
+      ]),
+    );
+
+    for (const [name, value] of Object.entries(parseEnv(readFileSync(found[0]!.secretsFile!, 'utf8'))))
+      vi.stubEnv(name, value);
+    const copy = `${system}.saved.yaml`;
+    for (const path of [system, join(dir, 'races.yaml')]) appendFileSync(copy, readFileSync(path));
+    expect((await race({ system: copy, store: store.path })).races[0]).toMatchObject({ why: found[0]!.why });
+  });
+
+  test('that fail before a request get their own failure, and no guess', async () => {
+    await expect(audit(`${suite('without a request')}; echo 'Error: no seeds'; exit 1`)).rejects.toThrow(
+      /exit code 1: Error: no seeds\. Nothing was recorded; correct that failure first$/,
+    );
   });
 
   test('may recreate tables, log in to memory, and use only one of their users', async () => {

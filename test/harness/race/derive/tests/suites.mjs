@@ -67,6 +67,21 @@ const suites = {
     await query("insert into users values ('alice-token-0123')");
     await post('/rebuilt/1', 'alice-token-0123');
   },
+  async 'with variables'() {
+    const query = await inOwnDatabase();
+    const site = { 'x-site': `site ${process.env.SITE}` };
+    const body = JSON.stringify({ ticket: 'hidden-t', owner: 'a-shown-value-of-some-length' });
+    // An instance would not listen, or would use the database, the address or the port of the tests.
+    Object.assign(process.env, { IMPORTED: 'yes', JEST_WORKER_ID: '1', SCHEMA_OF: 'test' });
+    Object.assign(process.env, { DATABASE_URL: `${DATABASE_URL}_test`, PORT: '1', APP_ENV: 'test' });
+    await post('/sited/1', undefined, body, site);
+    await query('delete from cards where id = 1');
+    process.env.LOCALE = 'second-locale';
+    await post('/sited/2', undefined, body, { ...site, 'x-needs-mode': 'yes' });
+  },
+  async 'without a request'() {
+    await (await connect())('select 1');
+  },
   async 'with mocks'() {
     await inOwnDatabase();
     const form = new FormData();

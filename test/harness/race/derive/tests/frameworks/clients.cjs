@@ -1,6 +1,7 @@
 // Each client posts { sent: 1 } to /orders?page=2, and gets { got: 1 } with the status 201 and a cookie.
 const url = '/orders?page=2';
 const cookie = 'session=1';
+process.env.SET_BY_TESTS = 'yes';
 
 async function hono({ Hono }) {
   const app = new Hono().post('/orders', async (c) =>

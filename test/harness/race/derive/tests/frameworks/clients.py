@@ -1,9 +1,11 @@
 """Each client posts {"sent": 1} to /orders?page=2, and gets {"got": 1} with the status 201 and a cookie."""
 import json
+import os
 import unittest
 
 URL = "/orders?page=2"
 urlpatterns = []
+os.environ["SET_BY_TESTS"] = "yes"
 
 
 class Clients(unittest.TestCase):
