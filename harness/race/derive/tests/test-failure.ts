@@ -28,8 +28,9 @@ const reports: Readonly<Record<string, Report>> = {
   rspec: { heading: /^Failures:$/, message: /^\s*Failure\/Error:/ },
 };
 
-/** A stack, an excerpt of the source, a rule, or the fields of TAP. */
-const afterMessage = /^\s*(at |❯ |# |>? ?\d+ ?\||[-=_⎯]{5}|(code|name|stack): )|^\s*\S+:\d+(:|$)/;
+/** A stack, an excerpt of the source, a diff, a rule, or the fields of TAP. */
+const afterMessage =
+  /^\s*(at |❯ |# |>? ?\d+ ?\||[-+] ([Ee]xpected|actual)\b|[-=_⎯]{5}|(code|name|stack): )|^\s*\S+:\d+(:|$)/;
 const maxLines = 4;
 const maxLength = 300;
 

@@ -53,7 +53,7 @@ test.for([
 
 test('Rack::Test is recorded', async (context) => {
   context.skip(!(await isInstalled('ruby -rrack/test -e 0')));
-  await expectReports('ruby rack_test.rb', ['rack_test.rb:5'], false);
+  await expectReports('ruby rack_test.rb', ['rack_test.rb:6'], false);
 });
 
 test("a mistake in a user's hook is named", async () => {

@@ -12,7 +12,7 @@ test.each([
   ],
   [
     'Vitest',
-    '⎯⎯⎯ Failed Tests 1 ⎯⎯⎯\n\n FAIL  a.test.ts > spends\n\x1b[31mAssertionError\x1b[39m: expected 10 to be 7\n ❯ a.test.ts:4:3\n\n Tests  1 failed',
+    '⎯⎯⎯ Failed Tests 1 ⎯⎯⎯\n\n FAIL  a.test.ts > spends\n\x1b[31mAssertionError\x1b[39m: expected 10 to be 7\n\n- Expected\n+ Received\n ❯ a.test.ts:4:3\n\n Tests  1 failed',
     'AssertionError: expected 10 to be 7',
   ],
   [
