@@ -40,7 +40,9 @@ export async function trialStart(path: string): Promise<string[]> {
       // The user has not yet seen which outside services the application would call.
       outside: { isBlocked: true, onRefused: (address) => refused.add(address) },
     };
-    lines = [`Trial start: ${describeUse(system.topology!, await usedLinks(plan, notes, interrupt.signal))}.`];
+    const uses = describeUse(system.topology!, await usedLinks(plan, notes, interrupt.signal));
+    const others = refused.size + notes.length === 0 ? ['no other database was used'] : [];
+    lines = [`Trial start: ${[...uses, ...others, 'later runs are guarded too'].join('; ')}.`];
   } catch (error) {
     if (!(error instanceof EnvironmentError || error instanceof UsageError)) throw error;
     lines = `Trial start failed: ${error.message}`.split('\n');
@@ -79,13 +81,12 @@ function failureOf(running: RunningCluster): string | undefined {
   return running.infrastructureError() ?? exit;
 }
 
-function describeUse(topology: Topology, used: readonly Link[]): string {
+function describeUse(topology: Topology, used: readonly Link[]): string[] {
   const roles = [...(topology.onceRoles ?? []), ...topology.roles];
-  const parts = serviceRoles(topology).map(({ name, nodes, service }) => {
+  return serviceRoles(topology).map(({ name, nodes, service }) => {
     const users = roles.filter((role) => used.some(({ from, to }) => role.nodes.includes(from) && nodes.includes(to)));
     const database = `the run's ${name} (${service!.kind})`;
     if (users.length === 0) return `no role has connected to ${database} yet`;
     return `${formatList(users.map((role) => role.name))} connected to ${database}`;
   });
-  return [...parts, 'no other database was used, and later runs are guarded too'].join('; ');
 }

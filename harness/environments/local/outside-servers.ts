@@ -140,7 +140,7 @@ export class OutsideServers {
   /** The guard has kept the node from a server that need not be a database. */
   onRefused(node: NodeName, address: string): void {
     this.#refusals.add(
-      `the guard kept ${this.#nameOf(node)} from the server at ${address}; to allow it, declare it as a role with 'address'`,
+      `the guard kept ${this.#nameOf(node)} from the server at ${address}, which is not the run's; if the run may use it, declare it as a role with 'address'`,
     );
   }
 

@@ -75,7 +75,7 @@ export async function recordCommand(command: string, redactor: Redactor, options
     recording.notes.push(...(fixedPorts?.notes ?? []));
     if (launch !== undefined)
       recording.variables = testVariablesOf(recorder.environments, await surroundingsOf(testbed, launch, env, ports));
-    if (typeof guard === 'string' && recording.hasDirectAccess)
+    if (typeof guard === 'string' && (recording.hasDirectAccess || testbed.isGuarded))
       recording.notes.push(`the test command was not kept from other databases, because ${guard}`);
   } finally {
     await Promise.all([proxy.close(), hookServer.close()]);

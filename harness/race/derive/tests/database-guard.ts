@@ -6,6 +6,8 @@ import { DatabaseFiles } from '../../../environments/local/guard/database-files.
 import { DatabaseScreen } from '../../../environments/local/guard/database-screen.ts';
 import { databaseAtPort } from '../../../environments/local/known-databases.ts';
 import { addressOf, isThisHost, listeningDatabases } from '../../../environments/local/outside-connections.ts';
+import { socketsOf } from '../../../network/socket-owners.ts';
+import { readTcpTableSync } from '../../../network/socket-table.ts';
 import { UsageError } from '../../../support/errors.ts';
 import { allPids, namesIn } from '../../../support/process-scan.ts';
 import { buildTracer } from '../../../tracer/build.ts';
@@ -63,12 +65,17 @@ export async function guardDatabases({
 /** Guards the command as the roles are guarded: against files, Unix sockets and servers of any kind too. */
 function commandScreen(topology: Topology, allowed: readonly string[], onRefused: GuardOptions['onRefused']): Screen {
   const others = new Set(allPids().filter((pid) => pid !== process.pid));
-  const isFixedPort = ({ host, port }: Endpoint): boolean =>
-    isThisHost(host) && topology.roles.some(({ fixedPort }) => fixedPort === port);
+  const own = socketsOf(process.pid);
+  const listeners = readTcpTableSync().filter(({ state, inode }) => state === 'listening' && !own.includes(inode));
+  // Tests may start a server for each request, and finding its process takes a scan of the host.
+  const isOfRun = ({ host, port }: Endpoint): boolean =>
+    isThisHost(host) &&
+    (topology.roles.some(({ fixedPort }) => fixedPort === port) ||
+      (databaseAtPort(port) === undefined && !listeners.some(({ local }) => local.port === port)));
   const replace = `add the variable that the tests read to the environment of '${topology.clientsUse}', or set ${consent} if they may change that server`;
   return new DatabaseScreen({
     files: new DatabaseFiles('.', undefined),
-    isAllowed: (to) => allowed.includes(addressOf(to)) || isFixedPort(to),
+    isAllowed: (to) => allowed.includes(addressOf(to)) || isOfRun(to),
     isOwn: (pid) => !others.has(pid),
     allowsHttp: () => true,
     onStopped: ({ action, remedy = replace }) =>

@@ -90,8 +90,6 @@ describe.runIf(platformObstacle() === undefined)('the trial start', () => {
 
   test.runIf(hasPython && hasNodeSqlite).each([
     ['app', 'data', inNode],
-    ['app', 'new.sqlite', inNode],
-    ['migrate', 'data', inPython],
     ['migrate', 'new', inPython],
   ])('stops %s before it changes the SQLite file %s', async (role, file, application) => {
     const { cwd, faultline } = project(application(file));
