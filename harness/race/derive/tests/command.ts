@@ -46,6 +46,7 @@ export async function recordCommand(command: string, redactor: Redactor, options
   // Tests create and drop databases, so they get no existing server.
   const isShared = serviceRoles(topology).some(({ service }) => service!.url !== undefined);
   const launch = isShared ? undefined : launches.get(servers[0]!);
+  let fixedPorts: FixedPorts | undefined;
   let failed: CommandFailure | undefined;
   try {
     const url = await proxy.listen();
@@ -56,7 +57,7 @@ export async function recordCommand(command: string, redactor: Redactor, options
     const { path: log } = testbed.contexts.addLog(testsNode, hookServer.logPath);
     const env = withHooks(command, { ...variables, ...urls }, { socket: await hookServer.listen(), log });
     traffic.onServed = (step) => recorder.onApplicationStep(step);
-    const fixedPorts = launches.size > 0 ? await FixedPorts.of(topology, Number(new URL(url).port)) : undefined;
+    if (launches.size > 0) fixedPorts = await FixedPorts.of(topology, Number(new URL(url).port));
     const guard = await guardDatabases({
       fixedPorts,
       command,
@@ -72,7 +73,6 @@ export async function recordCommand(command: string, redactor: Redactor, options
         guard.end(),
       );
     if (!signal.aborted) await recorder.finish();
-    recording.notes.push(...(fixedPorts?.notes ?? []));
     if (launch !== undefined)
       recording.variables = testVariablesOf(recorder.environments, await surroundingsOf(testbed, launch, env, ports));
     if (typeof guard === 'string' && (recording.hasDirectAccess || testbed.isGuarded))
@@ -88,7 +88,10 @@ export async function recordCommand(command: string, redactor: Redactor, options
   }
   signal.throwIfAborted();
   if (failed !== undefined) recording.doubt = describe(failed, recording, redactor);
-  if (!recorder.hasProxied && !recording.isInProcess) throw new UsageError(`--record: ${whyNothing(recorder, launch)}`);
+  const portNotes = [...(fixedPorts?.notes ?? [])];
+  if (!recorder.hasProxied && !recording.isInProcess)
+    throw new UsageError(`--record: ${[whyNothing(recorder, launch), ...portNotes].join('. Note: ')}`);
+  recording.notes.push(...portNotes);
   hideInRoutes(recording);
   const { unreadable } = states;
   if (unreadable.length > 0 && recording.hasDirectAccess)
