@@ -18,7 +18,8 @@ const maxParameters = 20;
 /** The parts of a credential that are recognized when they appear under another name. */
 const longWord = /[\w.~-]{12,}/g;
 /** A value in a URL, JSON, SQL or the summary of a reply. Elsewhere, a short credential may be an ordinary word. */
-const delimitedValue = /(?<=["'=/:[,]|= )(?:(?<=")[^"\\]+(?=\\*"(?!:))|[\w.~@+!*-]+(?=["'\\](?!"?:)|[&/?,;)\]}\s]|$))/g;
+const delimitedValue =
+  /(?<=["'=/:[,]|= )(?:(?<=")[^"\\]+(?=\\*"(?!:))|[\w.~@+!*%-]+(?=["'\\](?!"?:)|[&/?,;)\]}\s]|$))/g;
 const maxKnownWords = 100_000;
 
 const maxLength = 2000;
@@ -51,7 +52,7 @@ export class Redaction implements Redactor {
     const hideKnown = (word: string): string => (this.#isKnown(word) && !isCredentialName(word) ? '***' : word);
     return masked(text, [...named, ...this.#hidden.spansIn(text)])
       .replaceAll(longWord, hideKnown)
-      .replaceAll(delimitedValue, hideKnown);
+      .replaceAll(delimitedValue, (value) => (hideKnown(decoded(value)) === '***' ? '***' : hideKnown(value)));
   }
 
   /** A long value becomes the beginning of its JSON. */
@@ -182,6 +183,14 @@ export class Redaction implements Redactor {
 
 /** Tests like the password 'password', which would hide the column of that name. */
 const isCredentialName = (word: string): boolean => /^(password|secret|token)$/.test(word);
+
+function decoded(value: string): string {
+  try {
+    return decodeURIComponent(value);
+  } catch {
+    return value;
+  }
+}
 
 /** Avoids a cut inside a word, since half a credential would not be recognized. */
 const beginningOf = (text: string): string =>

@@ -69,6 +69,12 @@ test.each([
   expect(places.map((place) => JSON.stringify(place).includes(value))).toEqual(places.map(() => !isSecret));
 });
 
+test('a credential is also hidden where a URL encodes it', () => {
+  const redaction = new Redaction(String);
+  redaction.learnFrom({ password: 'p@ss!' });
+  expect(redaction.text('/in?a=p%40ss!&b=100%')).toBe('/in?a=***&b=100%');
+});
+
 test('amounts, flags and attributes stay visible', () => {
   const redaction = new Redaction(new SecretValues(['1', 'true']).redact);
   const value = {
