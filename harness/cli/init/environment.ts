@@ -7,6 +7,9 @@ import { type Meaning, meaningOf } from './variable-names.ts';
 /** `.invalid` never resolves (RFC 6761). An empty value would make many programs use their default server. */
 const unreachable = `${placeholder}.invalid`;
 
+/** PostgreSQL's drivers read these themselves, for each part of the address that the code does not give them. */
+const libpqParts = { PGHOST: 'host', PGPORT: 'port', PGUSER: 'user', PGPASSWORD: 'password', PGDATABASE: 'database' };
+
 /** The first SQL database and the first Redis or Valkey in `databases`, or else those that variables are named after. */
 export function chooseServices(
   project: Project,
@@ -42,6 +45,7 @@ export function databaseEnvironment(
   const values = new Map<string, string>();
   const untouched: string[] = [];
   const connected = new Set<Service>();
+  let postgresInParts: Service | undefined;
   for (const [name, sightings] of Map.groupBy([...variables, ...shell], (variable) => variable.name)) {
     const variable = sightings.find(({ part }) => part) ?? sightings.find(meaningOf);
     if (variable === undefined) continue;
@@ -57,11 +61,15 @@ export function databaseEnvironment(
       values.set(name, templateFor({ ...variable, scheme: withDriver }, meaning, service));
       project.guess(`${name}: the ${meaning.part.replace('url', 'URL')} of ${service.role}`, variable.from);
       if (isInProject && ['url', 'host'].includes(meaning.part)) connected.add(service);
+      if (isInProject && meaning.family === 'postgres' && meaning.part !== 'url') postgresInParts = service;
     } else if (isInProject || services.some(({ engine }) => engine === 'postgres' && name.startsWith('PG'))) {
       values.set(name, unreachable);
       warnings.push(`${name} (${variable.from}) fits no service, and is set to ${unreachable}: give it a test value`);
     }
   }
+  for (const [name, part] of Object.entries(libpqParts))
+    if (postgresInParts !== undefined && !values.has(name))
+      values.set(name, `{{services.${postgresInParts.role}.${part}}}`);
   for (const service of services.filter((one) => !connected.has(one))) {
     const name = service.role === 'db' ? 'DATABASE_URL' : 'REDIS_URL';
     values.set(name, `{{urls.${service.role}}}`);

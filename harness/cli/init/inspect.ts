@@ -99,7 +99,7 @@ export async function inspect({ directory, openApi, shell }: Inspection): Promis
     );
   return {
     name: string(node?.content.name) ?? basename(resolve(directory)),
-    test: testCommand(project, mapping(node?.content.scripts)),
+    test: testCommand(project, mapping(node?.content.scripts), node?.dependencies),
     lacksPackages: node !== undefined && lacksPackages(project, node),
     portVariables: framework === undefined && ports.length === 0 ? ['PORT'] : ports,
     ...{ services, environment, migrate, app, workers, requests, tables, build, notes: project.notes },

@@ -88,6 +88,9 @@ export function lacksPackages({ directory }: Project, { dependencies }: NodePack
   return false;
 }
 
+/** A project without migrations often creates its tables in such a script. */
+const setupScript = /^(db[:-])?(seed|setup|init)([:-]?db)?$/;
+
 /** With `needsMigration`, it also looks for a migration script. */
 export function nodeStack(project: Project, node: NodePackage, needsMigration: boolean): Stack {
   const names = [...node.scripts.keys()].filter(
@@ -109,7 +112,8 @@ export function nodeStack(project: Project, node: NodePackage, needsMigration: b
         /^graphile-worker\b(?!.*--(once|schema-only|watch|cleanup))/.test(String(node.scripts.get(name)))),
   );
   const migrate = needsMigration
-    ? first('migrate:deploy', 'db:migrate', 'migrate', 'migrate:up', 'migration:run')
+    ? (first('migrate:deploy', 'db:migrate', 'migrate', 'migrate:up', 'migration:run') ??
+      names.find((name) => setupScript.test(name) && createsTables(project, node, name)))
     : undefined;
   const isBuilt = /\b(dist|build|\.output)\b|\bnext start/.test(String(node.scripts.get(start ?? '') ?? main));
   return {
@@ -146,10 +150,18 @@ function checkScript(project: Project, node: NodePackage, name: string): void {
     project.notes.warnings.push(`${script} has a fixed port, but each node must listen on {{clientPort}}`);
 }
 
-function scriptConnection(project: Project, node: NodePackage, name: string) {
+/** The source files that a script runs, and those that they import. */
+function scriptFiles(project: Project, node: NodePackage, name: string): string[] {
   const words = scriptTexts(node.scripts, name).flatMap(nestedWords);
   const files = words.map((word) => join(word)).filter((word) => project.files.includes(word) && /[jt]s$/.test(word));
-  const context = files.flatMap((file) => withImports(project, file));
+  return files.flatMap((file) => withImports(project, file));
+}
+
+const createsTables = (project: Project, node: NodePackage, name: string): boolean =>
+  scriptFiles(project, node, name).some((file) => /\bcreate\s+table\b/i.test(project.code(file)));
+
+function scriptConnection(project: Project, node: NodePackage, name: string) {
+  const context = scriptFiles(project, node, name);
   const configurations = context.map((file) => ({ file, code: project.code(file) }));
   return connectionVariables(project, configurations, context);
 }

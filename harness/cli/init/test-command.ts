@@ -4,8 +4,15 @@ import { pythonOf } from './python.ts';
 /** Those that are likelier to use a database come first. */
 const scriptNames = ['test:e2e', 'test:integration', 'test:api', 'test'];
 
-/** The shell command that runs the project's API tests. `scripts` are those of its package.json. */
-export function testCommand(project: Project, scripts: Readonly<Record<string, unknown>>): string | undefined {
+/** By package, for a project without a test script. */
+const runnerCommands = { jest: 'jest', vitest: 'vitest run', mocha: 'mocha' };
+
+/** The shell command that runs the project's API tests. `scripts` and `dependencies` are those of its package.json. */
+export function testCommand(
+  project: Project,
+  scripts: Readonly<Record<string, unknown>>,
+  dependencies: readonly string[] = [],
+): string | undefined {
   if (project.has('bin/rails')) return project.has('.rspec') ? 'bundle exec rspec' : 'bin/rails test';
   const python = pythonOf(project).join(' ');
   if (['pytest.ini', 'conftest.py', 'tests/conftest.py'].some((path) => project.has(path)))
@@ -14,7 +21,10 @@ export function testCommand(project: Project, scripts: Readonly<Record<string, u
   const isUsable = (script: unknown): boolean =>
     typeof script === 'string' && !/no test specified|--watch/.test(script);
   const name = scriptNames.find((one) => isUsable(scripts[one]));
-  return name && (name === 'test' ? 'npm test' : `npm run ${name}`);
+  if (name !== undefined) return name === 'test' ? 'npm test' : `npm run ${name}`;
+  const runner = Object.entries(runnerCommands).find(([one]) => dependencies.includes(one));
+  if (runner !== undefined) return `npx --no -- ${runner[1]}`;
+  return project.find(/\/conftest\.py$/).length > 0 ? `${python} -m pytest` : undefined;
 }
 
 /** For the hook that records tests. A prefix with options is skipped, since they exempt some routes. */

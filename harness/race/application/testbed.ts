@@ -9,7 +9,6 @@ import { RequestContext } from '../../client/request-context.ts';
 import { timeoutOfAtLeast } from '../../client/request-timeout.ts';
 import type { ClusterPlan } from '../../cluster/environment.ts';
 import { protocolOf, StatementProxy } from '../../databases/proxy/statement-proxy.ts';
-import type { StartedSystem } from '../../run/started-system.ts';
 import type { OpenReaders } from '../../run/state-readers.ts';
 import { UsageError } from '../../support/errors.ts';
 import { realTime } from '../../support/real-time.ts';
@@ -96,7 +95,7 @@ export class Testbed {
   /** @throws EnvironmentError */
   async start(): Promise<void> {
     const started = await this.processes.start();
-    await this.#schema.untilSettled(await this.#hasTables(started), this.#signal);
+    await this.#schema.untilSettled(await this.hasTables(), this.#signal);
     await started.applyRowSecurity();
     this.#readers = started.openReaders();
     await this.state.track(this.topology);
@@ -105,10 +104,11 @@ export class Testbed {
     await this.#watch(idleMs);
   }
 
-  async #hasTables(started: StartedSystem): Promise<boolean> {
+  /** False only if the first SQL database is known to have none. */
+  async hasTables(): Promise<boolean> {
     const role = serviceRoles(this.topology).find((one) => protocolOf(one) !== 'redis');
     if (role === undefined) return true;
-    const readers = started.openReaders();
+    const readers = this.processes.started!.openReaders();
     // The tracking reports a database that cannot be read.
     const rows = await readers.query(role.name, findTable).catch(() => undefined);
     await readers.close();

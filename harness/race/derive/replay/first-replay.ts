@@ -99,6 +99,10 @@ async function fromStates(
   );
   const { replay, otherCrashes, notes } = await trials.choose();
   if (replay.lost.length > maxLost) return undefined;
+  if (replay.lost.length > 0 && !(await options.testbed.hasTables()))
+    summary.doubts.push(
+      "the application's database has no tables, and those that the tests create are not copied; add a role with 'once: true' that creates them",
+    );
   summarize(replay, recording, summary);
   for (const note of notes) summary.notes.add(note);
   return { script: replay.script, ignoresMemory: options.settings.reduces, ownCrashes: otherCrashes };

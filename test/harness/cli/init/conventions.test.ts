@@ -34,6 +34,19 @@ test('Knex, with Redis and a worker', async () => {
   expect(text).toContain('select show_id, seat from bookings group by show_id, seat having count(*) > 1');
 });
 
+test.each([
+  ['create table seats ()', ['npm', 'run', 'seed']],
+  ['insert into seats values (1)', undefined],
+])('a seed script is the migration only if it creates tables (%s)', async (statement, command) => {
+  const { roles } = await initialized({
+    ...packageJson({ scripts: { start: 'node server.js', seed: 'node db/run.js' }, dependencies: { pg: '8' } }),
+    'db/run.js': "require('./seed.js');",
+    'db/seed.js': `assert(process.env.PGDATABASE); new Pool().query('${statement}');`,
+  });
+  expect(roles.migrate?.command).toEqual(command);
+  expect(roles.app?.environment).toMatchObject({ PGPASSWORD: '{{services.db.password}}' });
+});
+
 test('Prisma, with pnpm', async () => {
   const { roles, text } = await initialized({
     ...prismaProject(),

@@ -34,6 +34,11 @@ class Form(BaseModel):
   expect(roles.app?.environment).toEqual({
     SHOP_POSTGRES_SERVER: '{{services.db.host}}',
     SHOP_POSTGRES_PORT: '{{services.db.port}}',
+    PGHOST: '{{services.db.host}}',
+    PGPORT: '{{services.db.port}}',
+    PGUSER: '{{services.db.user}}',
+    PGPASSWORD: '{{services.db.password}}',
+    PGDATABASE: '{{services.db.database}}',
   });
   expect(hazards).toEqual([]);
 });

@@ -25,6 +25,9 @@ PGPASSWORD=hunter2\nMONGODB_URI=mongodb://hunter2@real.invalid\nKEY="a\nhunter2_
     ...{ DATABASE_URL: '{{urls.db}}', DIRECT_URL: '{{urls.db}}', REPORTS: '{{urls.db}}' },
     ...{ DB_HOST: '{{services.db.host}}', PGHOST: '{{services.db.host}}', READ_DB_PORT: '{{services.db.port}}' },
     ...{ DB_NAME: '{{services.db.database}}', PGPASSWORD: '{{services.db.password}}' },
+    PGPORT: '{{services.db.port}}',
+    PGUSER: '{{services.db.user}}',
+    PGDATABASE: '{{services.db.database}}',
     SHADOW_DATABASE_URL: expect.stringMatching(/services.db.host.*_shadow$/),
     MONGODB_URI: 'FILL-IN.invalid',
   });
@@ -86,7 +89,8 @@ test('a variable that only mentions a database is left alone', async () => {
   const others = 'WIPE_DATABASE= GEOIP_DB=a.mmdb USE_POSTGRES_DB= DB_SERVER_TIMEOUT=5 PRINT_DB_URL=false'.split(' ');
   const parts = ['DATABASE_URL=', 'POSTGRES_DB=', 'SHOP_DB_NAME=', 'DB_PASSWORD=1', 'REDIS_URL=', 'REDIS_DB=1'];
   const { roles } = await initialized({ ...knexProject(), '.env': [...others, ...parts].join('\n') });
-  expect(Object.keys(roles.migrate!.environment!)).toEqual(parts.map((line) => line.split('=')[0]));
+  const names = Object.keys(roles.migrate!.environment!).filter((name) => !name.startsWith('PG'));
+  expect(names).toEqual(parts.map((line) => line.split('=')[0]));
 });
 
 test.each<Files>([

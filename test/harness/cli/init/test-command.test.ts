@@ -1,4 +1,4 @@
-import { writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { Project } from '../../../../harness/cli/init/project.ts';
@@ -17,4 +17,13 @@ test.each([
   onTestFinished(remove);
   for (const file of files) writeFileSync(join(path, file), '');
   expect(testCommand(new Project(path), scripts)).toBe(command);
+});
+
+test('without a test script, the runner is found in the dependencies or by its files', () => {
+  const { path, remove } = temporaryStore();
+  onTestFinished(remove);
+  mkdirSync(join(path, 'app'));
+  writeFileSync(join(path, 'app/conftest.py'), '');
+  expect(testCommand(new Project(path), {}, ['pg', 'vitest'])).toBe('npx --no -- vitest run');
+  expect(testCommand(new Project(path), {})).toBe('python3 -m pytest');
 });
