@@ -1,6 +1,5 @@
 /** Validates what `faultline race` is asked to do, before anything starts. */
 import { rules } from '../../checkers/races/tolerances.ts';
-import { mayNameDatabase } from '../../system-under-test/contract/service.ts';
 import { clientNodes, mockRoles, serviceRoles } from '../../system-under-test/contract/topology.ts';
 import { withRequestTimeout } from '../client/request-timeout.ts';
 import { environmentNamed, environments } from '../environments/catalogue.ts';
@@ -48,8 +47,7 @@ export function planRaces({ nemesis, recording = {}, ...request }: RaceRequest, 
   if (!Number.isInteger(preemptions) || preemptions < 1 || preemptions > maxPreemptions)
     throw new UsageError(`--preemptions: expected a whole number from 1 to ${maxPreemptions}, found ${preemptions}`);
   const faults = faultNames.filter((name) => given.includes(name));
-  const forTests = source?.kind === 'command' && !mayNameDatabase(source.command) && { usesTestNames: true };
-  const settings = { ...rest, ...forTests, preemptions, faults, timeLimitMs: durationMs(timeLimit, '--time-limit') };
+  const settings = { ...rest, preemptions, faults, timeLimitMs: durationMs(timeLimit, '--time-limit') };
   if (source === undefined) return planOf(settings, names);
   if (names.length > 0)
     throw new UsageError(`expected no names of races with a recording, found '${names[0]}'; put a command in quotes`);

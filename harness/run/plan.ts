@@ -17,7 +17,6 @@ import { freshScope, referenceTo, simulatedSecret, systemNamed } from '../config
 import { serviceProvider } from '../databases/services/provide.ts';
 import { environmentNamed, environments, requireField } from '../environments/catalogue.ts';
 import { isSimulated } from '../environments/simulated/is-simulated.ts';
-import type { RaceSettings } from '../store/race-record.ts';
 import { UsageError, unknownName } from '../support/errors.ts';
 import { givenSetting, setting } from '../support/settings.ts';
 import { concurrency, durationMs } from '../support/units.ts';
@@ -138,14 +137,14 @@ export function withGuaranteesOf(system: System, options: RunPlan['options'], wo
 
 /** The part of a plan that starts a system with roles, for a command without a workload. @throws UsageError */
 export function clusterOf(
-  request: Pick<RunRequest, 'system' | 'environment' | 'options'> & Pick<RaceSettings, 'usesTestNames'>,
+  request: Pick<RunRequest, 'system' | 'environment' | 'options'>,
 ): Pick<RunPlan, 'system' | 'compose' | 'nodes' | 'options'> {
   const [named, environment] = [systemNamed(request.system), environmentNamed(request.environment)];
   checkEnvironment(environment, named);
   const changing = changingOption(named, request);
   if (changing !== undefined) throw new UsageError(`--option ${changing.join('=')}: expected one value`);
   const options = optionsOf(named, request, [], 0);
-  const system = serviceProvider(environment, request.usesTestNames)(named.configured?.(options) ?? named);
+  const system = serviceProvider(environment)(named.configured?.(options) ?? named);
   const resolved = environment.resolve?.(system, options, defaults.nemesis) ?? { system };
   return { ...resolved, options, nodes: nodeNames(resolved.system, 1) };
 }

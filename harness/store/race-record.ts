@@ -180,8 +180,6 @@ const settings = z.object({
   strict: z.boolean(),
   timeLimitMs: z.number().positive(),
   requestTimeout: z.string().optional(),
-  /** Databases have their default names for tests. A replay needs the same, since statements may contain them. */
-  usesTestNames: z.boolean().optional(),
 });
 
 export const raceRecordSchema = z.object({

@@ -7,8 +7,6 @@ export interface Service {
   readonly kind: ServiceKind;
   /** The name of an SQL database, in place of the default. */
   readonly database?: string;
-  /** The system takes the database's name only from templates, so it works with any default. */
-  readonly acceptsAnyName?: boolean;
   /** Runs the server in a container of this image, even if it is installed. */
   readonly image?: string;
   /** The tables or lists that races treat as job queues, beside those that they recognize. `false` for none at all. */
@@ -40,9 +38,6 @@ export interface ServiceLogin {
   /** The query of the connection URL, with its `?`. */
   readonly search?: string;
 }
-
-/** Whether a text may spell out the default name of the database, or one derived from it. A directory does not. */
-export const mayNameDatabase = (text: string): boolean => /faultline(?!-|[\w.]*\/)/.test(text);
 
 /** Lets a proxy log in to Redis or Valkey for a client that sends no password. */
 export interface ProxyLogin {

@@ -110,7 +110,7 @@ export const roleFields = {
     .string()
     .regex(/^\w[\w-]{0,62}$/, 'expected up to 63 letters, digits, underscores and hyphens, as in shop_test')
     .optional()
-    .describe('with service postgres or mysql: the name of the database; default: faultline or faultline_test'),
+    .describe('with service postgres or mysql: the name of the database; default: faultline'),
   image: z.string().min(1).optional().describe('with service: runs the server in a container of this image'),
   queues: z
     .union([z.array(z.string().min(1)), z.literal(false)], 'expected a list of tables or Redis lists, or false')

@@ -85,9 +85,7 @@ export function compileProcesses(
       },
     });
   }
-  const compiled = new Map(
-    Object.keys(roles).map((name) => [name, compileRole(name, definition, certificates, compiler)]),
-  );
+  const compiled = new Map(Object.keys(roles).map((name) => [name, compileRole(name, roles, certificates, compiler)]));
   return (globals) => ({
     topology: {
       ...declared,
@@ -107,18 +105,17 @@ export function compileProcesses(
 
 function compileRole(
   name: string,
-  definition: Definition,
+  roles: Readonly<Record<string, ValidRole>>,
   certificates: readonly string[],
   compiler: Compiler,
 ): { readonly start: Starter; readonly hooks: (globals: Globals) => RoleHooks } {
   const field = ['roles', name];
-  const roles = definition.roles!;
   const role = roles[name]!;
   const { dependsOn = [], address } = role;
   const start = role.mock
     ? mockStarter([...field, 'mock'], role.mock, compiler)
     : starterOf(field, role, [...dependencyNames(dependsOn, roles), ...certificates], compiler);
-  const service = compileService(name, definition, compiler);
+  const service = compileService(name, role, compiler);
   const addressIn = typeof address === 'string' ? compiler.template([...field, 'address'], address, []) : address;
   const isReady = readyCheckOf([...field, 'ready'], role, compiler);
   const hooks = (globals: Globals): RoleHooks => ({

@@ -155,7 +155,7 @@ export interface RoleDefinition<Role extends string = string> {
   readonly config?: Readonly<Record<string, string | number | boolean>>;
   /** With `service`: the URL of an existing server, in which faultline creates a database and drops it afterwards. */
   readonly url?: string;
-  /** With the `service` `postgres` or `mysql`: the name of the database. Default: `faultline` or `faultline_test`. */
+  /** With the `service` `postgres` or `mysql`: the name of the database. Default: `faultline`. */
   readonly database?: string;
   /** With `service`: runs the server in a container of this image. */
   readonly image?: string;

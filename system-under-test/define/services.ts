@@ -3,7 +3,6 @@ import querystring from 'node:querystring';
 import type { NodeLaunch } from '../contract/nodes.ts';
 import {
   connectionUrl,
-  mayNameDatabase,
   parseServiceUrl,
   type Service,
   type ServiceKind,
@@ -17,7 +16,7 @@ import type { RoleLaunch } from './definition.ts';
 import { redactOperations } from './redact-operations.ts';
 import { RoleError } from './roles.ts';
 import { SecretValues } from './secret-values.ts';
-import type { Definition, ValidRole } from './validate-definition.ts';
+import type { ValidRole } from './validate-definition.ts';
 
 type Roles = Readonly<Record<string, ValidRole>>;
 
@@ -73,21 +72,11 @@ export function requireService(name: string, role: ValidRole, clientsUse: string
   }
 }
 
-/** A `start` function has no templates, so it may rely on the default name. */
-function acceptsAnyName(name: string, { roles = {}, invariants }: Definition): boolean {
-  const textOf = (value: unknown): string =>
-    JSON.stringify(value, (_, one: unknown) => (typeof one === 'function' ? String(one) : one));
-  const template = new RegExp(String.raw`\{\{\s*(urls\.${name}|services\.${name}\.database)\s*\}\}`);
-  const dependents = Object.values(roles).filter(({ dependsOn }) => dependsOn?.includes(name));
-  return dependents.every((role) => template.test(textOf(role))) && !mayNameDatabase(textOf([roles, invariants]));
-}
-
 export function compileService(
   name: string,
-  definition: Definition,
+  { service: kind, config = {}, database, url, image, queues }: ValidRole,
   compiler: Compiler,
 ): ((globals: Context) => Pick<Role, 'service' | 'endpoint'>) | undefined {
-  const { service: kind, config = {}, database, url, image, queues } = definition.roles![name]!;
   if (kind === undefined) return undefined;
   const settings = compiler.template(['roles', name, 'config'], config, [], []);
   const urlIn = url === undefined ? undefined : compiler.template(['roles', name, 'url'], url, [], []);
@@ -95,7 +84,7 @@ export function compileService(
     typeof value !== 'boolean' ? String(value) : (kind === 'postgres' || kind === 'mysql' ? onOff : yesNo)(value);
   const serviceOf = (globals: Context): Service => ({
     kind,
-    ...(database === undefined ? { acceptsAnyName: acceptsAnyName(name, definition) } : { database }),
+    ...(database === undefined ? {} : { database }),
     ...(image === undefined ? {} : { image }),
     ...(queues === undefined ? {} : { queues }),
     async config() {

@@ -18,8 +18,7 @@ export type JobPlan = RunPlan | RaceJob;
 
 export function jobOf(races: RacePlan, selection: Selection, recording: RecordingRequest = {}): RaceJob {
   const { system, nodes } = races.cluster;
-  // A worker derives `usesTestNames` from its own recording.
-  const { faults, timeLimitMs, usesTestNames: _, ...settings } = races.settings;
+  const { faults, timeLimitMs, ...settings } = races.settings;
   const { origin, ignore = [], accept = [], accepted = [], acceptAll, disable = [] } = recording;
   // Without these, the job is the one that earlier releases resume and accept.
   const optional = {

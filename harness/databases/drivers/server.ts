@@ -14,8 +14,6 @@ export interface Server {
   /** The operating-system user that its packages create. */
   readonly osUser: string;
   readonly login: Omit<ServiceLogin, 'password'>;
-  /** The default database under a test command, since many suites refuse a name without "test". */
-  readonly testDatabase?: string;
   /** A second user with the same password, which stays a superuser. */
   readonly admin?: string;
   /** A statement that succeeds once the server is ready. */

@@ -11,7 +11,6 @@ export const mysql: DatabaseDescriptor = {
   probe: 'SELECT 1',
   osUser: 'mysql',
   login: { user: 'faultline', database: 'faultline' },
-  testDatabase: 'faultline_test',
   setting: (key, value) => `--${key}=${value}`,
   // The socket's path is relative to the data directory, because an absolute one may be too long. A starting
   // server deletes the temporary tables in its temporary directory, also those of another server. MySQL runs the init

@@ -15,7 +15,6 @@ export const postgres: DatabaseDescriptor = {
   probe: 'SELECT 1',
   osUser: 'postgres',
   login: { user: 'faultline', database: 'faultline' },
-  testDatabase: 'faultline_test',
   admin: 'faultline_admin',
   setting: (key, value) => `--${key}=${value}`,
   // A killed server would leak shared memory. So dynamic segments are files, and the one System V segment, whose id is

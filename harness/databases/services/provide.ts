@@ -26,17 +26,14 @@ interface Provided {
 }
 
 /** All systems that pass through the result share their databases, as the two sides of an upgrade must. */
-export function serviceProvider(
-  { nodes }: Pick<EnvironmentDescriptor, 'nodes'>,
-  usesTestNames = false,
-): (system: System) => System {
+export function serviceProvider({ nodes }: Pick<EnvironmentDescriptor, 'nodes'>): (system: System) => System {
   const provided = new Map<string, Provided>();
   return (system) => {
     const declared = serviceRoles(system.topology);
     if (declared.length === 0 || nodes === 'existing') return system;
     const inContainers = nodes === 'containers';
     for (const role of declared.filter(({ name }) => !provided.has(name)))
-      provided.set(role.name, role.service!.url ? onExistingServer(role) : onOwnServer(role, nodes, usesTestNames));
+      provided.set(role.name, role.service!.url ? onExistingServer(role) : onOwnServer(role, nodes));
     const [topology, processes] = [system.topology!, system.processes!];
     async function command(launch: NodeLaunch): Promise<Command> {
       const { name: role, service } = roleOf(topology, launch.id)!;
@@ -56,11 +53,9 @@ export function serviceProvider(
   };
 }
 
-function onOwnServer(role: Role, nodes: EnvironmentDescriptor['nodes'], usesTestNames: boolean): Provided {
-  const { kind, database: given, acceptsAnyName } = role.service!;
-  const server = servers[kind];
-  const database =
-    given ?? (usesTestNames && acceptsAnyName ? server.testDatabase : undefined) ?? server.login.database;
+function onOwnServer(role: Role, nodes: EnvironmentDescriptor['nodes']): Provided {
+  const server = servers[role.service!.kind];
+  const { database = server.login.database } = role.service!;
   // A simulated server opens no port, and each run must be the same.
   const secret = nodes === 'virtual' ? Buffer.alloc(16) : randomBytes(16);
   // Letters and digits need no quoting in URLs, SQL or config files.

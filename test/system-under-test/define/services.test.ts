@@ -47,17 +47,6 @@ test('templates and start functions get the URL of each dependency, and the part
   }
 });
 
-test.each([
-  ['a URL', { command: ['/opt/faultline/app', '{{urls.db}}'] }, true],
-  ['its template', { command: ['app'], environment: { NAME: '{{ services.db.database }}' } }, true],
-  ['the name of the user', { command: ['psql', '-U', '{{services.db.user}}'] }, false],
-  ['a literal', { command: ['app', '{{urls.db}}', 'test_faultline'] }, false],
-  ['a function', { start: () => ['app'] }, false],
-])('the default name changes only if it comes from templates: %s', (_, role, expected) => {
-  const { topology } = define({ db: postgres, app: { dependsOn: ['db'], ...role } });
-  expect(topology!.roles[0]!.service!.acceptsAnyName).toBe(expected);
-});
-
 test('generated and given passwords are redacted from text and from the outcomes of operations', async () => {
   const generated = passwordPrefix + 'ab'.repeat(16);
   const ownOperations = { leak: () => generated };
