@@ -122,7 +122,7 @@ if (process.argv[1] === import.meta.filename && !IMPORTED && !process.env.JEST_W
   // As an ORM that synchronizes its schema in the background.
   await wait(300);
   // Two instances can collide despite `if not exists`.
-  while (await migrate(query).catch(() => true)) await wait(20);
+  while (!process.env.NO_SCHEMA && (await migrate(query).catch(() => true))) await wait(20);
   if (POLLS) {
     poll(query);
     const addBonus = ({ data }) => query('update cards set likes = likes + 1 where id = $1', data.id);

@@ -108,6 +108,11 @@ describe.runIf([groups.traps!, groups['mysql-isolation']!, groups.redis!].every(
     );
   });
 
+  test('that alone create the tables are no pass, and the result names that cause', async () => {
+    const { summary } = await audit(suite('with one user and newer code'), { environment: { NO_SCHEMA: 'yes' } });
+    expect(summary).toMatchObject({ verdict: 'undecided', why: expect.stringContaining('database has no tables') });
+  });
+
   test('may recreate tables, log in to memory, and use only one of their users', async () => {
     const { titles, explanation } = await audit(suite('with sessions and users'));
     expect(titles, explanation).toEqual(['lost update in cards.balance', 'lost update in cards.likes']);
