@@ -40,6 +40,8 @@ export interface RaceResponse {
   /** The tables and keys whose content its statements depended on, and those that they wrote. See `nameOf`. */
   readonly reads?: readonly string[];
   readonly writes?: readonly string[];
+  /** Those of `writes` that it did not roll back. */
+  readonly committed?: readonly string[];
 }
 
 export interface Outcome {

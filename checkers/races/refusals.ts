@@ -1,4 +1,5 @@
 /** What a response other than a success says about the effect of its request. */
+import type { Baseline } from './baseline.ts';
 import type { Outcome, RaceResponse } from './outcome.ts';
 import type { Tolerances } from './tolerances.ts';
 
@@ -20,6 +21,24 @@ export function mayStandFor(outcome: Outcome, serial: Outcome, request: number, 
   // A retry may be refused as a duplicate, but then the first attempt must have happened.
   if (found.isRetry && tolerances.has('fault')) return expected !== undefined || isTemporary(found, outcome);
   return expected !== 'ok';
+}
+
+/**
+ * Whether the request committed the writes of a serial order in which the same refusal has an effect, as when it counts
+ * a failed attempt. An order without the request would then explain only that those writes were lost.
+ */
+export function isRefusalWithEffect({ responses, faulted }: Outcome, request: number, baseline: Baseline): boolean {
+  const { kind, status, committed = [] } = responses[request]!;
+  if (kind !== 'failed' || request === faulted) return false;
+  return baseline.latest.some((serial) => {
+    const own = serial.responses[request];
+    if (own?.status !== status || !own?.committed?.length) return false;
+    if (!own.committed.every((name) => committed.includes(name))) return false;
+    const others = serial.order.filter((at) => at !== request).join();
+    const without = baseline.latest.find(({ order }) => order.join() === others);
+    const scope = { requests: [], withoutExpiring: 'all', withoutQueueOrder: true } as const;
+    return without !== undefined && baseline.compare(serial, without, scope) !== undefined;
+  });
 }
 
 /** The client can log in again, or wait until the lock of its first attempt expires. */

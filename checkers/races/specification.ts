@@ -5,7 +5,7 @@ import { Ignored } from './items.ts';
 import { LaterReads } from './later-reads.ts';
 import { type OpaqueValue, opaqueValuesIn } from './opaque.ts';
 import type { Outcome, SerialOutcome } from './outcome.ts';
-import { type ErrorRemark, errorRemarks, mayStandFor } from './refusals.ts';
+import { type ErrorRemark, errorRemarks, isRefusalWithEffect, mayStandFor } from './refusals.ts';
 import { withoutRepeatedCalls } from './repeated-calls.ts';
 import { type GuessName, Tolerances } from './tolerances.ts';
 import { type Unobserved, unobservedIn } from './unobserved.ts';
@@ -132,11 +132,14 @@ export class Specification {
     const { later, faulted } = outcome;
     const tolerances = this.#tolerances;
     const opaque = opaqueValuesIn(outcome, this.baseline);
+    const effective = sentIn(outcome).filter((at) => isRefusalWithEffect(outcome, at, this.baseline));
     const candidates = this.baseline.latest.map((serial) => ({
       serial,
       clashing: sentIn(outcome).filter(
         (at) =>
-          !mayStandFor(outcome, serial, at, tolerances) || gainedCookies(outcome, serial, at, tolerances).length > 0,
+          !mayStandFor(outcome, serial, at, tolerances) ||
+          (serial.responses[at] === null && effective.includes(at)) ||
+          gainedCookies(outcome, serial, at, tolerances).length > 0,
       ),
     }));
     let wantsReads = false;

@@ -4,12 +4,22 @@ import { nameOf, type Outcome, type RaceResponse } from '../../../checkers/races
 import type { Execution } from '../execution/execution.ts';
 import type { Step } from './step.ts';
 
-export function dataUseOf(steps: readonly Step[]): Required<Pick<RaceResponse, 'reads' | 'writes'>> {
+export function dataUseOf(steps: readonly Step[]): Required<Pick<RaceResponse, 'reads' | 'writes' | 'committed'>> {
   const writing = steps.filter(({ kind, exchange }) => kind === 'write' && !exchange.reply?.isError);
   return {
     reads: [...new Set(steps.flatMap(readsOf))],
-    writes: [...new Set(writing.flatMap(({ access }) => [...access.writes]))],
+    writes: writtenBy(writing),
+    committed: writtenBy(writing.filter((step) => !isRolledBack(step, steps))),
   };
+}
+
+const writtenBy = (steps: readonly Step[]): string[] => [...new Set(steps.flatMap(({ access }) => [...access.writes]))];
+
+function isRolledBack(write: Step, steps: readonly Step[]): boolean {
+  const end = steps
+    .slice(steps.indexOf(write))
+    .find(({ kind, exchange }) => kind === 'end' && exchange.connection === write.exchange.connection);
+  return end !== undefined && (has(end, 'rollback') || end.exchange.reply?.isError === true);
 }
 
 function readsOf({ sql, access, role, exchange }: Step): string[] {

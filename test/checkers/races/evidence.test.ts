@@ -18,6 +18,20 @@ function resultOf(serial: Outcome, found: Outcome, isLenient = true) {
   return judgement.isLegal ? judgement.remarks[0]!.kind : 'illegal';
 }
 
+test.each<[string, number, string[], boolean]>([
+  ['has committed the write that counts it', 2, ['db/t'], false],
+  ['has rolled that write back', 2, [], true],
+  ['has no effect in a serial order either', 1, ['db/t'], true],
+])('a refusal without an effect that %s', (_, afterBoth, committed, isLegal) => {
+  const refusal = { ...error(409), committed: ['db/t'] };
+  const specification = specificationOf({
+    '': () => outcome(0, [], [null, null]),
+    0: () => outcome(0, [update], [ok(), null]),
+    '01': () => both([row({ n: afterBoth }, { n: 0 })], refusal),
+  });
+  expect(specification.judge(both([update], { ...refusal, committed })).isLegal).toBe(isLegal);
+});
+
 describe('two successes with the data of one', () => {
   const removal = { role: 'db', table: 't', before: { id: 7, worth: 50 } };
   test.each<[string, RowChange[], RaceResponse, string]>([
