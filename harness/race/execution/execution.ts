@@ -395,18 +395,18 @@ export class Execution implements Scheduler, Trace {
         continue;
       }
       const beganMs = nowMs(time);
-      const patientMs =
-        isInApplication && lane.hasOpenWork
-          ? patienceMs + contexts.untilDueMs(lane.context!)
-          : owesJob || mayContinue
-            ? lateMs
-            : 0;
+      let patientMs = owesJob || mayContinue ? lateMs : 0;
+      if (isInApplication && lane.hasOpenWork) patientMs = patienceMs + contexts.untilDueMs(lane.context!);
+      // A request that is only slow would be taken for blocked, and the orders in which it moves would be missed.
+      else if (isInApplication && lane.origin === undefined && !profile.waiting.has(state)) patientMs = patienceMs;
       const expectedMs = Math.max(2 * profile.gapMs(state), patientMs);
       const awaited = isInApplication ? 'waiting' : isDone ? 'afterResponse' : 'parallel';
       if (isInApplication && this.#enabled.length === 0) await this.#untilProgress();
       else if (await this.#progress.staysSilent(silenceMs[awaited], expectedMs)) {
-        if (isInApplication) this.transcript.note(lane.request, 'wait', 'waits outside the database');
-        else if (profile.gapMs(state) === 0) profile.settled.add(whole);
+        if (isInApplication) {
+          profile.waiting.add(state);
+          this.transcript.note(lane.request, 'wait', 'waits outside the database');
+        } else if (profile.gapMs(state) === 0) profile.settled.add(whole);
         return;
       }
       if (this.#isAlone && !profile.waitsForOthers.has(state)) profile.recordGap(state, nowMs(time) - beganMs);

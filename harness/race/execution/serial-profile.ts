@@ -8,12 +8,15 @@ import { contentOf, type Lane } from './lane.ts';
 export class Timing {
   /** The states in which nothing more came from the application. */
   readonly settled = new Set<string>();
+  /** The states of a request in which it has been seen to wait for another, outside the database. */
+  readonly waiting = new Set<string>();
   readonly gapsMs = new Map<string, number>();
 }
 
 /** What the executions of a race have shown of its requests. Later ones then wait only for what is known to come. */
 export class SerialProfile {
   readonly settled: Timing['settled'];
+  readonly waiting: Timing['waiting'];
   /** The nodes that work for requests without receiving them, such as another service. */
   readonly helpers: Set<string>;
   /** The shapes in which a request's statements cannot be told from background work. */
@@ -39,6 +42,7 @@ export class SerialProfile {
 
   constructor(helpers: readonly string[], requests: number, timing = new Timing()) {
     this.settled = timing.settled;
+    this.waiting = timing.waiting;
     this.#gapsMs = timing.gapsMs;
     this.helpers = new Set(helpers);
     this.#requests = requests;

@@ -127,3 +127,9 @@ test('waits for work after a response, even if it once came almost at once', asy
   const late: Script = async (context) => void context.sleep(calls++ < 2 ? 1 : 40).then(() => increment(context));
   expect(await outcomesOf([late, late])).toEqual(['1 0', '2 0']);
 });
+
+test('a request that is slow only after the serial orders is not taken for blocked', async () => {
+  let calls = 0;
+  const slow: Script = async (context) => context.sleep(calls++ < 4 ? 0 : 300).then(() => increment(context));
+  expect(await outcomesOf([slow, slow])).toEqual(['1 0', '2 0']);
+});
