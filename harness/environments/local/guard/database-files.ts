@@ -18,7 +18,7 @@ const sidecarName = /-(wal|shm|journal)$/;
 /** Locking libraries use SQLite's flags. */
 const lockName = /[./](lock|lck|pid)$/;
 /** Development tools keep their own state in SQLite. */
-const toolState = /\/(node_modules|\.nx|\.(\w+_)?cache)\/|\/\.(coverage|testmondata)[^/]*$/;
+const toolState = /\/(node_modules|\.nx|\.\w+_cache)\/|\/\.(coverage|testmondata)[^/]*$/;
 
 /** The calls that open a file for writing, or that remove or replace one. */
 export const fileRules: readonly StorageRule[] = storageRules
