@@ -25,6 +25,11 @@ export function summarize(replay: StateReplay, recording: Recording, summary: Su
     notes.add(
       `the writes or locks of ${listed([...diverging])} differ from those in the tests; the application may have an older build or other settings`,
     );
+  const { varying } = recording.variables;
+  if (diverging.size > 0 && varying.length > 0)
+    summary.doubts.push(
+      `${listed([...diverging])} sent other statements than in the tests, which used different values of ${listed(varying)}; record the tests of each value separately`,
+    );
   const hasFailures = lost.length > 0 || recording.doubt !== undefined;
   if (recording.hasParallelWorkers)
     notes.add(`the tests ran in several workers, which mix up their data if they run at once; use ${serializingFlags}`);
