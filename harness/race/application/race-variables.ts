@@ -2,7 +2,7 @@
 import type { Command, NodeLaunch } from '../../../system-under-test/contract/nodes.ts';
 import type { System } from '../../../system-under-test/contract/system.ts';
 import { onceNodes, roleOf, serviceRoles, type Topology } from '../../../system-under-test/contract/topology.ts';
-import { SecretValues } from '../../../system-under-test/define/secret-values.ts';
+import { minEmbeddedLength, SecretValues } from '../../../system-under-test/define/secret-values.ts';
 import type { Exchange } from '../../databases/statements/exchange.ts';
 
 export type Variables = Readonly<Record<string, string>>;
@@ -30,9 +30,13 @@ export class RaceVariables {
     this.hide(variables);
   }
 
-  /** In the logs. */
+  /** In the logs, where Node.js prints a key line by line, and a program may print one part of a URL. */
   hide(variables: Variables): void {
-    for (const value of Object.values(variables)) this.#hidden.add(value);
+    for (const value of Object.values(variables)) {
+      const parts = [...value.split(/\r?\n/), URL.canParse(value) ? new URL(value).password : ''];
+      for (const secret of [value, ...parts.filter(({ length }) => length >= minEmbeddedLength)])
+        this.#hidden.add(secret);
+    }
   }
 
   /** An application may derive the name of its database from any variable, and changes there would not be compared. */
