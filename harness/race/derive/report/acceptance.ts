@@ -42,6 +42,9 @@ export function obsoleteIn(accept: readonly AcceptedFinding[], races: readonly D
 
 export const acceptanceNotes = (accept: readonly AcceptedFinding[], races: readonly DerivedRace[]): string[] => [
   ...obsoleteIn(accept, races).map((entry) => `accepted, but not found: ${describe(entry)}`),
+  ...accept
+    .filter((entry) => !races.some(({ routes }) => appliesTo(entry, routes)))
+    .map((entry) => `accepted, but this audit has no race on its routes: ${describe(entry)}`),
   ...acceptedIn(races).map(
     (found) => `accepted: ${describe(found)}; this also hides any other bug that has the same title there`,
   ),

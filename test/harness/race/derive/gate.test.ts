@@ -5,7 +5,7 @@ import { environmentNotes, formatRace, formatRaceTotals } from '../../../../harn
 import { type Candidate, withProbesFirst } from '../../../../harness/race/derive/choose/candidates.ts';
 import { joinParts } from '../../../../harness/race/derive/choose/parts.ts';
 import type { SurveyedRequest } from '../../../../harness/race/derive/replay/survey.ts';
-import { obsoleteIn, titlesFor } from '../../../../harness/race/derive/report/acceptance.ts';
+import { acceptanceNotes, obsoleteIn, titlesFor } from '../../../../harness/race/derive/report/acceptance.ts';
 import { addAccepted, withAccepted } from '../../../../harness/race/derive/report/accepted-file.ts';
 import { undecidedRace } from '../../../../harness/race/run-races.ts';
 import { racePage } from '../../../../harness/report/race/page.ts';
@@ -110,6 +110,9 @@ test.each<[Partial<DerivedRace>, boolean]>([
 
 test('an entry is not obsolete if its routes were not raced, or if another job found it', () => {
   expect(obsoleteIn([known], [raceOf('1', { routes: [refund, refund] })])).toEqual([]);
+  expect(acceptanceNotes([known], [raceOf('1', { routes: [refund, refund] })])).toEqual([
+    expect.stringContaining('no race on its routes'),
+  ]);
   const clean = { ...summaryOf(raceOf('1'), raceOf('2', { state: 'open' })), notes: ['accepted, but not found: x'] };
   const other = summaryOf(raceOf('1', { state: 'open' }), raceOf('2', { accepted: [title] }));
   expect(recordOf(clean, other).results).toMatchObject([
