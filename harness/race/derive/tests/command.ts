@@ -66,7 +66,7 @@ export async function recordCommand(command: string, redactor: Redactor, options
       guarded: testbed.isGuarded ? Object.values(launch?.dependencies ?? {}).flat() : undefined,
       onRefused: (error) => failure.abort(error),
     });
-    if (typeof guard === 'string') fixedPorts?.requireUnused(guard);
+    if (typeof guard === 'string') fixedPorts?.onUntraced(guard, testbed.isGuarded);
     if (typeof guard === 'string') failed = await runCommand(['/bin/sh', '-c', command], env, signal);
     else
       failed = await runCommand([...(await guard.launcher()), '/bin/sh', '-c', command], env, signal).finally(() =>

@@ -33,15 +33,16 @@ export class FixedPorts {
     return new FixedPorts(topology, proxyPort, new Map(fixed.map((port, at) => [port, free[at]!])));
   }
 
-  /** For a command that runs without the tracer, and so gets the real ports. @throws UsageError if one is in use */
-  requireUnused(whyUntraced: string): void {
+  /** Without the tracer, a command gets the real ports. @throws UsageError if the system is guarded and one is in use */
+  onUntraced(whyUntraced: string, isGuarded: boolean): void {
     for (const port of this.#moved.keys()) {
       const problem = `the command's connections to port ${port} cannot be recorded, because ${whyUntraced}`;
-      if (tcpListenerAt(port) !== undefined && !isOutsideAllowed())
+      const isInUse = tcpListenerAt(port) !== undefined;
+      if (isInUse && isGuarded && !isOutsideAllowed())
         throw new UsageError(
           `--record: ${problem}. They would reach a server that is not the run's; stop it, or set ${consent} if the tests may change it`,
         );
-      this.notes.add(problem);
+      this.notes.add(isInUse ? `${problem}; they reach a server that is not the run's` : problem);
     }
   }
 

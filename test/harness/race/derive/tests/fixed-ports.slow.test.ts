@@ -18,15 +18,18 @@ test("only the fixed ports of this machine are redirected, and another role's is
   expect([...ports.notes]).toEqual([expect.stringContaining("port 4000 of 'admin'")]);
 });
 
-test.runIf(process.platform === 'linux')('an untraced command needs consent while a server has the port', async () => {
+test.runIf(process.platform === 'linux')('a guarded, untraced command needs consent for a used port', async () => {
   const server = createServer().listen(0, '127.0.0.1');
   onTestFinished(() => void server.close());
   onTestFinished(() => void vi.unstubAllEnvs());
   await once(server, 'listening');
   const { port } = server.address() as AddressInfo;
   const ports = await portsOf(port, port);
-  expect(() => ports.requireUnused('it may use sudo')).toThrow("They would reach a server that is not the run's");
+  expect(() => ports.onUntraced('it may use sudo', true)).toThrow("They would reach a server that is not the run's");
+  const unguarded = await portsOf(port, port);
+  unguarded.onUntraced('it may use sudo', false);
+  expect([...unguarded.notes]).toEqual([expect.stringContaining("they reach a server that is not the run's")]);
   vi.stubEnv('FAULTLINE_ALLOW_OUTSIDE', 'all');
-  ports.requireUnused('it may use sudo');
+  ports.onUntraced('it may use sudo', true);
   expect([...ports.notes]).toEqual([expect.stringContaining(`port ${port} cannot be recorded`)]);
 });
