@@ -53,6 +53,7 @@ export function limitsOf(parts: Explored): string[] {
   const steps = [...serial.latest.values()].flatMap(({ execution }) => execution.steps);
   const { diverged, wasCrowded } = counts;
   const { impossible } = serial;
+  const { waiting } = runner.profile;
   const lists: Readonly<Record<string, readonly string[]>> = {
     'generated, and compared up to renaming': [...generated.renamed, ...[...runner.counters.values()].flat()],
     'generated values that recur, so references to them were not compared': [...generated.recurring],
@@ -77,6 +78,8 @@ export function limitsOf(parts: Explored): string[] {
     'invariants that found no values, and so checked nothing': invariants.vacuous,
     'no request used': [...databases.keys()].filter((name) => !steps.some(({ role }) => role === name)),
     'could not be forced, because the statements differed': diverged === 0 ? [] : [counted(diverged, 'order')],
+    'taken for a wait outside the database, because the application stayed silent':
+      waiting.size === 0 ? [] : [`${counted(waiting.size, 'place')} in its code`],
     'left out of the reference, because the application could not follow them':
       impossible.size === 0 ? [] : [counted(impossible.size, 'serial order')],
     [heuristicTitle]: [
