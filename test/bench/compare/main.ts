@@ -8,18 +8,19 @@ import { join } from 'node:path';
 import yargs from 'yargs';
 import { buildOfCommit, currentBuild } from './builds.ts';
 import { compareCampaign } from './campaign.ts';
-import { compareEtcd } from './etcd.ts';
+import { compareCorpus } from './corpus.ts';
 import { compareDeciding, compareReading } from './histories.ts';
 import { compareSimulation } from './simulation.ts';
 import { compareStartup } from './startup.ts';
 
-const partNames = ['deciding', 'etcd', 'reading', 'startup', 'simulation', 'campaign'] as const;
+const partNames = ['deciding', 'etcd', 'kv', 'reading', 'startup', 'simulation', 'campaign'] as const;
+const onlyWhenNamed: readonly string[] = ['etcd', 'kv', 'campaign'];
 
 const options = yargs(process.argv.slice(2))
   .scriptName('npm run bench -- compare')
   .command(
     '$0 [parts..]',
-    `the parts are ${partNames.join(', ')}; default: all but campaign and etcd. "small" shortens them`,
+    `the parts are ${partNames.join(', ')}; default: all but ${onlyWhenNamed.join(', ')}. "small" shortens them`,
   )
   .positional('parts', { type: 'string', array: true, choices: [...partNames, 'small'] })
   .option('baseline', { type: 'string', array: true, nargs: 1, describe: 'a commit to compare with; may be repeated' })
@@ -34,7 +35,10 @@ const options = yargs(process.argv.slice(2))
     nargs: 1,
     describe: 'for deciding: only this history; may be repeated',
   })
-  .option('corpus', { type: 'string', describe: 'for etcd: the directory of verdicts.json; default: FAULTLINE_CORPUS' })
+  .option('corpus', {
+    type: 'string',
+    describe: 'for etcd and kv: the directory of verdicts.json; default: FAULTLINE_CORPUS',
+  })
   .option('environment', { type: 'string', array: true, nargs: 1, default: ['local'], describe: 'for campaign' })
   .option('from', {
     array: true,
@@ -61,12 +65,13 @@ for (const revision of baseline) builds.push(await buildOfCommit(revision, scrat
 const historyOptions = { builds, scratch, rounds, small, histories, checker, rows };
 const parts: Record<(typeof partNames)[number], () => Promise<void>> = {
   deciding: () => compareDeciding(historyOptions),
-  etcd: () => compareEtcd(historyOptions, corpus),
+  etcd: () => compareCorpus('etcd', historyOptions, corpus),
+  kv: () => compareCorpus('kv', historyOptions, corpus),
   reading: () => compareReading(historyOptions),
   // Short runs vary more.
   startup: () => compareStartup(builds, scratch, 5 * rounds),
   simulation: () => compareSimulation(builds, scratch, rounds, small),
   campaign: () => compareCampaign({ builds, scratch, small, environments: options.environment, from: options.from }),
 };
-for (const part of named.length > 0 ? named : partNames.filter((name) => name !== 'campaign' && name !== 'etcd'))
+for (const part of named.length > 0 ? named : partNames.filter((name) => !onlyWhenNamed.includes(name)))
   await parts[part]();

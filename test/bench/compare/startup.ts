@@ -1,4 +1,4 @@
-/** `faultline check` on six lines, beside a Node process that does nothing. */
+/** `faultline check` on four lines, beside a Node process that does nothing. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { node20, noNode20 } from '../../support/oldest-node.ts';
@@ -8,12 +8,10 @@ import { alternate, measure, medianOf, rounded } from './measure.ts';
 
 const nodes = { ...(node20 && { 20: node20 }), 24: process.execPath };
 
-const historyThatReads = (value: number): string =>
+const historyThatReads = (value: number | null): string =>
   [
     { process: 0, type: 'invoke', f: 'write', value: 1 },
     { process: 0, type: 'ok', f: 'write', value: 1 },
-    { process: 0, type: 'invoke', f: 'write', value: 2 },
-    { process: 0, type: 'ok', f: 'write', value: 2 },
     { process: 1, type: 'invoke', f: 'read' },
     { process: 1, type: 'ok', f: 'read', value },
   ]
@@ -26,7 +24,7 @@ export async function compareStartup(builds: readonly Build[], scratch: string, 
   if (node20 === undefined) console.warn(`skipped: ${noNode20}`);
   const rows = [];
   for (const [version, node] of Object.entries(nodes)) {
-    for (const [verdict, value, exitCode] of [['pass', 2, 0] as const, ['violation', 1, 1] as const]) {
+    for (const [verdict, value, exitCode] of [['pass', 1, 0] as const, ['violation', null, 1] as const]) {
       writeFileSync(path, historyThatReads(value));
       const commands = [
         [node, empty],
@@ -44,5 +42,5 @@ export async function compareStartup(builds: readonly Build[], scratch: string, 
       rows.push({ Node: version, verdict, 'Node alone, ms': rounded(aloneMs), ...Object.fromEntries(ratios) });
     }
   }
-  print('Checking six lines', rows);
+  print('Checking four lines', rows);
 }

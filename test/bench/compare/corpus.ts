@@ -1,4 +1,4 @@
-/** Porcupine's benchmark: Jepsen's etcd logs, all in one new process per checker and round. */
+/** Porcupine's own test data. All files of a set are checked in one new process per checker and round. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { print } from '../print.ts';
@@ -10,14 +10,22 @@ interface Answer {
   readonly checkMs: number;
 }
 
-export async function compareEtcd({ builds, checker, rounds }: HistoryOptions, corpus: string | undefined) {
-  if (corpus === undefined) throw new Error('etcd requires --corpus or FAULTLINE_CORPUS');
+const sets = {
+  etcd: { directory: 'etcd-logs/', flags: ['--model', 'cas-register', '--failed-cas', 'assert'] },
+  kv: { directory: 'kv-append/', flags: ['--model', 'kv', '--initial', '""'] },
+} as const;
+
+export async function compareCorpus(set: keyof typeof sets, options: HistoryOptions, corpus: string | undefined) {
+  if (corpus === undefined) throw new Error(`${set} requires --corpus or FAULTLINE_CORPUS`);
+  const { builds, checker, rounds } = options;
+  const { directory, flags } = sets[set];
   const known: Record<string, { linearizable: boolean }> = JSON.parse(
     readFileSync(join(corpus, 'verdicts.json'), 'utf8'),
   );
-  const names = Object.keys(known).filter((name) => name.startsWith('etcd-logs/'));
-  if (names.length === 0) throw new Error(`expected files in etcd-logs/ in the verdicts.json of ${corpus}, found none`);
-  const check = ['check', '--model', 'cas-register', '--failed-cas', 'assert', '--json'];
+  const names = Object.keys(known).filter((name) => name.startsWith(directory));
+  if (names.length === 0)
+    throw new Error(`expected files in ${directory} in the verdicts.json of ${corpus}, found none`);
+  const check = ['check', ...flags, '--json'];
   const commands = new Map(builds.map(({ name, launcher }) => [name, [process.execPath, launcher, ...check]]));
   commands.set('now --no-explain', [...commands.get('now')!, '--no-explain']);
   if (checker !== undefined) commands.set('other', ['sh', '-c', `${checker} "$@"`, 'sh']);
@@ -48,7 +56,7 @@ export async function compareEtcd({ builds, checker, rounds }: HistoryOptions, c
   }));
   const other = medians.find(({ name }) => name === 'other');
   print(
-    `${names.length} etcd histories in one process, ms; every verdict of every checker matches verdicts.json`,
+    `${names.length} ${set} histories in one process, ms; every verdict of every checker matches verdicts.json`,
     medians.map(({ name, checkMs, wallMs }) => ({
       checker: name,
       checking: rounded(checkMs),
