@@ -28,6 +28,8 @@ export type Decision =
       readonly kind: 'illegal';
       /** One human-readable sentence on which operations conflict and why. */
       readonly why: string;
+      /** The anomaly's name, such as `stale read`. If set, `why` starts with it, and `core` has only a few operations. */
+      readonly anomaly?: string;
       /**
        * The operations involved in the contradiction, ascending. The part stays illegal if all others become
        * indeterminate. As few as the procedure can identify cheaply; shrinking starts from here.

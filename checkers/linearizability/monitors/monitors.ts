@@ -1,11 +1,13 @@
 import { counter } from '../../models/counter.ts';
 import { fifoQueue } from '../../models/fifo-queue.ts';
+import { kv } from '../../models/kv.ts';
 import type { AnyModel } from '../../models/model.ts';
 import { mutex } from '../../models/mutex.ts';
 import { ownerMutex } from '../../models/owner-mutex.ts';
 import { set } from '../../models/set.ts';
 import { unorderedQueue } from '../../models/unordered-queue.ts';
 import type { Procedure } from '../procedure.ts';
+import { appendMonitor } from './append/append.ts';
 import { counterMonitor } from './counter/counter.ts';
 import { mutexMonitor } from './lock/mutex.ts';
 import { ownerMutexMonitor } from './lock/owner-mutex.ts';
@@ -16,6 +18,7 @@ const monitors: ReadonlyMap<unknown, Procedure> = new Map<unknown, Procedure>([
   [fifoQueue, fifoQueueMonitor],
   [unorderedQueue, unorderedQueueMonitor],
   [set, setMonitor],
+  [kv, appendMonitor],
   [counter, counterMonitor],
   [mutex, mutexMonitor],
   [ownerMutex, ownerMutexMonitor],

@@ -7,7 +7,7 @@ import { models } from '../../../../checkers/models/models.ts';
 
 test('a built-in model has a monitor, and another model of the same name has none', () => {
   const named = [...models.values()].flatMap((model) => monitorFor(model)?.name ?? []);
-  expect(named).toEqual(['mutex', 'owner-mutex', 'counter', 'set', 'fifo-queue', 'unordered-queue']);
+  expect(named).toEqual(['append', 'mutex', 'owner-mutex', 'counter', 'set', 'fifo-queue', 'unordered-queue']);
   expect(monitorFor({ ...models.get('set')! })).toBeUndefined();
 });
 
