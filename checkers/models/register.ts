@@ -1,4 +1,5 @@
 import type { Value } from '../history/operation.ts';
+import { excerpt } from './excerpt.ts';
 import {
   illegal,
   legal,
@@ -37,7 +38,7 @@ export const register: Model<Value, RegisterInput, Value> = {
     switch (input.kind) {
       case 'read':
         if (seen === undefined || same(seen, current)) return legal(current);
-        return illegal(() => `it read ${show(seen)} while the value was ${show(current)}`);
+        return illegal(() => `it read ${excerpt(seen, [current])} while the value was ${excerpt(current, [seen])}`);
       case 'write':
         return legal(input.value);
       default:

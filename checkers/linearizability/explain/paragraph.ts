@@ -136,7 +136,9 @@ function ending({ shrunk, end, endIsOfWhole }: Findings): string[] {
   const refused = end.attempts.filter(({ operation, refusal }) => operation === end.operation && refusal !== undefined);
   const reasons = [...Map.groupBy(refused, ({ refusal }) => refusal!)].map(([refusal, same]) => {
     const states = same.map(({ state }) => state);
-    const namesState = ['was', 'at'].some((word) => refusal.endsWith(` ${word} ${states[0]}`));
+    const namesState =
+      refusal.includes(' while the value was ') ||
+      ['was', 'at'].some((word) => refusal.endsWith(` ${word} ${states[0]}`));
     return namesState ? refusal : `in the state ${states.join(' or ')}, ${refusal}`;
   });
   const others = end.stateCount - end.states.length;

@@ -1,11 +1,13 @@
 import { notesOf } from '../../../checkers/framework/notes.ts';
 import { type History, NEVER, UNKNOWN } from '../../../checkers/history/history.ts';
+import type { Value } from '../../../checkers/history/operation.ts';
 import { formatProblem } from '../../../checkers/history/problem.ts';
 import { capitalised } from '../../../checkers/linearizability/explain/describe.ts';
 import type { Explanation } from '../../../checkers/linearizability/explain/explanation.ts';
 import { headline, othersViolated } from '../../../checkers/linearizability/explain/headline.ts';
 import type { KeyResult } from '../../../checkers/linearizability/linearizability.ts';
 import { nilReadNote } from '../../../checkers/linearizability/nil-reads.ts';
+import { excerpt } from '../../../checkers/models/excerpt.ts';
 import { show } from '../../../checkers/models/value.ts';
 import type { IsolationResult } from '../../../checkers/transactions/checker.ts';
 import { anomalyAsData } from '../../../checkers/transactions/findings.ts';
@@ -166,12 +168,13 @@ function resultLines({ verdict, perKey, weaker, isolation, unexplained }: Violat
   const ops = listedOperations(explanation);
   const others = violated.length - 1;
   const maybe = explanation.shrunk?.maybe.filter((op) => !explanation.sources?.includes(op)) ?? [];
+  const values = ops.map((op) => history.operation(op)).map(({ input, output }) => input ?? output ?? null);
   return [
     ...wrapped(explanation.paragraph),
     '',
     ...operationsTable(
       [
-        ...ops.map((op) => rowOf(op, history)),
+        ...ops.map((op) => rowOf(op, history, ['', ''], values)),
         ...maybe.slice(0, maxListedOperations).map((op) => rowOf(op, history, ['', weakerOutcome(op, history)])),
       ],
       history,
@@ -232,12 +235,14 @@ function operationsTable(rows: readonly (readonly string[])[], history: History)
   );
 }
 
-function rowOf(op: number, history: History, [before, behind] = ['', '']): string[] {
+/** A long string or list that a read returned is shortened to the parts that matter next to `others`. */
+function rowOf(op: number, history: History, [before, behind] = ['', ''], others: readonly Value[] = []): string[] {
   const { f, key, input, output, result, outcome } = history.operation(op);
   const object = key === undefined ? '' : ` ${show(key)}`;
   const argument = input === undefined || input === null ? '' : ` ${show(input)}`;
   const response = result ?? (history.output[op] === history.input[op] && input !== null ? undefined : output);
-  const suffix = outcome === 'ok' ? (response === undefined ? '' : ` -> ${show(response)}`) : ` (${outcome})`;
+  const returned = response === undefined ? '' : ` -> ${excerpt(response, f === 'read' ? others : [])}`;
+  const suffix = outcome === 'ok' ? returned : ` (${outcome})`;
   const text = `${before}${f}${object}${argument}${suffix}${behind}`;
   const cells = [
     String(history.index(op)),

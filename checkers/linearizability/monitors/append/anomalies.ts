@@ -1,4 +1,5 @@
 import { isList } from '../../../history/tables/values.ts';
+import { excerpt } from '../../../models/excerpt.ts';
 import { show } from '../../../models/value.ts';
 import { keyOfPart } from '../../part.ts';
 import { contradiction, type Illegal } from '../evidence.ts';
@@ -71,8 +72,8 @@ export class Anomalies {
     const { operations } = this;
     const other = link.seenBy;
     const group = parse.appends[link.depth - 1]!;
-    const own = show(operations.value(group[0]!));
-    const expected = show(operations.value(link.append));
+    const own = excerpt(operations.value(group[0]!), [operations.value(link.append)]);
+    const expected = excerpt(operations.value(link.append), [operations.value(group[0]!)]);
     const read = this.cite(seen);
     const otherRead = this.cite(other);
     if (group.length === 1 && parse.appends.indexOf(group) !== parse.appends.lastIndexOf(group)) {

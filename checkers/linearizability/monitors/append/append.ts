@@ -20,19 +20,19 @@ export const appendMonitor: Procedure = {
     const operations = Operations.of(subproblem, checkpoint);
     if (operations === undefined) return undefined;
     const { reads } = operations;
-    const chains = new Chains(operations);
+    const chains = new Chains(operations, checkpoint);
     let last: ReturnType<Chains['add']> = 'added';
     for (let i = 0; i < reads.length && last === 'added'; i++) {
       if (i % readsPerCheckpoint === 0) checkpoint();
-      last = chains.add(reads[i]!, checkpoint);
+      last = chains.add(reads[i]!);
     }
     const blocks = blocksOf(chains, chains.observations.length);
     const conflict = conflictIn(operations, blocks);
     if (conflict !== undefined) return earliest(chains, conflict, checkpoint);
     if (last === 'ambiguous') return undefined;
     if (last !== 'added') return new Anomalies(chains, reads[chains.observations.length]!).ofMisfit(last);
-    const order = Int32Array.from(blocks.flatMap(({ ops }) => ops).filter((op) => op !== INITIAL));
-    return { kind: 'linearizable', order: () => order };
+    const ops = blocks.map((block) => block.ops);
+    return { kind: 'linearizable', order: () => Int32Array.from(ops.flat().filter((op) => op !== INITIAL)) };
   },
 };
 

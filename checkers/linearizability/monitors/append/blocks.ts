@@ -11,6 +11,8 @@ export interface Block {
   readonly ops: readonly number[];
   readonly firstReturned: number;
   readonly lastInvoked: number;
+  /** The sort key: the first return or the last invocation, whichever is earlier. */
+  readonly start: number;
 }
 
 export type Conflict =
@@ -19,7 +21,7 @@ export type Conflict =
   /** Each block has an operation that precedes one of the other. `outer` has the last invocation of both. */
   | { readonly kind: 'overlap'; readonly outer: Block; readonly inner: Block };
 
-/** The blocks according to the first `count` reads, in an order that respects real time if any does. O(n log n). */
+/** The blocks up to the first `count` reads, in an order that respects real time if any does. O(n log n). */
 export function blocksOf({ operations, observations, linkOf }: Chains, count: number): Block[] {
   const readsOf = new Map<Chain, Observation[]>();
   for (let i = 0; i < count; i++) {
@@ -34,12 +36,14 @@ export function blocksOf({ operations, observations, linkOf }: Chains, count: nu
   }
   const end = count === 0 ? -1 : operations.ret(observations[count - 1]!.read);
   for (const op of operations.updates) {
+    // An update that returns after these reads cannot conflict with them.
+    if (count < observations.length && operations.ret(op) > end) break;
     const link = linkOf.get(op);
     const isRead = link === undefined ? readWrites.has(op) : operations.ret(link.seenBy.read) <= end;
-    if (!isRead) blocks.push({ chain: undefined, ops: [op], firstReturned: op, lastInvoked: op });
+    if (isRead) continue;
+    blocks.push({ chain: undefined, ops: [op], firstReturned: op, lastInvoked: op, start: operations.call(op) });
   }
-  const start = (block: Block) => Math.min(operations.ret(block.firstReturned), operations.call(block.lastInvoked));
-  return blocks.sort((a, b) => start(a) - start(b));
+  return blocks.sort((a, b) => a.start - b.start);
 }
 
 function blockOf(operations: Operations, chain: Chain, reads: Observation[]): Block {
@@ -56,7 +60,8 @@ function blockOf(operations: Operations, chain: Chain, reads: Observation[]): Bl
     if (operations.ret(op) < operations.ret(firstReturned)) firstReturned = op;
     if (op > lastInvoked) lastInvoked = op;
   }
-  return { chain, ops, firstReturned, lastInvoked };
+  const start = Math.min(operations.ret(firstReturned), operations.call(lastInvoked));
+  return { chain, ops, firstReturned, lastInvoked, start };
 }
 
 /** Finds a pair of operations that the sorted blocks put in the opposite of their real-time order. */

@@ -1,5 +1,5 @@
 import { INITIAL, type Operations } from './operations.ts';
-import { type Group, type Parse, parsesOf } from './parse.ts';
+import { type Group, type Parse, Parser } from './parse.ts';
 
 /** A write and the appends that reads returned on top of it, in their order. */
 export interface Chain {
@@ -47,18 +47,20 @@ interface Start {
 export class Chains {
   /** In order of return, up to the first read that is ambiguous or a misfit. */
   readonly observations: Observation[] = [];
-  readonly byWrite = new Map<number, Chain>();
   readonly linkOf = new Map<number, Link>();
   readonly operations: Operations;
+  private readonly byWrite = new Map<number, Chain>();
+  private readonly parser: Parser;
 
-  constructor(operations: Operations) {
+  constructor(operations: Operations, checkpoint: () => void) {
     this.operations = operations;
+    this.parser = new Parser(operations, checkpoint);
   }
 
   /** Reads must be added in order of return, and none after one that was not `added`. */
-  add(read: number, checkpoint: () => void): 'added' | 'ambiguous' | Misfit {
+  add(read: number): 'added' | 'ambiguous' | Misfit {
     const { operations } = this;
-    const parses = parsesOf(operations.value(read), operations, checkpoint);
+    const parses = this.parser.parse(operations.value(read));
     if (parses === undefined) return 'ambiguous';
     if (parses.all.length === 0) return { kind: 'unwritten', read, from: parses.longestPrefix };
     const witnesses: number[] = [];

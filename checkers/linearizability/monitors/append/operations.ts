@@ -14,10 +14,12 @@ export const INITIAL = -1;
 const maxRepetitions = 16;
 
 /** Operations grouped by their value, each group in order of invocation. */
-export class ByValue {
-  readonly groups = new Map<Key, number[]>();
+class ByValue {
+  /** The distinct values. */
+  readonly values: Value[] = [];
   readonly stringLengths = new Set<number>();
   readonly listLengths = new Set<number>();
+  private readonly groups = new Map<Key, number[]>();
 
   /** Returns false if the value is repeated too often. */
   add(value: Value, op: number): boolean {
@@ -26,6 +28,7 @@ export class ByValue {
     const group = this.get(value);
     if (group !== undefined) return group.push(op) <= maxRepetitions;
     this.groups.set(keyOf(value), [op]);
+    this.values.push(value);
     return true;
   }
 

@@ -105,7 +105,7 @@ describe('illegal histories of different models shrink to the relevant operation
     const reads = [read(100.6, 101), read(200.6, 201), read(300.6, 301, 150)];
     const { shrunk, paragraph } = explained('kv', [...appends, ...reads]);
     expect(shrunk).toMatchObject({ core: [202, 303], anchor: 202, maybe: [], before: 403, after: 2, minimal: true });
-    expect(paragraph).toMatch(/^It begins with read .* In the whole history, it read \[0,.*\.$/);
+    expect(paragraph).toMatch(/^It begins with read .* In the whole history, it read \[…,148,149,151,.*\.$/);
   });
 
   test('counter, multi-register and locks', () => {
