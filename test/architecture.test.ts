@@ -149,7 +149,8 @@ describe('the architecture', () => {
 
   test('child processes start through execa, or a comment says why not', () => {
     const scripts = folders.flatMap((folder) => sources(folder, /\.(tsx?|m?js)$/));
-    const starts = /^import (?!type )[^;]*'(node:)?child_process'|(await import|require)\('(node:)?child_process'/m;
+    const starts =
+      /^import (?!type )[^;]*'(node:)?child_process'|(await import|require|getBuiltinModule)\('(node:)?child_process'/m;
     expect(scripts.filter((file) => starts.test(read(file))).sort()).toEqual(withoutExeca);
     expect(withoutExeca.filter((file) => !read(file).includes('// Not execa: '))).toEqual([]);
   });

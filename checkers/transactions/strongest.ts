@@ -42,17 +42,3 @@ export function strongestLevels(
   }
   return satisfied.filter((level) => !satisfied.some((other) => other !== level && implies(other, level)));
 }
-
-const namesIn = (value: unknown): string[] =>
-  Array.isArray(value) ? value.filter((name) => typeof name === 'string') : [];
-
-/** The level that was checked and the strongest that held, from the details of a finding; undefined for other checkers. */
-export function describeLevels(details: Readonly<Record<string, unknown>> | undefined): string | undefined {
-  const [strongest, violated] = [namesIn(details?.strongest), namesIn(details?.violated)];
-  // Findings of earlier releases record only what is ruled out.
-  if (typeof details?.isolation !== 'string')
-    return violated.length === 0 ? undefined : `Ruled out: ${violated.join(', ')}, and everything stronger.`;
-  const checked = `Isolation level checked: ${details.isolation}.`;
-  if (strongest.length === 0) return `${checked} No level was shown to hold.`;
-  return `${checked} Strongest that held: ${strongest.join(', ')}.`;
-}

@@ -16,6 +16,20 @@ import { resolveRepeatedOptions } from './repeated-options.ts';
 
 class ParseError extends Error {}
 
+/**
+ * Thrown by the handler of a command, to leave yargs. If a handler returns, yargs formats the help of the command in
+ * case it is needed later, which takes a tenth of the time of a short command.
+ */
+class ParsedCommand {
+  readonly entry: CommandEntry;
+  readonly args: Args;
+
+  constructor(entry: CommandEntry, args: Args) {
+    this.entry = entry;
+    this.args = args;
+  }
+}
+
 /** yargs strips the indentation of a usage text, so the text is inserted after yargs has formatted the help. */
 const usagePlaceholder = '<usage>';
 
@@ -47,8 +61,6 @@ async function execute({ usage, hasVerdict, ignoresConfig, load }: CommandEntry,
 }
 
 async function runCommand(): Promise<number> {
-  // `--help` and `--version` run no command.
-  let result: number = exitCodes.pass;
   let usageText = (): string => mainUsage(width);
   const parser = yargs()
     .scriptName('faultline')
@@ -72,14 +84,20 @@ async function runCommand(): Promise<number> {
       return (await load()).options(argv.usage(usagePlaceholder));
     };
     // `false` hides the command from the flat list of yargs.
-    parser.command(usage, false, options, async (args) => {
-      result = await execute(entry, args);
+    parser.command(usage, false, options, (args) => {
+      throw new ParsedCommand(entry, args);
     });
   }
-  await parser.parseAsync(normaliseArguments(given), {}, (_error, _args, output) => {
-    if (output !== '') console.log(output.replace(usagePlaceholder, usageText));
-  });
-  return result;
+  try {
+    await parser.parseAsync(normaliseArguments(given), {}, (_error, _args, output) => {
+      if (output !== '') console.log(output.replace(usagePlaceholder, usageText));
+    });
+  } catch (thrown) {
+    if (!(thrown instanceof ParsedCommand)) throw thrown;
+    return await execute(thrown.entry, thrown.args);
+  }
+  // `--help` and `--version` run no command.
+  return exitCodes.pass;
 }
 
 /** Maelstrom's command line has its own syntax, so yargs only prints its help. */

@@ -1,4 +1,4 @@
-import { standardInput } from '../store/read-chunks.ts';
+import { standardInput } from '../support/standard-input.ts';
 
 /**
  * Rewrites arguments that the parser would misread: `-` becomes the path of standard input, and everything after `--`

@@ -1,4 +1,4 @@
-import { describeLevels } from '../../checkers/transactions/strongest.ts';
+import { describeLevels } from '../../checkers/transactions/describe-levels.ts';
 import { fieldsOf } from '../diagnosis/failures/fields.ts';
 import type { Finding } from '../store/run-record.ts';
 

@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { crypto } from '../support/builtins.ts';
 
 /**
  * The layout of a store:
@@ -59,5 +59,6 @@ export function fileName(name: string): string {
   const clean = name.replaceAll(/[^A-Za-z0-9._+,=]+/g, '-').replaceAll(/^[-.]+|[-.]+$/g, '');
   if (clean === '') return 'unnamed';
   if (clean.length <= maxNameLength) return clean;
-  return `${clean.slice(0, maxNameLength - 9)}-${createHash('sha256').update(name).digest('hex').slice(0, 8)}`;
+  const hash = crypto().createHash('sha256').update(name).digest('hex');
+  return `${clean.slice(0, maxNameLength - 9)}-${hash.slice(0, 8)}`;
 }

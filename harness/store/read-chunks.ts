@@ -2,14 +2,10 @@ import { createReadStream, open, statSync } from 'node:fs';
 import { Socket } from 'node:net';
 import { pipeline, Readable, type Transform } from 'node:stream';
 import { promisify } from 'node:util';
-import zlib from 'node:zlib';
 import { compressionOf, encodingOf, saveAsUtf8 } from '../../checkers/history/text-encoding.ts';
+import { zlib } from '../support/builtins.ts';
 import { UsageError } from '../support/errors.ts';
-
-export const standardInput = '/dev/stdin';
-
-/** Formats a path for display: standard input is `-`. */
-export const displayPath = (path: string): string => (path === standardInput ? '-' : path);
+import { displayPath, standardInput } from '../support/standard-input.ts';
 
 /** The number of leading bytes needed to detect compression and encoding. */
 export const headerBytes = 6;
@@ -18,8 +14,8 @@ const chunkSize = 256 * 1024;
 
 /** A truncated file is decompressed as far as possible. Zstandard is available since Node 22.15. */
 const decompressors: Readonly<Record<string, () => Transform | undefined>> = {
-  gzip: () => zlib.createGunzip({ chunkSize, finishFlush: zlib.constants.Z_SYNC_FLUSH }),
-  zstd: () => zlib.createZstdDecompress?.({ chunkSize }),
+  gzip: () => zlib().createGunzip({ chunkSize, finishFlush: zlib().constants.Z_SYNC_FLUSH }),
+  zstd: () => zlib().createZstdDecompress?.({ chunkSize }),
 };
 
 /** External commands that decompress the other formats to standard output. */

@@ -1,14 +1,14 @@
 /** Access to the host: random seeds, the time of day, writable directories and available memory. */
-import { randomInt } from 'node:crypto';
 import { accessSync, constants, existsSync, mkdirSync, statSync } from 'node:fs';
 import { cpus } from 'node:os';
 import { dirname, join, relative, sep } from 'node:path';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
+import { crypto } from './builtins.ts';
 import { describeDiskError } from './disk-errors.ts';
 import { UsageError } from './errors.ts';
 
 /** A seed that is short enough to type. */
-export const freshSeed = (): number => randomInt(1, 1_000_000_000);
+export const freshSeed = (): number => crypto().randomInt(1, 1_000_000_000);
 
 export const now = (): Date => new Date();
 

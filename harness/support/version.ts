@@ -1,5 +1,3 @@
-// Not execa: importing it takes about 130 ms of CPU time, and every command loads this file.
-import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from './installation.ts';
@@ -28,6 +26,8 @@ function readVersion(): Version {
 }
 
 export function commitOfClone(): string | undefined {
+  // Not execa: it takes about 130 ms of CPU time to load. Not an import either, since every command loads this file.
+  const { execFileSync } = process.getBuiltinModule('node:child_process');
   try {
     const stdio: ['ignore', 'pipe', 'ignore'] = ['ignore', 'pipe', 'ignore'];
     return execFileSync('git', ['rev-parse', '--short', 'HEAD'], { cwd: root, stdio, encoding: 'utf8' }).trim();

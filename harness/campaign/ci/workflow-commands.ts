@@ -1,5 +1,5 @@
-import { randomUUID } from 'node:crypto';
 import { setTimeout as wait } from 'node:timers/promises';
+import { crypto } from '../../support/builtins.ts';
 import type { CiAnnotation, CiProblem, CiResults } from './results.ts';
 
 /** GitHub drops further annotations of the same level in a step. */
@@ -15,7 +15,7 @@ const drainDelayMs = 100;
  * exit.
  */
 export class WorkflowCommands {
-  readonly #token = randomUUID();
+  readonly #token = crypto().randomUUID();
   readonly #print: (line: string) => void;
   #isStopped = true;
 

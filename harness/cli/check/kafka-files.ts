@@ -10,8 +10,8 @@ import { isKafkaTransaction, isMap, kafkaKeyOf } from '../../../checkers/history
 import type { Value } from '../../../checkers/history/operation.ts';
 import { canonical, isList } from '../../../checkers/history/tables/values.ts';
 import { maelstromFiles } from '../../store/names.ts';
-import { displayPath } from '../../store/read-chunks.ts';
 import { UsageError } from '../../support/errors.ts';
+import { displayPath } from '../../support/standard-input.ts';
 import { oneLine } from '../../support/terminal.ts';
 import { logToStderr } from '../command.ts';
 
